@@ -118,7 +118,7 @@ export function allProblemsOf(model: Model, options: DiagnosisOptions): readonly
     return withImpact(workloadProblems(workload, context), workload, services ?? []);
   });
   const explained = new Set(ofWorkloads.flatMap(({ evidence }) => evidence));
-  const problems = [
+  const specific = [
     ...ofWorkloads,
     ...serviceProblems(context, namespaces),
     ...missingHeadlessServices(context),
@@ -127,9 +127,9 @@ export function allProblemsOf(model: Model, options: DiagnosisOptions): readonly
     ...[...unboundClaims(context), ...terminatingObjects(context)].filter(({ workload }) => !explained.has(workload)),
     ...autoscalerProblems(context),
     ...nodeProblems(context),
-    ...conditionProblems(context),
     ...webhookProblems(context),
   ];
+  const problems = [...specific, ...conditionProblems(context, specific)];
   return [...problems, ...warningEvents(context, problems)].sort(
     (a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity),
   );

@@ -1,5 +1,6 @@
 import { commandLine } from '../rules/containers.ts';
-import type { Cause, Failure, Join } from './failure.ts';
+import { commandOf, type Cause, type Failure, type Join } from './failure.ts';
+import { mountsOf, volumeName } from './mounts.ts';
 
 const isShell = (word = ''): boolean => /(^|\/)(ba|a|da|z)?sh$/.test(word);
 
@@ -27,13 +28,20 @@ export function shellSyntax(words: readonly string[], field: string): Cause | un
 }
 
 /** Joins an error with the container's `command` and `args`. */
-export const commandCause: Join = ({ kind, line }, { view }) => {
-  const { command = [], args = [], env = [], image } = view.spec;
-  const words = [...command, ...args];
+export const commandCause: Join = ({ kind, line }, failure) => {
+  const { view, handler } = failure;
+  const { command = [], env = [], image } = view.spec;
+  const words = commandOf(failure);
+  const field = `\`${handler?.field ?? 'command'}\``;
   const missing =
     /exec: \\?"([^"\\]+)\\?": executable file not found/.exec(line)?.[1] ??
     /executable file `([^`]+)` not found/.exec(line)?.[1] ??
-    /([\w.+-]+): (?:command )?not found$/.exec(line)?.[1];
+    /([\w./+-]+): (?:command )?not found$/.exec(line)?.[1];
+  const flag = words.find((word) => /^--?[\w.-]+ \S/.test(word) && line.includes(word.replace(/^-+/, '')));
+  if (flag !== undefined)
+    return {
+      details: `The flag \`${flag.split(' ')[0]}\` and what follows it are in one element of \`args\`. No shell splits it, so give each argument an element of its own.`,
+    };
   if (!words.some(isShell)) {
     const reference = words
       .flatMap((word) => word.match(/\$\{\w+\}|\$[A-Z]\w+|\$\(\w+\)/g) ?? [])
@@ -43,20 +51,15 @@ export const commandCause: Join = ({ kind, line }, { view }) => {
         details: `No shell runs the command, so \`${reference}\` stays as text. Kubernetes expands only \`$(NAME)\`, for variables in the pod's spec.`,
       };
   }
-  const flag = words.find((word) => /^--?[\w.-]+ \S/.test(word) && line.includes(word.replace(/^-+/, '')));
-  if (flag !== undefined)
-    return {
-      details: `The flag \`${flag.split(' ')[0]}\` and its value are in one element of \`args\`. Split them, or join them with \`=\`.`,
-    };
   if (kind !== 'not-found') return undefined;
-  const syntax = shellSyntax(words, '`command`');
+  const syntax = shellSyntax(words, field);
   if (
     syntax !== undefined &&
-    (command.length > 0 || missing === words[0]) &&
+    (command.length > 0 || handler !== undefined || missing === words[0]) &&
     words.slice(0, 2).some((word) => /\s/.test(word) && line.includes(word.slice(0, 20)))
   )
     return syntax;
-  if (missing === undefined) return undefined;
+  if (missing === undefined || missing.includes('/')) return undefined;
   if (missing.startsWith('-'))
     return {
       details:
@@ -64,9 +67,16 @@ export const commandCause: Join = ({ kind, line }, { view }) => {
           ? "`command` replaces the image's entrypoint, but starts with a flag. Move the flags to `args`."
           : '`args` starts with a flag, but the image has no entrypoint. Name the executable in `command`.',
     };
-  if (env.some(({ name }) => name === 'PATH'))
+  if (
+    env.some(({ name, value = '' }) => name === 'PATH' && (value.includes('$') || !/(^|:)\/(usr\/)?bin\b/.test(value)))
+  )
     return {
       details: `\`${missing}\` is not in the \`PATH\` that \`env\` sets. It replaces the image's \`PATH\`, and cannot refer to it.`,
+    };
+  const hiding = mountsOf(view).find(({ root }) => /^(\/usr(\/local)?)?(\/s?bin)?$/.test(root));
+  if (hiding !== undefined)
+    return {
+      details: `\`${missing}\` was not found, and the mount of ${volumeName(hiding.volume)} at \`${hiding.root}\` hides the image's files there. Mount it elsewhere, or use \`subPath\`.`,
     };
   return /^[\w.+-]+$/.test(missing)
     ? { details: `Image \`${image}\` has no \`${missing}\` in its \`PATH\`.` }

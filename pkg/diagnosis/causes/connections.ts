@@ -1,19 +1,23 @@
-import { isPodReady, isSidecar } from '../../api/pod.ts';
+import { isPodReady } from '../../api/pod.ts';
 import type { Pod, ServicePort } from '../../generated/types/core-v1.ts';
 import { blockingPolicies, peerOf, policyIds, policyNames, portOf } from '../model/network-policy.ts';
 import { relatedResources } from '../model/related.ts';
 import { codeList, type Context } from '../rules/problem.ts';
 import {
+  addressesInFiles,
   podsOfService,
   configuredAddresses,
   isIp,
   serviceAt,
   serviceId,
   withPoliciesOf,
+  type ConfiguredAddress,
   type StoredService,
 } from './destinations.ts';
 import { asGuess, firstCause, type Cause, type Failure, type Join } from './failure.ts';
-import { isLoopback, listenersOf, servingContainers } from './listeners.ts';
+import { isLoopback, observedListeners, servingContainers } from './listeners.ts';
+import { portInUse, unreachableLoopback } from './local-ports.ts';
+import { originOf } from './origins.ts';
 import { brokenResolver, unresolvedName } from './names.ts';
 import type { Address, Symptom } from './symptoms.ts';
 import { effectiveVariables, environmentOf } from './variables.ts';
@@ -70,7 +74,33 @@ function unreachableBackends(service: StoredService, port: ServicePort, { view, 
     return {
       details: `Service \`${name}\` has \`internalTrafficPolicy: Local\`, and no ready pod on node \`${client.spec?.nodeName}\`.`,
     };
-  return blockedByPolicy(client, service, port, context);
+  return blockedByPolicy(client, service, port, context) ?? deafBackend(service, port, ready[0], context);
+}
+
+/** Compares a Service's port with those on which one of its pods listens. */
+function deafBackend(
+  { metadata: { name } }: StoredService,
+  { port, targetPort = port, protocol = 'TCP' }: ServicePort,
+  pod: Pod | undefined,
+  { related }: Context,
+): Cause | undefined {
+  if (pod === undefined || port === 0) return undefined;
+  const wanted = portOf(pod, targetPort, protocol)?.number;
+  const forwards = `It connects to Service \`${name}\`, which forwards to port \`${targetPort}\`.`;
+  if (wanted === undefined) return { details: `${forwards} Its pods declare no port of that name.` };
+  const known = servingContainers(pod).map((spec) => observedListeners({ spec, pod: { pod } }, related));
+  const listeners = known.flat();
+  const matching = listeners.filter((one) => one.port === wanted);
+  if (listeners.length === 0 || protocol !== 'TCP' || matching.some(({ address }) => !isLoopback(address)))
+    return undefined;
+  const actual =
+    matching.length > 0
+      ? `only on \`${matching[0]?.address}\`. Make it listen on \`0.0.0.0\``
+      : `on ${codeList([...new Set(listeners.map((one) => one.port))])}`;
+  return {
+    details: `${forwards} According to ${listeners[0]?.origin}, pod \`${pod.metadata.name}\` listens ${actual}.`,
+    isGuess: matching.length === 0 && known.some(({ length }) => length === 0),
+  };
 }
 
 function unreachableService(service: StoredService, wanted: number | undefined, failure: Failure): Cause | undefined {
@@ -102,36 +132,26 @@ function unreachableService(service: StoredService, wanted: number | undefined, 
   );
 }
 
-function unreachableLoopback(port: number | undefined, { view, context, workload }: Failure): Cause | undefined {
-  const servers = servingContainers(view.pod.pod);
-  const server = servers.find(
-    (spec) =>
-      spec.ports?.some(({ containerPort }) => containerPort === port) ||
-      listenersOf({ spec, pod: view.pod }, context.related).some((one) => one.port === port),
-  );
-  const { initContainers = [] } = view.pod.pod.spec ?? {};
-  if (server !== undefined) {
-    const startsLater =
-      view.isInit && (!isSidecar(server) || initContainers.indexOf(server) > initContainers.indexOf(view.spec));
-    return startsLater
-      ? {
-          details: `Container \`${server.name}\` serves port \`${port}\`, but starts only after this init container. Make it a sidecar that comes earlier in \`initContainers\`.`,
-        }
-      : undefined;
-  }
-  const services = context.services.filter(({ service }) => service.metadata.namespace === workload.namespace);
-  const meant = services.find(({ service }) => service.spec?.ports?.some((one) => one.port === port))?.service;
-  const local = 'It connects to localhost, which is this pod.';
-  if (meant !== undefined)
-    return { details: `${local} Port \`${port}\` belongs to Service \`${meant.metadata.name}\`, so use that name.` };
-  return {
-    details: `${local} To reach another pod, use the name of its Service.`,
-    isGuess: port === undefined || servers.length > 1,
-  };
+/** Finds an IP in the spec that is from the cluster's ranges, but belongs to no pod or Service. */
+function staleAddress(host: string, failure: Failure): Cause | undefined {
+  const { context, view } = failure;
+  const origin = isIp(host) ? originOf(host, failure) : undefined;
+  const range = (ip = ''): string => ip.split('.').slice(0, 2).join('.');
+  const { podIP, hostIP } = view.pod.pod.status ?? {};
+  const own = [podIP === hostIP ? undefined : podIP, ...context.services.map(({ service }) => service.spec?.clusterIP)];
+  if (origin === undefined || range(host) === range(hostIP) || !own.some((ip) => range(ip) === range(host)))
+    return undefined;
+  if (context.related.list<Pod>(relatedResources.pods)?.some(({ status }) => status?.podIP === host) !== false)
+    return undefined;
+  return { details: `No pod or Service has the IP \`${host}\`. These IPs change, so use the name of a Service.` };
 }
 
-function unreachableAddress({ host, port }: Address, { view, context }: Failure): Cause | undefined {
+function unreachableAddress({ host, port }: Address, failure: Failure): Cause | undefined {
+  const { view, context } = failure;
   const client = view.pod.pod;
+  const alias = client.spec?.hostAliases?.find(({ ip, hostnames }) => ip === host || hostnames?.includes(host));
+  if (alias !== undefined)
+    return { details: `\`hostAliases\` maps ${codeList(alias.hostnames ?? [])} to \`${alias.ip}\`.`, isGuess: true };
   const server = isIp(host)
     ? context.related
         .list<Pod>(relatedResources.pods, client.metadata.namespace)
@@ -141,7 +161,7 @@ function unreachableAddress({ host, port }: Address, { view, context }: Failure)
   const peer = server === undefined ? { namespace: '', labels: {}, ip: isIp(host) ? host : undefined } : peerOf(server);
   const policies = blockingPolicies(context.cluster, client, 'Egress', peer, { number: port, protocol: 'TCP' });
   return policies.length === 0
-    ? undefined
+    ? staleAddress(host, failure)
     : {
         details: `NetworkPolicy ${policyNames(policies)} has no egress rule for \`${host}:${port}\`.`,
         evidence: policyIds(policies),
@@ -149,7 +169,7 @@ function unreachableAddress({ host, port }: Address, { view, context }: Failure)
 }
 
 function unreachable(address: Address, failure: Failure): Cause | undefined {
-  if (isLoopback(address.host)) return unreachableLoopback(address.port, failure);
+  if (isLoopback(address.host)) return unreachableLoopback(address, failure);
   const service = serviceAt(address.host, failure.workload.namespace, failure.context.related);
   if (service === undefined) return unreachableAddress(address, failure);
   // The API server's Service has no pods, and policies apply to its endpoint.
@@ -181,25 +201,21 @@ function proxied(configured: readonly Address[], { addresses }: Symptom, failure
   );
 }
 
-function portInUse({ line, addresses }: Symptom, { view, context }: Failure): Cause | undefined {
-  const portsOf = (spec: typeof view.spec): readonly number[] => [
-    ...listenersOf({ spec, pod: view.pod }, context.related).map(({ port }) => port),
-    ...(spec.ports ?? []).map(({ containerPort }) => containerPort),
-  ];
-  const named = addresses[0]?.port ?? Number(/(?:\D:|port )(\d{2,5})\b/i.exec(line)?.[1]);
-  const wanted = named ? [named] : portsOf(view.spec);
-  const others = servingContainers(view.pod.pod).filter((one) => one !== view.spec);
-  const shared = 'The containers of a pod share their ports, and `containerPort` does not change where one listens.';
-  for (const other of others) {
-    const port = portsOf(other).find((one) => wanted.includes(one));
-    if (port !== undefined) return { details: `Port \`${port}\` is in use by container \`${other.name}\`. ${shared}` };
-  }
-  if (view.pod.pod.spec?.hostNetwork === true)
-    return {
-      details: `With \`hostNetwork\`, the pod shares the ports of node \`${view.pod.nodeName}\`, where the port is in use.`,
-    };
-  return others.length === 0 ? undefined : { details: shared, isGuess: true };
+/** Returns the addresses in the command that failed, and in the container's variables. */
+function addressesOf(failure: Failure): readonly ConfiguredAddress[] {
+  const { view, context, handler } = failure;
+  const spec = handler === undefined ? view.spec : { ...view.spec, command: [...handler.command], args: [] };
+  const all = configuredAddresses({ spec, pod: view.pod }, context.related);
+  return handler === undefined ? all : all.filter(({ origin }) => origin === 'command');
 }
+
+function withOrigin(cause: Cause | undefined, host: string, failure: Failure): Cause | undefined {
+  const origin = cause && !cause.isGuess && !failure.handler ? originOf(host, failure) : undefined;
+  return cause && origin ? { ...cause, details: `${cause.details} The address is set in ${origin}.` } : cause;
+}
+
+/** Compilers and frameworks also "cannot resolve" names that are not hosts. */
+const isAboutDns = /host|addr|lookup|NXDOMAIN|SERVFAIL|DNS|ENOTFOUND|EAI_|name or service|name resolution|server/i;
 
 /** Checks an address from the spec, for a failure that names none. */
 function checkAddress(address: Address, failure: Failure): Cause | undefined {
@@ -207,10 +223,13 @@ function checkAddress(address: Address, failure: Failure): Cause | undefined {
 }
 
 /** Returns what is wrong with the addresses in a container's spec, whether or not an error mentions them. */
-export const brokenDependency = (failure: Failure): Cause | undefined =>
-  firstCause(configuredAddresses(failure.view, failure.context.related), (address) => {
+export const brokenDependency = (failure: Failure, origin?: ConfiguredAddress['origin']): Cause | undefined =>
+  firstCause(addressesOf(failure), (address) => {
+    if (address.origin !== (origin ?? address.origin)) return undefined;
     const cause = checkAddress(address, failure);
-    return cause?.isGuess || (isLoopback(address.host) && !failure.view.isInit) ? undefined : cause;
+    return cause?.isGuess || (isLoopback(address.host) && !failure.view.isInit && !failure.handler)
+      ? undefined
+      : withOrigin(cause, address.host, failure);
   });
 
 /** Joins the hosts and ports of an error with Services, DNS settings and NetworkPolicies. */
@@ -228,7 +247,7 @@ export const connectionCause: Join = (symptom, failure) => {
     );
   }
   if (kind !== 'unresolved' && kind !== 'unreachable') return undefined;
-  const configured = configuredAddresses(failure.view, related);
+  const configured = [...addressesOf(failure), ...addressesInFiles(failure.view, related)];
   const proxy = proxied(configured, symptom, failure);
   if (proxy !== undefined) return proxy;
   if (kind === 'unresolved') {
@@ -236,8 +255,12 @@ export const connectionCause: Join = (symptom, failure) => {
     const hosts = addresses
       .filter(({ host }) => !isIp(host))
       .map(({ host }) => configured.find((one) => host.startsWith(`${one.host}.`))?.host ?? host);
-    if (hosts.length > 0) return firstCause(hosts, (host) => unresolvedName(host, failure));
-    return brokenResolver(failure, false) ?? firstCause(configured, ({ host }) => unresolvedName(host, failure));
+    const explain = (host: string): Cause | undefined => withOrigin(unresolvedName(host, failure), host, failure);
+    if (!isAboutDns.test(symptom.line) && !configured.some(({ host }) => hosts.includes(host))) return undefined;
+    if (hosts.length > 0) return firstCause(hosts, explain);
+    // The host is the value of a Secret, so it is none of the known ones.
+    if (symptom.line.includes('[redacted]')) return brokenResolver(failure, false);
+    return brokenResolver(failure, false) ?? firstCause(configured, ({ host }) => explain(host));
   }
   if (addresses.length === 0) return brokenDependency(failure);
   // Many errors name the IP without the port, which the spec has.
@@ -248,7 +271,8 @@ export const connectionCause: Join = (symptom, failure) => {
       return one.host === host || (service !== undefined && service.spec?.clusterIP === host);
     })?.port;
   return (
-    firstCause(addresses, ({ host, port = portFor(host) }) => unreachable({ host, port }, failure)) ??
-    (addresses.some(({ host }) => isIp(host) && !isLoopback(host)) ? brokenDependency(failure) : undefined)
+    firstCause(addresses, ({ host, port = portFor(host) }) =>
+      withOrigin(unreachable({ host, port }, failure), host, failure),
+    ) ?? (addresses.some(({ host }) => isIp(host) && !isLoopback(host)) ? brokenDependency(failure) : undefined)
   );
 };

@@ -6,7 +6,7 @@ import { isPodActive } from '../../api/pod.ts';
 import { relatedResources, type Related } from '../model/related.ts';
 import { commandLine } from '../rules/containers.ts';
 import type { Context } from '../rules/problem.ts';
-import type { ContainerSpec } from './mounts.ts';
+import { mountedFiles, type ContainerSpec } from './mounts.ts';
 import { addressesIn, type Address } from './symptoms.ts';
 import { effectiveVariables, environmentOf, expanded } from './variables.ts';
 
@@ -18,8 +18,23 @@ export const isIp = (host: string): boolean => /^\d{1,3}(\.\d{1,3}){3}$/.test(ho
 const hostArgument =
   /(?:\b(?:nslookup|dig|ping|nc|getent hosts|wget|curl)(?: +-[\w-]+(?: +\d+)?){0,8} +|\s-h +|--host[= ])"?([a-z][\w.-]*)"?(?: +(?:-p +)?(\d{2,5})\b)?(?![\w$.:-])/g;
 
+export interface ConfiguredAddress extends Address {
+  readonly origin: 'command' | 'variable';
+}
+
+/** Matches a URL, or the value of a setting such as `host: db`, that is not in a comment. */
+const hostSetting =
+  /^[^#\n]{0,200}?(?:\b[a-z]{2,10}:\/\/(?:[^\s@/]{1,200}@)?|host(?:name)?"? ?[:=] ?["']?)([a-z][\w.-]*)(?::(\d{2,5}))?(?![\w$({])/gim;
+
+/** Returns the addresses in the files that a container mounts from ConfigMaps. */
+export const addressesInFiles = (container: ContainerSpec, related: Related): readonly Address[] =>
+  mountedFiles(container, related, 'ConfigMap')
+    .flatMap(({ text = '' }) => [...text.slice(0, 100_000).matchAll(hostSetting)])
+    .slice(0, 20)
+    .map(([, host = '', port]) => ({ host, port: Number(port) || undefined }));
+
 /** Returns the addresses in a container's command and variables, those in its command first. */
-export function configuredAddresses(container: ContainerSpec, related: Related): readonly Address[] {
+export function configuredAddresses(container: ContainerSpec, related: Related): readonly ConfiguredAddress[] {
   const variables = effectiveVariables(environmentOf(container, related, 'ConfigMap'));
   const valueOf = (name: string): string | undefined => variables.find((one) => one.name === name)?.text;
   const command = expanded(commandLine(container.spec), variables).replace(
@@ -28,14 +43,17 @@ export function configuredAddresses(container: ContainerSpec, related: Related):
   );
   const ofVariables = variables.flatMap(({ name, text = '' }): readonly Address[] => {
     if (/proxy$|listen|bind/i.test(name)) return [];
-    if (!/_HOST(NAME)?$/.test(name) || !/^[a-z][\w.-]*$/.test(text)) return addressesIn(text.slice(0, 1000));
+    if (!/HOST(NAME)?$/.test(name) || !/^[a-z][\w.-]*$/.test(text)) return addressesIn(text.slice(0, 1000));
     return [{ host: text, port: Number(valueOf(name.replace(/HOST(NAME)?$/, 'PORT'))) || undefined }];
   });
   const named = [...command.matchAll(hostArgument)].map(([, host = '', port]) => ({
     host,
     port: Number(port) || undefined,
   }));
-  return [...addressesIn(command), ...named, ...ofVariables].filter(({ host }) => host !== '0.0.0.0');
+  return [
+    ...[...addressesIn(command), ...named].map((one) => ({ ...one, origin: 'command' as const })),
+    ...ofVariables.map((one) => ({ ...one, origin: 'variable' as const })),
+  ].filter(({ host }) => host !== '0.0.0.0');
 }
 
 export const serviceId = (service: StoredService): string => idOf('services', '', service);

@@ -1,22 +1,19 @@
-import { relatedResources, type Flaw } from '../model/related.ts';
+import { relatedResources } from '../model/related.ts';
 import { similarName } from '../model/similar-name.ts';
 import { patchTemplateCommand, restartCommand } from '../rules/commands.ts';
-import { timeOf } from '../rules/problem.ts';
-import { asGuess, firstCause, type Cause, type Failure, type Join } from './failure.ts';
+import { commandLine, type ContainerView } from '../rules/containers.ts';
+import { codeList, timeOf } from '../rules/problem.ts';
+import { firstCause, type Cause, type Failure, type Join } from './failure.ts';
 import { mountedFiles, mountsOf, referenceName, sourcesOf } from './mounts.ts';
 import type { Symptom } from './symptoms.ts';
-import { effectiveVariables, environmentOf, variableName, type Environment, type Variable } from './variables.ts';
-
-const flaws: Readonly<Record<Flaw, string>> = {
-  empty: 'is empty.',
-  newline: 'ends with a newline. Create it with `printf` or `echo -n`, or use `|-` in YAML.',
-  whitespace: 'starts or ends with a space.',
-  quoted: 'includes its quotation marks.',
-  base64: 'is still base64 after decoding. Encode it once in `data`, or not at all in `stringData`.',
-};
-
-const flawed = (variable: Variable): Cause | undefined =>
-  variable.flaw && { details: `The value of ${variableName(variable)} ${flaws[variable.flaw]}` };
+import {
+  effectiveVariables,
+  environmentOf,
+  flawed,
+  variableName,
+  type Environment,
+  type Variable,
+} from './variables.ts';
 
 const referencePattern = /\$\(([A-Za-z_][\w.-]*)\)|\$\{([A-Za-z_]\w*)\}|\$([A-Z][A-Z0-9_]+)/g;
 
@@ -124,29 +121,12 @@ function unsetVariable(
   };
 }
 
-const credentialName = /pass|pwd|secret|token|key|user|auth|credential/i;
-
-function flawedCredential(environment: Environment, { view, context }: Failure): Cause | undefined {
-  const variables = effectiveVariables(environment).filter(
-    ({ name, source }) => source?.kind === 'Secret' || credentialName.test(name),
-  );
-  const found = firstCause(variables, (one) => (one.flaw === 'empty' ? asGuess(flawed(one)) : flawed(one)));
-  if (found !== undefined) return found;
-  const file = mountedFiles(view, context.related, 'Secret').find(({ flaw }) => flaw !== undefined);
-  // Most programs trim the files that they read.
-  return (
-    file?.flaw && {
-      details: `Key \`${file.key}\` of ${referenceName(file.source)} ${flaws[file.flaw]}`,
-      isGuess: file.flaw === 'newline',
-    }
-  );
-}
-
 /** Finds the variable whose name or value an error quotes. */
 function quotedVariable({ line, variables, kind }: Symptom, environment: Environment): Cause | undefined {
   return firstCause(effectiveVariables(environment), (variable) => {
     const value = variable.text?.trim().replace(/^["']|["']$/g, '') ?? '';
-    const isNamed = variables.includes(variable.name);
+    // An error that repeats `${NAME}` is about the reference, not about the value.
+    const isNamed = variables.includes(variable.name) && !new RegExp(`\\$[({]?${variable.name}\\b`).test(line);
     if (!isNamed && (value.length < 3 || !line.includes(value))) return undefined;
     if (variable.flaw !== undefined && (variable.flaw !== 'base64' || kind === 'invalid')) return flawed(variable);
     const overridden = environment.variables.find((one) => one.name === variable.name && one.text !== variable.text);
@@ -155,9 +135,8 @@ function quotedVariable({ line, variables, kind }: Symptom, environment: Environ
         details: `\`${variable.name}\` is defined twice, and the last definition overrides ${variableName(overridden)}.`,
         isGuess: true,
       };
-    if (kind !== 'invalid') return undefined;
-    const isQuoted = isNamed || [`"${value}"`, `'${value}'`].some((one) => line.includes(one));
-    return { details: `The rejected value is that of ${variableName(variable)}.`, isGuess: !isQuoted };
+    if (kind !== 'invalid' || !isNamed) return undefined;
+    return { details: `The error is about the value of ${variableName(variable)}.` };
   });
 }
 
@@ -169,7 +148,6 @@ export const environmentCause: Join = (symptom, failure) => {
     () => firstCause(effectiveVariables(environment), (one) => literalReference(one, environment, line)),
     () => (['invalid', 'unresolved', 'unset'].includes(kind) ? serviceLink(symptom, failure) : undefined),
     () => (kind === 'unset' ? firstCause(variables, (name) => unsetVariable(name, environment, failure)) : undefined),
-    () => (kind === 'credentials' || /header/i.test(line) ? flawedCredential(environment, failure) : undefined),
     () => quotedVariable(symptom, environment),
   ];
   return firstCause(steps, (step) => step());
@@ -198,10 +176,48 @@ export function outdatedConfiguration({ view, context, workload }: Failure): Cau
 /** Returns the likely accidents in a container's environment, whether or not an error mentions them. */
 export function environmentOddities({ view, context }: Failure): readonly Cause[] {
   const environment = environmentOf(view, context.related);
-  return effectiveVariables(environment).flatMap(
+  const flaws = effectiveVariables(environment).flatMap(
     (one) =>
       literalReference(one, environment) ??
       (one.flaw === 'newline' || one.flaw === 'whitespace' ? flawed(one) : undefined) ??
       [],
   );
+  return [...flaws, ...undefinedReferences(view, environment)];
+}
+
+/** Variables that shells and runtimes set. */
+const presetVariable = /^(HOME|HOSTNAME|PATH|PWD|USER|UID|RANDOM|SHELL|IFS|SECONDS|KUBERNETES_\w+)$/;
+
+/** Finds the variables that a script uses, but that neither it nor the spec sets. The image may still do so. */
+function undefinedReferences({ spec }: ContainerView, { variables, isComplete }: Environment): readonly Cause[] {
+  const script = commandLine(spec).slice(0, 10_000);
+  const names = [...script.matchAll(/\$(?:\{([A-Z]\w+)\}|([A-Z]\w+))/g)]
+    .map(([, inBraces, bare]) => inBraces ?? bare ?? '')
+    .filter((name) => !presetVariable.test(name) && !variables.some((one) => one.name === name))
+    .filter((name) => !new RegExp(`\\b${name}(=| in )|read .*\\b${name}\\b`).test(script));
+  return isComplete && names.length > 0
+    ? [
+        {
+          details: `The command uses ${codeList([...new Set(names)].slice(0, 3))}, which the pod's spec does not define.`,
+        },
+      ]
+    : [];
+}
+
+/** Finds settings that a container lacks, although another container of the same program has them. */
+export function unsharedVariables({ view, context }: Failure): Cause | undefined {
+  const namesOf = (spec: typeof view.spec): readonly string[] =>
+    environmentOf({ spec, pod: view.pod }, context.related).variables.map(({ name }) => name);
+  const own = namesOf(view.spec);
+  const prefixOf = (name: string): string => name.split('_')[0] ?? '';
+  return firstCause(view.isInit ? (view.pod.pod.spec?.containers ?? []) : [], (other) => {
+    const lacking = namesOf(other).filter(
+      (name) => !own.includes(name) && own.some((one) => prefixOf(one) === prefixOf(name)),
+    );
+    return lacking.length === 0 || other.image !== view.spec.image
+      ? undefined
+      : {
+          details: `Container \`${other.name}\` has the same image and sets ${codeList(lacking.slice(0, 5))}, which this one lacks.`,
+        };
+  });
 }

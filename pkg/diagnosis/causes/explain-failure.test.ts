@@ -163,6 +163,35 @@ test.each<[string, Given, RegExp]>([
     { objects: { 'serviceaccounts/shop/default': { automountServiceAccountToken: false } } },
     /ServiceAccount `default` has `automount/,
   ],
+  [
+    'error mounting "/var/lib/kubelet/a" to rootfs at "/var/run/secrets/kubernetes.io": read-only file system',
+    {
+      container: {
+        volumeMounts: [
+          { name: 'v', mountPath: '/run/secrets' },
+          { name: 'v', mountPath: '/var/run/secrets/kubernetes.io' },
+        ],
+      },
+      spec: { volumes: [{ name: 'v', ...conf }] },
+    },
+    /lies inside the read-only mount/,
+  ],
+  [
+    'exec /usr/bin/caddy: operation not permitted',
+    { container: { securityContext: { capabilities: { drop: ['ALL'] } } } },
+    /the file has a capability/,
+  ],
+  [
+    'x509: certificate signed by unknown authority',
+    mounted({ mountPath: '/etc/ssl/certs' }, conf),
+    /hides the image's trusted/,
+  ],
+  [
+    'line 2: field mcp not found in type Config',
+    mounted({ mountPath: '/c' }, conf, { a: 'b: 1\nmcp: 2' }),
+    /line 2 of key `a`/,
+  ],
+  ['level=warn msg="dial tcp 192.0.2.1:6432: i/o timeout"', { objects: database('shop') }, /its `targetPort`/],
 ])('explains "%s" (%#)', async (log, given, cause) => {
   const explanation = await explain(log, given);
   expect(explanation).toMatch(cause);
@@ -175,6 +204,10 @@ test.each<[string, Given]>([
   ['connect ECONNREFUSED 192.0.2.1:5432', { objects: database('shop') }],
   ['password authentication failed', secret('hunter2!')],
   ['info: can not modify /c/a (read-only file system?)\npanic: nil map', mounted({ mountPath: '/c' }, conf)],
+  ["Could not resolve placeholder 'db' in value", {}],
+  ["Module not found: Can't resolve 'lodash'", {}],
+  ['sh: 1: locale: not found\nready to accept connections\npanic: nil map', {}],
+  ['error: the server at "db" sent garbage', { container: env({ HOST: 'db' }) }],
 ])('gives no advice for "%s" that the cluster does not confirm', async (log, given) => {
   expect(await explain(log, given)).toMatch(/^Exit code `1`.*The cause is unknown/);
 });
@@ -206,4 +239,13 @@ test('collapses repeated log lines', async () => {
   const log = ['starting', ...Array.from({ length: 12 }, (_, index) => `10:00:${10 + index} retrying`)].join('\n');
   const { findings } = await diagnoseCluster(serverWith(log, {}));
   expect(findings[0]?.log).toEqual(['starting', '10:00:21 retrying (12 times)']);
+});
+
+test('names the namespace that has a missing Secret, without reading it', async () => {
+  const state = { waiting: { reason: 'CreateContainerConfigError', message: 'secret "unrelated" not found' } };
+  const pod = { spec: { containers: [{ name: 'app' }] }, status: { containerStatuses: [{ name: 'app', state }] } };
+  const server = serverWith('', { objects: { 'pods/shop/app': pod } });
+  const { findings } = await diagnoseCluster(server, { namespace: 'shop' });
+  expect(findings[0]?.explanation).toContain('A Secret of that name is in namespace `data`.');
+  expect(server.requests).not.toContain('/api/v1/namespaces/data/secrets/unrelated');
 });

@@ -5,13 +5,19 @@ import { containersOf, type ContainerView } from '../rules/containers.ts';
 import { joined, text, type Context, type Problem } from '../rules/problem.ts';
 import { commandCause, earlyExit, shellSyntax } from './command-line.ts';
 import { brokenDependency, connectionCause } from './connections.ts';
-import { environmentCause, environmentOddities, outdatedConfiguration } from './environment.ts';
+import { credentialCause } from './credentials.ts';
+import { memoryCause } from './memory.ts';
+import { originNote } from './origins.ts';
+import { environmentCause, environmentOddities, outdatedConfiguration, unsharedVariables } from './environment.ts';
 import { asGuess, firstCause, type Cause, type Failure, type Join } from './failure.ts';
 import { fileCause } from './files.ts';
 import { unmatchedSubPath } from './missing-files.ts';
 import { mountsOf } from './mounts.ts';
 import { permissionCause } from './permissions.ts';
-import { privilegeCause } from './privileges.ts';
+import { privilegeCause, restrictions } from './privileges.ts';
+import { rejectionCause } from './rejections.ts';
+import { storageCause, volumeRoot } from './storage.ts';
+import { tlsCause } from './tls.ts';
 import { symptomsOf, type Symptom } from './symptoms.ts';
 
 /** A wrong value also breaks the lookup or the file access that uses it, so the environment comes first. */
@@ -19,9 +25,14 @@ const joins: readonly Join[] = [
   permissionCause,
   environmentCause,
   commandCause,
+  storageCause,
   privilegeCause,
   fileCause,
+  memoryCause,
+  credentialCause,
+  tlsCause,
   connectionCause,
+  rejectionCause,
 ];
 
 /** Returns the log that belongs to a problem, or undefined if it is unknown. */
@@ -44,20 +55,30 @@ const exitCodeOf = ({ status }: ContainerView): number | undefined =>
 function silentCause(problem: Problem, failure: Failure, symptoms: readonly Symptom[]): Cause | undefined {
   const { view } = failure;
   if (problem.key.startsWith('crash/') && exitCodeOf(view) === 0) return earlyExit(failure);
+  const { handler } = failure;
+  const syntax = handler && shellSyntax(handler.command, `\`${handler.field}\``);
+  if (syntax !== undefined) return syntax;
+  if (symptoms.some(({ line }) => /connect|reach/i.test(line))) return brokenDependency(failure);
+  // A command that fails or waits without an error most likely does so at an address that it names. It may never use
+  // those in its variables.
+  const isMute = symptoms.every(({ line }) => problem.message.includes(line));
   const isWaiting = view.isInit && view.status.state?.running !== undefined && view.status.restartCount === 0;
-  const dependency = brokenDependency(failure);
-  return isWaiting || symptoms.some(({ line }) => /connect|reach/i.test(line)) ? dependency : asGuess(dependency);
+  const isOwnFailure = isWaiting || (isMute && (handler !== undefined || problem.explains === 'symptom'));
+  return (isOwnFailure ? brokenDependency(failure, 'command') : undefined) ?? asGuess(brokenDependency(failure));
 }
 
 const odditiesMax = 3;
 
-function odditiesOf(failure: Failure): readonly Cause[] {
+function odditiesOf(failure: Failure, symptoms: readonly Symptom[]): readonly Cause[] {
   const { command = [], args = [] } = failure.view.spec;
   return [
     ...mountsOf(failure.view).map((mount) => unmatchedSubPath(mount, failure)),
     ...environmentOddities(failure),
     command.length > 0 ? shellSyntax([...command, ...args], '`command`') : undefined,
+    unsharedVariables(failure),
     outdatedConfiguration(failure),
+    volumeRoot(symptoms, failure),
+    symptoms.every(({ description }) => description === '') ? restrictions(failure) : undefined,
   ].filter((cause) => cause !== undefined);
 }
 
@@ -74,10 +95,12 @@ function unknownCause(symptoms: readonly Symptom[], guesses: readonly Cause[], i
 
 /** Returns the confirmed cause of a failure, or else the best guess. */
 function causeOf(problem: Problem, failure: Failure, symptoms: readonly Symptom[]): Cause | undefined {
-  const steps = [
-    () => firstCause(symptoms, (symptom) => firstCause(joins, (join) => join(symptom, failure))),
-    () => silentCause(problem, failure, symptoms),
-  ];
+  const { handler } = problem;
+  const explain = (symptom: Symptom): Cause | undefined => {
+    const own = handler !== undefined && problem.message.includes(symptom.line) ? { ...failure, handler } : failure;
+    return firstCause(joins, (join) => join(symptom, own));
+  };
+  const steps = [() => firstCause(symptoms, explain), () => silentCause(problem, { ...failure, handler }, symptoms)];
   return firstCause(steps, (step) => step());
 }
 
@@ -102,13 +125,15 @@ export function explainFailure(problem: Problem, workload: Workload, context: Co
   const symptoms = symptomsOf([...(log ?? []), ...context.related.redact(workload.namespace, message).split('\n')]);
   const cause = causeOf(problem, failure, symptoms);
   if (cause === undefined || cause.isGuess === true) {
-    const guesses = [...odditiesOf(failure), ...(cause === undefined ? [] : [cause])];
+    const origin = firstCause(symptoms, (symptom) => originNote(symptom, failure));
+    const guesses = [...odditiesOf(failure, symptoms), cause, origin].filter((guess) => guess !== undefined);
     const isClaimed = log !== undefined && problem.explains === 'symptom';
     return { ...problem, reasoning: joined(problem.reasoning, unknownCause(symptoms, guesses, isClaimed)) };
   }
   return {
     ...problem,
-    severity: 'error',
+    // A Job that retries stays less severe until it fails for good.
+    severity: problem.key.startsWith('job/') ? problem.severity : 'error',
     explains: undefined,
     reasoning: joined(text(cause.details), problem.reasoning),
     command: cause.command,

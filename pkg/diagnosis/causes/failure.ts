@@ -1,7 +1,7 @@
 import type { ObjectId } from '../../history/change.ts';
 import type { Workload } from '../model/workloads.ts';
 import type { ContainerView } from '../rules/containers.ts';
-import type { Context } from '../rules/problem.ts';
+import type { Context, Handler } from '../rules/problem.ts';
 import type { Symptom } from './symptoms.ts';
 
 /** A container that does not work. */
@@ -9,6 +9,8 @@ export interface Failure {
   readonly workload: Workload;
   readonly view: ContainerView;
   readonly context: Context;
+  /** Set if the error is the output of a probe or hook, not of the container's own command. */
+  readonly handler?: Handler | undefined;
 }
 
 /** The field or object that explains a symptom. */
@@ -37,6 +39,10 @@ export function firstCause<T>(items: Iterable<T>, explain: (item: T) => Cause | 
 }
 
 export const asGuess = (cause: Cause | undefined): Cause | undefined => cause && { ...cause, isGuess: true };
+
+/** Returns the command that failed. */
+export const commandOf = ({ view: { spec }, handler }: Failure): readonly string[] =>
+  handler?.command ?? [...(spec.command ?? []), ...(spec.args ?? [])];
 
 /** Returns the UID that the pod's spec sets. If it is undefined, the image decides. */
 export const userOf = ({ spec, pod }: ContainerView): number | undefined =>

@@ -1,12 +1,12 @@
-import type { Volume } from '../../generated/types/core-v1.ts';
 import { similarName } from '../model/similar-name.ts';
 import { patchTemplateCommand } from '../rules/commands.ts';
 import { commandLine, containerPatch } from '../rules/containers.ts';
 import { codeList } from '../rules/problem.ts';
-import { effectiveUser, firstCause, userOf, type Cause, type Failure, type Join } from './failure.ts';
+import { commandOf, effectiveUser, firstCause, userOf, type Cause, type Failure, type Join } from './failure.ts';
 import {
   defaultModeOf,
   filesOf,
+  isProjection,
   mountAt,
   mountedFiles,
   pathInVolume,
@@ -20,9 +20,6 @@ import { lacksCapability } from './privileges.ts';
 import type { Symptom } from './symptoms.ts';
 
 const octal = (mode: number): string => `0${mode.toString(8).padStart(3, '0')}`;
-
-const isProjection = (volume: Volume): boolean =>
-  Boolean(volume.configMap ?? volume.secret ?? volume.projected ?? volume.downwardAPI);
 
 /** Returns the mode of a file in a ConfigMap or Secret volume, and the field that sets it. */
 function modeAt(at: Mount, path: string): { readonly mode: number; readonly field: string } {
@@ -50,7 +47,9 @@ function deniedProjection(at: Mount, path: string, { kind, line }: Symptom, fail
   const isRun =
     kind === 'not-executable' ||
     /\bexec\b|\bsh: |: line \d+: /.test(line) ||
-    commandLine(view.spec).split(/[\s;]+/)[0] === path;
+    commandOf(failure)
+      .join(' ')
+      .split(/[\s;]+/)[0] === path;
   if (path !== at.root || at.mount.subPath) {
     if ((mode & 0o111) === 0 && isRun && !/can't (create|open)/.test(line))
       return {
@@ -92,6 +91,10 @@ function denied(path: string, symptom: Symptom, failure: Failure): Cause | undef
         }
       : undefined;
   const runs = `The container runs as user ${user}${userOf(view) === undefined ? '' : ' (`runAsUser`)'}`;
+  if (at === undefined && /^\/\.\w/.test(path))
+    return {
+      details: `${runs}, which has no home directory in the image, so it writes \`${path}\`. Set \`HOME\` to a writable directory.`,
+    };
   if (at === undefined)
     return {
       details: `${runs}, which has no access to \`${path}\` in the image. Run as the user that the image expects, or mount a writable volume there.`,

@@ -85,18 +85,14 @@ export function listenersOf(container: ContainerSpec, related: Related): readonl
   return port === undefined || isConfigured ? [] : [{ port, address: undefined, origin: 'its image' }];
 }
 
-const announcement =
-  /\b(?:listening|serving|running|started|bound)\b[^\n]{0,40}?(?:([\w.*]+|\[[\w:]*\])?:|\bport(?:\(s\))?:? )(\d{2,5})\b(?![:.]\d)/i;
-
 /** Returns the ports that a container's log announces. */
-export function announcedListeners({ spec, pod }: ContainerSpec, related: Related): readonly Listener[] {
-  return (related.log(pod.pod, spec.name, false) ?? []).flatMap((line) => {
-    const [, address, port] = announcement.exec(line.slice(0, 500).replace(/\d\d:\d\d:\d\d/g, '')) ?? [];
-    // Many servers print a URL with `localhost`, whatever address they listen on.
-    return port === undefined
-      ? []
-      : [{ port: Number(port), address: address === 'localhost' ? undefined : address, origin: 'its log' }];
-  });
+export const announcedListeners = ({ spec, pod }: ContainerSpec, related: Related): readonly Listener[] =>
+  related.announcements(pod.pod, spec.name).map((one) => ({ ...one, origin: 'its log' }));
+
+/** Returns a container's ports for the explanation of a failure, which justifies reading its log. */
+export function observedListeners(container: ContainerSpec, related: Related): readonly Listener[] {
+  const announced = announcedListeners(container, related);
+  return announced.length > 0 ? announced : listenersOf(container, related);
 }
 
 /** Reports whether a port appears in a container's command, variables or ConfigMaps, or in ones that are unknown. */

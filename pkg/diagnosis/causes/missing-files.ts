@@ -2,7 +2,7 @@ import { similarName } from '../model/similar-name.ts';
 import { patchTemplateCommand } from '../rules/commands.ts';
 import { commandLine, containerPatch } from '../rules/containers.ts';
 import { codeList } from '../rules/problem.ts';
-import type { Cause, Failure } from './failure.ts';
+import { commandOf, type Cause, type Failure } from './failure.ts';
 import {
   filesOf,
   isWithin,
@@ -116,6 +116,8 @@ function missingKey(path: string, at: Mount, failure: Failure): Cause | undefine
   const names = filesOf(at.volume, namespace, related)?.map((file) => file.path);
   const wanted = pathInVolume(at, path);
   if (names === undefined || wanted === '' || names.some((name) => isWithin(name, wanted))) return undefined;
+  if (wanted.includes('*'))
+    return { details: `No key of ${volumeName(at.volume)} matches \`${wanted}\`. It has ${nameList(names)}.` };
   for (const source of sourcesOf(at.volume)) {
     const data = related.data(namespace, source);
     if (data === 'missing')
@@ -134,18 +136,37 @@ function missingKey(path: string, at: Mount, failure: Failure): Cause | undefine
   };
 }
 
+function unprovidedFile(path: string, failure: Failure): Cause {
+  const { view } = failure;
+  const absent = `\`${path}\` is not in image \`${view.spec.image}\`, and no volume is mounted there.`;
+  const unused = view.pod.pod.spec?.volumes?.find(
+    ({ name }) =>
+      ![...(view.pod.pod.spec?.containers ?? []), ...(view.pod.pod.spec?.initContainers ?? [])].some((one) =>
+        one.volumeMounts?.some((mount) => mount.name === name),
+      ),
+  );
+  if (unused !== undefined) return { details: `${absent} No container mounts ${volumeName(unused)}.` };
+  // The kernel reports the same error for an executable whose interpreter or C library is missing.
+  const [program, option, script = ''] = commandOf(failure);
+  if (![program, option, script.split(/[\s;]/)[0]].includes(path)) return { details: absent, isGuess: true };
+  const { image = '' } = view.spec;
+  const remark = /:(?!latest$)[^/]+$/.test(image) ? '' : ' The image has no fixed tag, so it may have changed.';
+  return { details: `Image \`${image}\` lacks \`${path}\`, or the interpreter that it needs.${remark}` };
+}
+
 /** Explains why a path does not exist. */
 export function missingFile(path: string, failure: Failure): Cause | undefined {
   const at = mountAt(failure.view, path);
   const found = (at && unmatchedSubPath(at, failure)) ?? misplacedFile(path, failure);
-  if (found !== undefined || at === undefined) return found;
+  if (found !== undefined) return found;
+  if (at === undefined) return unprovidedFile(path, failure);
   if (sourcesOf(at.volume).length > 0) return missingKey(path, at, failure);
   const { containers = [], initContainers = [] } = failure.view.pod.pod.spec ?? {};
   const isShared = [...containers, ...initContainers].some(
     (one) => one !== failure.view.spec && one.volumeMounts?.some(({ name }) => name === at.volume.name),
   );
   return {
-    details: `\`${path}\` is not on ${volumeName(at.volume)}, whose mount at \`${at.root}\` hides the image's files there. Mount it elsewhere, or fill it in an init container.`,
+    details: `\`${path}\` is not on ${volumeName(at.volume)}, which ${at.volume.emptyDir ? 'starts empty and ' : ''}hides the image's files at \`${at.root}\`.`,
     isGuess: isShared,
   };
 }

@@ -1,6 +1,5 @@
-import type { KeyToPath, Volume, VolumeMount } from '../../generated/types/core-v1.ts';
+import type { Container, KeyToPath, Pod, Volume, VolumeMount } from '../../generated/types/core-v1.ts';
 import type { DataEntry, DataReference, Related } from '../model/related.ts';
-import type { ContainerView } from '../rules/containers.ts';
 
 export interface Mount {
   readonly mount: VolumeMount;
@@ -10,7 +9,10 @@ export interface Mount {
 }
 
 /** The part of a container that determines its files and variables. */
-export type ContainerSpec = Pick<ContainerView, 'spec' | 'pod'>;
+export interface ContainerSpec {
+  readonly spec: Container;
+  readonly pod: { readonly pod: Pod };
+}
 
 export function mountsOf({ spec, pod }: ContainerSpec): readonly Mount[] {
   return (spec.volumeMounts ?? []).flatMap((mount) => {
@@ -19,13 +21,16 @@ export function mountsOf({ spec, pod }: ContainerSpec): readonly Mount[] {
   });
 }
 
-export const isWithin = (path: string, directory: string): boolean => `${path}/`.startsWith(`${directory}/`);
+/** In most images, `/var/run` is a link to `/run`. */
+const resolved = (path: string): string => `${path}/`.replace(/^\/var\/run\//, '/run/');
+
+export const isWithin = (path: string, directory: string): boolean => resolved(path).startsWith(resolved(directory));
 
 /** Returns the innermost mount that contains a path. */
 export const mountAt = (container: ContainerSpec, path: string): Mount | undefined =>
   mountsOf(container)
     .filter(({ root }) => isWithin(path, root))
-    .sort((a, b) => b.root.length - a.root.length)[0];
+    .sort((a, b) => resolved(b.root).length - resolved(a.root).length)[0];
 
 export interface VolumeSource extends DataReference {
   readonly items?: readonly KeyToPath[] | undefined;
@@ -51,6 +56,10 @@ export function volumeName(volume: Volume): string {
   const claim = volume.persistentVolumeClaim && `PersistentVolumeClaim \`${volume.persistentVolumeClaim.claimName}\``;
   return `volume \`${volume.name}\` (${sourcesOf(volume).map(referenceName).join(', ') || (claim ?? type)})`;
 }
+
+/** Reports whether the kubelet writes a volume's files, which makes it read-only. */
+export const isProjection = (volume: Volume): boolean =>
+  Boolean(volume.configMap ?? volume.secret ?? volume.projected ?? volume.downwardAPI);
 
 export const defaultModeOf = ({ configMap, secret, projected }: Volume): number =>
   (configMap ?? secret ?? projected)?.defaultMode ?? 0o644;
@@ -80,7 +89,7 @@ export function filesOf(volume: Volume, namespace: string, related: Related): re
 
 /** Returns a container's path relative to the volume that is mounted there. */
 export const pathInVolume = ({ mount, root }: Mount, path: string): string =>
-  [mount.subPath, path.slice(root.length + 1)].filter(Boolean).join('/');
+  [mount.subPath, resolved(path).slice(resolved(root).length, -1)].filter(Boolean).join('/');
 
 export interface MountedFile extends VolumeFile {
   /** The path in the container. */

@@ -97,6 +97,8 @@ function nearMiss(binding: RoleBinding, request: Request, failure: Failure): Cau
 }
 
 function deniedRequest(line: string, failure: Failure): Cause | undefined {
+  if (line.includes('attempting to grant RBAC'))
+    return { details: 'Its ServiceAccount can grant only permissions that it has. Add those that the error lists.' };
   const request = requestOf(line, failure);
   if (request === undefined) return undefined;
   const { related } = failure.context;

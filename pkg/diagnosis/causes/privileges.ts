@@ -1,7 +1,7 @@
 import { patchTemplateCommand } from '../rules/commands.ts';
 import { containerPatch, type ContainerView } from '../rules/containers.ts';
 import { codeList } from '../rules/problem.ts';
-import { effectiveUser, userOf, type Join } from './failure.ts';
+import { effectiveUser, userOf, type Cause, type Failure, type Join } from './failure.ts';
 
 /** The capabilities that containerd and Docker grant by default, of those that the table below uses. */
 const defaults = 'CHOWN DAC_OVERRIDE FOWNER KILL MKNOD NET_BIND_SERVICE NET_RAW SETGID SETUID SYS_CHROOT'.split(' ');
@@ -33,12 +33,35 @@ export function lacksCapability({ spec }: ContainerView, capability: string): bo
   return !privileged && !lists(capabilities?.add) && (lists(capabilities?.drop) || !defaults.includes(capability));
 }
 
+function refusedRoot(view: ContainerView): Cause {
+  if (userOf(view) === 0) return { details: 'It refuses to run as root, but has `runAsUser: 0`. Use its own UID.' };
+  const skipped = view.spec.command?.length
+    ? " `command` replaces the image's entrypoint, which may be what switches the user. In that case, use `args`."
+    : '';
+  return { details: `It refuses to run as root, and the pod sets no \`runAsUser\`.${skipped}` };
+}
+
+/** Explains an executable that cannot get the privileges of its setuid bit or its file capabilities. */
+function blockedExecutable(line: string, { spec }: ContainerView): Cause | undefined {
+  const { allowPrivilegeEscalation, capabilities } = spec.securityContext ?? {};
+  if (/no new privileges|effective uid is not 0/.test(line) && allowPrivilegeEscalation === false)
+    return { details: '`allowPrivilegeEscalation: false` disables setuid programs such as `sudo`.' };
+  const path = /\bexec:? (\/[\w./-]+): operation not permitted/i.exec(line)?.[1];
+  if (path === undefined || !capabilities?.drop?.length) return undefined;
+  return {
+    details: `The kernel does not start \`${path}\`, because the file has a capability that \`capabilities.drop\` removes. Add it back. For a server, it is usually \`NET_BIND_SERVICE\`.`,
+  };
+}
+
 /** Joins a forbidden operation with the container's capabilities and user. */
 export const privilegeCause: Join = ({ kind, line, paths }, { view, workload }) => {
   if (kind === 'no-user' && userOf(view))
     return {
       details: `\`runAsUser: ${userOf(view)}\` has no entry in the image's \`/etc/passwd\`. Use a UID that the image defines.`,
     };
+  if (kind === 'as-root') return refusedRoot(view);
+  const blocked = kind === 'not-permitted' ? blockedExecutable(line, view) : undefined;
+  if (blocked !== undefined) return blocked;
   if (kind !== 'not-permitted' && (kind !== 'denied' || paths.some((path) => path.startsWith('/')))) return undefined;
   const [, needed] = operations.find(([pattern]) => pattern.test(line)) ?? [];
   const user = effectiveUser(view);
@@ -72,3 +95,15 @@ export const privilegeCause: Join = ({ kind, line, paths }, { view, workload }) 
     suggestion: patchTemplateCommand(workload, containerPatch(view, { securityContext })),
   };
 };
+
+/** Lists the settings that can make a program fail which works with the defaults. */
+export function restrictions({ view }: Failure): Cause | undefined {
+  const { readOnlyRootFilesystem, capabilities, seccompProfile } = view.spec.securityContext ?? {};
+  const profile = (seccompProfile ?? view.pod.pod.spec?.securityContext?.seccompProfile)?.localhostProfile;
+  const settings = [
+    readOnlyRootFilesystem === true && 'readOnlyRootFilesystem',
+    Boolean(capabilities?.drop?.length) && 'capabilities.drop',
+    profile !== undefined && `localhostProfile: ${profile}`,
+  ].filter((one) => one !== false);
+  return settings.length === 0 ? undefined : { details: `Its security context has ${codeList(settings)}.` };
+}

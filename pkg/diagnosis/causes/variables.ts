@@ -1,5 +1,6 @@
 import type { EnvVar } from '../../generated/types/core-v1.ts';
-import { flawOf, type DataEntry, type DataReference, type Related } from '../model/related.ts';
+import { entryOf, type DataEntry, type DataReference, type Flaw, type Related } from '../model/related.ts';
+import type { Cause } from './failure.ts';
 import { referenceName, type ContainerSpec } from './mounts.ts';
 
 /** An environment variable. Its text is undefined if it is unknown or comes from a Secret. */
@@ -34,7 +35,10 @@ export function expanded(text: string, variables: readonly Variable[]): string {
 }
 
 function variableOf({ name, value = '', valueFrom }: EnvVar, earlier: readonly Variable[], read: Reader): Variable {
-  if (valueFrom === undefined) return { name, text: expanded(value, earlier), flaw: flawOf(value) };
+  if (valueFrom === undefined) {
+    const text = expanded(value, earlier);
+    return text.includes('$_') ? { name, text, flaw: entryOf(value).flaw } : { name, ...entryOf(text) };
+  }
   const unknown = { name, text: undefined, flaw: undefined };
   const { secretKeyRef, configMapKeyRef } = valueFrom;
   const reference = secretKeyRef ?? configMapKeyRef;
@@ -73,3 +77,14 @@ export const effectiveVariables = ({ variables }: Environment): readonly Variabl
 /** Names a variable with the origin of its value. */
 export const variableName = ({ name, source, key }: Variable): string =>
   `variable \`${name}\`${source === undefined ? '' : ` (key \`${key}\` of ${referenceName(source)})`}`;
+
+export const flaws: Readonly<Record<Flaw, string>> = {
+  empty: 'is empty.',
+  newline: 'ends with a newline. Create it with `printf` or `echo -n`, or use `|-` in YAML.',
+  whitespace: 'starts or ends with a space.',
+  quoted: 'includes its quotation marks.',
+  base64: 'is still base64 after decoding. Encode it once in `data`, or not at all in `stringData`.',
+};
+
+export const flawed = (variable: Variable): Cause | undefined =>
+  variable.flaw && { details: `The value of ${variableName(variable)} ${flaws[variable.flaw]}` };

@@ -1,7 +1,8 @@
 const shownMax = 10;
 
 /** Lines that differ only in their timestamps count as equal. */
-const withoutTime = (line: string): string => line.replace(/(\d{4}[-/]\d\d[-/]\d\d[T ])?\d\d:\d\d:\d\d([.,]\d+)?/g, '');
+const withoutTime = (line: string): string =>
+  line.replace(/(\d{4}[-/]\d\d[-/]\d\d[T ])?\d\d(:\d\d){2,3}([.,]\d+)?/g, '');
 
 /** Returns the last distinct lines of a log, each at the place of its last occurrence and with its count. */
 export function condenseLog(lines: readonly string[]): readonly string[] {

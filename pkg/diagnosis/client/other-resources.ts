@@ -5,7 +5,8 @@ import { isGatewayApi } from '../rules/gateways.ts';
 const builtInGroup =
   /^[^.]*$|^(admissionregistration|apiextensions|apiregistration|authentication|authorization|certificates|coordination|discovery|events|(flowcontrol|internal)\.apiserver|networking|node|rbac\.authorization|resource|scheduling|storage|storagemigration|((custom|external)\.)?metrics)\.k8s\.io$/;
 
-const checkedBuiltIns = /^(apiservices|(validating|mutating)webhookconfigurations)$/;
+const checkedBuiltIns =
+  /^(apiservices|(validating|mutating)webhookconfigurations|customresourcedefinitions|certificatesigningrequests|servicecidrs|storageversionmigrations)$/;
 
 /** Reports whether a resource is checked in addition to those that the dashboard watches. */
 export const isOtherResource = ({ group, plural }: Resource): boolean =>
@@ -18,13 +19,13 @@ export function trimmed(object: ApiObject): ApiObject {
     spec?: Record<string, unknown> | null;
     status?: unknown;
   };
-  const { suspend, suspended, paused, replicas } = spec ?? {};
+  const { suspend, suspended, paused, replicas, running, runStrategy } = spec ?? {};
   const { 'kubectl.kubernetes.io/last-applied-configuration': _, ...annotations } = metadata.annotations ?? {};
   const kept = {
     apiVersion,
     kind,
     metadata: { ...metadata, annotations },
-    spec: { suspend, suspended, paused, replicas },
+    spec: { suspend, suspended, paused, replicas, running, runStrategy },
     status,
   };
   return kept;

@@ -21,7 +21,7 @@ const batchSize = 20;
 const otherBytesMax = 256 * 2 ** 20;
 
 const json = 'application/json, */*';
-const metadataOnly = 'application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1, application/json';
+const metadataOnly = 'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1, application/json';
 
 /** Limits the number of concurrent requests. */
 export async function inBatches<T, R>(items: readonly T[], read: (item: T) => Promise<R>): Promise<readonly R[]> {
@@ -42,6 +42,8 @@ export interface ClusterSnapshot {
   /** True if the pods of other namespaces were not read. */
   readonly isPartial: boolean;
 }
+
+type Log = readonly string[] | undefined;
 
 type Entry = readonly [ObjectId, ApiObject];
 
@@ -105,16 +107,20 @@ export class ClusterReader {
   }
 
   /** Returns the last lines of a container's log, or undefined if it is unavailable. */
-  async logTail(
-    namespace: string,
-    pod: string,
-    container: string,
-    previous: boolean,
-  ): Promise<readonly string[] | undefined> {
-    const query = new URLSearchParams({ container, previous: String(previous), tailLines: '50', limitBytes: '131072' });
-    const path = `${collectionPath(pods, namespace)}/${encodeURIComponent(pod)}/log?${query}`;
+  logTail(namespace: string, pod: string, container: string, previous: boolean): Promise<Log> {
+    return this.#log(namespace, pod, { container, previous: String(previous), tailLines: '100', limitBytes: '131072' });
+  }
+
+  /** Returns the start of a container's log, where servers announce their ports. */
+  logHead(namespace: string, pod: string, container: string): Promise<Log> {
+    return this.#log(namespace, pod, { container, limitBytes: '32768' });
+  }
+
+  async #log(namespace: string, pod: string, query: Record<string, string>): Promise<Log> {
+    const path = `${collectionPath(pods, namespace)}/${encodeURIComponent(pod)}/log?${new URLSearchParams(query)}`;
     const log = await this.#get(path, objectTimeoutMs).catch(() => undefined);
-    if (log === undefined) return undefined;
+    // The kubelet responds with this text if the container was removed since its status was read.
+    if (log === undefined || log.startsWith('unable to retrieve container logs')) return undefined;
     return stripVTControlCharacters(log)
       .split(/\r?\n/)
       .filter((line) => line !== '');
@@ -123,8 +129,7 @@ export class ClusterReader {
   async object<T>(resource: Resource, namespace: string, name: string): Promise<(T & ApiObject) | 'missing'> {
     const path = objectPath(resource, { namespace, name });
     try {
-      return JSON.parse(await this.#get(path, objectTimeoutMs, resource.metadataOnly ? metadataOnly : json)) as T &
-        ApiObject;
+      return JSON.parse(await this.#get(path, objectTimeoutMs)) as T & ApiObject;
     } catch (err) {
       if (hasCode(err, 'notFound')) return 'missing';
       throw err;
@@ -168,7 +173,7 @@ export class ClusterReader {
         ...(token && { continue: token }),
       });
       if (isOther && this.#otherBytes > otherBytesMax) throw new RangeError(`too many objects to list ${plural}`);
-      const body = await this.#get(`${path}?${query}`, listTimeoutMs);
+      const body = await this.#get(`${path}?${query}`, listTimeoutMs, resource.metadataOnly ? metadataOnly : json);
       if (isOther) this.#otherBytes += body.length;
       const { items, metadata } = parseList(body, path);
       for (const item of items ?? []) {

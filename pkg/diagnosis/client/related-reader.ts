@@ -3,8 +3,18 @@ import type { JsonObject } from '../../base/json.ts';
 import type { ApiObject, Resource } from '../../client/resource.ts';
 import { configMaps, secrets } from '../../client/resources.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
-import { resourceName } from '../../history/change.ts';
-import { flawOf, relatedIn, type Data, type DataEntry, type DataReference, type Related } from '../model/related.ts';
+import { partsOf, resourceName } from '../../history/change.ts';
+import { announcementsIn, type Announcement } from '../model/announcements.ts';
+import {
+  entryOf,
+  relatedIn,
+  type Data,
+  type DataEntry,
+  type DataReference,
+  type FoundObject,
+  type ObjectName,
+  type Related,
+} from '../model/related.ts';
 import { inBatches, type ClusterReader, type ClusterSnapshot } from './read-cluster.ts';
 
 /** These limits keep a broken cluster from being flooded with requests, and its answers from filling the memory. */
@@ -87,12 +97,19 @@ export class RelatedReader implements Related {
     });
   }
 
-  hasSecret(namespace: string, name: string): boolean | undefined {
-    const resource = { ...secrets, metadataOnly: true };
-    return this.#send(
-      `has ${namespace}/${name}`,
-      async () => (await this.#reader.object(resource, namespace, name)) !== 'missing',
-    );
+  find(kind: DataReference['kind'], { namespace, name }: Partial<ObjectName>): readonly FoundObject[] | undefined {
+    return this.#send(`find ${kind}/${namespace}/${name}`, async () => {
+      const resource = { ...(kind === 'Secret' ? secrets : configMaps), metadataOnly: true };
+      const entries = await this.#reader.list(resource, namespace, name && `metadata.name=${name}`);
+      return entries
+        .map(([id, { metadata }]) => ({ ...partsOf(id), labels: metadata.labels ?? {} }))
+        .filter((one) => one.name === (name ?? one.name));
+    });
+  }
+
+  announcements({ metadata: { namespace = '', name = '' } }: Pod, container: string): readonly Announcement[] {
+    const read = async () => announcementsIn((await this.#reader.logHead(namespace, name, container)) ?? []);
+    return this.#send(`ports ${namespace}/${name}/${container}`, read) ?? [];
   }
 
   log(pod: Pod, container: string, previous: boolean): readonly string[] | undefined {
@@ -146,12 +163,12 @@ export class RelatedReader implements Related {
   #dataOf({ data, binaryData, type, metadata }: DataObject, isSecret: boolean, namespace: string): Data {
     const entries = Object.entries(data ?? {}).map(([key, stored]) => {
       this.#dataBytes += stored.length;
-      if (!isSecret) return [key, { text: stored, flaw: flawOf(stored) }] as const;
+      if (!isSecret) return [key, entryOf(stored)] as const;
       const value = Buffer.from(stored, 'base64').toString();
       const known = this.#secretValues.get(namespace) ?? new Set();
       this.#secretValues.set(namespace, known);
       for (const form of formsOf(value)) known.add(form);
-      return [key, { text: undefined, flaw: flawOf(value) }] as const;
+      return [key, { ...entryOf(value), text: undefined }] as const;
     });
     const binary = Object.keys(binaryData ?? {}).map((key) => [key, { text: undefined, flaw: undefined }] as const);
     const times = (metadata.managedFields ?? []).map(({ time }) => Date.parse(time ?? '') || 0);

@@ -27,10 +27,10 @@ const stringOf = (value: unknown): string => (typeof value === 'string' ? value 
 
 /** Kubernetes does not declare the polarity of a condition, so it is inferred from the words of its type. */
 const badIfTrue =
-  /(?<!No|Not)(Degraded|Fail(ed|ing|ure)|Stalled|Errors?|Errored|Conflict(ed)?|Invalid|Pressure|Unavailable|Unhealthy|Denied|Not(Ready|Available|Found))$/;
+  /^Invalid|^NonStructural|(?<!No|Not)(Degraded|Fail(ed|ing|ure)|Stalled|Errors?|Errored|Conflict(ed)?|Invalid|Pressure|Unavailable|Unhealthy|Denied|Deadlock|Dangling|Problem|Not(Ready|Available|Found))$/;
 const badIfFalse =
-  /(Ready|Available|Accepted|Programmed|ResolvedRefs|Resolved|Synced|Healthy|Established|Reconciled|Succeeded|Success(ful)?|Valid|Admitted|Installed|Deployed|PodScheduled|^Initialized)$/;
-const failureReason = /(?<!No|Not|Without)(Fail|Error|Invalid|DeadlineExceeded|NotFound)/;
+  /(Ready|(?<!Update|Updates|Upgrade|Version)Available|Accepted|Programmed|ResolvedRefs|Resolved|Synced|Healthy|Established|Reconciled|Succeeded|Success(ful)?|Valid|Admitted|Installed|Deployed|PodScheduled|^Initialized)$/;
+const failureReason = /(?<!No|Not|Without)(Fail|Error|Invalid|Aborted|DeadlineExceeded|NotFound)/;
 
 function healthOf(type: string, status: string, reason: string): ConditionHealth {
   const bad = badIfTrue.test(type) ? 'True' : badIfFalse.test(type) || failureReason.test(reason) ? 'False' : undefined;

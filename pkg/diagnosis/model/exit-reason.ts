@@ -5,7 +5,7 @@ import type { Text } from './language.ts';
 const codes: Readonly<Record<number, Text>> = {
   0: { en: 'completed successfully', ko: '정상 종료' },
   1: { en: 'application error', ko: '애플리케이션 오류' },
-  2: { en: 'invalid arguments or usage', ko: '잘못된 인수나 사용법' },
+  2: { en: 'application error, often invalid usage', ko: '애플리케이션 오류, 흔히 잘못된 사용법' },
   126: { en: 'command is not executable', ko: '실행할 수 없는 명령' },
   127: { en: 'command not found in the image', ko: '이미지에 없는 명령' },
   128: { en: 'command could not be started', ko: '명령을 시작할 수 없음' },

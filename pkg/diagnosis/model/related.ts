@@ -3,6 +3,7 @@ import type { Pod } from '../../generated/types/core-v1.ts';
 import { resourceName } from '../../history/change.ts';
 import type { ClusterState } from '../../history/cluster-state.ts';
 import { watchedResources } from '../../history/watched-resources.ts';
+import type { Announcement } from './announcements.ts';
 
 const resource = (group: string, plural: string, kind: string, namespaced: boolean): Resource => ({
   group,
@@ -25,6 +26,7 @@ export const relatedResources = {
   roleBindings: resource('rbac.authorization.k8s.io', 'rolebindings', 'RoleBinding', true),
   clusterRoles: resource('rbac.authorization.k8s.io', 'clusterroles', 'ClusterRole', false),
   clusterRoleBindings: resource('rbac.authorization.k8s.io', 'clusterrolebindings', 'ClusterRoleBinding', false),
+  apiServices: resource('apiregistration.k8s.io', 'apiservices', 'APIService', false),
   gateways: resource('gateway.networking.k8s.io', 'gateways', 'Gateway', true),
   gatewayClasses: resource('gateway.networking.k8s.io', 'gatewayclasses', 'GatewayClass', false),
 } as const;
@@ -34,6 +36,15 @@ export interface DataReference {
   readonly name: string;
 }
 
+export interface ObjectName {
+  readonly namespace: string;
+  readonly name: string;
+}
+
+export interface FoundObject extends ObjectName {
+  readonly labels: Readonly<Record<string, string>>;
+}
+
 /** A property of a value that is usually an accident. */
 export type Flaw = 'empty' | 'newline' | 'whitespace' | 'quoted' | 'base64';
 
@@ -41,6 +52,8 @@ export interface DataEntry {
   /** Always undefined for a Secret, so that no rule can print its value. */
   readonly text: string | undefined;
   readonly flaw: Flaw | undefined;
+  /** Equal values have equal hashes. It is undefined if the value is unknown, and must never be printed. */
+  readonly hash?: number;
 }
 
 /** What the rules know of a ConfigMap or Secret. */
@@ -63,8 +76,10 @@ export interface Related {
   /** Without a namespace, it lists the objects of all namespaces. */
   list<T>(resource: Resource, namespace?: string): readonly (T & ApiObject)[] | undefined;
   data(namespace: string, reference: DataReference): Data | 'missing' | undefined;
-  /** Reads only the Secret's metadata. */
-  hasSecret(namespace: string, name: string): boolean | undefined;
+  /** Lists the ConfigMaps or Secrets of one namespace, or those with one name in all namespaces. It reads no values. */
+  find(kind: DataReference['kind'], filter: Partial<ObjectName>): readonly FoundObject[] | undefined;
+  /** Returns the ports that a container's log announces. Unlike `log`, it needs no Secrets for redaction. */
+  announcements(pod: Pod, container: string): readonly Announcement[];
   log(pod: Pod, container: string, previous: boolean): readonly string[] | undefined;
   /** Hides the known values of a namespace's Secrets in a text that a container wrote. */
   redact(namespace: string, text: string): string;
@@ -90,7 +105,8 @@ export function relatedIn(cluster: ClusterState, unlisted: ReadonlySet<string>, 
           )
         : undefined,
     data: () => undefined,
-    hasSecret: () => undefined,
+    find: () => undefined,
+    announcements: () => [],
     log: () => undefined,
     redact: (_, text) => text,
   };
@@ -101,11 +117,20 @@ function isEncodedText(value: string): boolean {
   return /^[ -~]+\n?$/.test(atob(value));
 }
 
-export function flawOf(value: string): Flaw | undefined {
+function flawOf(value: string): Flaw | undefined {
   if (value === '') return 'empty';
   if (value.trim().includes('\n')) return undefined;
   if (/[\r\n]$/.test(value)) return 'newline';
   if (value !== value.trim()) return 'whitespace';
   if (/^(["']).*\1$/.test(value)) return 'quoted';
   return isEncodedText(value) ? 'base64' : undefined;
+}
+
+/** Longer values are files, which no rule compares. */
+const hashedCharsMax = 1000;
+
+export function entryOf(value: string): DataEntry {
+  let hash = value.length;
+  for (const character of value.slice(0, hashedCharsMax)) hash = Math.imul(hash ^ character.charCodeAt(0), 0x1000193);
+  return { text: value, flaw: flawOf(value), hash };
 }

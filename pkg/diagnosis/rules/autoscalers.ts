@@ -1,6 +1,9 @@
 import type { HorizontalPodAutoscaler } from '../../generated/types/autoscaling-v2.ts';
 import type { Text } from '../model/language.ts';
 import { objectsOf } from '../model/model.ts';
+import { conditionsOf } from '../model/conditions.ts';
+import { relatedResources } from '../model/related.ts';
+import { similarName } from '../model/similar-name.ts';
 import { describeCommand } from './commands.ts';
 import { hasLasted, summary, text, timeOf, type Context, type Problem } from './problem.ts';
 
@@ -24,11 +27,34 @@ function missingRequest({ metadata, spec }: HorizontalPodAutoscaler, { workloads
   return undefined;
 }
 
-const checkTarget = text('Check `scaleTargetRef`.', '`scaleTargetRef` 값을 확인하세요.');
-const checkMetrics = text(
-  'Check that metrics-server, or the adapter for this metric, is running.',
-  'metrics-server나 이 메트릭의 어댑터가 실행 중인지 확인하세요.',
-);
+function missingTarget({ metadata, spec }: HorizontalPodAutoscaler, { workloads }: Context): Text {
+  const { apiVersion = '', kind, name = '' } = spec?.scaleTargetRef ?? {};
+  const neighbors = workloads.filter(({ namespace }) => namespace === metadata.namespace);
+  const similar = similarName(
+    name,
+    neighbors.map((one) => one.name),
+  );
+  const meant = neighbors.find((one) => one.name === name) ?? neighbors.find((one) => one.name === similar);
+  return text(
+    `\`scaleTargetRef\` names ${kind} \`${name}\` of \`${apiVersion}\`.${meant ? ` The namespace has ${meant.kind} \`${meant.name}\` of \`${meant.object?.apiVersion}\`.` : ''}`,
+  );
+}
+
+/** Checks that the API for an autoscaler's metrics is registered and available. */
+function missingApi(reason: string, { related }: Context): Text {
+  const group = `${/External/.test(reason) ? 'external.' : /Pods|Object/.test(reason) ? 'custom.' : ''}metrics.k8s.io`;
+  const apis = related
+    .list(relatedResources.apiServices)
+    ?.filter(({ metadata }) => metadata.name?.replace(/^\w+\./, '') === group);
+  const provider = group.startsWith('metrics') ? 'metrics-server' : 'a metrics adapter';
+  if (apis?.length === 0) return text(`No APIService serves \`${group}\`. Install ${provider}.`);
+  const down = apis?.find((api) => conditionsOf(api)[0]?.health === 'failing');
+  return text(
+    down === undefined
+      ? "The cause is unknown. The controller's message names the metric."
+      : `APIService \`${down.metadata.name}\` is not available. Check ${provider}.`,
+  );
+}
 
 /** Finds HorizontalPodAutoscalers that cannot read their target or their metrics. */
 export function autoscalerProblems(context: Context): readonly Problem[] {
@@ -40,7 +66,7 @@ export function autoscalerProblems(context: Context): readonly Problem[] {
       if (condition === undefined) return [];
       const { type, reason = '', message = '', lastTransitionTime } = condition;
       const since = timeOf(lastTransitionTime);
-      const cause = type === 'AbleToScale' ? checkTarget : missingRequest(autoscaler, context);
+      const cause = type === 'AbleToScale' ? missingTarget(autoscaler, context) : missingRequest(autoscaler, context);
       // The metrics of new pods take a while to appear.
       if (cause === undefined && !hasLasted(context, since, context.graceMs)) return [];
       const { name } = autoscaler.metadata;
@@ -53,7 +79,7 @@ export function autoscalerProblems(context: Context): readonly Problem[] {
           `HorizontalPodAutoscaler ${name} cannot scale`,
           `${name} HorizontalPodAutoscaler가 스케일링할 수 없습니다`,
         ),
-        reasoning: cause ?? checkMetrics,
+        reasoning: cause ?? missingApi(reason, context),
         nextStep: describeCommand(id),
         message,
         since,

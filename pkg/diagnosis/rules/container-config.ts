@@ -2,6 +2,7 @@ import { checkDns1123Subdomain } from '../../api/names.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { sourcesOf } from '../causes/mounts.ts';
 import { eventsAbout } from '../model/events-about.ts';
+import { lookalike } from './lookalike.ts';
 import { similarName } from '../model/similar-name.ts';
 import type { Workload } from '../model/workloads.ts';
 import { describeCommand, listCommand, patchTemplateCommand } from './commands.ts';
@@ -120,6 +121,7 @@ function missingReference(
       `${namespace} 네임스페이스에 ${name} ${korean}이 없습니다`,
     ),
     reasoning: joined(
+      lookalike(missing, namespace, context.related),
       text(
         `Create it, or correct the name. A pod cannot use a ${kind} from another namespace.`,
         `새로 만들거나 이름을 고치세요. 파드는 다른 네임스페이스의 ${korean}을 쓸 수 없습니다.`,

@@ -13,7 +13,7 @@ import {
   unexpectedExit,
   type ContainerView,
 } from './containers.ts';
-import { restartingProbe } from './probes.ts';
+import { mayBeKilledBy, restartingProbe } from './probes.ts';
 import {
   joined,
   podFields,
@@ -32,8 +32,12 @@ const batchMsMin = 10_000;
 
 const failedToStart = ({ reason }: Exit): boolean => reason === 'StartError' || reason === 'ContainerCannotRun';
 
-function adviceFor({ spec }: ContainerView, { exitCode }: Exit): Text | undefined {
-  if (exitCode === 0)
+function adviceFor({ spec }: ContainerView, exit: Exit): Text | undefined {
+  const probe = spec.livenessProbe ?? spec.startupProbe;
+  // Without events, the status alone does not show that the kubelet stopped the container.
+  if (probe !== undefined && mayBeKilledBy(probe, exit))
+    return text('A failing liveness or startup probe would also end it like this, but no event confirms that.');
+  if (exit.exitCode === 0)
     return joined(
       commandLine(spec) === '' &&
         text(
@@ -95,6 +99,7 @@ function postStartFailure(workload: Workload, view: ContainerView, { cluster }: 
       availabilityNote(workload, pod),
     ),
     explains: 'mechanism',
+    handler: { field: 'postStart', command: spec.lifecycle.postStart.exec?.command ?? [] },
     container: spec.name,
     command: rollbackCommand(workload, pod),
     nextStep: describeCommand(pod.id),

@@ -8,25 +8,75 @@ import { describeCommand } from './commands.ts';
 import { gatewayCause, orphanedRoute } from './gateways.ts';
 import { hasLasted, joined, summary, text, timeOf, type Context, type Problem } from './problem.ts';
 
-/** The built-in resources have their own rules. */
-const builtIn = new Set(watchedResources.map(resourceName));
+/** These built-in resources can have conditions that no rule of their own explains. */
+const extensible = /^(nodes|services|persistentvolumeclaims|poddisruptionbudgets\.policy)$/;
 
-const intendedReason = /Suspend|Paused|Hibernat|Stopped|ScaledTo|ScaledDown|Disabled|NoTraffic|Standby|Completed/;
-const progressReason = /Progress|Pending|Creating|Provisioning|Reconciling|Updating|Upgrading|Initializing|Waiting/;
+const builtIn = new Set(watchedResources.map(resourceName).filter((name) => !extensible.test(name)));
+
+/** Only these types mean the same in every API. The polarity of the others is a guess. */
+const knownTypes =
+  /^(Ready|Available|Accepted|Programmed|ResolvedRefs|Synced|Healthy|Established|NamesAccepted|Succeeded|Degraded|Failed|Stalled|Conflicted|NotReady)$/;
+
+const intendedReason =
+  /Suspend|Paused|Hibernat|Stopped|ScaledTo|ScaledDown|Disabled|NoTraffic|Standby|Completed|KubectlDeny/;
+const progressReason =
+  /Progress|Pending|Creating|Provisioning|Reconciling|Updating|Upgrading|Initializing|Waiting|DependencyNotReady/;
 
 /** A controller sets these at once and for good, so there is nothing to wait for. */
 const finalTypes = /^(Accepted|ResolvedRefs|Conflicted|PartiallyInvalid|Stalled)$/;
 
+type Fields = Readonly<Record<string, unknown>>;
+
+const fieldsOf = (object: ApiObject, part: 'spec' | 'status'): Fields =>
+  (object as unknown as Readonly<Record<string, Fields | null>>)[part] ?? {};
+
+/** Returns the field with which many resources summarize their status, such as `phase`, and its value. */
+const phaseOf = (object: ApiObject): readonly [string, string] | undefined =>
+  Object.entries(fieldsOf(object, 'status')).find(
+    (entry): entry is [string, string] =>
+      /^(phase|state|status|printableStatus)$/.test(entry[0]) && typeof entry[1] === 'string',
+  );
+
 function isIntended(object: ApiObject, { reason }: NestedCondition): boolean {
-  const { suspend, suspended, paused, replicas } = (object as { spec?: Record<string, unknown> | null }).spec ?? {};
-  return suspend === true || suspended === true || paused === true || replicas === 0 || intendedReason.test(reason);
+  const { suspend, suspended, paused, replicas, running, runStrategy } = fieldsOf(object, 'spec');
+  const isStopped = replicas === 0 || running === false || runStrategy === 'Halted';
+  return (
+    isStopped || [suspend, suspended, paused].includes(true) || intendedReason.test(`${reason} ${phaseOf(object)?.[1]}`)
+  );
+}
+
+/** Reports a resource that has no failing condition, but whose phase says that it failed. */
+function phaseProblem(id: ObjectId, object: ApiObject): Problem | undefined {
+  const [field, value = ''] = phaseOf(object) ?? [];
+  const { message, error } = fieldsOf(object, 'status');
+  const details = [message, error, (error as Fields | undefined)?.['message']].find((one) => typeof one === 'string');
+  if (!/^(fail(ed|ure)|error(ed)?|degraded|invalid)$/i.test(value)) return undefined;
+  return {
+    key: `condition/${id}`,
+    workload: id,
+    evidence: [id],
+    ...summary(value, `${object.kind} ${object.metadata.name} has the ${field} ${value}`),
+    // Without a message, the phase may describe something that the resource only reports on.
+    ...(!details && { severity: 'warning' }),
+    reasoning: text(details ? "Its controller's message has the details." : 'The cause is unknown.'),
+    nextStep: describeCommand(id),
+    message: details ?? '',
+    since: undefined,
+  };
 }
 
 function severityOf(object: ApiObject, condition: NestedCondition, all: readonly NestedCondition[]): Severity {
   if (isIntended(object, condition)) return 'note';
-  const isReady = all.some(({ scope, type, status }) => scope === '' && type === 'Ready' && status === 'True');
+  const isReady = all.some(
+    ({ scope, type, status }) => scope === '' && /^(Ready|Available)$/.test(type) && status === 'True',
+  );
+  const isKnown = all.some(
+    ({ type, reason, health }) => health === 'failing' && (knownTypes.test(type) || /Fail|Error/.test(type + reason)),
+  );
   const isInProgress = progressReason.test(condition.reason) && !/Fail|Error|Exceeded/.test(condition.reason);
-  return condition.health === 'unknown' || condition.isStale || isReady || isInProgress ? 'warning' : 'error';
+  return condition.health === 'unknown' || condition.isStale || isReady || isInProgress || !isKnown
+    ? 'warning'
+    : 'error';
 }
 
 const conditionText = ({ type, status, scope }: NestedCondition): string =>
@@ -34,9 +84,17 @@ const conditionText = ({ type, status, scope }: NestedCondition): string =>
 
 const shownMax = 5;
 
+/** Some controllers append to their conditions, so that only the latest one of each type is current. */
+function currentConditions(object: ApiObject): readonly NestedCondition[] {
+  const all = conditionsOf(object);
+  const isLater = (a: NestedCondition, b: NestedCondition): boolean =>
+    a.path === b.path && a.type === b.type && (a.lastTransitionTime ?? '') > (b.lastTransitionTime ?? '');
+  return all.filter((one) => !all.some((other) => isLater(other, one)));
+}
+
 function conditionProblem(id: ObjectId, object: ApiObject, context: Context): Problem | undefined {
   const { kind, metadata } = object;
-  const all = conditionsOf(object);
+  const all = currentConditions(object);
   // The default conditions of a CRD have the epoch as their time.
   const sinceOf = ({ lastTransitionTime }: NestedCondition): number =>
     Math.max(timeOf(lastTransitionTime) ?? 0, timeOf(metadata.creationTimestamp) ?? 0);
@@ -70,10 +128,14 @@ function conditionProblem(id: ObjectId, object: ApiObject, context: Context): Pr
 }
 
 /** The general rule for all other resources: reports a failing condition at any depth of an object's status. */
-export function conditionProblems(context: Context): readonly Problem[] {
+export function conditionProblems(context: Context, known: readonly Problem[]): readonly Problem[] {
+  const explained = new Set(known.flatMap(({ evidence }) => evidence));
   return [...context.cluster.resources]
     .filter((resource) => !builtIn.has(resource))
     .flatMap((resource) => objectsOf<ApiObject>(context.cluster, resource))
-    .filter(([, { metadata }]) => metadata.deletionTimestamp === undefined)
-    .flatMap(([id, object]) => conditionProblem(id, object, context) ?? orphanedRoute(id, object, context) ?? []);
+    .filter(([id, { metadata }]) => metadata.deletionTimestamp === undefined && !explained.has(id))
+    .flatMap(
+      ([id, object]) =>
+        conditionProblem(id, object, context) ?? phaseProblem(id, object) ?? orphanedRoute(id, object, context) ?? [],
+    );
 }

@@ -191,9 +191,10 @@ function admissionFailure(message: string, { namespace }: Workload): Cause {
         operands: ['validatingwebhookconfigurations,mutatingwebhookconfigurations'],
       }),
     };
+  const policy = /(ValidatingAdmissionPolicy|admission webhook) ['"]([\w.-]+)['"]/.exec(message)?.slice(1).join(' ');
   return {
     cause,
-    ...summary(reason, 'the API server rejects the pods', 'API 서버가 파드를 거부합니다'),
+    ...summary(reason, `${policy ?? 'the API server'} rejects the pods`, 'API 서버가 파드를 거부합니다'),
     reasoning: text("The API server's message has the cause.", '원인은 API 서버의 메시지에 있습니다.'),
   };
 }

@@ -46,6 +46,7 @@ export function gatewayCause(object: ApiObject, { reason }: NestedCondition, { r
 /** Finds a route whose Gateway does not exist. No controller writes conditions for it. */
 export function orphanedRoute(id: ObjectId, object: ApiObject, { related }: Context): Problem | undefined {
   const { kind, metadata } = object;
+  if (!kind.endsWith('Route')) return undefined;
   const parent = specOf(object).parentRefs?.find(
     ({ kind: parentKind = 'Gateway', name, namespace = metadata.namespace ?? '' }) =>
       parentKind === 'Gateway' && related.get(relatedResources.gateways, namespace, name) === 'missing',

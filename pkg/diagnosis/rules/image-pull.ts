@@ -3,6 +3,7 @@ import type { Text } from '../model/language.ts';
 import { describeCommand, listCommand, rollsOut } from './commands.ts';
 import { activeContainers, statusReason } from './containers.ts';
 import { kubectlCommand, withPlaceholders } from './kubectl-command.ts';
+import { lookalike } from './lookalike.ts';
 import { codeList, joined, podFields, summary, target, text, type WorkloadRule } from './problem.ts';
 import { availabilityNote, rollbackCommand } from './rollback.ts';
 
@@ -128,6 +129,22 @@ function typoHint(image: string): Text | undefined {
   );
 }
 
+/** The mistakes that templates make in an image reference. */
+const malformations: readonly (readonly [RegExp, string])[] = [
+  [/^\/|\/\//, 'It has an empty registry or path segment.'],
+  [/:$|:@/, 'Its tag is empty.'],
+  [/[${}<>%]/, 'It contains a placeholder that was not replaced.'],
+  [/\s/, 'It contains whitespace.'],
+  [/:[^/:@]*\+/, 'A tag cannot contain `+`.'],
+];
+
+function malformedPart(image: string): Text | undefined {
+  const found = /^https?:/.test(image)
+    ? 'It must not have a scheme.'
+    : malformations.find(([pattern]) => pattern.test(image))?.[1];
+  return found === undefined ? undefined : text(found);
+}
+
 /** Finds a container whose image cannot be pulled. */
 export const imagePull: WorkloadRule = (workload, { cluster, related }) => {
   const view = activeContainers(workload).find(({ status }) => waitingReasons.has(status.state?.waiting?.reason ?? ''));
@@ -151,6 +168,7 @@ export const imagePull: WorkloadRule = (workload, { cluster, related }) => {
   const mistyped = names.find(
     (_, index) => typeof stored[index] === 'object' && !stored[index].type?.startsWith('kubernetes.io/docker'),
   );
+  const absent = names.find((_, index) => stored[index] === 'missing');
   const setImage = kubectlCommand({ verb: 'set image', operands: [target(workload)], namespace });
   return {
     key: `image/${workload.id}`,
@@ -168,9 +186,10 @@ export const imagePull: WorkloadRule = (workload, { cluster, related }) => {
           `The kubelet cannot find an image pull Secret: ${secrets}.`,
           `kubelet이 이미지 풀 시크릿을 찾지 못합니다: ${secrets}.`,
         ),
+      absent !== undefined && lookalike({ kind: 'Secret', name: absent }, namespace, related),
       mistyped !== undefined &&
         text(`The kubelet ignores Secret \`${mistyped}\`, because its type is not \`kubernetes.io/dockerconfigjson\`.`),
-      typoHint(image) ?? advice,
+      typoHint(image) ?? (reason === 'InvalidImageName' ? malformedPart(image) : undefined) ?? advice,
       availabilityNote(workload, pod),
     ),
     command: rollbackCommand(workload, pod),

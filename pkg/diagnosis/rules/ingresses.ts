@@ -1,10 +1,21 @@
 import type { ApiObject } from '../../client/resource.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
-import type { Ingress, IngressServiceBackend } from '../../generated/types/networking-v1.ts';
+import type { Ingress, IngressClass, IngressServiceBackend } from '../../generated/types/networking-v1.ts';
 import { objectsOf } from '../model/model.ts';
 import { describeCommand, listCommand } from './commands.ts';
 import { kubectlCommand, withPlaceholders } from './kubectl-command.ts';
-import { codeList, hasLasted, summary, text, timeOf, type Context, type Explanation, type Problem } from './problem.ts';
+import { lookalike } from './lookalike.ts';
+import {
+  codeList,
+  hasLasted,
+  joined,
+  summary,
+  text,
+  timeOf,
+  type Context,
+  type Explanation,
+  type Problem,
+} from './problem.ts';
 
 type Finding = Explanation & Pick<Problem, 'nextStep'>;
 
@@ -73,14 +84,17 @@ function missingCertificate({ metadata, spec }: Ingress, context: Context): Find
   const isIssued = Object.keys(annotations).some((key) => /^cert-manager\.io\/|tls-acme$/.test(key));
   if (isIssued && !hasLasted(context, timeOf(creationTimestamp), context.graceMs)) return undefined;
   const secret = spec?.tls?.find(
-    ({ secretName }) => secretName && context.related.hasSecret(namespace, secretName) === false,
+    ({ secretName }) => secretName && context.related.find('Secret', { namespace, name: secretName })?.length === 0,
   )?.secretName;
   if (secret === undefined) return undefined;
   const create = kubectlCommand({ verb: 'create secret tls', operands: [secret], namespace });
   return {
     ...summary('SecretNotFound', `Ingress ${name} uses the TLS Secret ${secret}, which does not exist`),
-    reasoning: text(
-      `Clients do not get its certificate. ${isIssued ? 'cert-manager has not issued it.' : `The Secret must be in namespace \`${namespace}\`.`}`,
+    reasoning: joined(
+      text(
+        `Clients do not get its certificate. ${isIssued ? 'cert-manager has not issued it.' : `The Secret must be in namespace \`${namespace}\`.`}`,
+      ),
+      lookalike({ kind: 'Secret', name: secret }, namespace, context.related),
     ),
     suggestion: isIssued ? undefined : withPlaceholders(create, ['--cert=', '--key='], 'PATH'),
     nextStep: listCommand('secrets', namespace),
@@ -88,6 +102,27 @@ function missingCertificate({ metadata, spec }: Ingress, context: Context): Find
 }
 
 const classResource = 'ingressclasses.networking.k8s.io';
+
+const protection = /^nginx\.ingress\.kubernetes\.io\/(auth-|denylist-source-range)/;
+
+/** Finds what makes Coxswain's controller respond with 503. It reports that in one event, which expires. */
+function unsupportedFeature(ingress: Ingress, { cluster }: Context): Finding | undefined {
+  const { name, namespace, annotations = {} } = ingress.metadata;
+  const own = cluster.get(`${classResource}//${ingress.spec?.ingressClassName}`) as IngressClass | undefined;
+  if (own?.spec?.controller !== 'coxswain.io/ingress-controller') return undefined;
+  const annotation = Object.keys(annotations).find((key) => protection.test(key));
+  const alias = backendsOf(ingress).find(
+    ([, backend]) => (cluster.get(`services/${namespace}/${backend.name}`) as Service | undefined)?.spec?.externalName,
+  )?.[1].name;
+  if (annotation === undefined && alias === undefined) return undefined;
+  return {
+    ...summary(annotation ? 'UnsupportedAnnotation' : 'UnsupportedBackend', `Ingress ${name} responds with 503`),
+    reasoning: text(
+      `Coxswain's ingress controller does not support ${annotation ? `\`${annotation}\`` : `the ExternalName Service \`${alias}\` as a backend`}.`,
+    ),
+    nextStep: describeCommand(`ingresses.networking.k8s.io/${namespace}/${name}`),
+  };
+}
 
 /** Explains why an Ingress has no address. An address proves that a controller serves it, whatever its class. */
 function unserved({ metadata, spec, status }: Ingress, context: Context): Finding | undefined {
@@ -130,7 +165,11 @@ export function ingressProblems(context: Context): readonly Problem[] {
   return objectsOf<Ingress>(context.cluster, 'ingresses.networking.k8s.io').flatMap(([id, ingress]) => {
     const backends = context.unlisted.has('services') ? [] : backendsOf(ingress);
     const [broken] = backends.flatMap(([pointer, backend]) => brokenBackend(ingress, pointer, backend, context) ?? []);
-    const finding = broken ?? missingCertificate(ingress, context) ?? unserved(ingress, context);
+    const finding =
+      broken ??
+      unsupportedFeature(ingress, context) ??
+      missingCertificate(ingress, context) ??
+      unserved(ingress, context);
     const since = timeOf(ingress.metadata.creationTimestamp);
     return finding === undefined
       ? []

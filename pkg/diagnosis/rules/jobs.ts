@@ -215,6 +215,8 @@ export const failedPod: WorkloadRule = (workload, context) => {
           "Compare the pod's requests and limits with the resource in the message.",
           '메시지에 나온 리소스를 파드의 요청 및 제한과 비교하세요.',
         ),
+      reason === 'SysctlForbidden' &&
+        text("The kubelet allows only safe sysctls. Remove it, or add it to the kubelet's `allowedUnsafeSysctls`."),
       isBare
         ? text('A failed pod is not restarted.', '실패한 파드는 재시작되지 않습니다.')
         : text('Its controller creates a replacement.', '컨트롤러가 대체 파드를 만듭니다.'),

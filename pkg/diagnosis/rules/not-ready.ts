@@ -16,8 +16,9 @@ import {
   type PodOfWorkload,
   type WorkloadRule,
 } from './problem.ts';
+import { readinessSeconds } from './probes.ts';
 import { availabilityNote, rollbackCommand } from './rollback.ts';
-import { standby } from './standby.ts';
+import { slowStart, standby } from './standby.ts';
 
 interface Blocker extends Explanation {
   /** The running container that the pod waits for. */
@@ -29,7 +30,7 @@ interface Blocker extends Explanation {
 function startupSeconds({ startupProbe, readinessProbe }: Container): number {
   const { initialDelaySeconds = 0, periodSeconds = 10, failureThreshold = 3 } = startupProbe ?? {};
   const startup = startupProbe === undefined ? 0 : initialDelaySeconds + periodSeconds * failureThreshold;
-  return Math.max(startup, readinessProbe?.initialDelaySeconds ?? 0);
+  return Math.max(startup, readinessSeconds(readinessProbe ?? {}));
 }
 
 function isOverdue(pod: PodOfWorkload, context: Context): boolean {
@@ -99,6 +100,8 @@ function blockingContainer(containers: readonly ContainerView[]): Blocker | unde
         `${name.en} has not started`,
         `${name.ko} 시작을 기다립니다`,
       ),
+      // A large image takes minutes to pull. The rules for failures have found nothing.
+      ...(view.pod.state !== 'failing' && { severity: 'warning' }),
       reasoning: text(
         "The pod's events show whether it waits for an image, a volume or the network.",
         '이미지, 볼륨, 네트워크 중 무엇을 기다리는지는 파드의 이벤트에 있습니다.',
@@ -214,6 +217,7 @@ export const notReady: WorkloadRule = (workload: Workload, context) => {
     ...podFields(pod, workload),
     ...blocker,
     reasoning: joined(blocker.reasoning, availabilityNote(workload, pod)),
+    ...(blocker.reason === 'NotReady' && blocker.explains && slowStart(workload, pod, context)),
     ...(blocker.reason === 'NotReady' && blocker.explains && standby(workload, pod, context)),
     // The pod may only be slow.
     suggestion: rollbackCommand(workload, pod),

@@ -1,15 +1,9 @@
 import { quantityOfInteger, quantityToNumber } from '../../api/quantity.ts';
+import { heapOf } from '../causes/memory.ts';
 import { mountsOf } from '../causes/mounts.ts';
 import type { Workload } from '../model/workloads.ts';
 import { describeCommand, setResourcesCommand } from './commands.ts';
-import {
-  activeContainers,
-  commandLine,
-  containerName,
-  statusReason,
-  unexpectedExit,
-  type ContainerView,
-} from './containers.ts';
+import { activeContainers, containerName, statusReason, unexpectedExit, type ContainerView } from './containers.ts';
 import { joined, podFields, summary, text, type Problem, type WorkloadRule } from './problem.ts';
 import { availabilityNote, rollbackCommand } from './rollback.ts';
 
@@ -45,18 +39,14 @@ function tinyLimit(workload: Workload): Problem | undefined {
   return undefined;
 }
 
-const heapOption = /(?:-Xm[xs]|--max[-_]old[-_]space[-_]size=)(\d+)([kmg]?)/i;
-
 /** Returns the settings that explain why a limit is too low. */
 function memoryUsers(view: ContainerView, limitBytes: number): readonly string[] {
   const { spec, pod } = view;
-  const [option, amount, unit] =
-    heapOption.exec([commandLine(spec), ...(spec.env ?? []).map(({ value }) => value)].join(' ')) ?? [];
-  const heapBytes = Number(amount) * 1024 ** ('kmg'.indexOf((unit || 'm').toLowerCase()) + 1);
+  const heap = heapOf(view);
   const inMemory = mountsOf(view).find(({ volume }) => volume.emptyDir?.medium === 'Memory');
   const defaulted = pod.pod.metadata.annotations?.['kubernetes.io/limit-ranger']?.split(';');
   return [
-    heapBytes >= limitBytes && `\`${option}\` allows a heap that alone reaches the limit.`,
+    heap !== undefined && heap.bytes >= limitBytes && `\`${heap.option}\` allows a heap that alone reaches the limit.`,
     inMemory !== undefined &&
       `The files in volume \`${inMemory.volume.name}\` count as memory, because it has \`medium: Memory\`.`,
     defaulted?.some((part) => part.includes('memory') && part.endsWith(`limit for container ${spec.name}`)) === true &&

@@ -1,5 +1,5 @@
-import type { Probe } from '../../generated/types/core-v1.ts';
-import { announcedListeners, isLoopback, listenersOf, servingContainers, type Listener } from '../causes/listeners.ts';
+import type { ContainerStateTerminated, Probe } from '../../generated/types/core-v1.ts';
+import { isLoopback, listenersOf, observedListeners, servingContainers, type Listener } from '../causes/listeners.ts';
 import { eventsAbout, lastSeen } from '../model/events-about.ts';
 import type { Text } from '../model/language.ts';
 import type { Workload } from '../model/workloads.ts';
@@ -26,8 +26,9 @@ import {
   type Problem,
   type WorkloadRule,
 } from './problem.ts';
+import { isStillStarting, rejectedRequest } from './probe-responses.ts';
 import { availabilityNote, rollbackCommand } from './rollback.ts';
-import { standby } from './standby.ts';
+import { slowStart, standby } from './standby.ts';
 
 const kinds = {
   startup: { en: 'Startup', ko: '스타트업' },
@@ -52,8 +53,7 @@ const otherContainer = 'another container';
 
 function podListeners(view: ContainerView, { related }: Context): readonly Listener[] {
   const { pod } = view;
-  const announced = announcedListeners(view, related);
-  const own = announced.length > 0 ? announced : listenersOf(view, related);
+  const own = observedListeners(view, related);
   const others = servingContainers(pod.pod).filter((spec) => spec !== view.spec);
   return own.length === 0
     ? []
@@ -77,7 +77,7 @@ function failedProbe(view: ContainerView, kind: Kind, context: Context): FailedP
   const [latest] = events;
   if (latest === undefined || failures < (probe.failureThreshold ?? 3)) return undefined;
   const message = latest.message?.trim() ?? '';
-  const listeners = message.includes('connection refused') ? podListeners(view, context) : [];
+  const listeners = message.includes('connection refused') && !probe.exec ? podListeners(view, context) : [];
   return { kind, view, probe, message, at: timeOf(lastSeen(latest)) ?? 0, listeners };
 }
 
@@ -87,6 +87,9 @@ const secondsToFail = ({ initialDelaySeconds = 0, periodSeconds = 10, failureThr
 
 /** Exit codes after SIGTERM or SIGKILL. Many servers exit with 0 on SIGTERM. */
 const killedCodes: readonly number[] = [0, 137, 143];
+
+export const mayBeKilledBy = (probe: Probe, exit: ContainerStateTerminated): boolean =>
+  killedCodes.includes(exit.exitCode) && (runTimeMs(exit) ?? 0) >= Math.max(1, secondsToFail(probe) - 1) * 1000;
 
 /** Returns the startup or liveness probe because of which the kubelet restarts a container. */
 export function restartingProbe(view: ContainerView, context: Context): FailedProbe | undefined {
@@ -122,12 +125,18 @@ function probedListeners({ probe, view, listeners }: FailedProbe): readonly List
 function hasWrongPort(failed: FailedProbe): boolean {
   const port = portOf(failed.probe);
   const { spec, pod } = failed.view;
+  if (rejectionOf(failed) !== undefined) return false;
   if (failed.listeners.length > 0) return probedListeners(failed).length === 0;
   if (typeof port === 'string') return !spec.ports?.some(({ name }) => name === port);
   if (port === undefined || !isRefused(failed) || (spec.ports ?? []).length === 0) return false;
   return !(pod.pod.spec?.containers ?? []).some(
     (one) => one.ports?.some(({ containerPort }) => containerPort === port) || mentionsPort(one, port),
   );
+}
+
+/** Returns the start-up time that a readiness probe allows. A raised `failureThreshold` shows that intent, too. */
+export function readinessSeconds({ initialDelaySeconds = 0, periodSeconds = 10, failureThreshold = 3 }: Probe): number {
+  return initialDelaySeconds + (failureThreshold > 3 ? periodSeconds * failureThreshold : 0);
 }
 
 function readinessFailure(view: ContainerView, context: Context): FailedProbe | undefined {
@@ -137,7 +146,7 @@ function readinessFailure(view: ContainerView, context: Context): FailedProbe | 
   if (failed === undefined) return undefined;
   // Readiness probes normally fail while an application starts.
   const since = Math.max(readinessChangedAt(pod) ?? 0, timeOf(status.state.running.startedAt) ?? 0);
-  const isOverdue = hasLasted(context, since, (failed.probe.initialDelaySeconds ?? 0) * 1000);
+  const isOverdue = hasLasted(context, since, context.graceMs === 0 ? 0 : readinessSeconds(failed.probe) * 1000);
   return isOverdue || hasWrongPort(failed) || /statuscode: 40[0-5]/.test(failed.message) ? failed : undefined;
 }
 
@@ -175,6 +184,9 @@ function wrongAddress(failed: FailedProbe): Text | undefined {
   );
 }
 
+const rejectionOf = ({ probe, message, view }: FailedProbe): Text | undefined =>
+  rejectedRequest(probe, message, view.spec);
+
 function adviceFor(failed: FailedProbe): Text | undefined {
   const { kind, probe, view, message, listeners } = failed;
   const address = wrongAddress(failed);
@@ -190,15 +202,14 @@ function adviceFor(failed: FailedProbe): Text | undefined {
     return declared === ''
       ? undefined
       : text(`The container declares port ${declared}.`, `컨테이너가 선언한 포트: ${declared}.`);
-  if (/statuscode: 40[0-5]/.test(message))
-    return text('Use a path that returns 200 without authentication.', '인증 없이 200을 반환하는 경로를 쓰세요.');
-  if (/HTTP response to HTTPS client|malformed HTTP response/.test(message))
+  const rejection = rejectionOf(failed);
+  if (rejection !== undefined) return rejection;
+  if (kind === 'liveness' && isStillStarting(message))
     return text(
-      "Set the probe's `scheme` to the protocol of that port.",
-      '프로브의 `scheme` 값을 해당 포트의 프로토콜에 맞추세요.',
+      'The application is still starting when the kubelet kills it. Add a `startupProbe`, or let this probe accept that state.',
     );
-  if (!isRefused(failed)) return undefined;
-  if (kind === 'readiness') return text("Nothing listens on that port of the pod's IP.");
+  if (!isRefused(failed) || probe.exec !== undefined) return undefined;
+  if (kind === 'readiness') return text("Nothing listens on that port of the pod's IP yet.");
   const seconds = secondsToFail(probe) + (probe.periodSeconds ?? 10);
   const remedy =
     kind === 'startup'
@@ -214,9 +225,9 @@ function adviceFor(failed: FailedProbe): Text | undefined {
 function patchFor(failed: FailedProbe): object | undefined {
   const { kind, probe, view } = failed;
   const { httpGet, tcpSocket, grpc } = probe;
-  if (wrongAddress(failed) !== undefined) return undefined;
+  if (wrongAddress(failed) ?? rejectionOf(failed)) return undefined;
   if (!hasWrongPort(failed)) {
-    if (kind === 'readiness' || !isRefused(failed)) return undefined;
+    if (kind === 'readiness' || !isRefused(failed) || probe.exec !== undefined) return undefined;
     return containerPatch(view, {
       startupProbe: { httpGet, tcpSocket, grpc, periodSeconds: 5, failureThreshold: 120 },
     });
@@ -237,6 +248,7 @@ function problemOf(workload: Workload, failed: FailedProbe, context: Context): P
   const patchCommand = patch && patchTemplateCommand(workload, patch);
   // A log may have announced only the first of several ports so far.
   const isCertain = hasWrongPort(failed) && failed.listeners[0]?.origin !== 'its log';
+  const isMistake = hasWrongPort(failed) || (wrongAddress(failed) ?? rejectionOf(failed)) !== undefined;
   const previous = kind !== 'readiness' && status.state?.running !== undefined && status.restartCount > 0;
   return {
     key: `probe/${workload.id}`,
@@ -254,12 +266,14 @@ function problemOf(workload: Workload, failed: FailedProbe, context: Context): P
       availabilityNote(workload, pod),
     ),
     explains:
-      isCertain || wrongAddress(failed)
+      isCertain || wrongAddress(failed) || (kind === 'liveness' && isStillStarting(message))
         ? undefined
         : probe.exec && !/timed? ?out/.test(message)
           ? 'symptom'
           : 'mechanism',
+    ...(kind === 'readiness' && !isMistake && slowStart(workload, pod, context)),
     ...(kind === 'readiness' && standby(workload, pod, context)),
+    handler: probe.exec && { field: `${kind}Probe`, command: probe.exec.command ?? [] },
     container: spec.name,
     previousLog: previous,
     command: (isCertain ? patchCommand : undefined) ?? rollbackCommand(workload, pod),

@@ -8,6 +8,13 @@ import type { Severity } from '../model/severity.ts';
 import type { Workload } from '../model/workloads.ts';
 import { crashingSince } from './failing-since.ts';
 
+/** The command of a probe or lifecycle hook. */
+export interface Handler {
+  /** Such as `readinessProbe`. */
+  readonly field: string;
+  readonly command: readonly string[];
+}
+
 /** One root cause, regardless of how many pods it affects. Commands are built by `kubectlCommand`. */
 export interface Problem {
   /** Identifies the cause and the affected object. It is stable for as long as the problem lasts. */
@@ -25,6 +32,8 @@ export interface Problem {
    * `mechanism`, such as a probe that fails.
    */
   readonly explains?: 'symptom' | 'mechanism' | undefined;
+  /** The probe or hook whose output is in `message`. */
+  readonly handler?: Handler | undefined;
   /** The Kubernetes term for the problem, such as CrashLoopBackOff. */
   readonly reason: string;
   readonly severity: Severity;

@@ -2,7 +2,7 @@ import { matchesLabels, requirementsOfMap, type Labels } from '../../api/selecto
 import type { StatefulSet } from '../../generated/types/apps-v1.ts';
 import type { EndpointSlice } from '../../generated/types/discovery-v1.ts';
 import { objectsOf, servicesFor, type ServiceView } from '../model/model.ts';
-import type { Related } from '../model/related.ts';
+import { relatedResources, type Related } from '../model/related.ts';
 import { sameItems } from '../model/reuse.ts';
 import type { Workload } from '../model/workloads.ts';
 import { describeCommand, listCommand } from './commands.ts';
@@ -55,7 +55,19 @@ function intendedWorkload({ service }: ServiceView, { workloads, services }: Nei
   return candidates.filter((workload) => score(workload) > 0).sort((a, b) => score(b) - score(a))[0];
 }
 
-function unmatchedSelector(view: ServiceView, neighbors: Neighbors): Problem {
+/** Reports whether a Service with endpoints has the same selector, except for the value of one of several labels. */
+function isForOtherRole({ service }: ServiceView, { services, workloads }: Neighbors): boolean {
+  const own = Object.entries(service.spec?.selector ?? {});
+  const differsInOne = (other: Labels = {}): boolean =>
+    own.every(([key]) => Object.hasOwn(other, key)) && own.filter(([key, value]) => other[key] !== value).length === 1;
+  return (
+    own.length > 1 &&
+    workloads.every((workload) => workload.kind === 'Job' || servicesFor(workload, services).length > 0) &&
+    services.some((one) => one.addresses.length > 0 && differsInOne(one.service.spec?.selector))
+  );
+}
+
+function unmatchedSelector(view: ServiceView, neighbors: Neighbors, related: Related): Problem {
   const { name = '', namespace } = view.service.metadata;
   const selector = view.service.spec?.selector ?? {};
   const workload = intendedWorkload(view, neighbors);
@@ -72,7 +84,20 @@ function unmatchedSelector(view: ServiceView, neighbors: Neighbors): Problem {
     `It selects \`${pairs(selector)}\` in its own namespace.`,
     `같은 네임스페이스에서 \`${pairs(selector)}\` 레이블을 찾습니다.`,
   );
-  if (workload === undefined) return { ...common, severity: 'warning', reasoning: selects };
+  // Operators create Services for roles that no pod may have at the moment, such as read replicas.
+  if (view.service.metadata.ownerReferences !== undefined || isForOtherRole(view, neighbors))
+    return { ...common, severity: 'note', reasoning: selects };
+  if (workload === undefined) {
+    const requirements = requirementsOfMap(selector);
+    const other = related
+      .list(relatedResources.pods)
+      ?.find(({ metadata }) => matchesLabels(requirements, metadata.labels));
+    const elsewhere =
+      other && text(`Namespace \`${other.metadata.namespace}\` has such pods, but a Service cannot select them.`);
+    // Monitoring charts create headless Services for components that may not run as pods.
+    const severity = view.service.spec?.clusterIP === 'None' && other === undefined ? 'note' : 'warning';
+    return { ...common, severity, reasoning: joined(selects, elsewhere) };
+  }
   const shared = Object.entries(workload.labels).filter(([key]) => Object.hasOwn(selector, key));
   const labels = pairs(shared.length > 0 ? Object.fromEntries(shared) : workload.labels);
   const command = kubectlCommand({ verb: 'set selector service', operands: [name, labels], namespace });
@@ -123,7 +148,7 @@ function selectorProblem(view: ServiceView, neighbors: Neighbors, related: Relat
   const matches = neighbors.workloads.some(({ pods }) =>
     pods.some(({ pod }) => matchesLabels(selector, pod.metadata.labels)),
   );
-  return matches ? undefined : unmatchedSelector(view, neighbors);
+  return matches ? undefined : unmatchedSelector(view, neighbors, related);
 }
 
 const cache = new WeakMap<
@@ -211,9 +236,13 @@ function pendingLoadBalancer(view: ServiceView, context: Context): Problem | und
       `Service ${metadata.name} has no external IP`,
       `${metadata.name} 서비스에 외부 IP가 없습니다`,
     ),
-    reasoning: text(
-      'No load balancer controller has assigned one. Install one, or use the node port or `kubectl port-forward`.',
-      '로드 밸런서 컨트롤러가 IP를 할당하지 않았습니다. 컨트롤러를 설치하거나 노드 포트 또는 `kubectl port-forward`를 쓰세요.',
+    reasoning: joined(
+      spec.loadBalancerClass !== undefined &&
+        text(`Only a controller for the class \`${spec.loadBalancerClass}\` serves it.`),
+      text(
+        'No load balancer controller has assigned one. Install one, or use the node port or `kubectl port-forward`.',
+        '로드 밸런서 컨트롤러가 IP를 할당하지 않았습니다. 컨트롤러를 설치하거나 노드 포트 또는 `kubectl port-forward`를 쓰세요.',
+      ),
     ),
   };
 }
@@ -254,7 +283,8 @@ export function missingHeadlessServices(context: Context): readonly Problem[] {
         `StatefulSet ${metadata.name} uses Service ${serviceName}, which does not exist`,
         `${metadata.name} 스테이트풀셋이 참조하는 ${serviceName} 서비스가 없습니다`,
       ),
-      severity: 'warning',
+      // `serviceName` was once required, so many StatefulSets name a Service that they do not need.
+      severity: 'note',
       reasoning: text(
         'Its pods have no DNS names. Create a headless Service (`clusterIP: None`) with this name that selects them.',
         '파드에 DNS 이름이 없습니다. 이 파드를 선택하는 헤드리스 서비스(`clusterIP: None`)를 이 이름으로 만드세요.',

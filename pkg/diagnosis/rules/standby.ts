@@ -1,7 +1,8 @@
+import type { Deployment } from '../../generated/types/apps-v1.ts';
 import { servicesFor } from '../model/model.ts';
 import type { Workload } from '../model/workloads.ts';
-import { activePods } from './containers.ts';
-import { text, type Context, type PodOfWorkload, type Problem } from './problem.ts';
+import { activePods, containersOf } from './containers.ts';
+import { isRecent, text, timeOf, type Context, type PodOfWorkload, type Problem } from './problem.ts';
 
 const revisionOf = ({ pod, version }: PodOfWorkload): string =>
   pod.metadata.labels?.['controller-revision-hash'] ?? String(version);
@@ -19,4 +20,13 @@ export function standby(workload: Workload, pod: PodOfWorkload, { services }: Co
       'Exactly one replica is ready, and its Service also publishes the others. This looks like an active replica with standbys.',
     ),
   };
+}
+
+/** Lowers the severity for a pod that has not restarted, and is within the time that Kubernetes gives a rollout. */
+export function slowStart({ object }: Workload, pod: PodOfWorkload, context: Context): Partial<Problem> | undefined {
+  const seconds = (object as Deployment | undefined)?.spec?.progressDeadlineSeconds ?? 600;
+  const isNew = isRecent(context, timeOf(pod.pod.metadata.creationTimestamp), seconds * 1000);
+  return isNew && containersOf(pod).every(({ status }) => status.restartCount === 0)
+    ? { severity: 'warning' }
+    : undefined;
 }

@@ -104,6 +104,9 @@ function mismatchOf(
 const isManaged = ({ metadata }: ServiceView['service']): boolean =>
   metadata.ownerReferences !== undefined || metadata.labels?.['gateway.networking.k8s.io/gateway-name'] !== undefined;
 
+const isDeclared = ({ pod }: PodOfWorkload, port: number | string): boolean =>
+  servingContainers(pod).some(({ ports }) => ports?.some((one) => one.containerPort === port || one.name === port));
+
 function wrongPort(
   { service }: ServiceView,
   servicePort: ServicePort,
@@ -121,6 +124,14 @@ function wrongPort(
       : undefined;
   // A controller that creates a Service knows its ports, and with several ports, the known one may belong to another.
   if (!mismatch.isConfirmed && isManaged(service)) return undefined;
+  // Charts often declare a port for an optional feature, such as TLS, beside one that works.
+  const works = (other: ServicePort): boolean => other !== servicePort && mismatchOf(other, pod, related) === undefined;
+  if (isDeclared(pod, targetPort) && service.spec?.ports?.some(works))
+    return {
+      ...summary('Wrong targetPort', `Service ${name} targets port ${targetPort}, which seems unused`),
+      severity: 'note',
+      reasoning: mismatch.reasoning,
+    };
   const isCertain = mismatch.isConfirmed && service.spec?.ports?.length === 1;
   return {
     ...summary(

@@ -274,6 +274,8 @@ function heldByOldPods({ pods }: Workload, { pod, version }: PodOfWorkload, sent
   return sentence.includes('insufficient') && same(podRequests) ? 'the capacity that it needs' : undefined;
 }
 
+const placeholder = text('It has a negative priority, so it is probably a placeholder that reserves capacity.');
+
 /** Finds a pod that fits no node. */
 export const unschedulable: WorkloadRule = (workload, context) => {
   for (const pod of activePods(workload)) {
@@ -292,8 +294,12 @@ export const unschedulable: WorkloadRule = (workload, context) => {
       ...podFields(pod, workload),
       ...found,
       reasoning: joined(found.reasoning, availabilityNote(workload, pod)),
-      // Pods with a negative priority are placeholders, which reserve capacity or make an autoscaler add nodes.
-      ...((pod.pod.spec?.priority ?? 0) < 0 && direct.sentence.en.includes('insufficient') && { severity: 'note' }),
+      ...((pod.pod.spec?.priority ?? 0) < 0 &&
+        direct.sentence.en.includes('insufficient') && {
+          severity: 'note',
+          reasoning: placeholder,
+          suggestion: undefined,
+        }),
       nextStep: describeCommand(pod.id),
       message,
       since,

@@ -20,8 +20,12 @@ const covered = [
   /^HorizontalPodAutoscaler Failed(Get|Compute)/,
 ];
 
-/** Upstream's kubelet reports InvalidDiskCapacity on every start, and controllers retry after a conflict. */
-const isRoutine = ({ reason = '', message = '' }: Event): boolean =>
+/**
+ * A probe can fail now and then, upstream's kubelet reports InvalidDiskCapacity on every start, and controllers retry
+ * after a conflict.
+ */
+const isRoutine = ({ reason = '', message = '', series, count = series?.count ?? 1 }: Event): boolean =>
+  (reason === 'Unhealthy' && count < 3) ||
   reason === 'InvalidDiskCapacity' ||
   reason.startsWith('FailedToUpdateEndpoint') ||
   message.includes('the object has been modified');

@@ -510,14 +510,20 @@ export const cases: readonly Case[] = [
   healthy,
 ].flat();
 
-const list = (items: readonly Fields[]): Fields => ({ apiVersion: 'v1', kind: 'List', items });
+interface List {
+  readonly apiVersion: 'v1';
+  readonly kind: 'List';
+  readonly items: readonly Fields[];
+}
 
-/** Returns the namespaces and the objects of all cases, each as a List. */
-export function manifest(): { readonly namespaces: Fields; readonly objects: Fields } {
+const list = (items: readonly Fields[]): List => ({ apiVersion: 'v1', kind: 'List', items });
+
+/** Returns the namespaces and the objects of some cases, each as a List. */
+export function manifest(all: readonly Case[]): { readonly namespaces: List; readonly objects: List } {
   return {
-    namespaces: list(cases.map(({ name, labels }) => object('v1', 'Namespace', name, { metadata: { name, labels } }))),
+    namespaces: list(all.map(({ name, labels }) => object('v1', 'Namespace', name, { metadata: { name, labels } }))),
     objects: list(
-      cases.flatMap(({ name: namespace, objects }) =>
+      all.flatMap(({ name: namespace, objects }) =>
         objects.map((one) => ({ ...one, metadata: { ...(one['metadata'] as Fields), namespace } })),
       ),
     ),

@@ -67,3 +67,23 @@ export const withVolume = (source: Fields): Fields =>
   });
 
 export const withClaim = withVolume({ persistentVolumeClaim: { claimName: 'data' } });
+
+/** A container of an image with Debian's curl, git, PostgreSQL, Python and Redis. */
+export const tool = (script: string, fields: Fields = {}): Fields => shell(script, { image: 'tools:1', ...fields });
+
+export const env = (variables: Fields): Fields => ({
+  env: Object.entries(variables).map(([name, value]) => ({ name, value })),
+});
+
+export const mount = (mountPath: string): Fields => ({ volumeMounts: [{ name: 'data', mountPath }] });
+
+export const configMap = (data: Fields): Fields => object('v1', 'ConfigMap', 'conf', { data });
+
+/** A case that is modelled on a public source. It runs in a namespace of the same name. */
+export interface PublicCase {
+  readonly name: string;
+  readonly source: string;
+  /** The cause according to the source, or what is unusual about a healthy case. */
+  readonly cause: string;
+  readonly objects: readonly Fields[];
+}

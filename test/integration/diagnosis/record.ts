@@ -1,36 +1,54 @@
-// Records the cases of cases.ts on a real cluster, which must be disposable:
-//
-//     coxswain create diagnosis --quick --workers 1 --offline
-//     npx tsx test/integration/diagnosis/record.ts apply
-//     npx tsx test/integration/diagnosis/record.ts save     # three minutes later
+// Records a set of cases on a real cluster, which must be disposable. README.md has the commands.
 import { writeFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { SystemClock } from '../../../pkg/base/clock.ts';
-import { diagnoseCluster } from '../../../pkg/diagnosis/client/diagnose-cluster.ts';
-import { ClusterReader } from '../../../pkg/diagnosis/client/read-cluster.ts';
+import { configMaps, secrets } from '../../../pkg/client/resources.ts';
+import { ClusterReader, inBatches } from '../../../pkg/diagnosis/client/read-cluster.ts';
+import { objectsOf } from '../../../pkg/diagnosis/model/model.ts';
+import { relatedResources } from '../../../pkg/diagnosis/model/related.ts';
+import type { Pod } from '../../../pkg/generated/types/core-v1.ts';
 import { connectionFlags } from '../../../pkg/kubectl/flags/flag-sets.ts';
 import { parseFlags } from '../../../pkg/kubectl/flags/flags.ts';
 import { chooseContext, LazyTransport } from '../../../pkg/kubectl/host/connection.ts';
 import { KubeconfigFiles } from '../../../pkg/kubectl/host/kubeconfig-files.ts';
-import { applyCases } from './apply-cases.ts';
-import { recordingFile, type Recording } from './recorded-server.ts';
+import { applyCases, applySet } from './apply-cases.ts';
+import { logKey, recordingFile, type Recording } from './recorded-server.ts';
 
-async function save(): Promise<void> {
+/** The cluster's own credentials and roles stay out of a recording. */
+const isPrivate = (id: string): boolean => /^(secrets|configmaps)\/kube-|\/(system:[^/]*|kube-root-ca\.crt)$/.test(id);
+
+async function record(reader: ClusterReader): Promise<Recording> {
+  const { cluster, now } = await reader.snapshot(undefined);
+  const runs = objectsOf<Pod>(cluster, 'pods').flatMap(([, { metadata, status }]) =>
+    [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])].flatMap(({ name, restartCount }) =>
+      (restartCount > 0 ? [false, true] : [false]).map(
+        (previous) => [metadata.namespace ?? '', metadata.name ?? '', name, previous] as const,
+      ),
+    ),
+  );
+  const logs = await inBatches(runs, async (run) => [logKey(...run), await reader.logTail(...run)] as const);
+  const related = await inBatches([configMaps, secrets, ...Object.values(relatedResources)], (resource) =>
+    reader.list(resource, undefined).catch(() => []),
+  );
+  return {
+    now,
+    objects: Object.fromEntries([...related.flat().filter(([id]) => !isPrivate(id)), ...cluster]),
+    logs: Object.fromEntries(logs.flatMap(([key, lines]) => (lines === undefined ? [] : [[key, lines]]))),
+  };
+}
+
+async function save(set: string): Promise<void> {
   const context = chooseContext(new KubeconfigFiles(''), parseFlags([], connectionFlags, ''));
   const transport = new LazyTransport(() => context, new SystemClock());
   try {
-    const { cluster, now } = await new ClusterReader(transport).snapshot(undefined);
-    const { findings } = await diagnoseCluster(transport);
-    const logs = findings.flatMap(({ namespace, pod, container, log }) =>
-      log ? [[`${namespace}/${pod}/${container}`, log]] : [],
-    );
-    const recording: Recording = { now, objects: Object.fromEntries(cluster), logs: Object.fromEntries(logs) };
-    writeFileSync(recordingFile('cases'), gzipSync(JSON.stringify(recording)));
+    writeFileSync(recordingFile(set), gzipSync(JSON.stringify(await record(new ClusterReader(transport)))));
   } finally {
     transport.close();
   }
 }
 
-if (process.argv[2] === 'apply') applyCases();
-else if (process.argv[2] === 'save') void save();
-else throw new Error('usage: record.ts apply|save');
+const [action, set] = process.argv.slice(2);
+if (action === 'apply' && set === 'cases') applyCases();
+else if (action === 'apply' && set !== undefined) applySet(set);
+else if (action === 'save' && set !== undefined) void save(set);
+else throw new Error('usage: record.ts apply|save SET');

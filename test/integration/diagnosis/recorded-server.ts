@@ -13,9 +13,12 @@ export interface Recording {
   readonly now: number;
   /** By ObjectId. */
   readonly objects: Readonly<Record<string, ApiObject>>;
-  /** By NAMESPACE/POD/CONTAINER. */
+  /** By `logKey`. */
   readonly logs: Readonly<Record<string, readonly string[]>>;
 }
+
+export const logKey = (namespace: string, pod: string, container: string, previous = false): string =>
+  `${namespace}/${pod}/${container}${previous ? '/previous' : ''}`;
 
 export const readRecording = (name = 'cases'): Recording =>
   JSON.parse(gunzipSync(readFileSync(recordingFile(name))).toString('utf8')) as Recording;
@@ -54,11 +57,12 @@ export class RecordedServer implements Transport {
       /\/v\d\w*(?:\/namespaces\/([^/]+))?\/([^/]+)(?:\/([^/]+)(\/log)?)?$/.exec(pathname) ?? [];
     if (!this.#plurals.has(plural) || !this.#allows(log === undefined ? plural : 'pods/log', namespace))
       return this.#fail(403, 'Forbidden', `${plural} is forbidden`);
-    if (log !== undefined)
-      return this.#respond(
-        200,
-        this.#recording.logs[`${namespace}/${name}/${searchParams.get('container')}`]?.join('\n') ?? '',
-      );
+    if (log !== undefined) {
+      const { logs } = this.#recording;
+      const run = [namespace ?? '', name ?? '', searchParams.get('container') ?? ''] as const;
+      const lines = logs[logKey(...run, searchParams.get('previous') === 'true')] ?? logs[logKey(...run)];
+      return this.#respond(200, lines?.join('\n') ?? '');
+    }
     const all = Object.entries(this.#recording.objects).flatMap(([id, object]) =>
       pluralOf(id) === plural && (namespace === undefined || partsOf(id).namespace === namespace) ? [object] : [],
     );

@@ -1,0 +1,44 @@
+import type { Container, Probe } from '../../generated/types/core-v1.ts';
+import type { Text } from '../model/language.ts';
+import { text } from './problem.ts';
+
+const prefixSetting =
+  /^(?:--?)?([\w.-]*(?:prefix|(?:context|base|root|sub|relative)[._-]?(?:path|url|href)|external[._-]url))=(?:https?:\/\/[^/]+)?(\/[\w./-]*\w)/i;
+
+/** Explains a 404 with the probe's own path, or with a setting that moves all paths of the application. */
+function unknownPath(path: string, { command = [], args = [], env = [] }: Container): Text {
+  if (path.startsWith('//'))
+    return text('The path starts with two slashes, so the kubelet drops its first segment as a host name. Remove one.');
+  const settings = [...command, ...args, ...env.map(({ name, value = '' }) => `${name}=${value}`)];
+  const [, name, prefix = ''] = settings.map((one) => prefixSetting.exec(one)).find(Boolean) ?? [];
+  return path.startsWith(prefix)
+    ? text("The server does not know this path, at least for the pod's IP as the Host header.")
+    : text(`\`${name}\` moves the application to \`${prefix}\`, but the probe's path does not start with that.`);
+}
+
+/** Explains the response to an HTTP probe, if it shows that waiting does not help. */
+export function rejectedRequest({ httpGet }: Probe, message: string, container: Container): Text | undefined {
+  if (httpGet === undefined) return undefined;
+  if (/HTTP response to HTTPS client|malformed HTTP response/.test(message))
+    return text(
+      "Set the probe's `scheme` to the protocol of that port.",
+      '프로브의 `scheme` 값을 해당 포트의 프로토콜에 맞추세요.',
+    );
+  const url = /Get "(https:[^"]*)"/.exec(message)?.[1];
+  if (url !== undefined && httpGet.scheme !== 'HTTPS')
+    return text(`The application redirects the probe to \`${url}\`. Use a path that is not redirected.`);
+  const code = /statuscode: (40[0-5])/.exec(message)?.[1];
+  if (code === undefined) return undefined;
+  if (code === '404') return unknownPath(httpGet.path ?? '/', container);
+  // A web server also responds with 403 if its directory is empty.
+  if (code === '403') return text('The server denies access to this path.');
+  return code === '400'
+    ? text(
+        "The server rejects the request itself. It may expect `scheme: HTTPS`, or a Host header other than the pod's IP, which `httpHeaders` can set.",
+      )
+    : text('Use a path that returns 200 without authentication.', '인증 없이 200을 반환하는 경로를 쓰세요.');
+}
+
+/** Reports whether the output of a probe says that the application is still starting. */
+export const isStillStarting = (message: string): boolean =>
+  /\b(loading|starting up|still starting|initiali[sz]ing|recovering|warming up)\b/i.test(message);
