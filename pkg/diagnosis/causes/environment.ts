@@ -76,7 +76,8 @@ function unsetVariable(
     return {
       details: `The source of ${variableName(absent)} does not exist. It is \`optional\`, so the pod starts without it.`,
     };
-  if (!environment.isComplete) return undefined;
+  // A name with dots is usually a key of a configuration file.
+  if (!environment.isComplete || name.includes('.')) return undefined;
   const unset = `The pod's spec does not define \`${name}\` for this container.`;
   const assignment = new RegExp(`^(export )?${name} ?[=:]`, 'm');
   const file = defined.find(
@@ -179,7 +180,7 @@ export function environmentOddities({ view, context }: Failure): readonly Cause[
   const flaws = effectiveVariables(environment).flatMap(
     (one) =>
       literalReference(one, environment) ??
-      (one.flaw === 'newline' || one.flaw === 'whitespace' ? flawed(one) : undefined) ??
+      (one.flaw === 'newline' || one.flaw === 'whitespace' || one.flaw === 'quoted' ? flawed(one) : undefined) ??
       [],
   );
   return [...flaws, ...undefinedReferences(view, environment)];

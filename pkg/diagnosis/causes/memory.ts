@@ -25,6 +25,7 @@ export const memoryCause: Join = ({ kind, line }, { view }) => {
           details: `It ran out of memory. Runtimes derive their heap size from the limit, which is ${limit}.`,
           isGuess,
         };
+  if (isGuess) return undefined;
   const also = limit !== undefined && quantityToNumber(limit) < 2 * heap.bytes ? `, and the limit of ${limit}` : '';
-  return { details: `It filled the heap that \`${heap.option}\` allows. Raise that option${also}.`, isGuess };
+  return { details: `It filled the heap that \`${heap.option}\` allows. Raise that option${also}.` };
 };

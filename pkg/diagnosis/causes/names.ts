@@ -19,6 +19,8 @@ export function brokenResolver({ view, context, workload }: Failure, isClusterNa
     };
   if (isClusterName && (dnsPolicy === 'Default' || dnsPolicy === 'None'))
     return {
+      // `dnsConfig` may name the cluster's DNS server.
+      isGuess: dnsPolicy === 'None' && pod.spec?.dnsConfig?.searches?.some((one) => one.includes('svc.')) === true,
       details: `With \`dnsPolicy: ${dnsPolicy}\`, the pod does not get the cluster's DNS server and search domains. Use \`ClusterFirst\`.`,
       suggestion: patchTemplateCommand(workload, {
         dnsPolicy: hostNetwork ? 'ClusterFirstWithHostNet' : 'ClusterFirst',
@@ -60,6 +62,11 @@ function missingRecord(host: string, service: StoredService, { context, workload
     return {
       details: `Pod \`${wanted}\` has no name under Service \`${name}\`, because its \`subdomain\` (the \`serviceName\` of a StatefulSet) is \`${pod.spec?.subdomain ?? ''}\`.`,
     };
+  if (wanted !== undefined && pod === undefined && clusterIP !== 'None')
+    return {
+      details: `\`${host}\` puts \`${wanted}\` before the name of Service \`${name}\`. Cluster DNS has no wildcard records.`,
+      isGuess: pods === undefined,
+    };
   if (wanted !== undefined && clusterIP !== 'None')
     return {
       details: `Service \`${name}\` is not headless, so its pods get no DNS names. Recreate it with \`clusterIP: None\`.`,
@@ -79,6 +86,7 @@ function missingRecord(host: string, service: StoredService, { context, workload
   if (domain === undefined && host.split('.').length > dots)
     return {
       details: `With \`ndots: ${dots}\`, \`${host}\` is looked up as an absolute name first. Use the fully qualified name.`,
+      isGuess: true,
     };
   return undefined;
 }
@@ -106,7 +114,18 @@ function unknownName(host: string, { context, workload, view }: Failure): Cause 
       details: `\`${host}\` names no namespace of this cluster. Service \`${first}\` is in \`${namespace}\`.`,
       isGuess: true,
     };
-  if (!isClusterName) return undefined;
+  if (!isClusterName) {
+    const [, service = '', more] = host.split('.');
+    const similar = similarName(
+      service,
+      own.flatMap(({ metadata, spec }) => (spec?.clusterIP === 'None' ? (metadata.name ?? []) : [])),
+    );
+    return similar === undefined || more !== undefined || !/-\d+$/.test(first)
+      ? undefined
+      : {
+          details: `\`${host}\` names a pod of Service \`${service}\`, which does not exist. The namespace has the similar \`${similar}\`.`,
+        };
+  }
   if (name === undefined || /^[^.]+\.[^.]+\.cluster\.local/.test(host))
     return { details: `\`${host}\` does not have the form \`SERVICE.NAMESPACE.svc.cluster.local\`.` };
   if (related.get(relatedResources.services, name.namespace, name.service) !== 'missing') return undefined;

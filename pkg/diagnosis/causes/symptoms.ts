@@ -29,7 +29,7 @@ const patterns = [
   ],
   ['busy', 'a file that is a mount point', /resource busy|\bEBUSY\b/i],
   ['cross-device', 'a rename between two file systems', /cross-device|\bEXDEV\b/i],
-  ['memory', 'a lack of memory', /OutOfMemory|out of memory|\bMemoryError|n't allocate memory|not allocate memory/i],
+  ['memory', 'a lack of memory', /OutOf\w*Memory|out of memory|\bMemoryError|n't allocate memory|not allocate memory/i],
   [
     'protocol',
     'a mix of TLS and plain text',
@@ -78,7 +78,7 @@ const patterns = [
   [
     'unset',
     '',
-    /not (set|defined|specified|provided)|unbound variable|unknown "\w+" variable|KeyError|(is|are) (required|empty|missing|undefined)|must (be (set|provided|defined)|specify|set)|missing (required|env)|resolve placeholder|parameter null/i,
+    /not (set|defined|specified|provided)|unbound variable|unknown "\w+" variable|KeyError|(is|are) (required|empty|missing|undefined)|must (be (set|provided|defined)|specify|set|not be empty)|(not|n't) be empty|missing (required|env)|resolve placeholder|parameter null/i,
   ],
   ['not-found', '', /no such file|\bENOENT\b|not ?found|(not|n't) (exist|find|open)|directory index of/i],
   [
@@ -175,6 +175,7 @@ function symptomOf(line: string): readonly Symptom[] {
   if (kind === undefined || description === undefined) return [];
   const variables = [
     ...captures(line, /\b([A-Z][A-Z0-9]*(?:_[A-Z0-9]+)+)\b/g),
+    ...captures(line, /[[`'"]([a-z]+(?:\.[a-z_]+)+)[\]`'"]/g),
     ...captures(line, /(?:variable |KeyError: |\$\{?)['"]?([A-Z]\w+)/g),
     ...captures(line, /\b([A-Z]{3,})['"]?:? (?:is |must |not |parameter |unbound |env)/g),
   ].filter((name) => !/^(ERROR|FATAL|PANIC|ERR_\w+)$/.test(name));

@@ -14,8 +14,9 @@ import { describeCommand, setResourcesCommand } from './commands.ts';
 import { activePods } from './containers.ts';
 import { jobOutcome, jobsOf } from './jobs.ts';
 import { kubectlCommand } from './kubectl-command.ts';
+import { selfBlockingWebhook } from './webhooks.ts';
 import { blockedSurge } from './surge.ts';
-import { hasLasted, summary, text, timeOf, type Explanation, type WorkloadRule } from './problem.ts';
+import { hasLasted, summary, text, timeOf, type Context, type Explanation, type WorkloadRule } from './problem.ts';
 
 const reason = 'FailedCreate';
 
@@ -140,7 +141,8 @@ function missingServiceAccount(message: string, { namespace }: Workload): Cause 
   };
 }
 
-function admissionFailure(message: string, { namespace }: Workload): Cause {
+function admissionFailure(message: string, workload: Workload, context: Context): Cause {
+  const { namespace } = workload;
   const cause = 'admission';
   if (message.includes('violates PodSecurity'))
     return {
@@ -182,10 +184,12 @@ function admissionFailure(message: string, { namespace }: Workload): Cause {
     return {
       cause,
       ...summary(reason, 'an admission webhook is unreachable', '어드미션 웹훅에 연결할 수 없습니다'),
-      reasoning: text(
-        "Check the webhook's Service and pods. Delete its configuration if it was uninstalled.",
-        '웹훅의 서비스와 파드를 확인하세요. 제거된 웹훅이라면 그 설정을 삭제하세요.',
-      ),
+      reasoning:
+        selfBlockingWebhook(message, workload, context) ??
+        text(
+          "Check the webhook's Service and pods. Delete its configuration if it was uninstalled.",
+          '웹훅의 서비스와 파드를 확인하세요. 제거된 웹훅이라면 그 설정을 삭제하세요.',
+        ),
       nextStep: kubectlCommand({
         verb: 'get',
         operands: ['validatingwebhookconfigurations,mutatingwebhookconfigurations'],
@@ -249,7 +253,8 @@ export const missingPods: WorkloadRule = (workload, context) => {
 };
 
 /** Finds a controller whose pods the API server rejects. */
-export const failedCreate: WorkloadRule = (workload, { cluster }) => {
+export const failedCreate: WorkloadRule = (workload, context) => {
+  const { cluster } = context;
   const { id, namespace } = workload;
   const rejection = rejectionOf(workload, cluster);
   if (rejection === undefined || wasQuotaRaised(rejection.message, namespace, cluster)) return undefined;
@@ -258,7 +263,7 @@ export const failedCreate: WorkloadRule = (workload, { cluster }) => {
     exceededQuota(message, workload) ??
     unspecifiedResources(message, workload) ??
     missingServiceAccount(message, workload) ??
-    admissionFailure(message, workload);
+    admissionFailure(message, workload, context);
   const quota = /quota: ([\w.-]+)/.exec(message)?.[1];
   return {
     key: `${cause}/${id}`,

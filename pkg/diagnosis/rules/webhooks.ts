@@ -2,8 +2,10 @@ import { isPodReady } from '../../api/pod.ts';
 import type { ValidatingWebhookConfiguration } from '../../generated/types/admissionregistration-v1.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
 import { podsOfService } from '../causes/destinations.ts';
-import { objectsOf } from '../model/model.ts';
+import type { Text } from '../model/language.ts';
+import { objectsOf, servicesFor } from '../model/model.ts';
 import { relatedResources } from '../model/related.ts';
+import type { Workload } from '../model/workloads.ts';
 import { describeCommand } from './commands.ts';
 import { hasLasted, summary, text, timeOf, type Context, type Problem } from './problem.ts';
 
@@ -15,6 +17,17 @@ function faultOf(namespace: string, name: string, port: number, { related }: Con
   if (service.spec?.type === 'ExternalName') return undefined;
   if (!service.spec?.ports?.some((one) => one.port === port)) return `has no port ${port}`;
   return podsOfService(service, related)?.some(isPodReady) === false ? 'has no ready pods' : undefined;
+}
+
+/** Explains a rejected pod if it is one of those that would serve the webhook in the message. */
+export function selfBlockingWebhook(message: string, workload: Workload, { services }: Context): Text | undefined {
+  const [, name, namespace] = /https:\/\/([\w-]+)\.([\w-]+)\.svc\b/.exec(message) ?? [];
+  const own = servicesFor(workload, services).find(({ service }) => service.metadata.name === name);
+  return own?.addresses.length === 0 && namespace === workload.namespace
+    ? text(
+        'These pods serve the webhook that rejects them. Exclude them with its `objectSelector` or `namespaceSelector`.',
+      )
+    : undefined;
 }
 
 /** Finds admission webhooks that the API server cannot call. */

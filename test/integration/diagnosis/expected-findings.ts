@@ -53,4 +53,18 @@ export const expectedFindings: Readonly<Record<string, readonly [Severity, RegEx
   'ok-sealed-standby': ['warning', /Ready replicas: 1 of 2/],
   'ok-long-start': ['warning', /Nothing listens/],
   'ok-unused-tls-port': ['note', /seems unused/],
+
+  'peer-names': ['error', /the similar `pulsar-zookeeper`/],
+  'empty-roles': ['error', /variable `node.roles` is empty/],
+  'old-config': ['error', /the mounted file is `.*kube-state-metrics-metricbeat.yml`/],
+  'unquoted-sql': ['error', /cause is unknown/],
+  'standby-liveness': ['error', /returns HTTP `429`/],
+  'direct-memory': ['error', /cause is unknown/],
+  'own-webhook': ['error', /serve the webhook that rejects them/],
+  'probe-service-port': ['error', /declares port `8080`/],
+  'quoted-options': ['error', /cause is unknown.*includes its quotation marks/],
+  'joined-lines': ['error', /key `config.yml` of ConfigMap `conf`/],
+  'forced-push': ['error', /cause is unknown/],
+  'bucket-host': ['error', /no wildcard records/],
+  'needs-root': ['error', /runs as user 1000/],
 };
