@@ -52,6 +52,9 @@ describe('after the events have expired', () => {
     (name) => expect(findingsIn(name)).toEqual(expected(name)),
   );
 
+  test('a Job whose pods are rejected is still reported', () =>
+    expect(findingsIn('strict-policy')).toEqual([['warning', expect.stringContaining('has created no pods')]]));
+
   test('a pod that is still not ready is an error', () =>
     expect(findingsIn('ok-long-start')).toEqual([['error', expect.stringContaining('not ready')]]));
 });

@@ -230,16 +230,17 @@ export const missingPods: WorkloadRule = (workload, context) => {
   const account = spec?.template?.spec?.serviceAccountName ?? 'default';
   const isMissing = context.related.get(relatedResources.serviceAccounts, namespace, account) === 'missing';
   // A controller that has seen the current spec may only be between two pods.
-  if (!isMissing && (kind === 'Job' || status?.observedGeneration === metadata.generation)) return undefined;
+  const { active, failed, succeeded } = (object as Job).status ?? {};
+  const hadPods =
+    kind === 'Job' ? Boolean(active || failed || succeeded) : status?.observedGeneration === metadata.generation;
+  if (!isMissing && hadPods) return undefined;
   const { cause: _, ...explanation } = (isMissing
     ? missingServiceAccount(`serviceaccount "${account}" not found`, workload)
     : undefined) ?? {
     cause: '',
     ...summary('No pods', `${kind} ${name} has created no pods`),
     severity: 'warning' as const,
-    reasoning: text(
-      'The cause is unknown. Its controller has not processed the current spec, and no event gives a reason.',
-    ),
+    reasoning: text('The cause is unknown, because no event gives a reason. Admission may reject its pods.'),
   };
   return {
     key: `no-pods/${id}`,
