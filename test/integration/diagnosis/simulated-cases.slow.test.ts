@@ -77,7 +77,7 @@ const broken: readonly (readonly [string, readonly Fields[], RegExp])[] = [
   ['command-string', [deployment(idle({ command: ['sleep 3600'] }))], /cannot start.*contains a space/],
   [
     'host-network',
-    [deployment(shell('wget -q http://app/'), { hostNetwork: true }), service()],
+    [deployment(shell(`echo "wget: bad address 'app'"; exit 1`), { hostNetwork: true }), service()],
     /dnsPolicy: ClusterFirstWithHostNet/,
   ],
   [
@@ -86,7 +86,7 @@ const broken: readonly (readonly [string, readonly Fields[], RegExp])[] = [
       object('v1', 'ConfigMap', 'conf', { data: { a: '1' } }),
       withVolume({ configMap: { name: 'conf', items: [{ key: 'b', path: 'b' }] } }),
     ],
-    /^FailedMount: ConfigMap conf has no key b Add/,
+    /^FailedMount: ConfigMap conf has no key b It has `a`/,
   ],
 ];
 
