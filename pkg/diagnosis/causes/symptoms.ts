@@ -184,11 +184,16 @@ function symptomOf(line: string): readonly Symptom[] {
 
 /** Returns the errors at the end of a log, the last one first. */
 export function symptomsOf(lines: readonly string[]): readonly Symptom[] {
-  const relevant = lines.map((line) => line.slice(0, lineCharsMax)).filter((line) => !isStackFrame(line));
+  const relevant = lines
+    .map((line) => line.slice(0, lineCharsMax))
+    .filter((line) => line !== '' && !isStackFrame(line));
   const start = relevant.findLastIndex((line) => progress.test(line) && !/error|fail|not |n't /i.test(line)) + 1;
   const last = [...new Set(relevant.slice(start).toReversed())].slice(0, linesMax);
   // A program that waits for a dependency reports its retries as warnings.
-  const retries = symptomOf(last[0] ?? '').filter(({ kind }) => /^(unresolved|unreachable|forbidden)$/.test(kind));
+  const retries = last
+    .slice(0, 2)
+    .flatMap(symptomOf)
+    .filter(({ kind }) => /^(unresolved|unreachable|forbidden)$/.test(kind));
   const errors = last.filter((line) => !isHarmless(line)).flatMap(symptomOf);
   return errors.some(({ kind }) => kind !== 'invalid') ? errors : [...errors, ...retries];
 }

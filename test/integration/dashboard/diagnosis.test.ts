@@ -39,9 +39,9 @@ async function select(name: string): Promise<void> {
   await entry.and(page.locator('[aria-current]')).waitFor();
 }
 
-/** Returns the selected problem in the form that the cases match: summary, explanation, message and log. */
+/** Returns the selected problem in the form that the cases match: summary, explanation, message, hint and log. */
 const shownText = (): Promise<string> =>
-  page.evaluate(`['h1', '.lead', 'blockquote', '.log-tail']
+  page.evaluate(`['h1', '.lead', 'blockquote', '.log-hint', '.log-tail']
     .map((part) => document.querySelector('.problems article ' + part)?.textContent).join(' ').replaceAll('\\n', ' ')`);
 
 test('lists one problem for each broken workload, and none for the healthy ones', async () => {
@@ -63,7 +63,7 @@ test.each(['light', 'dark'] as const)(
   async (scheme) => {
     await page.emulateMedia({ colorScheme: scheme });
     await select('port-in-use');
-    await page.getByText('The log shows a port that is already in use.').waitFor();
+    await page.locator('.log-hint', { hasText: 'is in use by container' }).waitFor();
     for (const size of windowSizes.toReversed()) {
       await page.setViewportSize(size);
       expect([await accessibilityViolations(page), await horizontalOverflow(page)]).toEqual([[], 0]);
