@@ -195,7 +195,8 @@ function undefinedReferences({ spec }: ContainerView, { variables, isComplete }:
   const names = [...script.matchAll(/\$(?:\{([A-Z]\w+)\}|([A-Z]\w+))/g)]
     .map(([, inBraces, bare]) => inBraces ?? bare ?? '')
     .filter((name) => !presetVariable.test(name) && !variables.some((one) => one.name === name))
-    .filter((name) => !new RegExp(`\\b${name}(=| in )|read .*\\b${name}\\b`).test(script));
+    .slice(0, 20)
+    .filter((name) => !new RegExp(`\\b${name}(=| in )|read .{0,80}\\b${name}\\b`).test(script));
   return isComplete && names.length > 0
     ? [
         {
