@@ -1,6 +1,6 @@
 import type { AcceptedFlags } from '../../pkg/base/flags/accepted-flags.ts';
 import type { JsonObject, JsonValue } from '../../pkg/base/json.ts';
-import { defaultKubernetesVersion, kubernetesVersions } from '../../pkg/base/kubernetes-version.ts';
+import { defaultKubernetesVersion, versionRangeText } from '../../pkg/base/kubernetes-version.ts';
 import { loggingFlags } from '../../pkg/base/flags/logging-flags.ts';
 import type { OptionRow, Options } from '../../pkg/base/options.ts';
 
@@ -157,7 +157,7 @@ export const optionRows: readonly OptionRow[] = [
   {
     name: 'emulated-version',
     type: 'list',
-    description: `Coxswain only: Kubernetes version to run as, ${kubernetesVersions.join(' or ')}. Defaults to ${defaultKubernetesVersion}.`,
+    description: `Coxswain only: Kubernetes version to run as, ${versionRangeText}. Defaults to ${defaultKubernetesVersion}.`,
   },
   {
     name: 'iptables-backend',

@@ -1,4 +1,4 @@
-import { defaultGitVersion, defaultKubernetesVersion, kubernetesVersions } from '../../pkg/base/kubernetes-version.ts';
+import { defaultGitVersion, defaultKubernetesVersion, versionRangeText } from '../../pkg/base/kubernetes-version.ts';
 import { loggingRows } from '../../pkg/base/flags/logging-flags.ts';
 import type { OptionTable } from '../../pkg/base/options.ts';
 
@@ -186,7 +186,7 @@ export const kubeletOptions: OptionTable = {
     {
       name: 'emulated-version',
       type: 'list',
-      description: `Coxswain only: Kubernetes version to run as, ${kubernetesVersions.join(' or ')}. Defaults to ${defaultKubernetesVersion}.`,
+      description: `Coxswain only: Kubernetes version to run as, ${versionRangeText}. Defaults to ${defaultKubernetesVersion}.`,
     },
     { name: 'fail-swap-on', type: 'bool', description: 'Fail to start if swap is enabled on the node.' },
     {

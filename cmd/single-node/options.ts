@@ -1,5 +1,5 @@
 import { version as coxswainVersion } from '../../package.json';
-import { defaultKubernetesVersion, kubernetesVersions } from '../../pkg/base/kubernetes-version.ts';
+import { defaultKubernetesVersion, versionRangeText } from '../../pkg/base/kubernetes-version.ts';
 import type { Options, OptionTable } from '../../pkg/base/options.ts';
 import {
   defaultServiceCidr,
@@ -20,7 +20,7 @@ export const singleNodeOptions: OptionTable = {
       name: 'kubernetes-version',
       type: 'string',
       default: defaultKubernetesVersion,
-      description: `Kubernetes version: ${kubernetesVersions.join(' or ')}. With --from, the default is the snapshot's version.`,
+      description: `Kubernetes version: ${versionRangeText}. With --from, the default is the snapshot's version.`,
     },
     { name: 'node-name', type: 'string', default: 'node-1', description: 'Name of the node.' },
     { name: 'api-port', type: 'int', default: String(apiPort), description: 'Port of the API server.' },

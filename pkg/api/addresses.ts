@@ -3,6 +3,7 @@
 export type IpFamily = 'IPv4' | 'IPv6';
 
 export const invalidIpMessage = 'must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)';
+export const hostBitsMessage = 'must not have bits set beyond the prefix length';
 export const invalidCidrMessage = 'must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)';
 
 /**
@@ -145,7 +146,7 @@ export function checkCidr(text: string): readonly string[] {
   if (cidr === undefined)
     return [zeroPaddedCidr(text) ? 'must not have leading 0s in IP or prefix length' : invalidCidrMessage];
   if (isMapped(cidr.bytes)) return ['must not have an IPv4-mapped IPv6 address'];
-  return cidr.masked ? [] : ['must not have bits set beyond the prefix length'];
+  return cidr.masked ? [] : [hostBitsMessage];
 }
 
 function zeroPaddedCidr(text: string): boolean {
@@ -214,6 +215,11 @@ export function ipWarnings(text: string, field: string): readonly string[] {
 export function cidrWarnings(text: string, field: string): readonly string[] {
   const [address = '', length = ''] = text.split('/');
   const canonical = canonicalIp(address);
+  const cidr = parseCidr(text);
+  if (cidr?.masked === false)
+    return [
+      `${field}: CIDR value "${text}" is ambiguous in this context (should be "${formatNetwork(cidr)}" or "${canonical}/${cidr.bytes.length * 8}"?)`,
+    ];
   return canonical === undefined || !address.includes(':') || canonical === address
     ? []
     : [`${field}: IPv6 CIDR value "${text}" should be in RFC 5952 canonical format ("${canonical}/${length}")`];

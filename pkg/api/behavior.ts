@@ -87,6 +87,8 @@ export interface KindBehavior<T extends JsonObject = JsonObject> {
   readonly selectableFields?: (object: T) => Readonly<Record<string, string>>;
   /** True when PUT to an absent name creates the object. */
   readonly allowCreateOnUpdate?: boolean;
+  /** Replaces the kind's usual check of the name of a new object. */
+  readonly checkName?: (name: string) => readonly string[];
   /** True when PUT without a resourceVersion overwrites the object. A function gets the API version of the request. */
   readonly allowUnconditionalUpdate?: boolean | ((version: string) => boolean);
   /** True when metadata.generation is counted: every change of the spec adds one. */

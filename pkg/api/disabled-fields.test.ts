@@ -12,16 +12,6 @@ test.each([
     { spec: { holderIdentity: 'x' } },
   ],
   [
-    'StatefulSet',
-    { spec: { updateStrategy: { rollingUpdate: { partition: 1, maxUnavailable: 2 } } } },
-    { spec: { updateStrategy: { rollingUpdate: { partition: 1 } } } },
-  ],
-  [
-    'CSIDriver',
-    { spec: { preventPodSchedulingIfMissing: true, podInfoOnMount: false } },
-    { spec: { podInfoOnMount: false } },
-  ],
-  [
     'ResourceSlice',
     slice({ attributes: { x: { ints: [1] }, y: { int: 1 } }, nodeAllocatableResourceMappings: { cpu: {} } }),
     slice({ attributes: { x: {}, y: { int: 1 } } }),

@@ -1,20 +1,18 @@
-/** Fields of features that are off by default in this version: they are accepted from a client and dropped. */
+/** Fields of features that cannot be enabled: they are accepted from a client and dropped. */
 import type { JsonObject, JsonValue } from '../base/json.ts';
 import { withMembers } from './strategy.ts';
 
 /**
  * The fields of each kind, one row per feature; `*` is every item of a list and every value of a map. Fields of pods
  * are not here: they occur in templates as well and are dropped where those get their defaults
- * (kinds/core/pod-defaults.ts).
+ * (kinds/core/pod-defaults.ts). kinds/gated-fields.ts has the fields of switchable gates.
  */
 const features = {
-  CSIDriver: [['spec.preventPodSchedulingIfMissing']],
   Lease: [['spec.strategy'], ['spec.preferredHolder']],
   ResourceSlice: [
     ['spec.devices.*.nodeAllocatableResourceMappings'],
     ['bools', 'ints', 'strings', 'versions'].map((name) => `spec.devices.*.attributes.*.${name}`),
   ],
-  StatefulSet: [['spec.updateStrategy.rollingUpdate.maxUnavailable']],
 } as const;
 
 type Path = readonly string[];
@@ -37,8 +35,16 @@ function without(value: JsonValue, path: Path): JsonValue {
   return withMembers(holder, { [step]: rest.length === 0 ? undefined : without(holder[step] ?? null, rest) });
 }
 
+/** Returns the same object if it has none of the paths. */
+export function withoutPaths(object: JsonObject, paths: readonly Path[]): JsonObject {
+  return paths.reduce((result, path) => without(result, path) as JsonObject, object);
+}
+
 /** Returns the object without these fields. A feature that the old object already uses is kept. */
 export function withoutDisabled(kind: keyof typeof features, object: JsonObject, old?: JsonObject): JsonObject {
   const unused = features[kind].filter((members) => !members.some((member) => has(old, member.split('.'))));
-  return unused.flat().reduce((result, member) => without(result, member.split('.')) as JsonObject, object);
+  return withoutPaths(
+    object,
+    unused.flat().map((member) => member.split('.')),
+  );
 }

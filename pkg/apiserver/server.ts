@@ -1,5 +1,4 @@
 import path from 'node:path';
-import { gitVersionOf } from '../base/kubernetes-version.ts';
 import { defaultFeatures } from '../api/features/features.ts';
 import { sleep, type Clock } from '../base/clock.ts';
 import type { Runnable } from '../base/lifecycle.ts';
@@ -194,7 +193,8 @@ export async function buildApiServer(config: ApiServerConfig, deps: ApiServerDep
     'certificates.k8s.io/podcertificaterequests': podCertificateRequestHooks(authorization.authorizer),
     'resource.k8s.io/resourceclaims': {
       ...deviceClaimHooks(storage, 'ResourceClaim', 'spec', 'devices', 'requests'),
-      ...claimStatusAuthorization(authorization.authorizer),
+      ...(features.enabled('DRAResourceClaimGranularStatusAuthorization') &&
+        claimStatusAuthorization(authorization.authorizer)),
     },
     'resource.k8s.io/resourceclaimtemplates': deviceClaimHooks(
       storage,
@@ -256,7 +256,7 @@ export async function buildApiServer(config: ApiServerConfig, deps: ApiServerDep
     memoryPressure: deps.memoryPressure,
     authenticator: authentication.authenticator,
     authorizer: authorization.authorizer,
-    impersonation: new Impersonation(authorization.authorizer),
+    impersonation: new Impersonation(authorization.authorizer, features),
     admission: [
       ...buildAdmission(
         {
@@ -302,7 +302,7 @@ export async function buildApiServer(config: ApiServerConfig, deps: ApiServerDep
         ...virtual.documents.map(documentEndpoint),
         ...zPages({
           flags: config.flags ?? {},
-          version: gitVersionOf(features.version).slice(1),
+          features,
           runtime: config.build.runtime,
           clock,
           paths: () => context.site.paths(),

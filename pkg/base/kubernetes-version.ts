@@ -1,19 +1,21 @@
 /** The Kubernetes versions that this build can run as. All other code takes its version numbers from here. */
 
 /** Oldest first. */
-export const kubernetesVersions = ['1.36', '1.37'] as const;
+export const kubernetesVersions = ['1.34', '1.35', '1.36', '1.37'] as const;
 
 export type KubernetesVersion = (typeof kubernetesVersions)[number];
 
 /** The version of a component that runs without --emulated-version. */
 export const defaultKubernetesVersion: KubernetesVersion = '1.36';
 
+export const oldestKubernetesVersion: KubernetesVersion = kubernetesVersions[0];
+
 export const newestKubernetesVersion: KubernetesVersion = kubernetesVersions.at(-1) ?? defaultKubernetesVersion;
 
 /** The version of saved files and stored data that record none. */
 export const unrecordedVersion: KubernetesVersion = '1.36';
 
-const patchReleases: Readonly<Record<KubernetesVersion, number>> = { '1.36': 2, '1.37': 0 };
+const patchReleases: Readonly<Record<KubernetesVersion, number>> = { '1.34': 3, '1.35': 6, '1.36': 2, '1.37': 0 };
 
 /** Returns the upstream release that a version follows, as /version reports it: `vMAJOR.MINOR.PATCH`. */
 export function gitVersionOf(version: KubernetesVersion): string {
@@ -38,6 +40,15 @@ export function minCompatibilityVersionOf(version: KubernetesVersion): string {
 export function isAtLeast(version: KubernetesVersion, minimum: KubernetesVersion): boolean {
   return minorOf(version) >= minorOf(minimum);
 }
+
+/** Returns the versions that lead from one version to another, one minor version at a time, ending with `to`. */
+export function versionSteps(from: KubernetesVersion, to: KubernetesVersion): readonly KubernetesVersion[] {
+  const ordered = isAtLeast(to, from) ? kubernetesVersions : kubernetesVersions.toReversed();
+  return from === to ? [to] : ordered.slice(ordered.indexOf(from) + 1, ordered.indexOf(to) + 1);
+}
+
+/** The supported versions, for help text and errors. */
+export const versionRangeText = `${oldestKubernetesVersion} to ${newestKubernetesVersion}`;
 
 /** Accepts `MAJOR.MINOR` with an optional `v` and patch number. Returns undefined for an unsupported version. */
 export function findKubernetesVersion(text: string): KubernetesVersion | undefined {

@@ -253,6 +253,7 @@ export const controllers: readonly ControllerEntry[] = [
   {
     name: 'device-taint-eviction-controller',
     account: 'device-taint-eviction-controller',
+    gate: 'DRADeviceTaints',
     make: ({ features }) => deviceTaintEvictionController(features.enabled('DRADeviceTaintRules')),
   },
   {

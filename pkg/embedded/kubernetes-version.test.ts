@@ -70,8 +70,8 @@ beforeAll(async () => {
   lossy = newer.snapshot();
 });
 
-test.each(['1.35', '1.37.1', 'latest', ''])('version %j is rejected', async (kubernetesVersion) => {
-  await expect(startControlPlane({ kubernetesVersion })).rejects.toThrow(/unsupported .* use 1\.36 .* or 1\.37 /);
+test.each(['1.33', '1.37.1', 'latest', ''])('version %j is rejected', async (kubernetesVersion) => {
+  await expect(startControlPlane({ kubernetesVersion })).rejects.toThrow(/unsupported .* use 1\.34 .* or 1\.37 /);
 });
 
 test('a downgrade that loses nothing works, and so does the upgrade after it', async () => {
@@ -94,6 +94,22 @@ test('a downgrade that loses nothing works, and so does the upgrade after it', a
   const before = older.snapshot();
   await expect(older.restore(lossy)).rejects.toThrow(DowngradeError);
   expect(older.snapshot()).toEqual(before);
+});
+
+test('objects of 1.34 survive an upgrade to 1.37, and the fields of 1.35 block the way back', async () => {
+  const oldest = await start({ kubernetesVersion: '1.34' });
+  const deviceClasses = '/apis/resource.k8s.io/v1/deviceclasses';
+  await oldest.client.raw('POST', deviceClasses, { metadata: { name: 'gpu' }, spec: {} });
+  const saved = await readEtcdState('file', await writeEtcdState(oldest.snapshot()), featuresOfVersion('1.34'));
+  expect([versionOfSnapshot(saved.snapshot), saved.leftOut]).toEqual(['1.34', []]);
+
+  const upgraded = await start({ from: saved.snapshot, kubernetesVersion: '1.37' });
+  expect(await upgraded.client.raw('GET', `${deviceClasses}/gpu`)).toMatchObject({ apiVersion: 'resource.k8s.io/v1' });
+  await checkDowngrade(upgraded.client, '1.34');
+  const spec = { ...template.spec, hostnameOverride: 'db' };
+  await upgraded.client.raw('POST', statefulSets, statefulSet('named', { template: { ...template, spec } }));
+  await checkDowngrade(upgraded.client, '1.35');
+  await expect(checkDowngrade(upgraded.client, '1.34')).rejects.toThrow('hostnameOverride would be dropped');
 });
 
 const expectRefusal = async (downgrade: Promise<unknown>): Promise<void> => {

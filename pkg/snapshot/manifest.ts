@@ -1,5 +1,10 @@
 import { isJsonObject, type JsonObject, type JsonValue } from '../base/json.ts';
-import { kubernetesVersions, unrecordedVersion, type KubernetesVersion } from '../base/kubernetes-version.ts';
+import {
+  kubernetesVersions,
+  unrecordedVersion,
+  versionRangeText,
+  type KubernetesVersion,
+} from '../base/kubernetes-version.ts';
 import { listArchive, readMember, type Member } from './archive.ts';
 import { damaged, SavedFileError } from './saved-file-error.ts';
 
@@ -54,7 +59,7 @@ export function parseManifest<T extends ManifestHeader>(text: string, file: stri
     );
   if (!kubernetesVersions.some((supported) => supported === kubernetesVersion))
     throw new SavedFileError(
-      `${file} is from Kubernetes ${String(kubernetesVersion)}, and this release runs ${kubernetesVersions.join(' and ')}`,
+      `${file} is from Kubernetes ${String(kubernetesVersion)}, and this release runs ${versionRangeText}`,
       'update Coxswain',
     );
   for (const [name, isValid] of Object.entries<((value: unknown) => boolean) | undefined>(schema.fields))

@@ -72,6 +72,11 @@ export const stages: readonly Stage[] = [
   inBackground(jestStage('cluster', 'rest')),
   inBackground(jestStage('e2e', 'rest')),
   jestStage('slow', 'rest'),
+  {
+    name: 'replay-1.34',
+    tier: 'rest',
+    command: ['env', 'KUBERNETES_VERSION=1.34', ...script('test/parity/replay/run.ts', '--gate')],
+  },
   // test/simulation/sim.test.ts has seeds 1 to 25.
   { name: 'simulation', tier: 'rest', command: make('sim', 'SEED=26', 'SEEDS=275') },
   check('new-seeds', 'rest', make('sim', `SEED=${seedOfToday}`, 'SEEDS=100')),

@@ -22,6 +22,7 @@ import { jsonKind, numberText, readBase64, readInteger, readQuantity, readTime }
 import { type JsonFieldPlan, type JsonPlan, type Scalar, jsonPlanOf } from './json-plan.ts';
 import { spend } from '../../base/work.ts';
 import { mapOfKeys, setMember } from '../map-of.ts';
+import { isAtLeast } from '../../base/kubernetes-version.ts';
 
 export interface Decoded {
   readonly object: JsonObject;
@@ -148,10 +149,10 @@ class Decoder {
     return this.features === undefined || existsIn(row, this.features.version);
   }
 
-  /** Gated fields of the oldest version are dropped by their kinds instead, which keep values that are in use. */
+  /** Gated fields up to 1.36 are dropped by their kinds instead, which keep values that are in use. */
   private isDropped({ row }: JsonFieldPlan): boolean {
     const { features } = this;
-    if (row.since === undefined || features === undefined) return false;
+    if (row.since === undefined || !isAtLeast(row.since, '1.37') || features === undefined) return false;
     return (row.gate ?? []).some((gate) => !isSwitchable(gate) || !features.enabled(gate));
   }
 

@@ -16,6 +16,7 @@ const stageLabels: Readonly<Partial<Record<GateState, string>>> = {
   betaOff: 'BETA',
   deprecated: 'DEPRECATED',
   deprecatedOff: 'DEPRECATED',
+  lockedOn: 'DEPRECATED',
   lockedOff: 'DEPRECATED',
 };
 

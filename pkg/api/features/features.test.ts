@@ -1,3 +1,4 @@
+import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { Registry } from '../../base/metrics/registry.ts';
 import { readEmulatedVersion, readMinCompatibilityVersion } from './emulated-version.ts';
 import { featureMetrics } from './feature-metrics.ts';
@@ -17,8 +18,8 @@ describe('--emulated-version', () => {
   });
 
   test.each([
-    [['1.35'], 'emulation version 1.35 is not between [1.36, 1.37]'],
-    [['kube=1.38'], 'emulation version 1.38 is not between [1.36, 1.37]'],
+    [['1.33'], 'emulation version 1.33 is not between [1.34, 1.37]'],
+    [['kube=1.38'], 'emulation version 1.38 is not between [1.34, 1.37]'],
     [['1.37.1'], 'patch version not allowed, got: kube=1.37.1'],
     [['wardle=1.2'], 'component not registered: wardle'],
     [['1.36', 'kube=1.37'], 'duplicate version flag, kube=1.36 and kube=1.37'],
@@ -33,13 +34,13 @@ describe('--emulated-version', () => {
     expect([[], ['kube=1.37']].map(readMinCompatibilityVersion)).toEqual([undefined, '1.37']);
     expect(() => readEmulatedVersion(['1.37'], ['1.35'])).toThrow('--min-compatibility-version=1.35 is not supported');
     expect(() => readEmulatedVersion([], ['1.37'])).toThrow(
-      'minCompatibilityVersion version 1.37 is not between [1.35, 1.36]',
+      'minCompatibilityVersion version 1.37 is not between [1.33, 1.36]',
     );
   });
 });
 
 describe('--feature-gates', () => {
-  const read = (version: '1.36' | '1.37', name: string, value: boolean): ReturnType<typeof readFeatures> =>
+  const read = (version: KubernetesVersion, name: string, value: boolean): ReturnType<typeof readFeatures> =>
     readFeatures(new Map([[name, String(value)]]), version);
 
   test.each([
@@ -67,6 +68,10 @@ describe('--feature-gates', () => {
   });
 
   test.each([
+    ['1.34', 'NodeDeclaredFeatures', true, 'unrecognized feature gate: NodeDeclaredFeatures'],
+    ['1.35', 'LoadBalancerIPMode', true, 'unrecognized feature gate: LoadBalancerIPMode'],
+    ['1.35', 'InPlacePodVerticalScaling', false, 'feature is locked to true'],
+    ['1.35', 'AggregatedDiscoveryRemoveBetaType', false, 'feature is locked to true'],
     ['1.36', 'HPAGeneration', true, 'unrecognized feature gate: HPAGeneration'],
     ['1.37', 'SidecarContainers', true, 'unrecognized feature gate: SidecarContainers'],
     ['1.37', 'ClusterTrustBundle', false, 'feature is locked to true'],
@@ -79,6 +84,14 @@ describe('--feature-gates', () => {
   test('changing a gate that is not implemented causes a warning', () => {
     expect(read('1.37', 'EmptyDirVolumeMode', true).warnings).toEqual([
       '--feature-gates=EmptyDirVolumeMode=true has no effect: this server is built with EmptyDirVolumeMode=false',
+    ]);
+  });
+
+  test('a gate has no effect while its API is alpha', () => {
+    const all = [read('1.34', 'PodCertificateRequest', true), read('1.35', 'PodCertificateRequest', true)];
+    expect(all.map(({ features, warnings }) => [features.enabled('PodCertificateRequest'), warnings.length])).toEqual([
+      [false, 1],
+      [true, 0],
     ]);
   });
 

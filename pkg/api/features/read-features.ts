@@ -1,7 +1,14 @@
-import { defaultKubernetesVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
+import { defaultKubernetesVersion, isAtLeast, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { Features, gateStateIn, isOnByDefault, isSwitchable, switchableGates, type GateName } from './features.ts';
 import { fixedGates } from './fixed-gates.ts';
+
+/** Before these versions, the gates belong to alpha APIs, which are not served. */
+const servedSince: Readonly<Partial<Record<GateName, KubernetesVersion>>> = {
+  DRADeviceTaintRules: '1.36',
+  PodCertificateRequest: '1.35',
+  StorageVersionMigrator: '1.35',
+};
 
 export interface FeatureSettings {
   readonly features: Features;
@@ -38,9 +45,9 @@ export function readFeatures(
     const state = gateStateIn((isSwitchable(name) ? switchableGates[name] : fixedGates.get(name)) ?? {}, version);
     if (state === undefined) throw invalid(`unrecognized feature gate: ${name}`);
     if (isOnByDefault(state) === value) continue;
-    if (state === 'ga' || state === 'lockedOff')
+    if (state === 'ga' || state === 'lockedOn' || state === 'lockedOff')
       throw invalid(`cannot set feature gate ${name} to ${value}, feature is locked to ${!value}`);
-    if (isSwitchable(name)) overrides[name] = value;
+    if (isSwitchable(name) && isAtLeast(version, servedSince[name] ?? version)) overrides[name] = value;
     else warnings.push(`--feature-gates=${name}=${text} has no effect: this server is built with ${name}=${!value}`);
   }
   return { features: new Features(version, overrides, minCompatibilityVersion), warnings };

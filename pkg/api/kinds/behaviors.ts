@@ -1,4 +1,4 @@
-import { defaultFeatures, type Features } from '../features/features.ts';
+import { defaultFeatures, perFeatures, type Features } from '../features/features.ts';
 import type { KindBehavior } from '../behavior.ts';
 import {
   mutatingAdmissionPolicy,
@@ -62,6 +62,8 @@ import { csiDriver, csiNode, csiStorageCapacity, volumeAttachment } from './stor
 import { storageClass } from './storage/storage-class.ts';
 import { volumeAttributesClass } from './storage/volume-attributes-class.ts';
 import { storageVersionMigration } from './storagemigration/storage-version-migration.ts';
+import { droppingGatedFields } from './gated-fields.ts';
+import { allowingLegacyCidrs } from './legacy-cidrs.ts';
 
 /** Reviews and requests of subresources: never stored, filled in by the server that evaluates them. */
 const neverStored: KindBehavior = {};
@@ -149,6 +151,10 @@ const byVersion: Readonly<Record<string, Entry>> = {
   'autoscaling/v1/HorizontalPodAutoscaler': horizontalPodAutoscalerV1,
 };
 
+const withCidrFields: ReadonlySet<string> = new Set(['NetworkPolicy', 'Node', 'Service']);
+
+const builtBehaviors = perFeatures(() => new Map<Entry, KindBehavior>());
+
 /** Returns the behavior of a built-in kind; undefined for any other. */
 export function behaviorOf(
   group: string,
@@ -157,7 +163,14 @@ export function behaviorOf(
   features: Features = defaultFeatures,
 ): KindBehavior | undefined {
   const entry = byVersion[`${group}/${version}/${kind}`] ?? byKind[`${group}/${kind}`];
-  return typeof entry === 'function' ? entry(features) : entry;
+  if (entry === undefined) return undefined;
+  const built = builtBehaviors(features);
+  const known = built.get(entry);
+  if (known !== undefined) return known;
+  const own = droppingGatedFields(kind, typeof entry === 'function' ? entry(features) : entry, features);
+  const behavior = withCidrFields.has(kind) ? allowingLegacyCidrs(own, features) : own;
+  built.set(entry, behavior);
+  return behavior;
 }
 
 /**

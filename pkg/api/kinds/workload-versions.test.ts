@@ -1,6 +1,5 @@
 /** The rules of workload, storage and device kinds that differ between Kubernetes versions. */
 import type { JsonObject } from '../../base/json.ts';
-import { kubernetesVersions } from '../../base/kubernetes-version.ts';
 import { at, type FieldError, type KindBehavior } from '../behavior.ts';
 import { featuresOfVersion } from '../features/features-of-version.ts';
 import { withSpec } from '../strategy.ts';
@@ -9,7 +8,9 @@ import { behaviorOf } from './behaviors.ts';
 /** Returns the result for 1.36 and for 1.37. */
 function byVersion<T>(name: string, check: (behavior: KindBehavior) => T): readonly T[] {
   const [group = '', version = '', kind = ''] = name.split('/');
-  return kubernetesVersions.map((each) => check(behaviorOf(group, version, kind, featuresOfVersion(each)) ?? {}));
+  return (['1.36', '1.37'] as const).map((each) =>
+    check(behaviorOf(group, version, kind, featuresOfVersion(each)) ?? {}),
+  );
 }
 
 function created({ defaults, prepareForCreate }: KindBehavior, object: JsonObject): JsonObject {

@@ -47,8 +47,8 @@ export interface MetaScope {
   readonly group: string;
   readonly kind: string;
   readonly namespaced: boolean;
-  /** Replaces the check of the kind; for custom resources. */
-  readonly checkName?: NameCheck;
+  /** Replaces the check of the kind. */
+  readonly checkName?: NameCheck | undefined;
 }
 
 /** Validates the metadata of a new object, after a generated name was set. */

@@ -88,6 +88,12 @@ const order = [
   'AlwaysDeny',
 ].map((text) => ({ name: text.replace('*', ''), default: text.endsWith('*') }));
 
+const gatedPlugins = [
+  { plugin: 'MutatingAdmissionPolicy', gate: 'MutatingAdmissionPolicy' },
+  { plugin: 'NodeDeclaredFeatureValidator', gate: 'NodeDeclaredFeatures' },
+  { plugin: 'PodTopologyLabels', gate: 'PodTopologyLabelsAdmission' },
+] as const;
+
 /**
  * Returns the enabled plugins in running order. Throws on an unknown name, and when a plugin is enabled by name that
  * upstream has and this server does not: an administrator must not rely on a check that never runs.
@@ -108,7 +114,8 @@ export function buildAdmission(
   checkNames(config, built);
   const wanted = order
     .filter((row) => (row.default || config.enable.includes(row.name)) && !config.disable.includes(row.name))
-    .map((row) => row.name);
+    .map((row) => row.name)
+    .filter((name) => gatedPlugins.every(({ plugin, gate }) => plugin !== name || deps.features.enabled(gate)));
   const missing = wanted.filter((name) => !built.has(name));
   if (missing.length > 0) deps.logger.info({ missing }, 'default admission plugins are not implemented');
   const plugins = wanted.flatMap((name) => built.get(name) ?? []);

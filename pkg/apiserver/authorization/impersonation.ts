@@ -15,6 +15,7 @@ import { ApiError } from '../contracts/api-error.ts';
 import { type Authorizer } from '../contracts/authorizer.ts';
 import { type RequestAttributes } from '../contracts/request-attributes.ts';
 import { forbiddenError } from '../contracts/forbidden-error.ts';
+import { defaultFeatures, type Features } from '../../api/features/features.ts';
 
 export interface Impersonated {
   readonly user: User;
@@ -73,7 +74,9 @@ export class Impersonation {
    * is the most useful one.
    */
   readonly #lastMode = new BoundedCache<string, Mode>(rememberedRequestersMax);
-  constructor(authorizer: Authorizer) {
+  readonly #modes: readonly Mode[];
+  constructor(authorizer: Authorizer, features: Features = defaultFeatures) {
+    this.#modes = features.enabled('ConstrainedImpersonation') ? modes : modes.filter(({ name }) => name === 'legacy');
     this.#authorizer = authorizer;
   }
 
@@ -84,7 +87,7 @@ export class Impersonation {
   async become(wanted: User, action: RequestAttributes): Promise<Impersonated> {
     const last = this.#lastMode.get(action.user.name);
     let first: ApiError | undefined;
-    for (const mode of last === undefined ? modes : [last, ...modes.filter((other) => other !== last)]) {
+    for (const mode of last === undefined ? this.#modes : [last, ...this.#modes.filter((other) => other !== last)]) {
       if (!mode.fits(wanted, action.user)) continue;
       try {
         const user = await this.#try(mode, wanted, action);

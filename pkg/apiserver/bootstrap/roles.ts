@@ -25,12 +25,31 @@ const bootstrapMetadata = {
 export function bootstrapRoles(features: Features = defaultFeatures): readonly JsonObject[] {
   const added = gatedRules.filter((row) => ('gate' in row ? features.enabled(row.gate) : features.atLeast(row.since)));
   const gated = gatedRoles.filter(({ gate }) => features.enabled(gate)).map(({ roles }) => roles);
-  return [componentRoles, controllerRoles, ...gated].flatMap(parseRoles).map((role) => {
+  return [...baseRoles(features), ...gated].flatMap(parseRoles).map((role) => {
     const name = (role['metadata'] as JsonObject)['name'];
     const more = added.filter((row) => row.role === name).flatMap((row) => row.rules.map(parseRule));
     return more.length === 0 ? role : { ...role, rules: [...(role['rules'] as readonly JsonObject[]), ...more] };
   });
 }
+
+/** Returns the roles of components and of controllers, without the permissions that these features lack. */
+function baseRoles(features: Features): readonly [components: string, controllers: string] {
+  const lacking = laterPermissions.filter(
+    (row) => !('gate' in row ? features.enabled(row.gate) : features.atLeast(row.since)),
+  );
+  const reduced = (roles: string): string => lacking.reduce((text, { pattern }) => text.replace(pattern, ''), roles);
+  return [reduced(componentRoles), reduced(controllerRoles)];
+}
+
+/** The parts of the base roles that earlier versions lack. */
+const laterPermissions = [
+  { since: '1.35', pattern: /,events\.k8s\.io(?<=^system:(?:aggregate-to-\w+ .*|node)\n(?: {2}.*\n)*.*)/gm },
+  { gate: 'ComponentFlagz', pattern: /\/flagz,/g },
+  { gate: 'ComponentStatusz', pattern: /,\/statusz/g },
+  { gate: 'DRADeviceTaints', pattern: /^system:controller:device-taint-eviction-controller\n(?: {2}.*\n)*/gm },
+  { gate: 'DRAExtendedResource', pattern: /^ {2}create,delete \| resource\.k8s\.io \| resourceclaims\n/gm },
+  { gate: 'DRAResourceClaimGranularStatusAuthorization', pattern: /^.* resourceclaims\/binding\n/gm },
+] as const;
 
 /** Rules that roles have only with a feature gate, or from a version on. */
 const gatedRules = [
@@ -158,7 +177,7 @@ const namespacedBindings = [
 export const bootstrapBindings = perFeatures((features): readonly JsonObject[] => {
   const gated = gatedRoles.filter(({ gate }) => features.enabled(gate));
   const prefix = 'system:controller:';
-  const ofControllers = [controllerRoles, ...gated.map(({ roles }) => roles)]
+  const ofControllers = [baseRoles(features)[1], ...gated.map(({ roles }) => roles)]
     .flatMap(parseRoles)
     .filter((role) => role['kind'] === 'ClusterRole')
     .map((role) => String((role['metadata'] as JsonObject)['name']))

@@ -20,7 +20,7 @@ export async function authorizeCreation({ exchange, server }: Target): Promise<v
  */
 export async function authorizeStream({ exchange, served, server }: Target): Promise<void> {
   const { info, user } = exchange;
-  if (info.verb === 'create') return;
+  if (info.verb === 'create' || !server.table.features.enabled('AuthorizePodWebsocketUpgradeCreatePermission')) return;
   const { allowed, reason, error } = await server.authorizer.authorize({ ...attributesOf(info, user), verb: 'create' });
   if (allowed === true) return;
   throw error === undefined ? forbiddenRequest(served, info.name, reason) : plainError(error);

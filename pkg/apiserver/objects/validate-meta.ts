@@ -10,7 +10,7 @@ import { sameTyped } from '../../base/same-json.ts';
 export function newMetaErrors(served: ServedResource, object: JsonObject): readonly FieldError[] {
   const { group, kind, namespaced } = served;
   return [
-    ...validateObjectMeta(object, { group, kind, namespaced }),
+    ...validateObjectMeta(object, { group, kind, namespaced, checkName: served.behavior.checkName }),
     ...finalizerErrors(served, object),
     ...managerErrors(object),
   ];

@@ -5,12 +5,14 @@ import { ApiError } from '../contracts/api-error.ts';
 import { parseAccept } from '../../base/http/accept-header.ts';
 import type { ApiResponse, Exchange } from '../responses/exchange.ts';
 import type { RouteHandler } from './routes.ts';
+import type { Features } from '../../api/features/features.ts';
+import { gitVersionOf } from '../../base/kubernetes-version.ts';
 
 /** The data for the /statusz and /flagz debug endpoints. */
 export interface ZPagesOptions {
   /** All flags by name, with their values or defaults. */
   readonly flags: Readonly<Record<string, string>>;
-  readonly version: string;
+  readonly features: Features;
   readonly runtime: string;
   readonly clock: Clock;
   /** Returns the paths of all of this server's endpoints. */
@@ -30,8 +32,8 @@ const versions: ReadonlySet<string> = new Set(['v1beta1', 'v1alpha1']);
  */
 export function zPages(options: ZPagesOptions): readonly RouteHandler[] {
   const startMs = options.clock.nowMs();
-  const { version, runtime, flags } = options;
-  const [, emulated = ''] = /^(\d+\.\d+)/.exec(version) ?? [];
+  const { features, runtime, flags } = options;
+  const [version, emulated] = [gitVersionOf(features.version).slice(1), features.version];
   const paths = (): readonly string[] =>
     [...new Set(options.paths().map((path) => `/${path.split('/')[1] ?? ''}`))]
       .filter((path) => path !== '/' && !apiPaths.has(path))
@@ -68,7 +70,9 @@ export function zPages(options: ZPagesOptions): readonly RouteHandler[] {
           .map((name) => `${name}=${flags[name] ?? ''}`),
       ],
     ),
-  ];
+  ].filter(({ path }) =>
+    path === '/statusz' ? features.enabled('ComponentStatusz') : features.enabled('ComponentFlagz'),
+  );
 }
 
 function page(kind: 'Statusz' | 'Flagz', object: () => JsonObject, lines: () => readonly string[]): RouteHandler {

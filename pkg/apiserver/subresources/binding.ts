@@ -64,7 +64,7 @@ function conflict(name: string, cause: string): ApiError {
  * Assigns the pod to the node of the binding. Throws 409 for a pod that has a node, is being deleted, or has scheduling
  * gates.
  */
-function assignNode(pod: JsonObject, binding: JsonObject, now: string): JsonObject {
+function assignNode(pod: JsonObject, binding: JsonObject, now: string, features: Features): JsonObject {
   const name = metaText(pod, 'name');
   const wanted = metadataOf(binding);
   const preconditions = { uid: 'UID', resourceVersion: 'ResourceVersion' } as const;
@@ -86,10 +86,14 @@ function assignNode(pod: JsonObject, binding: JsonObject, now: string): JsonObje
   const given = isJsonObject(wanted['annotations']) ? wanted['annotations'] : {};
   const own = metadataOf(pod)['annotations'];
   const annotations = { ...(isJsonObject(own) ? own : {}), ...given };
-  const labels = { ...objectOr(metadataOf(pod)['labels']), ...objectOr(wanted['labels']) };
+  const labels = {
+    ...objectOr(metadataOf(pod)['labels']),
+    ...(features.enabled('PodTopologyLabelsAdmission') && objectOr(wanted['labels'])),
+  };
   const spec = { ...(pod['spec'] as JsonObject), nodeName: at(binding, 'target', 'name') };
   // The nominated node no longer matters once the pod has a node.
-  const { nominatedNodeName: _, ...status } = objectOr(pod['status']);
+  const { nominatedNodeName: _, ...cleared } = objectOr(pod['status']);
+  const status = features.enabled('ClearingNominatedNodeNameAfterBinding') ? cleared : objectOr(pod['status']);
   const bound = { ...pod, spec, status: { ...status, conditions: scheduled(at(pod, 'status', 'conditions'), now) } };
   return setMeta(bound, {
     ...(Object.keys(annotations).length === 0 ? {} : { annotations }),
@@ -126,11 +130,11 @@ async function bind(target: Target): Promise<ApiResponse> {
   if (options.dryRun) {
     const stored = await server.storage.get(resource, key);
     if (stored === undefined) throw notFound(pods, name);
-    assignNode(stored.object, binding, now);
+    assignNode(stored.object, binding, now, server.table.features);
   } else {
     await server.storage.update(resource, key, (current) => {
       if (current === undefined) throw notFound(pods, name);
-      return assignNode(current.object, binding, now);
+      return assignNode(current.object, binding, now, server.table.features);
     });
   }
   const object = { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success', code: 201 };

@@ -1,7 +1,7 @@
 import type { NodeDriver } from '../contracts/node.ts';
 import { Progress } from '../contracts/progress.ts';
 import { FakeNode } from '../testing/fake-node.ts';
-import { changeKubeadmVersion, type VersionChange } from './change-version.ts';
+import { changeKubeadmVersion, type VersionChange, remainingSteps } from './change-version.ts';
 
 async function commandsOf(change: VersionChange): Promise<readonly string[]> {
   const commands: string[] = [];
@@ -27,4 +27,17 @@ const kubelets = (version: string): readonly string[] =>
 test('no kubelet is ever newer than an API server', async () => {
   expect(await commandsOf({ from: '1.36', to: '1.37' })).toEqual([...controlPlanes('v1.37.0'), ...kubelets('v1.37.0')]);
   expect(await commandsOf({ from: '1.37', to: '1.36' })).toEqual([...kubelets('v1.36.2'), ...controlPlanes('v1.36.2')]);
+});
+
+test.each([
+  ['1.34', '1.37', '1.34', '1.34>1.35 1.35>1.36 1.36>1.37'],
+  ['1.34', '1.37', '1.36', '1.35>1.36 1.36>1.37'],
+  ['1.37', '1.34', '1.35', '1.36>1.35 1.35>1.34'],
+  ['1.35', '1.35', '1.35', '1.35>1.35'],
+] as const)('a change from %s to %s, with the API server at %s, takes the steps %s', (from, to, running, steps) => {
+  expect(
+    remainingSteps({ from, to }, running)
+      .map((step) => `${step.from}>${step.to}`)
+      .join(' '),
+  ).toBe(steps);
 });

@@ -6,6 +6,7 @@ import {
   defaultKubernetesVersion,
   gitVersionOf,
   isAtLeast,
+  versionSteps,
   type KubernetesVersion,
 } from '../../base/kubernetes-version.ts';
 import type { ApiClient } from '../../client/api-client.ts';
@@ -113,6 +114,13 @@ async function changeQuickVersion(
   }
 }
 
+/** Splits a change into steps of one minor version. An interrupted change resumes with the step that it was in. */
+export function remainingSteps({ from, to }: VersionChange, running: KubernetesVersion): readonly VersionChange[] {
+  const targets = versionSteps(from, to);
+  const steps = targets.map((target, index) => ({ from: targets[index - 1] ?? from, to: target }));
+  return steps.slice(Math.max(0, targets.indexOf(running)));
+}
+
 /** Checks the change, calls `onBegin`, and returns when every kubelet reports the new version. */
 export async function changeVersion(
   options: BringUpOptions,
@@ -123,7 +131,9 @@ export async function changeVersion(
   const client = connectAdmin(options);
   await checkVersionChange(options, change.to, client).finally(() => client.close());
   await onBegin();
-  await (isQuick(options) ? changeQuickVersion(options, nodes, change) : changeKubeadmVersion(options, nodes, change));
-  const wait = { needsReady: installsPodNetwork(options), kubeletVersion: gitVersionOf(change.to) };
-  await options.progress.phase('nodes ready', (detail) => waitForClusterNodes(options, nodes, { ...wait, detail }));
+  for (const step of remainingSteps(change, await runningVersion(options, nodes))) {
+    await (isQuick(options) ? changeQuickVersion(options, nodes, step) : changeKubeadmVersion(options, nodes, step));
+    const wait = { needsReady: installsPodNetwork(options), kubeletVersion: gitVersionOf(step.to) };
+    await options.progress.phase('nodes ready', (detail) => waitForClusterNodes(options, nodes, { ...wait, detail }));
+  }
 }

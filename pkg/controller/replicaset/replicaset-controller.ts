@@ -8,5 +8,7 @@ export const replicaSetController: ControllerFactory = (context) =>
     name: 'replicaset-controller',
     component: 'replicaset-controller',
     resource: replicaSets,
-    view: ofReplicaSet,
+    view: context.features.enabled('DeploymentReplicaSetTerminatingReplicas')
+      ? ofReplicaSet
+      : (set) => ({ ...ofReplicaSet(set), reportsTerminating: false }),
   });

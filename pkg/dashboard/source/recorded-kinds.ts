@@ -27,7 +27,7 @@ type TableBehavior = Pick<KindBehavior, 'columns' | 'row' | 'compareRows' | 'sel
 const behaviors: Readonly<Record<string, TableBehavior>> = {
   nodes: node(),
   pods: pod(),
-  services: service,
+  services: service(),
   events: event,
   persistentvolumeclaims: persistentVolumeClaim,
   resourcequotas: resourceQuota,
@@ -39,7 +39,7 @@ const behaviors: Readonly<Record<string, TableBehavior>> = {
   cronjobs: cronJob(),
   endpointslices: endpointSlice,
   poddisruptionbudgets: podDisruptionBudget,
-  ingresses: ingress,
+  ingresses: ingress(),
   ingressclasses: ingressClass,
   networkpolicies: networkPolicy,
   horizontalpodautoscalers: horizontalPodAutoscaler(),

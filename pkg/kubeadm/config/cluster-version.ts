@@ -2,7 +2,7 @@ import {
   defaultKubernetesVersion,
   findKubernetesVersion,
   gitVersionOf,
-  kubernetesVersions,
+  versionRangeText,
   type KubernetesVersion,
 } from '../../base/kubernetes-version.ts';
 import { parseSemanticVersion } from '../../base/semantic-version.ts';
@@ -25,7 +25,7 @@ export function resolveVersion(requested: string): string {
   throw new KubeadmError(
     'bad-input',
     isSemantic || /^v?\d+\.\d+$/.test(plain)
-      ? `this kubeadm supports only the minor versions ${kubernetesVersions.join(' and ')}, not ${requested}; omit the version, or use the kubeadm of that release`
+      ? `this kubeadm supports only the minor versions ${versionRangeText}, not ${requested}; omit the version, or use the kubeadm of that release`
       : `version "${requested}" doesn't match patterns for neither semantic version nor labels (stable, latest, ...)`,
   );
 }

@@ -17,6 +17,8 @@ import { upgradeTarget } from './version-policy.ts';
 describe('the target version of an upgrade', () => {
   test.each([
     ['v1.36.2', '', 'v1.36.2'],
+    ['v1.34.3', '', 'v1.34.3'],
+    ['v1.34.3', 'v1.35.0', 'v1.35.6'],
     ['v1.35.4', 'v1.36.0', 'v1.36.2'],
     ['v1.36.2', 'v1.37.0', 'v1.37.0'],
     ['v1.37.0', '', 'v1.37.0'],
@@ -29,8 +31,9 @@ describe('the target version of an upgrade', () => {
     ['v1.36.2', 'v1.38.0', 'is higher than the kubeadm version "v1.37.0". Upgrade kubeadm first'],
     ['v1.38.1', '', 'downgrades are not supported'],
     ['v1.35.4', 'v1.37.0', 'kubeadm can upgrade only 1 minor version at a time'],
-    ['v1.34.0', '', 'kubeadm can upgrade only 1 minor version at a time'],
-    ['v1.36.2', 'v1.35.0', 'supports only the minor versions 1.36 and 1.37'],
+    ['v1.33.0', '', 'kubeadm can upgrade only 1 minor version at a time'],
+    ['v1.34.3', 'v1.33.0', 'supports only the minor versions 1.34 to 1.37'],
+    ['v1.36.2', 'v1.34.3', 'kubeadm can downgrade only 1 minor version at a time'],
   ])('from %s with target %j: is rejected', (current, requested, message) => {
     expect(() => upgradeTarget(current, requested)).toThrow(message);
   });

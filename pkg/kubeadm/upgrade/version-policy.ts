@@ -45,6 +45,11 @@ export function upgradeTarget(clusterVersion: string, requested: string): string
       'bad-input',
       `Specified version to upgrade to "${target}" is too high; kubeadm can upgrade only 1 minor version at a time, and the cluster has ${clusterVersion}`,
     );
+  if (minorsBetween(target, clusterVersion) > 1)
+    throw new KubeadmError(
+      'bad-input',
+      `Specified version to downgrade to "${target}" is too low; kubeadm can downgrade only 1 minor version at a time, and the cluster has ${clusterVersion}`,
+    );
   return target;
 }
 

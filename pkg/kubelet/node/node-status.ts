@@ -8,6 +8,7 @@ import type { HostInfo } from '../host/host-info.ts';
 import type { ExternalCloud } from './external-cloud.ts';
 import type { Pressure } from './node-pressure.ts';
 import { type Signal, thresholdAmount } from './thresholds.ts';
+import { defaultFeatures, type Features, type GateName } from '../../api/features/features.ts';
 
 export interface NodeStatusInputs {
   readonly settings: NodeSettings;
@@ -100,11 +101,16 @@ export function networkProblem(conditions: readonly RuntimeCondition[]): string 
  * The features of upstream's 1.36 that this kubelet supports, sorted. ExtendWebSocketsToKubelet is missing because
  * streams are forwarded to the runtime, which supports only SPDY and version 4 of the WebSocket protocol.
  */
-const declaredFeatures = [
+const declarable: readonly GateName[] = [
   'InPlacePodLevelResourcesVerticalScaling',
   'InPlacePodVerticalScalingInitContainers',
   'RestartAllContainersOnContainerExits',
 ];
+
+function declaredFeatures(features: Features = defaultFeatures): readonly string[] | undefined {
+  const names = features.enabled('NodeDeclaredFeatures') ? declarable.filter((gate) => features.enabled(gate)) : [];
+  return names.length === 0 ? undefined : names;
+}
 
 /** The handlers of a runtime that does not report them. */
 const unnamedHandlers = ['', 'runc'].map((name) => ({ name, userNamespaces: false }));
@@ -137,7 +143,7 @@ export function nodeStatus(inputs: NodeStatusInputs): NodeStatus {
         ? undefined
         : { supplementalGroupsPolicy: runtimeStatus.supplementalGroupsPolicy },
     volumesInUse: inputs.volumesInUse ?? inputs.previous?.volumesInUse,
-    declaredFeatures,
+    declaredFeatures: declaredFeatures(settings.features),
   };
 }
 

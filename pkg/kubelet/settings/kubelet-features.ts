@@ -9,12 +9,17 @@ const gates: readonly GateName[] = [
   'ClusterTrustBundle',
   'ClusterTrustBundleProjection',
   'HugepageAwareEviction',
+  'InPlacePodLevelResourcesVerticalScaling',
+  'InPlacePodVerticalScalingInitContainers',
   'KubeletInUserNamespace',
   'MemoryQoS',
   'NativeHistograms',
+  'NodeDeclaredFeatures',
   'PodCertificateRequest',
   'PodLevelResourcesFixKubeletQOSClass',
   'PodsAPI',
+  'ResourceHealthStatus',
+  'RestartAllContainersOnContainerExits',
   'SELinuxMount',
 ];
 

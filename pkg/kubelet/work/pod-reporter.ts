@@ -98,8 +98,21 @@ export class PodReporter {
             }),
           );
     record.history.note(status);
-    statuses.set(record.pod, this.#reported(record, status, apiStatus?.phase));
+    statuses.set(record.pod, this.#withEnabledFields(this.#reported(record, status, apiStatus?.phase)));
     return status;
+  }
+
+  /** The API server drops the fields of disabled features, so they would be written again and again. */
+  #withEnabledFields(status: PodStatus): PodStatus {
+    const { features } = this.#deps.settings;
+    const own = features.enabled('InPlacePodLevelResourcesVerticalScaling')
+      ? status
+      : { ...status, allocatedResources: undefined, resources: undefined };
+    if (features.enabled('ResourceHealthStatus')) return own;
+    return {
+      ...own,
+      containerStatuses: own.containerStatuses?.map(({ allocatedResourcesStatus: _, ...rest }) => rest),
+    };
   }
 
   /**

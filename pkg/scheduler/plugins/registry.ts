@@ -105,6 +105,8 @@ function withArguments(plugin: Plugin, settings: PluginSettings, features: Featu
       return addedAffinity === undefined ? plugin : nodeAffinityWith(addedAffinity);
     case nodeVolumeLimits:
       return features.enabled('VolumeLimitScaling') ? nodeVolumeLimitsWithDriverCheck : plugin;
+    case nodeDeclaredFeatures:
+      return features.enabled('NodeDeclaredFeatures') ? plugin : { name: plugin.name };
     case imageLocality:
       return features.atLeast('1.37') ? imageLocalityWithVolumes : plugin;
     default:

@@ -8,6 +8,7 @@ import {
   defaultKubernetesVersion,
   kubernetesVersions,
   minorOf,
+  oldestKubernetesVersion,
   type KubernetesVersion,
 } from '../../base/kubernetes-version.ts';
 import type { ApiClient } from '../../client/api-client.ts';
@@ -177,7 +178,10 @@ async function closestVersion(client: ApiClient, signal: AbortSignal): Promise<K
     .catch(() => undefined);
   // Managed clusters report a minor version such as "37+".
   const minor = Number.parseInt(reported?.minor ?? '', 10);
-  return kubernetesVersions.findLast((version) => minorOf(version) <= minor) ?? defaultKubernetesVersion;
+  return (
+    kubernetesVersions.findLast((version) => minorOf(version) <= minor) ??
+    (Number.isNaN(minor) ? defaultKubernetesVersion : oldestKubernetesVersion)
+  );
 }
 
 /** Copies the objects that affect scheduling. Rejects with CopyError if a required resource cannot be read. */

@@ -1,3 +1,4 @@
+import type { KubernetesVersion } from '../../../pkg/base/kubernetes-version.ts';
 import type { Difference, ReplayResult, StepResult } from './results.ts';
 
 /** A step whose result differs intentionally. */
@@ -19,6 +20,17 @@ export const knownDifferences: readonly KnownDifference[] = [
   { scenario: 'crud-nodes', step: 's05', reason: ttlIsWritten, races: true },
   { scenario: 'crud-nodes', step: 's07', reason: ttlIsWritten, races: true },
 ];
+
+/** Coxswain's 1.34 has these changes of later releases, which no feature gate controls. So does upstream's emulation. */
+const ungatedChanges: readonly (readonly [scenario: string, steps: string, reason: string])[] = [];
+
+export function knownDifferencesIn(version: KubernetesVersion): readonly KnownDifference[] {
+  const own = version === '1.34' ? ungatedChanges : [];
+  return [
+    ...knownDifferences,
+    ...own.flatMap(([scenario, steps, reason]) => steps.split(' ').map((step) => ({ scenario, step, reason }))),
+  ];
+}
 
 const yearsAndDays = /\d+y\d+d\b/g;
 

@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
+import { defaultKubernetesVersion, isAtLeast, type KubernetesVersion } from '../../../pkg/base/kubernetes-version.ts';
 import { escapeRegExp } from './placeholders.ts';
 import type { Answer, Command, Output, Scenario, Step, Transcript, Verdicts } from './recording.ts';
 
@@ -25,6 +26,21 @@ export function readRecordings(folders: readonly string[]): Recordings {
     transcripts: all.flatMap(({ transcripts }) => transcripts),
     verdicts: Object.assign({}, ...all.map(({ verdicts }) => verdicts)) as Verdicts,
   };
+}
+
+/** They need a kind that is served from 1.36 on. */
+const laterScenarios = ['crud-mutatingadmissionpolicybindings'];
+
+/**
+ * Returns the recordings for a version. An older version has only HTTP scenarios, and a subdirectory with those whose
+ * responses differ. Throws if it has none.
+ */
+export function recordingsOf(folder: string, version: KubernetesVersion): Recordings {
+  const usual = readRecordings([folder]);
+  if (isAtLeast(version, defaultKubernetesVersion)) return usual;
+  const own = new Map(readRecordings([path.join(folder, version)]).scenarios.map((each) => [each.name, each]));
+  const scenarios = usual.scenarios.filter(({ name }) => !laterScenarios.includes(name));
+  return { scenarios: scenarios.map((each) => own.get(each.name) ?? each), transcripts: [], verdicts: {} };
 }
 
 function readFolder(folder: string): Recordings | undefined {

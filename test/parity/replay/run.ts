@@ -3,6 +3,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { SystemClock } from '../../../pkg/base/clock.ts';
 import { errorMessage } from '../../../pkg/base/errors.ts';
+import { defaultKubernetesVersion } from '../../../pkg/base/kubernetes-version.ts';
+import { parseKubernetesVersion } from '../../../pkg/base/parse-kubernetes-version.ts';
 import { SystemRandom } from '../../../pkg/base/random.ts';
 import { freePorts } from '../../../pkg/base/testing/free-ports.ts';
 import { variable } from '../../runner/former-names.cjs';
@@ -10,8 +12,8 @@ import { ControlPlane } from '../../support/control-plane/control-plane.ts';
 import { writeCredentials } from '../../support/control-plane/credentials.ts';
 import { failureLines } from './failures.ts';
 import { differenceClasses, figureLines } from './figures.ts';
-import { gate, knownDifferences } from './known-differences.ts';
-import { readRecordings, writeRecordings, type Recordings } from './recordings.ts';
+import { gate, knownDifferencesIn } from './known-differences.ts';
+import { readRecordings, recordingsOf, writeRecordings, type Recordings } from './recordings.ts';
 import { runReplays, type Replayed } from './replays.ts';
 import type { ReplayResult } from './results.ts';
 
@@ -25,6 +27,11 @@ const words = (name: string): readonly string[] => (variable(name) ?? '').split(
 const say = (line: string): void => {
   process.stdout.write(`${line}\n`);
 };
+
+const version =
+  parseKubernetesVersion('KUBERNETES_VERSION', variable('KUBERNETES_VERSION')) ?? defaultKubernetesVersion;
+/** A directory with upstream's control plane binaries, which then run in place of Coxswain's. */
+const upstream = variable('REPLAY_UPSTREAM');
 
 /** kubectl prints the name of its executable in some errors, and it had this name in the recordings. */
 const recordedKubectlName = 'kubectl-1.36.4';
@@ -89,6 +96,16 @@ async function replayOnOurs(recordings: Recordings, dir: string): Promise<Replay
     ports: { api, etcdClient, etcdPeer, controllerManager, scheduler },
     etcdProgram: variable('REPLAY_ETCD'),
     apiserverFlags: words('REPLAY_APISERVER_FLAGS'),
+    ...(upstream === undefined
+      ? { sharedFlags: [`--emulated-version=${version}`] }
+      : {
+          apiserverProgram: path.join(upstream, 'kube-apiserver'),
+          programs: {
+            'kube-controller-manager': path.join(upstream, 'kube-controller-manager'),
+            'kube-scheduler': path.join(upstream, 'kube-scheduler'),
+          },
+          programFlags: [],
+        }),
   });
   try {
     const startMs = clock.monotonicMs();
@@ -115,7 +132,7 @@ function summary(replays: readonly ReplayResult[]): number {
     say(`${String(count).padStart(5)}  ${text}\n       in ${examples.join(', ')}`);
   say('');
   for (const line of figureLines(replays)) say(line);
-  const { unexpected, obsolete, passed, known } = gate(replays, knownDifferences);
+  const { unexpected, obsolete, passed, known } = gate(replays, knownDifferencesIn(version));
   for (const line of [...unexpected, ...obsolete].slice(0, linesShown)) say(line);
   say(`${passed} steps agree, ${known} differ as listed, ${unexpected.length} differ unexpectedly`);
   return process.argv.includes('--gate') && unexpected.length + obsolete.length > 0 ? 1 : 0;
@@ -144,7 +161,10 @@ async function main(): Promise<number> {
     });
   try {
     const folders = words('REPLAY_DIRS').map((folder) => path.resolve(folder));
-    const recordings = readRecordings(folders.length > 0 ? folders : [path.join(root, 'test/recorded/conversations')]);
+    const recordings =
+      folders.length > 0
+        ? readRecordings(folders)
+        : recordingsOf(path.join(root, 'test/recorded/conversations'), version);
     const usersFile = variable('REPLAY_SERVER');
     const replayed =
       usersFile === undefined

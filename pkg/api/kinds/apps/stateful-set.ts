@@ -26,7 +26,6 @@ import {
   required,
 } from '../../field-errors.ts';
 import { checkDns1123Label } from '../../names.ts';
-import { withoutDisabled } from '../../disabled-fields.ts';
 import { mapItems, setAbsent, strategy, mapMember } from '../../strategy.ts';
 import { structValue } from '../../struct-text.ts';
 import { countErrors, isZeroCount, notOver100Percent } from './counts.ts';
@@ -261,17 +260,11 @@ function statefulSetWarnings(object: StatefulSet, old?: JsonObject): readonly st
   ];
 }
 
-function withEnabledFields(object: JsonObject, old: JsonObject | undefined, features: Features): JsonObject {
-  return features.enabled('MaxUnavailableStatefulSet') ? object : withoutDisabled('StatefulSet', object, old);
-}
-
 const base = strategy({ generation: true, status: true, initialStatus: { replicas: 0, availableReplicas: 0 } });
 
 export const statefulSet = perFeatures((features) =>
   behaviorFor<StatefulSet>({
     ...base,
-    prepareForCreate: (object) => base.prepareForCreate?.(withEnabledFields(object, undefined, features)) ?? object,
-    prepareForUpdate: (object, old) => base.prepareForUpdate?.(withEnabledFields(object, old, features), old) ?? object,
     generation: true,
     allowUnconditionalUpdate: true,
     defaultPropagation: 'Background',

@@ -312,23 +312,19 @@ function completionsErrors(spec: JobSpec, before: JobSpec): readonly FieldError[
 
 const displayPodSpec = ({ template }: JobSpec): JsonObject => structValue('io.k8s.api.core.v1.PodSpec', template.spec);
 
-/**
- * Returns the parts of a template that are immutable even while the Job is suspended: all except its metadata,
- * scheduling constraints and resources.
- */
-function fixedParts({ spec }: JobSpec['template']): object {
+type Template = JobSpec['template'];
+
+/** Removes the metadata and the scheduling constraints. */
+function withoutPlacement({ spec }: Template): Template {
   const { podAffinity, podAntiAffinity } = spec?.affinity ?? {};
-  const withoutResources = (containers: readonly object[] | undefined): readonly object[] =>
-    (containers ?? []).map((container) => ({ ...container, resources: undefined }));
-  return {
-    ...spec,
-    nodeSelector: undefined,
-    affinity: { podAffinity, podAntiAffinity },
-    tolerations: undefined,
-    schedulingGates: undefined,
-    containers: withoutResources(spec?.containers),
-    initContainers: withoutResources(spec?.initContainers),
-  };
+  const unset = { nodeSelector: undefined, tolerations: undefined, schedulingGates: undefined };
+  return { spec: { containers: [], ...spec, ...unset, affinity: { podAffinity, podAntiAffinity } } };
+}
+
+function withoutResources(spec: Template['spec']): object {
+  const without = (containers: readonly object[] = []): readonly object[] =>
+    containers.map((container) => ({ ...container, resources: undefined }));
+  return { ...spec, containers: without(spec?.containers), initContainers: without(spec?.initContainers) };
 }
 
 function immutablePolicy(
@@ -350,9 +346,17 @@ function validateUpdate(object: Job, old: Job, options: PodOptions): readonly Fi
   const { spec } = object;
   const before = old.spec;
   const { startTime, active = 0, conditions } = old.status ?? {};
-  const free =
+  const { features } = options;
+  const isIdle =
     before.suspend === true && active === 0 && (startTime === undefined || isConditionTrue(conditions, 'Suspended'));
-  const [next, current] = [spec.template, before.template].map((template) => (free ? fixedParts(template) : template));
+  const free = isIdle && features.enabled('MutablePodResourcesForSuspendedJobs');
+  const mayMove = features.enabled('MutableSchedulingDirectivesForSuspendedJobs')
+    ? isIdle
+    : before.suspend === true && startTime === undefined;
+  const [next, current] = [spec.template, before.template].map((template) => {
+    const placed = mayMove ? withoutPlacement(template) : template;
+    return free ? withoutResources(placed.spec) : placed;
+  });
   // Changes of the metadata are allowed in this case, so the error is about the spec.
   const templateField = free ? 'spec.template.spec' : 'spec.template';
   return [

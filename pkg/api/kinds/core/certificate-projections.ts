@@ -1,15 +1,8 @@
 /** Rules for the projected volume sources clusterTrustBundle and podCertificate. */
-import { isJsonObject, type JsonObject } from '../../../base/json.ts';
-import type {
-  ClusterTrustBundleProjection,
-  PodCertificateProjection,
-  PodSpec,
-} from '../../../generated/types/core-v1.ts';
-import type { FieldError, KindBehavior } from '../../behavior.ts';
-import type { Features } from '../../features/features.ts';
+import type { ClusterTrustBundleProjection, PodCertificateProjection } from '../../../generated/types/core-v1.ts';
+import type { FieldError } from '../../behavior.ts';
 import { invalid, invalidAll, notSupported, required } from '../../field-errors.ts';
 import { validateLabelSelector } from '../../selectors/validate-selector.ts';
-import { mapItems, mapMember, withMembers } from '../../strategy.ts';
 import { checkTrustBundleName } from '../certificates/cluster-trust-bundle.ts';
 import {
   lifetimeSecondsMax,
@@ -94,50 +87,4 @@ function lifetimeErrors(seconds: number | undefined, secondsMax: number, field: 
   if (seconds === undefined || (seconds >= lifetimeSecondsMin && seconds <= secondsMax)) return [];
   const bound = seconds > secondsMax ? `<= ${secondsMax}` : `>= ${lifetimeSecondsMin}`;
   return [invalid(field, seconds, `if provided, maxExpirationSeconds must be ${bound}`)];
-}
-
-const sourceGates = [
-  ['clusterTrustBundle', 'ClusterTrustBundleProjection'],
-  ['podCertificate', 'PodCertificateRequest'],
-] as const;
-
-type GatedSource = (typeof sourceGates)[number][0];
-
-/**
- * Makes a pod or workload drop the sources whose feature gate is off, unless the stored object already uses them. The
- * list entry stays, empty.
- */
-export function droppingDisabledSources(behavior: KindBehavior, features: Features): KindBehavior {
-  const disabled = sourceGates.filter(([, gate]) => !features.enabled(gate)).map(([source]) => source);
-  if (disabled.length === 0) return behavior;
-  const drop = (object: JsonObject, old?: JsonObject): JsonObject =>
-    disabled
-      .filter((source) => usesSource(object, source) && (old === undefined || !usesSource(old, source)))
-      .reduce(withoutSource, object);
-  const { prepareForCreate = (object) => object, prepareForUpdate = (object) => object } = behavior;
-  return {
-    ...behavior,
-    prepareForCreate: (object) => prepareForCreate(drop(object)),
-    prepareForUpdate: (object, old) => prepareForUpdate(drop(object, old), old),
-  };
-}
-
-/** The fields that lead from a pod or workload to its pod spec. */
-const stepsToPodSpec = ['spec', 'jobTemplate', 'template'];
-
-function usesSource(holder: JsonObject, source: GatedSource): boolean {
-  const next = stepsToPodSpec.map((step) => holder[step]).find(isJsonObject);
-  if (next !== undefined) return usesSource(next, source);
-  const { volumes = [] }: Partial<PodSpec> = holder;
-  return volumes.some(({ projected }) => projected?.sources?.some((each) => each[source] !== undefined));
-}
-
-function withoutSource(holder: JsonObject, source: GatedSource): JsonObject {
-  const step = stepsToPodSpec.find((name) => isJsonObject(holder[name]));
-  if (step !== undefined) return mapMember(holder, step, (next) => withoutSource(next, source));
-  return mapItems(holder, 'volumes', (volume) =>
-    mapMember(volume, 'projected', (projected) =>
-      mapItems(projected, 'sources', (each) => withMembers(each, { [source]: undefined })),
-    ),
-  );
 }

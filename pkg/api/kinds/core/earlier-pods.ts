@@ -1,7 +1,6 @@
 import { perFeatures, type Features } from '../../features/features.ts';
 import type { KindBehavior } from '../../behavior.ts';
 import { toleratingOld } from '../../field-errors.ts';
-import { droppingDisabledSources } from './certificate-projections.ts';
 
 /** Values in these fields of a pod or a template were valid in an earlier release. */
 const fields = new RegExp(
@@ -20,13 +19,11 @@ const fields = new RegExp(
     .join('|'),
 );
 
-/** Lets an update of a pod or workload keep such values and disabled volume sources, but not introduce them. */
+/** Lets an update of a pod or workload keep such values, but not introduce them. */
 export function keepingEarlierValues(
   behavior: KindBehavior | ((features: Features) => KindBehavior),
 ): (features?: Features) => KindBehavior {
-  return perFeatures((features) =>
-    droppingDisabledSources(withTolerance(typeof behavior === 'function' ? behavior(features) : behavior), features),
-  );
+  return perFeatures((features) => withTolerance(typeof behavior === 'function' ? behavior(features) : behavior));
 }
 
 function withTolerance(behavior: KindBehavior): KindBehavior {

@@ -81,9 +81,10 @@ function removedErrors(
   );
 }
 
+const isSet = (resources: ResourceRequirements | undefined): boolean =>
+  Object.keys({ ...listOf(resources, 'requests'), ...listOf(resources, 'limits') }).length > 0;
+
 function podLevelErrors({ spec: { resources: next } }: Pod, { spec: { resources: old } }: Pod): readonly FieldError[] {
-  const isSet = (resources: ResourceRequirements | undefined): boolean =>
-    Object.keys({ ...listOf(resources, 'requests'), ...listOf(resources, 'limits') }).length > 0;
   if (!isSet(next) && !isSet(old)) return [];
   if (old !== undefined && next === undefined)
     return [forbidden('spec.resources', 'pod-level resources cannot be removed')];
@@ -107,7 +108,17 @@ function orderErrors(pod: Pod, old: Pod): readonly FieldError[] {
   });
 }
 
-function initContainerErrors(next: Container, old: Container, field: string): readonly FieldError[] {
+const isResizable = (init: Container, features: Features): boolean =>
+  isSidecar(init) || features.enabled('InPlacePodVerticalScalingInitContainers');
+
+function initContainerErrors(
+  next: Container,
+  old: Container,
+  field: string,
+  features: Features,
+): readonly FieldError[] {
+  if (!isResizable(next, features))
+    return sameTyped(next, old) ? [] : [forbidden('spec', 'resources for non-sidecar init containers are immutable')];
   const errors: FieldError[] = sameContainer(next, old)
     ? []
     : [forbidden(field, 'only cpu and memory resources for init or sidecar containers are mutable')];
@@ -134,6 +145,17 @@ export function validatePodResize(pod: Pod, old: Pod, features: Features): reado
   if (computeQosClass(pod, features) !== qosClass(old))
     errors.push(invalid('spec', pod.status?.qosClass ?? '', 'Pod QOS Class may not change as a result of resizing'));
   if (!isSupported(old)) errors.push(forbidden('spec', 'Pod running on node without support for resize'));
+  if (
+    !features.enabled('InPlacePodLevelResourcesVerticalScaling') &&
+    (isSet(pod.spec.resources) || isSet(old.spec.resources))
+  )
+    return [
+      ...errors,
+      forbidden(
+        '[]',
+        'resize of pods with pod-level resources is forbidden when InPlacePodLevelResourcesVerticalScalingEnabled feature gate is disabled',
+      ),
+    ];
   errors.push(...podLevelErrors(pod, old));
   const order = orderErrors(pod, old);
   if (order.length > 0) return [...errors, ...order];
@@ -147,12 +169,14 @@ export function validatePodResize(pod: Pod, old: Pod, features: Features): reado
     ...errors,
     ...lists.flatMap((list) =>
       pairs(list).flatMap(([next, before, field]) =>
-        removedErrors(next.resources, before.resources, `${field}.resources`),
+        list === 'containers' || isResizable(before, features)
+          ? removedErrors(next.resources, before.resources, `${field}.resources`)
+          : [],
       ),
     ),
     ...pairs('containers').flatMap(([next, before]) =>
       sameContainer(next, before) ? [] : [forbidden('spec', mutableMessage)],
     ),
-    ...pairs('initContainers').flatMap(([next, before, field]) => initContainerErrors(next, before, field)),
+    ...pairs('initContainers').flatMap(([next, before, field]) => initContainerErrors(next, before, field, features)),
   ];
 }

@@ -129,7 +129,7 @@ function containerListErrors(field: string, context: SpecContext): readonly Fiel
     return [
       ...own,
       ...validateProbes(container, path, spec.terminationGracePeriodSeconds),
-      ...restartErrors(container, path, false),
+      ...restartErrors(container, path, false, context.options),
     ];
   });
   return [...errors, ...hostPortConflicts(containers, `${field}.containers`)];
@@ -153,7 +153,10 @@ function initContainerErrors(field: string, context: SpecContext): readonly Fiel
   const names = new Set((context.spec.containers ?? []).map((container) => container.name));
   return (context.spec.initContainers ?? []).flatMap((container, index): readonly FieldError[] => {
     const path = `${field}.initContainers[${String(index)}]`;
-    const errors: FieldError[] = [...commonErrors(container, path, context), ...restartErrors(container, path, true)];
+    const errors: FieldError[] = [
+      ...commonErrors(container, path, context),
+      ...restartErrors(container, path, true, context.options),
+    ];
     if (names.has(container.name)) errors.push(duplicate(`${path}.name`, container.name));
     else if (container.name !== '') names.add(container.name);
     errors.push(...hostPortConflicts([container], `${field}.initContainers`));

@@ -39,7 +39,7 @@ export function validatePodStatus(pod: Pod, old: Pod, features = defaultFeatures
   return [
     ...podAnnotationUpdateErrors(pod, old),
     ...conditionErrors(status),
-    ...nominationErrors(status.nominatedNodeName, old),
+    ...nominationErrors(status.nominatedNodeName, old, features),
     ...generationErrors(status.observedGeneration, 'status.observedGeneration'),
     ...immutable('status.qosClass', status.qosClass, before.qosClass),
     ...lists.flatMap((list) => transitionErrors(status, old, list)),
@@ -67,12 +67,12 @@ function conditionErrors({ conditions = [] }: PodStatus): readonly FieldError[] 
   });
 }
 
-function nominationErrors(name = '', { spec, status }: Pod): readonly FieldError[] {
+function nominationErrors(name = '', { spec, status }: Pod, features: Features): readonly FieldError[] {
   const field = 'status.nominatedNodeName';
   if (name === '' || name === status?.nominatedNodeName) return [];
   return [
     ...invalidAll(field, name, checkDns1123Subdomain(name)),
-    ...((spec.nodeName ?? '') === ''
+    ...((spec.nodeName ?? '') === '' || !features.enabled('ClearingNominatedNodeNameAfterBinding')
       ? []
       : [forbidden(field, 'may not be set on pods that are already bound to a node')]),
   ];

@@ -1,16 +1,29 @@
 /** Validation of a container's restart policy and its rules by exit code. */
 import type { Container } from '../../../generated/types/core-v1.ts';
 import type { FieldError } from '../../behavior.ts';
-import { notSupported, required, tooMany } from '../../field-errors.ts';
+import { forbidden, notSupported, required, tooMany } from '../../field-errors.ts';
+import type { PodOptions } from './pod-options.ts';
 
 const policies = ['Always', 'Never', 'OnFailure'];
-const actions = ['Restart', 'RestartAllContainers'];
 const rulesMax = 20;
 const exitCodesMax = 255;
 
 /** Validates the rules even when the policy is missing, except for init containers, as upstream does. */
-export function restartErrors(container: Container, field: string, isInit: boolean): readonly FieldError[] {
+export function restartErrors(
+  container: Container,
+  field: string,
+  isInit: boolean,
+  { allowsRestartAll }: PodOptions,
+): readonly FieldError[] {
   const { restartPolicy: policy, restartPolicyRules: rules = [] } = container;
+  if (isInit && policy === 'Always' && rules.length > 0 && !allowsRestartAll)
+    return [
+      forbidden(
+        `${field}.restartPolicyRules`,
+        'restartPolicyRules are not allowed for init containers with restart policy Always',
+      ),
+    ];
+  const actions = allowsRestartAll ? ['Restart', 'RestartAllContainers'] : ['Restart'];
   const errors: FieldError[] = [];
   if (policy !== undefined && !policies.includes(policy))
     errors.push(notSupported(`${field}.restartPolicy`, policy, policies));

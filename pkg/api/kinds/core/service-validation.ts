@@ -7,6 +7,7 @@ import { validateLabels } from '../../meta/validate.ts';
 import { isHeadless } from '../../service-backends.ts';
 import { isExposed, needsHealthPort } from './service-update.ts';
 import { portErrors } from './probe-validation.ts';
+import type { Features } from '../../features/features.ts';
 
 const types = ['ClusterIP', 'ExternalName', 'LoadBalancer', 'NodePort'];
 const protocols = ['SCTP', 'TCP', 'UDP'];
@@ -384,7 +385,7 @@ export function validateServiceStatus({ spec, status }: Service): readonly Field
   });
 }
 
-export function serviceWarnings({ metadata, spec }: Service): readonly string[] {
+export function serviceWarnings({ metadata, spec }: Service, features: Features): readonly string[] {
   const {
     type,
     externalName = '',
@@ -410,7 +411,7 @@ export function serviceWarnings({ metadata, spec }: Service): readonly string[] 
     ...when(headless && sessionAffinity !== 'None', 'spec.SessionAffinity is ignored for headless services'),
     ...externalIPs.flatMap((ip, index) => ipWarnings(ip, `spec.externalIPs[${String(index)}]`)),
     ...when(
-      !headless && type !== 'ExternalName' && given,
+      !headless && type !== 'ExternalName' && given && features.atLeast('1.36'),
       'spec.externalIPs is deprecated and may no longer be implemented in some clusters',
     ),
     ...ipWarnings(loadBalancerIP, 'spec.loadBalancerIP'),
@@ -423,7 +424,7 @@ export function serviceWarnings({ metadata, spec }: Service): readonly string[] 
       'spec.externalName is ignored when spec.type is not "ExternalName"',
     ),
     ...when(
-      trafficDistribution === 'PreferClose',
+      trafficDistribution === 'PreferClose' && features.atLeast('1.35'),
       'spec.trafficDistribution: "PreferClose" is deprecated; use "PreferSameZone"',
     ),
   ];

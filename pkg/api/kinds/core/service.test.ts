@@ -1,6 +1,8 @@
 import type { JsonObject } from '../../../base/json.ts';
 import { keepAllocatedValues } from './service-update.ts';
-import { service } from './service.ts';
+import { service as serviceWith } from './service.ts';
+
+const service = serviceWith();
 
 const made = (spec: JsonObject, more: JsonObject = {}): JsonObject => {
   const given = { metadata: { name: 's' }, spec: { ports: [{ port: 80 }], ...spec }, ...more };

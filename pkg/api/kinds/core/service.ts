@@ -12,6 +12,8 @@ import {
   validateServiceStatus,
   validateServiceUpdate,
 } from './service-validation.ts';
+import { perFeatures } from '../../features/features.ts';
+import { checkDns1035Label } from '../../names.ts';
 
 /** An address of a load balancer has the mode VIP by default. */
 function balancerDefaults(status: JsonObject): JsonObject {
@@ -96,7 +98,7 @@ function portsCell(spec: ServiceSpec): string {
     .join(',');
 }
 
-export const service = behaviorFor<Service>({
+const common = behaviorFor<Service>({
   prepareForCreate: (object) => withoutInternalPolicy((base.prepareForCreate?.(object) ?? object) as Service),
   prepareForUpdate: (object, old) =>
     withoutInternalPolicy(dropUnneeded((base.prepareForUpdate?.(object, old) ?? object) as Service, old) as Service),
@@ -107,7 +109,6 @@ export const service = behaviorFor<Service>({
   validate: (object) => validateService(object),
   validateUpdate: (object, old) => validateServiceUpdate(object, old),
   validateStatusUpdate: (object) => validateServiceStatus(object),
-  warnings: (object) => serviceWarnings(object),
   statusWarnings: (object) =>
     (object.status?.loadBalancer?.ingress ?? []).flatMap(({ ip = '' }, index) =>
       ipWarnings(ip, `status.loadBalancer.ingress[${String(index)}]`),
@@ -130,3 +131,11 @@ export const service = behaviorFor<Service>({
     'spec.type': stringAt(object, 'spec', 'type'),
   }),
 });
+
+export const service = perFeatures((features) =>
+  behaviorFor<Service>({
+    ...common,
+    warnings: (object) => serviceWarnings(object, features),
+    ...(!features.enabled('RelaxedServiceNameValidation') && { checkName: checkDns1035Label }),
+  }),
+);

@@ -3,6 +3,7 @@ import { checkIp, ipWarnings, parseIp } from '../../addresses.ts';
 import { at, behaviorFor, type FieldError } from '../../behavior.ts';
 import { invalid, invalidAll, notSupported, required, toleratingOld } from '../../field-errors.ts';
 import {
+  checkDns1035Label,
   checkDns1123Label,
   checkDns1123Subdomain,
   checkPortName,
@@ -13,6 +14,7 @@ import { objectReferenceErrors } from './object-reference.ts';
 import { tableOf } from '../../columns.ts';
 import { strategy, withMembers, mapMember } from '../../strategy.ts';
 import { compareUtf8 } from '../../../base/bytes.ts';
+import { perFeatures } from '../../features/features.ts';
 
 function backendErrors(backend: IngressBackend | undefined, field: string): readonly FieldError[] {
   const service = backend?.service;
@@ -166,7 +168,7 @@ function shownHosts(hosts: readonly string[]): string {
   return shown.length === 0 ? '*' : shown.join(',');
 }
 
-export const ingress = behaviorFor<Ingress>({
+const relaxed = behaviorFor<Ingress>({
   ...strategy({ generation: true, status: true, initialStatus: { loadBalancer: {} } }),
   generation: true,
   allowUnconditionalUpdate: true,
@@ -210,3 +212,30 @@ export const ingress = behaviorFor<Ingress>({
     ];
   }),
 });
+
+/** Returns the errors of Service names that are valid only with RelaxedServiceNameValidation. */
+function strictNameErrors({ spec }: Ingress): readonly FieldError[] {
+  const errors = (backend: IngressBackend | undefined, field: string): readonly FieldError[] => {
+    const name = backend?.service?.name ?? '';
+    return checkDns1123Label(name).length > 0 ? [] : invalidAll(`${field}.service.name`, name, checkDns1035Label(name));
+  };
+  return [
+    ...errors(spec?.defaultBackend, 'spec.defaultBackend'),
+    ...(spec?.rules ?? []).flatMap(({ http }, rule) =>
+      (http?.paths ?? []).flatMap(({ backend }, path) =>
+        errors(backend, `spec.rules[${rule}].http.paths[${path}].backend`),
+      ),
+    ),
+  ];
+}
+
+const strict = behaviorFor<Ingress>({
+  ...relaxed,
+  validate: (object) => [...validateCreate(object), ...strictNameErrors(object)],
+  validateUpdate: (object, old) => [
+    ...validate(object, allowedErrorsOf(old)),
+    ...(strictNameErrors(old).length > 0 ? [] : strictNameErrors(object)),
+  ],
+});
+
+export const ingress = perFeatures((features) => (features.enabled('RelaxedServiceNameValidation') ? relaxed : strict));

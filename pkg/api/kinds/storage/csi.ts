@@ -20,7 +20,6 @@ import { driverErrors } from '../core/driver-name.ts';
 import { nodeSelectorWarnings } from '../core/node-label-warnings.ts';
 import { inlineVolumeErrors } from '../core/persistent-volume.ts';
 import { checkDns1123Subdomain, checkQualifiedName } from '../../names.ts';
-import { withoutDisabled } from '../../disabled-fields.ts';
 import { isNegativeQuantity } from '../../quantity.ts';
 import { validateLabelSelector } from '../../selectors/validate-selector.ts';
 import { setAbsent, generationOf, specChanged, strategy, withMetadata, mapMember } from '../../strategy.ts';
@@ -90,13 +89,8 @@ function validateDriver(object: CSIDriver): readonly FieldError[] {
 const tokenAdvice =
   'spec.serviceAccountTokenInSecrets is unset; if supported by this CSI driver, set to true to prevent possible logging of tokens in volume attributes';
 
-function withEnabledFields(object: JsonObject, old: JsonObject | undefined, features: Features): JsonObject {
-  return features.enabled('VolumeLimitScaling') ? object : withoutDisabled('CSIDriver', object, old);
-}
-
 /** Only updates add to the generation; a new driver has none. */
-function prepareDriver(object: JsonObject, old: JsonObject, features: Features): JsonObject {
-  const next = withEnabledFields(object, old, features);
+function prepareDriver(next: JsonObject, old: JsonObject): JsonObject {
   const generation = generationOf(old) + (specChanged(next, old) ? 1 : 0);
   return generation === 0 ? next : withMetadata(next, { generation });
 }
@@ -104,11 +98,11 @@ function prepareDriver(object: JsonObject, old: JsonObject, features: Features):
 export const csiDriver = perFeatures((features) =>
   behaviorFor<CSIDriver>({
     allowUnconditionalUpdate: false,
-    prepareForCreate: (object) => withEnabledFields(object, undefined, features),
-    prepareForUpdate: (object, old) => prepareDriver(object, old, features),
+    prepareForUpdate: prepareDriver,
     warnings: (object, old) => {
       const { tokenRequests = [], serviceAccountTokenInSecrets } = object.spec;
-      return tokenRequests.length > 0 &&
+      return features.enabled('CSIServiceAccountTokenSecrets') &&
+        tokenRequests.length > 0 &&
         serviceAccountTokenInSecrets === undefined &&
         !sameTyped(tokenRequests, at(old, 'spec', 'tokenRequests'))
         ? [tokenAdvice]
