@@ -1,7 +1,7 @@
 import type { Logger } from '../../base/log.ts';
 import { silentLogger } from '../../base/log.ts';
 import type { PodRuntimeState } from '../pod/runtime-state.ts';
-import { removeDeadContainers } from './dead-containers.ts';
+import { removableParts, removeDeadContainers } from './dead-containers.ts';
 
 test('a container that cannot be removed does not block the others or its pod', async () => {
   const ended = ['3', '2', '1'].map((id) => ({
@@ -27,4 +27,14 @@ test('a container that cannot be removed does not block the others or its pod', 
   });
   expect(removed).toEqual(['1', 'old']);
   expect(reported).toEqual([{ id: '2', cause: 'its shim does not answer' }]);
+});
+
+test('a container in the unknown state is removed once it has been replaced', () => {
+  const containers = [
+    { id: 'a2', name: 'a', state: 'CONTAINER_RUNNING' },
+    { id: 'b0', name: 'b', state: 'CONTAINER_UNKNOWN' },
+    { id: 'a1', name: 'a', state: 'CONTAINER_UNKNOWN' },
+    { id: 'a0', name: 'a', state: 'CONTAINER_EXITED' },
+  ];
+  expect(removableParts({ sandboxes: [], containers } as unknown as PodRuntimeState).containers).toEqual(['a1']);
 });

@@ -1,7 +1,7 @@
 import { errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/log.ts';
 import { removeLog } from '../logs/log-files.ts';
-import type { PodRuntimeState, RuntimeContainer } from '../pod/runtime-state.ts';
+import { latestContainer, type PodRuntimeState, type RuntimeContainer } from '../pod/runtime-state.ts';
 
 /** Exited instances kept for each container: the last one, for `logs --previous` and lastState. */
 const deadMax = 1;
@@ -14,6 +14,9 @@ export function removableParts(state: PodRuntimeState): {
   const dead = new Map<string, number>();
   const containers: string[] = [];
   for (const container of state.containers) {
+    // A container in the unknown state was stopped before it was replaced, and has no exit to show.
+    if (container.state === 'CONTAINER_UNKNOWN' && latestContainer(state, container.name) !== container)
+      containers.push(container.id);
     if (container.state !== 'CONTAINER_EXITED' && container.state !== 'CONTAINER_CREATED') continue;
     const count = (dead.get(container.name) ?? 0) + 1;
     dead.set(container.name, count);
