@@ -17,6 +17,7 @@ import { buildAuthentication, type Authentication } from './authentication/authe
 import type { Outgoing } from './contracts/outgoing.ts';
 import type { ServerDeps } from './contracts/server-deps.ts';
 import { buildAuthorization, type Authorization } from './authorization/authorization.ts';
+import { holdUntilStarted } from './authorization/hold-until-started.ts';
 import { Impersonation } from './authorization/impersonation.ts';
 import { buildBootstrap, type Bootstrap, type BootstrapConfig } from './bootstrap/bootstrap.ts';
 import { nodeRules } from './bootstrap/roles.ts';
@@ -240,6 +241,7 @@ export async function buildApiServer(config: ApiServerConfig, deps: ApiServerDep
     },
     { ...deps, storage },
   );
+  const started = Promise.all([bootstrap.waitUntilDone(), authorization.waitForSync()]);
   const context: ServerContext = {
     storage: versioned,
     journal,
@@ -255,7 +257,7 @@ export async function buildApiServer(config: ApiServerConfig, deps: ApiServerDep
     intercept: deps.intercept,
     memoryPressure: deps.memoryPressure,
     authenticator: authentication.authenticator,
-    authorizer: authorization.authorizer,
+    authorizer: holdUntilStarted(authorization.authorizer, started, clock),
     impersonation: new Impersonation(authorization.authorizer, features),
     admission: [
       ...buildAdmission(
