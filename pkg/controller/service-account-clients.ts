@@ -21,6 +21,8 @@ export class ServiceAccountClients {
   readonly #anonymous: ApiClient;
   readonly #clock: Clock;
   readonly #clients = new Map<string, ApiClient>();
+  /** The accounts that existed at the first request, or undefined if they could not be listed. */
+  #existing: Promise<Set<string> | undefined> | undefined;
   constructor(manager: ApiClient, anonymous: ApiClient, clock: Clock) {
     this.#manager = manager;
     this.#anonymous = anonymous;
@@ -70,8 +72,14 @@ export class ServiceAccountClients {
     };
     const request = (): Promise<TokenRequest> =>
       this.#manager.createSubresource<TokenRequest>(serviceAccounts, { namespace, name: account }, 'token', body);
+    // In a new cluster, one list saves a failed request for every account.
+    this.#existing ??= this.#manager.list({ ...serviceAccounts, metadataOnly: true }, { namespace }).then(
+      ({ items }) => new Set(items.map(({ metadata }) => metadata.name)),
+      () => undefined,
+    );
+    const existing = await this.#existing;
     try {
-      return await request();
+      if (existing?.has(account) !== false) return await request();
     } catch (err) {
       if (!hasCode(err, 'notFound')) throw err;
     }
@@ -80,6 +88,7 @@ export class ServiceAccountClients {
       .catch((err: unknown) => {
         if (!hasCode(err, 'alreadyExists')) throw err;
       });
+    existing?.add(account);
     return request();
   }
 }
