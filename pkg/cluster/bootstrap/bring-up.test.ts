@@ -13,13 +13,18 @@ import { joinTokenFields, kubeadmConfigFile } from './join-token.ts';
 import { defaultNodeSpecs } from '../contracts/topology.ts';
 import { FakeNode, taintedNodes, type CommandHandler } from '../testing/fake-node.ts';
 
+/** Ends at once, so the nodes are listed again. */
+const watch = async function* (): AsyncGenerator<never> {
+  yield* await Promise.resolve([]);
+};
+
 /** Returns dependencies whose API server lists these nodes as Ready. */
 function parts(...names: readonly string[]): BringUpDependencies {
   const status = { conditions: [{ type: 'Ready', status: 'True' }] };
   const list = { items: names.map((name) => ({ metadata: { name }, status })) };
   const raw = <T>(_method: string, place: string): Promise<T> =>
     Promise.resolve((place === '/api/v1/pods' ? { items: [] } : list) as T);
-  return { images: () => Promise.resolve('layout'), api: () => ({ raw, close: () => undefined }) };
+  return { images: () => Promise.resolve('layout'), api: () => ({ raw, watch, close: () => undefined }) };
 }
 
 async function startOn(options: BringUpOptions, dependencies: BringUpDependencies) {
@@ -193,7 +198,7 @@ test('nodes need not be Ready if the pod network add-on is skipped', async () =>
   const raw = <T>(): Promise<T> => Promise.resolve({ items } as T);
   await startOn(
     { ...options, skipPhases: ['addon/node-network', 'addon/ingress'], podNetworkCidr: '10.244.0.0/16' },
-    { ...all, api: () => ({ raw, close: () => undefined }) },
+    { ...all, api: () => ({ raw, watch, close: () => undefined }) },
   );
   expect(nodes[2]?.commands[0]?.split(' ')).toContain('--skip-phases=addon/node-network,addon/ingress');
   expect(nodes[2]?.files.get(kubeadmConfigFile)).toContain('podSubnet: 10.244.0.0/16');
@@ -295,6 +300,7 @@ test('after a boot, a stale Ready status and unrelated Nodes are ignored', async
     ...['m-k8s', 'w2-k8s', 'other'].map((name) => nodeOf(name, clock.nowMs())),
   ];
   const api = (): ReturnType<BringUpDependencies['api']> => ({
+    watch,
     raw: async <T>() => ({ items }) as T,
     close: () => undefined,
   });

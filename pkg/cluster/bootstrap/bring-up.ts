@@ -39,12 +39,14 @@ export function installsPodNetwork({ skipPhases = [] }: Pick<BringUpOptions, 'sk
   return !skipPhases.includes('addon') && !skipPhases.includes('addon/node-network');
 }
 
+export type AdminClient = Pick<ApiClient, 'raw' | 'watch' | 'close'>;
+
 /** The image builder and the API client, which tests replace. */
 export interface BringUpDependencies {
   /** Returns an OCI layout with the images of all control-plane components. */
   readonly images: (options: BringUpOptions) => Promise<string>;
   /** Connects as the user of the kubeconfig in this file. */
-  readonly api: (file: string, clock: Clock) => Pick<ApiClient, 'raw' | 'close'>;
+  readonly api: (file: string, clock: Clock) => AdminClient;
 }
 
 const defaultDependencies: BringUpDependencies = {
@@ -85,7 +87,7 @@ export function createApiPoller(
 }
 
 /** Connects to a running cluster as its administrator. */
-export function connectAdmin({ stateDirectory, clock }: BringUpOptions): Pick<ApiClient, 'raw' | 'close'> {
+export function connectAdmin({ stateDirectory, clock }: BringUpOptions): AdminClient {
   return defaultDependencies.api(path.join(stateDirectory, 'kubeconfig'), clock);
 }
 
@@ -97,7 +99,8 @@ export async function waitForClusterNodes(
 ): Promise<void> {
   const client = connectAdmin(options);
   const poll = createApiPoller(client, options);
-  await waitForNodes(nodes, { poll, clock: options.clock, boots: new Map(), ...wait }).finally(() => client.close());
+  const { clock, signal } = options;
+  await waitForNodes(nodes, { poll, client, clock, signal, boots: new Map(), ...wait }).finally(() => client.close());
 }
 
 /**

@@ -1,12 +1,11 @@
 import { must } from '../../base/assert.ts';
 import { sleep } from '../../base/clock.ts';
-import type { ApiClient } from '../../client/api-client.ts';
 import { hasCode } from '../../client/client-error.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import { apiPort, balancerPool, isControlPlane } from '../contracts/topology.ts';
 import type { BootTimes } from './boot-times.ts';
-import { Bootstrap, createApiPoller, installsPodNetwork, writeKubeconfig } from './bring-up.ts';
+import { type AdminClient, Bootstrap, createApiPoller, installsPodNetwork, writeKubeconfig } from './bring-up.ts';
 import { joinControlPlanes, untaintControlPlanes } from './control-planes.ts';
 import { JoinToken, removeFixedTokenFromConfig } from './join-token.ts';
 import { WorkerJoiner } from './join-workers.ts';
@@ -22,13 +21,13 @@ const setupMarker = '/var/lib/kubelet/load-balancer-addresses';
 
 /** Runs `kubeadm init` on the first control-plane node, and `kubeadm join` on the others. */
 export class KubeadmBootstrap extends Bootstrap {
-  #connected: Pick<ApiClient, 'raw' | 'close'> | undefined;
+  #connected: AdminClient | undefined;
   #joins: { readonly token: JoinToken; readonly workers: WorkerJoiner } | undefined;
   #isExisting = false;
   #initialPods: readonly PodRow[] | undefined;
   #releasing: Promise<void> | undefined;
 
-  get #client(): Pick<ApiClient, 'raw'> {
+  get #client(): AdminClient {
     return must(this.#connected, 'the control plane starts first');
   }
 
@@ -48,8 +47,8 @@ export class KubeadmBootstrap extends Bootstrap {
     await options.progress.phase('control plane (kubeadm init)', async (detail) => {
       const onInitLine = (line: string): void => {
         detail(line);
-        // Additional control-plane nodes must join before the workers.
-        if (line.startsWith('[wait-control-plane]') && this.#otherControlPlanes.length === 0) workers.start();
+        // Any earlier, the workers would only poll. Additional control-plane nodes must join before them.
+        if (line.startsWith('[upload-config]') && this.#otherControlPlanes.length === 0) workers.start();
       };
       this.#isExisting = await initControlPlane(control, options, token, onInitLine).catch(async (err: unknown) => {
         await workers.cancel();
@@ -86,11 +85,11 @@ export class KubeadmBootstrap extends Bootstrap {
   }
 
   async waitUntilReady(): Promise<void> {
-    const { progress, clock } = this.options;
+    const { progress, clock, signal } = this.options;
     const boots: BootTimes = this.#isExisting ? await this.bootTimes() : new Map();
     const [poll, needsReady] = [createApiPoller(this.#client, this.options), installsPodNetwork(this.options)];
     await progress.phase(needsReady ? 'nodes ready' : 'nodes registered', (detail) =>
-      waitForNodes(this.nodes, { poll, clock, detail, boots, needsReady }),
+      waitForNodes(this.nodes, { poll, client: this.#client, clock, signal, detail, boots, needsReady }),
     );
     if (boots.size > 0)
       await progress.phase('pods ready', (detail) =>

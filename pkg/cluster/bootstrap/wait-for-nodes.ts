@@ -1,4 +1,6 @@
 import { type Clock, sleep } from '../../base/clock.ts';
+import type { ApiClient } from '../../client/api-client.ts';
+import { nodes as nodeResource } from '../../client/resources.ts';
 import { type BootTimes, isBefore } from './boot-times.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import type { ClusterNode } from '../contracts/node.ts';
@@ -20,8 +22,15 @@ interface NodeRow {
   };
 }
 
+interface NodeList {
+  readonly metadata?: { readonly resourceVersion?: string };
+  readonly items: readonly NodeRow[];
+}
+
 export interface NodeWait {
   readonly poll: ApiPoller;
+  readonly client: Pick<ApiClient, 'watch'>;
+  readonly signal?: AbortSignal | undefined;
   readonly clock: Clock;
   readonly detail: (text: string) => void;
   readonly boots: BootTimes;
@@ -46,12 +55,59 @@ function problemOf(
   return !needsReady || ready?.status === 'True' ? undefined : (ready?.message ?? 'its kubelet has not reported');
 }
 
+/** After this time, a watch may be on a dead connection. */
+const watchMs = 10_000;
+
+/** Lists the nodes, and answers from a watch for as long as it lasts. */
+class NodeFollower {
+  readonly #wait: NodeWait;
+  #rows: Map<string, NodeRow> | undefined;
+  #stop: AbortController | undefined;
+  constructor(wait: NodeWait) {
+    this.#wait = wait;
+  }
+
+  /** Resolves with undefined if the API server does not respond. */
+  async list(): Promise<readonly NodeRow[] | undefined> {
+    this.#wait.signal?.throwIfAborted();
+    if (this.#rows !== undefined) return [...this.#rows.values()];
+    const list = await this.#wait.poll<NodeList>('/api/v1/nodes');
+    if (list !== undefined) void this.#follow(list);
+    return list?.items;
+  }
+
+  async #follow({ metadata, items }: NodeList): Promise<void> {
+    const [rows, stop] = [new Map(items.map((row) => [row.metadata.name, row])), new AbortController()];
+    [this.#rows, this.#stop] = [rows, stop];
+    const timer = this.#wait.clock.after(watchMs, () => stop.abort());
+    try {
+      const query = { resourceVersion: metadata?.resourceVersion ?? '' };
+      for await (const { type, object } of this.#wait.client.watch(nodeResource, query, { signal: stop.signal }))
+        if (type === 'DELETED') rows.delete(object.metadata.name ?? '');
+        else if (type !== 'BOOKMARK') rows.set(object.metadata.name ?? '', object as NodeRow);
+    } catch {
+      // The next list shows whether the API server is still there.
+    }
+    timer.cancel();
+    this.#rows = undefined;
+  }
+
+  close(): void {
+    this.#stop?.abort();
+  }
+}
+
 /** Waits until the kubelet of each of these nodes has reported Ready since its boot. Other Nodes do not count. */
 export async function waitForNodes(nodes: readonly ClusterNode[], wait: NodeWait): Promise<void> {
-  const { poll, clock, detail } = wait;
+  const follower = new NodeFollower(wait);
+  await untilReady(nodes, follower, wait).finally(() => follower.close());
+}
+
+async function untilReady(nodes: readonly ClusterNode[], follower: NodeFollower, wait: NodeWait): Promise<void> {
+  const { clock, detail } = wait;
   const deadline = clock.monotonicMs() + Math.max(...nodes.map(({ readyTimeoutMs }) => readyTimeoutMs));
   for (;;) {
-    const rows = (await poll<{ readonly items: readonly NodeRow[] }>('/api/v1/nodes'))?.items;
+    const rows = await follower.list();
     const problem = (node: ClusterNode): string | undefined =>
       rows === undefined
         ? 'the API server does not respond'

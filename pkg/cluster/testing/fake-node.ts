@@ -21,7 +21,7 @@ export class FakeNode implements ClusterNode {
   exec(command: readonly string[], { onLine }: CommandOptions = {}): Promise<CommandResult> {
     const text = command.join(' ');
     this.commands.push(text);
-    if (text.startsWith('kubeadm init')) onLine?.('[wait-control-plane] Waiting for the kubelet');
+    if (text.startsWith('kubeadm init')) onLine?.('[upload-config] Storing the configuration');
     const result = { code: 0, stdout: '', stderr: '', ...this.#handler(text) };
     if (result.code === 0 && text.startsWith('kubeadm init'))
       this.files.set('/etc/kubernetes/admin.conf', 'clusters:\n- cluster:\n    server: https://192.168.1.10:6443\n');
