@@ -66,6 +66,21 @@ function writer(copy: () => Pod | undefined): StatusWriter {
 }
 
 describe('pod status', () => {
+  test('is not written again when the informer reports an earlier write', async () => {
+    const uid = pod.metadata.uid ?? '';
+    let copy = pod;
+    const statuses = writer(() => copy);
+    statuses.set(pod, statusWith('172.16.0.2'));
+    await statuses.flush(uid);
+    const first = live();
+    statuses.set(pod, statusWith('172.16.0.3'));
+    await statuses.flush(uid);
+    copy = first;
+    const before = server.requests.length;
+    await statuses.flush(uid);
+    expect(server.requests.slice(before)).toEqual([]);
+  });
+
   test('a removed address is removed from the API, even if the kubelet has an old copy of the pod', async () => {
     const old = pod;
     const statuses = writer(() => old);

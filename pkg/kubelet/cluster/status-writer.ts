@@ -34,6 +34,11 @@ const awayRetryMs = 1000;
  */
 const startingMs = 200;
 
+/** An informer that is further behind only causes a conflict. */
+const replacedMax = 8;
+
+const versionOf = ({ metadata }: Pod): string => `${metadata.uid ?? ''} ${metadata.resourceVersion ?? ''}`;
+
 /** Returns the pod in the API, for a static pod its mirror pod; undefined if there is none. */
 export type ApiCopy = (pod: Pod) => Pod | undefined;
 
@@ -91,8 +96,8 @@ export class StatusWriter implements Runnable {
   readonly #queue: WorkQueue;
   readonly #latest = new Map<string, { readonly pod: Pod; readonly status: PodStatus; readonly seenMs: number }>();
   readonly #clock: Clock;
-  /** The result of our last write, used until the informer has a newer object than the one it replaced. */
-  readonly #answers = new Map<string, { readonly over: Pod; readonly answer: Pod }>();
+  /** The result of our last write, used while the informer has one of the versions that our writes have replaced. */
+  readonly #answers = new Map<string, { readonly over: readonly string[]; readonly answer: Pod }>();
   /** How often the last status of a terminated pod was rejected in a row. */
   readonly #rejections = new Map<string, number>();
   /** Pods whose status could not be written because the API was unreachable. Only the first one is retried. */
@@ -137,7 +142,10 @@ export class StatusWriter implements Runnable {
   }
   /** Call when the pod in the API appeared or changed: its status may have been overwritten. */
   recheck(uid: string): void {
-    if (this.#latest.has(uid) && this.#client !== undefined) this.#queue.add(uid);
+    const status = this.#latest.get(uid)?.status;
+    // The event may only report our own last write, which must not end the batching.
+    if (status !== undefined && this.#client !== undefined)
+      this.#queue.addAfter(uid, status.phase === 'Pending' ? startingMs : 0);
   }
   forget(uid: string): void {
     this.#latest.delete(uid);
@@ -181,14 +189,16 @@ export class StatusWriter implements Runnable {
     const copy = this.#apiCopy(latest.pod);
     if (copy === undefined) return;
     const known = this.#answers.get(uid);
-    const seen = known?.over === copy ? known.answer : copy;
+    const behind = known?.over.indexOf(versionOf(copy)) ?? -1;
+    const [seen, over] = known !== undefined && behind !== -1 ? [known.answer, known.over.slice(behind)] : [copy, []];
     try {
       const answer = await writeStatus(
         client,
         { resource: pods, seen, patch: ({ status }) => statusPatch(status, latest.status) },
         { signal },
       );
-      if (answer !== seen && this.#latest.has(uid)) this.#answers.set(uid, { over: copy, answer });
+      if (answer !== seen && this.#latest.has(uid))
+        this.#answers.set(uid, { over: [...over, versionOf(seen)].slice(-replacedMax), answer });
     } catch (err) {
       if (!hasCode(err, 'notFound')) throw err;
     }
