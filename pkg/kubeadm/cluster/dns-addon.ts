@@ -2,7 +2,7 @@ import type { JsonObject } from '../../base/json.ts';
 import type { ClusterConfiguration } from '../config/kinds.ts';
 import { nthAddress } from '../plan/control-plane-node.ts';
 import { coreDnsImage } from '../plan/images.ts';
-import { controlPlaneLabel } from '../config/constants.ts';
+import { controlPlaneLabel, sharedShim } from '../config/constants.ts';
 import { readyProbes } from './readiness-probes.ts';
 
 const rbac = 'rbac.authorization.k8s.io';
@@ -95,7 +95,7 @@ const deployment = (image: string): JsonObject => ({
     strategy: { type: 'RollingUpdate', rollingUpdate: { maxUnavailable: 1 } },
     selector: { matchLabels: dnsLabels },
     template: {
-      metadata: { labels: dnsLabels },
+      metadata: { labels: dnsLabels, annotations: sharedShim },
       spec: {
         priorityClassName: 'system-cluster-critical',
         serviceAccountName: 'coredns',

@@ -7,6 +7,7 @@ import { overDefaults } from '../config/defaults.ts';
 import { commonEndpoint, type ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { controlPlaneImage } from '../plan/images.ts';
 import { kubeconfig } from '../pki/kubeconfigs.ts';
+import { sharedShim } from '../config/constants.ts';
 
 const rbac = 'rbac.authorization.k8s.io';
 
@@ -92,7 +93,7 @@ function daemon(row: NodeDaemon): readonly JsonObject[] {
         selector: { matchLabels: labels },
         updateStrategy: { type: 'RollingUpdate' },
         template: {
-          metadata: { labels },
+          metadata: { labels, annotations: sharedShim },
           spec: {
             priorityClassName: 'system-node-critical',
             hostNetwork: true,

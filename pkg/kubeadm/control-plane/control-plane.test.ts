@@ -206,7 +206,7 @@ describe('patches', () => {
       'README.md': 'about these',
     });
     const pod = patches.apply('kube-scheduler', scheduler(), fixture.context.printLine);
-    expect(pod.metadata.annotations).toEqual({ x: 'second' });
+    expect(pod.metadata.annotations).toEqual({ ...scheduler().metadata.annotations, x: 'second' });
     expect(pod.spec?.containers[0]?.resources?.requests).toEqual({ cpu: '77m' });
     expect(pod.spec?.containers[0]?.command?.length).toBeGreaterThan(3);
     expect(patches.apply('kubeletconfiguration', { maxPods: 1, a: 2 })).toEqual({ maxPods: 7, a: 2 });

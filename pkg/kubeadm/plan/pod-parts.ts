@@ -2,6 +2,7 @@ import { parseDurationMs } from '../../base/duration.ts';
 import type { Container, Pod, Probe, Volume } from '../../generated/types/core-v1.ts';
 import type { Arg, ComponentSettings, HostPathType } from '../config/kinds.ts';
 import type { ControlPlaneNode } from './control-plane-node.ts';
+import { sharedShim } from '../config/constants.ts';
 
 export interface HostMount {
   readonly name: string;
@@ -118,7 +119,12 @@ export function staticPod(
   return {
     apiVersion: 'v1',
     kind: 'Pod',
-    metadata: { name, namespace: 'kube-system', labels: { component: name, tier: 'control-plane' }, annotations },
+    metadata: {
+      name,
+      namespace: 'kube-system',
+      labels: { component: name, tier: 'control-plane' },
+      annotations: { ...annotations, ...sharedShim },
+    },
     spec: {
       hostNetwork: true,
       priority: 2_000_001_000,
