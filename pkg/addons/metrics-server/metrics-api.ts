@@ -1,5 +1,6 @@
 import { formatGoDuration } from '../../api/codec/time.ts';
 import { formatTime } from '../../api/meta/time.ts';
+import { metricsResources } from '../../api/metrics-resources.ts';
 import { addQuantities, formatQuantity } from '../../api/quantity.ts';
 import { matchesFields, parseFieldSelector } from '../../api/selectors/field-selector.ts';
 import { matchesLabels } from '../../api/selectors/label-selector.ts';
@@ -75,10 +76,6 @@ function podMetrics(metadata: ObjectMeta, store: UsageStore): JsonObject | undef
   };
 }
 
-const resources = [
-  { name: 'nodes', singularName: '', namespaced: false, kind: 'NodeMetrics', verbs: ['get', 'list'] },
-  { name: 'pods', singularName: '', namespaced: true, kind: 'PodMetrics', verbs: ['get', 'list'] },
-];
 const groupVersions = versions.map((version) => ({ groupVersion: `${metricsGroup}/${version}`, version }));
 const group = { name: metricsGroup, versions: groupVersions, preferredVersion: groupVersions[0] };
 const pages: Readonly<Record<string, JsonObject>> = {
@@ -87,7 +84,7 @@ const pages: Readonly<Record<string, JsonObject>> = {
   ...Object.fromEntries(
     groupVersions.map(({ groupVersion }) => [
       `/apis/${groupVersion}`,
-      { kind: 'APIResourceList', apiVersion: 'v1', groupVersion, resources },
+      { kind: 'APIResourceList', apiVersion: 'v1', groupVersion, resources: metricsResources },
     ]),
   ),
 };

@@ -222,6 +222,14 @@ describe('the metrics API', () => {
     expect(rig.get('/apis/metrics.k8s.io/v1beta1/pods?labelSelector=app%3Dother').body['items']).toEqual([]);
   });
 
+  it('is ready once it knows the usage of every node', async () => {
+    await advanceSeconds(clock, 1);
+    expect(rig.scraper.health()).toBe('no metrics to serve');
+    await advanceSeconds(clock, 2);
+    expect(rig.scraper.health()).toBeUndefined();
+    expect(rig.get('/apis/metrics.k8s.io/v1beta1/nodes').body['items']).toHaveLength(2);
+  });
+
   it('scrapes each kubelet every 15 seconds, even if it is down', async () => {
     await advanceSeconds(clock, 3);
     rig.unreachable.add('w2');

@@ -2,6 +2,7 @@ import { createServer, type Server } from 'node:http';
 import { connect as connectTls } from 'node:tls';
 import type { AddressInfo } from 'node:net';
 import { metricsV1ApiServices } from '../../api/metrics-v1-api-service.ts';
+import { onDemandAnnotation } from '../../api/on-demand.ts';
 import { metricsApiService } from '../../client/metrics-api-service.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
@@ -509,5 +510,69 @@ describe('merging', () => {
         'v1',
       )[0],
     ).toMatchObject({ responseKind: { group: 'other', version: 'v2', kind: 'A' }, scope: 'Cluster' });
+  });
+});
+
+describe('a server that starts on demand', () => {
+  const deployments = '/apis/apps/v1/namespaces/kube-system/deployments';
+  const deployment = async (name: string): Promise<Record<string, unknown>> =>
+    (await server.send('GET', `${deployments}/${name}`)).body;
+  const isStarted = async (name: string): Promise<boolean> =>
+    ((await deployment(name))['spec'] as JsonObject)['replicas'] === 1;
+
+  /** Registers the group NAME.example.com, and waits until it counts as available. */
+  async function install(name: string): Promise<void> {
+    const labels = { app: name };
+    const template = { metadata: { labels }, spec: { containers: [{ name, image: 'i' }] } };
+    await server.send('POST', deployments, {
+      body: {
+        metadata: { name, annotations: { [onDemandAnnotation]: JSON.stringify(resources.resources) } },
+        spec: { replicas: 0, selector: { matchLabels: labels }, template },
+      },
+    });
+    await putService(name, portOfPeer());
+    const service = { namespace: 'kube-system', name, port: portOfPeer() };
+    const body = registration(`${name}.example.com`, service, { insecureSkipTLSVerify: true });
+    await server.send('POST', services, { body });
+    await server.until(async () => (await condition(`v1.${name}.example.com`))['reason'] === 'OnDemand');
+  }
+
+  test('is in discovery without running, and its first request waits for it', async () => {
+    peer.handle = (request) => remote({ ...request, url: request.url.replace('lazy', 'metrics') });
+    await install('lazy');
+    expect(await server.send('GET', '/apis/lazy.example.com/v1')).toMatchObject({
+      status: 200,
+      body: { ...resources, groupVersion: 'lazy.example.com/v1' },
+    });
+    const accept = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList';
+    expect((await server.send('GET', '/apis', { headers: { accept } })).body['items']).toContainEqual(
+      expect.objectContaining({
+        metadata: expect.objectContaining({ name: 'lazy.example.com' }),
+        versions: [expect.objectContaining({ freshness: 'Current' })],
+      }),
+    );
+    expect((await server.send('GET', '/openapi/v3')).status).toBe(200);
+    expect(await isStarted('lazy')).toBe(false);
+
+    const first = server.send('GET', '/apis/lazy.example.com/v1/things');
+    await server.until(() => isStarted('lazy'));
+    expect(await condition('v1.lazy.example.com')).toMatchObject({ status: 'True' });
+    await putEndpoints('lazy', portOfPeer());
+    expect(await first).toMatchObject({ status: 200, body: { kind: 'Thing' } });
+    expect(await condition('v1.lazy.example.com')).toMatchObject({ reason: 'Passed' });
+    await server.until(async () => !JSON.stringify(await deployment('lazy')).includes(`"${onDemandAnnotation}"`));
+  });
+
+  test('is unavailable once its Deployment is gone', async () => {
+    await install('removed');
+    await server.send('DELETE', `${deployments}/removed`);
+    expect((await server.send('GET', '/apis/removed.example.com/v1/things')).status).toBe(503);
+    expect(await condition('v1.removed.example.com')).toMatchObject({ status: 'False' });
+  });
+
+  test('starts when it loses its APIService', async () => {
+    await install('replaced');
+    await server.send('DELETE', `${services}/v1.replaced.example.com`);
+    await server.until(() => isStarted('replaced'));
   });
 });

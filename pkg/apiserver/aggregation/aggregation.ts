@@ -1,10 +1,12 @@
+import { jsonText } from '../../base/json-text.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { WatchedFiles } from '../files/watched-files.ts';
 import type { ApiResponse, Exchange } from '../responses/exchange.ts';
 import type { RouteHandler } from '../routes/routes.ts';
 import { Aggregator, type AggregatorDeps } from './aggregator.ts';
 import { aggregatedEndpoints, remoteGroup } from './endpoints.ts';
-import { proxyTo } from './proxy.ts';
+import type { Registration } from './api-service.ts';
+import { isDiscovery, proxyTo } from './proxy.ts';
 import { RemoteServers, type ProxyIdentity } from './remote-server.ts';
 
 export interface AggregationConfig {
@@ -49,9 +51,13 @@ export async function buildAggregation(
     route: (exchange, own) => {
       if (!aggregator.hasRemote) return Promise.resolve(undefined);
       const found = registrationFor(exchange, aggregator);
-      return found === undefined
-        ? remoteGroup(exchange, aggregator, own)
-        : proxyTo(found, exchange, { servers, clock: deps.clock });
+      if (found === undefined) return remoteGroup(exchange, aggregator, own);
+      const proxy = (to: Registration): Promise<ApiResponse> => proxyTo(to, exchange, { servers, clock: deps.clock });
+      if (!found.onDemand) return proxy(found);
+      const resources = isDiscovery(exchange) ? aggregator.resourcesOf(found) : undefined;
+      return resources === undefined
+        ? aggregator.start(found, exchange.cancellation.signal).then(proxy)
+        : Promise.resolve({ kind: 'bytes', status: 200, contentType: 'application/json', body: jsonText(resources) });
     },
   };
 }

@@ -1,8 +1,9 @@
-import type { Timer } from '../../base/clock.ts';
+import { sleep, type Timer } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import { backoffMs } from '../../base/backoff.ts';
+import { sameJson } from '../../base/same-json.ts';
 import { aborted, linkSignal } from '../../base/signals.ts';
 import { type ServerDeps } from '../contracts/server-deps.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
@@ -12,6 +13,7 @@ import { ObjectMirror } from '../storage/object-mirror.ts';
 import { StorageError } from '../storage/storage.ts';
 import {
   localAvailability,
+  onDemandAvailability,
   registrationOf,
   withAvailability,
   type Availability,
@@ -19,6 +21,7 @@ import {
 } from './api-service.ts';
 import { aggregatorUser, checkAvailability, recordAvailability } from './availability.ts';
 import type { RemoteVersion } from './merge.ts';
+import { OnDemandServers } from './on-demand-servers.ts';
 import { remoteHeaders, type RemoteServers } from './remote-server.ts';
 
 const group = 'apiregistration.k8s.io';
@@ -26,6 +29,9 @@ const group = 'apiregistration.k8s.io';
 const recheckMs = 30_000;
 const retry = { baseMs: 250, factor: 2, maxMs: 5_000, jitter: 0 };
 const callMs = 5_000;
+/** A request waits this long for its server to start, which is less than the request's own deadline. */
+const startMs = 55_000;
+const startCheckMs = 200;
 const documentMs = 15_000;
 /** Documents of remote servers are kept in memory, so their size is limited. */
 const documentBytesMax = 16 * 1024 * 1024;
@@ -53,6 +59,7 @@ export class Aggregator implements Runnable {
   readonly mirror: ObjectMirror;
   readonly servers: RemoteServers;
   readonly #deps: AggregatorDeps;
+  readonly #onDemand: OnDemandServers;
   readonly #registrations = new Map<string, Registration>();
   readonly #watched = new Map<string, Watched>();
   readonly #stop = new AbortController();
@@ -61,15 +68,17 @@ export class Aggregator implements Runnable {
   constructor(servers: RemoteServers, deps: AggregatorDeps) {
     this.servers = servers;
     this.#deps = deps;
+    this.#onDemand = new OnDemandServers(deps.storage);
     this.mirror = new ObjectMirror(
       deps.storage,
       storedAt(group, 'apiservices'),
       (current, previous) => {
         const name = (current ?? previous)?.key.name ?? '';
         const before = this.#registrations.get(name);
-        if (current === undefined) this.#forget(name);
+        const next = current === undefined ? undefined : registrationOf(current.object);
+        if (before?.onDemand === true && !sameJson(before.service, next?.service)) this.#startReplaced(before);
+        if (current === undefined || next === undefined) this.#forget(name);
         else {
-          const next = registrationOf(current.object);
           this.#registrations.set(name, next);
           // An update of the condition alone comes from this server and needs no new check.
           if (before === undefined || !isSameRegistration(before, next) || current.object['status'] === undefined)
@@ -118,6 +127,33 @@ export class Aggregator implements Runnable {
   priorityOf(groupName: string): number {
     const own = [...this.#registrations.values()].filter((one) => one.group === groupName);
     return own.length === 0 ? Infinity : Math.max(...own.map(({ groupPriority }) => groupPriority));
+  }
+
+  /** Returns the discovery document of a version, if it is known. */
+  resourcesOf({ name }: Registration): JsonObject | undefined {
+    return this.#watched.get(name)?.resources;
+  }
+
+  /** Starts a server on demand. Returns its registration once it has responded, or as unavailable after a timeout. */
+  async start(registration: Registration, signal: AbortSignal): Promise<Registration> {
+    const { clock } = this.#deps;
+    if (registration.service !== undefined) await this.#onDemand.start(registration.service);
+    for (const deadlineMs = clock.monotonicMs() + startMs; clock.monotonicMs() < deadlineMs; ) {
+      const latest = this.#registrations.get(registration.name);
+      if (latest === undefined) break;
+      if (!latest.onDemand) return latest;
+      if (this.#watched.get(latest.name)?.checking !== true) this.#check(latest.name);
+      await sleep(clock, startCheckMs, { signal });
+    }
+    return { ...registration, available: false };
+  }
+
+  /** The built-in metrics server must run to take its API back when its replacement is uninstalled. */
+  #startReplaced({ name, service }: Registration): void {
+    if (service === undefined) return;
+    this.#onDemand.start(service).catch((err: unknown) => {
+      this.#deps.logger.warn({ apiService: name, cause: errorMessage(err) }, 'failed to start an aggregated server');
+    });
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -177,10 +213,18 @@ export class Aggregator implements Runnable {
     const link = linkSignal(this.#stop.signal);
     const timer = this.#deps.clock.after(callMs, () => link.abort(new Error('timed out')));
     try {
-      const found = await checkAvailability(registration, this.servers, this.#deps, link.signal);
+      const { service } = registration;
+      const checked = await checkAvailability(registration, this.servers, this.#deps, link.signal);
+      const isUp = checked.status === 'True';
+      const announced = isUp || service === undefined ? undefined : await this.#onDemand.resourcesOf(service);
+      const found = announced === undefined ? checked : onDemandAvailability;
+      recordAvailability(registration, found);
+      if (announced !== undefined) this.#announce(registration, watched, announced);
       await this.#record(registration, found);
-      if (registration.service !== undefined)
-        await this.#discover(registration, watched, found.status === 'True', link.signal);
+      if (service !== undefined && announced === undefined) {
+        await this.#discover(registration, watched, isUp, link.signal);
+        if (isUp) await this.#onDemand.settle(service);
+      }
       watched.failures = found.status === 'True' ? 0 : watched.failures + 1;
     } catch (err) {
       watched.failures++;
@@ -210,6 +254,13 @@ export class Aggregator implements Runnable {
     } catch (err) {
       if (!(err instanceof StorageError && err.code === 'notFound')) throw err;
     }
+  }
+
+  #announce({ group: name, version }: Registration, watched: Watched, resources: readonly JsonValue[]): void {
+    const list = { kind: 'APIResourceList', apiVersion: 'v1', groupVersion: `${name}/${version}`, resources };
+    if (watched.stale || !sameJson(watched.resources, list)) this.#revision++;
+    watched.resources = list;
+    watched.stale = false;
   }
 
   async #discover(
@@ -275,6 +326,6 @@ export class Aggregator implements Runnable {
 
 /** Reports whether only the availability differs. */
 function isSameRegistration(one: Registration, other: Registration): boolean {
-  const condition = { available: true, markedLocal: true };
+  const condition = { available: true, onDemand: false, markedLocal: true };
   return JSON.stringify({ ...one, ...condition }) === JSON.stringify({ ...other, ...condition });
 }

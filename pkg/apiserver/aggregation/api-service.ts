@@ -17,6 +17,8 @@ export interface Registration {
   readonly ca?: string;
   readonly insecure: boolean;
   readonly available: boolean;
+  /** It counts as available, but its server has yet to start. */
+  readonly onDemand: boolean;
   /** Discovery omits it while it is unavailable. */
   readonly optional?: true;
   /** Its condition is `localAvailability`. */
@@ -54,6 +56,7 @@ export function registrationOf(object: JsonObject): Registration {
     ...(bundle === '' ? {} : { ca: Buffer.from(bundle, 'base64').toString() }),
     insecure: at(object, 'spec', 'insecureSkipTLSVerify') === true,
     available: availableCondition(object)?.['status'] === 'True',
+    onDemand: availableCondition(object)?.['reason'] === onDemandAvailability.reason,
     ...(text(object, 'metadata', 'annotations', optionalAnnotation) === 'true' && { optional: true }),
     markedLocal: withAvailability(object, localAvailability, '') === object,
   };
@@ -74,6 +77,12 @@ export const localAvailability: Availability = {
   status: 'True',
   reason: 'Local',
   message: 'Local APIServices are always available',
+};
+
+export const onDemandAvailability: Availability = {
+  status: 'True',
+  reason: 'OnDemand',
+  message: 'the server starts on its first request',
 };
 
 /** Returns the object with its condition Available; the same object when the condition is unchanged. */

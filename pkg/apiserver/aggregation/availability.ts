@@ -32,28 +32,17 @@ function no(reason: string, message: string): Availability {
   return { status: 'False', reason, message };
 }
 
-/**
- * Checks whether the server of an APIService is available: its Service exists, has endpoints, and responds for the
- * version.
- */
-export async function checkAvailability(
-  registration: Registration,
-  servers: RemoteServers,
-  deps: { readonly storage: Storage; readonly clock: Clock },
-  signal: AbortSignal,
-): Promise<Availability> {
-  const found = await check(registration, servers, deps, signal);
-  recordAvailability(registration, found);
-  return found;
-}
-
 /** Updates the availability metrics. */
 export function recordAvailability(registration: Registration, found: Availability): void {
   if (found.status !== 'True') unavailableTotal.add([registration.name, found.reason]);
   unavailable.set([registration.name], found.status === 'True' ? 0 : 1);
 }
 
-async function check(
+/**
+ * Checks whether the server of an APIService is available: its Service exists, has endpoints, and responds for the
+ * version.
+ */
+export async function checkAvailability(
   registration: Registration,
   servers: RemoteServers,
   deps: { readonly storage: Storage; readonly clock: Clock },

@@ -116,7 +116,7 @@ class RemoteDocuments {
   get #remote(): readonly Registration[] {
     return this.#aggregator.remoteVersions
       .flatMap(({ group, version }) => this.#aggregator.remote(group, version) ?? [])
-      .filter(({ available }) => available);
+      .filter(({ available, onDemand }) => available && !onDemand);
   }
 
   async swagger(page: RouteHandler, exchange: Exchange): Promise<ApiResponse | undefined> {

@@ -36,7 +36,7 @@ export interface ProxyDeps {
 /** Any kubectl command may request discovery, so a hanging server would block all of them. */
 const discoveryMaxMs = 5_000;
 
-function isDiscovery({ info: { resourceRequest, path } }: Exchange): boolean {
+export function isDiscovery({ info: { resourceRequest, path } }: Exchange): boolean {
   return !resourceRequest && path.split('/').filter((part) => part !== '').length === 3;
 }
 
