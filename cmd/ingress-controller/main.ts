@@ -12,7 +12,6 @@ import { connectClient } from '../../pkg/client/connect-client.ts';
 import { EventRecorder } from '../../pkg/client/event-recorder.ts';
 import { inClusterConfig, loadKubeconfig } from '../../pkg/client/kubeconfig.ts';
 import { ClusterState } from '../../pkg/addons/ingress/cluster/cluster-state.ts';
-import { waitForClusterStartup } from '../../pkg/addons/ingress/cluster/startup-delay.ts';
 import { GatewayApi, withoutGateways } from '../../pkg/addons/ingress/gateway/gateway-api.ts';
 import { installGatewayApi, reinstallGatewayApi } from '../../pkg/addons/ingress/gateway/install.ts';
 import { callRuntimeApi } from '../../pkg/addons/ingress/haproxy/runtime-api.ts';
@@ -97,7 +96,6 @@ export async function main(argv: readonly string[]): Promise<void> {
     const kubeconfig = options.string('kubeconfig');
     const config = kubeconfig === '' ? inClusterConfig(process.env) : loadKubeconfig(kubeconfig);
     const client = connectClient({ ...config, userAgent: 'ingress-controller' }, deps);
-    await waitForClusterStartup(client, { ...deps, signal });
     const namespace = options.required('namespace');
     const proxyPods = { namespace, selector: { 'k8s-app': 'ingress' }, firstPort: options.int('gateway-port-min') };
     const isServed = options.bool('gateway-api') && (await installGatewayApi(client, { ...deps, signal }));

@@ -19,6 +19,7 @@ import { controllers, selectControllers, type ControllerEntry } from '../../pkg/
 import { ServiceAccountClients } from '../../pkg/controller/service-account-clients.ts';
 import { localControllers } from '../../pkg/addons/cloud/controllers.ts';
 import { clientConfig, controllerOptions } from './config.ts';
+import { ingressActivator } from './ingress-activator.ts';
 import { optionRows } from './options.ts';
 import { healthService, lead } from './serving.ts';
 
@@ -61,7 +62,11 @@ function selectedControllers(options: Options): readonly ControllerEntry[] {
   if (!['local', 'external', ''].includes(cloud))
     throw new OptionError(`--cloud-provider: use local or external, not "${cloud}"`);
   const ofCloud = cloud === 'local' ? localControllers : [];
-  const all = [...ofCloud.map((row): ControllerEntry => ({ ...row, make: () => row.make })), ...controllers];
+  const all = [
+    ...ofCloud.map((row): ControllerEntry => ({ ...row, make: () => row.make })),
+    ...controllers,
+    ingressActivator,
+  ];
   const chosen = selectControllers(all, words.length === 0 ? ['*'] : words);
   return options.bool('enable-garbage-collector')
     ? chosen

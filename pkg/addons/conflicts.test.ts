@@ -15,6 +15,7 @@ import {
   configMaps,
   customResourceDefinitions,
   deployments,
+  endpointSlices,
   ingressClasses,
   ingresses,
   nodes,
@@ -51,6 +52,7 @@ import type { Proxy } from './ingress/haproxy/proxy.ts';
 import { IngressController } from './ingress/ingress-controller.ts';
 import { defaultAnnotation, ingressControllerName } from './ingress/ingress/ingress-classes.ts';
 import type { ProxyModel } from './ingress/model.ts';
+import { activator, unusedAddOn } from './ingress/testing/activator-trial.ts';
 import { apiRegistration } from './metrics-server/registration.ts';
 import { NodeNetwork } from './pod-network/node-network.ts';
 import { Kernel } from './pod-network/testing/kernel.ts';
@@ -207,6 +209,10 @@ const trials = {
       },
     },
   ],
+  'ingress activator': [
+    activator,
+    { customKinds: gatewayKinds, start: unusedAddOn(), then: { 'is used': create(ingresses, 'web', { spec: {} }) } },
+  ],
   'Gateway API installer': [
     async (client, deps, signal) => {
       await installGatewayApi(client, { ...deps, signal });
@@ -260,6 +266,28 @@ for (const [name, [component, trial]] of Object.entries(trials)) testConflicts(n
 test('every cloud controller, and every write, is covered', async () => {
   expect(Object.keys(trials)).toEqual(expect.arrayContaining(localControllers.map(({ name }) => name)));
   expect(await uncoveredWrites(__dirname, Object.values(trials))).toEqual([]);
+});
+
+test('an Ingress gets its address only when the pod of the proxy is ready', async () => {
+  const [component, trial] = trials['ingress controller'];
+  const cluster = new MemoryCluster(trial.customKinds);
+  const slice = (ready: boolean): object => ({
+    metadata: { labels: { 'kubernetes.io/service-name': 'ingress' } },
+    endpoints: [{ addresses: ['192.0.2.1'], conditions: { ready } }],
+  });
+  const address = (): unknown => cluster.server.get(ingresses, 'default/web')?.status?.loadBalancer;
+  inOrder(trial.start, create(endpointSlices, 'ingress', slice(false)))(cluster);
+  let early: unknown;
+  cluster.clock.after(10_000, () => {
+    early = address();
+    cluster.server.change(endpointSlices, 'default/ingress', (old) => ({
+      ...old,
+      ...slice(true),
+      metadata: old.metadata,
+    }));
+  });
+  await runTrial(cluster, component, trial);
+  expect([early, address()]).toEqual([undefined, { ingress: [{ ip: '10.96.0.9' }] }]);
 });
 
 test.each(['x', 'e.', '.o'])(

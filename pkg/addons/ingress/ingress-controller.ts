@@ -76,11 +76,14 @@ export class IngressController implements LifecycleService {
     const services = state.services(namespace);
     const plans = others.map((source) => source.plan(state.view, services));
     const model: ProxyModel = { frontends: [ingress.frontend, ...plans.flatMap(({ frontends }) => frontends)] };
-    state.use([...backendsOf(model).values()].flatMap((row) => (row.service === undefined ? [] : [row.service])));
+    const backends = [...backendsOf(model).values()].flatMap((row) => (row.service === undefined ? [] : [row.service]));
+    state.use([...backends, { namespace, name: service }]);
     const result = await proxy.apply(model, (key) => state.serversOf(key), signal);
     if (result !== 'unchanged') logger.info({ result, frontends: model.frontends.length }, 'the proxy is up to date');
     this.#report(ingress.faults);
     const own = state.services(namespace).find(({ metadata }) => metadata.name === service);
+    // Clients connect as soon as they see an address, so the proxy's own pod must be ready first.
+    if (state.isStarting({ namespace, name: service })) return yieldDefaultClass(client, state.classes(), signal);
     await tryAll(
       () => writeIngresses(client, ingress.served, own, signal),
       () => tryEach(plans, (plan) => plan.publish(signal)),

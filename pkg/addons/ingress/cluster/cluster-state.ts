@@ -74,7 +74,7 @@ export class ClusterState implements LifecycleService {
   }
 
   /** From now on only changes of these Services' endpoints are reported. */
-  use(keys: Iterable<ServicePortKey>): void {
+  use(keys: Iterable<Omit<ServicePortKey, 'port'>>): void {
     this.#used = new Set([...keys].map(({ namespace, name }) => `${namespace}/${name}`));
   }
 
@@ -91,6 +91,12 @@ export class ClusterState implements LifecycleService {
     return service === undefined
       ? []
       : serversOf(service, port, this.#slices.byIndex(byService, `${namespace}/${name}`));
+  }
+
+  /** Whether the Service has pods, of which none is ready. */
+  isStarting({ namespace, name }: Omit<ServicePortKey, 'port'>): boolean {
+    const all = this.#slices.byIndex(byService, `${namespace}/${name}`).flatMap(({ endpoints }) => endpoints ?? []);
+    return all.length > 0 && all.every(({ conditions }) => conditions?.ready === false);
   }
 
   ingresses(): ReturnType<Informer<(typeof ingresses)['type'] & ApiObject>['list']> {

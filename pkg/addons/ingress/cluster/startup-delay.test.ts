@@ -6,18 +6,16 @@ import { waitForClusterStartup } from './startup-delay.ts';
 const { signal } = new AbortController();
 
 test.each([
-  ['a new cluster without an Ingress', 0, Infinity, 30],
-  ['a cluster that gets an Ingress after three seconds', 0, 3, 3],
-  ['a 20-second-old cluster', 20, Infinity, 10],
-  ['a day-old cluster', 86_400, Infinity, 0],
-])('the proxy waits for cluster startup: %s', async (_, age, ingressAt, seconds) => {
+  ['a new cluster', 0, 30],
+  ['a 20-second-old cluster', 20, 10],
+  ['a day-old cluster', 86_400, 0],
+])('waits for cluster startup: %s', async (_, age, seconds) => {
   const clock = new VirtualClock(Date.UTC(2026, 0, 1));
   const begunMs = clock.monotonicMs();
   const passed = (): number => (clock.monotonicMs() - begunMs) / 1_000;
   const creationTimestamp = formatTime(clock.nowMs() - age * 1_000);
   const client = {
     get: () => Promise.resolve({ metadata: { creationTimestamp } }),
-    list: () => Promise.resolve({ items: passed() >= ingressAt ? [{}] : [] }),
   } as unknown as ApiClient;
   let endedAt: number | undefined;
   void waitForClusterStartup(client, { clock, signal }).then(() => (endedAt = passed()));

@@ -119,7 +119,10 @@ function frontendsOf(
   });
 }
 
-function classStatus({ metadata, spec, status }: GatewayClass, now: string): NonNullable<GatewayClass['status']> {
+export function classStatus(
+  { metadata, spec, status }: GatewayClass,
+  now: string,
+): NonNullable<GatewayClass['status']> {
   const finding: Finding =
     spec.parametersRef === undefined
       ? { type: 'Accepted', status: true, reason: 'Accepted' }

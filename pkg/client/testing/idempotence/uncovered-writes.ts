@@ -45,5 +45,7 @@ function spyOnWrites(client: ApiClient, callers: Set<string>): ApiClient {
       return original?.(...args);
     };
   }
+  const named = client.named.bind(client);
+  client.named = (userAgent) => spyOnWrites(named(userAgent), callers);
   return client;
 }

@@ -1,0 +1,16 @@
+import { type GatewayStandIn, IngressActivator } from '../../pkg/addons/ingress/activator.ts';
+import { waitForClusterStartup } from '../../pkg/addons/ingress/cluster/startup-delay.ts';
+import type { ControllerEntry } from '../../pkg/controller/registry.ts';
+
+/** The CRDs are large, so their code is loaded only in a cluster that needs it, and not while the cluster starts. */
+const standIn: GatewayStandIn = async (client, onUse, deps) => {
+  await waitForClusterStartup(client, deps);
+  const { standInForGateways } = await import('../../pkg/addons/ingress/gateway/stand-in.ts');
+  await standInForGateways(client, onUse, deps);
+};
+
+export const ingressActivator: ControllerEntry = {
+  name: 'ingress-activator-controller',
+  account: 'ingress-activator',
+  make: () => (context) => new IngressActivator(context, standIn),
+};
