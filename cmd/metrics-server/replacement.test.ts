@@ -1,4 +1,5 @@
 import { apiRegistration } from '../../pkg/addons/metrics-server/registration.ts';
+import { onDemandAnnotation } from '../../pkg/api/on-demand.ts';
 import { SystemClock, VirtualClock } from '../../pkg/base/clock.ts';
 import type { JsonObject } from '../../pkg/base/json.ts';
 import { silentLogger } from '../../pkg/base/log.ts';
@@ -12,6 +13,7 @@ import {
   metricsWorkload,
   migrateMetricsServer,
 } from '../../pkg/kubeadm/cluster/metrics-addon.ts';
+import { startingOnDemand } from '../../pkg/kubeadm/cluster/on-demand.ts';
 import { keepChanges } from '../../pkg/kubeadm/cluster/preserve-changes.ts';
 import { ClusterSession } from '../../pkg/kubeadm/cluster/session.ts';
 import { createFixture, nodeOf, plainKubeconfig, type NodeFixture } from '../../pkg/kubeadm/testing/fixture.ts';
@@ -108,4 +110,22 @@ test('the APIService is released although another writer changes its field manag
   expect(hasWritten).toBe(true);
   await takeOver();
   expect(await backend()).toBe('metrics-server');
+});
+
+test('a server that starts on demand keeps its state through an upgrade and a second init', async () => {
+  const key = { namespace, name: metricsWorkload };
+  const init = async (): Promise<void> =>
+    session.apply(await startingOnDemand(session, await keepChanges(session, metricsServerObjects(node)), '[]'));
+  const state = async (): Promise<unknown> => {
+    const found = await session.find(deployments, key);
+    return [found?.spec?.replicas, found?.metadata.annotations?.[onDemandAnnotation]];
+  };
+  await init();
+  await install();
+  expect(await state()).toEqual([0, '[]']);
+  const started = { metadata: { annotations: null }, spec: { replicas: 1 } };
+  await session.client.patch(deployments, key, { type: 'merge', body: started });
+  await install();
+  await init();
+  expect(await state()).toEqual([1, undefined]);
 });

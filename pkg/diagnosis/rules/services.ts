@@ -9,6 +9,7 @@ import { describeCommand, listCommand } from './commands.ts';
 import { kubectlCommand } from './kubectl-command.ts';
 import { hasLasted, joined, summary, target, text, timeOf, type Context, type Problem } from './problem.ts';
 import { targetPortProblem } from './target-ports.ts';
+import { onDemandAnnotation } from '../../api/on-demand.ts';
 
 const serviceLabel = 'kubernetes.io/service-name';
 
@@ -123,6 +124,7 @@ function scaledToZero(view: ServiceView, workloads: readonly Workload[]): Proble
   const isIdle = ({ kind, wanted, pods }: Workload): boolean =>
     (kind === 'Deployment' || kind === 'StatefulSet') && wanted === 0 && pods.length === 0;
   if (workload === undefined || !workloads.every(isIdle) || view.addresses.length > 0) return undefined;
+  if (workload.object?.metadata.annotations?.[onDemandAnnotation] !== undefined) return undefined;
   const { name, namespace } = view.service.metadata;
   return {
     ...serviceFields('idle', view),

@@ -1,3 +1,4 @@
+import { metricsResources } from '../../api/metrics-resources.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { clusterRoles, daemonSets } from '../../client/resources.ts';
 import type { ControlPlaneNode } from '../plan/control-plane-node.ts';
@@ -18,6 +19,8 @@ export interface AddOn {
   readonly objects: (node: ControlPlaneNode) => readonly JsonObject[];
   /** The name of that workload. Default: the add-on's name. */
   readonly workload?: string;
+  /** If set, a new cluster starts the Deployment on its first use. This is the value of `onDemandAnnotation`. */
+  readonly onDemand?: string;
   /** Whether `kubeadm init` installs it. Default: always. */
   readonly isNeeded?: (session: ClusterSession) => Promise<boolean>;
   /** Runs before an upgrade, and replaces objects that an earlier release gave other names. */
@@ -57,6 +60,7 @@ export const addOns: readonly AddOn[] = [
     description: 'Install the metrics server for kubectl top and autoscalers',
     objects: metricsServerObjects,
     workload: metricsWorkload,
+    onDemand: JSON.stringify(metricsResources),
     migrate: migrateMetricsServer,
   },
   {
@@ -83,5 +87,6 @@ export const addOns: readonly AddOn[] = [
     name: 'ingress',
     description: 'Install the Ingress and Gateway API controller; skip it to use another one',
     objects: ingressObjects,
+    onDemand: 'true',
   },
 ];

@@ -36,6 +36,9 @@ const clusterRules: readonly JsonObject[] = [
 ];
 
 const subject = { kind: 'ServiceAccount', name, namespace };
+/** kube-controller-manager stands in for the controller under this account, which it creates, and starts the pod. */
+const activator = { kind: 'ServiceAccount', name: 'ingress-activator', namespace };
+const activatorRole = `${role}:activator`;
 /**
  * Certificates and keys are kept in the pod's shared memory. An emptyDir would also work, but "kubectl drain" refuses
  * to delete pods that have one.
@@ -75,7 +78,7 @@ export function ingressObjects(node: ControlPlaneNode): readonly JsonObject[] {
       kind: 'ClusterRoleBinding',
       metadata: { name: role },
       roleRef: { apiGroup: rbac, kind: 'ClusterRole', name: role },
-      subjects: [subject],
+      subjects: [subject, activator],
     },
     {
       apiVersion: `${rbac}/v1`,
@@ -90,6 +93,19 @@ export function ingressObjects(node: ControlPlaneNode): readonly JsonObject[] {
       metadata: { name: role, namespace },
       roleRef: { apiGroup: rbac, kind: 'Role', name: role },
       subjects: [subject],
+    },
+    {
+      apiVersion: `${rbac}/v1`,
+      kind: 'Role',
+      metadata: { name: activatorRole, namespace },
+      rules: [{ apiGroups: ['apps'], resources: ['deployments'], resourceNames: [name], verbs: ['patch'] }],
+    },
+    {
+      apiVersion: `${rbac}/v1`,
+      kind: 'RoleBinding',
+      metadata: { name: activatorRole, namespace },
+      roleRef: { apiGroup: rbac, kind: 'Role', name: activatorRole },
+      subjects: [activator],
     },
     {
       apiVersion: 'networking.k8s.io/v1',

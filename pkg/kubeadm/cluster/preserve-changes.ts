@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { onDemandAnnotation } from '../../api/on-demand.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { isAtLeast } from '../../base/kubernetes-version.ts';
 import type { Resource } from '../../client/resource.ts';
@@ -104,7 +105,10 @@ async function keepChange(session: Pick<ClusterSession, 'find'>, object: JsonObj
       // The other ConfigMaps hold kubeadm's own settings.
       return name !== 'coredns' || (await session.find(configMaps, key)) === undefined ? object : undefined;
     case 'Deployment': {
-      const replicas = (await session.find(deployments, key))?.spec?.replicas;
+      const found = await session.find(deployments, key);
+      // The add-on may start at any moment, which the update must not undo.
+      if (found?.metadata.annotations?.[onDemandAnnotation] !== undefined) return withSpec({ replicas: undefined });
+      const replicas = found?.spec?.replicas;
       return replicas === undefined ? object : withSpec({ replicas });
     }
     case 'Service': {

@@ -144,7 +144,7 @@ export async function runInitPhase(invocation: Invocation): Promise<void> {
   const context = await initContext(invocation, path);
   try {
     // A single phase records no progress, so a later init does not try to resume it.
-    await runPhases(initPhases, { ...context, begin: () => Promise.resolve() }, { only: [path] });
+    await runPhases(initPhases, { ...context, isSinglePhase: true, begin: () => Promise.resolve() }, { only: [path] });
   } finally {
     context.session.close();
   }

@@ -10,6 +10,8 @@ export interface InitContext extends RunContext {
   readonly session: ClusterSession;
   /** Whether this run resumes an interrupted one. */
   readonly resumed: boolean;
+  /** Whether the user has named the phase. An add-on then starts at once. */
+  readonly isSinglePhase?: boolean;
   readonly ignoredChecks: ReadonlySet<string>;
   /** Called after the preflight checks pass, before anything on the node changes. */
   readonly begin: () => Promise<void>;

@@ -1,6 +1,7 @@
 import { parseDurationMs } from '../../base/duration.ts';
 import { loadKubeconfig } from '../../client/kubeconfig.ts';
 import { addOns } from '../cluster/add-ons.ts';
+import { startingOnDemand } from '../cluster/on-demand.ts';
 import { versionOf } from '../config/cluster-version.ts';
 import { connectToApi, createIfMissing, waitFor } from '../connections/api.ts';
 import {
@@ -327,13 +328,16 @@ const addon: InitPhase = {
         printLine('[addons] Applied essential addon: kube-proxy');
       },
     },
-    ...addOns.map(({ name, description, objects, isNeeded }) => ({
+    ...addOns.map(({ name, description, objects, isNeeded, onDemand }) => ({
       name,
       description,
       run: async (context: InitContext) => {
         const { node, session, printLine } = context;
         if ((await isNeeded?.(session)) === false) return;
-        await session.apply(await keepChanges(liveSession(context), objects(node)));
+        const live = liveSession(context);
+        const kept = await keepChanges(live, objects(node));
+        const isEager = onDemand === undefined || context.isSinglePhase === true;
+        await session.apply(isEager ? kept : await startingOnDemand(live, kept, onDemand));
         printLine(`[addons] Applied addon: ${name}`);
       },
     })),
