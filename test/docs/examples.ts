@@ -21,7 +21,6 @@ const operators = 'test/docs/check-operator.slow.test.ts';
 export const examples: Readonly<Record<string, string | Readonly<Record<string, string | Untested>>>> = {
   'README.md': {
     'make demo': 'test/platforms/hosts/new-user.sh',
-    'make status': 'test/platforms/hosts/new-user.sh',
     'coxswain create dev': clusters,
     '--install-links': installed,
     "from 'coxswain/testing'": installed,

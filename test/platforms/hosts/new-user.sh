@@ -4,21 +4,26 @@ set -euo pipefail
 umask 027
 mkdir -p "$FOLDER"; cd "$FOLDER"
 block() { # block TEXT: prints the first code block of README.md that contains TEXT
-  git -C /repository show main:README.md | awk -v words="$1" '/^```/ {if (text ~ words) {printf "%s", text; exit} text = ""; next} {text = text $0 "\n"}' |
-    sed -e '/^apt install/d' -e 's|URL-OF-THIS-REPOSITORY coxswain|file:///repository coxswain|' -e 's|^cd coxswain$|&; take_given|'
+  git -C /repository show main:README.md | awk -v words="$1" '/^```/ {if (text ~ words) {printf "%s", text; exit} text = ""; next} {text = text $0 "\n"}'
 }
 take_given() { # reuses the checkout's downloads on the host "quick"
   if [ -d /srv/clones/given ]; then mv /srv/clones/given/{node_modules,.cache,.coxswain} .; touch node_modules{,/.package-lock.json}; fi
 }
 # The repository belongs to another user, and without HOME, git has no configuration in which to trust it.
 git config --system --add safe.directory '*'
-install=$(block 'make demo') use=$(block 'make status')
+install=$(block 'make demo')
 set -x
+git clone --depth 1 file:///repository coxswain
+cd coxswain
+take_given
 eval "$install"
 # Runs the command that the output ends with, as a user would paste it.
 try=$(make up | sed -n 's/^up in .*; try: //p')
 eval "$try"
-eval "$use"
+make status
+make stop
+make down
+unset KUBECONFIG
 { set +x; } 2> /dev/null
 eval "${THEN:-}"
 echo "takes $(du -sm . | cut -f1) MB"
