@@ -81,6 +81,11 @@ reject_via() {
   done
 }
 ip route replace unreachable "$pod_range" metric 4000
+# The pod range can contain the host's address, as 192.168.0.0/16 does that of Docker Desktop.
+if [ -n "$host" ] && ! ip route get "$host" > /dev/null 2>&1 && read -r _ _ gateway _ < <(ip -4 route show default); then
+  ip route replace "$host" via "$gateway"
+  iptables -t nat -A POSTROUTING -d "$host" -j MASQUERADE
+fi
 if [ -n "$pod_range6" ]; then
   . $here/ipv6.sh
   enable_ipv6 || fail 'cannot enable IPv6 in this container' 'create the cluster without IPv6 ranges'

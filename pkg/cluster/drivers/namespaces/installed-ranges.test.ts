@@ -1,0 +1,26 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { installedRanges } from './installed-ranges.ts';
+
+const manifest = 'nodes/m-k8s/etc/upper/kubernetes/manifests/kube-controller-manager.yaml';
+
+test.each([
+  ['hosts', '', undefined],
+  ['quick.json', '["--service-cidr=10.0.0.0/16"]', { pods: ['172.16.0.0/16'], services: ['10.0.0.0/16'] }],
+  [
+    manifest,
+    '- --cluster-cidr=10.1.0.0/16,fd01::/56\n- "--service-cluster-ip-range=10.2.0.0/16,fd02::/112"\n',
+    { pods: ['10.1.0.0/16', 'fd01::/56'], services: ['10.2.0.0/16', 'fd02::/112'] },
+  ],
+  [manifest, '- --cluster-cidr=10.1.0.0/16;x\n', { pods: ['172.16.0.0/16'], services: ['10.96.0.0/12'] }],
+])('the ranges of a cluster with the file %s (%#)', (name, content, ranges) => {
+  const root = mkdtempSync(path.join(tmpdir(), 'ranges-'));
+  try {
+    mkdirSync(path.dirname(path.join(root, name)), { recursive: true });
+    writeFileSync(path.join(root, name), content);
+    expect(installedRanges(root, 'm-k8s')).toEqual(ranges);
+  } finally {
+    rmSync(root, { recursive: true });
+  }
+});
