@@ -3,7 +3,7 @@
 #        boot.sh machine             Prepares this container as a node for "kubeadm init" or "kubeadm join".
 #
 # The entry point of the node image. This is shell because it sets up mounts, cgroups and the firewall before any
-# Node.js process starts, and then replaces itself with the container's main process.
+# component starts, and then replaces itself with the container's main process.
 set -euo pipefail
 fail() { printf 'failed: %s\nfix: %s\n' "$1" "$2" >&2; exit 78; }
 here=/usr/lib/coxswain
@@ -41,10 +41,10 @@ fi
 
 IFS=, read -r pod_range pod_range6 <<< "${COXSWAIN_POD_CIDR:-172.16.0.0/16}"
 IFS=, read -r service_range _ <<< "${COXSWAIN_SERVICE_CIDR:-10.96.0.0/12}"
-ipv4_of() { timeout 3 getent ahostsv4 "$1" | { read -r first _; echo "$first"; } || true; }
 
 # The engine defines Docker's name for the host. Cluster DNS takes all three names from this line.
-host=$(ipv4_of host.docker.internal) ports=${COXSWAIN_LOOPBACK_PORTS:-}
+lookup='dns.lookup("host.docker.internal", 4, (_, address) => console.log(address ?? ""))'
+host=$(timeout 20 node -e "$lookup" || true) ports=${COXSWAIN_LOOPBACK_PORTS:-}
 if [ -n "$host" ] && ! grep -q host.coxswain.internal /etc/hosts; then
   echo "$host host.coxswain.internal host.docker.internal host.minikube.internal" >> /etc/hosts
 fi
@@ -122,7 +122,7 @@ for file in /etc/containerd/certs.d/*/hosts.toml; do
 done
 
 # Docker's DNS server listens on the loopback interface, which pods cannot reach. They query the node's address instead.
-address=$(ipv4_of "$HOSTNAME") has_docker_dns=
+address=$(hostname -i | tr ' ' '\n' | grep -m 1 -v :) has_docker_dns=
 if [ -n "${NO_PROXY:-}" ]; then NO_PROXY+=,$address; export NO_PROXY no_proxy=$NO_PROXY; fi
 if grep -q '^nameserver 127' /etc/resolv.conf; then
   has_docker_dns=yes; mkdir -p /run/systemd/resolve
