@@ -5,9 +5,14 @@ import { readOrUndefined } from '../../pkg/client/client-error.ts';
 import { customResourceDefinitions, ingressClasses } from '../../pkg/client/resources.ts';
 import { type ControlPlane, startControlPlane } from '../../pkg/embedded/control-plane.ts';
 import { yieldDefaultClass } from '../../pkg/addons/ingress/cluster/default-class.ts';
-import { gatewayDefinitions, versionAnnotation } from '../../pkg/addons/ingress/gateway/crds/definitions.ts';
+import {
+  channelAnnotation,
+  gatewayDefinitions,
+  versionAnnotation,
+} from '../../pkg/addons/ingress/gateway/crds/definitions.ts';
 import { installGatewayApi, reinstallGatewayApi } from '../../pkg/addons/ingress/gateway/install.ts';
 import { gatewayClasses } from '../../pkg/addons/ingress/gateway/types.ts';
+import { findStreamKinds } from '../../pkg/addons/ingress/gateway/stream-kinds.ts';
 
 const deps = { clock: new SystemClock(), logger: silentLogger, signal: new AbortController().signal };
 const name = 'gatewayclasses.gateway.networking.k8s.io';
@@ -55,6 +60,27 @@ test('other releases of the Gateway API replace the built-in one, which returns 
   expect(await installedVersion()).toBe(builtIn);
   stop.abort();
   await running;
+});
+
+test('a release in which TCPRoute is alpha can replace its CRD, and its version is then read', async () => {
+  await installGatewayApi(client, deps);
+  const versions = async (): Promise<readonly string[]> =>
+    (await findStreamKinds(client, deps.signal)).map(({ kind, version }) => `${kind} ${version}`);
+  expect(await versions()).toEqual(['TLSRoute v1', 'TCPRoute v1']);
+  const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
+  await client.patch(
+    customResourceDefinitions,
+    { name: 'tcproutes.gateway.networking.k8s.io' },
+    {
+      type: 'merge',
+      body: {
+        metadata: { annotations: { [versionAnnotation]: 'v1.2.0', [channelAnnotation]: 'experimental' } },
+        spec: { versions: [{ name: 'v1alpha2', served: true, storage: true, schema }] },
+      },
+    },
+  );
+  await installGatewayApi(client, deps);
+  expect(await versions()).toEqual(['TLSRoute v1', 'TCPRoute v1alpha2']);
 });
 
 test('the built-in IngressClass is the default only while there is no other controller', async () => {

@@ -18,6 +18,8 @@ import { callRuntimeApi } from '../../pkg/addons/ingress/haproxy/runtime-api.ts'
 import { Proxy } from '../../pkg/addons/ingress/haproxy/proxy.ts';
 import { IngressController } from '../../pkg/addons/ingress/ingress-controller.ts';
 import type { Certificate } from '../../pkg/addons/ingress/model.ts';
+import { findStreamKinds } from '../../pkg/addons/ingress/gateway/stream-kinds.ts';
+import { sameJson } from '../../pkg/base/same-json.ts';
 
 const rows: readonly OptionRow[] = [
   { name: 'kubeconfig', type: 'string', description: 'Kubeconfig for the API server; not needed in a pod.' },
@@ -99,7 +101,8 @@ export async function main(argv: readonly string[]): Promise<void> {
     const namespace = options.required('namespace');
     const proxyPods = { namespace, selector: { 'k8s-app': 'ingress' }, firstPort: options.int('gateway-port-min') };
     const isServed = options.bool('gateway-api') && (await installGatewayApi(client, { ...deps, signal }));
-    const gateways = isServed ? new GatewayApi(client, proxyPods, deps) : withoutGateways(client);
+    const streamKinds = isServed ? await findStreamKinds(client, signal) : [];
+    const gateways = isServed ? new GatewayApi(client, proxyPods, deps, streamKinds) : withoutGateways(client);
     const state = new ClusterState(client, gateways.watches, deps);
     const proxy = new Proxy(
       {
@@ -134,7 +137,12 @@ export async function main(argv: readonly string[]): Promise<void> {
     });
     const installer: Runnable = {
       name: 'Gateway API installer',
-      run: (stop) => reinstallGatewayApi(client, { ...deps, signal: stop }),
+      run: async (stop) => {
+        const isOutdated = async (): Promise<boolean> => !sameJson(await findStreamKinds(client, stop), streamKinds);
+        await reinstallGatewayApi(client, { ...deps, signal: stop }, isOutdated);
+        // The proxy keeps serving while this process restarts.
+        if (!stop.aborted) throw new Error('the served versions of TLSRoute or TCPRoute have changed');
+      },
     };
     await runServices([health, state, controller, ...(isServed ? [installer] : [])], signal);
   });

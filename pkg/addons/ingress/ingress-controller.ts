@@ -11,7 +11,9 @@ import { backendsOf } from './haproxy/render.ts';
 import type { Proxy } from './haproxy/proxy.ts';
 import type { IngressProblem } from './ingress/plan-ingresses.ts';
 import type { Certificate, ProxyModel } from './model.ts';
-import { planIngressFrontend, type IngressPorts } from './plan.ts';
+import { authSecretsOf, type IngressPorts } from './ingress/auth-annotations.ts';
+import { isServed } from './ingress/ingress-classes.ts';
+import { planIngressFrontend } from './plan.ts';
 import type { RouteSource } from './route-source.ts';
 
 export interface IngressControllerOptions {
@@ -72,6 +74,7 @@ export class IngressController implements LifecycleService {
     const { namespace, service } = this.#options;
     const ingresses = state.ingresses();
     if (ingresses.length > 0) this.#certificate ??= await this.#deps.makeCertificate();
+    await state.watchSecrets(ingresses.filter((row) => isServed(row, state.classes())).flatMap(authSecretsOf), signal);
     const ingress = planIngressFrontend(ingresses, state.classes(), state.view, this.#options.ports, this.#certificate);
     const services = state.services(namespace);
     const plans = others.map((source) => source.plan(state.view, services));

@@ -99,8 +99,8 @@ async function served(path: string, wanted: string, host?: string): Promise<void
     expect(await route('/', 'login.example.com')).toBe('503');
     await rig.until('events', () => rig.events.length === 3);
     expect([...rig.events].sort()).toEqual([
+      'InvalidAuthentication: annotation nginx.ingress.kubernetes.io/auth-secret: it must name a Secret in namespace shop; requests are denied',
       'ServiceNotFound: Service shop/missing does not exist',
-      'UnsupportedAnnotation: annotation nginx.ingress.kubernetes.io/auth-type is not supported; requests are denied because it controls access',
       'UnsupportedAnnotation: annotation nginx.ingress.kubernetes.io/limit-rps is not supported and has no effect',
     ]);
   });

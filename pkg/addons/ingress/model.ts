@@ -24,6 +24,28 @@ export interface FrontendPort {
   readonly port: number;
   /** The first certificate is the default, for clients that send no known server name. */
   readonly certificates?: readonly Certificate[];
+  /** The server names for which clients are asked for a certificate. A `client-certificate` action checks it. */
+  readonly clientCas?: readonly { readonly hostname: string; readonly ca: ClientCa }[];
+  /** The TLS handshake fails unless the client has a certificate of this CA. */
+  readonly requiredCa?: ClientCa;
+  /** If set, these decide about each connection first. One that matches none is closed. */
+  readonly streams?: readonly Stream[];
+}
+
+export interface ClientCa {
+  readonly authorities: string;
+  /** Certificate revocation lists. */
+  readonly revocations?: string;
+}
+
+/** TCP connections that are forwarded without reading requests. */
+export interface Stream {
+  /** The TLS server name, `*.example.com`, or empty for all connections. The most specific one wins. */
+  readonly hostname: string;
+  /** Backends of protocol `tcp`, or the HTTP routes of the frontend. */
+  readonly targets: readonly Target[] | 'http';
+  /** If set, the proxy terminates TLS. */
+  readonly certificates?: readonly Certificate[];
 }
 
 export interface Certificate {
@@ -47,6 +69,8 @@ export interface Route {
   readonly targets: readonly Target[];
   /** Breaks ties between equal matches: the lowest creation time wins, then name, then position. */
   readonly order: readonly [created: string, name: string, position: number];
+  /** Access is restricted, so another spelling of the path must not lead to another route. */
+  readonly isGuarded?: boolean;
 }
 
 export interface Match {
@@ -76,8 +100,10 @@ export interface Target {
 export interface Backend {
   /** If unset, an action sends the response. */
   readonly service?: ServicePortKey;
+  /** One server in place of a Service. Its address can be a DNS name. */
+  readonly external?: Server;
   readonly protocol?: BackendProtocol;
-  /** For `https` and `h2`. */
+  /** For `https`, `h2` and `tcp`. */
   readonly tls?: BackendTls;
   readonly actions?: readonly Action[];
   readonly serverTimeoutMs?: number;
@@ -95,7 +121,7 @@ export interface BackendTls {
 }
 
 /** `https` and `h2` without `tls` do not verify the certificate, like other ingress controllers. */
-export type BackendProtocol = 'http' | 'https' | 'h2c' | 'h2';
+export type BackendProtocol = 'http' | 'https' | 'h2c' | 'h2' | 'tcp';
 
 export interface ServicePortKey {
   readonly namespace: string;
@@ -112,7 +138,7 @@ export type Action =
   | { readonly kind: 'replace-path'; readonly pattern: string; readonly value: string }
   /** Mirrors all requests, or a fraction of them, and ignores the response. */
   | { readonly kind: 'mirror'; readonly url: string; readonly share: number }
-  | { readonly kind: 'allow-from'; readonly ranges: readonly string[] }
+  | { readonly kind: 'allow-from' | 'deny-from'; readonly ranges: readonly string[] }
   | { readonly kind: 'limit-body'; readonly bytes: number }
   | { readonly kind: 'require-https'; readonly status: number }
   | {
@@ -129,7 +155,64 @@ export type Action =
     }
   /** CORS: responds to preflight requests and adds the headers to each response. */
   | { readonly kind: 'allow-origins'; readonly headers: readonly (readonly [name: string, value: string])[] }
+  | CrossOriginPolicy
+  | BasicAuth
+  | ExternalAuth
+  | ClientCertificateAuth
   | { readonly kind: 'answer'; readonly status: number; readonly text: string };
+
+/** CORS for a list of origins. In each list, `*` allows whatever the client requests. */
+export interface CrossOriginPolicy {
+  readonly kind: 'cors';
+  /** Such as `https://*.example.com`. */
+  readonly origins: readonly string[];
+  readonly methods: readonly string[];
+  readonly headers: readonly string[];
+  readonly exposedHeaders: readonly string[];
+  readonly allowsCredentials: boolean;
+  readonly maxAgeSeconds: number;
+}
+
+export interface BasicAuth {
+  readonly kind: 'basic-auth';
+  readonly realm: string;
+  readonly users: readonly { readonly name: string; readonly hash: string }[];
+}
+
+/** Sends the headers of each request to a service, whose status allows or denies it. */
+export interface ExternalAuth {
+  readonly kind: 'external-auth';
+  readonly backend: Backend;
+  readonly method: string;
+  readonly host: Template;
+  readonly path: Template;
+  /** The value of X-Auth-Request-Redirect. */
+  readonly redirect: Template;
+  /** These headers of the service's response replace those of the request. In lower case. */
+  readonly responseHeaders: readonly string[];
+  /** Where status 401 redirects to. */
+  readonly signIn: Template | undefined;
+  /** Whether the service's cookies also reach the client with an error status. */
+  readonly alwaysSetsCookies: boolean;
+}
+
+export interface ClientCertificateAuth {
+  readonly kind: 'client-certificate';
+  /** `optional` also allows clients without a certificate, and `optional_no_ca` allows all. */
+  readonly mode: 'on' | 'optional' | 'optional_no_ca';
+  readonly ca: ClientCa;
+  /** How many intermediate CAs a client may send. */
+  readonly depth: number;
+  /** A regular expression that the subject must match. */
+  readonly subject: string | undefined;
+  readonly errorPage: Template | undefined;
+  readonly passesCertificate: boolean;
+}
+
+/** A text with parts of the request. */
+export type Template = readonly (string | { readonly variable: Variable })[];
+
+export type Variable = 'scheme' | 'host' | 'authority' | 'method' | 'path' | 'query' | 'uri' | 'escapedUri' | 'client';
 
 type Side = 'request' | 'response';
 

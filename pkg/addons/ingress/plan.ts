@@ -3,11 +3,7 @@ import type { ClusterView } from './cluster/cluster-view.ts';
 import { isServed } from './ingress/ingress-classes.ts';
 import { planIngresses, type IngressProblem } from './ingress/plan-ingresses.ts';
 import type { Certificate, Frontend } from './model.ts';
-
-export interface IngressPorts {
-  readonly http: number;
-  readonly https: number;
-}
+import type { IngressPorts } from './ingress/auth-annotations.ts';
 
 export interface IngressFrontend {
   readonly frontend: Frontend;
@@ -24,11 +20,12 @@ export function planIngressFrontend(
   fallback: Certificate | undefined,
 ): IngressFrontend {
   const served = ingresses.filter((ingress) => isServed(ingress, classes));
-  const { routes, certificates, faults } = planIngresses(served, view);
+  const { routes, certificates, clientCas, streams, faults } = planIngresses(served, view, ports);
   const all = [...(fallback === undefined ? [] : [fallback]), ...certificates];
+  const https = { port: ports.https, certificates: all, clientCas, ...(streams.length > 0 && { streams }) };
   const frontend: Frontend = {
     name: 'ingress',
-    ports: [{ port: ports.http }, ...(all.length === 0 ? [] : [{ port: ports.https, certificates: all }])],
+    ports: [{ port: ports.http }, ...(all.length === 0 ? [] : [https])],
     wildcardLabels: 'one',
     forwarded: 'drop',
     sections: [{ hostname: '', routes }],

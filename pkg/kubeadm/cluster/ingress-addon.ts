@@ -11,7 +11,15 @@ const role = 'coxswain:ingress';
 const healthPort = 10254;
 
 const reads = ['get', 'list', 'watch'];
-const gatewayKinds = ['gatewayclasses', 'gateways', 'httproutes', 'grpcroutes', 'backendtlspolicies'];
+const gatewayKinds = [
+  'gatewayclasses',
+  'gateways',
+  'httproutes',
+  'grpcroutes',
+  'tlsroutes',
+  'tcproutes',
+  'backendtlspolicies',
+];
 
 const clusterRules: readonly JsonObject[] = [
   { apiGroups: [''], resources: ['services', 'secrets', 'configmaps', 'namespaces'], verbs: reads },

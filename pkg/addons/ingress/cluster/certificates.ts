@@ -1,7 +1,9 @@
+import { X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 import { keyPairErrors } from '../../../base/crypto/key-pair.ts';
 import type { Secret } from '../../../generated/types/core-v1.ts';
 import type { ClusterView } from './cluster-view.ts';
+import type { ClientCa } from '../model.ts';
 
 /** A value, or the reason why the reference to it could not be resolved. */
 export type Resolved<T> = { readonly value: T } | { readonly fault: string };
@@ -40,4 +42,36 @@ function openSslFault(cert: string, key: string): string | undefined {
     const { reason, message } = err as Error & { readonly reason?: string };
     return reason ?? message;
   }
+}
+
+const blocksOf = (text: string, label: string): readonly string[] =>
+  text.match(new RegExp(`-----BEGIN ${label}-----[^-]+-----END ${label}-----`, 'g')) ?? [];
+
+/** Returns the CA certificates in the value of a key `ca.crt`, without other text that the proxy would reject. */
+export function authoritiesIn(text: string): Resolved<string> {
+  try {
+    const certificates = blocksOf(text, 'CERTIFICATE').map((pem) => new X509Certificate(pem).toString());
+    if (certificates.length > 0) return { value: [...new Set(certificates)].join('') };
+  } catch {
+    return { fault: 'has a malformed certificate in ca.crt' };
+  }
+  return { fault: 'has no certificate in ca.crt' };
+}
+
+/** Reads the keys `ca.crt` and `ca.crl`. */
+export function clientCaOf({ data = {} }: Secret): Resolved<ClientCa> {
+  const decoded = (key: string): string => Buffer.from(data[key] ?? '', 'base64').toString();
+  const found = authoritiesIn(decoded('ca.crt'));
+  if ('fault' in found) return { fault: `it ${found.fault}` };
+  if (decoded('ca.crl') === '') return { value: { authorities: found.value } };
+  const crl = blocksOf(decoded('ca.crl'), 'X509 CRL').map((pem) => `${pem}\n`);
+  const malformed = { fault: 'ca.crl is not a revocation list in PEM format' };
+  try {
+    createSecureContext({ crl, ca: [] });
+  } catch {
+    return malformed;
+  }
+  return crl.length === 0
+    ? malformed
+    : { value: { authorities: found.value, revocations: [...new Set(crl)].join('') } };
 }

@@ -9,6 +9,7 @@ import type { Server, ServicePortKey } from '../model.ts';
 import type { Watch } from '../route-source.ts';
 import { serversOf, type ClusterView } from './cluster-view.ts';
 import { trimObject } from './trim-object.ts';
+import { NamedSecrets } from './named-secrets.ts';
 
 const serviceLabel = 'kubernetes.io/service-name';
 const byService = 'service';
@@ -24,7 +25,9 @@ export class ClusterState implements LifecycleService {
   readonly #services;
   readonly #slices;
   readonly #secrets;
+  readonly #namedSecrets: NamedSecrets;
   readonly #namespaces;
+  readonly #listeners: (() => void)[] = [];
   readonly #all: readonly Watch[];
   #used: ReadonlySet<string> = new Set();
   /** `others` are run alongside its own informers, and their changes are reported. */
@@ -42,6 +45,7 @@ export class ClusterState implements LifecycleService {
     this.#slices = informer(endpointSlices);
     this.#slices.addIndexes({ [byService]: (slice) => [serviceKey(slice)] });
     this.#secrets = informer(secrets, 'type=kubernetes.io/tls');
+    this.#namedSecrets = new NamedSecrets(client, () => this.#listeners.forEach((listener) => listener()), deps);
     this.#namespaces = informer(namespaces);
     const own = [this.#ingresses, this.#classes, this.#services, this.#slices, this.#secrets, this.#namespaces];
     this.#all = [...own.map((row) => ({ informer: row })), ...others];
@@ -55,14 +59,25 @@ export class ClusterState implements LifecycleService {
     await Promise.all(this.#all.map(({ informer }) => informer.waitForSync({ signal })));
   }
 
-  run(signal: AbortSignal): Promise<void> {
-    return runServices(
-      this.#all.map(({ informer }) => informer),
-      signal,
-    );
+  async run(signal: AbortSignal): Promise<void> {
+    try {
+      await runServices(
+        this.#all.map(({ informer }) => informer),
+        signal,
+      );
+    } finally {
+      await this.#namedSecrets.watch(new Set());
+    }
+  }
+
+  /** Makes these Secrets part of the view, whatever their type. */
+  async watchSecrets(keys: readonly string[], signal: AbortSignal): Promise<void> {
+    signal.throwIfAborted();
+    await this.#namedSecrets.watch(new Set(keys), signal);
   }
 
   onChange(listener: () => void): void {
+    this.#listeners.push(listener);
     for (const { informer, isRelevant } of this.#all)
       informer.onChange((event) => {
         if (informer.resource.plural === endpointSlices.plural && !this.#used.has(serviceKey(event.object))) return;
@@ -81,7 +96,8 @@ export class ClusterState implements LifecycleService {
   get view(): ClusterView {
     return {
       service: (namespace, name) => this.#services.get(`${namespace}/${name}`),
-      secret: (namespace, name) => this.#secrets.get(`${namespace}/${name}`),
+      secret: (namespace, name) =>
+        this.#secrets.get(`${namespace}/${name}`) ?? this.#namedSecrets.get(`${namespace}/${name}`),
       namespaceLabels: (name) => this.#namespaces.get(name)?.metadata.labels,
     };
   }

@@ -12,7 +12,9 @@ export interface ClusterView {
   namespaceLabels(name: string): Labels | undefined;
 }
 
-const protocols: Readonly<Record<string, BackendProtocol>> = {
+type HttpProtocol = Exclude<BackendProtocol, 'tcp'>;
+
+const protocols: Readonly<Record<string, HttpProtocol>> = {
   'kubernetes.io/h2c': 'h2c',
   'kubernetes.io/wss': 'https',
   grpc: 'h2c',
@@ -21,7 +23,7 @@ const protocols: Readonly<Record<string, BackendProtocol>> = {
 };
 
 /** Returns the port's appProtocol, defaulting to plain HTTP. */
-export function protocolOf({ appProtocol }: ServicePort): BackendProtocol {
+export function protocolOf({ appProtocol }: ServicePort): HttpProtocol {
   return protocols[appProtocol?.toLowerCase() ?? ''] ?? 'http';
 }
 

@@ -54,7 +54,7 @@ export function attachRoute(route: AnyRoute, context: AttachContext): Attachment
     const { accepted, listeners } = listenersFor(route, parentRef, checked, context);
     const findings: Finding[] = [];
     const { view, grants, policies } = context;
-    const routeContext = { kind: route.kind, namespace, view, grants, policies };
+    const routeContext = { kind: route.resource.kind, namespace, view, grants, policies };
     for (const { listener, hostnames } of listeners)
       attached.push({
         listener,
@@ -94,7 +94,7 @@ interface Found {
 }
 
 function listenersFor(
-  { kind, object }: AnyRoute,
+  { resource: { kind }, object }: AnyRoute,
   { sectionName, port }: ParentReference,
   { gateway, listeners }: CheckedGateway,
   { view }: AttachContext,

@@ -11,7 +11,16 @@ import { caBundleKey } from './ca-bundles.ts';
 import type { ServiceOptions } from './gateway-services.ts';
 import { planGateways } from './plan-gateways.ts';
 import { ensureServices, publishPlan } from './publish-plan.ts';
-import { backendTlsPolicies, gatewayClasses, gateways, grpcRoutes, httpRoutes, referenceGrants } from './types.ts';
+import {
+  backendTlsPolicies,
+  gatewayClasses,
+  gateways,
+  grpcRoutes,
+  httpRoutes,
+  referenceGrants,
+  type StreamRoute,
+} from './types.ts';
+import { fromGrpc, routeOf } from './route-rules.ts';
 
 /** Gateways and their routes, for an `IngressController`. */
 export class GatewayApi implements RouteSource {
@@ -21,7 +30,13 @@ export class GatewayApi implements RouteSource {
   readonly #client: ApiClient;
   readonly #objects;
   readonly #configMaps: Informer<ConfigMap>;
-  constructor(client: ApiClient, options: ServiceOptions, deps: ClientDependencies) {
+  readonly #streamRoutes: readonly Informer<StreamRoute>[];
+  constructor(
+    client: ApiClient,
+    options: ServiceOptions,
+    deps: ClientDependencies,
+    streamKinds: readonly Resource<StreamRoute>[] = [],
+  ) {
     const informer = <T extends ApiObject>(resource: Resource<T>): Informer<T> =>
       new Informer(client, resource, { transform: trimObject }, deps);
     this.#options = options;
@@ -35,9 +50,10 @@ export class GatewayApi implements RouteSource {
       grants: informer(referenceGrants),
       tlsPolicies: informer(backendTlsPolicies),
     };
+    this.#streamRoutes = streamKinds.map(informer);
     this.#configMaps = new Informer(client, configMaps, { transform: onlyCas }, deps);
     this.watches = [
-      ...Object.values(this.#objects).map((row) => ({ informer: row })),
+      ...[...Object.values(this.#objects), ...this.#streamRoutes].map((row) => ({ informer: row })),
       { informer: this.#configMaps, isRelevant: changesCas },
     ];
   }
@@ -51,8 +67,10 @@ export class GatewayApi implements RouteSource {
     const objects = {
       classes: classes.list(),
       gateways: this.#objects.gateways.list(),
-      httpRoutes: http.list(),
-      grpcRoutes: grpc.list(),
+      routes: [
+        ...[http, ...this.#streamRoutes].flatMap((row) => row.list().map((object) => routeOf(row.resource, object))),
+        ...grpc.list().map(fromGrpc),
+      ],
       grants: grants.list(),
       tlsPolicies: tlsPolicies.list(),
     };

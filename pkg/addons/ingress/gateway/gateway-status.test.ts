@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { ClusterView } from '../cluster/cluster-view.ts';
+import type { GatewayView } from './ca-bundles.ts';
 import { planServices } from './gateway-services.ts';
 import { gatewayStatus } from './gateway-status.ts';
 import { checkListeners } from './listeners.ts';
@@ -9,7 +9,7 @@ import type { Gateway } from './types.ts';
 function conditionsFor(spec: object, assigned: string): readonly string[] {
   const listeners = [{ name: 'http', port: 80, protocol: 'HTTP' }];
   const gateway = { metadata: { namespace: 'a', name: 'b' }, spec: { listeners, ...spec } } as unknown as Gateway;
-  const checked = { gateway, listeners: checkListeners(gateway, {} as ClusterView, []) };
+  const checked = { gateway, listeners: checkListeners(gateway, {} as GatewayView, []) };
   const planned = planServices([checked], [], { namespace: 'x', selector: {}, firstPort: 10_000 });
   const services = planned.map(({ service }) => ({
     ...service,

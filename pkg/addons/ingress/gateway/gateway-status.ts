@@ -23,7 +23,11 @@ export function gatewayStatus(
     addresses,
     conditions: conditionsOf(
       rejection === undefined
-        ? [acceptedFinding(listeners), programmedFinding(gateway.spec, listeners, addresses)]
+        ? [
+            acceptedFinding(listeners),
+            programmedFinding(gateway.spec, listeners, addresses),
+            ...tlsFindings(gateway.spec),
+          ]
         : [rejection, { ...rejection, type: 'Programmed', reason: 'Invalid' }],
       gateway.status?.conditions,
       generation,
@@ -39,6 +43,18 @@ export function gatewayStatus(
       };
     }),
   };
+}
+
+function tlsFindings({ tls: { backend, frontend } = {} }: Gateway['spec']): readonly Finding[] {
+  const settings = [frontend?.default, ...(frontend?.perPort ?? []).map(({ tls }) => tls)];
+  const isInsecure = settings.some((row) => row?.validation?.mode === 'AllowInsecureFallback');
+  const message = 'tls.backend.clientCertificateRef is not supported';
+  return [
+    ...(isInsecure ? [{ type: 'InsecureFrontendValidationMode', status: true, reason: 'ConfigurationChanged' }] : []),
+    ...(backend?.clientCertificateRef === undefined
+      ? []
+      : [{ type: 'ResolvedRefs', status: false, reason: 'InvalidClientCertificateRef', message }]),
+  ];
 }
 
 function acceptedFinding(listeners: readonly CheckedListener[]): Finding {

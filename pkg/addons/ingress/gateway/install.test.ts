@@ -17,6 +17,7 @@ test('CRDs are created, and upgraded if they are older and from the same channel
     gateways: present('v99.0.0', 'standard', ['v1']),
     httproutes: present('v1.2.0', 'experimental', ['v1', 'v1beta1']),
     grpcroutes: present(bundleVersion, 'standard', ['v1']),
+    tlsroutes: present('v1.2.0', 'experimental', ['v1alpha2']),
     backendtlspolicies: present('v1.3.0', 'experimental', ['v1alpha3']),
   };
   const written: string[] = [];
@@ -35,6 +36,11 @@ test('CRDs are created, and upgraded if they are older and from the same channel
   };
   const deps = { clock: new VirtualClock(), logger: silentLogger, signal: new AbortController().signal };
   await installGatewayApi(client as unknown as ApiClient, deps);
-  expect(gatewayDefinitions()).toHaveLength(6);
-  expect(written).toEqual(['PATCH gatewayclasses', 'PATCH backendtlspolicies', 'POST referencegrants']);
+  expect(gatewayDefinitions()).toHaveLength(8);
+  expect(written).toEqual([
+    'PATCH gatewayclasses',
+    'POST tcproutes',
+    'PATCH backendtlspolicies',
+    'POST referencegrants',
+  ]);
 });

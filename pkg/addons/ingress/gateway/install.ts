@@ -9,7 +9,14 @@ import { releaseFields } from '../../../client/release-fields.ts';
 import { customResourceDefinitions } from '../../../client/resources.ts';
 import type { ObjectMeta } from '../../../generated/types/meta-v1.ts';
 import { gatewayControllerName } from './attach-routes.ts';
-import { bundleVersion, channelAnnotation, gatewayDefinitions, versionAnnotation } from './crds/definitions.ts';
+import {
+  bundleVersion,
+  channelAnnotation,
+  gatewayDefinitions,
+  neededVersion,
+  servedVersions,
+  versionAnnotation,
+} from './crds/definitions.ts';
 import { gatewayClasses } from './types.ts';
 
 const collection = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
@@ -50,26 +57,33 @@ export async function installGatewayApi(client: ApiClient, deps: InstallDependen
 
 /**
  * Installs the Gateway API again after its CRDs have been deleted, which uninstalling another release does. A
- * GatewayClass that is deleted on its own stays deleted.
+ * GatewayClass that is deleted on its own stays deleted. After any change of the release, it returns if `isOutdated`
+ * says that the controller must start again.
  */
-export async function reinstallGatewayApi(client: ApiClient, deps: InstallDependencies): Promise<void> {
+export async function reinstallGatewayApi(
+  client: ApiClient,
+  deps: InstallDependencies,
+  isOutdated: () => Promise<boolean> = () => Promise.resolve(false),
+): Promise<void> {
   const { clock, signal } = deps;
-  const currentUid = async (): Promise<string | undefined> => {
+  const current = async (): Promise<ObjectMeta | undefined> => {
     const resource = { ...customResourceDefinitions, metadataOnly: true };
     const key = { name: `${gatewayClasses.plural}.${gatewayClasses.group}` };
-    return (await readOrUndefined(client.get(resource, key, { signal })))?.metadata.uid;
+    return (await readOrUndefined(client.get(resource, key, { signal })))?.metadata;
   };
-  let installed: string | undefined;
+  let installed: ObjectMeta | undefined;
   let wasChanged = false;
   while (!signal.aborted) {
     try {
-      const uid = await currentUid();
-      installed ??= uid;
-      const isChanged = uid === undefined || uid !== installed;
+      const found = await current();
+      installed ??= found;
+      const isReplaced = found === undefined || found.uid !== installed?.uid;
+      const isChanged = isReplaced || found.generation !== installed?.generation;
       // Waiting for a second check lets an uninstall finish, and lets the user install another release first.
       if (isChanged && wasChanged) {
-        await installGatewayApi(client, deps);
-        installed = await currentUid();
+        if (isReplaced) await installGatewayApi(client, deps);
+        if (await isOutdated()) return;
+        installed = await current();
       }
       wasChanged = isChanged && !wasChanged;
     } catch (err) {
@@ -96,13 +110,13 @@ async function ensureDefinition(client: ApiClient, definition: JsonObject, signa
   const path = `${collection}/${name}`;
   const found = await readOrUndefined(client.raw<JsonObject>('GET', path, undefined, { signal }));
   if (found === undefined) await client.raw('POST', collection, definition, { signal });
-  else if (needsUpgrade(found, definition, client.config.userAgent))
+  else if (needsUpgrade(found, neededVersion(name), client.config.userAgent))
     await client.raw('PATCH', path, definition, { signal, contentType: 'application/merge-patch+json' });
   await releaseFields(client, path, signal);
 }
 
 /** An older CRD is upgraded if this controller installed it, or if it lacks a version that this controller needs. */
-function needsUpgrade(found: JsonObject, definition: JsonObject, ownManager: string | undefined): boolean {
+function needsUpgrade(found: JsonObject, needed: string | undefined, ownManager: string | undefined): boolean {
   const { annotations = {}, managedFields = [] } = found['metadata'] as ObjectMeta;
   if (!isOlder(annotations[versionAnnotation] ?? '')) return false;
   const isUsers = managedFields.some(
@@ -110,12 +124,7 @@ function needsUpgrade(found: JsonObject, definition: JsonObject, ownManager: str
   );
   // The experimental channel has more fields, which objects would lose.
   if (!isUsers && annotations[channelAnnotation] === 'standard') return true;
-  return !servedVersions(definition).every((name) => servedVersions(found).includes(name));
-}
-
-function servedVersions({ spec }: JsonObject): readonly string[] {
-  const { versions } = spec as { readonly versions: readonly { readonly name: string; readonly served: boolean }[] };
-  return versions.filter(({ served }) => served).map(({ name }) => name);
+  return needed !== undefined && !servedVersions(found).includes(needed);
 }
 
 function isOlder(version: string): boolean {

@@ -2,7 +2,9 @@ import { selectorMatches } from '../../../api/selectors/label-selector.ts';
 import { certificateOf } from '../cluster/certificates.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { coversHost } from '../haproxy/route-table.ts';
-import type { Certificate } from '../model.ts';
+import type { Certificate, ClientCa } from '../model.ts';
+import type { GatewayView } from './ca-bundles.ts';
+import { readClientValidation } from './client-validation.ts';
 import type { Finding } from './conditions.ts';
 import { isPermitted } from './reference-grants.ts';
 import {
@@ -19,13 +21,23 @@ export interface CheckedListener {
   readonly listener: Listener;
   readonly supportedKinds: readonly RouteKind[];
   readonly certificates: readonly Certificate[];
+  readonly requiredCa: ClientCa | undefined;
   readonly findings: readonly Finding[];
   /** Whether the proxy serves this listener. */
   readonly usable: boolean;
 }
 
-const protocols = new Set(['HTTP', 'HTTPS']);
-const routeKinds = ['HTTPRoute', 'GRPCRoute'];
+const routeKinds: ReadonlyMap<string, readonly string[]> = new Map([
+  ['HTTP', ['HTTPRoute', 'GRPCRoute']],
+  ['HTTPS', ['HTTPRoute', 'GRPCRoute']],
+  ['TLS', ['TLSRoute']],
+  ['TCP', ['TCPRoute']],
+]);
+
+export const isHttp = ({ protocol }: Listener): boolean => protocol === 'HTTP' || protocol === 'HTTPS';
+
+export const terminatesTls = ({ protocol, tls }: Listener): boolean =>
+  protocol === 'HTTPS' || (protocol === 'TLS' && tls?.mode !== 'Passthrough');
 
 /** Returns why the whole Gateway is not accepted, in which case none of its listeners is served. */
 export function rejectionOf({ spec }: Gateway, gatewayClass?: GatewayClass): Finding | undefined {
@@ -42,33 +54,36 @@ export function rejectionOf({ spec }: Gateway, gatewayClass?: GatewayClass): Fin
 
 export function checkListeners(
   gateway: Gateway,
-  view: ClusterView,
+  view: GatewayView,
   grants: readonly ReferenceGrant[],
   gatewayClass?: GatewayClass,
 ): readonly CheckedListener[] {
   const isAccepted = rejectionOf(gateway, gatewayClass) === undefined;
   return gateway.spec.listeners.map((listener) => {
-    const supported = protocols.has(listener.protocol);
+    const supported = routeKinds.has(listener.protocol);
     const conflict = conflictOf(listener, gateway.spec.listeners);
     const { kinds, fault: kindFault } = kindsOf(listener);
     const { certificates, fault: certificateFault } = readCertificates(gateway, listener, view, grants);
-    const fault = certificateFault ?? kindFault;
+    const { ca, lacksCa = false, fault: caFault } = readClientValidation(gateway, listener, view, grants);
+    const rejection = conflict ?? (lacksCa ? 'NoValidCACertificate' : undefined);
+    const fault = certificateFault ?? caFault ?? (supported ? kindFault : undefined);
     const overlap = overlapOf(listener, gateway.spec.listeners);
     const usable =
-      isAccepted && supported && conflict === undefined && certificateFault === undefined && kinds.length > 0;
+      isAccepted && supported && rejection === undefined && certificateFault === undefined && kinds.length > 0;
     return {
       listener,
       supportedKinds: supported ? kinds : [],
       certificates,
+      requiredCa: ca,
       usable,
       findings: [
         supported
-          ? { type: 'Accepted', status: conflict === undefined, reason: conflict ?? 'Accepted' }
+          ? { type: 'Accepted', status: rejection === undefined, reason: rejection ?? 'Accepted' }
           : {
               type: 'Accepted',
               status: false,
               reason: 'UnsupportedProtocol',
-              message: `protocol ${listener.protocol} is not supported; use HTTP or HTTPS`,
+              message: `protocol ${listener.protocol} is not supported; use HTTP, HTTPS, TLS or TCP`,
             },
         { type: 'Conflicted', status: conflict !== undefined, reason: conflict ?? 'NoConflicts' },
         fault ?? { type: 'ResolvedRefs', status: true, reason: 'ResolvedRefs' },
@@ -79,10 +94,14 @@ export function checkListeners(
   });
 }
 
-/** Detects listener conflicts: a port serves one protocol, and each hostname on a port belongs to one listener. */
+/** Detects listener conflicts: only HTTPS and TLS can share a port, and each hostname on it has one listener. */
 function conflictOf(listener: Listener, all: readonly Listener[]): string | undefined {
-  const others = all.filter((row) => row !== listener && row.port === listener.port);
-  if (others.some(({ protocol }) => protocol !== listener.protocol)) return 'ProtocolConflict';
+  const others = all.filter(
+    (row) =>
+      row !== listener && row.port === listener.port && (row.protocol === 'UDP') === (listener.protocol === 'UDP'),
+  );
+  const familyOf = ({ protocol }: Listener): string => (protocol === 'HTTPS' ? 'TLS' : protocol);
+  if (others.some((row) => familyOf(row) !== familyOf(listener))) return 'ProtocolConflict';
   return others.some(({ hostname = '' }) => hostname === (listener.hostname ?? '')) ? 'HostnameConflict' : undefined;
 }
 
@@ -105,11 +124,15 @@ function overlapOf(listener: Listener, all: readonly Listener[]): Finding | unde
   return { type: 'OverlappingTLSConfig', status: true, reason: 'OverlappingHostnames', message };
 }
 
-function kindsOf({ allowedRoutes }: Listener): { readonly kinds: readonly RouteKind[]; readonly fault?: Finding } {
+function kindsOf({ allowedRoutes, protocol }: Listener): {
+  readonly kinds: readonly RouteKind[];
+  readonly fault?: Finding;
+} {
+  const known = routeKinds.get(protocol) ?? [];
   const wanted = allowedRoutes?.kinds ?? [];
-  if (wanted.length === 0) return { kinds: routeKinds.map((kind) => ({ group: gatewayGroup, kind })) };
+  if (wanted.length === 0) return { kinds: known.map((kind) => ({ group: gatewayGroup, kind })) };
   const isKnown = ({ group = gatewayGroup, kind }: RouteKind): boolean =>
-    group === gatewayGroup && routeKinds.includes(kind);
+    group === gatewayGroup && known.includes(kind);
   const kinds = wanted.filter(isKnown).map(({ kind }) => ({ group: gatewayGroup, kind }));
   const unknown = wanted.filter((row) => !isKnown(row)).map(({ kind }) => kind);
   if (unknown.length === 0) return { kinds };
@@ -119,11 +142,12 @@ function kindsOf({ allowedRoutes }: Listener): { readonly kinds: readonly RouteK
 
 function readCertificates(
   { metadata }: Gateway,
-  { protocol, tls, hostname }: Listener,
+  listener: Listener,
   view: ClusterView,
   grants: readonly ReferenceGrant[],
 ): { readonly certificates: readonly Certificate[]; readonly fault?: Finding } {
-  if (protocol !== 'HTTPS') return { certificates: [] };
+  if (!terminatesTls(listener)) return { certificates: [] };
+  const { tls, hostname } = listener;
   const { namespace = '' } = metadata;
   const certificates: Certificate[] = [];
   const reject = (reason: string, message: string): { certificates: readonly Certificate[]; fault: Finding } => ({

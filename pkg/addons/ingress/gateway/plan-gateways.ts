@@ -6,25 +6,17 @@ import { checkTlsPolicies } from './backend-tls.ts';
 import { conditionsOf, type Finding } from './conditions.ts';
 import { planServices, type PlannedService, type ServiceOptions } from './gateway-services.ts';
 import { gatewayStatus } from './gateway-status.ts';
-import { checkListeners, type CheckedListener } from './listeners.ts';
+import { frontendsOf } from './gateway-frontends.ts';
+import { checkListeners, isHttp, terminatesTls, type CheckedListener } from './listeners.ts';
 import { policyStatus, servicesOf } from './policy-status.ts';
-import { fromGrpc, fromHttp } from './route-rules.ts';
+import type { AnyRoute } from './route-rules.ts';
 import { supportedFeatures } from './supported-features.ts';
-import type {
-  BackendTlsPolicy,
-  Gateway,
-  GatewayClass,
-  GrpcRoute,
-  HttpRoute,
-  ReferenceGrant,
-  RouteStatus,
-} from './types.ts';
+import type { BackendTlsPolicy, Gateway, GatewayClass, ReferenceGrant, RouteStatus } from './types.ts';
 
 export interface GatewayObjects {
   readonly classes: readonly GatewayClass[];
   readonly gateways: readonly Gateway[];
-  readonly httpRoutes: readonly HttpRoute[];
-  readonly grpcRoutes: readonly GrpcRoute[];
+  readonly routes: readonly AnyRoute[];
   readonly grants: readonly ReferenceGrant[];
   readonly tlsPolicies: readonly BackendTlsPolicy[];
 }
@@ -34,7 +26,7 @@ export interface GatewayPlan {
   /** The Services whose addresses are read when the statuses are written. */
   readonly services: readonly PlannedService[];
   readonly classes: readonly StatusOf<GatewayClass>[];
-  readonly routes: readonly { readonly object: HttpRoute | GrpcRoute; readonly status: RouteStatus }[];
+  readonly routes: readonly (Omit<AnyRoute, 'rules'> & { readonly status: RouteStatus })[];
   readonly tlsPolicies: readonly StatusOf<BackendTlsPolicy>[];
   /** Computes the Gateways' statuses from the existing Services. */
   readonly gateways: (services: readonly Service[]) => readonly StatusOf<Gateway>[];
@@ -70,18 +62,27 @@ export function planGateways(
     findGateway: (namespace: string, name: string) => byKey.get(`${namespace}/${name}`),
   };
   const routesAt = new Map<CheckedListener, (readonly Route[])[]>();
-  const routes = [...objects.httpRoutes.map(fromHttp), ...objects.grpcRoutes.map(fromGrpc)].flatMap((route) => {
+  const routes = objects.routes.flatMap((route) => {
     const { parents, attached } = attachRoute(route, context);
     // A route that references a listener twice is counted once.
     const seen = new Map(attached.map((row) => [row.listener, row.routes]));
     for (const [listener, rows] of seen) routesAt.set(listener, [...(routesAt.get(listener) ?? []), rows]);
     const others = (route.object.status?.parents ?? []).filter((row) => row.controllerName !== gatewayControllerName);
     if (parents.length === 0 && others.length === (route.object.status?.parents ?? []).length) return [];
-    return [{ object: route.object, status: { parents: [...others, ...parents] } satisfies RouteStatus }];
+    return [
+      {
+        resource: route.resource,
+        object: route.object,
+        status: { parents: [...others, ...parents] } satisfies RouteStatus,
+      },
+    ];
   });
+  const routesOf = (listener: CheckedListener): readonly Route[] => (routesAt.get(listener) ?? []).flat();
   const usedBy = checked.map(({ gateway, listeners }) => ({
     gateway,
-    services: servicesOf(listeners.flatMap((row) => routesAt.get(row) ?? []).flat()),
+    services: servicesOf(
+      listeners.filter(({ listener }) => isHttp(listener) || terminatesTls(listener)).flatMap(routesOf),
+    ),
   }));
   const ofAcceptedClasses = checked.filter(({ gatewayClass }) => gatewayClass.spec.parametersRef === undefined);
   const services = planServices(ofAcceptedClasses, existing, options);
@@ -89,13 +90,14 @@ export function planGateways(
     services,
     routes,
     tlsPolicies: policies.all.flatMap((row) => policyStatus(row, usedBy, now)),
-    frontends: services.flatMap((service) => frontendsOf(service, routesAt)),
+    frontends: services.flatMap((service) => frontendsOf(service, routesOf)),
     classes: classes.map((object) => ({ object, status: classStatus(object, now) })),
     gateways: (present) =>
       checked.map((row) => ({ object: row.gateway, status: gatewayStatus(row, services, present, routesAt, now) })),
   };
 }
 
+<<<<<<< HEAD
 function frontendsOf(
   { gateway: { gateway, listeners }, service, proxyPorts }: PlannedService,
   routesAt: ReadonlyMap<CheckedListener, readonly (readonly Route[])[]>,
@@ -123,6 +125,9 @@ export function classStatus(
   { metadata, spec, status }: GatewayClass,
   now: string,
 ): NonNullable<GatewayClass['status']> {
+=======
+function classStatus({ metadata, spec, status }: GatewayClass, now: string): NonNullable<GatewayClass['status']> {
+>>>>>>> f1bb1d38 (ingress: add authentication, TLS passthrough and TCP routes)
   const finding: Finding =
     spec.parametersRef === undefined
       ? { type: 'Accepted', status: true, reason: 'Accepted' }

@@ -8,7 +8,7 @@ import type { Service } from '../../../generated/types/core-v1.ts';
 import { changeObject, ignoreMissing, writeStatuses } from '../cluster/write-status.ts';
 import { isGatewayService, type PlannedService } from './gateway-services.ts';
 import type { GatewayPlan } from './plan-gateways.ts';
-import { backendTlsPolicies, gatewayClasses, gateways, grpcRoutes, httpRoutes } from './types.ts';
+import { backendTlsPolicies, gatewayClasses, gateways } from './types.ts';
 
 /** Applies the plan to the API server: first the Services of Gateways, then the status of each object. */
 export async function publishPlan(
@@ -32,10 +32,7 @@ async function publishStatuses(
     ...plan.classes.map((row) => ({ ...row, resource: gatewayClasses as Resource })),
     ...plan.gateways(present).map((row) => ({ ...row, resource: gateways as Resource })),
     ...plan.tlsPolicies.map((row) => ({ ...row, resource: backendTlsPolicies as Resource })),
-    ...plan.routes.map((row) => ({
-      ...row,
-      resource: (row.object.kind === 'HTTPRoute' ? httpRoutes : grpcRoutes) as Resource,
-    })),
+    ...plan.routes,
   ];
   await writeStatuses(
     client,

@@ -6,12 +6,12 @@ interface From {
 }
 
 interface To {
-  readonly kind: 'Secret' | 'Service';
+  readonly kind: 'ConfigMap' | 'Secret' | 'Service';
   readonly namespace: string;
   readonly name: string;
 }
 
-/** Whether a Gateway API object may reference a Secret or Service. References within a namespace are always allowed. */
+/** Whether a Gateway API object may reference a core object. References within a namespace are always allowed. */
 export function isPermitted(grants: readonly ReferenceGrant[], from: From, to: To): boolean {
   if (from.namespace === to.namespace) return true;
   return grants.some(

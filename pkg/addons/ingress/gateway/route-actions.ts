@@ -6,7 +6,7 @@ import type { Finding } from './conditions.ts';
 import type { BackendReference, HeaderChange, Listener, PathChange, ReferenceGrant, RouteFilter } from './types.ts';
 
 export interface RouteContext {
-  readonly kind: 'HTTPRoute' | 'GRPCRoute';
+  readonly kind: string;
   readonly namespace: string;
   readonly view: ClusterView;
   readonly grants: readonly ReferenceGrant[];
@@ -33,6 +33,7 @@ export function actionsOf(
         ...pathActions(urlRewrite.path, path.value),
       ];
     if (requestRedirect !== undefined) return redirectActions(requestRedirect, path.value, listener);
+    if (filter.cors !== undefined) return [corsAction(filter.cors)];
     if (requestMirror !== undefined) return mirrorActions(requestMirror, context, findings);
     findings.push({
       type: 'ResolvedRefs',
@@ -53,6 +54,18 @@ function headerActions(
     ...add.map((row) => ({ kind: 'add-header', on, ...row }) as const),
     ...remove.map((name) => ({ kind: 'remove-header', on, name }) as const),
   ];
+}
+
+function corsAction(cors: NonNullable<RouteFilter['cors']>): Action {
+  return {
+    kind: 'cors',
+    origins: cors.allowOrigins ?? [],
+    methods: cors.allowMethods ?? [],
+    headers: cors.allowHeaders ?? [],
+    exposedHeaders: cors.exposeHeaders ?? [],
+    allowsCredentials: cors.allowCredentials === true,
+    maxAgeSeconds: cors.maxAge ?? 5,
+  };
 }
 
 function pathActions(change: PathChange | undefined, prefix: string): readonly Action[] {

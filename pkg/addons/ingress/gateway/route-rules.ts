@@ -1,20 +1,32 @@
 import { parseDurationMs } from '../../../base/duration.ts';
+import type { Resource } from '../../../client/resource.ts';
 import { protocolOf } from '../cluster/cluster-view.ts';
 import { isPattern, toPcre } from '../haproxy/patterns.ts';
 import type { Backend, Match, Route, Target, ValueMatch } from '../model.ts';
 import type { Finding } from './conditions.ts';
 import { actionsOf, findService, type RouteContext } from './route-actions.ts';
-import type { GrpcMatch, GrpcRoute, HttpMatch, HttpRoute, Listener, RouteRule } from './types.ts';
+import { isHttp, terminatesTls } from './listeners.ts';
+import {
+  grpcRoutes,
+  type GrpcMatch,
+  type GrpcRoute,
+  type HttpMatch,
+  type HttpRoute,
+  type Listener,
+  type RouteRule,
+  type StreamRoute,
+} from './types.ts';
 
-/** A route of either kind, in the form of an HTTPRoute. */
+/** A route of any kind, in the form of an HTTPRoute. */
 export interface AnyRoute {
-  readonly kind: 'HTTPRoute' | 'GRPCRoute';
-  readonly object: HttpRoute | GrpcRoute;
+  readonly resource: Resource;
+  readonly object: HttpRoute | GrpcRoute | StreamRoute;
   readonly rules: readonly RouteRule[];
 }
 
-export function fromHttp(object: HttpRoute): AnyRoute {
-  return { kind: 'HTTPRoute', object, rules: object.spec.rules ?? [] };
+/** A rule of a TLSRoute or TCPRoute is a rule without matches and filters. */
+export function routeOf(resource: Resource, object: HttpRoute | StreamRoute): AnyRoute {
+  return { resource, object, rules: object.spec.rules ?? [] };
 }
 
 /** A gRPC call is a request for /SERVICE/METHOD. */
@@ -23,7 +35,7 @@ export function fromGrpc(object: GrpcRoute): AnyRoute {
     ...rule,
     matches: matches.map((match): HttpMatch => ({ path: grpcPath(match), headers: match.headers ?? [] })),
   }));
-  return { kind: 'GRPCRoute', object, rules };
+  return { resource: grpcRoutes, object, rules };
 }
 
 function grpcPath({ method: { type = 'Exact', service, method } = {} }: GrpcMatch): NonNullable<HttpMatch['path']> {
@@ -50,7 +62,9 @@ export function routesOf(
     return (matches.length === 0 ? [{}] : matches).flatMap((row, index) => {
       const match = matchOf(row, findings);
       if (match === undefined) return [];
-      const targets = targetsOf(rule, match, listener, context, findings);
+      const targets = isHttp(listener)
+        ? targetsOf(rule, match, listener, context, findings)
+        : streamTargets(rule, listener, context, findings);
       return hostnames.map((hostname) => ({
         hostname,
         match,
@@ -89,6 +103,26 @@ function valueMatch({ name, value, type }: NonNullable<HttpMatch['headers']>[num
   return type === 'RegularExpression'
     ? { kind: 'regex', name, value: wholeValue(value) }
     : { kind: 'exact', name, value };
+}
+
+/** The share of an invalid backend is closed. A BackendTLSPolicy applies only where the proxy terminates TLS. */
+function streamTargets(
+  { backendRefs = [] }: RouteRule,
+  listener: Listener,
+  context: RouteContext,
+  findings: Finding[],
+): readonly Target[] {
+  return backendRefs.map(({ weight = 1, ...reference }) => {
+    const found = findService(reference, context);
+    if ('finding' in found) findings.push(found.finding);
+    const policy = 'finding' in found || !terminatesTls(listener) ? undefined : found.policy;
+    if ('finding' in found || (policy !== undefined && policy.tls === undefined))
+      return { weight, backend: { protocol: 'tcp' } };
+    return {
+      weight,
+      backend: { service: found.key, protocol: 'tcp', ...(policy?.tls !== undefined && { tls: policy.tls }) },
+    };
+  });
 }
 
 const overHttp2 = { http: 'h2c', h2c: 'h2c', https: 'h2', h2: 'h2' } as const;

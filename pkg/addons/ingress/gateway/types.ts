@@ -57,11 +57,25 @@ export interface GatewayAddress {
   readonly value?: string;
 }
 
+interface FrontendTls {
+  readonly validation?: {
+    readonly caCertificateRefs: readonly ObjectReference[];
+    readonly mode?: 'AllowValidOnly' | 'AllowInsecureFallback';
+  };
+}
+
 export interface Gateway extends ApiObject {
   readonly spec: {
     readonly gatewayClassName: string;
     readonly listeners: readonly Listener[];
     readonly addresses?: readonly GatewayAddress[];
+    readonly tls?: {
+      readonly backend?: { readonly clientCertificateRef?: ObjectReference };
+      readonly frontend?: {
+        readonly default: FrontendTls;
+        readonly perPort?: readonly { readonly port: number; readonly tls: FrontendTls }[];
+      };
+    };
     readonly infrastructure?: {
       readonly labels?: Readonly<Record<string, string>>;
       readonly annotations?: Readonly<Record<string, string>>;
@@ -107,6 +121,14 @@ export interface RouteFilter {
     readonly port?: number;
     readonly statusCode?: number;
     readonly path?: PathChange;
+  };
+  readonly cors?: {
+    readonly allowOrigins?: readonly string[];
+    readonly allowMethods?: readonly string[];
+    readonly allowHeaders?: readonly string[];
+    readonly exposeHeaders?: readonly string[];
+    readonly allowCredentials?: boolean;
+    readonly maxAge?: number;
   };
   readonly urlRewrite?: { readonly hostname?: string; readonly path?: PathChange };
   readonly requestMirror?: {
@@ -166,6 +188,12 @@ export interface GrpcRoute extends ApiObject {
   readonly status?: RouteStatus;
 }
 
+/** A TLSRoute, or a TCPRoute, which has no hostnames. */
+export interface StreamRoute extends ApiObject {
+  readonly spec: RouteSpec & { readonly rules?: readonly Pick<RouteRule, 'backendRefs'>[] };
+  readonly status?: RouteStatus;
+}
+
 export interface RouteStatus {
   readonly parents?: readonly ParentStatus[];
 }
@@ -221,5 +249,7 @@ export const gatewayClasses = row<GatewayClass>('gatewayclasses', 'GatewayClass'
 export const gateways = row<Gateway>('gateways', 'Gateway');
 export const httpRoutes = row<HttpRoute>('httproutes', 'HTTPRoute');
 export const grpcRoutes = row<GrpcRoute>('grpcroutes', 'GRPCRoute');
+export const tlsRoutes = row<StreamRoute>('tlsroutes', 'TLSRoute');
+export const tcpRoutes = row<StreamRoute>('tcproutes', 'TCPRoute');
 export const backendTlsPolicies = row<BackendTlsPolicy>('backendtlspolicies', 'BackendTLSPolicy');
 export const referenceGrants = row<ReferenceGrant>('referencegrants', 'ReferenceGrant', true, 'v1beta1');

@@ -1,11 +1,13 @@
-import type { Action, Backend } from '../model.ts';
+import type { Action, Backend, CrossOriginPolicy } from '../model.ts';
+import { basicAuthRules, clientCertificateRules, externalAuthRules } from './auth-rules.ts';
+import type { ConfigFiles } from './config-files.ts';
 import { anyOf, escapeRegex, line, literal, word } from './quoting.ts';
 
 /** Used in place of no timeout, because HAProxy warns about a proxy without one. */
 const noTimeoutMs = 24 * 3_600_000;
 
 /** The lines of a backend, without its servers. */
-export function backendRules({ actions = [], ...backend }: Backend): readonly string[] {
+export function backendRules({ actions = [], ...backend }: Backend, config: ConfigFiles): readonly string[] {
   const { serverTimeoutMs, connectTimeoutMs, stickyCookie } = backend;
   return [
     ...(serverTimeoutMs === undefined
@@ -16,11 +18,12 @@ export function backendRules({ actions = [], ...backend }: Backend): readonly st
     ...(stickyCookie === undefined
       ? []
       : [`cookie ${word(stickyCookie)} insert indirect nocache httponly dynamic`, 'dynamic-cookie-key endpoint']),
-    ...actions.flatMap(rulesOf),
+    ...actions.flatMap((action) => rulesOf(action, backend.protocol === 'tcp', config)),
   ];
 }
 
-function rulesOf(action: Action): readonly string[] {
+function rulesOf(action: Action, isTcp: boolean, config: ConfigFiles): readonly string[] {
+  const deny = isTcp ? 'tcp-request content reject' : 'http-request deny deny_status 403';
   switch (action.kind) {
     case 'set-header':
     case 'add-header':
@@ -41,10 +44,17 @@ function rulesOf(action: Action): readonly string[] {
       ];
     }
     case 'allow-from':
-      return [
-        ...anyOf('allowed-source', 'src', action.ranges),
-        'http-request deny deny_status 403 unless allowed-source',
-      ];
+      return [...anyOf('allowed-source', 'src', action.ranges), `${deny} unless allowed-source`];
+    case 'deny-from':
+      return [...anyOf('denied-source', 'src', action.ranges), `${deny} if denied-source`];
+    case 'basic-auth':
+      return basicAuthRules(action, config);
+    case 'external-auth':
+      return externalAuthRules(action, config);
+    case 'client-certificate':
+      return clientCertificateRules(action);
+    case 'cors':
+      return corsRules(action);
     case 'limit-body':
       return [
         `http-request deny deny_status 413 if { req.hdr_val(content-length) gt ${Math.min(action.bytes, Number.MAX_SAFE_INTEGER)} }`,
@@ -63,6 +73,47 @@ function rulesOf(action: Action): readonly string[] {
     case 'answer':
       return [`http-request return status ${action.status} content-type text/plain string ${line(action.text)}`];
   }
+}
+
+/** `*` stands for any labels of the host, and an origin may name its scheme's default port. */
+function originPattern(origin: string): string {
+  if (origin === '*') return '.';
+  const [, scheme = '', host = '', port] = /^(\w+):\/\/([^:]*)(?::(\d+))?$/.exec(origin) ?? [];
+  const usual = scheme === 'https' ? '443' : '80';
+  const hosts = escapeRegex(host).replace('\\*', '[a-z0-9.-]+');
+  return `^${scheme}://${hosts}${(port ?? usual) === usual ? `(:${usual})?` : `:${port}`}$`;
+}
+
+/** The proxy responds to preflight requests itself. Responses to other origins get no CORS headers. */
+function corsRules(policy: CrossOriginPolicy): readonly string[] {
+  const isPreflight =
+    '{ method OPTIONS } { req.hdr(origin) -m found } { req.hdr(access-control-request-method) -m found }';
+  const set = (name: string, value: string, variable = 'origin'): readonly string[] =>
+    value === ''
+      ? []
+      : [
+          `http-after-response set-header Access-Control-${name} ${word(value)} if { var(txn.cors_origin) -m found } { var(txn.cors_${variable}) -m found }`,
+        ];
+  const allow = (name: string, values: readonly string[], variable: string): readonly string[] =>
+    values.includes('*')
+      ? set(name, `%[var(txn.cors_${variable})]`, variable)
+      : set(name, literal(values.join(', ')), 'method');
+  return [
+    ...anyOf('allowed-origin', 'req.fhdr(origin) -m reg -i', policy.origins.map(originPattern)),
+    ...(policy.origins.length === 0
+      ? []
+      : ['http-request set-var(txn.cors_origin) req.fhdr(origin) if allowed-origin']),
+    `http-request set-var(txn.cors_method) req.fhdr(access-control-request-method) if ${isPreflight}`,
+    `http-request set-var(txn.cors_headers) req.fhdr(access-control-request-headers) if ${isPreflight}`,
+    `http-request return status 204 if ${isPreflight}`,
+    'http-after-response add-header Vary Origin',
+    ...set('Allow-Origin', '%[var(txn.cors_origin)]'),
+    ...set('Allow-Credentials', policy.allowsCredentials ? 'true' : ''),
+    ...set('Expose-Headers', literal(policy.exposedHeaders.join(', '))),
+    ...allow('Allow-Methods', policy.methods, 'method'),
+    ...allow('Allow-Headers', policy.headers, 'headers'),
+    ...set('Max-Age', String(policy.maxAgeSeconds), 'method'),
+  ];
 }
 
 /** `/a` becomes `/b`, `/a/x` becomes `/b/x`; with an empty value `/` and `/x`. */

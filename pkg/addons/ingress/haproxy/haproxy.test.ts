@@ -12,6 +12,7 @@ import { Proxy } from './proxy.ts';
 import { coversHost, routeTable } from './route-table.ts';
 import { assignSlots, slotCommands, type Slot } from './server-slots.ts';
 import { line, word } from './quoting.ts';
+import { ConfigFiles } from './config-files.ts';
 
 const server = (port: number): Server => ({ address: '10.0.0.1', port });
 const portsOf = (slots: readonly Slot[]): readonly (number | undefined)[] => slots.map((slot) => slot.server?.port);
@@ -94,10 +95,11 @@ test('user input cannot inject a directive', () => {
 });
 
 test('a number that is too large for HAProxy is clamped', () => {
-  expect(backendRules({ actions: [{ kind: 'limit-body', bytes: 1e29 }] })).toEqual([
+  const config = new ConfigFiles({ directory: '/', socketDirectory: '/' });
+  expect(backendRules({ actions: [{ kind: 'limit-body', bytes: 1e29 }] }, config)).toEqual([
     'http-request deny deny_status 413 if { req.hdr_val(content-length) gt 9007199254740991 }',
   ]);
-  expect(backendRules({ serverTimeoutMs: 1e15, connectTimeoutMs: 1e15 })).toEqual([
+  expect(backendRules({ serverTimeoutMs: 1e15, connectTimeoutMs: 1e15 }, config)).toEqual([
     'timeout server 86400000ms',
     'timeout connect 86400000ms',
   ]);
@@ -166,7 +168,7 @@ describe('Proxy', () => {
   test('the running process gets new endpoints while a reload is pending', async () => {
     await proxy.apply(model(), () => [server(1)]);
     expect(await proxy.apply(model('/x'), () => [server(2)])).toBe('reloaded');
-    expect(running.commands).toContain('set server x_web_80_44136fa3/s2 addr 10.0.0.1 port 2');
+    expect(running.commands).toContain('set server x_web_80_44136fa355b3678a/s2 addr 10.0.0.1 port 2');
   });
 
   test('a rejected configuration leaves the previous one and its files in place', async () => {

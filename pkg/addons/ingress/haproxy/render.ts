@@ -1,10 +1,22 @@
-import { createHash } from 'node:crypto';
-import type { Backend, Frontend, Match, ProxyModel, Target, ValueMatch } from '../model.ts';
+import { parseIp } from '../../../api/addresses.ts';
+import type { Backend, Frontend, Match, ProxyModel, Server, Target, ValueMatch } from '../model.ts';
 import { keyOfServicePort } from '../model.ts';
 import { backendRules } from './backend-rules.ts';
-import { routeTable, type Choice, type Group, type RouteTable, type Row } from './route-table.ts';
+import { backendName, ConfigFiles } from './config-files.ts';
+import { luaScript } from './lua-script.ts';
+import { handedOverAddress, renderStreams, streamDefaults } from './streams.ts';
+import { clientCaRules, tlsOptions, verifiesClients } from './tls-options.ts';
+import {
+  byWeight,
+  randomRange,
+  routeTable,
+  type Choice,
+  type Group,
+  type RouteTable,
+  type Row,
+} from './route-table.ts';
 import type { Slot } from './server-slots.ts';
-import { argument, word } from './quoting.ts';
+import { anyOf, argument, word } from './quoting.ts';
 
 export interface Rendered {
   /** Keyed by file name. `haproxy.cfg` refers to the other files under `directory`. */
@@ -28,23 +40,20 @@ const failure: Target = {
   weight: 1,
   backend: { actions: [{ kind: 'answer', status: 500, text: 'no valid backend' }] },
 };
-/** Random numbers below this select one of several targets. */
-const randomRange = 1_000_000;
-
-/** Derives a backend's name from its Service and its other distinguishing settings. */
-export function backendName(backend: Backend): string {
-  const { service, ...rest } = backend;
-  const digest = createHash('sha256').update(JSON.stringify(rest)).digest('hex').slice(0, 8);
-  const start = service === undefined ? 'answer' : `${service.namespace}_${service.name}_${service.port}`;
-  return `${start}_${digest}`;
-}
 
 /** Returns the distinct backends of a model. */
 export function backendsOf({ frontends }: ProxyModel): ReadonlyMap<string, Backend> {
-  const targets = frontends.flatMap(({ sections }) =>
-    sections.flatMap(({ routes }) => routes.flatMap((route) => targetsOf(route.targets))),
-  );
-  return new Map(targets.map(({ backend }) => [backendName(backend), backend]));
+  const targets = frontends.flatMap(({ sections, ports }) => [
+    ...sections.flatMap(({ routes }) => routes.flatMap((route) => targetsOf(route.targets))),
+    ...ports.flatMap(({ streams = [] }) =>
+      streams.flatMap((stream) => (stream.targets === 'http' ? [] : stream.targets)),
+    ),
+  ]);
+  const backends = targets.flatMap(({ backend }) => [
+    backend,
+    ...(backend.actions ?? []).flatMap((action) => (action.kind === 'external-auth' ? [action.backend] : [])),
+  ]);
+  return new Map(backends.map((backend) => [backendName(backend), backend]));
 }
 
 const targetsOf = (targets: readonly Target[]): readonly Target[] => {
@@ -54,20 +63,32 @@ const targetsOf = (targets: readonly Target[]): readonly Target[] => {
 
 /** Returns the proxy's whole configuration. Equal models give equal text. */
 export function render(model: ProxyModel, options: RenderOptions): Rendered {
-  const files: Record<string, string> = { 'mirror.lua': mirrorScript };
+  const config = new ConfigFiles(options);
   const backends = backendsOf(model);
-  const frontends = model.frontends.map((frontend) => renderFrontend(frontend, options, files));
+  const renderBackends = (isTcp: boolean): readonly string[] =>
+    [...backends]
+      .filter(([, { protocol }]) => (protocol === 'tcp') === isTcp)
+      .map(([name, backend]) => renderBackend(name, backend, options, config));
+  const streams = model.frontends.flatMap((frontend) =>
+    frontend.ports.flatMap(({ port, streams: own }) =>
+      own === undefined ? [] : renderStreams(frontend, addressOf(port, options), own, config),
+    ),
+  );
   const text = [
-    globalSection(options),
-    ...frontends,
+    globalSection(model, options, config),
+    ...model.frontends
+      .filter(({ sections }) => sections.length > 0)
+      .map((frontend) => renderFrontend(frontend, options, config)),
     // For the pod's readiness probe. It responds once there is a configuration.
     ...(options.healthPort === undefined
       ? []
       : [`frontend health\n  bind ${addressOf(options.healthPort, options)}\n  monitor-uri /healthz`]),
     'backend none\n  http-request return status 404 content-type text/plain string "404 page not found\\n"',
-    ...[...backends].map(([name, backend]) => renderBackend(name, backend, options, files)),
+    ...renderBackends(false),
+    ...config.sections,
+    ...(streams.length === 0 ? [] : [streamDefaults(options.accessLog), ...streams, ...renderBackends(true)]),
   ].join('\n\n');
-  return { files: { ...files, 'haproxy.cfg': `${text}\n` }, backends };
+  return { files: { ...config.files, 'haproxy.cfg': `${text}\n` }, backends };
 }
 
 /** Binds to all addresses of the pod. */
@@ -75,7 +96,13 @@ function addressOf(port: number, { ipv6 }: RenderOptions): string {
   return ipv6 ? `:::${port} v4v6` : `:${port}`;
 }
 
-function globalSection({ directory, socketDirectory, accessLog }: RenderOptions): string {
+function globalSection(
+  { frontends }: ProxyModel,
+  { directory, socketDirectory, accessLog }: RenderOptions,
+  config: ConfigFiles,
+): string {
+  // All hosts share the session cache, so a session could be resumed for a host with another client CA.
+  const sessionCache = frontends.some(({ ports }) => ports.some(verifiesClients)) ? '\n  tune.ssl.cachesize 0' : '';
   return `global
   stats socket ${socketDirectory}/admin.sock mode 600 level admin expose-fd listeners
   description ${directory.slice(directory.lastIndexOf('/') + 1)}
@@ -85,7 +112,7 @@ function globalSection({ directory, socketDirectory, accessLog }: RenderOptions)
   hard-stop-after 1h
   ssl-default-bind-options ssl-min-ver TLSv1.2
   ssl-server-verify none
-  lua-load ${directory}/mirror.lua
+  lua-load ${config.add('actions.lua', luaScript)}${sessionCache}
 
 defaults
   mode http
@@ -110,26 +137,26 @@ defaults
  */
 const forwardedNames = '^(forwarded|x[-_](forwarded|original[-_]forwarded|real[-_]ip|scheme)([-_].*)?)$';
 
-function renderFrontend(frontend: Frontend, options: RenderOptions, files: Record<string, string>): string {
+function renderFrontend(frontend: Frontend, options: RenderOptions, config: ConfigFiles): string {
   const { name } = frontend;
   const table = routeTable({ ...frontend, sections: frontend.sections.map(withTargets) }, ({ backend }) =>
     backendName(backend),
   );
-  const map = (kind: string, rows: readonly Row[]): string => {
-    const file = `${name}-${kind}.map`;
-    files[file] = rows
-      .filter(([key]) => !/\s/.test(key))
-      .map(([key, value]) => `${key} ${value}\n`)
-      .join('');
-    return `${options.directory}/${file}`;
-  };
+  const map = (kind: string, rows: readonly Row[]): string =>
+    config.add(
+      `${name}-${kind}.map`,
+      rows
+        .filter(([key]) => !/\s/.test(key))
+        .map(([key, value]) => `${key} ${value}\n`)
+        .join(''),
+    );
   return [
     `frontend ${name}`,
-    ...frontend.ports.map(({ port, certificates }) => {
-      const address = addressOf(port, options);
-      if (certificates === undefined) return `bind ${address}`;
-      return `bind ${address} ssl alpn h2,http/1.1 crt-list ${certificateList(`${name}-${port}`, certificates, options, files)}`;
+    ...frontend.ports.map((port) => {
+      const address = port.streams === undefined ? addressOf(port.port, options) : handedOverAddress(name, config);
+      return `bind ${address}${port.certificates === undefined ? '' : ` ${tlsOptions(port, config)} alpn h2,http/1.1`}`;
     }),
+    ...clientCaRules(frontend.ports, config),
     ...(frontend.forwarded === 'drop' ? [`http-request del-header '${forwardedNames}' -m reg`] : []),
     'http-request set-var(txn.scheme) str(http)',
     'http-request set-var(txn.scheme) str(https) if { ssl_fc }',
@@ -166,6 +193,10 @@ function lookups(
       ? []
       : [`${host} var(txn.host),${wildcard}(${map('wildcards', table.wildcards)})`]),
     ...(table.hosts.length === 0 ? [] : [`${host} var(txn.host),map_str(${map('hosts', table.hosts)})`]),
+    ...anyOf('guarded-host', 'var(txn.section) -m str', table.guardedHosts),
+    ...(table.guardedHosts.length === 0
+      ? []
+      : ["http-request lua.normalize-path if guarded-host { path -m sub -- '%' // /. }"]),
     ...(table.prefixes.length === 0
       ? []
       : [`${route} var(txn.section),concat(|,txn.path,/),map_beg(${map('prefixes', table.prefixes)})`]),
@@ -197,14 +228,9 @@ function choiceRule(group: string, choice: number, { match, targets }: Choice): 
     `{ var(txn.backend) -m str ${group} }`,
     ...(names.length > 0 ? names : inner.map((text) => `{ ${text} }`)),
   ].join(' ');
-  const total = targets.reduce((sum, { weight }) => sum + weight, 0);
-  let below = 0;
-  const rules = targets.map(({ weight, backend }, index) => {
-    below += weight;
-    const dice =
-      index === targets.length - 1 ? '' : ` { var(txn.dice) -m int lt ${Math.round((below / total) * randomRange)} }`;
-    return `http-request set-var(txn.backend) str(${backendName(backend)}) if ${conditions}${dice}`;
-  });
+  const rules = byWeight(targets, 'txn.dice').map(
+    ([backend, dice]) => `http-request set-var(txn.backend) str(${backendName(backend)}) if ${conditions}${dice}`,
+  );
   return [...names.map((name, index) => `acl ${name} ${inner[index]}`), ...rules];
 }
 
@@ -219,9 +245,9 @@ function conditionsOf({ path, method, headers = [], query = [] }: Partial<Match>
 }
 
 function pathCondition({ kind, value, ignoreCase = false }: Match['path']): string {
-  if (kind === 'regex') return `path -m reg${ignoreCase ? ' -i' : ''} -- ${word(value)}`;
-  if (kind === 'exact') return `path -m str -- ${word(value)}`;
-  return `path,concat(/) -m beg -- ${word(value.endsWith('/') ? value : `${value}/`)}`;
+  if (kind === 'regex') return `var(txn.path) -m reg${ignoreCase ? ' -i' : ''} -- ${word(value)}`;
+  if (kind === 'exact') return `var(txn.path) -m str -- ${word(value)}`;
+  return `var(txn.path),concat(/) -m beg -- ${word(value.endsWith('/') ? value : `${value}/`)}`;
 }
 
 function valueCondition(sample: string, { kind, value }: ValueMatch): string {
@@ -230,46 +256,31 @@ function valueCondition(sample: string, { kind, value }: ValueMatch): string {
   return `${word(sample)} -m ${kind === 'exact' ? 'str' : 'reg'} -- ${word(value)}`;
 }
 
-function certificateList(
-  name: string,
-  certificates: NonNullable<Frontend['ports'][number]['certificates']>,
-  { directory }: RenderOptions,
-  files: Record<string, string>,
-): string {
-  const lines = certificates.map(({ pem, hosts }) => {
-    const file = `${digestOf(pem)}.pem`;
-    files[file] = pem;
-    return `${directory}/${file} ${hosts.join(' ')}\n`;
-  });
-  files[`${name}.crt-list`] = lines.join('');
-  return `${directory}/${name}.crt-list`;
-}
-
 /** Returns the connection options for a backend's servers. HAProxy verifies a certificate against the SNI name. */
-function serverOptions({ protocol = 'http', tls }: Backend, directory: string, files: Record<string, string>): string {
-  if (protocol === 'http') return '';
+function serverOptions({ protocol = 'http', tls }: Backend, config: ConfigFiles): string {
+  if (protocol === 'http' || (protocol === 'tcp' && tls === undefined)) return '';
   if (protocol === 'h2c') return ' proto h2';
-  const alpn = ` ssl alpn ${protocol === 'h2' ? 'h2' : 'http/1.1'}`;
-  if (tls === undefined) return `${alpn} verify none sni var(txn.host)`;
-  const file = `${digestOf(tls.authorities)}.ca.pem`;
-  files[file] = tls.authorities;
-  return `${alpn} verify required ca-file ${directory}/${file} sni ${word(`str(${tls.hostname})`)}`;
+  const ssl = protocol === 'tcp' ? ' ssl' : ` ssl alpn ${protocol === 'h2' ? 'h2' : 'http/1.1'}`;
+  if (tls === undefined) return `${ssl} verify none sni var(txn.host)`;
+  const file = config.addContents('ca.pem', tls.authorities);
+  return `${ssl} verify required ca-file ${file} sni ${word(`str(${tls.hostname})`)}`;
 }
 
-const digestOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 16);
+/** A name is resolved in the background, so that one that does not exist affects only its backend. */
+function externalServer({ address, port }: Server, options: string, config: ConfigFiles): string {
+  if (parseIp(address) !== undefined) return `server external ${addressText(address)}:${port}${options}`;
+  config.sections.add('resolvers dns\n  parse-resolv-conf');
+  return `server external ${word(`${address}:${port}`)}${options} resolvers dns resolve-prefer ipv4 init-addr none`;
+}
 
-function renderBackend(
-  name: string,
-  backend: Backend,
-  { directory, slotsOf }: RenderOptions,
-  files: Record<string, string>,
-): string {
-  const { service } = backend;
-  const options = serverOptions(backend, directory, files);
+function renderBackend(name: string, backend: Backend, { slotsOf }: RenderOptions, config: ConfigFiles): string {
+  const { service, external } = backend;
+  const options = serverOptions(backend, config);
   return [
     `backend ${name}`,
     ...(service === undefined ? [] : [`# ${keyOfServicePort(service)}`]),
-    ...backendRules(backend),
+    ...backendRules(backend, config),
+    ...(external === undefined ? [] : [externalServer(external, options, config)]),
     ...slotsOf(name).map(({ name: slot, server }) =>
       server === undefined
         ? `server ${slot} 127.0.0.1:1${options} disabled`
@@ -279,22 +290,3 @@ function renderBackend(
 }
 
 const addressText = (address: string): string => (address.includes(':') ? `[${address}]` : address);
-
-/** Runs in the background, so the client never waits for the mirrored request. */
-const mirrorScript = `core.register_action("mirror", { "http-req" }, function(txn, url)
-  local method, path, body = string.lower(txn.sf:method()), txn.sf:pathq(), txn.f:req_body()
-  local headers = {}
-  for name, values in pairs(txn.http:req_get_headers()) do
-    if name ~= "content-length" and name ~= "connection" then
-      local list = {}
-      for _, value in pairs(values) do list[#list + 1] = value end
-      headers[name] = list
-    end
-  end
-  core.register_task(function()
-    local client = core.httpclient()
-    local send = client[method]
-    if send then send(client, { url = url .. path, headers = headers, body = body, timeout = 5000 }) end
-  end)
-end, 1)
-`;

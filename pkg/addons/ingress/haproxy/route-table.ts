@@ -1,4 +1,4 @@
-import type { Frontend, Match, Route, Section, Target } from '../model.ts';
+import type { Backend, Frontend, Match, Route, Section, Target } from '../model.ts';
 
 /**
  * A frontend's routes as lookup tables for the proxy. The proxy looks up the ID of the request's host, then uses
@@ -17,6 +17,8 @@ export interface RouteTable {
   readonly wildcards: readonly Row[];
   /** The id of requests for any other host. */
   readonly anyHost: string | undefined;
+  /** The ids of the hosts that have a guarded route. */
+  readonly guardedHosts: readonly string[];
   readonly exact: readonly Row[];
   readonly prefixes: readonly Row[];
   readonly groups: readonly Group[];
@@ -40,7 +42,7 @@ interface Host {
 }
 
 /** More specific hosts first. */
-function compareHostnames(a: string, b: string): number {
+export function compareHostnames(a: string, b: string): number {
   const rank = (name: string): number => (name === '' ? 0 : name.startsWith('*') ? 1 : 2);
   return rank(b) - rank(a) || b.length - a.length || (a < b ? -1 : a > b ? 1 : 0);
 }
@@ -124,6 +126,7 @@ export function routeTable(frontend: Frontend, nameOf: (target: Target) => strin
   const exact: Row[] = [];
   const prefixes: Row[] = [];
   const groups = new Map<string, Group>();
+  const guardedHosts: string[] = [];
   let anyHost: string | undefined;
   const valueOf = (choices: readonly Choice[]): string => {
     const [first] = choices;
@@ -142,6 +145,7 @@ export function routeTable(frontend: Frontend, nameOf: (target: Target) => strin
     if (hostname === '') anyHost = id;
     else if (hostname.startsWith('*')) wildcards.push([hostname.slice(1), id]);
     else hosts.push([hostname, id]);
+    if (routes.some(({ isGuarded }) => isGuarded === true)) guardedHosts.push(id);
     // Patterns cannot be looked up: all routes of such a host are tried in turn.
     if (routes.some(({ match }) => match.path.kind === 'regex')) {
       prefixes.push([`${id}|/`, valueOf(choicesOf(routes, true))]);
@@ -156,8 +160,25 @@ export function routeTable(frontend: Frontend, nameOf: (target: Target) => strin
       else prefixes.push([`${id}|${withSlash(match.path.value)}`, valueOf(choices)]);
     }
   }
-  return { hosts, wildcards, anyHost, exact, prefixes, groups: [...groups.values()] };
+  return { hosts, wildcards, anyHost, guardedHosts, exact, prefixes, groups: [...groups.values()] };
 }
 
 const isAlways = (match: Partial<Match>): boolean =>
   match.path === undefined && isUnconditional({ ...match, path: { kind: 'prefix', value: '/' } });
+
+/** Random numbers below this select one of several targets. */
+export const randomRange = 1_000_000;
+
+/** Returns each backend with its condition on the random number in `variable`. The first match wins. */
+export function byWeight(targets: readonly Target[], variable: string): readonly (readonly [Backend, string])[] {
+  const weighted = targets.filter(({ weight }) => weight > 0);
+  const total = weighted.reduce((sum, { weight }) => sum + weight, 0);
+  let below = 0;
+  return weighted.map(({ weight, backend }) => {
+    below += weight;
+    return [
+      backend,
+      below === total ? '' : ` { var(${variable}) -m int lt ${Math.round((below / total) * randomRange)} }`,
+    ];
+  });
+}

@@ -7,10 +7,9 @@ const read = (annotations: Readonly<Record<string, string>>): ReturnType<typeof 
     ),
   );
 
-test('empty annotations are ignored, except security-related ones', () => {
+test('empty annotations are ignored', () => {
   const empty = { 'rewrite-target': '', 'permanent-redirect': ' ', 'proxy-read-timeout': '', 'backend-protocol': '' };
   expect(read(empty)).toEqual(read({}));
-  expect(read({ 'auth-url': '' }).actions).toMatchObject([{ kind: 'answer', status: 503 }]);
 });
 
 test.each([

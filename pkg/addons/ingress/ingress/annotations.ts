@@ -1,7 +1,6 @@
 import { parseCidr, parseIp } from '../../../api/addresses.ts';
 import type { Action, BackendProtocol } from '../model.ts';
-
-const prefix = 'nginx.ingress.kubernetes.io/';
+import { annotationPrefix as prefix } from './auth-annotations.ts';
 
 /** The settings from an Ingress's annotations, with the names that most charts use. */
 export interface IngressSettings {
@@ -22,7 +21,13 @@ export interface IngressSettings {
         readonly value: string | undefined;
       }
     | undefined;
+  readonly passesTlsThrough: boolean;
+  /** The checks of the client's address. */
+  readonly sourceChecks: readonly Action[];
+  /** These come before authentication, so that a CORS preflight needs no credentials. */
   readonly actions: readonly Action[];
+  /** These come after it. */
+  readonly headerActions: readonly Action[];
   /** Messages about annotations that have no effect. */
   readonly faults: readonly string[];
 }
@@ -52,6 +57,7 @@ const harmless = new Set([
   'proxy-next-upstream-tries',
   'proxy-next-upstream-timeout',
   'enable-access-log',
+  'enable-global-auth',
   'ssl-ciphers',
   'ssl-prefer-server-ciphers',
 ]);
@@ -79,6 +85,8 @@ const known = new Set([
   'app-root',
   'whitelist-source-range',
   'allowlist-source-range',
+  'denylist-source-range',
+  'ssl-passthrough',
   'enable-cors',
   'cors-allow-origin',
   'cors-allow-methods',
@@ -90,9 +98,6 @@ const known = new Set([
   'canary-by-header',
   'canary-by-header-value',
 ]);
-
-/** Access control annotations. Ignoring them would expose protected backends. */
-const protects = (name: string): boolean => name.startsWith('auth-') || name === 'denylist-source-range';
 
 const isOn = (text: string | undefined): boolean => text?.toLowerCase() === 'true';
 
@@ -114,22 +119,18 @@ function secondsOf(values: Values, faults: string[], ...names: readonly string[]
   return found.length === 0 ? undefined : Math.max(...found) * 1000;
 }
 
+/** Reads all annotations except those of auth-annotations.ts. */
 export function readAnnotations(annotations: Readonly<Record<string, string>> = {}): IngressSettings {
   const values: Values = new Map(
     Object.entries(annotations).flatMap(([name, value]) =>
       // Charts render unset values as empty strings.
-      name.startsWith(prefix) && (value.trim() !== '' || protects(name.slice(prefix.length)))
+      name.startsWith(prefix) && !name.startsWith(`${prefix}auth-`) && value.trim() !== ''
         ? [[name.slice(prefix.length), value] as const]
         : [],
     ),
   );
   const unknown = [...values.keys()].filter((name) => !known.has(name) && !harmless.has(name));
-  const protecting = unknown.filter((name) => protects(name));
-  const faults = unknown.map((name) =>
-    protects(name)
-      ? `annotation ${prefix}${name} is not supported; requests are denied because it controls access`
-      : `annotation ${prefix}${name} is not supported and has no effect`,
-  );
+  const faults = unknown.map((name) => `annotation ${prefix}${name} is not supported and has no effect`);
   const rewriteTarget = values.get('rewrite-target');
   const protocolName = values.get('backend-protocol')?.toUpperCase();
   const protocol = protocolName === undefined ? undefined : protocols[protocolName];
@@ -160,38 +161,40 @@ export function readAnnotations(annotations: Readonly<Record<string, string>> = 
           value: values.get('canary-by-header-value') || undefined,
         }
       : undefined,
-    actions: [
-      ...(protecting.length === 0
-        ? []
-        : [{ kind: 'answer', status: 503, text: 'an annotation of this Ingress is not supported' } as const]),
-      ...guards(values, faults),
-      ...redirections(values),
-      ...headers(values),
-      ...crossOrigin(values),
-    ],
+    passesTlsThrough: isOn(values.get('ssl-passthrough')),
+    sourceChecks: sourceChecks(values, faults),
+    actions: [...bodyLimit(values, faults), ...redirections(values), ...crossOrigin(values)],
+    headerActions: headers(values),
     faults,
   };
 }
 
-function guards(values: Values, faults: string[]): readonly Action[] {
-  const actions: Action[] = [];
-  const name = values.has('whitelist-source-range') ? 'whitelist-source-range' : 'allowlist-source-range';
-  const ranges = values
-    .get(name)
-    ?.split(',')
-    .map((text) => text.trim())
-    .filter((text) => text !== '');
-  if (ranges !== undefined && ranges.length > 0) {
+/** A list with an invalid entry denies all clients. */
+function sourceChecks(values: Values, faults: string[]): readonly Action[] {
+  const allowing = values.has('whitelist-source-range') ? 'whitelist-source-range' : 'allowlist-source-range';
+  return (
+    [
+      ['deny-from', 'denylist-source-range'],
+      ['allow-from', allowing],
+    ] as const
+  ).flatMap(([kind, name]): readonly Action[] => {
+    const ranges = (values.get(name) ?? '')
+      .split(',')
+      .map((text) => text.trim())
+      .filter((text) => text !== '');
     const wrong = ranges.filter((text) => parseCidr(text) === undefined && parseIp(text) === undefined);
     for (const text of wrong) faults.push(`annotation ${prefix}${name}: "${text}" is not an address range`);
-    actions.push({ kind: 'allow-from', ranges: wrong.length > 0 ? ['127.0.0.1/32'] : ranges });
-  }
+    if (wrong.length > 0) return [{ kind: 'deny-from', ranges: ['0.0.0.0/0', '::/0'] }];
+    return ranges.length === 0 ? [] : [{ kind, ranges }];
+  });
+}
+
+function bodyLimit(values: Values, faults: string[]): readonly Action[] {
   const size = values.get('proxy-body-size');
   const bytes = size === undefined ? 0 : bytesOf(size);
   if (bytes === undefined)
     faults.push(`annotation ${prefix}proxy-body-size is ignored: "${size ?? ''}" is not a size such as 8m`);
-  else if (bytes > 0) actions.push({ kind: 'limit-body', bytes });
-  return actions;
+  return bytes === undefined || bytes === 0 ? [] : [{ kind: 'limit-body', bytes }];
 }
 
 function redirections(values: Values): readonly Action[] {

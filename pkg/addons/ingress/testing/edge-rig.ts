@@ -5,6 +5,7 @@ import { createServer as createHttp2 } from 'node:http2';
 import { createServer, request, type IncomingHttpHeaders, type Server } from 'node:http';
 import { request as requestTls } from 'node:https';
 import type { AddressInfo, Server as SocketServer } from 'node:net';
+import type { ConnectionOptions } from 'node:tls';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { SystemClock } from '../../../base/clock.ts';
@@ -28,6 +29,8 @@ import {
   grpcRoutes,
   httpRoutes,
   referenceGrants,
+  tcpRoutes,
+  tlsRoutes,
 } from '../gateway/types.ts';
 import { callRuntimeApi } from '../haproxy/runtime-api.ts';
 import { Proxy } from '../haproxy/proxy.ts';
@@ -40,7 +43,8 @@ export interface EdgeRequest {
   readonly method?: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
-  readonly tls?: boolean;
+  /** The server name defaults to the host. */
+  readonly tls?: boolean | ConnectionOptions;
 }
 
 export interface EdgeResponse {
@@ -67,8 +71,8 @@ export class EdgeRig {
   readonly #deps = { clock: this.clock, random: new SeededRandom(1), logger: this.#logger() };
   readonly server = new FakeApiServer(
     this.#deps,
-    [gatewayClasses, gateways, httpRoutes, grpcRoutes, referenceGrants, backendTlsPolicies].map((row) =>
-      kindRow(row as Resource),
+    [gatewayClasses, gateways, httpRoutes, grpcRoutes, tlsRoutes, tcpRoutes, referenceGrants, backendTlsPolicies].map(
+      (row) => kindRow(row as Resource),
     ),
   );
   readonly transport = new MemoryTransport(this.server);
@@ -76,7 +80,7 @@ export class EdgeRig {
   readonly #directory = mkdtempSync(path.join(tmpdir(), 'coxswain-edge-'));
   readonly #stop = new AbortController();
   readonly #backends: Server[] = [];
-  readonly #http2: SocketServer[] = [];
+  readonly #others: SocketServer[] = [];
   #proxy: ChildProcess | undefined;
   #running: Promise<unknown> | undefined;
   #addresses = 0;
@@ -103,7 +107,7 @@ export class EdgeRig {
         this.output += text.toString();
       });
     const options = { namespace: 'kube-system', selector, firstPort: gateway };
-    const gatewayApi = new GatewayApi(this.#client, options, this.#deps);
+    const gatewayApi = new GatewayApi(this.#client, options, this.#deps, [tlsRoutes, tcpRoutes]);
     const state = new ClusterState(this.#client, gatewayApi.watches, this.#deps);
     const controller = new IngressController(
       {
@@ -143,8 +147,20 @@ export class EdgeRig {
       server.closeAllConnections();
       server.close();
     }
-    for (const server of this.#http2) server.close();
+    for (const server of this.#others) server.close();
     rmSync(this.#directory, { recursive: true, force: true });
+  }
+
+  /** Makes a server of the test the only endpoint of a new Service, with port 8080. */
+  async serveWith(namespace: string, name: string, server: SocketServer): Promise<number> {
+    this.#others.push(server);
+    await new Promise<void>((resolve) => {
+      server.listen(0, '127.0.0.1', resolve);
+    });
+    const { port } = server.address() as AddressInfo;
+    this.#seedService(namespace, name, 8080, {});
+    this.setEndpoints(namespace, name, [port]);
+    return port;
   }
 
   /** Starts another server for a backend and returns its port. */
@@ -177,7 +193,7 @@ export class EdgeRig {
       stream.once('wantTrailers', () => stream.sendTrailers({ 'grpc-status': '0' }));
       stream.pipe(stream);
     });
-    this.#http2.push(server);
+    this.#others.push(server);
     await new Promise<void>((resolve) => {
       server.listen(0, '127.0.0.1', resolve);
     });
@@ -188,6 +204,11 @@ export class EdgeRig {
   /** A Service with one port, and one endpoint that responds with the Service's name. */
   async serve(namespace: string, name: string, port = 8080, more: object = {}): Promise<void> {
     const target = await this.listen(name);
+    this.#seedService(namespace, name, port, more);
+    this.setEndpoints(namespace, name, [target]);
+  }
+
+  #seedService(namespace: string, name: string, port: number, more: object): void {
     this.server.seed(services, {
       metadata: { namespace, name },
       spec: {
@@ -196,7 +217,6 @@ export class EdgeRig {
         ports: [{ name: 'web', port, protocol: 'TCP', ...more }],
       },
     } as never);
-    this.setEndpoints(namespace, name, [target]);
   }
 
   setEndpoints(namespace: string, name: string, ports: readonly number[]): void {
@@ -295,7 +315,11 @@ export class EdgeRig {
       } as const;
       const send = tls ? requestTls : request;
       const sent = send(
-        { ...options, ...(tls && { servername: host.replace(/:.*/, ''), rejectUnauthorized: false }) },
+        {
+          ...options,
+          ...(tls && { servername: host.replace(/:.*/, ''), rejectUnauthorized: false }),
+          ...(typeof tls === 'object' && tls),
+        },
         (response) => {
           let text = '';
           const peer = tls

@@ -1,14 +1,14 @@
 import type { JsonObject } from '../../../../base/json.ts';
 import { backendTlsPolicySchema } from './policy-schemas.ts';
 import { gatewayClassSchema, gatewaySchema, referenceGrantSchema } from './gateway-schemas.ts';
-import { grpcRouteSchema, httpRouteSchema } from './route-schemas.ts';
+import { grpcRouteSchema, httpRouteSchema, tcpRouteSchema, tlsRouteSchema } from './route-schemas.ts';
 import { gatewayGroupName, object, type Schema } from './schema-parts.ts';
 
 /** The release of the Gateway API whose standard channel these definitions follow. */
-export const bundleVersion = 'v1.4.1';
+export const bundleVersion = 'v1.6.1';
 export const versionAnnotation = `${gatewayGroupName}/bundle-version`;
 export const channelAnnotation = `${gatewayGroupName}/channel`;
-const approval = 'https://github.com/kubernetes-sigs/gateway-api/pull/3328';
+const approval = 'https://github.com/kubernetes-sigs/gateway-api/pull/4530';
 
 type Column = readonly [name: string, jsonPath: string, priority?: number];
 
@@ -17,10 +17,15 @@ interface Definition {
   readonly plural: string;
   readonly shortNames?: readonly string[];
   readonly clusterScoped?: true;
-  /** The first is the storage version. */
+  /** The first is the storage version, and the one that the controller reads. */
   readonly versions: readonly string[];
   /** Not served; an earlier release may have stored objects in it. */
   readonly formerVersion?: string;
+  /**
+   * Stores objects in the former version. The API server rejects a CRD that lacks a stored version, so this lets users
+   * install a release in which the kind is alpha.
+   */
+  readonly storesFormer?: true;
   readonly labels?: Readonly<Record<string, string>>;
   readonly columns: readonly Column[];
   readonly schema: { readonly spec: Schema; readonly status?: Schema };
@@ -72,6 +77,24 @@ const rows: readonly Definition[] = [
     schema: grpcRouteSchema,
   },
   {
+    kind: 'TLSRoute',
+    plural: 'tlsroutes',
+    versions: ['v1'],
+    formerVersion: 'v1alpha2',
+    storesFormer: true,
+    columns: [age],
+    schema: tlsRouteSchema,
+  },
+  {
+    kind: 'TCPRoute',
+    plural: 'tcproutes',
+    versions: ['v1'],
+    formerVersion: 'v1alpha2',
+    storesFormer: true,
+    columns: [age],
+    schema: tcpRouteSchema,
+  },
+  {
     kind: 'BackendTLSPolicy',
     plural: 'backendtlspolicies',
     shortNames: ['btlspolicy'],
@@ -85,7 +108,7 @@ const rows: readonly Definition[] = [
     kind: 'ReferenceGrant',
     plural: 'referencegrants',
     shortNames: ['refgrant'],
-    versions: ['v1beta1'],
+    versions: ['v1beta1', 'v1'],
     columns: [age],
     schema: referenceGrantSchema,
   },
@@ -94,7 +117,6 @@ const rows: readonly Definition[] = [
 function definition({ kind, plural, shortNames, clusterScoped, columns, schema, ...more }: Definition): JsonObject {
   const versions = [...more.versions, ...(more.formerVersion === undefined ? [] : [more.formerVersion])];
   const meta = { apiVersion: { type: 'string' }, kind: { type: 'string' }, metadata: { type: 'object' } };
-  const required = kind === 'ReferenceGrant' ? [] : ['spec'];
   return {
     apiVersion: 'apiextensions.k8s.io/v1',
     kind: 'CustomResourceDefinition',
@@ -121,14 +143,14 @@ function definition({ kind, plural, shortNames, clusterScoped, columns, schema, 
       versions: versions.map((name, at) => ({
         name,
         served: name !== more.formerVersion,
-        storage: at === 0,
+        storage: more.storesFormer === true ? name === more.formerVersion : at === 0,
         additionalPrinterColumns: columns.map(([title, jsonPath, priority]) => ({
           name: title,
           jsonPath,
           type: title === 'Age' ? 'date' : 'string',
           ...(priority !== undefined && { priority }),
         })),
-        schema: { openAPIV3Schema: object({ ...meta, ...schema }, required) },
+        schema: { openAPIV3Schema: object({ ...meta, ...schema }, ['spec']) },
         ...(schema.status !== undefined && { subresources: { status: {} } }),
       })),
     },
@@ -138,4 +160,15 @@ function definition({ kind, plural, shortNames, clusterScoped, columns, schema, 
 /** Returns the CRDs that this controller supports, in dependency order. */
 export function gatewayDefinitions(): readonly JsonObject[] {
   return rows.map(definition);
+}
+
+export function servedVersions({ spec }: JsonObject): readonly string[] {
+  const { versions } = spec as { readonly versions: readonly { readonly name: string; readonly served: boolean }[] };
+  return versions.filter(({ served }) => served).map(({ name }) => name);
+}
+
+/** Returns the version that a CRD must serve for the controller. It reads any version of TLSRoute and TCPRoute. */
+export function neededVersion(name: string): string | undefined {
+  const row = rows.find(({ plural }) => name === `${plural}.${gatewayGroupName}`);
+  return row?.storesFormer === true ? undefined : row?.versions[0];
 }

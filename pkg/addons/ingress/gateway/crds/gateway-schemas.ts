@@ -71,9 +71,9 @@ const addresses = withRules(list(address(text(253), []), 16), [
 ]);
 
 /** Labels or annotations for the resources created for the Gateway. */
-function keyed(values: Schema): Schema {
+function keyed(values: Schema, maxProperties: number): Schema {
   return withRules(
-    { type: 'object', additionalProperties: values, maxProperties: 8 },
+    { type: 'object', additionalProperties: values, maxProperties },
     [
       `self.all(key, key.matches(r"""^(${subdomain}/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$"""))`,
       'keys must have the form NAME or DOMAIN/NAME, with a NAME of at most 63 characters',
@@ -157,6 +157,7 @@ const listeners = withRules(
     "self.all(l, l.protocol != 'HTTPS' || !has(l.tls) || l.tls.mode == 'Terminate')",
     'tls mode must be Terminate for protocol HTTPS',
   ],
+  ["self.all(l, l.protocol != 'TLS' || has(l.tls))", 'tls must be set for protocol TLS'],
   [
     "self.all(l, !(l.protocol in ['TCP', 'UDP']) || !has(l.hostname))",
     'hostname must not be set for protocols TCP and UDP',
@@ -174,26 +175,54 @@ const listenerStatus = object(
     name: sectionName,
     supportedKinds: routeKinds,
   },
-  ['attachedRoutes', 'conditions', 'name', 'supportedKinds'],
+  ['attachedRoutes', 'conditions', 'name'],
 );
+
+const frontendTls = object({
+  validation: object(
+    {
+      caCertificateRefs: list(object({ group, kind, name, namespace }, ['group', 'kind', 'name']), 16, { minItems: 1 }),
+      mode: oneOf(['AllowValidOnly', 'AllowInsecureFallback'], { default: 'AllowValidOnly' }),
+    },
+    ['caCertificateRefs'],
+  ),
+});
+
+const gatewayTls = object({
+  backend: object({ clientCertificateRef: secretReference }),
+  frontend: object(
+    { default: frontendTls, perPort: listBy('port', object({ port, tls: frontendTls }, ['port', 'tls']), 64) },
+    ['default'],
+  ),
+});
+
+const allowedListeners = object({
+  namespaces: {
+    ...object({ from: oneOf(['All', 'Selector', 'Same', 'None'], { default: 'None' }), selector: labelSelector }),
+    default: { from: 'None' },
+  },
+});
 
 export const gatewaySchema = {
   spec: object(
     {
       addresses,
+      allowedListeners,
       gatewayClassName: name,
       infrastructure: object({
-        annotations: keyed(text(4096, { minLength: 0 })),
-        labels: keyed(text(63, { minLength: 0, pattern: '^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$' })),
+        annotations: keyed(text(4096, { minLength: 0 }), 16),
+        labels: keyed(text(63, { minLength: 0, pattern: '^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$' }), 8),
         parametersRef: localReference,
       }),
       listeners,
+      tls: gatewayTls,
     },
     ['gatewayClassName', 'listeners'],
   ),
   status: {
     ...object({
       addresses: list(address(text(253, { minLength: 1 }), ['value']), 16),
+      attachedListenerSets: { type: 'integer', format: 'int32' },
       conditions: conditions({ default: pending('Accepted', 'Programmed') }),
       listeners: listBy('name', listenerStatus, 64),
     }),

@@ -12,6 +12,7 @@ import {
   parentReference,
   preciseHostname,
   sectionName,
+  subdomain,
   text,
   withRules,
 } from './schema-parts.ts';
@@ -50,7 +51,10 @@ const validation = withRules(
       caCertificateRefs: list(localReference, 8),
       hostname: preciseHostname,
       subjectAltNames: list(subjectAltName, 5),
-      wellKnownCACertificates: oneOf(['System']),
+      wellKnownCACertificates: text(253, {
+        minLength: 1,
+        pattern: `^(System|(${subdomain}/([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]))$`,
+      }),
     },
     ['hostname'],
   ),

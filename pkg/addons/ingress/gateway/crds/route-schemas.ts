@@ -74,6 +74,22 @@ const mirror = withRules(
   ['!has(self.percent) || !has(self.fraction)', 'percent and fraction are mutually exclusive'],
 );
 
+const methods = ['GET', 'HEAD', 'POST', 'PUT', 'DELETE', 'CONNECT', 'OPTIONS', 'TRACE', 'PATCH'];
+
+const setOf = (items: Schema, maxItems: number): Schema => list(items, maxItems, { 'x-kubernetes-list-type': 'set' });
+const allOr = (items: Schema, maxItems: number): Schema =>
+  withRules(setOf(items, maxItems), ["self.size() <= 1 || !('*' in self)", '* must be the only entry']);
+const origin = '(^\\*$)|(^(http(s)?):\\/\\/(((\\*\\.)?([a-zA-Z0-9\\-]+\\.)*[a-zA-Z0-9-]+|\\*)(:([0-9]{1,5}))?)$)';
+
+const cors = object({
+  allowCredentials: { type: 'boolean' },
+  allowHeaders: allOr(headerName, 64),
+  allowMethods: allOr(oneOf([...methods, '*']), 9),
+  allowOrigins: allOr(text(253, { minLength: 1, pattern: origin }), 64),
+  exposeHeaders: setOf(headerName, 64),
+  maxAge: integer(1, undefined, { default: 5 }),
+});
+
 const httpFilters: Readonly<Record<string, readonly [field: string, schema: Schema]>> = {
   RequestHeaderModifier: ['requestHeaderModifier', headerChange],
   ResponseHeaderModifier: ['responseHeaderModifier', headerChange],
@@ -85,11 +101,12 @@ const httpFilters: Readonly<Record<string, readonly [field: string, schema: Sche
       path: pathChange,
       port,
       scheme: oneOf(['http', 'https']),
-      statusCode: { type: 'integer', enum: [301, 302], default: 302 },
+      statusCode: { type: 'integer', enum: [301, 302, 303, 307, 308], default: 302 },
     }),
   ],
   URLRewrite: ['urlRewrite', object({ hostname: preciseHostname, path: pathChange })],
   ExtensionRef: ['extensionRef', localReference],
+  CORS: ['cors', cors],
 };
 
 function filters(types: readonly string[], once: readonly string[]): Schema {
@@ -118,8 +135,9 @@ function filters(types: readonly string[], once: readonly string[]): Schema {
   );
 }
 
+const weight = integer(0, 1_000_000, { default: 1 });
+
 function backendRefs(filterList: Schema): Schema {
-  const weight = integer(0, 1_000_000, { default: 1 });
   return list(withRules(object({ ...backend, filters: filterList, weight }, ['name']), needsPort), 16);
 }
 
@@ -156,7 +174,7 @@ const pathMatch = withRules(
 
 const httpMatch = object({
   headers: typedValues(4096),
-  method: oneOf(['GET', 'HEAD', 'POST', 'PUT', 'DELETE', 'CONNECT', 'OPTIONS', 'TRACE', 'PATCH']),
+  method: oneOf(methods),
   path: pathMatch,
   queryParams: typedValues(1024),
 });
@@ -177,6 +195,7 @@ const httpFilterList = filters(Object.keys(httpFilters), [
   'ResponseHeaderModifier',
   'RequestRedirect',
   'URLRewrite',
+  'CORS',
 ]);
 
 const httpRule = withRules(
@@ -218,7 +237,10 @@ const routeFields = { hostnames: list(hostname, 16), parentRefs };
 export const httpRouteSchema = {
   spec: object({
     ...routeFields,
-    rules: withRules(list(httpRule, rulesMax, { default: [{ matches: [{ path: everyPath }] }] }), matchesBelowMax()),
+    rules: withRules(
+      list(httpRule, rulesMax, { minItems: 1, default: [{ matches: [{ path: everyPath }] }] }),
+      matchesBelowMax(),
+    ),
   }),
   status: routeStatus,
 };
@@ -256,3 +278,19 @@ export const grpcRouteSchema = {
   spec: object({ ...routeFields, rules: withRules(list(grpcRule, rulesMax), matchesBelowMax()) }),
   status: routeStatus,
 };
+
+const streamBackends = list(withRules(object({ ...backend, weight }, ['name']), needsPort), 16, { minItems: 1 });
+const streamRules = list(object({ backendRefs: streamBackends, name: sectionName }, ['backendRefs']), 1, {
+  minItems: 1,
+});
+const serverNames = withRules(list(hostname, 1024, { minItems: 1 }), [
+  '!self.exists(name, isIP(name))',
+  'a hostname must not be an IP address',
+]);
+
+export const tlsRouteSchema = {
+  spec: object({ hostnames: serverNames, parentRefs, rules: streamRules }, ['hostnames', 'rules']),
+  status: routeStatus,
+};
+
+export const tcpRouteSchema = { spec: object({ parentRefs, rules: streamRules }, ['rules']), status: routeStatus };

@@ -1,0 +1,204 @@
+/**
+ * The actions that HAProxy's rules cannot express. HAProxy continues after an error in an action, so one that checks
+ * access reports success in a variable.
+ */
+
+/** Marks a request to an authentication service, and names its backend. */
+export const authHeader = 'x-coxswain-auth';
+/** How many Set-Cookie headers of an authentication service reach the client. */
+export const authCookiesMax = 4;
+
+/** Runs in the background, so the client never waits for the mirrored request. */
+const mirror = `core.register_action("mirror", { "http-req" }, function(txn, url)
+  local method, path, body = string.lower(txn.sf:method()), txn.sf:pathq(), txn.f:req_body()
+  local headers = {}
+  for name, values in pairs(txn.http:req_get_headers()) do
+    if name ~= "content-length" and name ~= "connection" then
+      local list = {}
+      for _, value in pairs(values) do list[#list + 1] = value end
+      headers[name] = list
+    end
+  end
+  core.register_task(function()
+    local client = core.httpclient()
+    local send = client[method]
+    if send then send(client, { url = url .. path, headers = headers, body = body, timeout = 5000 }) end
+  end)
+end, 1)`;
+
+/** Computes the path that most servers would see, for routing. The request is unchanged. */
+const normalizePath = `core.register_action("normalize-path", { "http-req" }, function(txn)
+  local path = txn.sf:path():gsub("%%(%x%x)", function(hex)
+    local code = tonumber(hex, 16)
+    return code > 32 and code < 127 and code ~= 37 and string.char(code) or "%" .. hex:upper()
+  end)
+  local kept, last = {}, ""
+  for segment in path:gmatch("/([^/]*)") do
+    last = segment
+    if segment == ".." then kept[#kept] = nil
+    elseif segment ~= "" and segment ~= "." then kept[#kept + 1] = segment end
+  end
+  if last == "" or last == "." or last == ".." then kept[#kept + 1] = "" end
+  txn:set_var("txn.path", "/" .. table.concat(kept, "/"))
+end)`;
+
+/** Hashes are slow by design, so up to 1,000 correct passwords are remembered. */
+const checkPassword = `local alphabet = "./0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
+
+local function apr1(txn, password, salt)
+  local function md5(text) return txn.c:digest(text, "md5") end
+  local text = password .. "$apr1$" .. salt .. md5(password .. salt .. password):rep(#password // 16 + 1):sub(1, #password)
+  local bits = #password
+  while bits > 0 do
+    text = text .. (bits & 1 == 1 and "\\0" or password:sub(1, 1))
+    bits = bits >> 1
+  end
+  local sum = md5(text)
+  for round = 0, 999 do
+    local middle = (round % 3 > 0 and salt or "") .. (round % 7 > 0 and password or "")
+    sum = md5(round & 1 == 1 and password .. middle .. sum or sum .. middle .. password)
+  end
+  text = "$apr1$" .. salt .. "$"
+  for _, places in ipairs({ { 1, 7, 13 }, { 2, 8, 14 }, { 3, 9, 15 }, { 4, 10, 16 }, { 5, 11, 6 }, { 12 } }) do
+    local value = 0
+    for _, place in ipairs(places) do value = value << 8 | sum:byte(place) end
+    for _ = 0, #places do
+      text = text .. alphabet:sub((value & 63) + 1, (value & 63) + 1)
+      value = value >> 6
+    end
+  end
+  return text
+end
+
+local function is_correct(txn, list, hash, password)
+  local scheme, rest = hash:match("^{(%u+)}(.*)")
+  if scheme == "PLAIN" then return txn.c:sha1("-" .. password) == txn.c:sha1("-" .. rest) end
+  if scheme then
+    local bytes = txn.c:b64dec(rest)
+    return txn.c:sha1(password .. bytes:sub(21)) == bytes:sub(1, 20)
+  end
+  local salt = hash:match("^%$apr1%$([^$]*)")
+  if salt then return apr1(txn, password, salt) == hash end
+  local result = txn.f:http_auth(list)
+  return result == true or result == 1
+end
+
+local correct, correct_count = {}, 0
+
+core.register_action("check-password", { "http-req" }, function(txn, list)
+  local hash, password = txn:get_var("txn.hash"), txn.f:http_auth_pass()
+  if not password or #password > 256 then return end
+  local key = hash .. "\\n" .. password
+  if not correct[key] then
+    if not is_correct(txn, list, hash, password) then return end
+    if correct_count >= 1000 then correct, correct_count = {}, 0 end
+    correct[key], correct_count = true, correct_count + 1
+  end
+  txn:set_var("txn.password_ok", true)
+end, 1)`;
+
+/** Sends the request's headers to the proxy's own frontend `auth`, which has validated the response that comes back. */
+const checkRequest = `local function escape(text, class)
+  return (text:gsub(class, function(character) return ("%%%02X"):format(character:byte()) end))
+end
+
+local function auth_request(txn, backend, method)
+  local function clean(name) return escape(txn:get_var(name), "[%c ]") end
+  local own = {
+    host = clean("txn.auth_host"),
+    connection = "close",
+    ["content-length"] = "0",
+    ["${authHeader}"] = backend,
+    ["x-original-url"] = clean("txn.scheme") .. "://" .. txn.sf:req_hdr("host") .. txn.sf:pathq(),
+    ["x-original-method"] = txn.sf:method(),
+    ["x-auth-request-redirect"] = clean("txn.auth_redirect"),
+    ["x-forwarded-for"] = txn.sf:src(),
+    ["x-sent-from"] = "nginx-ingress-controller",
+  }
+  local dropped = { ["transfer-encoding"] = true, upgrade = true, expect = true, te = true }
+  local lines = { method .. " " .. clean("txn.auth_path") .. " HTTP/1.1" }
+  for name, value in pairs(own) do lines[#lines + 1] = name .. ": " .. escape(value, "%c") end
+  for name, values in pairs(txn.http:req_get_headers()) do
+    if not own[name:gsub("_", "-")] and not dropped[name] then
+      for index = 0, #values do lines[#lines + 1] = name .. ": " .. escape(values[index], "[\\r\\n]") end
+    end
+  end
+  return table.concat(lines, "\\r\\n") .. "\\r\\n\\r\\n"
+end
+
+local function read_head(socket)
+  local status, headers = tonumber((socket:receive("*l") or ""):match("^HTTP/1%.%d (%d+)") or ""), {}
+  while status do
+    local line = socket:receive("*l")
+    if line == "" then return status, headers end
+    if not line then return nil end
+    local name, value = line:match("^([^:]+):%s*(.*)")
+    headers[#headers + 1] = { name = name:lower(), value = value }
+  end
+end
+
+core.register_action("check-request", { "http-req" }, function(txn, address, backend, method, names)
+  local socket, status, headers = core.tcp(), 100, nil
+  socket:settimeout(65)
+  if not socket:connect(address) or not socket:send(auth_request(txn, backend, method)) then status = nil end
+  while status and status < 200 do status, headers = read_head(socket) end
+  socket:close()
+  if not status then return end
+  local passed, cookies = {}, 0
+  for name in names:gmatch("[^,]+") do passed[name:gsub("_", "-")] = true end
+  for name in pairs(txn.http:req_get_headers()) do
+    if passed[name:gsub("_", "-")] then txn.http:req_del_header(name) end
+  end
+  for _, header in ipairs(headers) do
+    if passed[header.name:gsub("_", "-")] then txn.http:req_add_header(header.name, header.value) end
+    if header.name == "www-authenticate" and status == 401 then txn:set_var("txn.auth_challenge", header.value) end
+    if header.name == "set-cookie" and cookies < ${authCookiesMax} then
+      cookies = cookies + 1
+      txn:set_var("txn.auth_cookie" .. cookies, header.value)
+    end
+  end
+  txn:set_var("txn.auth_status", status)
+end, 4)`;
+
+/** OpenSSL has verified the chain. HAProxy has no option for its length, so the script counts the certificates. */
+const checkCertificate = `local function der_items(bytes)
+  local items, at = {}, 1
+  while at < #bytes do
+    local length, start = bytes:byte(at + 1), at + 2
+    if length > 127 then length, start = string.unpack(">I" .. (length - 128), bytes, start) end
+    items[#items + 1] = { tag = bytes:byte(at), body = bytes:sub(start, start + length - 1) }
+    at = start + length
+  end
+  return items
+end
+
+local function count_intermediates(chain)
+  local count = 0
+  for _, certificate in ipairs(der_items(chain)) do
+    local fields = der_items(der_items(certificate.body)[1].body)
+    local issuer = fields[1].tag == 0xa0 and 4 or 3
+    if fields[issuer].body ~= fields[issuer + 2].body then count = count + 1 end
+  end
+  return count
+end
+
+local function verify(txn, ca, depth)
+  if txn:get_var("txn.client_ca") ~= ca then return "FAILED:unknown CA" end
+  for _, fetch in ipairs({ "ssl_c_verify", "ssl_c_err", "ssl_c_ca_err" }) do
+    local code = txn.f[fetch](txn.f)
+    if code ~= 0 then return "FAILED:X.509 error " .. tostring(code) end
+  end
+  if count_intermediates(txn.f:ssl_c_chain_der() or "") > depth then return "FAILED:certificate chain too long" end
+  return "SUCCESS"
+end
+
+core.register_action("check-certificate", { "http-req" }, function(txn, ca, depth, passes)
+  local certificate = txn.f:ssl_c_der()
+  txn:set_var("txn.client_verify", certificate and verify(txn, ca, tonumber(depth)) or "NONE")
+  if not certificate or passes ~= "true" then return end
+  local lines = txn.c:base64(certificate):gsub(("."):rep(64), "%0\\n"):gsub("\\n?$", "\\n", 1)
+  local pem = "-----BEGIN CERTIFICATE-----\\n" .. lines .. "-----END CERTIFICATE-----\\n"
+  txn.http:req_set_header("ssl-client-cert", escape(pem, "[^%w-]"))
+end, 3)`;
+
+export const luaScript = `${[mirror, normalizePath, checkPassword, checkRequest, checkCertificate].join('\n\n')}\n`;

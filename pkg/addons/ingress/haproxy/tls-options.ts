@@ -1,0 +1,68 @@
+import type { Certificate, ClientCa, FrontendPort } from '../model.ts';
+import { digestOf, type ConfigFiles } from './config-files.ts';
+import { coversHost } from './route-table.ts';
+
+export const clientCaId = ({ authorities, revocations = '' }: ClientCa): string => digestOf(authorities + revocations);
+
+function caOptions({ authorities, revocations }: ClientCa, config: ConfigFiles): string {
+  const crl = revocations === undefined ? '' : ` crl-file ${config.addContents('crl.pem', revocations)}`;
+  return `ca-file ${config.addContents('ca.pem', authorities)}${crl}`;
+}
+
+/**
+ * A server name that requests client certificates has exactly one line. Wildcards exclude it, because HAProxy prefers
+ * a wildcard with an ECDSA key to an exact name with an RSA key.
+ */
+function certificateLines(
+  certificates: readonly Certificate[],
+  clientCas: NonNullable<FrontendPort['clientCas']>,
+  config: ConfigFiles,
+): readonly string[] {
+  const asking = new Set(clientCas.map(({ hostname }) => hostname));
+  const line = (pem: string, hosts: readonly string[], options = ''): string => {
+    const excluded = [...asking].filter(
+      (name) => !hosts.includes(name) && hosts.some((host) => coversHost(host, name, 'one')),
+    );
+    return `${config.addContents('pem', pem)} ${options}${[...hosts, ...excluded.map((name) => `!${name}`)].join(' ')}\n`;
+  };
+  return [
+    ...certificates.flatMap(({ pem, hosts }) => {
+      const others = hosts.filter((host) => !asking.has(host));
+      return others.length === 0 && hosts.length > 0 ? [] : [line(pem, others)];
+    }),
+    ...clientCas.map(({ hostname, ca }) => {
+      const own =
+        certificates.find(({ hosts }) => hosts.includes(hostname)) ??
+        certificates.find(({ hosts }) => hosts.some((host) => coversHost(host, hostname, 'one'))) ??
+        certificates.findLast(({ hosts }) => hosts.length === 0);
+      return own === undefined ? '' : line(own.pem, [hostname], `[verify optional ${caOptions(ca, config)}] `);
+    }),
+  ];
+}
+
+export const verifiesClients = ({ clientCas = [], requiredCa }: Omit<FrontendPort, 'port'>): boolean =>
+  clientCas.length > 0 || requiredCa !== undefined;
+
+/** Returns the options of a `bind` line that terminates TLS. */
+export function tlsOptions(port: Omit<FrontendPort, 'port'>, config: ConfigFiles): string {
+  const { certificates = [], clientCas = [], requiredCa } = port;
+  return [
+    `ssl crt-list ${config.addContents('crt-list', certificateLines(certificates, clientCas, config).join(''))}`,
+    // A resumed session would keep the result of another host's verification.
+    ...(verifiesClients(port) ? ['no-tls-tickets'] : []),
+    // The backend's rules reject the request instead, with an HTTP status.
+    ...(clientCas.length > 0 ? ['ca-ignore-err all crt-ignore-err all'] : []),
+    ...(requiredCa === undefined ? [] : [`verify required ${caOptions(requiredCa, config)}`]),
+  ].join(' ');
+}
+
+/** Sets `txn.client_ca` to the ID of the CA that has verified the connection's client certificate. */
+export function clientCaRules(ports: readonly FrontendPort[], config: ConfigFiles): readonly string[] {
+  const all = ports.flatMap(({ clientCas = [] }) => clientCas);
+  if (all.length === 0) return [];
+  const map = config.addContents('map', all.map(({ hostname, ca }) => `${hostname} ${clientCaId(ca)}\n`).join(''));
+  return [
+    `http-request set-var(txn.client_ca) ssl_fc_sni,lower,regsub(^[^.]*,*),map_str(${map})`,
+    `http-request set-var(txn.client_ca) ssl_fc_sni,lower,map_str(${map})`,
+  ];
+}
