@@ -97,37 +97,10 @@ export function planGateways(
   };
 }
 
-<<<<<<< HEAD
-function frontendsOf(
-  { gateway: { gateway, listeners }, service, proxyPorts }: PlannedService,
-  routesAt: ReadonlyMap<CheckedListener, readonly (readonly Route[])[]>,
-): readonly Frontend[] {
-  const { namespace = '', name = '' } = gateway.metadata;
-  // The name becomes part of file names, which have at most 255 bytes.
-  const prefix = name.length <= 63 ? `${namespace}_${name}` : (service.metadata.name ?? '');
-  return [...proxyPorts].map(([port, proxyPort]) => {
-    const own = listeners.filter((row) => row.usable && row.listener.port === port);
-    const certificates = own.flatMap((row) => row.certificates);
-    return {
-      name: `${prefix}_${port}`,
-      ports: [{ port: proxyPort, ...(certificates.length > 0 && { certificates }) }],
-      wildcardLabels: 'many',
-      forwarded: 'append',
-      sections: own.map((row) => ({
-        hostname: row.listener.hostname ?? '',
-        routes: (routesAt.get(row) ?? []).flat(),
-      })),
-    };
-  });
-}
-
 export function classStatus(
   { metadata, spec, status }: GatewayClass,
   now: string,
 ): NonNullable<GatewayClass['status']> {
-=======
-function classStatus({ metadata, spec, status }: GatewayClass, now: string): NonNullable<GatewayClass['status']> {
->>>>>>> f1bb1d38 (ingress: add authentication, TLS passthrough and TCP routes)
   const finding: Finding =
     spec.parametersRef === undefined
       ? { type: 'Accepted', status: true, reason: 'Accepted' }
