@@ -22,7 +22,7 @@ import {
   nodeImagesOptions,
   pullsFromOutside,
   readRegistryConfig,
-  registryPort,
+  gatewayRegistryPort,
 } from '../../pkg/cluster/drivers/namespaces/registry-config.ts';
 import { LayoutRegistry } from '../../pkg/cluster/images/layout-registry.ts';
 import { HostAccess } from '../../pkg/cluster/drivers/namespaces/host-access.ts';
@@ -85,7 +85,7 @@ function forwardedRegistries(root: string): readonly Runnable[] {
   return [
     pullsFromOutside(network)
       ? uplinkForwarder(gateway)
-      : new LayoutRegistry(layout, gateway, registryPort, nodeImagesOptions(root, config)),
+      : new LayoutRegistry(layout, gateway, gatewayRegistryPort, nodeImagesOptions(root, config)),
     ...(network.localRegistryPort === undefined ? [] : [new LocalRegistry(localRegistryDirectory(root), pushes)]),
   ];
 }

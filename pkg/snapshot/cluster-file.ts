@@ -1,5 +1,4 @@
 /** The `coxswain-cluster` format, which `coxswain save` writes: a tar archive of a manifest, images and node disks. */
-import { ipFamily } from '../api/addresses.ts';
 import { unrecordedVersion, type KubernetesVersion } from '../base/kubernetes-version.ts';
 import type { Member } from './archive.ts';
 import { isStringList, readManifestArchive, type ManifestHeader, type ManifestSchema } from './manifest.ts';
@@ -60,8 +59,7 @@ const isNode = (node: Partial<SavedNode> | null): boolean =>
   node !== null &&
   /^[a-z0-9.-]+$/.test(node.hostname ?? 'none') &&
   /^[mw]\d*-k8s$/.test(node.name ?? '') &&
-  typeof node.ip === 'string' &&
-  ipFamily(node.ip) === 'IPv4';
+  /^\d{1,3}(\.\d{1,3}){3}$/.test(node.ip ?? '');
 
 export const clusterSchema: ManifestSchema<ClusterManifest> = {
   format: 'coxswain-cluster',

@@ -105,6 +105,7 @@ test.each([
     '10.7.7.0/24',
   ],
   ['is left to Docker', undefined, {}, { driver: 'docker' }, undefined],
+  ['is left to a requested driver', undefined, { changes: { driver: 'vagrant' } }, {}, undefined],
   ['of an existing cluster is not chosen again', stored, {}, {}, undefined],
 ] as const)('the node network %s', (_, record, request, observed, network) => {
   expect(plan(record, request, observed).record.spec.nodeNetwork).toBe(network);

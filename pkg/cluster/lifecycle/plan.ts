@@ -122,7 +122,7 @@ function newRecord(kept: ClusterRecord | undefined, request: ClusterRequest, obs
 
 /** Docker's engine and Vagrant choose their own. A snapshot's certificates and etcd members have its nodes' addresses. */
 function newNodeNetwork(spec: ClusterSpec, request: ClusterRequest, observed: ObservedState): string | undefined {
-  if (observed.driver !== 'namespaces') return undefined;
+  if ((spec.driver ?? observed.driver) !== 'namespaces') return undefined;
   const saved = observed.saved?.machines[0]?.ip;
   if (saved !== undefined) return networkOf(saved);
   return spec.nodeNetwork ?? request.defaultNodeNetwork ?? freeNodeNetwork(spec, observed.hostRoutes ?? []);

@@ -121,7 +121,7 @@ export class ClusterSteps implements PlanExecutor {
     const start = { spec: plan.spec, requested: request.changes, stored: plan.existing?.spec, env: host.env };
     const savedNodes = plan.name === 'reset' ? undefined : observed.saved?.machines;
     this.#warn(await checkStart({ ...start, savedNodes, driver: options.driver, paths: options }));
-    if (plan.existing === undefined && plan.spec.offline !== true && options.driver.name !== 'vagrant')
+    if (observed.nodes === 'none' && plan.spec.offline !== true && options.driver.name !== 'vagrant')
       this.#warn(hiddenHostNetworks(plan.spec, observed.hostRoutes ?? []));
   }
 

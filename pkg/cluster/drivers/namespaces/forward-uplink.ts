@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Runnable } from '../../../base/lifecycle.ts';
 import { aborted } from '../../../base/signals.ts';
 import { splice } from '../../images/dial.ts';
-import { registryPort, uplinkSocket } from './registry-config.ts';
+import { gatewayRegistryPort, uplinkSocket } from './registry-config.ts';
 
 /** The uplink process starts at the same time as the nodes. */
 const startMsMax = 20_000;
@@ -33,7 +33,7 @@ export const uplinkForwarder = (gateway: string): Runnable => ({
         () => client.destroy(),
       );
     });
-    await once(server.listen(registryPort, gateway), 'listening');
+    await once(server.listen(gatewayRegistryPort, gateway), 'listening');
     await aborted(signal);
     server.close();
   },

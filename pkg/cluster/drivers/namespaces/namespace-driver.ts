@@ -32,7 +32,7 @@ import { requireUsableHost } from '../../host/namespace-checks.ts';
 import { checkedMounts, savedMounts, saveMounts } from './host-mounts.ts';
 import { ImageStore } from '../../images/image-store.ts';
 import { installedRanges } from './installed-ranges.ts';
-import { registryPort } from './registry-config.ts';
+import { gatewayRegistryPort } from './registry-config.ts';
 import { NamespaceNode } from './namespace-node.ts';
 import { SandboxNetwork } from './sandbox-network.ts';
 import { nodePids, sandboxHasCgroups, sandboxPid, type SandboxPaths } from '../../host/sandbox-process.ts';
@@ -201,7 +201,9 @@ export class NamespaceDriver implements NodeDriver {
       scripts: this.#paths.scripts,
       sharedAddress: this.sharedAddress,
       hasCgroups: sandboxHasCgroups(this.#paths.root),
-      runtime: this.#network.runtimeServices(isDocker ? dockerServices(`${gateway}:${registryPort}`) : [containerd]),
+      runtime: this.#network.runtimeServices(
+        isDocker ? dockerServices(`${gateway}:${gatewayRegistryPort}`) : [containerd],
+      ),
       ...socket,
     };
     const { quick } = this;

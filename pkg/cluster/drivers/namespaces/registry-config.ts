@@ -10,7 +10,7 @@ import { savedDirectory } from '../../host/owned-files.ts';
 import type { NodeImagesOptions } from '../../images/layout-registry.ts';
 
 /** The port of the gateway at which nodes reach the cluster's registry, which is also their runtimes' proxy. */
-export const registryPort = 5000;
+export const gatewayRegistryPort = 5000;
 /** In the sandbox's /run, which nodes and pods cannot see. */
 export const uplinkSocket = '/run/uplink.sock';
 /** Identifies the requesting node to the layer cache. */

@@ -10,7 +10,7 @@ import { hostCaBundle } from '../../images/host-cas.ts';
 import { hostnameOf, isLoopback, proxyVariables, serviceDomains } from '../../images/host-proxy.ts';
 import { hostsFiles, mirrorApi } from '../../images/hosts-files.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
-import { nodeHeader, pullsFromOutside, registryPort, type RegistryConfig } from './registry-config.ts';
+import { nodeHeader, pullsFromOutside, gatewayRegistryPort, type RegistryConfig } from './registry-config.ts';
 import { keyHeader } from '../../images/layout-registry.ts';
 import type { NodeService } from '../../contracts/topology.ts';
 
@@ -80,7 +80,7 @@ export async function writeRegistryFiles(
   { network, gateway, ranges, layout, runtime, key = '', encryptionKey }: RegistryConfig,
   { node, nodes }: { readonly node: string; readonly nodes: readonly string[] },
 ): Promise<void> {
-  const registryUrl = `http://${gateway}:${registryPort}`;
+  const registryUrl = `http://${gateway}:${gatewayRegistryPort}`;
   const isPulling = pullsFromOutside(network);
   const mirrors = network.mirrors.map((mirror, at) =>
     isOnLoopback(mirror.url) ? { ...mirror, url: `${registryUrl}/mirrors/${at}` } : mirror,
