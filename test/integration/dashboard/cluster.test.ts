@@ -89,7 +89,7 @@ interface PodList {
 test('shows the same pods as the API server at any revision', async () => {
   await page.keyboard.press('End');
   const seen = new Set<string>();
-  for (let look = 0; look < 12; look++) {
+  for (let look = 0; look < 12 || (seen.size <= 3 && look < 100); look++) {
     for (let step = 0; step < 5; step++) await page.keyboard.press('ArrowLeft');
     await nextFrame(page);
     const revision = /\d+$/.exec((await page.locator('.tl-now').textContent()) ?? '')?.[0] ?? '';
@@ -101,6 +101,6 @@ test('shows the same pods as the API server at any revision', async () => {
     expect([revision, shown.sort()]).toEqual([revision, items.map(({ metadata }) => metadata.name).sort()]);
     seen.add(shown.join());
   }
-  // Twelve identical states would prove little.
+  // Identical states would prove little.
   expect(seen.size).toBeGreaterThan(3);
 });

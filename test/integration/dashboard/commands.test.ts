@@ -48,7 +48,7 @@ test('finds each prepared problem, and the suggested fixes resolve all that have
   await cluster.kubectl('create', 'deployment', 'web', '--image=nginx:1.27', '--replicas=3');
   await cluster.kubectl('rollout', 'status', 'deployment/web');
   await cluster.kubectl('set', 'image', 'deployment/web', 'nginx=nginx:1.3O');
-  await cluster.kubectl('cordon', 'worker-2');
+  await cluster.kubectl('cordon', 'node-3');
   await cluster.kubectl('apply', '-f', path.resolve(__dirname, 'problems'));
   const wanted = [...preparedProblems.map(({ sentence }) => sentence.en), 'SchedulingDisabled: the node is cordoned'];
   const sentencesOf = (found: readonly Problem[]): readonly string[] => found.map(({ sentence }) => sentence.en);

@@ -124,7 +124,7 @@ describe('the administrator of one namespace', () => {
     const page = await openAsDev('shop');
     await page.locator('.problem-link').waitFor();
     expect([...(await rowNames(page))].sort()).toEqual(['cart', 'pay']);
-    expect(await page.locator('.node .link').first().textContent()).toMatch(/^worker-/);
+    expect(await page.locator('.node .link').first().textContent()).toMatch(/^node-[23]/);
     expect(await page.locator('.notice').count()).toBe(0);
     await page.locator('.identity', { hasText: 'Context team' }).getByText('system:serviceaccount:shop:dev').waitFor();
     expect(await page.getByLabel('Namespace').inputValue()).toBe('shop');

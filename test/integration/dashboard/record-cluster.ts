@@ -73,12 +73,12 @@ const commands: readonly (readonly string[])[] = [
   'create job once --image=busybox',
   'create cronjob nightly --image=busybox --schedule=30_3_*_*_*',
   `apply -f ${problems}`,
-  'cordon worker-2',
+  'cordon node-3',
   'set selector service web app=shop',
   'delete job once',
 ].map((command) => command.split(' ').map((word) => word.replaceAll('_', ' ')));
 
-/** Longer than any step of a fake kubelet. */
+/** Longer than the start of a simulated container. */
 const quietMs = 2000;
 
 async function main(): Promise<void> {

@@ -12,7 +12,7 @@ spec:
     spec:
       containers:
         - name: nginx
-          image: nginx
-          command: [tail, /dev/zero]
+          image: polinux/stress
+          command: [stress, --vm, '1', --vm-bytes, 20M, --vm-hang, '0']
           resources:
             limits: {memory: 16Mi}
