@@ -6,10 +6,11 @@
  * apply. Instead, the startup script has a placeholder for each, which calls `importScripts` when an export is read.
  * Modules that both scripts import are bundled only in the startup script, so their classes and state exist once.
  */
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { build, type Plugin } from 'esbuild';
 import { browserOptions, bundleForBrowser, injectedGlobals, type LazyScripts } from './bundle.ts';
-import { isDeferred } from './deferred-modules.ts';
+import { deferredModules } from './deferred-modules.ts';
 
 const root = path.resolve(__dirname, '../../..');
 const workerFile = path.join(__dirname, 'worker.ts');
@@ -59,6 +60,9 @@ async function bundle(contents: string, lazy: LazyScripts, ...plugins: readonly 
 
 /** Writes the worker's scripts, and returns the URL of the one that starts it. */
 export async function bundleWorker(write: ScriptWriter): Promise<string> {
+  const missing = deferredModules.find((file) => !existsSync(path.join(root, file)));
+  if (missing !== undefined)
+    throw new Error(`deferred-modules.ts lists ${missing}, which does not exist: run "make generate"`);
   const writeLazy = async (name: string, file: string): Promise<string> =>
     write(name, await bundleForBrowser(path.join(__dirname, 'lazy', file)));
   const lazy = {
@@ -69,7 +73,7 @@ export async function bundleWorker(write: ScriptWriter): Promise<string> {
   const [deferred, shared] = [new Set<string>(), new Set<string>()];
   const bundleStartup = (deferredUrl: string) => {
     const placeholders = replaceModules(
-      (file) => isDeferred(relative(file)),
+      (file) => deferredModules.includes(relative(file)),
       deferred,
       (key) => `module.exports = require('./lazy/placeholder.ts').placeholder(${JSON.stringify(deferredUrl)}, ${key});`,
     );

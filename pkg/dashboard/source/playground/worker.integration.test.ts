@@ -5,17 +5,16 @@ import vm from 'node:vm';
 import { stop } from 'esbuild';
 import { ApiClient } from '../../../client/api-client.ts';
 import { SystemClock } from '../../../base/clock.ts';
+import { until } from '../../../base/testing/until.ts';
 import { deployments, pods } from '../../../client/resources.ts';
-import { runKubectl } from '../../../kubectl/run.ts';
-import type { ExtendedTerminal } from '../../../kubectl/terminal.ts';
-import { WorkerClient, type WorkerPort } from './worker-client.ts';
+import { kubectlIn as kubectl, startTestWorker } from './testing/test-worker.ts';
+import type { WorkerClient } from './worker-client.ts';
 import { WorkerTransport } from './worker-transport.ts';
-import { openMessageSocket } from '../../view/terminal/message-socket.ts';
 import { watchBySocket } from '../watch-socket.ts';
 import { bundleWorker } from '../../../playground/browser/bundle-worker.ts';
 import { bundleForBrowser } from '../../../playground/browser/bundle.ts';
 import { memoryDatabases } from '../../../playground/browser/testing/memory-databases.ts';
-import { createWorkerContext, type WorkerContext } from '../../../playground/browser/testing/worker-context.ts';
+import type { WorkerContext } from '../../../playground/browser/testing/worker-context.ts';
 
 const namespace = 'default';
 const hourMs = 3_600_000;
@@ -34,22 +33,10 @@ afterAll(async () => {
   await stop();
 });
 
-/** Runs the playground's worker script and returns a client. `hash` is the fragment of the worker's URL. */
 function startWorker(hash = '', more: object = {}, text = script): WorkerClient {
-  const port: WorkerPort = {
-    onmessage: null,
-    postMessage: (message) =>
-      void vm.runInContext('onmessage', worker.context)({ data: structuredClone(message) as unknown }),
-  };
-  const worker = createWorkerContext({
-    location: { href: `https://pages.example/folder/cluster.js${hash}`, hash },
-    postMessage: (message: unknown) =>
-      queueMicrotask(() => port.onmessage?.({ data: structuredClone(message) } as MessageEvent)),
-    ...more,
-  });
+  const worker = startTestWorker(text, more, hash);
   workers.push(worker);
-  vm.runInContext(text, worker.context);
-  return new WorkerClient(port);
+  return worker.client;
 }
 
 const clientOf = (worker: WorkerClient): ApiClient =>
@@ -118,30 +105,6 @@ test('streams watch events until the client closes the socket', async () => {
   expect(events.sort()).toEqual(['ADDED node-1', 'ADDED node-2', 'ADDED node-3']);
 }, 120_000);
 
-/** Runs kubectl and returns its output. `input` is sent to the container's stdin. */
-async function kubectl(worker: WorkerClient, command: string, input: readonly string[] = []): Promise<string> {
-  const transport = new WorkerTransport(worker);
-  let printed = '';
-  const print = (text: string): void => void (printed += text);
-  async function* typed(): AsyncGenerator<Uint8Array> {
-    for (const text of input) yield new TextEncoder().encode(text);
-    await new Promise(() => undefined);
-  }
-  const terminal: ExtendedTerminal = {
-    transport,
-    clock: new SystemClock(),
-    namespace,
-    readFile: () => Promise.reject(new Error('there are no files')),
-    out: print,
-    err: print,
-    input: typed(),
-    takeOver: () => () => undefined,
-    openSocket: (path, protocol, signal) => openMessageSocket(transport, path, protocol, signal),
-  };
-  await runKubectl(command.split(' '), terminal, new AbortController().signal);
-  return printed;
-}
-
 test('supports logs, exec and interactive shells', async () => {
   const worker = startWorker();
   await createWeb(clientOf(worker), 1);
@@ -185,9 +148,7 @@ test('restores the cluster from IndexedDB', async () => {
   const reuse = new Map<string, unknown>();
   const start = (): ApiClient => clientOf(startWorker('', { indexedDB: memoryDatabases(reuse) }));
   await start().raw('POST', '/api/v1/namespaces', { metadata: { name: 'shop' } });
-  const deadline = Date.now() + 20_000;
-  while (!JSON.stringify(reuse.get('cluster') ?? '').includes('"shop"') && Date.now() < deadline)
-    await new Promise((resolve) => setTimeout(resolve, 50));
+  await until(() => JSON.stringify(reuse.get('cluster') ?? '').includes('"shop"'));
   expect(await start().raw('GET', shop)).toMatchObject({ status: { phase: 'Active' } });
 }, 120_000);
 
@@ -216,6 +177,7 @@ test('loads the deferred modules, the YAML parser and the regular expression eng
   const signal = new AbortController().signal;
   await new WorkerTransport(worker).send({ method: 'GET', path: '/debug/steps?since=0', headers: {}, signal });
   await createWeb(clientOf(worker), 1);
+  // If this fails, run "make generate": startup now needs a module that deferred-modules.ts lists.
   expect(loaded).toEqual([]);
   const send = async (type: string, at: string, body: string): Promise<number> => {
     const headers = { 'content-type': `application/${type}` };
