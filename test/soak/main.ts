@@ -9,6 +9,7 @@ const outputDirectory = path.join(repository, '.cache/soak');
 /** By default, Events and etcd's history take an hour and ten minutes to level off. */
 const clusterFlags = [
   '--offline',
+  '--etcd-members=3',
   '--arg=kube-apiserver:--event-ttl=1m',
   '--arg=kube-apiserver:--etcd-compaction-interval=30s',
 ];
