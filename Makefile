@@ -13,6 +13,10 @@ SOURCES := $(shell find cmd pkg \( -name '*.ts' -o -name '*.tsx' -o -name '*.css
   ! -name '*.test.ts' 2>/dev/null) package.json $(wildcard deploy/build/*.mjs)
 COXSWAIN := node dist/coxswain/start.cjs
 RUN_TESTS := npx tsx test/runner/main.ts
+# After a build, tests start its commands instead of bundling the sources again.
+TEST_BUILD := COXSWAIN_TEST_BUILD=1 $(RUN_TESTS)
+COSTS := node --no-opt --no-sparkplug --min-semi-space-size=512 --max-semi-space-size=512 --expose-gc \
+  --import tsx test/bench/cost/run.ts
 
 # The cluster targets call "coxswain cluster". docs/clusters.md lists their variables.
 # MACHINES is the former name of DRIVER.
@@ -113,15 +117,19 @@ package: build playground-site ## Build the Debian packages and the npm archive 
 	@archive=$$(node deploy/package/pack-archive.mjs dist/package); echo "$$archive"; \
 	  ln -f "$$archive" dist/package/coxswain-1.36.0.tgz # the name that scripts for earlier releases use
 
-release: ## Commit and tag VERSION, and build its packages
+release: node_modules ## Record the cost baseline, commit and tag VERSION, and build its packages
 	@[ -n '$(VERSION)' ] || { echo 'usage: make release VERSION=2.1.0' >&2; exit 2; }
+	@git diff --quiet HEAD || { echo 'error: commit your changes first' >&2; exit 1; }
+	@$(COSTS) --release
+	@git diff --quiet test/bench/cost || git commit --quiet --message 'release: record the cost baseline' test/bench/cost
 	@npm version '$(VERSION)' --message 'release: %s'
 	@rm -rf dist/package
 	@$(MAKE) --no-print-directory package
 	@cd dist/package && sha256sum *.deb *.tgz > SHA256SUMS
 
-generate: node_modules ## Generate types, codecs and descriptors from proto/
+generate: node_modules ## Generate types, codecs and descriptors from proto/, and the playground's deferred modules
 	@npx tsx proto/generator/main.ts
+	@npx tsx test/playground/record-startup.ts
 
 screenshots: node_modules dist/coxswain.cjs ## Regenerate the screenshots in the documentation
 	@npx tsx test/integration/dashboard/screenshots.ts
@@ -167,13 +175,13 @@ unit: node_modules ## Run the unit tests
 	@npm test
 
 test: build ## Run what CI runs, or only STAGE or FILE
-	@$(RUN_TESTS) --install $(or $(strip $(STAGE) $(FILE)),test)
+	@$(TEST_BUILD) --install $(or $(strip $(STAGE) $(FILE)),test)
 
 test-all: build ## Run all stages, including the slow ones (needs root)
-	@$(RUN_TESTS) --install all
+	@$(TEST_BUILD) --install all
 
 test-rest: build ## Run only the stages that "make test" skips (needs root)
-	@$(RUN_TESTS) --install rest
+	@$(TEST_BUILD) --install rest
 
 test-replay: node_modules dist/coxswain.cjs ## Replay recorded requests to an upstream API server (REPLAY_DIRS, ONLY)
 	@npx tsx test/parity/replay/run.ts
@@ -252,9 +260,9 @@ line-coverage: node_modules ## Print the line coverage of the unit tests by pack
 
 bench: bench-startup bench-etcd bench-apiserver bench-dns bench-scheduler bench-controllers bench-proxy bench-nodes ## Run the main benchmarks
 
-costs: node_modules ## Compare the cost of hot paths with the last release (COST, FUNCTIONS, WRITE=1)
-	@node --no-opt --no-sparkplug --min-semi-space-size=512 --max-semi-space-size=512 --expose-gc \
-	  --import tsx test/bench/cost/run.ts $(if $(WRITE),--write)
+costs: node_modules ## Compare the cost of hot paths with the last release (COST, FUNCTIONS)
+	@$(if $(WRITE),echo 'Only "make release" writes the baseline. Accept an increase in test/bench/cost/accepted.json.' >&2; exit 2)
+	@$(COSTS)
 
 bench-startup: node_modules dist/coxswain.cjs ## Measure cluster startup (PORT, QUICK=1, IDLE=0, CHECKOUT)
 	@$(if $(CHECKOUT),TEST_CLUSTER_DIR='$(abspath $(CHECKOUT))/.coxswain') npx tsx test/bench/startup.ts

@@ -1,5 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
-import path from 'node:path';
+import { budgetFault, readBudget, writeRelease } from './budget.ts';
 import { Meter, type Cost } from './meter.ts';
 import type { Scene, Work } from './scene.ts';
 import { apiServer, apiServerWatchers } from './scenes/apiserver.ts';
@@ -22,12 +21,9 @@ const scenes: readonly Scene[] = [
   kubelet,
   kubeProxy,
 ];
-const releaseFile = path.join(__dirname, 'release.json');
 /** Warm-up calls fill the caches and are not counted. */
 const warmUps = 5;
 const calls = 20;
-/** The same code differs by less than 2 % from run to run. */
-const changeMax = 1.05;
 
 /** The number of functions to list for each operation. */
 const shown = Number(process.env['FUNCTIONS'] ?? 0);
@@ -54,9 +50,9 @@ async function measure(meter: Meter, scene: Scene, size: number): Promise<Readon
 }
 
 async function main(): Promise<void> {
-  const only = process.env['COST'] ?? '';
-  const accept = process.argv.includes('--write');
-  const release = JSON.parse(readFileSync(releaseFile, 'utf8')) as Readonly<Record<string, number>>;
+  const isRelease = process.argv.includes('--release');
+  const only = isRelease ? '' : (process.env['COST'] ?? '');
+  const budget = readBudget();
   const meter = new Meter((url) => url.includes('/pkg/') && !/\/(testing|testdata)\//.test(url));
   const found: Record<string, number> = {};
   const faults: string[] = [];
@@ -68,7 +64,7 @@ async function main(): Promise<void> {
       const title = `${scene.program}: ${name}, amid ${few} ${scene.among}`;
       const code = Math.round(cost.code / calls);
       found[title] = code;
-      const change = code / (release[title] ?? NaN);
+      const change = code / (budget.release[title] ?? NaN);
       const growth = (amidMany[i]?.code ?? NaN) / cost.code;
       const cells = [
         (code / 1000).toFixed(0),
@@ -79,15 +75,18 @@ async function main(): Promise<void> {
       write(`${title.padEnd(66)}${cells.map((cell) => cell.padStart(8)).join('')}\n`);
       for (const [functionName, part] of cost.functions.slice(0, shown))
         write(`  ${functionName.padEnd(64)}${(part / calls / 1000).toFixed(1).padStart(8)}\n`);
-      if (!(change <= changeMax))
-        faults.push(`${title}: runs ${change.toFixed(2)} times the code of the last release; at most ${changeMax}`);
+      const fault = budgetFault(budget, title, code);
+      if (fault !== undefined) faults.push(fault);
       if (!(growth <= growthMax))
         faults.push(`${title}: runs ${growth.toFixed(2)} times the code amid ${many}; at most ${growthMax}`);
     }
   }
-  if (accept) writeFileSync(releaseFile, `${JSON.stringify({ ...release, ...found }, undefined, 2)}\n`);
-  else for (const fault of faults) write(`${fault}\n`);
-  process.exit(accept || faults.length === 0 ? 0 : 1);
+  if (only === '')
+    for (const title of Object.keys(budget.release))
+      if (!(title in found)) faults.push(`${title}: the last release has this operation, but it was not measured`);
+  for (const fault of faults) write(`${fault}\n`);
+  if (isRelease && faults.length === 0) writeRelease(found);
+  process.exit(faults.length === 0 ? 0 : 1);
 }
 
 main().catch((err: unknown) => {
