@@ -51,6 +51,7 @@ const seedOfToday = Math.floor(Date.now() / 86_400_000) * 1000;
 export const stages: readonly Stage[] = [
   check('types', 'static', tsc('tsconfig.json')),
   check('lint', 'static', [node, 'node_modules/oxlint/bin/oxlint', 'pkg', 'cmd', 'test', 'deploy', 'proto']),
+  check('dead-code', 'static', [node, 'node_modules/knip/bin/knip.js', '--no-progress']),
   check('dashboard-types', 'static', tsc('pkg/dashboard/tsconfig.json')),
   check('format', 'static', [node, 'node_modules/@biomejs/biome/bin/biome', 'format', '.']),
   check('shellcheck', 'static', script('test/runner/shellcheck.ts')),
