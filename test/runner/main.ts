@@ -16,9 +16,9 @@ const resultsDirectory = '.cache/results';
 const print = (text: string): void => void process.stdout.write(`${text}\n`);
 
 /** Resolves to the exit code. With `output`, it collects what the command prints. */
-function run([program, ...args]: Stage['command'], output?: Buffer[]): Promise<number> {
+function run([program, ...args]: Stage['command'], output?: Buffer[], env?: Stage['env']): Promise<number> {
   const stream = output === undefined ? 'inherit' : 'pipe';
-  const child = spawn(program, args, { stdio: ['ignore', stream, stream] });
+  const child = spawn(program, args, { stdio: ['ignore', stream, stream], env: { ...process.env, ...env } });
   for (const source of [child.stdout, child.stderr]) source?.on('data', (chunk: Buffer) => output?.push(chunk));
   return new Promise((resolve) => {
     child.on('error', (err) => print(`cannot run ${program}: ${err.message}`));
@@ -43,6 +43,7 @@ async function runStage(stage: Stage): Promise<StageResult> {
   const exitCode = await run(
     stage.isJest ? [...stage.command, '--json', `--outputFile=${report}`] : stage.command,
     output,
+    stage.env,
   );
   const result = { stage, exitCode, seconds: (performance.now() - startMs) / 1000, files: readFiles(report) };
   print(`${Buffer.concat(output ?? []).toString()}== ${stageLine(result).trimStart()}\n`);

@@ -19,6 +19,8 @@ export interface Stage {
   /** The command accepts Jest's flags, so its tests are counted. Any other stage counts as one test. */
   readonly isJest?: true;
   readonly sharing?: Sharing;
+  /** Changes to the environment. `undefined` removes a variable. */
+  readonly env?: NodeJS.ProcessEnv;
   /** A skipped test counts as failed, unless `expected-skips.ts` lists its file. */
   readonly forbidsSkips?: true;
 }
@@ -42,8 +44,15 @@ export function jestStage(name: string, tier: Tier, args = ['--selectProjects', 
 
 const inBackground = (stage: Stage): Stage => ({ ...stage, sharing: 'background' });
 
-/** Integration tests often wait for timers in other processes. */
-const integrationWorkers = Math.min(availableParallelism() + 1, 8);
+/**
+ * Runs a project's files on more workers than there are cores, because some of them wait for timers or processes. They
+ * use no network, so they need no extra CAs, which would cost each Node.js process a tenth of a second to parse.
+ */
+function parallelStage(name: string, extraWorkers: number): Stage {
+  const workers = Math.min(availableParallelism() + extraWorkers, 8);
+  const stage = jestStage(name, 'test', ['--selectProjects', name, `--maxWorkers=${workers}`]);
+  return { ...stage, env: { NODE_EXTRA_CA_CERTS: undefined } };
+}
 
 /** New on each day, and the same for all runs of that day. A failure prints its seed. */
 const seedOfToday = Math.floor(Date.now() / 86_400_000) * 1000;
@@ -60,8 +69,8 @@ export const stages: readonly Stage[] = [
 
   inBackground(jestStage('smoke', 'test')),
   inBackground({ name: 'replay', tier: 'test', command: script('test/parity/replay/run.ts', '--gate') }),
-  { ...jestStage('unit', 'test'), forbidsSkips: true },
-  jestStage('integration', 'test', ['--selectProjects', 'integration', `--maxWorkers=${integrationWorkers}`]),
+  { ...parallelStage('unit', 1), forbidsSkips: true },
+  parallelStage('integration', 2),
   check('fuzz', 'test', script('test/fuzz/main.ts')),
   check('parity', 'test', script('test/parity/decisions/main.ts')),
   check('api-coverage', 'test', script('test/parity/coverage/run.ts', '--check')),

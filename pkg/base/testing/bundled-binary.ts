@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { replaceFileSync } from '../files/replace-file.ts';
 
 const root = path.resolve(__dirname, '../../..');
 const directory = path.join(root, '.cache/test-programs');
@@ -24,11 +25,25 @@ function isFresh(record: string): boolean {
   }
 }
 
+/** Returns a script that starts a command of `dist`, which has a code cache and starts five times as fast. */
+function builtBinary(name: string): string {
+  const start = path.join(root, 'dist/coxswain/start.cjs');
+  if (name === 'coxswain') return start;
+  const file = path.join(directory, `built-${name}.cjs`);
+  if (known.has(name)) return file;
+  known.add(name);
+  mkdirSync(directory, { recursive: true });
+  replaceFileSync(file, `process.argv.splice(2, 0, '${name}');\nrequire(${JSON.stringify(start)});\n`);
+  return file;
+}
+
 /**
  * Returns `cmd/NAME` as a single-file bundle, as it is shipped. The bundle is built once for all test files, in a child
- * process, because importing esbuild would hold hundreds of megabytes until the last test ends.
+ * process, because importing esbuild would hold hundreds of megabytes until the last test ends. Under
+ * `make test`, which has just built the sources, it returns a script for that build instead.
  */
 export function bundledBinary(name: string): string {
+  if (process.env['COXSWAIN_TEST_BUILD'] === '1') return builtBinary(name);
   const [file, record] = [path.join(directory, `${name}.cjs`), path.join(directory, `${name}.json`)];
   if (known.has(name)) return file;
   known.add(name);
