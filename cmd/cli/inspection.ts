@@ -152,7 +152,7 @@ export async function dashboard(line: CommandLine, session: Session): Promise<vo
     const { cluster } = selectCluster(line, session, argument);
     const { driver } = cluster.open();
     await runningNode(driver);
-    if (driver.pageAddress !== undefined && flags.length === 0) return show(driver.pageAddress);
+    if (driver.dashboardUrl !== undefined && flags.length === 0) return show(driver.dashboardUrl);
     flags.push(`--kubeconfig=${cluster.kubeconfigFile}`);
   }
   const [program, ...args] = builtInCommand(host.bundle, ['page', ...flags]);

@@ -56,7 +56,7 @@ async function starting(
   });
   session.reports.running(session, running, name);
   await whenRunning?.(running);
-  const dashboard = session.reports.dashboard(running.options.driver.pageAddress);
+  const dashboard = session.reports.dashboard(running.options.driver.dashboardUrl);
   if (dashboard !== undefined) session.print(`Dashboard: ${dashboard}`);
 }
 

@@ -37,12 +37,12 @@ async function listen(server: Server): Promise<string> {
 
 beforeAll(async () => {
   transports['HTTP/1.1'] = new Http1Transport(new URL(`http://${await listen(createServer(reply))}`), undefined);
-  const { authority, serving } = await createIdentity();
+  const { ca, serving } = await createIdentity();
   const secure = createSecureServer({ cert: serving.certPem, key: serving.keyPem }, (request, response) =>
     reply(request, response as unknown as ServerResponse),
   );
   const server = `https://${await listen(secure)}`;
-  const config = { server, ca: { kind: 'inline', text: authority.certPem } } as const;
+  const config = { server, ca: { kind: 'inline', text: ca.certPem } } as const;
   transports['HTTP/2'] = new TlsTransport(config, new CredentialFiles(config, clock), clock);
 });
 afterAll(async () => {

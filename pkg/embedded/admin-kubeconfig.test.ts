@@ -3,10 +3,10 @@ import { adminKubeconfig } from './admin-kubeconfig.ts';
 import { createIdentity } from './identity.ts';
 
 test('the kubeconfig matches the one that kubeadm writes', async () => {
-  const { authority, issue } = await createIdentity();
+  const { ca, issue } = await createIdentity();
   const certificate = await issue('kubernetes-admin', 'system:masters');
   const url = 'https://127.0.0.1:43210';
-  expect(adminKubeconfig(url, authority.certPem, certificate)).toBe(
-    kubeconfig('embedded', url, authority.certPem, 'admin', { certificate }),
+  expect(adminKubeconfig(url, ca.certPem, certificate)).toBe(
+    kubeconfig('embedded', url, ca.certPem, 'admin', { certificate }),
   );
 });

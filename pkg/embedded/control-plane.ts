@@ -17,7 +17,7 @@ import { SimulatedCluster } from '../simulator/simulated-cluster.ts';
 import { adminKubeconfig } from './admin-kubeconfig.ts';
 import { FakeExec } from './fake-nodes/fake-exec.ts';
 import { fakeNodeOutgoing } from './fake-nodes/fake-node-outgoing.ts';
-import { processIdentity, tokenKeyOf, type Identity } from './identity.ts';
+import { processIdentity, tokenKeyOf, type FormerIdentity, type Identity, withCa } from './identity.ts';
 import type { CoreControlPlane, CoreOptions } from './core-types.ts';
 import { joinStreams } from './simulated-streams.ts';
 import { selectedFeatures, startCore, type ControlPlaneSettings } from './core.ts';
@@ -42,7 +42,7 @@ export interface NodeAccess {
   /** The host address that nodes and pods connect to. The API server listens on all interfaces. */
   readonly address: string;
   /** The CA, and a serving certificate for all names of the API server. */
-  readonly identity: Identity;
+  readonly identity: Identity | FormerIdentity;
   /** The range from which each node's pod CIDR is allocated. For dual-stack, add an IPv6 range after a comma. */
   readonly podNetworkCidr: string;
   /** The range of cluster IPs, in the same form. Default: 10.96.0.0/12. */
@@ -80,14 +80,14 @@ export async function startControlPlane(
   const { access, port: wantedPort = 0, keepsProcess = !isInJest(), logger = silentLogger } = options;
   const clock = options.clock ?? (keepsProcess ? new SystemClock() : new UnrefClock());
   const random = new SystemRandom();
-  const identity = access?.identity ?? (await processIdentity());
+  const identity = access === undefined ? await processIdentity() : withCa(access.identity);
   const admin = await identity.issue('kubernetes-admin', 'system:masters');
-  const { certPem: authority } = identity.authority;
+  const { certPem: caPem } = identity.ca;
   const tokenKey = tokenKeyOf(access?.serviceAccountKeyPem);
   // Aggregated API servers run in pods, so only a control plane with real nodes needs a proxy certificate.
   const proxy = access === undefined ? undefined : await identity.issue(proxyName);
   const files: Readonly<Record<string, string>> = {
-    'ca.crt': authority,
+    'ca.crt': caPem,
     'kubelet-client.crt': admin.certPem,
     'kubelet-client.key': admin.keyPem,
     'sa.key': tokenKey.privateKey,
@@ -127,12 +127,12 @@ export async function startControlPlane(
       simulator: new SimulatedCluster(joinStreams, sources?.CertificateSources),
       behaviors: behaviorsWith(keyPairErrors),
       controllerOptions: {
-        rootCaPem: authority,
+        rootCaPem: caPem,
         serviceAccountKeyPem: tokenKey.privateKey,
         ...(access !== undefined && {
           allocateNodeCidrs: true,
           clusterCidrs: access.podNetworkCidr.split(','),
-          authorities: Object.fromEntries(signers.map((name) => [`kubernetes.io/${name}`, identity.authority])),
+          authorities: Object.fromEntries(signers.map((name) => [`kubernetes.io/${name}`, identity.ca])),
         }),
         ...extensions.controllerOptions,
       },
@@ -148,7 +148,7 @@ export async function startControlPlane(
     ...core,
     url,
     exec,
-    kubeconfig: adminKubeconfig(url, authority, admin),
+    kubeconfig: adminKubeconfig(url, caPem, admin),
     fork: (overrides = {}) => startControlPlane({ ...options, port: 0, ...overrides, from: core.snapshot() }),
     [Symbol.asyncDispose]: () => core.stop(),
   };

@@ -5,11 +5,19 @@ import type { KeyPair } from '../pki/pem-pair.ts';
 
 /** The CA and certificates of a control plane, kept in memory. */
 export interface Identity {
-  readonly authority: KeyPair;
+  readonly ca: KeyPair;
   readonly serving: KeyPair;
   /** Issues a client certificate for a user and groups. */
   issue(user: string, ...groups: readonly string[]): Promise<KeyPair>;
 }
+
+/** An identity with the former name of `ca`, which the option `access` still accepts. */
+export type FormerIdentity = Omit<Identity, 'ca'> & { readonly authority: KeyPair };
+
+export const withCa = (identity: Identity | FormerIdentity): Identity =>
+  'ca' in identity
+    ? identity
+    : { ca: identity.authority, serving: identity.serving, issue: identity.issue.bind(identity) };
 
 /** The cluster IP of the kubernetes Service. */
 const serviceAddress = '10.96.0.1';
@@ -31,8 +39,8 @@ const validity = { notBeforeMs: 0, notAfterMs: Date.UTC(9999, 11, 31, 23, 59, 59
  * `existing` CA to keep the trust of existing clients.
  */
 export async function createIdentity(names: readonly string[] = [], existing?: KeyPair): Promise<Identity> {
-  const authority = existing ?? (await createCa('kubernetes', validity.notBeforeMs, validity.notAfterMs));
-  const serving = await createCertificate(authority, {
+  const ca = existing ?? (await createCa('kubernetes', validity.notBeforeMs, validity.notAfterMs));
+  const serving = await createCertificate(ca, {
     commonName: 'kube-apiserver',
     usages: ['server auth'],
     ipAddresses: ['127.0.0.1', serviceAddress, ...names.filter((name) => isIP(name) !== 0)],
@@ -40,10 +48,10 @@ export async function createIdentity(names: readonly string[] = [], existing?: K
     ...validity,
   });
   return {
-    authority,
+    ca,
     serving,
     issue: (commonName, ...organizations) =>
-      createCertificate(authority, { commonName, organizations, usages: ['client auth'], ...validity }),
+      createCertificate(ca, { commonName, organizations, usages: ['client auth'], ...validity }),
   };
 }
 

@@ -47,7 +47,7 @@ async function prepare({ command, directory, url, token, identity, webhookPort }
   const certDir = path.join(directory, 'k8s-webhook-server', 'serving-certs');
   for (const each of [path.dirname(kubeconfig), certDir]) mkdirSync(each, { recursive: true });
   const name = 'check-operator';
-  const ca = Buffer.from(identity.authority.certPem).toString('base64');
+  const ca = Buffer.from(identity.ca.certPem).toString('base64');
   const config = {
     apiVersion: 'v1',
     kind: 'Config',

@@ -131,7 +131,7 @@ async function applyManifests(
 ): Promise<Applied & { readonly token: string }> {
   const account = parseAccount(options.serviceAccount);
   const { objects: given, notes } = await readInstallable(controlPlane, options);
-  const { certPem } = (await processIdentity()).authority;
+  const { certPem } = (await processIdentity()).ca;
   const objects = given.map((object) => withLocalWebhooks(object, options.webhookPort, certPem));
   const hasWebhooks = objects.some((object) => !given.includes(object));
   if (isOld) objects.push(binding(`${ownName}:old-release`, 'cluster-admin', account));

@@ -40,9 +40,9 @@ test.each([
   ['and fails sooner if a pod runs but is not ready', [[unreadySince(4)]], 30.3],
 ])('after a boot "up" waits for pods: %s', async (_, states, seconds) => {
   const clock = new VirtualClock();
-  let asked = 0;
+  let requested = 0;
   const pods = (): Promise<readonly PodRow[]> =>
-    Promise.resolve((states[Math.min(asked++, states.length - 1)] ?? []).map((state) => pod(state)));
+    Promise.resolve((states[Math.min(requested++, states.length - 1)] ?? []).map((state) => pod(state)));
   let isOver = false;
   const ended = waitForPods({ listPods: pods, clock, detail: () => undefined, boots })
     .then(

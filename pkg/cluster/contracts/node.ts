@@ -86,7 +86,7 @@ export interface NodeDriver {
   /** The Service ports that are published on 127.0.0.1, for drivers whose nodes the host cannot reach directly. */
   hostPorts?(): readonly ForwardedPort[];
   /** The dashboard's URL, including its token. Undefined if the current user cannot read the token. */
-  readonly pageAddress?: string | undefined;
+  readonly dashboardUrl?: string | undefined;
   /** The virtual IP of a highly available control plane. Absent with a single control-plane node. */
   readonly sharedAddress?: string | undefined;
   /** Reports whether the nodes already include this build's images, so that none need to be built. */

@@ -20,7 +20,7 @@ beforeEach(() => {
 afterEach(() => rmSync(directory, { recursive: true }));
 
 /** Returns the cache's response when a node requests a blob of REGISTRY/REPOSITORY. */
-async function ask(node: string, name: string, { digest, mediaType }: SampleBlob): Promise<Buffer | undefined> {
+async function fetchLayer(node: string, name: string, { digest, mediaType }: SampleBlob): Promise<Buffer | undefined> {
   const [registry = '', repository = ''] = name.split('/');
   const kind = mediaType?.includes('manifest') === true ? 'manifests' : 'blobs';
   const found = await cache.get({ registry, repository, kind, reference: digest }, path.join(directory, node));
@@ -37,7 +37,7 @@ const isCached = (name: string, { digest }: SampleBlob): boolean =>
   existsSync(blobFile(path.join(directory, 'cache', name.replace('/', '/repositories/')), digest));
 
 async function pull(node: string, name: string, blob: SampleBlob): Promise<void> {
-  expect(await ask(node, name, blob)).toBeUndefined();
+  expect(await fetchLayer(node, name, blob)).toBeUndefined();
   store(node, blob);
   while (!isCached(name, blob)) await delay(10);
 }
@@ -45,20 +45,20 @@ async function pull(node: string, name: string, blob: SampleBlob): Promise<void>
 const layer = sampleLayer({ secret: 'a private layer' });
 
 test("a node waits for another node's download, and gets the blob only under the same repository", async () => {
-  expect(await ask('a', 'r.test/app', layer)).toBeUndefined();
-  const waiting = ask('b', 'r.test/app', layer);
+  expect(await fetchLayer('a', 'r.test/app', layer)).toBeUndefined();
+  const waiting = fetchLayer('b', 'r.test/app', layer);
   store('a', layer);
   expect(await waiting).toEqual(layer.bytes);
-  expect([await ask('c', 'r.test/other', layer), await ask('c', 'evil.test/app', layer)]).toEqual([
+  expect([await fetchLayer('c', 'r.test/other', layer), await fetchLayer('c', 'evil.test/app', layer)]).toEqual([
     undefined,
     undefined,
   ]);
 });
 
 test('a blob that was changed on a node is not shared', async () => {
-  await ask('a', 'r.test/app', layer);
+  await fetchLayer('a', 'r.test/app', layer);
   store('a', { ...layer, bytes: Buffer.from('changed') });
-  expect(await ask('b', 'r.test/app', layer)).toBeUndefined();
+  expect(await fetchLayer('b', 'r.test/app', layer)).toBeUndefined();
   expect(warn).toHaveBeenCalledWith(expect.objectContaining({ digest: layer.digest }), expect.any(String));
 });
 
@@ -68,7 +68,7 @@ test('a layer that a node already had is shared for a second image of the same r
   await pull('a', 'evil.test/second', manifest);
   await pull('a', 'r.test/second', manifest);
   while (!isCached('r.test/second', layer)) await delay(10);
-  expect([await ask('b', 'r.test/second', layer), await ask('b', 'evil.test/second', layer)]).toEqual([
+  expect([await fetchLayer('b', 'r.test/second', layer), await fetchLayer('b', 'evil.test/second', layer)]).toEqual([
     layer.bytes,
     undefined,
   ]);

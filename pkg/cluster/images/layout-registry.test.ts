@@ -43,14 +43,14 @@ afterAll(async () => {
   rmSync(directory, { recursive: true });
 });
 
-function ask(url: string, key = 'k1', method = 'GET'): Promise<Response> {
+function send(url: string, key = 'k1', method = 'GET'): Promise<Response> {
   return fetch(`http://127.0.0.1:${port}/v2/${url}`, { method, headers: { 'x-coxswain-machine': key } });
 }
 
 /** Returns the layout that serves a full image name, or the response's status. */
 async function originOf(name: string, key?: string): Promise<string | number> {
   const [, registry, repository, tag] = /^([^/]+)\/(.+):(.+)$/.exec(name) ?? [];
-  const { status, headers } = await ask(`${repository}/manifests/${tag}?ns=${registry}`, key);
+  const { status, headers } = await send(`${repository}/manifests/${tag}?ns=${registry}`, key);
   const digest = headers.get('docker-content-digest');
   return ['here', 'saved'].find((from) => imageOf(from, name).manifest.digest === digest) ?? status;
 }
@@ -60,19 +60,19 @@ test("nodes get a saved cluster's images unless others were loaded, and pods do 
   expect(await Promise.all(names.map((name) => originOf(name)))).toEqual(['here', 'saved', 'here', 'saved']);
   expect(await Promise.all(names.map((name) => originOf(name, 'guessed')))).toEqual(['here', 'here', 'here', 404]);
   const layer = `library/app/blobs/${imageOf('saved', hub('app:3')).layer.digest}?ns=docker.io`;
-  expect([(await ask(layer)).status, (await ask(layer, 'guessed')).status]).toEqual([200, 404]);
+  expect([(await send(layer)).status, (await send(layer, 'guessed')).status]).toEqual([200, 404]);
 });
 
 test('an image is served only under its full name', async () => {
   const names = ['localhost/nginx:1', 'r.test/my_app:1', 'r.test/nginx:1', 'r.test/library/nginx:1', 'r.test/my/app:1'];
   expect(await Promise.all(names.map((name) => originOf(name)))).toEqual(['here', 'here', 404, 404, 404]);
   const { digest } = imageOf('here', 'r.test/my_app:1').manifest;
-  const pinned = ['r.test', 'other.test'].map((registry) => ask(`my_app/manifests/${digest}?ns=${registry}`));
+  const pinned = ['r.test', 'other.test'].map((registry) => send(`my_app/manifests/${digest}?ns=${registry}`));
   expect((await Promise.all(pinned)).map(({ status }) => status)).toEqual([200, 404]);
 });
 
 test('Docker names the registry in the path', async () => {
-  const { headers } = await ask('localhost/nginx/manifests/1');
+  const { headers } = await send('localhost/nginx/manifests/1');
   expect(headers.get('docker-content-digest')).toBe(imageOf('here', 'localhost/nginx:1').manifest.digest);
 });
 
@@ -83,8 +83,8 @@ test('a built-in image is not served while its registry is reachable, but loaded
 });
 
 test('the status line for an absent tag or digest lists the images and gives advice', async () => {
-  const tag = await ask('library/nginx/manifests/2?ns=docker.io', 'k1', 'HEAD');
+  const tag = await send('library/nginx/manifests/2?ns=docker.io', 'k1', 'HEAD');
   expect(tag.statusText).toBe('image nginx:2 is not in this cluster, which has nginx:1; load it');
-  const pinned = await ask(`library/redis/manifests/sha256:${'0'.repeat(64)}?ns=docker.io`, 'k1', 'HEAD');
+  const pinned = await send(`library/redis/manifests/sha256:${'0'.repeat(64)}?ns=docker.io`, 'k1', 'HEAD');
   expect(pinned.statusText).toMatch(/^image redis@sha256:0+ is not in this cluster, which has app, busybox, /);
 });

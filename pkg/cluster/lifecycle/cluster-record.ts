@@ -81,9 +81,11 @@ export function addOnsOfPhases(phases: readonly string[]): readonly string[] {
  * in lab/begun.json, and were offline by default.
  */
 export function recordOfEarlierRelease(stateDirectory: string): ClusterRecord | undefined {
-  const lab = (name: string): string => path.join(stateDirectory, 'lab', name);
-  if (!pathExists(lab('machines.json'))) return undefined;
-  const flags = pathExists(lab('begun.json')) ? (JSON.parse(readFileSync(lab('begun.json'), 'utf8')) as string[]) : [];
+  const inSandbox = (name: string): string => path.join(stateDirectory, 'lab', name);
+  if (!pathExists(inSandbox('machines.json'))) return undefined;
+  const flags = pathExists(inSandbox('begun.json'))
+    ? (JSON.parse(readFileSync(inSandbox('begun.json'), 'utf8')) as string[])
+    : [];
   const value = (name: string): string | undefined =>
     flags.find((flag) => flag.startsWith(`--${name}=`))?.split('=')[1];
   const spec: ClusterSpec = {
@@ -91,7 +93,7 @@ export function recordOfEarlierRelease(stateDirectory: string): ClusterRecord | 
     allInOne: value('all-in-one') === 'true',
     disable: addOnsOfPhases(value('skip-phases')?.split(',') ?? []),
     podNetworkCidr: value('pod-network-cidr'),
-    offline: !pathExists(lab('uplink.pid')),
+    offline: !pathExists(inSandbox('uplink.pid')),
   };
   return { version: 1, spec, isComplete: true };
 }

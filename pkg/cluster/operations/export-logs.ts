@@ -53,9 +53,9 @@ export async function exportLogs(
   };
   await mkdir(directory, { recursive: true, mode: 0o700 });
   // The logs of the namespaces driver's own processes: the port forwarder, the registry and outbound networking.
-  const lab = path.join(stateDirectory, 'lab');
-  for (const name of existsSync(lab) ? await readdir(lab) : [])
-    if (name.endsWith('.log')) await cp(path.join(lab, name), path.join(directory, 'host', name));
+  const sandboxRoot = path.join(stateDirectory, 'lab');
+  for (const name of existsSync(sandboxRoot) ? await readdir(sandboxRoot) : [])
+    if (name.endsWith('.log')) await cp(path.join(sandboxRoot, name), path.join(directory, 'host', name));
   for (const node of nodes)
     await ofNode(node).catch((err: unknown) => problems.push(`${node.name}: ${errorMessage(err)}`));
   for (const [name, args] of Object.entries(reports)) {

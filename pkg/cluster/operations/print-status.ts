@@ -43,7 +43,7 @@ export async function printStatus(
       ),
       notices(nodes),
       `\nKubernetes: ${gitVersionOf(cluster.kubernetesVersion ?? unrecordedVersion)}\n`,
-      driver.pageAddress === undefined ? '' : `Dashboard: ${driver.pageAddress}\n`,
+      driver.dashboardUrl === undefined ? '' : `Dashboard: ${driver.dashboardUrl}\n`,
       ports.length === 0 ? '' : `\nPublished at ${[...addresses].join(', ')}:\n`,
       ...ports.map(portLine),
       quorumWarning(nodes),

@@ -141,12 +141,12 @@ test('a save in which any I/O call fails leaves a complete file and no temporary
 test('a restore that is repeated after any failed I/O call gives the same cluster', async () => {
   fs.writeFileSync(path.join(node, 'data'), 'kept');
   await save();
-  const labOf = async (state: string): Promise<readonly string[]> => contentOf(path.join(work, state, 'lab'));
+  const sandboxOf = async (state: string): Promise<readonly string[]> => contentOf(path.join(work, state, 'lab'));
   await open();
   for (let failedCall = 0; ; failedCall++) {
     const life = new FaultyRun(work, { failedCall });
     await life.live(() => open(`s${failedCall}`)).catch(() => open(`s${failedCall}`));
     if (life.failure === undefined) break;
-    expect([life.failure, await labOf(`s${failedCall}`)]).toEqual([life.failure, await labOf('state')]);
+    expect([life.failure, await sandboxOf(`s${failedCall}`)]).toEqual([life.failure, await sandboxOf('state')]);
   }
 });

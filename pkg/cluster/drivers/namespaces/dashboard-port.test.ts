@@ -5,11 +5,11 @@ import path from 'node:path';
 import { DashboardPort } from './dashboard-port.ts';
 
 let directory = '';
-let page: DashboardPort;
+let dashboard: DashboardPort;
 const open: Server[] = [];
 beforeEach(() => {
   directory = mkdtempSync(path.join(tmpdir(), 'page-port-'));
-  page = new DashboardPort(path.join(directory, 'page.json'));
+  dashboard = new DashboardPort(path.join(directory, 'page.json'));
 });
 afterEach(() => {
   for (const server of open.splice(0)) server.close();
@@ -17,32 +17,32 @@ afterEach(() => {
 });
 
 async function listen(): Promise<Server> {
-  const server = await page.listen();
+  const server = await dashboard.listen();
   open.push(server);
   return server;
 }
 
 test('the dashboard keeps its address when the cluster restarts', async () => {
-  expect([page.port, page.address]).toEqual([undefined, undefined]);
+  expect([dashboard.port, dashboard.address]).toEqual([undefined, undefined]);
   const server = await listen();
-  const { address } = page;
+  const { address } = dashboard;
   expect(address).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/dashboard\/#token=[-\w]{32}$/);
-  expect(statSync(page.file).mode & 0o777).toBe(0o600);
+  expect(statSync(dashboard.file).mode & 0o777).toBe(0o600);
   await new Promise((resolve) => server.close(resolve));
   await listen();
-  expect(page.address).toBe(address);
+  expect(dashboard.address).toBe(address);
 });
 
 test('the dashboard moves to another port if its port is taken, and keeps its token', async () => {
   await listen();
-  const [first, token] = [page.port, page.address?.split('#')[1]];
+  const [first, token] = [dashboard.port, dashboard.address?.split('#')[1]];
   await listen();
-  expect(page.port).not.toBe(first);
-  expect(page.address).toContain(token);
+  expect(dashboard.port).not.toBe(first);
+  expect(dashboard.address).toContain(token);
 });
 
 test('there is no address if the state file is unreadable', () => {
-  writeFileSync(page.file, '{');
-  chmodSync(page.file, 0o600);
-  expect(page.address).toBeUndefined();
+  writeFileSync(dashboard.file, '{');
+  chmodSync(dashboard.file, 0o600);
+  expect(dashboard.address).toBeUndefined();
 });

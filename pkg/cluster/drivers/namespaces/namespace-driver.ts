@@ -142,8 +142,8 @@ export class NamespaceDriver implements NodeDriver {
     return this.#network.hostPorts();
   }
 
-  get pageAddress(): string | undefined {
-    return this.#network.pageAddress;
+  get dashboardUrl(): string | undefined {
+    return this.#network.dashboardUrl;
   }
 
   get #specsFile(): string {

@@ -54,7 +54,7 @@ export interface SandboxNetworkOptions {
 /** The host's sockets that the forwarder inherits. */
 interface Listeners {
   readonly api: Server;
-  readonly page: Server;
+  readonly dashboard: Server;
   readonly registry: Server | undefined;
 }
 
@@ -112,7 +112,7 @@ export class SandboxNetwork {
     return new DashboardPort(this.#file('page.json'));
   }
 
-  get pageAddress(): string | undefined {
+  get dashboardUrl(): string | undefined {
     return this.#sandboxPid === undefined ? undefined : this.#dashboard.address;
   }
 
@@ -224,7 +224,7 @@ export class SandboxNetwork {
     try {
       const api = keep(await listenOn(this.#options.cluster().hostPort, '--api-port'));
       const registry = keep(await listenForRegistry(network.localRegistryPort));
-      await use({ api, registry, page: keep(await this.#dashboard.listen()) });
+      await use({ api, registry, dashboard: keep(await this.#dashboard.listen()) });
     } finally {
       for (const server of opened) server?.close();
     }
@@ -234,14 +234,14 @@ export class SandboxNetwork {
   async #repairDashboard(): Promise<void> {
     const { port, file } = this.#dashboard;
     if (port !== undefined && (await isListening(port))) return;
-    const page = await this.#dashboard.listen();
+    const dashboard = await this.#dashboard.listen();
     const flags = ['--kubeconfig', this.#options.cluster().adminFile, '--page-file', file];
-    spawnInSandbox(this.#paths, 'page', ['cluster', 'page', ...flags], [fileDescriptor(page)]);
-    page.close();
+    spawnInSandbox(this.#paths, 'page', ['cluster', 'page', ...flags], [fileDescriptor(dashboard)]);
+    dashboard.close();
   }
 
   /** Serves the registry and the dashboard, and forwards the host's ports to the API server and to Services. */
-  #startForwarder({ api, page, registry }: Listeners): void {
+  #startForwarder({ api, dashboard, registry }: Listeners): void {
     const { specs, sharedAddress, adminFile } = this.#options.cluster();
     const control = specs.find(isControlPlane);
     const hostNetwork = openSync('/proc/self/ns/net', 'r');
@@ -253,7 +253,7 @@ export class SandboxNetwork {
         ...['--kubeconfig', adminFile, '--state-file', this.#file('ports.json'), '--page-file', this.#dashboard.file],
         ...['--machines', specs.map(({ ip }) => ip).join(','), '--lab-dir', this.#paths.root],
       ],
-      [fileDescriptor(api), hostNetwork, fileDescriptor(page), ...(registry ? [fileDescriptor(registry)] : [])],
+      [fileDescriptor(api), hostNetwork, fileDescriptor(dashboard), ...(registry ? [fileDescriptor(registry)] : [])],
     );
     closeSync(hostNetwork);
   }

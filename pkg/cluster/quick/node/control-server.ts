@@ -19,7 +19,7 @@ interface Reply {
 
 /** The dependencies of the control server that are available once the API server is up. */
 export interface ControlledNode {
-  readonly identity: Pick<Identity, 'authority' | 'serving'>;
+  readonly identity: Pick<Identity, 'ca' | 'serving'>;
   /** Returns the kubeconfig with which a worker joins under this name. */
   readonly admitNode: (name: string) => Promise<string>;
   /** Stops the kubelet, and keeps the other components running. */
@@ -74,12 +74,12 @@ export class ControlServer implements Runnable {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const { authority, serving } = this.#node.identity;
+    const { ca, serving } = this.#node.identity;
     const server = createServer(
       {
         cert: serving.certPem,
         key: serving.keyPem,
-        ca: authority.certPem,
+        ca: ca.certPem,
         requestCert: true,
         rejectUnauthorized: true,
       },

@@ -81,5 +81,5 @@ test("an approved CertificateSigningRequest is signed by the cluster's CA", asyn
   });
   while (request.status.certificate === undefined) request = await admin.raw('GET', `${requests}/jane`);
   const certificate = new X509Certificate(atob(request.status.certificate));
-  expect(certificate.verify(new X509Certificate(identity.authority.certPem).publicKey)).toBe(true);
+  expect(certificate.verify(new X509Certificate(identity.ca.certPem).publicKey)).toBe(true);
 });

@@ -37,7 +37,7 @@ kind: Config
 clusters:
   - name: kubernetes
     cluster:
-      certificate-authority-data: ${base64(identity.authority.certPem)}
+      certificate-authority-data: ${base64(identity.ca.certPem)}
       server: ${server}
 current-context: kubelet
 contexts:

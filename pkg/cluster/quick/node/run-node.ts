@@ -107,14 +107,14 @@ export async function runFirstNode(
     },
   );
   const kubeconfigOf = async (user: string): Promise<string> =>
-    adminKubeconfig(controlPlane.url, identity.authority.certPem, await identity.issue(user, 'system:masters'));
+    adminKubeconfig(controlPlane.url, identity.ca.certPem, await identity.issue(user, 'system:masters'));
   const admitNode = (name: string): Promise<string> => nodeKubeconfig(identity, controlPlane.url, name);
   let markReady = (_: ControlHandlers): void => undefined;
   const ready = new Promise<ControlHandlers>((resolve) => (markReady = resolve));
   const files = new NodeFiles();
   const hostsFile = (await files.readIfExists('/etc/hosts')) ?? '';
   await Promise.all([
-    configureNode(identity.authority.certPem, ranges),
+    configureNode(identity.ca.certPem, ranges),
     files.write(kubeadmPaths.adminConf, controlPlane.kubeconfig),
     files.write(kubeadmPaths.kubeletConf, await admitNode(nodeName)),
     files.write(
@@ -131,7 +131,7 @@ export async function runFirstNode(
   const parts = {
     node: nodeName,
     kubernetesVersion,
-    keys: { authority: identity.authority, serviceAccountKeyPem },
+    keys: { authority: identity.ca, serviceAccountKeyPem },
     snapshot: () => controlPlane.snapshot(),
     currentRevision: () => controlPlane.currentRevision(),
     images,
