@@ -9,14 +9,14 @@ function rig() {
   let finish: (value?: unknown) => void = () => undefined;
   const inner = { authorize: () => Promise.resolve({ allowed, reason: '' }) } as unknown as Authorizer;
   const authorizer = holdUntilStarted(inner, new Promise((resolve) => (finish = resolve)), clock);
-  const ask = async (resourceRequest: boolean): Promise<boolean | undefined> =>
+  const authorize = async (resourceRequest: boolean): Promise<boolean | undefined> =>
     (await authorizer.authorize({ resourceRequest } as RequestAttributes)).allowed;
-  return { clock, ask, finish, grant: () => (allowed = true) };
+  return { clock, authorize, finish, grant: () => (allowed = true) };
 }
 
 test('an early request gets the decision of the started server', async () => {
-  const { clock, ask, finish, grant } = rig();
-  const early = ask(true);
+  const { clock, authorize, finish, grant } = rig();
+  const early = authorize(true);
   await clock.advanceAsync(1_000);
   grant();
   finish();
@@ -24,8 +24,8 @@ test('an early request gets the decision of the started server', async () => {
 });
 
 test('a request waits for at most ten seconds', async () => {
-  const { clock, ask } = rig();
-  const early = ask(true);
+  const { clock, authorize } = rig();
+  const early = authorize(true);
   await clock.advanceAsync(1);
   await clock.advanceAsync(11_000);
   expect(await early).toBeUndefined();
@@ -33,9 +33,9 @@ test('a request waits for at most ten seconds', async () => {
 
 test('health checks, allowed requests and later requests do not wait', async () => {
   const [starting, started] = [rig(), rig()];
-  expect(await starting.ask(false)).toBeUndefined();
+  expect(await starting.authorize(false)).toBeUndefined();
   starting.grant();
-  expect(await starting.ask(true)).toBe(true);
+  expect(await starting.authorize(true)).toBe(true);
   started.finish();
-  expect(await started.ask(true)).toBeUndefined();
+  expect(await started.authorize(true)).toBeUndefined();
 });
