@@ -21,11 +21,25 @@ export const knownDifferences: readonly KnownDifference[] = [
   { scenario: 'crud-nodes', step: 's07', reason: ttlIsWritten, races: true },
 ];
 
-/** Coxswain's 1.34 has these changes of later releases, which no feature gate controls. So does upstream's emulation. */
-const ungatedChanges: readonly (readonly [scenario: string, steps: string, reason: string])[] = [];
+const reworded = 'the error has the wording of 1.36';
+
+/** Coxswain's 1.34 keeps these changes of later releases. */
+const laterChanges: readonly (readonly [scenario: string, steps: string, reason: string])[] = [
+  ['crd-cel', 's07 s10 s11 s12 s15 s17', 'the error shows the value instead of its type'],
+  ['crd-types', 's17 s38', 'the range of an integer is checked'],
+  ['http-query-params', 's32 s33', 'a malformed request gets 400 instead of 500'],
+  ['impersonation-headers', 's04 s11 s12', 'a malformed request gets 400 instead of 500'],
+  ['rbac-default-roles', 's02 s03 s04', 'events have their own rule, with the same permissions'],
+  ['selectors-labels', 's23 s24', reworded],
+  ['validation-horizontalpodautoscalers-v2-all', 's01 s05 s06 s07', reworded],
+  ['validation-pods-ports-env', 's18', reworded],
+  ['validation-pods-scheduling', 's10', reworded],
+  ['validation-runtimeclasses-all', 's01 s03 s08', reworded],
+  ['validation-volumeattachments-all', 's01 s03', reworded],
+];
 
 export function knownDifferencesIn(version: KubernetesVersion): readonly KnownDifference[] {
-  const own = version === '1.34' ? ungatedChanges : [];
+  const own = version === '1.34' ? laterChanges : [];
   return [
     ...knownDifferences,
     ...own.flatMap(([scenario, steps, reason]) => steps.split(' ').map((step) => ({ scenario, step, reason }))),
