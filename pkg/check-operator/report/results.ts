@@ -1,4 +1,4 @@
-import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Problem } from '../reference-problems.ts';
 import { explainExit } from '../run/operator-log.ts';
@@ -144,7 +144,10 @@ export class Results {
     this.#files.set(stem, run.activity);
     const [recording, log] = [`${stem}.json.gz`, `${stem}.log`];
     mkdirSync(recordings, { recursive: true });
-    if (run.recording !== undefined) copyFileSync(run.recording, recording);
+    if (run.recording === undefined) {
+      rmSync(recording, { force: true });
+      this.warnings.add(`${recording} could not be recorded; the replay command records it again`);
+    } else copyFileSync(run.recording, recording);
     writeFileSync(log, run.log);
     return { replay: commandLine(this.#reporter.replay(run.title)), recording, log };
   }

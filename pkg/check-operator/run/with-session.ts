@@ -1,9 +1,8 @@
-import { randomUUID } from 'node:crypto';
-import path from 'node:path';
 import { recordCluster } from '../../recording/record-on-failure.ts';
 import { CheckError } from '../check-options.ts';
 import type { Activity } from './activity.ts';
 import { withLogTail } from './operator-log.ts';
+import { recordRun } from './record-run.ts';
 import { type Exit, type Scenario, Session } from './session.ts';
 
 /** What every kind of run leaves behind. */
@@ -40,9 +39,8 @@ export async function withSession<T>(
   const observe = async (): Promise<Observed> => {
     await session.stopOperator();
     const { activity, operator, exits, controlPlane } = session;
-    const recording =
-      records || exits.length > 0 ? path.join(scenario.directory, `${randomUUID()}.json.gz`) : undefined;
-    if (recording !== undefined) await recordCluster(controlPlane, recording, { title: title ?? 'no fault' });
+    const record = (file: string): Promise<void> => recordCluster(controlPlane, file, { title: title ?? 'no fault' });
+    const recording = records || exits.length > 0 ? await recordRun(scenario.directory, record) : undefined;
     return { title, activity, step: activity.step, exits, log: operator.log, recording };
   };
   try {
