@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -34,6 +34,21 @@ function writeKubeconfig(current: string, urls: Record<string, string>, user: ob
   writeFileSync(`${file}.new`, JSON.stringify(config));
   renameSync(`${file}.new`, file);
 }
+
+test.each([
+  ['coxswain/clusters/dev/kubeconfig', 'admin@embedded', 'coxswain-dev'],
+  ['coxswain/clusters/dev/nodes/admin.conf', 'kubernetes-admin@kubernetes', 'coxswain-dev'],
+  ['coxswain/clusters/dev/kubeconfig', 'added-by-the-user', 'added-by-the-user'],
+  ['.coxswain/kubeconfig', 'admin@embedded', 'admin@embedded'],
+])('in %s, the context %s is shown as %s', (name, context, shown) => {
+  const moved = path.join(directory, name);
+  writeKubeconfig(context, { [context]: 'http://127.0.0.1:1' }, {});
+  mkdirSync(path.dirname(moved), { recursive: true });
+  renameSync(file, moved);
+  const cluster = new KubeconfigBackend(moved, undefined, new SystemClock());
+  expect(cluster.context()?.name).toBe(shown);
+  cluster.close();
+});
 
 test('keeps the selected cluster and reloads only its credentials', async () => {
   const apiServer = (name: string) =>

@@ -1,5 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import path from 'node:path';
 import type { Duplex } from 'node:stream';
 import { readYaml } from '../../api/yaml/read-yaml.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -10,6 +11,15 @@ import type { DashboardBackend } from './dashboard-server.ts';
 
 function currentContext(file: string): string {
   return (readYaml(readFileSync(file)) as { readonly 'current-context'?: string })['current-context'] ?? '';
+}
+
+/** The contexts in the kubeconfig that a Coxswain cluster keeps for itself. */
+const internalContexts: readonly (string | undefined)[] = ['kubernetes-admin@kubernetes', 'admin@embedded'];
+
+/** Returns the name by which the user knows a context. A named cluster exports its own as `coxswain-NAME`. */
+function exportedName(file: string, context: string | undefined): string | undefined {
+  const cluster = /[/\\]coxswain[/\\]clusters[/\\]([^/\\]+)[/\\]/.exec(path.resolve(file))?.[1];
+  return cluster !== undefined && internalContexts.includes(context) ? `coxswain-${cluster}` : context;
 }
 
 /**
@@ -71,7 +81,7 @@ export class KubeconfigBackend implements DashboardBackend {
   }
 
   context(): KubeContext | undefined {
-    return this.#tryOpen() && { name: this.#context, namespace: this.#namespace };
+    return this.#tryOpen() && { name: exportedName(this.#file, this.#context), namespace: this.#namespace };
   }
 
   close(): void {
