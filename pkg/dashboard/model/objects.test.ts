@@ -47,6 +47,33 @@ test('Secret values are hidden in YAML unless revealed, and always in diffs', ()
   expect(objectDiff(undefined, secret('bmV3')).join()).not.toContain('bmV3');
 });
 
+describe('a diff', () => {
+  const deployment = (image: string, generation: number, team = 'a'): ApiObject & { spec: object; status: object } => ({
+    ...{ apiVersion: 'apps/v1', kind: 'Deployment' },
+    metadata: {
+      generation,
+      labels: { team },
+      annotations: { [lastAppliedAnnotation]: image, 'kopf.zalando.org/last-handled-configuration': image },
+    },
+    spec: { template: { spec: { containers: [{ image, name: 'web' }] } } },
+    status: { image },
+  });
+  const changed = (lines: readonly string[]): readonly string[] => lines.filter((line) => !line.startsWith(' '));
+
+  test('starts with the spec, names the changed field, and has no bookkeeping', () => {
+    expect(changed(objectDiff(deployment('old', 1), deployment('new', 2, 'b')))).toEqual([
+      ...['@@ spec.template.spec.containers', '-      - image: old', '+      - image: new'],
+      ...['@@ metadata.labels', '-    team: a', '+    team: b'],
+      ...['@@ status', '-  image: old', '+  image: new'],
+    ]);
+    expect(objectDiff(undefined, deployment('new', 1)).join()).not.toMatch(/last-|generation/);
+  });
+
+  test('shows bookkeeping if nothing else changed', () => {
+    expect(objectDiff(deployment('old', 1), deployment('old', 2))).toContain('+  generation: 2');
+  });
+});
+
 test('durations sort by length, and other cells in natural order', () => {
   const cells = [
     ['a10', '1h'],

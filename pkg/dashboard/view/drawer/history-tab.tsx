@@ -21,7 +21,7 @@ function Diff({ store, change: { before, after } }: { readonly store: Store; rea
     <pre class="yaml-diff">
       {lines.map((line, index) => (
         <span key={index} class={lineClasses[line.charAt(0)]}>
-          {line}
+          {line.startsWith('@') ? line.slice(3) : line}
         </span>
       ))}
     </pre>
