@@ -3,7 +3,7 @@ import { matchesGolden } from '../../../test/integration/dashboard/golden.ts';
 import type { ApiObject } from '../../client/resource.ts';
 import { watchedResources } from '../../history/watched-resources.ts';
 import type { Change } from '../../history/change.ts';
-import { isRoutine, describeChange } from './describe.ts';
+import { isFailure, isRoutine, describeChange } from './describe.ts';
 
 const { changes } = recordedHistory();
 
@@ -104,4 +104,30 @@ test('a forced deletion is one step, although it writes the pod first', () => {
   expect(changesOfPod.filter((each) => !isRoutine(each)).map((each) => describeChange(each).en)).toEqual([
     'deleted pod `x`',
   ]);
+});
+
+test('crashes, failed pulls and unschedulable pods are failures, and starts are not', () => {
+  const texts = (wanted: boolean): string =>
+    changes.flatMap((one) => (!isRoutine(one) && isFailure(one) === wanted ? describeChange(one).en : [])).join('\n');
+  for (const pattern of [/exit code [1-9]/, /CrashLoopBackOff/, /ErrImagePull/, /Unschedulable/]) {
+    expect(texts(true)).toMatch(pattern);
+    expect(texts(false)).not.toMatch(pattern);
+  }
+  expect(texts(true)).not.toMatch(/^(?:created|started|scheduled)|ContainerCreating|` Running$/m);
+});
+
+test('a nested condition of a custom resource that starts or stops failing is not routine', () => {
+  const route = (status: string, message = ''): object =>
+    object({ status: { parents: [{ conditions: [{ type: 'ResolvedRefs', status, reason: 'NoGrant', message }] }] } });
+  const describe = (before: object, after: object): readonly unknown[] => {
+    const one = change('things.example.com/default/x', before, after);
+    return [describeChange(one).en, isRoutine(one), isFailure(one)];
+  };
+  expect(describe(route('True'), route('False'))).toEqual([
+    'reported ResolvedRefs=False for `x`: NoGrant',
+    false,
+    true,
+  ]);
+  expect(describe(route('False'), route('True'))).toEqual(['reported ResolvedRefs=True for `x`', false, false]);
+  expect(describe(route('False'), route('False', 'again'))).toEqual(['updated the status of Thing `x`', true, false]);
 });

@@ -55,3 +55,8 @@ export function describeChange(change: Change): Text {
 export function isRoutine(change: Change): boolean {
   return described(change).isRoutine === true;
 }
+
+/** Reports whether a change is a crash, a failed pull or another failure. */
+export function isFailure(change: Change): boolean {
+  return described(change).isFailure === true;
+}

@@ -18,8 +18,9 @@ export const nameOfRole: Readonly<Record<Role, Text>> = {
   server: { en: 'API server', ko: 'API 서버' },
 };
 
-export function RoleIcon({ role }: { readonly role: Role }) {
-  return <i class={`role-icon ${styleOfRole[role]}`} aria-hidden="true" />;
+/** The shape identifies the author. A failure replaces the author's color. */
+export function RoleIcon({ role, isFailure = false }: { readonly role: Role; readonly isFailure?: boolean }) {
+  return <i class={`role-icon ${styleOfRole[role]}${isFailure ? ' failure' : ''}`} aria-hidden="true" />;
 }
 
 /** Returns the display name of an author. */

@@ -1,7 +1,7 @@
 import type { ContainerState, ContainerStatus } from '../../../generated/types/core-v1.ts';
 import { exitReason } from '../../../diagnosis/model/exit-reason.ts';
 import type { Text } from '../../../diagnosis/model/language.ts';
-import { routine, type Description } from './description.ts';
+import { failure, routine, type Description } from './description.ts';
 import { lookup } from '../../../diagnosis/model/lookup.ts';
 
 /** Explanations of waiting reasons. They follow the reason, as kubectl prints it. */
@@ -21,16 +21,17 @@ function describeState(name: string, state: ContainerState, ready: boolean): Des
     return {
       en: `reported ${reason} for \`${name}\`${why ? `: ${why.en}` : ''}`,
       ko: `\`${name}\` ${reason}${why ? `: ${why.ko}` : ''}`,
+      isFailure: !/^(?:Waiting|ContainerCreating|PodInitializing)$/.test(reason),
     };
   }
   if (terminated !== undefined) {
     const { exitCode } = terminated;
     if (exitCode === 0) return { en: `reported Completed for \`${name}\``, ko: `\`${name}\` 정상 종료(Completed)` };
     const why = exitReason(terminated);
-    return {
+    return failure({
       en: `reported exit code ${exitCode} for \`${name}\`: ${why.en}`,
       ko: `\`${name}\` 종료 코드 ${exitCode}: ${why.ko}`,
-    };
+    });
   }
   return ready
     ? { en: `reported \`${name}\` Running`, ko: `\`${name}\` 실행 중(Running)` }

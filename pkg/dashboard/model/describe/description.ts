@@ -6,6 +6,8 @@ import type { Text } from '../../../diagnosis/model/language.ts';
 export interface Description extends Text {
   /** Set for status updates, heartbeats and duplicates, which are hidden by default. */
   readonly isRoutine?: boolean;
+  /** Set if the change reports that something failed. */
+  readonly isFailure?: boolean;
 }
 
 /** Returns undefined to fall back to the generic description. */
@@ -25,6 +27,8 @@ export function objectsIn<T>({ before, after }: Change): {
 }
 
 export const routine = (text: Text): Description => ({ ...text, isRoutine: true });
+
+export const failure = (text: Text): Description => ({ ...text, isFailure: true });
 
 export const sameJson = (a: unknown, b: unknown): boolean => a === b || JSON.stringify(a) === JSON.stringify(b);
 

@@ -35,6 +35,6 @@ export const describeEvent: Describer = (change) => {
   if (change.verb === 'delete')
     return { en: `deleted an event for \`${about}\``, ko: `\`${about}\` 이벤트 삭제`, isRoutine: true };
   return change.verb === 'create' && notableReasons.has(now.reason ?? '')
-    ? described
+    ? { ...described, isFailure: now.type === 'Warning' }
     : { ...described, isRoutine: true };
 };

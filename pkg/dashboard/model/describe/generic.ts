@@ -1,5 +1,6 @@
 import { partsOf, type Change } from '../../../history/change.ts';
 import { shortName } from '../short-name.ts';
+import { describeConditions } from './conditions.ts';
 import { kindName } from './kind-names.ts';
 import { changedKeys, listed, routine, type Description } from './description.ts';
 
@@ -42,7 +43,9 @@ export function describeGeneric(change: Change): Description {
     return withVerb({ en: 'marked for deletion', ko: '삭제 표시' });
   const annotations = describeMetadata(change);
   if (annotations !== undefined) return author.role === 'person' ? annotations : routine(annotations);
-  if (author.role === 'person') return withVerb(verbs.update);
   const sameSpec = changedKeys(before, after).every((key) => key === 'status' || key === 'metadata');
+  const conditions = sameSpec ? describeConditions(change) : undefined;
+  if (conditions !== undefined) return conditions;
+  if (author.role === 'person') return withVerb(verbs.update);
   return sameSpec ? routine(withVerb({ en: 'updated the status of', ko: '상태 갱신' })) : withVerb(verbs.update);
 }

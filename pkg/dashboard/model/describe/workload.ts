@@ -1,7 +1,16 @@
 import type { PodTemplateSpec } from '../../../generated/types/core-v1.ts';
 import type { Condition, LabelSelector } from '../../../generated/types/meta-v1.ts';
 import type { Text } from '../../../diagnosis/model/language.ts';
-import { counted, listed, routine, sameJson, objectsIn, type Describer, type Description } from './description.ts';
+import {
+  counted,
+  failure,
+  listed,
+  routine,
+  sameJson,
+  objectsIn,
+  type Describer,
+  type Description,
+} from './description.ts';
 import { templateChanges } from './pod-template.ts';
 
 /** The fields that Deployments, StatefulSets and DaemonSets have in common. */
@@ -58,10 +67,10 @@ function describeStatus(name: string, before: Workload, after: Workload): Descri
   const timedOut = ({ status }: Workload): boolean =>
     status?.conditions?.some(({ reason }) => reason === 'ProgressDeadlineExceeded') === true;
   if (timedOut(after) && !timedOut(before))
-    return {
+    return failure({
       en: `reported ProgressDeadlineExceeded for \`${name}\``,
       ko: `\`${name}\` 롤아웃 시간 초과(ProgressDeadlineExceeded)`,
-    };
+    });
   const ready = after.status?.readyReplicas ?? after.status?.numberReady ?? 0;
   const all = after.status?.desiredNumberScheduled ?? after.spec?.replicas ?? after.status?.replicas ?? 0;
   return routine({

@@ -1,5 +1,5 @@
 import type { Change, Role } from '../../../history/change.ts';
-import { isRoutine } from '../../model/describe.ts';
+import { isFailure, isRoutine } from '../../model/describe.ts';
 import { styleOfRole } from '../role-icon.tsx';
 
 /** Changes within this many pixels are drawn as one mark. */
@@ -11,6 +11,7 @@ const marksMax = 12;
 interface Bin {
   changes: number;
   bookkeeping: number;
+  hasFailure: boolean;
 }
 
 /** Each kind of author has its own shape, so that color is not the only cue. */
@@ -41,10 +42,11 @@ function binsOf({ changes, lanes, from, to, width }: LanesPicture): ReadonlyMap<
     const own = bins.get(change.author.role);
     if (own === undefined) continue;
     const x = Math.round((((change.at - from) / (to - from)) * width) / binPixels) * binPixels;
-    const bin = own.get(x) ?? { changes: 0, bookkeeping: 0 };
+    const bin = own.get(x) ?? { changes: 0, bookkeeping: 0, hasFailure: false };
     own.set(x, bin);
     if (isRoutine(change)) bin.bookkeeping += 1;
     else bin.changes += 1;
+    bin.hasFailure ||= isFailure(change);
   }
   return bins;
 }
@@ -75,10 +77,11 @@ export function drawLanes(canvas: HTMLCanvasElement, picture: LanesPicture): voi
     context.globalAlpha = 1;
     context.fillStyle = style.getPropertyValue('--line');
     context.fillRect(0, Math.round(base), width, 1);
-    context.fillStyle = style.getPropertyValue(`--${styleOfRole[role]}`);
+    const [color, failureColor] = [style.getPropertyValue(`--${styleOfRole[role]}`), style.getPropertyValue('--bad')];
     const bins: Bins = all.get(role) ?? new Map();
     const most = Math.max(0, ...Array.from(bins.values(), ({ changes, bookkeeping }) => changes + bookkeeping));
-    for (const [x, { changes, bookkeeping }] of bins) {
+    for (const [x, { changes, bookkeeping, hasFailure }] of bins) {
+      context.fillStyle = hasFailure ? failureColor : color;
       context.globalAlpha = changes > 0 ? 1 : 0.5;
       if (most > marksMax) {
         const tall = Math.sqrt((changes + bookkeeping) / most) * (laneHeight - 3);
