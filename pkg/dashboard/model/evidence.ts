@@ -1,5 +1,5 @@
 import type { Event } from '../../generated/types/core-v1.ts';
-import { partsOf, type Change, type ObjectId } from '../../history/change.ts';
+import type { Change, ObjectId } from '../../history/change.ts';
 import { isRoutine, describeChange } from './describe.ts';
 import type { Problem } from '../../diagnosis/problems.ts';
 import { lookup } from '../../diagnosis/model/lookup.ts';
@@ -43,6 +43,3 @@ export function evidenceOf({ evidence }: Problem, changes: readonly Change[], co
   }
   return found.reverse();
 }
-
-/** Returns the name of the object that a problem affects. */
-export const subjectName = ({ workload }: Problem): string => partsOf(workload).name;

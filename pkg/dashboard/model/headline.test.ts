@@ -13,6 +13,8 @@ test.each([
   [cluster(['Deployment', 2, 2], ['Job', 0, 1]), [], 'No problems found'],
   [cluster(['Deployment', 1, 2], ['DaemonSet', 0, 3]), [], '4 pods are not ready yet'],
   [cluster(['Deployment', 1, 2]), [problem], '1 problem'],
+  [cluster(), [problem, problem, { severity: 'note' } as Problem], '2 problems, 1 note'],
+  [cluster(['Deployment', 0, 0]), [{ severity: 'note' } as Problem], 'No problems found'],
 ])('%#: summarizes the cluster', (model, problems, text) => {
   expect(headlineOf(model, problems).en).toBe(text);
 });

@@ -1,16 +1,20 @@
 import type { Text } from '../../diagnosis/model/language.ts';
 import type { Model } from '../../diagnosis/model/model.ts';
 import type { Problem } from '../../diagnosis/problems.ts';
+import { counted } from './describe/description.ts';
 
 /** Kinds whose pods are expected to keep running. */
 const longRunningKinds: ReadonlySet<string> = new Set(['Deployment', 'StatefulSet', 'DaemonSet', 'ReplicaSet']);
 
 /** Summarizes the health of a cluster in a few words. */
 export function headlineOf({ workloads }: Pick<Model, 'workloads'>, problems: readonly Problem[]): Text {
-  if (problems.length > 0)
+  // A note describes a state that is usually intended.
+  const { length } = problems.filter(({ severity }) => severity !== 'note');
+  const notes = problems.length - length;
+  if (length > 0)
     return {
-      en: problems.length === 1 ? '1 problem' : `${problems.length} problems`,
-      ko: `문제 ${problems.length}건`,
+      en: `${counted(length, 'problem')}${notes > 0 ? `, ${counted(notes, 'note')}` : ''}`,
+      ko: `문제 ${length}건${notes > 0 ? `, 참고 ${notes}건` : ''}`,
     };
   if (workloads.length === 0) return { en: 'No workloads', ko: '워크로드가 없습니다' };
   const missing = workloads

@@ -6,7 +6,7 @@ import { modelOf } from '../../diagnosis/model/model.ts';
 import { objectCommand, shellCommand } from './object-commands.ts';
 import { sortRows } from './object-table.ts';
 import { lastAppliedAnnotation, objectDiff, objectYaml } from './object-yaml.ts';
-import { overviewColumns, overviewRows } from './overview-grid.ts';
+import { overviewColumns, overviewRows, podsPerCellMax } from './overview-grid.ts';
 import { parseQuery } from './search-query.ts';
 
 test.each([
@@ -110,6 +110,12 @@ describe('the overview', () => {
 
   test('has a column for every pod, even if its node is gone', () => {
     expect(overviewColumns(model, []).map(({ key }) => key)).toEqual(['w1', 'deleted', '']);
+  });
+
+  test('counts the pods of the fullest cell', () => {
+    const pods = ['w1', 'w1', ''].map((nodeName) => ({ nodeName }));
+    const workloads = model.workloads.map((one) => ({ ...one, pods }) as unknown as typeof one);
+    expect(podsPerCellMax(workloads, overviewColumns(model, []))).toBe(2);
   });
 
   test('orders rows by namespace and filters them', () => {

@@ -76,6 +76,19 @@ export function overviewColumns(
   return hasUnscheduled ? [...columns, { key: unscheduled, title: '', nodes: [], isPool: false }] : columns;
 }
 
+/** Returns the largest number of pods that one workload has in one column. */
+export function podsPerCellMax(workloads: readonly Workload[], columns: readonly Column[]): number {
+  const columnOf = new Map(columns.flatMap(({ key, nodes }) => nodes.map(({ name }) => [name, key] as const)));
+  let most = 0;
+  for (const { pods } of workloads) {
+    if (pods.length <= most) continue;
+    const counts = new Map<string | undefined, number>();
+    for (const key of pods.map(({ nodeName }) => columnOf.get(nodeName))) counts.set(key, (counts.get(key) ?? 0) + 1);
+    most = Math.max(most, ...counts.values());
+  }
+  return most;
+}
+
 const rankOf = (namespace: string): number => (namespace === 'default' ? 0 : namespace.startsWith('kube-') ? 2 : 1);
 
 const byNamespace = ({ workload: { namespace: a } }: Row, { workload: { namespace: b } }: Row): number =>
@@ -92,7 +105,10 @@ export function overviewRows(
   return workloads
     .map((workload) => ({ workload, problem: firstProblems.get(workload.id) }))
     .filter(
-      ({ workload, problem }) => !problemsOnly || problem || workload.pods.some(({ state }) => state === 'failing'),
+      ({ workload, problem }) =>
+        !problemsOnly ||
+        (problem !== undefined && problem.severity !== 'note') ||
+        workload.pods.some(({ state }) => state === 'failing'),
     )
     .filter(
       ({ workload: { kind, namespace, name, labels, object } }) =>

@@ -1,7 +1,7 @@
 import { recordedHistory } from '../../../test/integration/dashboard/recorded-history.ts';
 import { History } from '../../history/history.ts';
 import { modelOf } from '../../diagnosis/model/model.ts';
-import { ProblemIntervals } from './problem-intervals.ts';
+import { ProblemIntervals, problemStart } from './problem-intervals.ts';
 import { problemsOf } from '../../diagnosis/problems.ts';
 
 const history = recordedHistory();
@@ -38,4 +38,16 @@ test('handles a change that arrives out of order', () => {
   if (late !== undefined) again.add(late);
   while (times.step(Infinity));
   expect(times.times).toEqual(timesOf(again).times);
+});
+
+test('a problem keeps its age when its container or pod is replaced, but not after it was resolved', () => {
+  const interval = { key: 'crash/a', workload: 'a', sentence: { en: '', ko: '' }, severity: 'error' } as const;
+  const intervals = [
+    { ...interval, from: 10, to: 20 },
+    { ...interval, from: 100, to: undefined },
+  ];
+  const startAt = (time: number, since: number | undefined, key = 'crash/a'): number | undefined =>
+    problemStart({ key, since }, intervals, time);
+  expect([startAt(500, 490), startAt(500, undefined), startAt(500, 50), startAt(15, 14)]).toEqual([100, 100, 50, 10]);
+  expect([startAt(50, 45), startAt(500, 490, 'crash/b')]).toEqual([45, 490]);
 });

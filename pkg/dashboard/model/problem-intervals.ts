@@ -11,9 +11,23 @@ export interface ProblemInterval {
   /** The affected object. */
   readonly workload: ObjectId;
   readonly sentence: Text;
+  readonly severity: Problem['severity'];
   readonly from: number;
   /** Undefined while the problem persists. */
   readonly to: number | undefined;
+}
+
+/**
+ * Returns when a problem began. Its own timestamps restart whenever a container or a pod is replaced, so the history
+ * may know an earlier time.
+ */
+export function problemStart(
+  { key, since }: Pick<Problem, 'key' | 'since'>,
+  intervals: readonly ProblemInterval[],
+  time: number,
+): number | undefined {
+  const seen = intervals.find((one) => one.key === key && one.from <= time && time < (one.to ?? Infinity));
+  return seen === undefined ? since : Math.min(seen.from, since ?? Infinity);
 }
 
 type FindProblems = (model: Model, options: DiagnosisOptions) => readonly Problem[];
@@ -83,9 +97,9 @@ export class ProblemIntervals {
     const isFirst = this.#model === undefined;
     this.#model = modelOf(cluster, this.#model);
     const open = new Map<string, ProblemInterval>();
-    for (const { key, workload, sentence, since } of this.#problemsOf(this.#model, { now: at })) {
+    for (const { key, workload, sentence, severity, since } of this.#problemsOf(this.#model, { now: at })) {
       const from = isFirst ? Math.min(at, since ?? at) : at;
-      open.set(key, this.#open.get(key) ?? { key, workload, sentence, from, to: undefined });
+      open.set(key, this.#open.get(key) ?? { key, workload, sentence, severity, from, to: undefined });
     }
     for (const [key, time] of this.#open) if (!open.has(key)) this.#closed.push({ ...time, to: at });
     this.#open = open;

@@ -1,7 +1,8 @@
 import { matchesGolden } from '../../../test/integration/dashboard/golden.ts';
 import { preparedProblems } from '../../../test/integration/dashboard/prepared-problems.ts';
 import { recordedHistory } from '../../../test/integration/dashboard/recorded-history.ts';
-import { evidenceOf, subjectName } from './evidence.ts';
+import { partsOf } from '../../history/change.ts';
+import { evidenceOf } from './evidence.ts';
 import { modelOf } from '../../diagnosis/model/model.ts';
 import { describeChange } from './describe.ts';
 import { problemsOf } from '../../diagnosis/problems.ts';
@@ -20,7 +21,7 @@ function transcript(): string {
       const { sentence, reasoning, command = '-', suggestion = '-', nextStep = '-', message } = problem;
       const shown = evidenceOf(problem, changes, count).map((change) => `  . ${describeChange(change).en}`);
       lines.push(
-        `${changes[count - 1]?.revision} + ${problem.key} (${subjectName(problem)})`,
+        `${changes[count - 1]?.revision} + ${problem.key} (${partsOf(problem.workload).name})`,
         ...[sentence.en, reasoning.en, sentence.ko, reasoning.ko, command, suggestion, nextStep, message].map((text) =>
           `  ${text}`.trimEnd(),
         ),

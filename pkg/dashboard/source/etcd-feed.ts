@@ -23,6 +23,12 @@ function problemOf(status: number | undefined): EtcdFeedError | undefined {
   return status === 404 ? 'unsupported' : 'unreachable';
 }
 
+/** Resolves with false only if the API server certainly has no etcd status. */
+export async function reportsEtcd(transport: Transport): Promise<boolean> {
+  const response = await getJson(transport, '/debug/raft', AbortSignal.timeout(30_000)).catch(() => undefined);
+  return problemOf(response?.status) !== 'unsupported';
+}
+
 /** Polls the API server for the status of the etcd members until the signal aborts. */
 export async function pollEtcdStatus(
   transport: Transport,

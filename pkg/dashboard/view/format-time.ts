@@ -8,8 +8,11 @@ export function formatTime(time: number, digits = 0): string {
   return `${two(date.getHours())}:${two(date.getMinutes())}:${two(date.getSeconds())}${part}`;
 }
 
-/** Formats a duration as `0.24 ms`, `35 ms`, `1.8 s` or `5 min`. */
+/** Formats a duration as `0.24 ms`, `35 ms`, `1.8 s`, `5 min`, `3 h` or `2 d`. */
 export function formatDuration(ms: number): Text {
+  const hours = ms / 3_600_000;
+  if (hours >= 48) return { en: `${Math.round(hours / 24)} d`, ko: `${Math.round(hours / 24)}일` };
+  if (hours >= 2) return { en: `${Math.round(hours)} h`, ko: `${Math.round(hours)}시간` };
   if (ms >= 120_000) return { en: `${Math.round(ms / 60_000)} min`, ko: `${Math.round(ms / 60_000)}분` };
   if (ms >= 1000) {
     const seconds = (ms / 1000).toFixed(ms >= 10_000 ? 0 : 1);

@@ -3,7 +3,7 @@ import { Icon } from './icon.tsx';
 import { labels, viewLabels } from './labels.ts';
 import { NamespaceSelect } from './namespace-select.tsx';
 import { RecordedTitle, RecordingButtons } from './recording/recording-buttons.tsx';
-import { viewNames, type Store, type ViewName } from './store.ts';
+import type { Store, ViewName } from './store.ts';
 
 function toggleTheme(): void {
   const { dataset } = document.documentElement;
@@ -13,10 +13,15 @@ function toggleTheme(): void {
 
 function Tab({ store, view }: { readonly store: Store; readonly view: ViewName }) {
   const { problems, isLoading } = store.snapshot();
+  const count = problems.filter(({ severity }) => severity !== 'note').length;
   return (
     <button aria-current={store.state.view === view ? 'page' : undefined} onClick={() => store.update({ view })}>
       {store.t(viewLabels[view])}
-      {view === 'problems' && !isLoading && problems.length > 0 && <span class="badge">{problems.length}</span>}
+      {view === 'problems' && !isLoading && count > 0 && (
+        <span class="badge" data-severity={problems[0]?.severity}>
+          {count}
+        </span>
+      )}
     </button>
   );
 }
@@ -101,7 +106,7 @@ export function Header({ store }: { readonly store: Store }) {
       </div>
       <div class="tab-bar">
         <nav aria-label={store.t({ en: 'Views', ko: '화면' })}>
-          {viewNames.map((view) => (
+          {store.views.map((view) => (
             <Tab key={view} store={store} view={view} />
           ))}
         </nav>

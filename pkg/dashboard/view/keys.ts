@@ -1,5 +1,5 @@
 import { sidebarOf } from './sidebar/sidebar.tsx';
-import { viewNames, type Store } from './store.ts';
+import type { Store } from './store.ts';
 import { stepBy, togglePlay, zoom } from './timeline/navigation.ts';
 
 /** Installs the keyboard shortcuts. They are ignored in text fields and with a modifier key. */
@@ -31,7 +31,7 @@ export function listenToKeys(store: Store): void {
       return;
     // Space activates the focused control.
     if (event.key === ' ' && target.matches('button, a, summary, input')) return;
-    const view = viewNames[Number(event.key) - 1];
+    const view = store.views[Number(event.key) - 1];
     const act = view === undefined ? keys[event.key] : () => store.update({ view });
     if (act === undefined) return;
     event.preventDefault();

@@ -13,6 +13,7 @@ export const viewLabels: Readonly<Record<ViewName, Text>> = {
 
 /** Labels that several views use. */
 export const labels = {
+  outdated: { en: 'earlier template', ko: '이전 템플릿' },
   lessons: { en: 'Lessons', ko: '실습' },
   terminal: { en: 'Terminal', ko: '터미널' },
   close: { en: 'Close', ko: '닫기' },

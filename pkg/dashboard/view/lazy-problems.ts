@@ -19,6 +19,10 @@ export const findProblemsIfLoaded = (model: Model, options: DiagnosisOptions): r
 export const diagnosisPeriodMs = 5000;
 
 /** Tells the rules the time, and which parts of the cluster the user cannot see. */
-export function diagnosisOptions({ forbidden, namespace }: Connection, now: number): DiagnosisOptions {
-  return { now, unlisted: forbidden, isPartial: namespace !== undefined };
+export function diagnosisOptions(
+  { forbidden, namespace }: Connection,
+  now: number,
+  unlisted: readonly string[] = [],
+): DiagnosisOptions {
+  return { now, unlisted: new Set([...forbidden, ...unlisted]), isPartial: namespace !== undefined };
 }

@@ -8,7 +8,7 @@ import { parseQuery } from '../model/search-query.ts';
 import { readTable } from '../source/server-table.ts';
 import { formatTime } from './format-time.ts';
 import { viewLabels } from './labels.ts';
-import { viewNames, type Store, type ViewState } from './store.ts';
+import type { Store, ViewState } from './store.ts';
 import { userChangesOf } from './timeline/flags.tsx';
 import { useRequest } from './use-request.ts';
 import { isWatched, useResources } from './use-resources.ts';
@@ -58,7 +58,7 @@ function useListedObjects(store: Store, resources: readonly Resource[]): readonl
 
 /** Yields the candidates in order of relevance: views, controllers before their pods, kinds, and users' changes. */
 function* candidates(store: Store, resources: readonly Resource[], listed: readonly Result[]): Generator<Result> {
-  for (const view of viewNames) yield { key: view, text: store.t(viewLabels[view]), hint: '', target: { view } };
+  for (const view of store.views) yield { key: view, text: store.t(viewLabels[view]), hint: '', target: { view } };
   const { cluster } = store.snapshot().model;
   const watched = function* (isLate: boolean): Generator<Result> {
     for (const resource of watchedResources)

@@ -1,6 +1,7 @@
 import type { FunctionComponent } from 'preact';
 import type { TraceEvent } from '../../base/tracing/step.ts';
-import { partsOf, type Change, type ObjectId } from '../../history/change.ts';
+import type { Change, ObjectId } from '../../history/change.ts';
+import type { ClusterState } from '../../history/cluster-state.ts';
 import { History } from '../../history/history.ts';
 import type { RecordingTitle } from '../../history/recording.ts';
 import { Steps } from '../../history/steps.ts';
@@ -8,9 +9,12 @@ import type { Language, Text } from '../../diagnosis/model/language.ts';
 import { modelOf, type Model } from '../../diagnosis/model/model.ts';
 import type { Problem } from '../../diagnosis/problems.ts';
 import type { Workload } from '../../diagnosis/model/workloads.ts';
+import type { ProblemInterval } from '../model/problem-intervals.ts';
+import { concerns } from '../model/scope.ts';
 import type { BrowserTransport } from '../source/browser-transport.ts';
 import { connecting, type Connection } from '../source/connection.ts';
 import type { Identity } from '../source/identity.ts';
+import type { OtherObjects } from '../source/other-objects.ts';
 import { diagnosisOptions, diagnosisPeriodMs, findProblemsIfLoaded, problemsLoaded } from './lazy-problems.ts';
 
 export const viewNames = ['overview', 'resources', 'problems', 'trace', 'routing', 'logs', 'etcd'] as const;
@@ -65,11 +69,15 @@ export interface Snapshot {
   readonly isLoading: boolean;
   /** False until the events and the problem rules have loaded. Until then, `problems` may be incomplete. */
   readonly isDiagnosed: boolean;
+  /** True until the custom resources have been listed. Other problems can be shown, but not that there is none. */
+  readonly isListing: boolean;
   /** The number of changes up to the cursor. */
   readonly count: number;
   readonly revision: number;
   /** All namespaces that were loaded. */
   readonly model: Model;
+  /** The objects that were checked for problems. For the present, they include custom resources. */
+  readonly diagnosed: ClusterState;
   /** The workloads in the selected namespace. */
   readonly workloads: readonly Workload[];
   /** The problems of the selected namespace and of cluster-scoped objects. */
@@ -86,6 +94,10 @@ export interface Source {
   /** Shown instead of the table while the cluster has no workloads. */
   readonly welcome?: FunctionComponent<{ readonly store: Store }>;
   readonly identity?: () => Identity | undefined;
+  /** Returns undefined until they have been listed. */
+  readonly otherObjects?: () => OtherObjects | undefined;
+  /** Returns false if the API server has no etcd status to report. */
+  readonly hasEtcd?: () => boolean;
   /** Loads another namespace, for a user who cannot list across namespaces. */
   readonly switchNamespace?: (namespace: string) => void;
   /** Cancels the source's requests. */
@@ -118,9 +130,10 @@ const initialState: ViewState = {
   expanded: [],
 };
 
-interface CachedSnapshot extends Pick<Snapshot, 'model' | 'workloads' | 'problems'> {
+interface CachedSnapshot extends Pick<Snapshot, 'model' | 'diagnosed' | 'workloads' | 'problems'> {
   /** The inputs that the other fields were computed from. */
   readonly key: string;
+  readonly others: OtherObjects | undefined;
 }
 
 /** The state that all views render from. Every change schedules one render for the next frame. */
@@ -129,6 +142,8 @@ export class Store {
   steps = new Steps();
   source: Source = { connection: () => connecting, now: () => Date.now() };
   state: ViewState = initialState;
+  /** The problem intervals that the timeline has found so far. */
+  intervals: readonly ProblemInterval[] = [];
   #cached: CachedSnapshot | undefined;
   #hasProblemRules = false;
   readonly #redraw: () => void;
@@ -147,9 +162,19 @@ export class Store {
     return this.source.connection().namespace ?? this.state.scope;
   }
 
+  /** The views that have something to show for this cluster. */
+  get views(): readonly ViewName[] {
+    return viewNames.filter((view) => view !== 'etcd' || view === this.state.view || this.source.hasEtcd?.() !== false);
+  }
+
   /** Reports whether the views show objects of this namespace. Cluster-scoped objects are always shown. */
   isInScope(namespace: string | undefined): boolean {
     return this.scope === '' || !namespace || namespace === this.scope;
+  }
+
+  /** Reports whether an object's changes and problems belong to the selected namespace. */
+  concerns(id: ObjectId): boolean {
+    return concerns(id, this.scope);
   }
 
   /** Replaces the source, and keeps the user's selections. */
@@ -158,6 +183,7 @@ export class Store {
     this.source = source;
     this.history = history;
     this.steps = steps;
+    this.intervals = [];
     this.#cached = undefined;
     this.#redraw();
   }
@@ -202,15 +228,18 @@ export class Store {
     const time = this.state.time ?? this.source.now();
     const count = isNow ? changes.length : this.history.countAt(time);
     const key = `${count} ${version} ${this.scope} ${Math.floor(time / diagnosisPeriodMs)}`;
-    if (this.#cached?.key !== key) {
+    const others = isNow ? this.source.otherObjects?.() : undefined;
+    if (this.#cached?.key !== key || this.#cached.others !== others) {
       const model = modelOf(this.history.stateAfter(count), this.#cached?.model);
       const workloads = model.workloads.filter(({ namespace }) => this.isInScope(namespace));
-      const problems = findProblemsIfLoaded(model, diagnosisOptions(this.source.connection(), time)).filter(
-        ({ workload }) => this.isInScope(partsOf(workload).namespace),
+      const diagnosed = model.cluster.with(others?.objects ?? []);
+      const options = diagnosisOptions(this.source.connection(), time, others?.unlisted);
+      const problems = findProblemsIfLoaded({ ...model, cluster: diagnosed }, options).filter(({ workload }) =>
+        this.concerns(workload),
       );
-      this.#cached = { key, model, workloads, problems };
+      this.#cached = { key, others, model, diagnosed, workloads, problems };
     }
-    const { model, workloads, problems } = this.#cached;
+    const { model, diagnosed, workloads, problems } = this.#cached;
     const isLoading = !isReady || (!isNow && !hasHistory);
     // Before the first change, the state is that of the revision before it.
     const revision = changes[count - 1]?.revision ?? (changes[0] === undefined ? listed : changes[0].revision - 1);
@@ -219,9 +248,11 @@ export class Store {
       isNow,
       isLoading,
       isDiagnosed: this.#hasProblemRules && hasEvents,
+      isListing: isNow && this.source.otherObjects !== undefined && others === undefined,
       count,
       revision,
       model,
+      diagnosed,
       workloads,
       problems,
     };

@@ -33,7 +33,7 @@ afterAll(async () => {
 afterAll(() => expect(browserErrors).toEqual([]));
 
 async function select(name: string): Promise<void> {
-  const subject = page.locator('b', { hasText: new RegExp(`(^| |/)${name} ?$`) });
+  const subject = page.locator('.problem-subject', { hasText: new RegExp(`^${name} \\S+$| · ${name}$`) });
   const entry = page.locator('.problems nav button', { has: subject });
   await entry.dispatchEvent('click');
   await entry.and(page.locator('[aria-current]')).waitFor();

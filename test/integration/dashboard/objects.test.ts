@@ -252,6 +252,64 @@ test('a custom resource has a live table with its columns, and a history', async
   expect(await page.locator('.revisions summary').first().textContent()).toContain('kubernetes-admin');
 });
 
+test('a failing nested condition is a problem, and comes first in the summary of a custom resource', async () => {
+  const conditions = [
+    { type: 'Accepted', status: 'True', message: 'a long message '.repeat(20) },
+    { type: 'ResolvedRefs', status: 'False', reason: 'RefNotPermitted', message: 'no ReferenceGrant' },
+  ];
+  await apply({ ...widget('lever', 'red'), status: { color: 'grey', parents: [{ name: 'web', conditions }] } });
+  stopAfterTest.push(async () => void (await kubectl('delete widget lever -n shop')));
+  const page = await open();
+  await page.locator('.problem-card', { hasText: 'lever Widget · shop RefNotPermitted' }).click();
+  await link(page, 'widgets/lever').click();
+  await drawerText(page, 'no ReferenceGrant');
+  expect(await page.locator('.conditions b').allTextContents()).toEqual(['ResolvedRefs: False', 'Accepted: True']);
+  expect(await page.locator('.summary-tab .yaml').allTextContents()).toEqual([
+    'color: grey\nparents:\n- name: web\n',
+    'color: red\n',
+  ]);
+  for (const colorScheme of ['light', 'dark'] as const) {
+    await page.emulateMedia({ colorScheme });
+    expect([await accessibilityViolations(page), await horizontalOverflow(page)]).toEqual([[], 0]);
+  }
+});
+
+test('at 1280 pixels, a problem is shown in full, and its card names the namespace', async () => {
+  const page = await open();
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await page.locator('.problem-card', { hasText: 'cart Deployment · shop' }).waitFor();
+  await nextFrame(page);
+  const overflow = `[...document.querySelectorAll('.problem-link span')]
+    .map((text) => text.scrollWidth - text.clientWidth + text.scrollHeight - text.clientHeight)`;
+  expect(await page.evaluate(overflow)).toEqual([0]);
+});
+
+test('the changes of a namespace include its own creation, but not that of others', async () => {
+  const page = await open('namespace=empty');
+  await page.locator('.lines', { hasText: 'created namespace empty' }).waitFor();
+  expect(await page.locator('.frame').textContent()).not.toContain('created namespace shop');
+});
+
+test('a cluster without etcd has no tab for it, and a link to it explains why', async () => {
+  const page = await open();
+  await link(page, 'web').waitFor();
+  await page.getByRole('button', { name: 'etcd' }).waitFor({ state: 'detached' });
+  await page.evaluate("location.hash = 'etcd'");
+  await page.getByText('store their objects without etcd').waitFor();
+});
+
+test('the drawer marks the pods that run an earlier template', async () => {
+  await kubectl('rollout pause deployment/pay -n shop');
+  await kubectl('set image deployment/pay nginx=nginx:1.28 -n shop');
+  stopAfterTest.push(async () => {
+    await kubectl('set image deployment/pay nginx=nginx:1.27 -n shop');
+    await kubectl('rollout resume deployment/pay -n shop');
+  });
+  const page = await open('object=deployments.apps/shop/pay');
+  await drawerText(page, '1 of 1 from an earlier template, with nginx:1.27');
+  expect(await page.locator('.outdated').textContent()).toBe('earlier template: nginx:1.27');
+});
+
 test('search finds objects of any kind by name and by label, and a Secret is hidden until revealed', async () => {
   const page = await open();
   await link(page, 'web').waitFor();

@@ -1,5 +1,6 @@
 import type { ContainerStatus, Pod } from '../../../generated/types/core-v1.ts';
 import type { PodView } from '../../../diagnosis/model/pod-view.ts';
+import { imagesIn } from '../../model/pod-marks.ts';
 import { labels } from '../labels.ts';
 import { ObjectLink } from '../object-link.tsx';
 import { podStatus } from '../overview/pod-status.ts';
@@ -56,8 +57,12 @@ export function Containers({ store, pod: { spec, status } }: { readonly store: S
   );
 }
 
+export interface ListedPod extends PodView {
+  readonly isOutdated: boolean;
+}
+
 /** Lists pods, with those that are not ready first. */
-export function PodList({ store, pods }: { readonly store: Store; readonly pods: readonly PodView[] }) {
+export function PodList({ store, pods }: { readonly store: Store; readonly pods: readonly ListedPod[] }) {
   if (pods.length === 0) return null;
   const sorted = pods.toSorted((a, b) => Number(a.state === 'ready') - Number(b.state === 'ready'));
   const more = pods.length - podsMax;
@@ -72,6 +77,11 @@ export function PodList({ store, pods }: { readonly store: Store; readonly pods:
             <tr key={pod.id}>
               <td>
                 <ObjectLink store={store} id={pod.id} />
+                {pod.isOutdated && (
+                  <small class="outdated">
+                    {store.t(labels.outdated)}: {imagesIn(pod.pod.spec)}
+                  </small>
+                )}
               </td>
               <td class={pod.state === 'failing' ? 'bad' : undefined}>{podStatus(pod)}</td>
               <td>{pod.nodeName}</td>

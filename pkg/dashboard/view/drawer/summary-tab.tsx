@@ -1,29 +1,29 @@
 import { ageOf } from '../../../api/meta/time.ts';
 import { apiVersionOf, type ApiObject, type Resource } from '../../../client/resource.ts';
 import type { Pod } from '../../../generated/types/core-v1.ts';
-import type { Condition } from '../../../generated/types/meta-v1.ts';
 import { partsOf, resourceName, type ObjectId } from '../../../history/change.ts';
 import { untranslated } from '../../../diagnosis/model/language.ts';
 import { servicesFor, type Model } from '../../../diagnosis/model/model.ts';
 import { cellText } from '../../model/object-table.ts';
 import { lastAppliedAnnotation } from '../../model/object-yaml.ts';
-import type { PodView } from '../../../diagnosis/model/pod-view.ts';
+import { scalarsOf } from '../../model/object-sections.ts';
+import { imagesIn, isOutdated } from '../../model/pod-marks.ts';
 import type { Workload } from '../../../diagnosis/model/workloads.ts';
 import { historyTable } from '../../source/history-table.ts';
 import { viewLabels } from '../labels.ts';
 import { ObjectLink } from '../object-link.tsx';
+import { ProblemCard } from '../problem-card.tsx';
 import type { Store } from '../store.ts';
 import { Scores } from '../trace/scores.tsx';
 import { isWatched } from '../use-resources.ts';
 import { Fields, type Field } from './fields.tsx';
-import { Containers, PodList } from './pod-sections.tsx';
+import { Conditions, Dependents, Sections } from './object-sections.tsx';
+import { Containers, PodList, type ListedPod } from './pod-sections.tsx';
 
 /** The fields that many kinds have, including custom resources. */
 interface CommonObject extends ApiObject {
-  readonly type?: unknown;
   readonly data?: unknown;
-  readonly spec?: unknown;
-  readonly status?: { readonly conditions?: unknown };
+  readonly binaryData?: unknown;
 }
 
 interface SummaryProps {
@@ -46,16 +46,14 @@ const chips = (map: Readonly<Record<string, string>> = {}) =>
     .filter(([key]) => key !== lastAppliedAnnotation)
     .map(([key, value]) => <code key={key}>{shorten(`${key}=${value}`)}</code>);
 
-/** The columns of `kubectl get -o wide` for a watched kind, and the top-level fields of any other. */
+/** The columns of `kubectl get -o wide` for a watched kind, and the top-level values of any other. */
 function kindFields({ store, id, object }: SummaryProps): readonly Field[] {
   const { resource } = partsOf(id);
   if (!isWatched(resource)) {
-    const fields = [['type', object.type] as const, ...entriesOf(object.spec), ...entriesOf(object.status)];
+    const keys = [...entriesOf(object.data), ...entriesOf(object.binaryData)];
     return [
-      ...[...new Map(fields)]
-        .filter(([key]) => key !== 'conditions')
-        .map(([key, value]): Field => [untranslated(key), shorten(cellText(value))]),
-      [{ en: 'Keys', ko: '키' }, entriesOf(object.data).map(([key]) => <code key={key}>{key}</code>)],
+      ...scalarsOf(object).map(([key, value]): Field => [untranslated(key), shorten(value)]),
+      [{ en: 'Keys', ko: '키' }, keys.map(([key]) => <code key={key}>{key}</code>)],
     ];
   }
   const { columns, rows } = historyTable(resource, new Map([[id, object]]));
@@ -82,37 +80,42 @@ function ownerLinks({ store, object: { metadata }, resources }: SummaryProps) {
 }
 
 /** Returns the pods of a controller, the pods on a node, or the pods that a Service selects. */
-function relatedPods(model: Model, id: ObjectId, workload: Workload | undefined): readonly PodView[] {
+function relatedPods(model: Model, id: ObjectId, workload: Workload | undefined): readonly ListedPod[] {
   const { resource, name } = partsOf(id);
-  if (resource === 'nodes') return model.workloads.flatMap(({ pods }) => pods.filter((pod) => pod.nodeName === name));
+  const listed = (owner: Workload, pods = owner.pods): readonly ListedPod[] =>
+    pods.map((pod) => ({ ...pod, isOutdated: isOutdated(owner, pod) }));
+  if (resource === 'nodes')
+    return model.workloads.flatMap((one) =>
+      listed(
+        one,
+        one.pods.filter((pod) => pod.nodeName === name),
+      ),
+    );
   const service = model.services.filter((one) => one.id === id);
-  if (service.length === 0) return resource === 'pods' ? [] : (workload?.pods ?? []);
+  if (service.length === 0) return resource === 'pods' || workload === undefined ? [] : listed(workload);
   return model.workloads.flatMap((one) =>
-    one.pods.filter(({ pod }) => servicesFor({ ...one, labels: pod.metadata.labels ?? {} }, service).length > 0),
+    listed(
+      one,
+      one.pods.filter(({ pod }) => servicesFor({ ...one, labels: pod.metadata.labels ?? {} }, service).length > 0),
+    ),
   );
 }
 
-function Conditions({ store, object }: Pick<SummaryProps, 'store' | 'object'>) {
-  const list = object.status?.conditions;
-  // A custom resource may have any value here.
-  const conditions = (Array.isArray(list) ? list : []).filter(Boolean) as readonly Partial<Condition>[];
-  if (conditions.length === 0) return null;
-  return (
-    <section>
-      <h3>{store.t({ en: 'Conditions', ko: '컨디션' })}</h3>
-      <table class="plain-table">
-        <tbody>
-          {conditions.map(({ type, status, reason, message }, index) => (
-            <tr key={index}>
-              <th scope="row">{cellText(type)}</th>
-              <td>{cellText(status)}</td>
-              <td class="wrap">{[reason, message].filter(Boolean).map(cellText).join(': ')}</td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </section>
-  );
+/** The other fields describe the current template, which these pods do not run. */
+function outdatedText({ store, id, workload }: SummaryProps): string {
+  const outdated = workload?.pods.filter((pod) => isOutdated(workload, pod)) ?? [];
+  if (workload === undefined || outdated.length === 0) return '';
+  if (partsOf(id).resource === 'pods')
+    return store.t({
+      en: `This pod is from an earlier template of ${workload.kind} ${workload.name}.`,
+      ko: `이 파드는 ${workload.kind} ${workload.name}의 이전 템플릿으로 만들어졌습니다.`,
+    });
+  const images = [...new Set(outdated.map(({ pod }) => imagesIn(pod.spec)))].join('; ');
+  const [count, total] = [outdated.length, workload.pods.length];
+  return store.t({
+    en: `${count} of ${total} from an earlier template, with ${images}`,
+    ko: `${total}개 중 ${count}개가 이전 템플릿 사용: ${images}`,
+  });
 }
 
 export function SummaryTab(props: SummaryProps) {
@@ -120,6 +123,7 @@ export function SummaryTab(props: SummaryProps) {
   const { model, problems, time } = store.snapshot();
   const { creationTimestamp, deletionTimestamp, labels, annotations, finalizers = [] } = object.metadata;
   const { resource } = partsOf(id);
+  const isGeneric = !isWatched(resource);
   const selected = workload && { ...workload, labels: workload.pods[0]?.pod.metadata.labels ?? workload.labels };
   const services = selected === undefined ? [] : servicesFor(selected, model.services);
   const outcome = resource === 'pods' ? store.steps.schedulingOutcomeOf(id, time) : undefined;
@@ -130,6 +134,7 @@ export function SummaryTab(props: SummaryProps) {
   );
   const fields: readonly Field[] = [
     ...kindFields(props),
+    [{ en: 'Outdated', ko: '이전 버전' }, outdatedText(props)],
     [{ en: 'Age', ko: '경과 시간' }, creationTimestamp && `${ageOf(creationTimestamp, time)} (${creationTimestamp})`],
     [untranslated('deletionTimestamp'), deletionTimestamp],
     [{ en: 'Controlled by', ko: '소유자' }, ownerLinks(props)],
@@ -146,19 +151,17 @@ export function SummaryTab(props: SummaryProps) {
     <>
       {problems
         .filter((problem) => problem.workload === id || problem.pod === id)
-        .map(({ key, sentence }) => (
-          <button
-            key={key}
-            class="problem-card"
-            onClick={() => store.update({ view: 'problems', problem: key, object: undefined })}
-          >
-            {store.t(sentence)}
-          </button>
+        .map((problem) => (
+          <ProblemCard key={problem.key} store={store} problem={problem} hasSubject={false} />
         ))}
-      <Fields store={store} fields={fields} />
+      {isGeneric && <Conditions store={store} object={object} />}
+      <section>
+        <Fields store={store} fields={fields} />
+      </section>
       {resource === 'pods' && <Containers store={store} pod={object as Pod} />}
+      {isGeneric && <Dependents store={store} object={object} />}
       <PodList store={store} pods={relatedPods(model, id, workload)} />
-      <Conditions store={store} object={object} />
+      {isGeneric ? <Sections store={store} object={object} /> : <Conditions store={store} object={object} />}
       {outcome && Object.keys(outcome.scores).length > 1 && (
         <section>
           <h3>{store.t({ en: 'Scheduler scores', ko: '스케줄러 점수' })}</h3>

@@ -3,23 +3,12 @@ import type { ApiObject } from '../../../client/resource.ts';
 import { isSecret, objectYaml } from '../../model/object-yaml.ts';
 import { CopyButton } from '../copy-button.tsx';
 import type { Store } from '../store.ts';
-
-/** Larger documents are shown without highlighting, which would need an element per line. */
-const highlightedLinesMax = 3000;
-
-function highlighted(text: string) {
-  const lines = text.split('\n');
-  if (lines.length > highlightedLinesMax) return text;
-  return lines.map((line) => {
-    const [, indent, key, rest] = /^([ -]*)([\w./-]+:)( .*|)$/.exec(line) ?? [];
-    return key === undefined ? `${line}\n` : [indent, <b>{key}</b>, `${rest}\n`];
-  });
-}
+import { highlightYaml } from './highlight-yaml.tsx';
 
 export function YamlTab({ store, object }: { readonly store: Store; readonly object: ApiObject }) {
   const [reveal, setReveal] = useState(false);
   const text = useMemo(() => objectYaml(object, reveal), [object, reveal]);
-  const content = useMemo(() => highlighted(text), [text]);
+  const content = useMemo(() => highlightYaml(text), [text]);
   return (
     <>
       <div class="yaml-tools">

@@ -19,8 +19,8 @@ const problemTexts: Readonly<Record<EtcdFeedError | 'early' | 'recorded', readon
       ko: '이 API 서버는 etcd 멤버 정보를 제공하지 않습니다',
     },
     {
-      en: "Coxswain's API server reports them at /debug/raft when it uses etcd. The playground does not.",
-      ko: 'Coxswain의 API 서버는 etcd를 사용할 때 /debug/raft에서 제공합니다. 플레이그라운드는 etcd를 사용하지 않습니다.',
+      en: 'Quick clusters and the playground store their objects without etcd, and upstream API servers do not report on it. To see its members, create a cluster without --quick.',
+      ko: '퀵 클러스터와 플레이그라운드는 etcd 없이 오브젝트를 저장하고, 업스트림 API 서버는 etcd 정보를 제공하지 않습니다. 멤버를 보려면 --quick 없이 클러스터를 만드세요.',
     },
   ],
   forbidden: [

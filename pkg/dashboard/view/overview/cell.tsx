@@ -1,11 +1,12 @@
 import type { Text } from '../../../diagnosis/model/language.ts';
 import type { PodState } from '../../../diagnosis/model/pod-view.ts';
 import type { Workload } from '../../../diagnosis/model/workloads.ts';
+import { labels } from '../labels.ts';
 import type { Store } from '../store.ts';
 import type { Highlight, Highlights } from './highlights.ts';
 import { podStatus } from './pod-status.ts';
 
-type Pod = Workload['pods'][number];
+type Pod = Workload['pods'][number] & { readonly isOutdated: boolean };
 
 export const stateLabels: Readonly<Record<PodState, Text>> = {
   ready: { en: 'Ready', ko: '준비됨' },
@@ -24,9 +25,10 @@ interface TileProps {
 }
 
 function Tile({ store, pod, highlight }: TileProps) {
-  const { id, name, state, version } = pod;
+  const { id, name, state, version, isOutdated } = pod;
   const isSelected = store.state.object === id;
-  const text = `${name}, ${podStatus(pod)}, ${store.t({ en: 'revision', ko: '리비전' })} ${version}`;
+  const revision = `${store.t({ en: 'revision', ko: '리비전' })} ${version}`;
+  const text = [name, podStatus(pod), revision, ...(isOutdated ? [store.t(labels.outdated)] : [])].join(', ');
   return (
     <button
       class={`pod ${state}${isSelected ? ' sel' : ''}`}

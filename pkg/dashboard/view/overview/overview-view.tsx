@@ -1,6 +1,13 @@
 import { useMemo, useRef } from 'preact/hooks';
-import { allPods, overviewColumns, overviewRows, type Column, type Row } from '../../model/overview-grid.ts';
-import type { Workload } from '../../../diagnosis/model/workloads.ts';
+import {
+  allPods,
+  overviewColumns,
+  overviewRows,
+  podsPerCellMax,
+  type Column,
+  type Row,
+} from '../../model/overview-grid.ts';
+import { isOutdated, shownState } from '../../model/pod-marks.ts';
 import { FilterInput } from '../filter-input.tsx';
 import { labels, viewLabels } from '../labels.ts';
 import { Memo } from '../memo.tsx';
@@ -24,6 +31,9 @@ const [tilePixels, cellPadding] = [23, 10];
 
 const phoneWidth = 500;
 
+/** Fits a heading such as `Unscheduled` or `CPU req. 0.5/2`. */
+const headingWidth = 108;
+
 interface Layout {
   /** Narrow rows have two lines. */
   readonly isNarrow: boolean;
@@ -32,12 +42,14 @@ interface Layout {
   readonly rowHeight: number;
 }
 
-function layoutOf(width: number, columns: number): Layout {
+/** A column is only as wide as its heading or its pods need, which leaves the rest to the status. */
+function layoutOf(width: number, columns: number, podsPerCell: number, titleLength: number): Layout {
   const isNarrow = width < 900;
   const headMin = isNarrow
     ? width * (width < phoneWidth ? 0.72 : 0.45)
     : Math.max(540, width * (columns > 5 ? 0.5 : 0.6));
-  const cellWidth = Math.floor(Math.max(62, Math.min(220, (width - headMin) / columns)));
+  const needed = Math.max(headingWidth, titleLength * 7.5 + 16, podsPerCell * tilePixels + cellPadding);
+  const cellWidth = Math.floor(Math.max(62, Math.min(220, needed, (width - headMin) / columns)));
   const headWidth = Math.floor(Math.max(headMin, width - cellWidth * columns));
   return { isNarrow, headWidth, cellWidth, rowHeight: isNarrow ? 46 : 34 };
 }
@@ -52,10 +64,15 @@ interface RowProps {
 }
 
 function WorkloadRow({ store, row, index, columns, tilesMax, highlights }: RowProps) {
-  const podsOf = ({ key, nodes }: Column): Workload['pods'] => {
-    if (key === allPods.key) return row.workload.pods;
+  const pods = row.workload.pods.map((pod) => ({
+    ...pod,
+    state: shownState(pod, row.problem),
+    isOutdated: isOutdated(row.workload, pod),
+  }));
+  const podsOf = ({ key, nodes }: Column): typeof pods => {
+    if (key === allPods.key) return pods;
     const names = new Set(nodes.length === 0 ? [''] : nodes.map(({ name }) => name));
-    return row.workload.pods.filter(({ nodeName }) => names.has(nodeName));
+    return pods.filter(({ nodeName }) => names.has(nodeName));
   };
   return (
     <div class={`row${store.state.object === row.workload.id ? ' sel' : ''}`} role="row" aria-rowindex={index + 2}>
@@ -142,7 +159,14 @@ export function OverviewView({ store }: { readonly store: Store }) {
     () => overviewRows(workloads, problems, { filter, problemsOnly }),
     [workloads, problems, filter, problemsOnly],
   );
-  const { isNarrow, headWidth, cellWidth, rowHeight } = layoutOf(viewport.width, Math.max(1, columns.length));
+  const podsPerCell = useMemo(() => podsPerCellMax(workloads, columns), [workloads, columns]);
+  const titleLength = Math.max(0, ...columns.map(({ title }) => title.length));
+  const { isNarrow, headWidth, cellWidth, rowHeight } = layoutOf(
+    viewport.width,
+    Math.max(1, columns.length),
+    podsPerCell,
+    titleLength,
+  );
   const { first, end, style } = rowWindow(viewport, rows.length, rowHeight);
   const tilesMax = Math.floor((cellWidth - cellPadding) / tilePixels);
   const highlights = highlightsAt(store);

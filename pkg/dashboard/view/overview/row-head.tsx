@@ -1,6 +1,8 @@
 import type { Row } from '../../model/overview-grid.ts';
+import { imageChain } from '../../model/pod-marks.ts';
 import type { Workload } from '../../../diagnosis/model/workloads.ts';
 import { ObjectLink } from '../object-link.tsx';
+import { problemText } from '../problem-card.tsx';
 import type { Store } from '../store.ts';
 import { podStatus } from './pod-status.ts';
 
@@ -11,19 +13,20 @@ const readyText = ({ kind, pods, ready, wanted }: Workload): string =>
 /** The workload's problem, or the status of a pod that is not ready, or else its images. */
 function Status({ store, row: { workload, problem } }: { readonly store: Store; readonly row: Row }) {
   if (problem !== undefined) {
-    const text = store.t(problem.sentence);
+    const text = problemText(store, problem);
     return (
       <button
         class="problem-link"
+        data-severity={problem.severity}
         title={text}
         onClick={() => store.update({ view: 'problems', problem: problem.key })}
       >
-        {text}
+        <span>{text}</span>
       </button>
     );
   }
   const notReady = workload.pods.find(({ state }) => state !== 'ready');
-  const images = workload.versions.map((revision) => revision.images.join(', ')).join(' → ');
+  const images = imageChain(workload).join(' → ');
   const status = notReady && podStatus(notReady);
   const text = [status === 'Running' ? 'NotReady' : status, images].filter(Boolean).join(' · ');
   return <span title={text}>{text}</span>;

@@ -1,14 +1,18 @@
+import { partsOf } from '../../../history/change.ts';
 import { evidenceOf } from '../../model/evidence.ts';
-import { describeChange } from '../../model/describe.ts';
+import { describeChange, isFailure } from '../../model/describe.ts';
 import type { Problem } from '../../../diagnosis/problems.ts';
 import { formatTime } from '../format-time.ts';
 import { authorText, RoleIcon } from '../role-icon.tsx';
 import type { Store } from '../store.ts';
 import { richText } from '../rich-text.tsx';
+import { isWatched } from '../use-resources.ts';
 
 /** Lists the changes related to a problem. Each links to its time. */
 export function Evidence({ store, problem }: { readonly store: Store; readonly problem: Problem }) {
   const { count } = store.snapshot();
+  // Custom resources are not on the timeline.
+  if (!isWatched(partsOf(problem.workload).resource)) return null;
   const changes = evidenceOf(problem, store.history.changes, count);
   return (
     <section>
@@ -30,7 +34,7 @@ export function Evidence({ store, problem }: { readonly store: Store; readonly p
             >
               {formatTime(change.at, 2)}
             </button>
-            <RoleIcon role={change.author.role} />
+            <RoleIcon role={change.author.role} isFailure={isFailure(change)} />
             <span>
               <em>{store.t(authorText(change.author))}</em> {richText(store.t(describeChange(change)))}
             </span>

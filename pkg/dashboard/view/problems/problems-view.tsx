@@ -1,12 +1,13 @@
 import { partsOf } from '../../../history/change.ts';
-import { subjectName } from '../../model/evidence.ts';
 import { headlineOf } from '../../model/headline.ts';
+import { problemStart } from '../../model/problem-intervals.ts';
 import type { Problem } from '../../../diagnosis/problems.ts';
 import { formatDuration } from '../format-time.ts';
 import { labels } from '../labels.ts';
 import { Memo } from '../memo.tsx';
 import { Loading, missingResources } from '../notices.tsx';
 import { ObjectLink } from '../object-link.tsx';
+import { ProblemSubject, problemText } from '../problem-card.tsx';
 import type { Store } from '../store.ts';
 import { richText } from '../rich-text.tsx';
 import { Evidence } from './evidence.tsx';
@@ -15,10 +16,24 @@ import { SuggestedCommands } from './suggested-command.tsx';
 import { Placement } from './placement.tsx';
 
 /** Returns how long a problem has lasted, or an empty string if that is unknown. */
-function sinceText(store: Store, { since }: Problem): string {
+function sinceText(store: Store, problem: Problem): string {
+  const { time } = store.snapshot();
+  const since = problemStart(problem, store.intervals, time);
   if (since === undefined) return '';
-  const { en, ko } = formatDuration(Math.max(1000, store.snapshot().time - since));
+  const { en, ko } = formatDuration(Math.max(1000, time - since));
   return store.t({ en: `for ${en}`, ko: `${ko} 동안` });
+}
+
+/** Says which resources the list of problems does not cover. */
+function Unchecked({ store }: { readonly store: Store }) {
+  const { objects = [], unlisted = [] } = store.source.otherObjects?.() ?? {};
+  const { isNow } = store.snapshot();
+  if ((isNow ? unlisted : objects).length === 0) return null;
+  const names = `${unlisted.slice(0, 3).join(', ')}${unlisted.length > 3 ? ', …' : ''}`;
+  const text = isNow
+    ? { en: `Not checked, because they could not be listed: ${names}`, ko: `목록을 읽지 못해 검사하지 않음: ${names}` }
+    : { en: 'Custom resources are checked only for the present.', ko: '커스텀 리소스는 현재 시점만 검사합니다.' };
+  return <p class="note unchecked">{store.t(text)}</p>;
 }
 
 function ProblemList({ store, selected }: { readonly store: Store; readonly selected: Problem | undefined }) {
@@ -30,19 +45,19 @@ function ProblemList({ store, selected }: { readonly store: Store; readonly sele
           <Memo key={problem.key} by={[problem, since, problem === selected, store.state.language]}>
             {() => (
               <button
+                data-severity={problem.severity}
                 aria-current={problem === selected ? 'true' : undefined}
                 onClick={() => store.update({ problem: problem.key })}
               >
-                <b>
-                  {subjectName(problem)} <small>{partsOf(problem.workload).namespace}</small>
-                </b>
-                <span>{store.t(problem.sentence)}</span>
+                <ProblemSubject store={store} problem={problem} />
+                <span>{problemText(store, problem)}</span>
                 {since !== '' && <small>{since}</small>}
               </button>
             )}
           </Memo>
         );
       })}
+      <Unchecked store={store} />
     </nav>
   );
 }
@@ -58,6 +73,7 @@ function NoProblems({ store }: { readonly store: Store }) {
           ko: '타임라인의 붉은 띠를 누르면 문제가 있던 때로 갑니다.',
         })}
       </p>
+      <Unchecked store={store} />
     </div>
   );
 }
@@ -100,7 +116,7 @@ function ProblemDetail({ store, problem }: { readonly store: Store; readonly pro
           </ObjectLink>
         )}
       </p>
-      <h1>{store.t(problem.sentence)}</h1>
+      <h1>{problemText(store, problem)}</h1>
       <p class="lead">{richText(store.t(problem.reasoning))}</p>
       <SuggestedCommands store={store} problem={problem} />
       <Placement store={store} problem={problem} />
@@ -113,10 +129,10 @@ function ProblemDetail({ store, problem }: { readonly store: Store; readonly pro
 
 /** Lists the problems and explains the selected one. */
 export function ProblemsView({ store }: { readonly store: Store }) {
-  const { problems, isDiagnosed } = store.snapshot();
-  if (!isDiagnosed) return <Loading store={store} />;
+  const { problems, isDiagnosed, isListing } = store.snapshot();
   const { problem: key } = store.state;
   const selected = key === undefined ? problems[0] : problems.find((problem) => problem.key === key);
+  if (!isDiagnosed || (isListing && selected === undefined)) return <Loading store={store} />;
   if (problems.length === 0) return <NoProblems store={store} />;
   return (
     <div class="problems">

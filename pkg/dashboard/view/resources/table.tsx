@@ -2,6 +2,7 @@ import { useMemo, useRef, useState } from 'preact/hooks';
 import { cellText, sortRows, type ObjectTable, type SortOrder } from '../../model/object-table.ts';
 import { labels } from '../labels.ts';
 import { ObjectLink } from '../object-link.tsx';
+import { problemText } from '../problem-card.tsx';
 import type { Store } from '../store.ts';
 import { rowWindow, useViewport } from '../use-viewport.ts';
 
@@ -30,7 +31,8 @@ export function Table({ store, label, table, showNamespace }: TableProps) {
   const scroller = useRef<HTMLDivElement>(null);
   const viewport = useViewport(scroller);
   const [order, setOrder] = useState<SortOrder>({ column: 'Namespace', isDescending: false });
-  const { time } = store.snapshot();
+  const { time, problems } = store.snapshot();
+  const firstProblems = useMemo(() => new Map(problems.toReversed().map((one) => [one.workload, one])), [problems]);
   const rows = useMemo(() => sortRows(table, order, time), [table, order]);
   const columns = table.columns
     .map((column, index) => ({ ...column, index }))
@@ -89,8 +91,20 @@ export function Table({ store, label, table, showNamespace }: TableProps) {
             >
               {textsOf(row).map((text, index) => {
                 const isFailure = ['Status', 'Type'].includes(names[index] ?? '') && failureStatus.test(text);
+                const problem = index === linkColumn ? firstProblems.get(row.id) : undefined;
                 return (
                   <div key={index} role="cell" title={text} class={isFailure ? 'bad' : undefined}>
+                    {problem !== undefined && problem.severity !== 'note' && (
+                      <b
+                        class="problem-mark"
+                        role="img"
+                        data-severity={problem.severity}
+                        title={problemText(store, problem)}
+                        aria-label={problemText(store, problem)}
+                      >
+                        !
+                      </b>
+                    )}
                     {index === linkColumn ? (
                       <ObjectLink store={store} id={row.id}>
                         {text || row.metadata.name}

@@ -1,4 +1,4 @@
-import { partsOf, type Change } from '../../../history/change.ts';
+import type { Change } from '../../../history/change.ts';
 import { isRoutine } from '../../model/describe.ts';
 import { headlineOf } from '../../model/headline.ts';
 import type { Problem } from '../../../diagnosis/problems.ts';
@@ -6,6 +6,7 @@ import { ChangeLine } from '../change-line.tsx';
 import { labels } from '../labels.ts';
 import { Memo } from '../memo.tsx';
 import { missingResources } from '../notices.tsx';
+import { ProblemCard } from '../problem-card.tsx';
 import type { Store } from '../store.ts';
 
 const changesMax = 12;
@@ -23,8 +24,7 @@ function recentChanges(store: Store, count: number): readonly Change[] {
     const change = store.history.changes[index];
     // The API server's own writes are those of bootstrapping the cluster.
     const isBootstrap = change?.author.name === 'API server';
-    if (change && !isBootstrap && store.isInScope(partsOf(change.id).namespace) && !isRoutine(change))
-      recent.push(change);
+    if (change && !isBootstrap && store.concerns(change.id) && !isRoutine(change)) recent.push(change);
   }
   return recent;
 }
@@ -33,10 +33,8 @@ function ProblemCards({ store, problems }: { readonly store: Store; readonly pro
   const more = problems.length - problemsMax;
   return (
     <>
-      {problems.slice(0, problemsMax).map(({ key, workload, sentence }) => (
-        <button key={key} class="problem-card" onClick={() => store.update({ view: 'problems', problem: key })}>
-          <b>{partsOf(workload).name}</b> {store.t(sentence)}
-        </button>
+      {problems.slice(0, problemsMax).map((problem) => (
+        <ProblemCard key={problem.key} store={store} problem={problem} hasSubject />
       ))}
       {more > 0 && (
         <button class="plain" onClick={() => store.update({ view: 'problems', problem: problems[problemsMax]?.key })}>
@@ -49,7 +47,7 @@ function ProblemCards({ store, problems }: { readonly store: Store; readonly pro
 
 /** The current problems and the most recent changes. */
 export function Activity({ store }: { readonly store: Store }) {
-  const { workloads, problems, count, isNow, isLoading, isDiagnosed } = store.snapshot();
+  const { workloads, problems, count, isNow, isLoading, isDiagnosed, isListing } = store.snapshot();
   if (isLoading) return null;
   const { language } = store.state;
   const recent = recentChanges(store, count);
@@ -59,7 +57,7 @@ export function Activity({ store }: { readonly store: Store }) {
   const none = store.source.connection().hasHistory ? { en: 'No changes.', ko: '변경이 없습니다.' } : labels.loading;
   return (
     <>
-      {isDiagnosed && (problems.length > 0 || !missingResources(store).includes('pods')) && (
+      {isDiagnosed && (problems.length > 0 || (!isListing && !missingResources(store).includes('pods'))) && (
         <section class="health">
           <h2>{store.t(headlineOf({ workloads }, problems))}</h2>
           <ProblemCards store={store} problems={problems} />
@@ -70,7 +68,7 @@ export function Activity({ store }: { readonly store: Store }) {
         {recent.length === 0 && <p class="note">{store.t(none)}</p>}
         <ol class="lines">
           {recent.map((change) => (
-            <Memo key={`${change.revision} ${change.id}`} by={[change, language]}>
+            <Memo key={`${change.revision} ${change.id}`} by={[change, language, store.scope]}>
               {() => <ChangeLine store={store} change={change} />}
             </Memo>
           ))}

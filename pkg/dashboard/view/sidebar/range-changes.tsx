@@ -1,4 +1,4 @@
-import { partsOf, roles, type Change } from '../../../history/change.ts';
+import { roles, type Change } from '../../../history/change.ts';
 import { isRoutine, describeChange } from '../../model/describe.ts';
 import { ChangeLine } from '../change-line.tsx';
 import { formatTime, formatDuration } from '../format-time.ts';
@@ -19,9 +19,7 @@ function asText(store: Store, { at, author, revision, ...change }: Change): stri
 export function RangeChanges({ store }: { readonly store: Store }) {
   const [from, to] = store.state.range ?? [0, 0];
   const { history } = store;
-  const all = history.changes
-    .slice(history.countAt(from), history.countAt(to))
-    .filter(({ id }) => store.isInScope(partsOf(id).namespace));
+  const all = history.changes.slice(history.countAt(from), history.countAt(to)).filter(({ id }) => store.concerns(id));
   const routineCount = all.filter(isRoutine).length;
   const shown = store.state.showRoutine ? all : all.filter((change) => !isRoutine(change));
   const length = formatDuration(to - from);

@@ -16,14 +16,17 @@ interface LanesProps {
 }
 
 /** The canvas of change marks. The cursor is a separate element, so moving it does not redraw the canvas. */
-export function Lanes({ store: { history }, from, to }: LanesProps) {
+export function Lanes({ store, from, to }: LanesProps) {
+  const { history, scope } = store;
   const canvas = useRef<HTMLCanvasElement>(null);
   const { width, theme } = useSurface(canvas);
   const height = laneHeight();
   useEffect(() => {
     if (canvas.current === null || width === 0) return;
-    const changes = history.changes.slice(history.countAt(from - 1), history.countAt(to));
+    const changes = history.changes
+      .slice(history.countAt(from - 1), history.countAt(to))
+      .filter(({ id }) => store.concerns(id));
     drawLanes(canvas.current, { changes, lanes, from, to, width, laneHeight: height });
-  }, [history, history.version, from, to, width, theme, height]);
+  }, [history, history.version, from, to, width, theme, height, scope]);
   return <canvas ref={canvas} aria-hidden="true" style={{ height: `${height * lanes.length}px` }} />;
 }

@@ -1,3 +1,4 @@
+import type { Change } from '../../../history/change.ts';
 import { isRoutine } from '../../model/describe.ts';
 import type { Store } from '../store.ts';
 
@@ -46,11 +47,12 @@ export function seek(store: Store, time: number): void {
   store.update({ time: near ? undefined : time });
 }
 
-/** Moves the cursor to the next or previous change that is not routine. */
+/** Moves the cursor to the next or previous change in the selected namespace that is not routine. */
 export function stepBy(store: Store, direction: 1 | -1): void {
   const { changes } = store.history;
+  const isSkipped = (change: Change): boolean => isRoutine(change) || !store.concerns(change.id);
   let index = store.snapshot().count - 1 + direction;
-  for (let at = changes[index]; at !== undefined && isRoutine(at); at = changes[index]) index += direction;
+  for (let at = changes[index]; at !== undefined && isSkipped(at); at = changes[index]) index += direction;
   const change = changes[index];
   store.update({ time: change?.at ?? (direction > 0 ? undefined : changes[0]?.at), playing: false });
 }

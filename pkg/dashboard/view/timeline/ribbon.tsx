@@ -1,5 +1,6 @@
-import { partsOf } from '../../../history/change.ts';
 import type { ProblemInterval } from '../../model/problem-intervals.ts';
+import { scopedName } from '../../model/scope.ts';
+import { problemText } from '../problem-card.tsx';
 import type { Store } from '../store.ts';
 
 interface RibbonProps {
@@ -22,19 +23,20 @@ function rowsOf(times: readonly ProblemInterval[]): readonly number[] {
   });
 }
 
-/** Draws a red bar for each problem. Clicking it opens the problem. */
+/** Draws a bar for each problem. Clicking it opens the problem. */
 export function Ribbon({ store, percent, times }: RibbonProps) {
   const rows = rowsOf(times);
   return (
     <div class="ribbon">
-      {times.map(({ key, workload, sentence, from, to }, index) => {
+      {times.map(({ key, workload, sentence, severity, from, to }, index) => {
         const [left, right] = [percent(from), to === undefined ? 100 : percent(to)];
         if (right <= 0 || left >= 100) return null;
-        const text = `${partsOf(workload).name}: ${store.t(sentence)}`;
+        const text = `${scopedName(workload, store.scope)}: ${problemText(store, { severity, sentence })}`;
         return (
           <button
             key={`${key} ${from}`}
             style={{ '--row': String(rows[index]), left: `${left}%`, width: `max(3px, ${right - left}%)` }}
+            data-severity={severity}
             title={text}
             aria-label={text}
             onClick={() => store.update({ view: 'problems', time: to === undefined ? undefined : from, problem: key })}

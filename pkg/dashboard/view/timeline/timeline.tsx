@@ -1,5 +1,4 @@
 import { useMemo, useRef, useState } from 'preact/hooks';
-import { partsOf } from '../../../history/change.ts';
 import type { Text } from '../../../diagnosis/model/language.ts';
 import type { Connection } from '../../source/connection.ts';
 import { formatTime } from '../format-time.ts';
@@ -152,14 +151,17 @@ function Ticks({ store, from, to }: TrackProps) {
   const { history, source } = store;
   const { language } = store.state;
   const percent = (at: number): number => Math.max(0, Math.min(100, ((at - from) / (to - from)) * 100));
-  const userChanges = useMemo(() => userChangesOf(history.changes), [history, history.version]);
+  const userChanges = useMemo(
+    () => userChangesOf(history.changes).filter(({ id }) => store.concerns(id)),
+    [history, history.version, store.scope],
+  );
   const { revision } = store.snapshot();
   const latest = userChanges.findLast((change) => change.revision <= revision);
-  const shown = [history, history.version, from, to, language, innerWidth];
+  const shown = [history, history.version, from, to, language, innerWidth, store.scope];
   const connection = source.connection();
   const allIntervals = useProblemIntervals(store);
   const intervals = useMemo(
-    () => allIntervals.filter(({ workload }) => store.isInScope(partsOf(workload).namespace)),
+    () => allIntervals.filter(({ workload }) => store.concerns(workload)),
     [allIntervals, store.scope],
   );
   return (

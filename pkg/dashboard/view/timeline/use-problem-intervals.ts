@@ -17,7 +17,8 @@ const whenIdle = (work: () => void): unknown =>
   'requestIdleCallback' in globalThis ? requestIdleCallback(work, { timeout: 500 }) : setTimeout(work, 50);
 
 /** Returns the problem intervals, which are computed while the browser is idle. */
-export function useProblemIntervals({ history, source }: Store): readonly ProblemInterval[] {
+export function useProblemIntervals(store: Store): readonly ProblemInterval[] {
+  const { history, source } = store;
   const walk = useMemo(
     () =>
       new ProblemIntervals(history, (model, { now }) =>
@@ -38,7 +39,8 @@ export function useProblemIntervals({ history, source }: Store): readonly Proble
       let more = true;
       while (more && performance.now() < end) more = walk.step(until);
       if (!more || end - shownAt > showMs) {
-        show(walk.times);
+        store.intervals = walk.times;
+        show(store.intervals);
         shownAt = end;
       }
       if (more) {

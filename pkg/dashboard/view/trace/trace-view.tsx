@@ -1,5 +1,5 @@
 import { useMemo, useState } from 'preact/hooks';
-import { partsOf, type Change, type ObjectId } from '../../../history/change.ts';
+import { type Change, type ObjectId } from '../../../history/change.ts';
 import { traceRoots, traceChange, type Trace } from '../../model/trace.ts';
 import { spansOf, type Span } from '../../model/trace-spans.ts';
 import type { Text } from '../../../diagnosis/model/language.ts';
@@ -129,7 +129,7 @@ function TraceContent({ store, roots, start, toScale, setToScale }: TraceContent
 export function TraceView({ store }: { readonly store: Store }) {
   const [toScale, setToScale] = useState(false);
   const roots = useMemo(
-    () => traceRoots(store.history.changes).filter(({ id }) => store.isInScope(partsOf(id).namespace)),
+    () => traceRoots(store.history.changes).filter(({ id }) => store.concerns(id)),
     [store.history, store.history.version, store.scope],
   );
   const start = startOf(store, roots, useHasEffects(store));
