@@ -1,6 +1,6 @@
 import { conditionsOf, type NestedCondition } from '../../../diagnosis/model/conditions.ts';
 import { shortName } from '../short-name.ts';
-import { failure, type Describer } from './description.ts';
+import { asFailure, type Describer } from './description.ts';
 
 /** Describes a condition, at any depth of the status, that starts or stops failing. */
 export const describeConditions: Describer = ({ before, after }) => {
@@ -17,5 +17,5 @@ export const describeConditions: Describer = ({ before, after }) => {
   const state = `${changed.type}=${changed.status}`;
   const reason = changed.health === 'failing' && changed.reason !== '' ? `: ${changed.reason}` : '';
   const text = { en: `reported ${state} for \`${name}\`${reason}`, ko: `\`${name}\` ${state} 보고${reason}` };
-  return changed.health === 'failing' ? failure(text) : text;
+  return changed.health === 'failing' ? asFailure(text) : text;
 };

@@ -1,7 +1,7 @@
 import type { ContainerState, ContainerStatus } from '../../../generated/types/core-v1.ts';
 import { exitReason } from '../../../diagnosis/model/exit-reason.ts';
 import type { Text } from '../../../diagnosis/model/language.ts';
-import { failure, routine, type Description } from './description.ts';
+import { asFailure, routine, type Description } from './description.ts';
 import { lookup } from '../../../diagnosis/model/lookup.ts';
 
 /** Explanations of waiting reasons. They follow the reason, as kubectl prints it. */
@@ -28,7 +28,7 @@ function describeState(name: string, state: ContainerState, ready: boolean): Des
     const { exitCode } = terminated;
     if (exitCode === 0) return { en: `reported Completed for \`${name}\``, ko: `\`${name}\` 정상 종료(Completed)` };
     const why = exitReason(terminated);
-    return failure({
+    return asFailure({
       en: `reported exit code ${exitCode} for \`${name}\`: ${why.en}`,
       ko: `\`${name}\` 종료 코드 ${exitCode}: ${why.ko}`,
     });

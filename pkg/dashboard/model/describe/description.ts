@@ -28,7 +28,7 @@ export function objectsIn<T>({ before, after }: Change): {
 
 export const routine = (text: Text): Description => ({ ...text, isRoutine: true });
 
-export const failure = (text: Text): Description => ({ ...text, isFailure: true });
+export const asFailure = (text: Text): Description => ({ ...text, isFailure: true });
 
 export const sameJson = (a: unknown, b: unknown): boolean => a === b || JSON.stringify(a) === JSON.stringify(b);
 

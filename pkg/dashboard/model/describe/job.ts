@@ -1,5 +1,5 @@
 import type { CronJob, Job } from '../../../generated/types/batch-v1.ts';
-import { counted, failure, routine, sameJson, objectsIn, type Describer } from './description.ts';
+import { counted, asFailure, routine, sameJson, objectsIn, type Describer } from './description.ts';
 
 const hasCondition = (job: Job, type: string): boolean =>
   job.status?.conditions?.some((condition) => condition.type === type && condition.status === 'True') === true;
@@ -17,7 +17,7 @@ export const describeJob: Describer = (change) => {
   if (hasCondition(after, 'Complete') && !hasCondition(before, 'Complete'))
     return { en: `marked Job \`${name}\` Complete`, ko: `잡 \`${name}\` 완료(Complete)` };
   if (hasCondition(after, 'Failed') && !hasCondition(before, 'Failed'))
-    return failure({ en: `marked Job \`${name}\` Failed`, ko: `잡 \`${name}\` 실패(Failed)` });
+    return asFailure({ en: `marked Job \`${name}\` Failed`, ko: `잡 \`${name}\` 실패(Failed)` });
   if ((before.spec?.suspend ?? false) !== (after.spec?.suspend ?? false))
     return after.spec?.suspend === true
       ? { en: `suspended Job \`${name}\``, ko: `잡 \`${name}\` 일시 중지` }

@@ -1,5 +1,5 @@
 import type { Node, NodeCondition, Taint } from '../../../generated/types/core-v1.ts';
-import { failure, routine, sameJson, objectsIn, type Describer, type Description } from './description.ts';
+import { asFailure, routine, sameJson, objectsIn, type Describer, type Description } from './description.ts';
 
 /** Taints that mirror node conditions. The condition change is reported instead. */
 const ofConditions = /^node\.kubernetes\.io\//;
@@ -34,14 +34,17 @@ function describeConditions(name: string, before: Node, after: Node): Descriptio
   const [was, is] = [before, after].map((node) => conditionOf(node, 'Ready')?.status);
   if (was !== is && is === 'True') return { en: `reported node \`${name}\` Ready`, ko: `\`${name}\` 노드 준비됨` };
   if (was !== is && is === 'Unknown')
-    return failure({ en: `marked node \`${name}\` unreachable`, ko: `\`${name}\` 노드에 연결할 수 없음(unreachable)` });
+    return asFailure({
+      en: `marked node \`${name}\` unreachable`,
+      ko: `\`${name}\` 노드에 연결할 수 없음(unreachable)`,
+    });
   if (was !== is && is === 'False')
-    return failure({ en: `reported node \`${name}\` NotReady`, ko: `\`${name}\` 노드 준비되지 않음` });
+    return asFailure({ en: `reported node \`${name}\` NotReady`, ko: `\`${name}\` 노드 준비되지 않음` });
   for (const type of pressureConditions) {
     const [had, has] = [before, after].map((node) => conditionOf(node, type)?.status === 'True');
     if (had !== has)
       return has
-        ? failure({ en: `reported ${type} on \`${name}\``, ko: `\`${name}\` 노드의 ${type} 발생` })
+        ? asFailure({ en: `reported ${type} on \`${name}\``, ko: `\`${name}\` 노드의 ${type} 발생` })
         : { en: `cleared ${type} on \`${name}\``, ko: `\`${name}\` 노드의 ${type} 해소` };
   }
   return undefined;

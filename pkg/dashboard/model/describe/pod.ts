@@ -2,7 +2,7 @@ import type { ContainerStatus, Pod, PodCondition } from '../../../generated/type
 import type { Author } from '../../../history/change.ts';
 import { shortName } from '../short-name.ts';
 import { describeContainers } from './container.ts';
-import { failure, routine, sameJson, objectsIn, type Describer, type Description } from './description.ts';
+import { asFailure, routine, sameJson, objectsIn, type Describer, type Description } from './description.ts';
 import { lookup } from '../../../diagnosis/model/lookup.ts';
 
 const conditionOf = (pod: Pod | undefined, type: string): PodCondition | undefined =>
@@ -55,7 +55,7 @@ function describeScheduling(name: string, before: Pod, after: Pod): Description 
   if (is.reason === 'SchedulingGated')
     return { en: `marked \`${name}\` SchedulingGated`, ko: `스케줄링 게이트 때문에 \`${name}\` 보류` };
   const text = { en: `marked \`${name}\` Unschedulable`, ko: `\`${name}\` 스케줄 불가(Unschedulable)` };
-  return was?.status === 'False' ? routine(text) : failure(text);
+  return was?.status === 'False' ? routine(text) : asFailure(text);
 }
 
 function describeFailure(name: string, { status }: Pod): Description {
@@ -73,7 +73,7 @@ function describeReadiness(name: string, before: Pod, after: Pod): Description |
   if (was === is || after.metadata?.deletionTimestamp !== undefined) return undefined;
   if (is === 'True') return { en: `reported \`${name}\` Ready`, ko: `\`${name}\` 준비됨(Ready)` };
   return was === 'True'
-    ? failure({ en: `reported \`${name}\` not Ready`, ko: `\`${name}\` 준비되지 않음` })
+    ? asFailure({ en: `reported \`${name}\` not Ready`, ko: `\`${name}\` 준비되지 않음` })
     : undefined;
 }
 
@@ -84,7 +84,7 @@ function describeStatus(name: string, before: Pod, after: Pod): Description | un
   const [was, is] = [before.status?.phase, after.status?.phase];
   const byContainer = describeContainers(name, containersOf(before), containersOf(after));
   if (was !== is && is === 'Failed' && (byContainer === undefined || after.status?.reason !== undefined))
-    return failure(describeFailure(name, after));
+    return asFailure(describeFailure(name, after));
   if (was !== is && is === 'Succeeded') return { en: `reported \`${name}\` Succeeded`, ko: `\`${name}\` 완료` };
   return byContainer ?? describeReadiness(name, before, after);
 }

@@ -3,7 +3,7 @@ import type { Condition, LabelSelector } from '../../../generated/types/meta-v1.
 import type { Text } from '../../../diagnosis/model/language.ts';
 import {
   counted,
-  failure,
+  asFailure,
   listed,
   routine,
   sameJson,
@@ -67,7 +67,7 @@ function describeStatus(name: string, before: Workload, after: Workload): Descri
   const timedOut = ({ status }: Workload): boolean =>
     status?.conditions?.some(({ reason }) => reason === 'ProgressDeadlineExceeded') === true;
   if (timedOut(after) && !timedOut(before))
-    return failure({
+    return asFailure({
       en: `reported ProgressDeadlineExceeded for \`${name}\``,
       ko: `\`${name}\` 롤아웃 시간 초과(ProgressDeadlineExceeded)`,
     });
