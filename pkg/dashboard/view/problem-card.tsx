@@ -11,7 +11,7 @@ interface ProblemProps {
 }
 
 /** Errors have no label, because they are the usual case. */
-const severityLabels: Readonly<Partial<Record<Severity, Text>>> = {
+export const severityLabels: Readonly<Partial<Record<Severity, Text>>> = {
   warning: { en: 'Warning', ko: '경고' },
   note: { en: 'Note', ko: '참고' },
 };

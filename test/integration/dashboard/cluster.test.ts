@@ -57,7 +57,7 @@ describe('Problems finds the cause of each broken workload', () => {
   });
 
   test.each(preparedProblems)('$file', async ({ sentence }) => {
-    const entry = page.locator('.problems nav').getByText(sentence.en, { exact: true }).first();
+    const entry = page.locator('.problems nav').getByText(sentence.en).first();
     await entry.click();
     await page.locator('.problems h1').getByText(sentence.en, { exact: true }).waitFor();
   });

@@ -7,7 +7,7 @@ import { labels } from '../labels.ts';
 import { Memo } from '../memo.tsx';
 import { Loading, missingResources } from '../notices.tsx';
 import { ObjectLink } from '../object-link.tsx';
-import { ProblemSubject, problemText } from '../problem-card.tsx';
+import { ProblemSubject, problemText, severityLabels } from '../problem-card.tsx';
 import type { Store } from '../store.ts';
 import { richText } from '../rich-text.tsx';
 import { Evidence } from './evidence.tsx';
@@ -99,9 +99,15 @@ function Resolved({ store }: { readonly store: Store }) {
 
 function ProblemDetail({ store, problem }: { readonly store: Store; readonly problem: Problem }) {
   const { resource, namespace, name } = partsOf(problem.workload);
+  const severity = severityLabels[problem.severity];
   return (
     <article>
       <p class="subject">
+        {severity && (
+          <b class="bad" data-severity={problem.severity}>
+            {store.t(severity)}
+          </b>
+        )}
         <ObjectLink store={store} id={problem.workload}>
           {[resource.split('.')[0], name].join('/')}
         </ObjectLink>
@@ -116,7 +122,7 @@ function ProblemDetail({ store, problem }: { readonly store: Store; readonly pro
           </ObjectLink>
         )}
       </p>
-      <h1>{problemText(store, problem)}</h1>
+      <h1>{store.t(problem.sentence)}</h1>
       <p class="lead">{richText(store.t(problem.reasoning))}</p>
       <SuggestedCommands store={store} problem={problem} />
       <Placement store={store} problem={problem} />
