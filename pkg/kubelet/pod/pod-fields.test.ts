@@ -42,7 +42,6 @@ const notNamed: Readonly<Record<string, readonly string[]>> = {
     'PodSpec.preemptionPolicy',
     'PodSpec.schedulerName',
     'PodSpec.schedulingGates',
-    'PodSpec.schedulingGroup',
     'PodSpec.topologySpreadConstraints',
   ],
   'the kubelet, which puts the name of the probe together': [
