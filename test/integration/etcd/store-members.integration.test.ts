@@ -39,6 +39,8 @@ describe('member status reports', () => {
       expect(found.map(({ name }) => name)).toEqual(['e1', 'e2', 'e3']);
       const logs = new Set(found.map(({ raft }) => JSON.stringify(raft?.entries)));
       expect([...logs]).toEqual([expect.stringMatching(/^\[\[/)]);
+      // The status is a separate request, which a member that has just started may not have answered.
+      expect(found.map(({ status }) => status?.leader)).not.toContain(undefined);
     });
     const leader = must(
       all.find(({ raft }) => raft?.role === 'leader'),
