@@ -40,6 +40,7 @@ beforeAll(async () => {
   await coxswain(
     ...['create', '--driver=docker', '--workers=1', `--api-port=${await freePort()}`],
     ...[`--mount=${shared}:/shared`, `--registry=${registryPort}`, '--disable=ingress,metrics-server,volume-snapshots'],
+    '--etcd-members=3',
   );
 });
 
