@@ -1,5 +1,6 @@
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { addOnsOfPhases } from '../../pkg/cluster/lifecycle/cluster-record.ts';
+import { atCommas } from '../../pkg/cluster/settings/setting-types.ts';
 import type { CommandLine, FlagRow } from './command-line.ts';
 
 /** The flags that `coxswain cluster` has in addition to those of `coxswain create`. */
@@ -16,7 +17,7 @@ export const clusterFlags: readonly FlagRow[] = [
 
 /** Returns the flags of `coxswain create` that the former ones stand for. */
 export function currentFlags(line: CommandLine): readonly string[] {
-  const phases = (line.all('skip-phases') ?? []).flatMap((text) => text.split(',')).filter((phase) => phase !== '');
+  const phases = atCommas(line.all('skip-phases') ?? []);
   // Nodes would not join without the other phases.
   const other = phases.find((phase) => !/^addon(\/|$)/.test(phase));
   if (other !== undefined)

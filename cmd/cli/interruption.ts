@@ -1,4 +1,5 @@
 import { constants } from 'node:os';
+import { repeatedSignalMs } from '../../pkg/cluster/shutdown/shut-down.ts';
 
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
@@ -19,9 +20,6 @@ export function onInterruption(listener: Listener): () => void {
     if (listeners.length === 0) for (const signal of signals) process.off(signal, dispatch);
   };
 }
-
-/** npx and similar wrappers repeat the signal that the terminal has already sent. */
-const repeatedSignalMs = 100;
 
 /** Aborts `controller` on a termination signal, and exits when `work` has cleaned up, or at a second signal. */
 export async function interruptibly<T>(controller: AbortController, work: () => Promise<T>): Promise<T> {

@@ -1,20 +1,11 @@
-import { readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
+import { readValue } from './proc.ts';
 
 /** An IPv4 address of the host, with the network of its interface. */
 export interface HostAddress {
   readonly device: string;
   readonly address: string;
   readonly cidr: string;
-}
-
-/** Returns an empty text on systems other than Linux. */
-function readRoutingFile(name: string): string {
-  try {
-    return readFileSync(`/proc/net/${name}`, 'utf8');
-  } catch {
-    return '';
-  }
 }
 
 /**
@@ -43,7 +34,7 @@ export function parseDefaultDevice(text: string): string | undefined {
 
 /** Returns the host's IPv4 addresses except 127.0.0.0/8, starting with those on the device of its default route. */
 export function hostAddresses(): readonly HostAddress[] {
-  const preferred = parseDefaultDevice(readRoutingFile('route'));
+  const preferred = parseDefaultDevice(readValue('/proc/net/route'));
   const rank = (device: string): number => (device === preferred ? 0 : device === 'lo' ? 2 : 1);
   return Object.entries(networkInterfaces())
     .sort(([a], [b]) => rank(a) - rank(b))
@@ -56,5 +47,5 @@ export function hostAddresses(): readonly HostAddress[] {
 
 /** Returns the IPv4 networks that the host is on, or has a route to. Only Linux reports the routes. */
 export function hostRoutes(): readonly string[] {
-  return [...parseRouteTrie(readRoutingFile('fib_trie')), ...hostAddresses().map(({ cidr }) => cidr)];
+  return [...parseRouteTrie(readValue('/proc/net/fib_trie')), ...hostAddresses().map(({ cidr }) => cidr)];
 }

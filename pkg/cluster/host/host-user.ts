@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
+import { readValue } from './proc.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -13,17 +13,9 @@ export interface HostUser {
   readonly env: Environment;
 }
 
-function readOrEmpty(file: string): string {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch {
-    return '';
-  }
-}
-
 /** Whether this process is the host's root, and not only root of a user namespace. */
 function isHostRoot(): boolean {
-  const map = readOrEmpty('/proc/self/uid_map').trim();
+  const map = readValue('/proc/self/uid_map');
   return process.getuid?.() === 0 && (map === '' || /^0\s+0\s/.test(map));
 }
 
@@ -37,7 +29,7 @@ export function cacheDirectory(env: Environment): string {
 export function invokingUser(env: Environment, isRoot = isHostRoot(), passwdFile = '/etc/passwd'): HostUser {
   const [uid, gid, name] = [Number(env['SUDO_UID']), Number(env['SUDO_GID']), env['SUDO_USER']];
   if (!isRoot || name === undefined || !(uid > 0) || !(gid >= 0)) return { home: env['HOME'] ?? homedir(), env };
-  const entry = readOrEmpty(passwdFile)
+  const entry = readValue(passwdFile)
     .split('\n')
     .map((line) => line.split(':'))
     .find((fields) => fields[0] === name);

@@ -118,9 +118,10 @@ export async function checkStart(start: PlannedStart): Promise<readonly string[]
   if (isChanged('mounts')) checkMountPoints(after.mounts ?? []);
   if ((['mounts', 'mirrors', 'caFiles', 'offline'] as const).some(isChanged)) await checkWithDriver(usable.spec, start);
   await checkHostPorts(after, stored, driver.hostPorts?.() ?? []);
+  const unlikeStored = stored === undefined ? [] : differingSettings(requested, stored);
   // The driver rejects other control-plane nodes.
-  const ignored = (stored === undefined ? [] : differingSettings(requested, before))
-    .filter((row) => differingSettings(requested, stored).includes(row))
+  const ignored = differingSettings(requested, before)
+    .filter((row) => unlikeStored.includes(row))
     .filter(({ isChangeable, name }) => !isChangeable && name !== 'controlPlanes' && name !== 'driver')
     .map(({ label }) => `ignoring the new ${label}, which cannot change after a cluster was created`);
   return [...usable.warnings, ...recreated, ...ignored];

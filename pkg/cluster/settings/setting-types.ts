@@ -99,7 +99,8 @@ export const registryPort: SettingType<number, boolean | number> = {
     fields.value(name) === true ? defaultRegistryPort : fields.value(name) === false ? undefined : fields.number(name),
 };
 
-const atCommas = (texts: readonly string[]): readonly string[] =>
+/** Returns the values of a flag that can be repeated, or be a comma-separated list. */
+export const atCommas = (texts: readonly string[]): readonly string[] =>
   texts.flatMap((text) => text.split(',')).filter((part) => part !== '');
 
 /** The add-ons of a new cluster. Each one is a phase `addon/NAME` of `kubeadm init`. */

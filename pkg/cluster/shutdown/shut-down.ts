@@ -28,7 +28,7 @@ export interface ShutdownResult {
 /** How long a quick cluster may take to write its objects. */
 const flushMs = { graceful: 120_000, forced: 5_000 };
 /** npx and similar wrappers repeat the signal that the terminal has already sent. */
-const repeatedSignalMs = 100;
+export const repeatedSignalMs = 100;
 
 /** Whether a command was killed during a shutdown, which leaves nodes that run without a kubelet. */
 export function isHalfStopped(stateDirectory: string): boolean {

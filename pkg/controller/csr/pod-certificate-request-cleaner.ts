@@ -1,7 +1,7 @@
 import { splitKey } from '../../api/meta/accessors.ts';
 import { parseTime } from '../../api/meta/time.ts';
 import { podCertificateRequests } from '../../client/certificate-resources.ts';
-import { hasCode } from '../../client/client-error.ts';
+import { readOrUndefined } from '../../client/client-error.ts';
 import { keyOf } from '../../client/resource.ts';
 import type { ControllerFactory } from '../contracts.ts';
 import { ControllerLoop, enqueueChanges } from '../loop.ts';
@@ -20,11 +20,9 @@ export const podCertificateRequestCleaner: ControllerFactory = (context) => {
       if (metadata === undefined || metadata.deletionTimestamp !== undefined) return {};
       const remainingMs = (parseTime(metadata.creationTimestamp) ?? 0) + retentionMs - context.clock.nowMs();
       if (remainingMs > 0) return { requeueAfterMs: remainingMs };
-      await context.client
-        .delete(resource, splitKey(key), { preconditions: { uid: metadata.uid } }, { signal })
-        .catch((err: unknown) => {
-          if (!hasCode(err, 'notFound')) throw err;
-        });
+      await readOrUndefined(
+        context.client.delete(resource, splitKey(key), { preconditions: { uid: metadata.uid } }, { signal }),
+      );
       return {};
     },
   });

@@ -1,6 +1,6 @@
 import { createPrivateKey, createPublicKey, sign } from 'node:crypto';
 import { sha256 } from '../../base/digest.ts';
-import { hasCode, readOrUndefined } from '../../client/client-error.ts';
+import { readOrUndefined } from '../../client/client-error.ts';
 import { keyOf, type ObjectKey } from '../../client/resource.ts';
 import { secrets, serviceAccounts } from '../../client/resources.ts';
 import { tryEach } from '../../client/try-each.ts';
@@ -86,11 +86,9 @@ export const tokenController =
     const accounts = context.informers.informer(serviceAccounts);
     const tokens = context.informers.informer(secrets, { fieldSelector: `type=${tokenSecretType}` });
     const remove = async (secret: Secret, signal: AbortSignal): Promise<void> => {
-      await client
-        .delete(secrets, splitKey(keyOf(secret)), { preconditions: { uid: secret.metadata.uid } }, { signal })
-        .catch((err: unknown) => {
-          if (!hasCode(err, 'notFound')) throw err;
-        });
+      await readOrUndefined(
+        client.delete(secrets, splitKey(keyOf(secret)), { preconditions: { uid: secret.metadata.uid } }, { signal }),
+      );
     };
     /** Removes a deleted Secret from the accounts that list it. */
     const forget = async ({ namespace, name }: ObjectKey, signal: AbortSignal): Promise<void> => {

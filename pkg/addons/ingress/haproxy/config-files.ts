@@ -1,7 +1,7 @@
-import { createHash } from 'node:crypto';
+import { sha256 } from '../../../base/digest.ts';
 import type { Backend } from '../model.ts';
 
-export const digestOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 16);
+export const digestOf = (text: string): string => sha256(text).toString('hex').slice(0, 16);
 
 /** Derives a backend's name from its Service and its other distinguishing settings. */
 export function backendName(backend: Backend): string {

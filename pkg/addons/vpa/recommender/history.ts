@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { sha256 } from '../../../base/digest.ts';
 import { ownerReference } from '../../../api/meta/accessors.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import type { Clock } from '../../../base/clock.ts';
@@ -96,5 +96,5 @@ export class History {
 function checkpointName(autoscaler: string, container: string): string {
   const whole = `${autoscaler}-${container}`;
   if (derivedName(whole, '') === whole) return whole;
-  return derivedName(autoscaler, `-${createHash('sha256').update(whole).digest('hex').slice(0, 10)}`);
+  return derivedName(autoscaler, `-${sha256(whole).toString('hex').slice(0, 10)}`);
 }
