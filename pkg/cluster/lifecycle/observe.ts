@@ -22,8 +22,13 @@ export async function observeCluster(
 ): Promise<ObservedState> {
   const [nodes, root] = [await driver.nodes(), path.join(stateDirectory, 'lab')];
   const isStopped = nodes.length > 0 || driver.isHalted === true;
-  const manifest = action === 'reset' ? openedManifest(root) : from === undefined ? undefined : readManifest(from);
-  const saved = source === undefined ? await manifest : { machines: await source.driver.nodes() };
+  const manifest = await (action === 'reset'
+    ? openedManifest(root)
+    : from === undefined
+      ? undefined
+      : readManifest(from));
+  const inSnapshot = manifest && { nodes: manifest.machines, kubernetesVersion: manifest.kubernetesVersion };
+  const saved = source === undefined ? inSnapshot : { nodes: await source.driver.nodes() };
   const canMove = record?.hasAnyPort === true && driverTraits[driver.name].isSelfContained && driver.isHalted === true;
   const port = canMove ? record.spec.apiPort : undefined;
   const hasOrigin = hasRecord(stateDirectory) || existsSync(path.join(root, 'begun.json')) || saved !== undefined;

@@ -10,7 +10,7 @@ const stored: ClusterRecord = {
 };
 const incomplete = { ...stored, isComplete: false };
 const ofDocker: ClusterRecord = { ...stored, spec: { ...stored.spec, driver: 'docker' } };
-const machines = [{ name: 'm-k8s' }, { name: 'm2-k8s' }, { name: 'm3-k8s' }];
+const nodes = [{ name: 'm-k8s' }, { name: 'm2-k8s' }, { name: 'm3-k8s' }];
 
 function plan(record: ClusterRecord | undefined, request: Partial<ClusterRequest>, observed: Partial<ObservedState>) {
   const nodes = record === undefined ? 'none' : 'stopped';
@@ -29,7 +29,7 @@ test.each([
   ['start', stored, {}, {}, 'check settings'],
   ['start', ofDocker, {}, { nodes: 'none' }, 'check settings'],
   ['start', stored, {}, { nodes: 'running', isHalfStopped: true }, 'finish shutdown, check settings'],
-  ['restore', undefined, { from: 'a.tar' }, { saved: { machines } }, 'check settings, write record, restore snapshot'],
+  ['restore', undefined, { from: 'a.tar' }, { saved: { nodes } }, 'check settings, write record, restore snapshot'],
   ['fork', undefined, { action: 'fork' }, {}, 'check settings, copy source, write record, restore snapshot'],
   ['reset', stored, { action: 'reset' }, {}, 'check settings, reset disks'],
 ] as const)('%s is planned for case %#', (name, record, request, observed, first) => {
@@ -53,7 +53,7 @@ test.each([
   ['reset', undefined, '1.37', '1.37'],
   ['reset', '1.36', '1.37', '1.36'],
 ] as const)('%s with the version %s and a snapshot of %s changes to %s', (action, wanted, saved, version) => {
-  const observed = { saved: saved && { machines, kubernetesVersion: saved } };
+  const observed = { saved: saved && { nodes, kubernetesVersion: saved } };
   const planned = plan(stored, { action, changes: { kubernetesVersion: wanted } }, observed);
   expect([planned.version, planned.steps.at(-1)]).toEqual([version, version ? 'change version' : 'complete record']);
   expect(planned.record.spec.kubernetesVersion).toBe('1.36');
@@ -62,7 +62,7 @@ test.each([
 test.each([
   ['the environment', undefined, {}, { isOffline: true }, { spec: { offline: true } }],
   ['--offline=false', undefined, { offline: false }, { isOffline: true }, { spec: { offline: false } }],
-  ['the snapshot', undefined, {}, { saved: { machines } }, { spec: { controlPlanes: 3 } }],
+  ['the snapshot', undefined, {}, { saved: { nodes } }, { spec: { controlPlanes: 3 } }],
   ['a taken port', stored, {}, { freePort: 7001 }, { spec: { apiPort: 7001 }, hasAnyPort: true }],
   ['--api-port', stored, { apiPort: 8000 }, { freePort: 7001 }, { spec: { apiPort: 8000 }, hasAnyPort: false }],
   ['an unfinished creation', incomplete, { workers: 3 }, {}, { spec: { workers: 3, apiPort: 7000 } }],
@@ -97,13 +97,7 @@ test.each([
   ['avoids the ranges', undefined, { changes: { podNetworkCidr: '192.168.0.0/16' } }, {}, '10.213.213.0/24'],
   ['is the requested one', undefined, { changes: { nodeNetwork: '10.9.9.0/24' } }, {}, '10.9.9.0/24'],
   ['is that of make up', undefined, { defaultNodeNetwork: '192.168.1.0/24' }, {}, '192.168.1.0/24'],
-  [
-    'is that of a snapshot',
-    undefined,
-    {},
-    { saved: { machines: [{ name: 'm-k8s', ip: '10.7.7.10' }] } },
-    '10.7.7.0/24',
-  ],
+  ['is that of a snapshot', undefined, {}, { saved: { nodes: [{ name: 'm-k8s', ip: '10.7.7.10' }] } }, '10.7.7.0/24'],
   ['is left to Docker', undefined, {}, { driver: 'docker' }, undefined],
   ['is left to a requested driver', undefined, { changes: { driver: 'vagrant' } }, {}, undefined],
   ['of an existing cluster is not chosen again', stored, {}, {}, undefined],

@@ -46,7 +46,7 @@ export interface ClusterRequest {
 
 /** What a snapshot, or the source of a fork, contains. */
 export interface SavedCluster {
-  readonly machines: readonly { readonly name: string; readonly ip?: string }[];
+  readonly nodes: readonly { readonly name: string; readonly ip?: string }[];
   readonly kubernetesVersion?: KubernetesVersion | undefined;
 }
 
@@ -114,7 +114,7 @@ function newRecord(kept: ClusterRecord | undefined, request: ClusterRequest, obs
     apiPort: request.changes.apiPort ?? observed.freePort,
     // A cluster that was created offline stays offline in a shell without COXSWAIN_OFFLINE.
     offline: given.offline ?? (observed.isOffline || undefined),
-    controlPlanes: observed.saved?.machines.filter(isControlPlane).length,
+    controlPlanes: observed.saved?.nodes.filter(isControlPlane).length,
     nodeNetwork: newNodeNetwork(given, request, observed),
   });
   return { ...kept, version: 1, spec, isComplete: false, ...(request.hasAnyPort === true && { hasAnyPort: true }) };
@@ -123,7 +123,7 @@ function newRecord(kept: ClusterRecord | undefined, request: ClusterRequest, obs
 /** Docker's engine and Vagrant choose their own. A snapshot's certificates and etcd members have its nodes' addresses. */
 function newNodeNetwork(spec: ClusterSpec, request: ClusterRequest, observed: ObservedState): string | undefined {
   if ((spec.driver ?? observed.driver) !== 'namespaces') return undefined;
-  const saved = observed.saved?.machines[0]?.ip;
+  const saved = observed.saved?.nodes[0]?.ip;
   if (saved !== undefined) return networkOf(saved);
   return spec.nodeNetwork ?? request.defaultNodeNetwork ?? freeNodeNetwork(spec, observed.hostRoutes ?? []);
 }

@@ -119,7 +119,7 @@ export class ClusterSteps implements PlanExecutor {
     if (request.from !== undefined && plan.version !== undefined && plan.existing === undefined)
       await checkSavedVersion(request.from, plan.version, host.bundle);
     const start = { spec: plan.spec, requested: request.changes, stored: plan.existing?.spec, env: host.env };
-    const savedNodes = plan.name === 'reset' ? undefined : observed.saved?.machines;
+    const savedNodes = plan.name === 'reset' ? undefined : observed.saved?.nodes;
     this.#warn(await checkStart({ ...start, savedNodes, driver: options.driver, paths: options }));
     if (observed.nodes === 'none' && plan.spec.offline !== true && options.driver.name !== 'vagrant')
       this.#warn(hiddenHostNetworks(plan.spec, observed.hostRoutes ?? []));

@@ -9,7 +9,7 @@ const pauseFactor = 10;
 
 const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
-/** Lists the resources without a history periodically, while the page is visible. */
+/** Lists the resources without a history periodically, while the dashboard is visible. */
 export async function followOtherObjects(
   transport: Transport,
   connection: () => Connection,
