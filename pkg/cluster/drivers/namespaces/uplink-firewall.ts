@@ -64,7 +64,9 @@ export async function runInSandboxNetwork(
   command: readonly string[],
   input: string,
 ): Promise<void> {
-  const flags = [...joinUserNamespaceFlags(sandbox), '-t', `${sandbox}`, '-n', '-m', '--'];
+  // With --target, nsenter would try to enter these before the user namespace.
+  const namespaces = `/proc/${sandbox}/ns`;
+  const flags = [...joinUserNamespaceFlags(sandbox), `--net=${namespaces}/net`, `--mount=${namespaces}/mnt`, '--'];
   const [program, ...args] = toolboxFor(root).nsenter([...flags, ...command]);
   checkResult(command, await runCommand(program, args, { input, env: { PATH: standardPath } }));
 }
