@@ -40,6 +40,11 @@ describe.each(['public-1', 'public-2', 'public-3'])('%s', (set) => {
 
   test.each(namespaces)('%s', (name) => expect(findingsIn(name)).toEqual(expected(name)));
 
+  test('reads each log once', () => {
+    const logs = server.requests.filter((path) => path.includes('/log?'));
+    expect(logs).toEqual([...new Set(logs)]);
+  });
+
   test('reads no Secret of a healthy workload', () =>
     expect(server.requests.filter((path) => /\/ok-[\w-]+\/secrets/.test(path))).toEqual([]));
 });

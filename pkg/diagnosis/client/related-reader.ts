@@ -41,6 +41,9 @@ function formsOf(value: string): readonly string[] {
   );
 }
 
+const logKey = (namespace: string, pod: string, container: string, previous: boolean): string =>
+  `log ${namespace}/${pod}/${container}/${previous}`;
+
 function registriesIn(encoded = ''): readonly string[] | undefined {
   try {
     const { auths } = JSON.parse(Buffer.from(encoded, 'base64').toString()) as { auths?: object };
@@ -62,6 +65,8 @@ export class RelatedReader implements Related {
   readonly #answers = new Map<string, unknown>();
   readonly #queue = new Map<string, () => Promise<unknown>>();
   readonly #secretValues = new Map<string, Set<string>>();
+  /** The logs with errors that `hasErrors` has fetched. They are not redacted yet. */
+  readonly #logsWithErrors = new Map<string, readonly string[]>();
   #dataBytes = 0;
   #requests = 0;
 
@@ -123,9 +128,13 @@ export class RelatedReader implements Related {
   }
 
   hasErrors({ metadata: { namespace = '', name = '' } }: Pod, container: string): boolean {
+    const key = logKey(namespace, name, container, false);
     const read = async () => {
-      const log = (await this.#reader.logTail(namespace, name, container, false)) ?? [];
-      return loggedErrors(log).length > 0 || log.some((line) => line.includes(' 404 '));
+      const known = this.#answers.get(key) as readonly string[] | undefined;
+      const log = known ?? (await this.#reader.logTail(namespace, name, container, false)) ?? [];
+      const hasErrors = loggedErrors(log).length > 0 || log.some((line) => line.includes(' 404 '));
+      if (hasErrors) this.#logsWithErrors.set(key, log);
+      return hasErrors;
     };
     return this.#send(`errors ${namespace}/${name}/${container}`, read) ?? false;
   }
@@ -136,8 +145,11 @@ export class RelatedReader implements Related {
     for (const [kind, secret] of podReferences(pod as unknown as JsonObject))
       if (kind === 'secret' && !pod.spec?.imagePullSecrets?.some((one) => one.name === secret))
         this.data(namespace, { kind: 'Secret', name: secret });
-    const lines = this.#send(`log ${namespace}/${name}/${container}/${previous}`, () =>
-      this.#reader.logTail(namespace, name, container, previous),
+    const key = logKey(namespace, name, container, previous);
+    // A log that is already here also waits for the next round, which reads those Secrets.
+    const lines = this.#send(
+      key,
+      async () => this.#logsWithErrors.get(key) ?? this.#reader.logTail(namespace, name, container, previous),
     );
     return this.#dataBytes > dataBytesMax ? undefined : lines?.map((line) => this.redact(namespace, line));
   }
