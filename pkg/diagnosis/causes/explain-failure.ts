@@ -2,7 +2,7 @@ import type { Pod } from '../../generated/types/core-v1.ts';
 import type { Text } from '../model/language.ts';
 import type { Workload } from '../model/workloads.ts';
 import { containersOf, type ContainerView } from '../rules/containers.ts';
-import { joined, text, type Context, type Problem } from '../rules/problem.ts';
+import { joined, type Context, type Problem } from '../rules/problem.ts';
 import { commandCause, shellSyntax } from './command-line.ts';
 import { configFileCause } from './config-files.ts';
 import { earlyExit, endlessInit } from './lifetime.ts';
@@ -12,7 +12,7 @@ import { memoryCause } from './memory.ts';
 import { mentionCause } from './mentions.ts';
 import { originNote } from './origins.ts';
 import { environmentCause, environmentOddities, outdatedConfiguration, unsharedVariables } from './environment.ts';
-import { asGuess, firstCause, ifMistake, type Cause, type Failure, type Join } from './failure.ts';
+import { asGuess, causeText, firstCause, ifMistake, type Cause, type Failure, type Join } from './failure.ts';
 import { fileCause } from './files.ts';
 import { unmatchedSubPath } from './missing-files.ts';
 import { mountsOf } from './mounts.ts';
@@ -108,7 +108,7 @@ function unknownCause(symptoms: readonly Symptom[], guesses: readonly Cause[], i
     description && `The error is ${description}.`,
     details.length > 0 && `Possibly related: ${details.join(' ')}`,
   ].filter(Boolean);
-  return sentences.length === 0 ? undefined : text(sentences.join(' '));
+  return sentences.length === 0 ? undefined : causeText(sentences.join(' '));
 }
 
 /** Returns the confirmed cause of a failure, or else the best guess. */
@@ -163,7 +163,7 @@ export function explainFailure(problem: Problem, workload: Workload, context: Co
     // A Job that retries stays less severe until it fails for good.
     severity: problem.key.startsWith('job/') || cause.isIndirect ? problem.severity : 'error',
     explains: undefined,
-    reasoning: joined(text(cause.details), problem.reasoning),
+    reasoning: joined(causeText(cause.details), problem.reasoning),
     command: cause.command,
     // A rollback is no longer the only known way out.
     suggestion: cause.suggestion ?? (cause.command === undefined ? problem.command : undefined),
@@ -182,5 +182,5 @@ export function logHint(problem: Problem, lines: readonly string[], context: Con
   const cause = failure && causeOf(problem, failure, symptoms);
   return cause === undefined || cause.isGuess
     ? unknownCause(symptoms, cause ? [cause] : [], false)
-    : text(cause.details);
+    : causeText(cause.details);
 }

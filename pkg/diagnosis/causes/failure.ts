@@ -1,4 +1,5 @@
 import type { ObjectId } from '../../history/change.ts';
+import type { Text } from '../model/language.ts';
 import type { Workload } from '../model/workloads.ts';
 import type { ContainerView } from '../rules/containers.ts';
 import type { Context, Handler } from '../rules/problem.ts';
@@ -27,6 +28,9 @@ export interface Cause {
   /** True if no error points to this mistake, so it does not show that a slow start will fail. */
   readonly isIndirect?: boolean;
 }
+
+/** Causes quote and describe logs, and are not translated. The Korean text says so, and sets them apart. */
+export const causeText = (details: string): Text => ({ en: details, ko: `[영문 분석: ${details}]` });
 
 /** Returns the cause of a symptom, if the pod's spec or a related object has it. */
 export type Join = (symptom: Symptom, failure: Failure) => Cause | undefined;

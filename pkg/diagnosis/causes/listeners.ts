@@ -42,6 +42,18 @@ const callsIn = (code: string, origin: string): readonly Listener[] =>
     origin,
   }));
 
+const koreanOrigins: Readonly<Record<string, string>> = {
+  'its command': '명령',
+  'its image': '이미지',
+  'its log': '로그',
+  'its configuration': '설정',
+  'another container': '다른 컨테이너',
+};
+
+/** Translates where a port is set. The kind and name of an object stay as they are. */
+export const koreanOrigin = ({ origin }: Pick<Listener, 'origin'> = { origin: '' }): string =>
+  koreanOrigins[origin] ?? origin.replace(/^its variable /, '환경 변수 ');
+
 /** Matches the directive of nginx and Apache. */
 const listenDirective = /(?:^|[{;])[ \t]*listen[ \t]+([\w.*]+:|\[[\w:]+\]:)?(\d{2,5})\b/gim;
 

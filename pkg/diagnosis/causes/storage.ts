@@ -1,6 +1,7 @@
 import { isPodActive } from '../../api/pod.ts';
 import { claimNames } from '../../api/volumes.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
+import { untranslated } from '../model/language.ts';
 import { relatedResources } from '../model/related.ts';
 import { blockedSurge } from '../rules/surge.ts';
 import { effectiveUser, firstCause, type Cause, type Failure, type Join } from './failure.ts';
@@ -61,7 +62,7 @@ function lockedVolume({ paths, line }: Symptom, failure: Failure): Cause | undef
             details: `An earlier container left its PID file on ${volumeName(at.volume)}, and no other pod uses the volume. Remove the file before the server starts.`,
           }
         : undefined;
-    const surge = blockedSurge(failure.workload, 'the lock');
+    const surge = blockedSurge(failure.workload, untranslated('the lock'));
     return {
       details: `Pod \`${other.metadata.name}\` uses the same ${volumeName(at.volume)}. ${surge?.reasoning.en ?? 'Run one replica, or give each its own volume, as a StatefulSet does.'}`,
       suggestion: surge?.suggestion,

@@ -1,6 +1,6 @@
 import type { HorizontalPodAutoscaler } from '../../generated/types/autoscaling-v2.ts';
 import { servingContainers } from '../causes/listeners.ts';
-import type { Text } from '../model/language.ts';
+import { untranslated, type Text } from '../model/language.ts';
 import { objectsOf } from '../model/model.ts';
 import { conditionsOf } from '../model/conditions.ts';
 import { relatedResources } from '../model/related.ts';
@@ -22,7 +22,10 @@ function missingRequest({ metadata, spec }: HorizontalPodAutoscaler, { workloads
     const only = metric.containerResource?.container;
     const containers = (pod ? servingContainers(pod.pod) : []).filter((one) => one.name === (only ?? one.name));
     if (pod !== undefined && containers.length === 0)
-      return text(`The metric is for container \`${only}\`, which the pods do not have.`);
+      return text(
+        `The metric is for container \`${only}\`, which the pods do not have.`,
+        `메트릭의 대상인 \`${only}\` 컨테이너가 파드에 없습니다.`,
+      );
     const container = containers.find(({ resources }) => !resources?.requests?.[resource.name]);
     if (container !== undefined)
       return text(
@@ -40,10 +43,15 @@ function missingTarget({ metadata, spec }: HorizontalPodAutoscaler, { workloads 
     name,
     neighbors.map((one) => one.name),
   );
-  if (kind === 'DaemonSet') return text('A DaemonSet runs one pod on each node, and cannot be scaled.');
+  if (kind === 'DaemonSet')
+    return text(
+      'A DaemonSet runs one pod on each node, and cannot be scaled.',
+      '데몬셋은 노드마다 파드 하나를 실행하므로 스케일할 수 없습니다.',
+    );
   const meant = neighbors.find((one) => one.name === name) ?? neighbors.find((one) => one.name === similar);
   return text(
     `\`scaleTargetRef\` names ${kind} \`${name}\` of \`${apiVersion}\`.${meant ? ` The namespace has ${meant.kind} \`${meant.name}\` of \`${meant.object?.apiVersion}\`.` : ''}`,
+    `\`scaleTargetRef\` 대상: \`${apiVersion}\`의 ${kind} \`${name}\`.${meant ? ` 네임스페이스에 있는 것: \`${meant.object?.apiVersion}\`의 ${meant.kind} \`${meant.name}\`.` : ''}`,
   );
 }
 
@@ -53,13 +61,22 @@ function missingApi(reason: string, { related }: Context): Text {
   const apis = related
     .list(relatedResources.apiServices)
     ?.filter(({ metadata }) => metadata.name?.replace(/^\w+\./, '') === group);
-  const provider = group.startsWith('metrics') ? 'metrics-server' : 'a metrics adapter';
-  if (apis?.length === 0) return text(`No APIService serves \`${group}\`. Install ${provider}.`);
+  const provider = group.startsWith('metrics')
+    ? untranslated('metrics-server')
+    : text('a metrics adapter', '메트릭 어댑터');
+  if (apis?.length === 0)
+    return text(
+      `No APIService serves \`${group}\`. Install ${provider.en}.`,
+      `\`${group}\` API를 제공하는 APIService가 없습니다. ${provider.ko} 설치가 필요합니다.`,
+    );
   const down = apis?.find((api) => conditionsOf(api)[0]?.health === 'failing');
   return text(
     down === undefined
       ? "The cause is unknown. The controller's message names the metric."
-      : `APIService \`${down.metadata.name}\` is not available. Check ${provider}.`,
+      : `APIService \`${down.metadata.name}\` is not available. Check ${provider.en}.`,
+    down === undefined
+      ? '원인을 알 수 없습니다. 컨트롤러의 메시지에 메트릭 이름이 있습니다.'
+      : `\`${down.metadata.name}\` APIService를 사용할 수 없습니다. ${provider.ko} 상태를 확인하세요.`,
   );
 }
 
@@ -69,6 +86,7 @@ function rivals({ metadata }: HorizontalPodAutoscaler, { cluster }: Context): Te
     .map(([, one]) => `\`${one.metadata.name}\``);
   return text(
     `Another autoscaler controls the same pods${others.length === 1 ? `: ${others[0]}` : ''}. Keep one with all metrics, or make the selectors of their targets distinct.`,
+    `다른 오토스케일러가 같은 파드를 제어합니다${others.length === 1 ? `: ${others[0]}` : ''}. 모든 메트릭을 하나에 모으거나 대상의 셀렉터를 서로 다르게 하세요.`,
   );
 }
 
@@ -77,16 +95,22 @@ function mistakeOf({ metadata, spec, status }: HorizontalPodAutoscaler): Mistake
   if (value !== undefined && /^\d{1,5}m?$/.test(value))
     return {
       reason: 'Misconfigured',
-      effect: 'always scales to its maximum',
-      details: `Its memory target \`${value}\` is in bytes, and \`m\` means a thousandth. Use \`Mi\`.`,
+      effect: text('always scales to its maximum', '항상 최대치로 스케일합니다'),
+      details: text(
+        `Its memory target \`${value}\` is in bytes, and \`m\` means a thousandth. Use \`Mi\`.`,
+        `메모리 목표 \`${value}\`의 단위는 바이트이며 \`m\`은 1000분의 1입니다. \`Mi\`를 쓰세요.`,
+      ),
     };
   // KEDA scales to zero in this way.
   return !metadata.ownerReferences && status?.conditions?.some(({ reason }) => reason === 'ScalingDisabled')
     ? {
         reason: 'ScalingDisabled',
-        effect: 'is inactive',
+        effect: text('is inactive', '비활성 상태입니다'),
         severity: 'note',
-        details: 'Its target has 0 replicas, which turns autoscaling off. Scale the target to 1.',
+        details: text(
+          'Its target has 0 replicas, which turns autoscaling off. Scale the target to 1.',
+          '대상의 레플리카가 0개이면 오토스케일링이 꺼집니다. 대상을 1개로 스케일하세요.',
+        ),
       }
     : undefined;
 }

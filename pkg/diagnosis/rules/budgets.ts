@@ -2,7 +2,7 @@ import { selectorMatches } from '../../api/selectors/label-selector.ts';
 import type { PodDisruptionBudget } from '../../generated/types/policy-v1.ts';
 import { objectsOf } from '../model/model.ts';
 import { mistypedSelector, objectProblem, type Mistake } from './object-problem.ts';
-import type { Context, Problem } from './problem.ts';
+import { text, type Context, type Problem } from './problem.ts';
 
 function mistakeOf(
   { metadata, spec, status }: PodDisruptionBudget,
@@ -25,8 +25,14 @@ function mistakeOf(
   if (other !== undefined)
     return {
       reason,
-      effect: `selects the same pods as ${other.metadata?.name}`,
-      details: 'The API server does not evict a pod that has more than one budget. Remove one.',
+      effect: text(
+        `selects the same pods as ${other.metadata?.name}`,
+        `${other.metadata?.name} 버짓과 같은 파드를 선택합니다`,
+      ),
+      details: text(
+        'The API server does not evict a pod that has more than one budget. Remove one.',
+        'API 서버는 버짓이 둘 이상인 파드를 축출하지 않습니다. 하나를 삭제하세요.',
+      ),
     };
   if (disruptionsAllowed !== 0 || currentHealthy < expectedPods) return undefined;
   const field = minAvailable === undefined ? `maxUnavailable: ${maxUnavailable}` : `minAvailable: ${minAvailable}`;
@@ -35,9 +41,12 @@ function mistakeOf(
     ? undefined
     : {
         reason,
-        effect: 'allows no eviction',
+        effect: text('allows no eviction', '축출을 허용하지 않습니다'),
         severity: 'note',
-        details: `With \`${field}\`, none of its ${expectedPods} pods may be evicted, so a drain never finishes. Add a replica, or relax the budget.`,
+        details: text(
+          `With \`${field}\`, none of its ${expectedPods} pods may be evicted, so a drain never finishes. Add a replica, or relax the budget.`,
+          `\`${field}\` 때문에 파드 ${expectedPods}개 중 어느 것도 축출할 수 없어 드레인이 끝나지 않습니다. 레플리카를 늘리거나 버짓을 완화하세요.`,
+        ),
       };
 }
 

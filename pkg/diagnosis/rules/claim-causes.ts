@@ -2,49 +2,66 @@ import { classOf, isVolumeReservedFor, mismatch } from '../../api/volumes.ts';
 import { selectorMatches } from '../../api/selectors/label-selector.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../generated/types/core-v1.ts';
 import type { StorageClass } from '../../generated/types/storage-v1.ts';
+import type { Text } from '../model/language.ts';
 import { relatedResources, type Related } from '../model/related.ts';
 import { kubectlCommand } from './kubectl-command.ts';
 import { codeList, text, type Explanation } from './problem.ts';
 
 type ClaimCause = Pick<Explanation, 'reasoning' | 'suggestion'>;
 
-const className = (name: string): string => (name === '' ? 'no StorageClass' : `StorageClass \`${name}\``);
+const className = (name: string): Text =>
+  name === ''
+    ? text('no StorageClass', '스토리지클래스 없음')
+    : text(`StorageClass \`${name}\``, `\`${name}\` 스토리지클래스`);
 
 /** Returns the reasons why a volume does not bind to a claim. */
-function obstaclesOf(volume: PersistentVolume, claim: PersistentVolumeClaim): readonly string[] {
+function obstaclesOf(volume: PersistentVolume, claim: PersistentVolumeClaim): readonly Text[] {
   const { claimRef, capacity, accessModes = [], volumeMode } = volume.spec;
-  const owner = `claim \`${claimRef?.namespace}/${claimRef?.name}\``;
+  const ownerName = `\`${claimRef?.namespace}/${claimRef?.name}\``;
+  const owner = text(`claim ${ownerName}`, `${ownerName} 클레임`);
   const taken =
     claimRef && !claimRef.namespace
-      ? 'has a `claimRef` without a `namespace`'
+      ? text('has a `claimRef` without a `namespace`', '`claimRef`에 `namespace`가 없음')
       : volume.status?.phase === 'Bound'
-        ? `is bound to ${owner}`
+        ? text(`is bound to ${owner.en}`, `${owner.ko}에 바인딩됨`)
         : claimRef?.uid
-          ? `still has the \`claimRef\` of the deleted ${owner}`
-          : `is reserved for ${owner}`;
+          ? text(
+              `still has the \`claimRef\` of the deleted ${owner.en}`,
+              `삭제된 ${owner.ko}의 \`claimRef\`가 남아 있음`,
+            )
+          : text(`is reserved for ${owner.en}`, `${owner.ko}에 예약됨`);
   const sameClass = { ...volume, spec: { ...volume.spec, storageClassName: classOf(claim) } };
   const unfit = mismatch(sameClass, claim);
-  const unfitTexts: Readonly<Record<string, string>> = {
-    'requested PV is too small': `has ${capacity?.['storage']}, but the claim requests ${claim.spec.resources?.requests?.['storage']}`,
-    'incompatible accessMode': `offers ${codeList(accessModes)}, but the claim requests ${codeList(claim.spec.accessModes ?? [])}`,
-    'incompatible volumeMode': `has the \`volumeMode\` ${volumeMode}`,
+  const unfitTexts: Readonly<Record<string, Text>> = {
+    'requested PV is too small': text(
+      `has ${capacity?.['storage']}, but the claim requests ${claim.spec.resources?.requests?.['storage']}`,
+      `용량은 ${capacity?.['storage']}, 클레임의 요청은 ${claim.spec.resources?.requests?.['storage']}`,
+    ),
+    'incompatible accessMode': text(
+      `offers ${codeList(accessModes)}, but the claim requests ${codeList(claim.spec.accessModes ?? [])}`,
+      `접근 모드는 ${codeList(accessModes)}, 클레임의 요청은 ${codeList(claim.spec.accessModes ?? [])}`,
+    ),
+    'incompatible volumeMode': text(`has the \`volumeMode\` ${volumeMode}`, `\`volumeMode\` 값이 ${volumeMode}`),
   };
   return [
     claimRef !== undefined && !isVolumeReservedFor(volume, claim) && taken,
     classOf(volume) !== classOf(claim) &&
-      `has ${className(classOf(volume))}, but the claim has ${className(classOf(claim))}`,
-    unfit !== undefined && (unfitTexts[unfit] ?? `does not fit: ${unfit}`),
+      text(
+        `has ${className(classOf(volume)).en}, but the claim has ${className(classOf(claim)).en}`,
+        `볼륨은 ${className(classOf(volume)).ko}, 클레임은 ${className(classOf(claim)).ko}`,
+      ),
+    unfit !== undefined && (unfitTexts[unfit] ?? text(`does not fit: ${unfit}`, `맞지 않음(${unfit})`)),
     claim.spec.selector !== undefined &&
       !selectorMatches(claim.spec.selector, volume.metadata.labels) &&
-      "lacks the labels of the claim's `selector`",
+      text("lacks the labels of the claim's `selector`", '클레임의 `selector`에 맞는 레이블이 없음'),
   ].filter((obstacle) => obstacle !== false);
 }
 
-function volumeCause(volume: PersistentVolume, claim: PersistentVolumeClaim, prefix = ''): ClaimCause | undefined {
+function volumeCause(volume: PersistentVolume, claim: PersistentVolumeClaim, prefix?: Text): ClaimCause | undefined {
   const obstacles = obstaclesOf(volume, claim);
   if (obstacles.length === 0) return undefined;
   const { name = '' } = volume.metadata;
-  const isReleased = obstacles.length === 1 && obstacles[0]?.includes('the deleted claim') === true;
+  const isReleased = obstacles.length === 1 && obstacles[0]?.en.includes('the deleted claim') === true;
   const patch = JSON.stringify({
     spec: {
       claimRef: { namespace: claim.metadata.namespace, name: claim.metadata.name, uid: null, resourceVersion: null },
@@ -52,7 +69,8 @@ function volumeCause(volume: PersistentVolume, claim: PersistentVolumeClaim, pre
   });
   return {
     reasoning: text(
-      `${prefix}PersistentVolume \`${name}\` ${obstacles.join(', and ')}.${isReleased ? ' To reuse the volume with its data, remove the UID from `claimRef`.' : ''}`,
+      `${prefix?.en ?? ''}PersistentVolume \`${name}\` ${obstacles.map(({ en }) => en).join(', and ')}.${isReleased ? ' To reuse the volume with its data, remove the UID from `claimRef`.' : ''}`,
+      `${prefix?.ko ?? ''}퍼시스턴트볼륨 \`${name}\`: ${obstacles.map(({ ko }) => ko).join('; ')}.${isReleased ? ' 데이터와 함께 볼륨을 다시 쓰려면 `claimRef`에서 UID를 지우세요.' : ''}`,
     ),
     suggestion: isReleased
       ? kubectlCommand({ verb: 'patch persistentvolume', operands: [name], flags: { patch } })
@@ -66,7 +84,12 @@ export function claimCause(claim: PersistentVolumeClaim, related: Related): Clai
   if (volumeName) {
     const volume = related.get<PersistentVolume>(relatedResources.volumes, '', volumeName);
     if (volume === 'missing')
-      return { reasoning: text(`Its \`volumeName\` is \`${volumeName}\`, but no such PersistentVolume exists.`) };
+      return {
+        reasoning: text(
+          `Its \`volumeName\` is \`${volumeName}\`, but no such PersistentVolume exists.`,
+          `\`volumeName\`에 지정된 \`${volumeName}\` 퍼시스턴트볼륨이 없습니다.`,
+        ),
+      };
     return volume && volumeCause(volume, claim);
   }
   const source = claim.spec.dataSourceRef ?? claim.spec.dataSource;
@@ -74,6 +97,7 @@ export function claimCause(claim: PersistentVolumeClaim, related: Related): Clai
     return {
       reasoning: text(
         `It is to be filled from its data source, ${source.kind} \`${source.name}\`. Check that this is ready, and that a provisioner or populator supports it.`,
+        `데이터 소스인 ${source.kind} \`${source.name}\`에서 채워져야 합니다. 소스가 준비되었는지, 프로비저너나 populator가 지원하는지 확인하세요.`,
       ),
     };
   const classes = related.list<StorageClass>(relatedResources.storageClasses);
@@ -96,23 +120,37 @@ export function claimCause(claim: PersistentVolumeClaim, related: Related): Clai
     )
     .sort((a, b) => distance(a) - distance(b));
   if (closest !== undefined && (wanted === '' || classOf(closest) === wanted))
-    return volumeCause(closest, claim, 'No volume fits. The closest one: ');
-  const available = `Available classes: ${codeList(classes.map(({ metadata }) => metadata.name ?? '')) || 'none'}.`;
+    return volumeCause(
+      closest,
+      claim,
+      text('No volume fits. The closest one: ', '맞는 볼륨이 없습니다. 가장 가까운 것은 '),
+    );
+  const available = text(
+    `Available classes: ${codeList(classes.map(({ metadata }) => metadata.name ?? '')) || 'none'}.`,
+    `사용 가능한 클래스: ${codeList(classes.map(({ metadata }) => metadata.name ?? '')) || '없음'}.`,
+  );
   if (own !== undefined)
     return {
       reasoning: text(
         `StorageClass \`${wanted}\` provisions no volume for ${selector ? 'a claim with a `selector`' : 'any claim'}, and no PersistentVolume has that class.`,
+        `\`${wanted}\` 스토리지클래스는 ${selector ? '`selector`가 있는 클레임에는 ' : ''}볼륨을 프로비저닝하지 않으며, 그 클래스의 퍼시스턴트볼륨도 없습니다.`,
       ),
     };
   if (wanted !== '')
     return {
       reasoning: text(
-        `StorageClass \`${wanted}\` does not exist. Create it, or recreate the claim with another \`storageClassName\`. ${available}`,
+        `StorageClass \`${wanted}\` does not exist. Create it, or recreate the claim with another \`storageClassName\`. ${available.en}`,
+        `\`${wanted}\` 스토리지클래스가 없습니다. 이를 만들거나 다른 \`storageClassName\`으로 클레임을 다시 만드세요. ${available.ko}`,
       ),
     };
   const why =
     claim.spec.storageClassName === ''
-      ? '`storageClassName: ""` turns provisioning off'
-      : 'The cluster has no default StorageClass';
-  return { reasoning: text(`${why}, and no PersistentVolume is available. ${available}`) };
+      ? text('`storageClassName: ""` turns provisioning off', '`storageClassName: ""` 설정은 프로비저닝을 끄며')
+      : text('The cluster has no default StorageClass', '클러스터에 기본 스토리지클래스가 없으며');
+  return {
+    reasoning: text(
+      `${why.en}, and no PersistentVolume is available. ${available.en}`,
+      `${why.ko}, 사용 가능한 퍼시스턴트볼륨이 없습니다. ${available.ko}`,
+    ),
+  };
 }

@@ -103,7 +103,10 @@ function missingReference(
       ...summary(reason, `${kind} ${name} has no key ${key}`, `${name} ${korean}에 ${key} 키가 없습니다`),
       reasoning: joined(
         keys.length > 0 &&
-          text(similar ? `It has the similar key \`${similar}\`.` : `It has ${codeList(keys.slice(0, 8))}.`),
+          text(
+            similar ? `It has the similar key \`${similar}\`.` : `It has ${codeList(keys.slice(0, 8))}.`,
+            similar ? `비슷한 키: \`${similar}\`.` : `있는 키: ${codeList(keys.slice(0, 8))}.`,
+          ),
         text(
           'Add the key, or correct the reference. Keys are case-sensitive.',
           '키를 추가하거나 참조를 고치세요. 키는 대소문자를 구분합니다.',

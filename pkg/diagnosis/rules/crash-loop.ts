@@ -36,7 +36,10 @@ function adviceFor({ spec }: ContainerView, exit: Exit): Text | undefined {
   const probe = spec.livenessProbe ?? spec.startupProbe;
   // Without events, the status alone does not show that the kubelet stopped the container.
   if (probe !== undefined && mayBeKilledBy(probe, exit))
-    return text('A failing liveness or startup probe would also end it like this, but no event confirms that.');
+    return text(
+      'A failing liveness or startup probe would also end it like this, but no event confirms that.',
+      '활성 프로브나 스타트업 프로브가 실패해도 이렇게 종료되지만, 이를 확인해 주는 이벤트는 없습니다.',
+    );
   if (exit.exitCode === 0)
     return joined(
       commandLine(spec) === '' &&

@@ -47,6 +47,9 @@ function isIntended(object: ApiObject, { reason }: NestedCondition): boolean {
 }
 
 /** Reports a resource that has no failing condition, but whose phase says that it failed. */
+const seeMessage = text("Its controller's message has the details.", '자세한 내용은 컨트롤러의 메시지에 있습니다.');
+const unknownCause = text('The cause is unknown.', '원인을 알 수 없습니다.');
+
 function phaseProblem(id: ObjectId, object: ApiObject): Problem | undefined {
   const [field, value = ''] = phaseOf(object) ?? [];
   const { message, error } = fieldsOf(object, 'status');
@@ -56,10 +59,14 @@ function phaseProblem(id: ObjectId, object: ApiObject): Problem | undefined {
     key: `condition/${id}`,
     workload: id,
     evidence: [id],
-    ...summary(value, `${object.kind} ${object.metadata.name} has the ${field} ${value}`),
+    ...summary(
+      value,
+      `${object.kind} ${object.metadata.name} has the ${field} ${value}`,
+      `${object.kind} ${object.metadata.name}의 ${field} 값이 ${value}입니다`,
+    ),
     // Without a message, the phase may describe something that the resource only reports on.
     ...(!details && { severity: 'warning' }),
-    reasoning: text(details ? "Its controller's message has the details." : 'The cause is unknown.'),
+    reasoning: details ? seeMessage : unknownCause,
     nextStep: describeCommand(id),
     message: details ?? '',
     since: undefined,
@@ -88,8 +95,8 @@ function fieldProblem(id: ObjectId, object: ApiObject): Problem | undefined {
     ? undefined
     : objectProblem(id, object, {
         reason: value,
-        effect: `has the ${path} ${value}`,
-        details: 'The cause is unknown.',
+        effect: text(`has the ${path} ${value}`, `${path} 값이 ${value}입니다`),
+        details: unknownCause,
       });
 }
 
@@ -141,14 +148,20 @@ function conditionProblem(id: ObjectId, object: ApiObject, context: Context): Pr
     key: `condition/${id}`,
     workload: id,
     evidence: [id],
-    ...summary(main.reason || main.type, `${kind} ${metadata.name} has ${conditionText(main)}`),
+    ...summary(
+      main.reason || main.type,
+      `${kind} ${metadata.name} has ${conditionText(main)}`,
+      `${kind} ${metadata.name}의 컨디션이 ${main.type}=${main.status}입니다${main.scope && `(${main.scope})`}`,
+    ),
     severity: cause === undefined ? severityOf(object, main, all) : 'error',
     reasoning: joined(
-      text(
-        cause ??
-          (main.message === '' ? 'Its controller gives no message.' : "Its controller's message has the details."),
-      ),
-      main.isStale && text('The condition describes an earlier generation of the object.'),
+      cause ??
+        (main.message === '' ? text('Its controller gives no message.', '컨트롤러의 메시지가 없습니다.') : seeMessage),
+      main.isStale &&
+        text(
+          'The condition describes an earlier generation of the object.',
+          '이 컨디션은 오브젝트의 이전 세대에 대한 것입니다.',
+        ),
     ),
     nextStep: describeCommand(id),
     message: shown.map((one) => `${conditionText(one)}: ${one.message || one.reason}`).join('\n'),

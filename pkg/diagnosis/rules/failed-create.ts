@@ -105,7 +105,8 @@ function exceededQuota(message: string, workload: Workload): Cause | undefined {
       `파드를 더 만들면 \`${limited}\` 한도를 넘습니다. 레플리카나 요청량을 줄이거나 쿼터를 높이세요.`,
     ),
     suggestion: kubectlCommand({ verb: 'patch resourcequota', operands: [quota], flags, namespace }),
-    ...(activePods(workload).length > 0 && blockedSurge(workload, `all of \`${limited}\` in the quota`)),
+    ...(activePods(workload).length > 0 &&
+      blockedSurge(workload, text(`all of \`${limited}\` in the quota`, `쿼터의 \`${limited}\` 전체`))),
     nextStep: describeCommand(`resourcequotas/${namespace}/${quota}`),
   };
 }
@@ -156,7 +157,10 @@ function violations(message: string): Text | undefined {
   const [, level, list] = /violates PodSecurity "([^"]+)": (.{1,2000})/.exec(message) ?? [];
   return list === undefined
     ? undefined
-    : text(`\`${level}\` forbids ${codeList(list.replace(/ \([^)]*\)/g, '').split(', '))}.`);
+    : text(
+        `\`${level}\` forbids ${codeList(list.replace(/ \([^)]*\)/g, '').split(', '))}.`,
+        `\`${level}\` 수준에서 금지된 항목: ${codeList(list.replace(/ \([^)]*\)/g, '').split(', '))}.`,
+      );
 }
 
 /** Explains a pod that is invalid although its template was accepted. */
@@ -164,13 +168,22 @@ function invalidPod(message: string): Text | undefined {
   const [, field, fault] = /is invalid: \[?([\w.[\]]+): ([^\n]{1,300})/.exec(message) ?? [];
   if (field === undefined) return undefined;
   if (/less than or equal to \S+ limit/.test(message))
-    return text("The request exceeds the default limit of the namespace's LimitRange. Set a limit as well.");
+    return text(
+      "The request exceeds the default limit of the namespace's LimitRange. Set a limit as well.",
+      '요청이 네임스페이스 LimitRange의 기본 제한을 넘습니다. 제한도 함께 설정하세요.',
+    );
   const remark = /volumeMounts.*name$/.test(field)
-    ? ' It must be the name of a volume or of a `volumeClaimTemplates` entry.'
+    ? text(
+        'It must be the name of a volume or of a `volumeClaimTemplates` entry.',
+        '볼륨이나 `volumeClaimTemplates` 항목의 이름이어야 합니다.',
+      )
     : /63/.test(message)
-      ? ' Shorten the name of the workload.'
-      : '';
-  return text(`\`${field}\` of the pod is invalid (${fault}).${remark}`);
+      ? text('Shorten the name of the workload.', '워크로드의 이름을 줄이세요.')
+      : undefined;
+  return joined(
+    text(`\`${field}\` of the pod is invalid (${fault}).`, `파드의 \`${field}\` 값이 올바르지 않습니다(${fault}).`),
+    remark,
+  );
 }
 
 function admissionFailure(message: string, workload: Workload, context: Context): Cause {
@@ -275,9 +288,12 @@ export const missingPods: WorkloadRule = (workload, context) => {
     ? missingServiceAccount(`serviceaccount "${account}" not found`, workload)
     : undefined) ?? {
     cause: '',
-    ...summary('No pods', `${kind} ${name} has created no pods`),
+    ...summary('No pods', `${kind} ${name} has created no pods`, `${kind} ${name}에서 파드가 만들어지지 않았습니다`),
     severity: 'warning' as const,
-    reasoning: text('The cause is unknown, because no event gives a reason. Admission may reject its pods.'),
+    reasoning: text(
+      'The cause is unknown, because no event gives a reason. Admission may reject its pods.',
+      '이유를 알려 주는 이벤트가 없어 원인을 알 수 없습니다. 어드미션이 파드를 거부했을 수 있습니다.',
+    ),
   };
   return {
     key: `no-pods/${id}`,

@@ -130,19 +130,18 @@ function typoHint(image: string): Text | undefined {
 }
 
 /** The mistakes that templates make in an image reference. */
-const malformations: readonly (readonly [RegExp, string])[] = [
-  [/^\/|\/\//, 'It has an empty registry or path segment.'],
-  [/:$|:@/, 'Its tag is empty.'],
-  [/[${}<>%]/, 'It contains a placeholder that was not replaced.'],
-  [/\s/, 'It contains whitespace.'],
-  [/:[^/:@]*\+/, 'A tag cannot contain `+`.'],
+const malformations: readonly (readonly [RegExp, Text])[] = [
+  [/^\/|\/\//, text('It has an empty registry or path segment.', '레지스트리나 경로의 일부가 비어 있습니다.')],
+  [/:$|:@/, text('Its tag is empty.', '태그가 비어 있습니다.')],
+  [/[${}<>%]/, text('It contains a placeholder that was not replaced.', '치환되지 않은 자리 표시자가 있습니다.')],
+  [/\s/, text('It contains whitespace.', '공백이 있습니다.')],
+  [/:[^/:@]*\+/, text('A tag cannot contain `+`.', '태그에는 `+`를 쓸 수 없습니다.')],
 ];
 
 function malformedPart(image: string): Text | undefined {
-  const found = /^https?:/.test(image)
-    ? 'It must not have a scheme.'
+  return /^https?:/.test(image)
+    ? text('It must not have a scheme.', '스킴을 붙이면 안 됩니다.')
     : malformations.find(([pattern]) => pattern.test(image))?.[1];
-  return found === undefined ? undefined : text(found);
 }
 
 const registryOf = (image: string): string => /^([^/]*[.:][^/]*|localhost)\//.exec(image)?.[1] ?? 'docker.io';
@@ -162,17 +161,25 @@ function localImage(
     return imagePullPolicy === 'Always'
       ? text(
           'The image is on the node, but `imagePullPolicy` is Always, the default for `latest`. Set it to `IfNotPresent`.',
+          '이미지가 노드에 있지만 `imagePullPolicy` 값이 `latest`의 기본값인 Always입니다. `IfNotPresent`로 설정하세요.',
         )
       : undefined;
   if (same[0] !== undefined)
     return text(
       `Node \`${same[0].node}\` has the image, but \`${pod.nodeName}\` does not. Load it onto all nodes, or push it to a registry.`,
+      `이미지가 \`${same[0].node}\` 노드에는 있지만 \`${pod.nodeName}\` 노드에는 없습니다. 모든 노드에 적재하거나 레지스트리에 푸시하세요.`,
     );
   const baseName = (name: string): string | undefined => /([^/:@]+)(:[^/@]*)?$/.exec(name)?.[1];
   const similar = stored.find(
     (one) => one.node === pod.nodeName && !one.image.includes('@') && baseName(one.image) === baseName(image),
   );
-  return similar && joined(text(`The node has the similar image \`${similar.image}\`.`), advice);
+  return (
+    similar &&
+    joined(
+      text(`The node has the similar image \`${similar.image}\`.`, `노드에 있는 비슷한 이미지: \`${similar.image}\`.`),
+      advice,
+    )
+  );
 }
 
 function wrongRegistry(
@@ -184,9 +191,13 @@ function wrongRegistry(
   if (/^(localhost|127\.0\.0\.1)\b/.test(registry) && /refused/.test(message))
     return text(
       `The node pulls the image, so \`${registry}\` is the node's own address. Use one that the nodes can reach.`,
+      `이미지는 노드가 가져오므로 \`${registry}\` 주소는 노드 자신을 가리킵니다. 노드에서 연결할 수 있는 주소를 쓰세요.`,
     );
   if (/\.svc\b/.test(registry) && /no such host|lookup/.test(message))
-    return text('The node pulls the image, and does not use cluster DNS. Use an address that the nodes can resolve.');
+    return text(
+      'The node pulls the image, and does not use cluster DNS. Use an address that the nodes can resolve.',
+      '이미지는 노드가 가져오며, 노드는 클러스터 DNS를 쓰지 않습니다. 노드에서 조회할 수 있는 주소를 쓰세요.',
+    );
   const known = (pod.spec?.imagePullSecrets ?? [])
     .map(({ name = '' }) => related.data(pod.metadata.namespace ?? '', { kind: 'Secret', name }))
     .map((data) => (typeof data === 'object' ? data.registries : undefined));
@@ -194,6 +205,7 @@ function wrongRegistry(
   return known.length > 0 && known.every((hosts) => hosts !== undefined && !hosts.some(fits))
     ? text(
         `The image is in \`${registry}\`, but its image pull Secrets are for another registry. Check \`--docker-server\`.`,
+        `이미지는 \`${registry}\`에 있지만 이미지 풀 시크릿은 다른 레지스트리용입니다. \`--docker-server\`를 확인하세요.`,
       )
     : undefined;
 }
@@ -243,7 +255,10 @@ export const imagePull: WorkloadRule = (workload, context) => {
         ),
       absent !== undefined && lookalike({ kind: 'Secret', name: absent }, namespace, related),
       mistyped !== undefined &&
-        text(`The kubelet ignores Secret \`${mistyped}\`, because its type is not \`kubernetes.io/dockerconfigjson\`.`),
+        text(
+          `The kubelet ignores Secret \`${mistyped}\`, because its type is not \`kubernetes.io/dockerconfigjson\`.`,
+          `\`${mistyped}\` 시크릿은 타입이 \`kubernetes.io/dockerconfigjson\`이 아니어서 kubelet이 무시합니다.`,
+        ),
       typoHint(image) ??
         (reason === 'InvalidImageName' ? malformedPart(image) : undefined) ??
         localImage(view, context, remedy) ??

@@ -43,11 +43,18 @@ function otherService(name: string, namespace: string, related: Context['related
     name,
     neighbors.map(({ metadata }) => metadata.name ?? ''),
   );
-  if (similar !== undefined) return text(`The namespace has the similar Service \`${similar}\`.`);
+  if (similar !== undefined)
+    return text(
+      `The namespace has the similar Service \`${similar}\`.`,
+      `네임스페이스에 있는 비슷한 서비스: \`${similar}\`.`,
+    );
   const other = related.list(relatedResources.services)?.find(({ metadata }) => metadata.name === name);
   return (
     other &&
-    text(`A Service of that name is in namespace \`${other.metadata.namespace}\`, but an Ingress can use only its own.`)
+    text(
+      `A Service of that name is in namespace \`${other.metadata.namespace}\`, but an Ingress can use only its own.`,
+      `같은 이름의 서비스가 \`${other.metadata.namespace}\` 네임스페이스에 있지만, 인그레스는 자기 네임스페이스의 서비스만 쓸 수 있습니다.`,
+    )
   );
 }
 
@@ -112,10 +119,15 @@ function missingCertificate({ metadata, spec }: Ingress, context: Context): Find
   if (secret === undefined) return undefined;
   const create = kubectlCommand({ verb: 'create secret tls', operands: [secret], namespace });
   return {
-    ...summary('SecretNotFound', `Ingress ${name} uses the TLS Secret ${secret}, which does not exist`),
+    ...summary(
+      'SecretNotFound',
+      `Ingress ${name} uses the TLS Secret ${secret}, which does not exist`,
+      `${name} 인그레스가 쓰는 TLS 시크릿(${secret})이 없습니다`,
+    ),
     reasoning: joined(
       text(
         `Clients do not get its certificate. ${isIssued ? 'cert-manager has not issued it.' : `The Secret must be in namespace \`${namespace}\`.`}`,
+        `클라이언트가 그 인증서를 받지 못합니다. ${isIssued ? 'cert-manager가 아직 발급하지 않았습니다.' : `시크릿은 \`${namespace}\` 네임스페이스에 있어야 합니다.`}`,
       ),
       lookalike({ kind: 'Secret', name: secret }, namespace, context.related),
     ),
@@ -134,9 +146,12 @@ function unsupportedFeature(ingress: Ingress, context: Context): Finding | undef
     .find((one) => related.find('Secret', { namespace, name: one })?.length === 0);
   if (secret !== undefined)
     return {
-      ...summary('SecretNotFound', `Ingress ${name} responds with 503`),
+      ...summary('SecretNotFound', `Ingress ${name} responds with 503`, `${name} 인그레스가 503으로 응답합니다`),
       reasoning: joined(
-        text(`Its authentication needs Secret \`${secret}\`, which is not in namespace \`${namespace}\`.`),
+        text(
+          `Its authentication needs Secret \`${secret}\`, which is not in namespace \`${namespace}\`.`,
+          `인증에 필요한 \`${secret}\` 시크릿이 \`${namespace}\` 네임스페이스에 없습니다.`,
+        ),
         lookalike({ kind: 'Secret', name: secret }, namespace, related),
       ),
       nextStep: listCommand('secrets', namespace),
@@ -147,11 +162,18 @@ function unsupportedFeature(ingress: Ingress, context: Context): Finding | undef
   )?.[1].name;
   if (annotation === undefined && alias === undefined) return undefined;
   return {
-    ...summary(annotation ? 'UnsupportedAnnotation' : 'UnsupportedBackend', `Ingress ${name} responds with 503`),
+    ...summary(
+      annotation ? 'UnsupportedAnnotation' : 'UnsupportedBackend',
+      `Ingress ${name} responds with 503`,
+      `${name} 인그레스가 503으로 응답합니다`,
+    ),
     reasoning: text(
       annotation
         ? `Coxswain's ingress controller rejects \`${annotationPrefix}${annotation}\`: ${fault}.`
         : `Coxswain's ingress controller does not support the ExternalName Service \`${alias}\` as a backend.`,
+      annotation
+        ? `Coxswain의 인그레스 컨트롤러가 \`${annotationPrefix}${annotation}\` 어노테이션을 거부합니다: ${fault}.`
+        : `Coxswain의 인그레스 컨트롤러는 ExternalName 서비스(\`${alias}\`)를 백엔드로 지원하지 않습니다.`,
     ),
     nextStep: describeCommand(`ingresses.networking.k8s.io/${namespace}/${name}`),
   };
@@ -159,13 +181,26 @@ function unsupportedFeature(ingress: Ingress, context: Context): Finding | undef
 
 function unknownClass(ingress: Ingress, classes: readonly string[], context: Context): Text | undefined {
   if (ingressClassOf(ingress, context) !== undefined) return undefined;
-  if (classes.length === 0) return text('The cluster has no IngressClass. Install an ingress controller.');
+  if (classes.length === 0)
+    return text(
+      'The cluster has no IngressClass. Install an ingress controller.',
+      '클러스터에 IngressClass가 없습니다. 인그레스 컨트롤러를 설치하세요.',
+    );
   const legacy = ingress.metadata.annotations?.[classAnnotation];
   const fault =
     legacy === undefined
-      ? 'It has no class, and the cluster has no default'
-      : `\`${classAnnotation}: ${legacy}\` names no IngressClass`;
-  return text(`${fault}. Set \`ingressClassName\`. Available classes: ${codeList(classes)}.`);
+      ? text(
+          'It has no class, and the cluster has no default',
+          '클래스가 지정되지 않았고 클러스터에 기본 클래스도 없습니다',
+        )
+      : text(
+          `\`${classAnnotation}: ${legacy}\` names no IngressClass`,
+          `\`${classAnnotation}: ${legacy}\`에 해당하는 IngressClass가 없습니다`,
+        );
+  return text(
+    `${fault.en}. Set \`ingressClassName\`. Available classes: ${codeList(classes)}.`,
+    `${fault.ko}. \`ingressClassName\`을 설정하세요. 사용 가능한 클래스: ${codeList(classes)}.`,
+  );
 }
 
 /** Explains why an Ingress has no address. An address proves that a controller serves it, whatever its class. */

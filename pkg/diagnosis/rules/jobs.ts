@@ -188,9 +188,16 @@ export const blockedCronJob: WorkloadRule = (workload, context) => {
 
 function exceededStorage(message = ''): Text | undefined {
   const volume = /EmptyDir volume "([\w-]+)" exceeds/i.exec(message)?.[1];
-  if (volume !== undefined) return text(`Volume \`${volume}\` exceeded its \`sizeLimit\`.`);
+  if (volume !== undefined)
+    return text(
+      `Volume \`${volume}\` exceeded its \`sizeLimit\`.`,
+      `\`${volume}\` 볼륨이 \`sizeLimit\`을 초과했습니다.`,
+    );
   return /ephemeral (local )?storage (usage|limit)/.test(message)
-    ? text('Its files and logs exceeded the `ephemeral-storage` limit. Raise it, or write to a PersistentVolume.')
+    ? text(
+        'Its files and logs exceeded the `ephemeral-storage` limit. Raise it, or write to a PersistentVolume.',
+        '파일과 로그가 `ephemeral-storage` 제한을 초과했습니다. 제한을 높이거나 퍼시스턴트볼륨에 기록하세요.',
+      )
     : undefined;
 }
 
@@ -225,7 +232,10 @@ export const failedPod: WorkloadRule = (workload, context) => {
             '메시지에 나온 리소스를 파드의 요청 및 제한과 비교하세요.',
           )),
       reason === 'SysctlForbidden' &&
-        text("The kubelet allows only safe sysctls. Remove it, or add it to the kubelet's `allowedUnsafeSysctls`."),
+        text(
+          "The kubelet allows only safe sysctls. Remove it, or add it to the kubelet's `allowedUnsafeSysctls`.",
+          'kubelet은 안전한 sysctl만 허용합니다. 이를 지우거나 kubelet의 `allowedUnsafeSysctls`에 추가하세요.',
+        ),
       isBare
         ? text('A failed pod is not restarted.', '실패한 파드는 재시작되지 않습니다.')
         : text('Its controller creates a replacement.', '컨트롤러가 대체 파드를 만듭니다.'),

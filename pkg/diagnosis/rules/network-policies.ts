@@ -3,6 +3,7 @@ import type { Pod } from '../../generated/types/core-v1.ts';
 import type { NetworkPolicy, NetworkPolicyPeer } from '../../generated/types/networking-v1.ts';
 import { blockedByPolicy } from '../causes/policies.ts';
 import { configuredAddresses, isIp, serviceAt } from '../causes/destinations.ts';
+import { causeText } from '../causes/failure.ts';
 import { isLoopback } from '../causes/listeners.ts';
 import type { Address } from '../causes/symptoms.ts';
 import type { Text } from '../model/language.ts';
@@ -62,7 +63,7 @@ function blockedDns(workload: Workload, { cluster, related }: Context): Problem 
         'No egress rule allows UDP port 53 to cluster DNS, so the pods cannot resolve any name.',
         '클러스터 DNS의 UDP 53 포트를 허용하는 이그레스 규칙이 없어 파드가 이름을 조회할 수 없습니다.',
       ),
-      host !== undefined && text(`Their spec refers to \`${host}\`.`),
+      host !== undefined && text(`Their spec refers to \`${host}\`.`, `파드의 스펙이 \`${host}\` 주소를 참조합니다.`),
     ),
     suggestion: isIsolated ? undefined : allowDnsCommand(policies[0]),
   };
@@ -84,9 +85,10 @@ function blockedClient(workload: Workload, context: Context): Problem | undefine
       ...summary(
         'NetworkPolicy',
         `the pods cannot reach Service ${service?.metadata.name}, which their spec refers to`,
+        `파드가 스펙에서 참조하는 ${service?.metadata.name} 서비스에 연결할 수 없습니다`,
       ),
       severity: 'warning',
-      reasoning: text(cause.details),
+      reasoning: causeText(cause.details),
       nextStep: describeCommand(cause.evidence[0] ?? ''),
       message: '',
       since: undefined,
@@ -189,8 +191,11 @@ function policyMistake({ metadata, spec }: NetworkPolicy, context: Context): Mis
     ? mistypedSelector(podSelector, metadata.namespace, context)
     : {
         reason: 'NetworkPolicy',
-        effect: `has ${ignored.toLowerCase()} rules without effect`,
-        details: `Add \`${ignored}\` to \`policyTypes\`.`,
+        effect: text(
+          `has ${ignored.toLowerCase()} rules without effect`,
+          `${ignored.toLowerCase()} 규칙이 적용되지 않습니다`,
+        ),
+        details: text(`Add \`${ignored}\` to \`policyTypes\`.`, `\`policyTypes\`에 \`${ignored}\`를 추가하세요.`),
       };
 }
 

@@ -101,10 +101,15 @@ function blockingContainer(containers: readonly ContainerView[]): Blocker | unde
     podCondition(view.pod.pod, 'PodReadyToStartContainers')?.status !== 'False'
   )
     return {
-      ...summary(statusReason(view, state?.waiting?.reason ?? 'Waiting'), `${name.en} waits for its postStart hook`),
+      ...summary(
+        statusReason(view, state?.waiting?.reason ?? 'Waiting'),
+        `${name.en} waits for its postStart hook`,
+        `${name.ko}의 postStart 훅이 끝나지 않았습니다`,
+      ),
       severity: 'warning',
       reasoning: text(
         'A container does not count as running until its `postStart` hook returns, and later containers do not start. Unless the image is still being pulled, the hook blocks.',
+        '`postStart` 훅이 끝나야 컨테이너가 실행 중으로 간주되고 다음 컨테이너가 시작됩니다. 이미지를 아직 가져오는 중이 아니라면 훅이 멈춰 있는 것입니다.',
       ),
     };
   if (state?.running === undefined)

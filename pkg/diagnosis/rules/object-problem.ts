@@ -2,6 +2,7 @@ import type { ApiObject } from '../../client/resource.ts';
 import type { ObjectId } from '../../history/change.ts';
 import type { Labels } from '../../api/selectors/label-selector.ts';
 import type { LabelSelector } from '../../generated/types/meta-v1.ts';
+import type { Text } from '../model/language.ts';
 import type { Severity } from '../model/severity.ts';
 import { similarName } from '../model/similar-name.ts';
 import { describeCommand } from './commands.ts';
@@ -11,8 +12,8 @@ import { summary, text, timeOf, type Context, type Problem } from './problem.ts'
 export interface Mistake {
   readonly reason: string;
   /** Follows the object's kind and name. */
-  readonly effect: string;
-  readonly details: string;
+  readonly effect: Text;
+  readonly details: Text;
   /** Defaults to `warning`. */
   readonly severity?: Severity;
 }
@@ -26,9 +27,9 @@ export function objectProblem(
     key: `${reason}/${id}`,
     workload: id,
     evidence: [id],
-    ...summary(reason, `${kind} ${metadata.name} ${effect}`),
+    ...summary(reason, `${kind} ${metadata.name} ${effect.en}`, `${kind} ${metadata.name}: ${effect.ko}`),
     severity,
-    reasoning: text(details),
+    reasoning: details,
     nextStep: describeCommand(id),
     message: '',
     since: timeOf(metadata.creationTimestamp),
@@ -57,8 +58,11 @@ export function mistypedSelector(
     if (!close.includes(undefined))
       return {
         reason: 'No pods',
-        effect: 'selects no pods',
-        details: `It selects \`${wanted.map((pair) => pair.join('=')).join(',')}\`, but the pods of \`${name}\` have \`${close.join(',')}\`.`,
+        effect: text('selects no pods', '선택하는 파드가 없습니다'),
+        details: text(
+          `It selects \`${wanted.map((pair) => pair.join('=')).join(',')}\`, but the pods of \`${name}\` have \`${close.join(',')}\`.`,
+          `셀렉터는 \`${wanted.map((pair) => pair.join('=')).join(',')}\`, \`${name}\` 파드의 레이블은 \`${close.join(',')}\`입니다.`,
+        ),
       };
   }
   return undefined;

@@ -1,6 +1,7 @@
 import { quantityOfInteger, quantityToNumber } from '../../api/quantity.ts';
 import { heapOf } from '../causes/memory.ts';
 import { mountsOf } from '../causes/mounts.ts';
+import type { Text } from '../model/language.ts';
 import type { Workload } from '../model/workloads.ts';
 import { describeCommand, setResourcesCommand } from './commands.ts';
 import { activeContainers, containerName, statusReason, unexpectedExit, type ContainerView } from './containers.ts';
@@ -40,17 +41,28 @@ function tinyLimit(workload: Workload): Problem | undefined {
 }
 
 /** Returns the settings that explain why a limit is too low. */
-function memoryUsers(view: ContainerView, limitBytes: number): readonly string[] {
+function memoryUsers(view: ContainerView, limitBytes: number): readonly Text[] {
   const { spec, pod } = view;
   const heap = heapOf(view);
   const inMemory = mountsOf(view).find(({ volume }) => volume.emptyDir?.medium === 'Memory');
   const defaulted = pod.pod.metadata.annotations?.['kubernetes.io/limit-ranger']?.split(';');
   return [
-    heap !== undefined && heap.bytes >= limitBytes && `\`${heap.option}\` allows a heap that alone reaches the limit.`,
+    heap !== undefined &&
+      heap.bytes >= limitBytes &&
+      text(
+        `\`${heap.option}\` allows a heap that alone reaches the limit.`,
+        `\`${heap.option}\` 설정에서는 힙만으로도 제한에 도달할 수 있습니다.`,
+      ),
     inMemory !== undefined &&
-      `The files in volume \`${inMemory.volume.name}\` count as memory, because it has \`medium: Memory\`.`,
+      text(
+        `The files in volume \`${inMemory.volume.name}\` count as memory, because it has \`medium: Memory\`.`,
+        `\`${inMemory.volume.name}\` 볼륨은 \`medium: Memory\`이므로 그 파일도 메모리로 계산됩니다.`,
+      ),
     defaulted?.some((part) => part.includes('memory') && part.endsWith(`limit for container ${spec.name}`)) === true &&
-      "The limit is the default of the namespace's LimitRange.",
+      text(
+        "The limit is the default of the namespace's LimitRange.",
+        '이 제한은 네임스페이스 LimitRange의 기본값입니다.',
+      ),
   ].filter((one) => one !== false);
 }
 
@@ -94,7 +106,7 @@ export const oomKilled: WorkloadRule = (workload, context) => {
       `${name.ko}의 메모리 제한(${limit})을 초과했습니다`,
     ),
     reasoning: joined(
-      ...memoryUsers(view, quantityToNumber(limit)).map((one) => text(one)),
+      ...memoryUsers(view, quantityToNumber(limit)),
       text(
         "Raise the limit, or reduce the application's memory usage.",
         '제한을 높이거나 애플리케이션의 메모리 사용량을 줄이세요.',

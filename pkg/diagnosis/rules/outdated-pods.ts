@@ -1,5 +1,6 @@
 import type { DaemonSet, Deployment, StatefulSet } from '../../generated/types/apps-v1.ts';
 import type { Container, PodSpec } from '../../generated/types/core-v1.ts';
+import type { Text } from '../model/language.ts';
 import type { PodOwner } from '../model/owners.ts';
 import type { Workload } from '../model/workloads.ts';
 import { activePods } from './containers.ts';
@@ -21,7 +22,7 @@ function changedFields(pod: PodSpec | undefined, template: PodSpec | undefined):
 }
 
 interface Obstacle {
-  readonly reason: string;
+  readonly reason: Text;
   readonly command: string | undefined;
 }
 
@@ -30,11 +31,17 @@ function obstacleOf(workload: Workload, { name, pod }: PodOfWorkload, isChanged:
   const { kind, object, namespace } = workload;
   const { labels = {} } = pod.metadata;
   const command = kubectlCommand({ verb: 'delete pod', operands: [name], namespace });
-  const onDelete = { reason: 'With the `OnDelete` strategy, you must delete the pod yourself.', command };
+  const onDelete = {
+    reason: text(
+      'With the `OnDelete` strategy, you must delete the pod yourself.',
+      '`OnDelete` 전략에서는 파드를 직접 삭제해야 합니다.',
+    ),
+    command,
+  };
   if (kind === 'Deployment')
     return isChanged && (object as Deployment).spec?.paused === true
       ? {
-          reason: 'The rollout is paused.',
+          reason: text('The rollout is paused.', '롤아웃이 일시 중지되어 있습니다.'),
           command: kubectlCommand({ verb: 'rollout resume', operands: [target(workload)], namespace }),
         }
       : undefined;
@@ -51,10 +58,19 @@ function obstacleOf(workload: Workload, { name, pod }: PodOfWorkload, isChanged:
   const partition = spec?.updateStrategy?.rollingUpdate?.partition ?? 0;
   if (Number(/\d+$/.exec(name)?.[0]) - (spec?.ordinals?.start ?? 0) < partition)
     return {
-      reason: `\`partition: ${partition}\` excludes it from the update. Lower the partition.`,
+      reason: text(
+        `\`partition: ${partition}\` excludes it from the update. Lower the partition.`,
+        `\`partition: ${partition}\` 때문에 업데이트에서 제외됩니다. 파티션 값을 낮추세요.`,
+      ),
       command: undefined,
     };
-  return { reason: 'A StatefulSet does not replace a pod that is not ready, so delete the pod.', command };
+  return {
+    reason: text(
+      'A StatefulSet does not replace a pod that is not ready, so delete the pod.',
+      '스테이트풀셋은 준비되지 않은 파드를 교체하지 않으므로 파드를 삭제하세요.',
+    ),
+    command,
+  };
 }
 
 /** Replaces the advice for a pod whose template has changed since, because it would apply to the old template. */
@@ -72,7 +88,8 @@ export function withOutdatedPod(problem: Problem, workload: Workload): Problem |
   return {
     ...problem,
     reasoning: text(
-      `Pod \`${pod.name}\` is from an earlier template${changed.length === 0 ? '' : `, whose ${codeList(changed)} has changed since`}. ${obstacle.reason}`,
+      `Pod \`${pod.name}\` is from an earlier template${changed.length === 0 ? '' : `, whose ${codeList(changed)} has changed since`}. ${obstacle.reason.en}`,
+      `\`${pod.name}\` 파드는 이전 템플릿으로 만들어졌습니다${changed.length === 0 ? '' : `(바뀐 필드: ${codeList(changed)})`}. ${obstacle.reason.ko}`,
     ),
     command: isCertain ? obstacle.command : undefined,
     suggestion: isCertain ? undefined : obstacle.command,
@@ -91,12 +108,20 @@ export function heldUpdate(workload: Workload): Problem | undefined {
     object === undefined ||
     obstacle === undefined ||
     obstacles.includes(undefined) ||
-    obstacle.reason.includes('not ready')
+    obstacle.reason.en.includes('not ready')
   )
     return undefined;
-  const details = `The template has changed since they were created. ${obstacle.reason}`;
+  const details = text(
+    `The template has changed since they were created. ${obstacle.reason.en}`,
+    `파드가 만들어진 뒤 템플릿이 바뀌었습니다. ${obstacle.reason.ko}`,
+  );
   return {
-    ...objectProblem(id, object, { reason: 'Outdated', effect: 'runs only outdated pods', details, severity: 'note' }),
+    ...objectProblem(id, object, {
+      reason: 'Outdated',
+      effect: text('runs only outdated pods', '오래된 파드만 실행 중입니다'),
+      details,
+      severity: 'note',
+    }),
     suggestion: obstacle.command,
   };
 }

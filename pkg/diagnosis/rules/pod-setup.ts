@@ -38,21 +38,39 @@ const advice: readonly (readonly [RegExp, Text])[] = [
   ],
   [
     /mount\.<type> helper/,
-    text('The node lacks the mount helper for this type of volume. For NFS, install `nfs-common` or `nfs-utils`.'),
+    text(
+      'The node lacks the mount helper for this type of volume. For NFS, install `nfs-common` or `nfs-utils`.',
+      '노드에 이 볼륨 타입의 마운트 헬퍼가 없습니다. NFS라면 `nfs-common`이나 `nfs-utils`를 설치하세요.',
+    ),
   ],
   [
     /path "[^"]*" does not exist/,
-    text('The path of the local PersistentVolume does not exist on the node. Create it there.'),
+    text(
+      'The path of the local PersistentVolume does not exist on the node. Create it there.',
+      '로컬 퍼시스턴트볼륨의 경로가 노드에 없습니다. 노드에 경로를 만드세요.',
+    ),
   ],
   [
     /registered CSI drivers/,
-    text('The CSI driver of the volume does not run on this node. Check its name and its DaemonSet.'),
+    text(
+      'The CSI driver of the volume does not run on this node. Check its name and its DaemonSet.',
+      '볼륨의 CSI 드라이버가 이 노드에서 실행되지 않습니다. 드라이버 이름과 데몬셋을 확인하세요.',
+    ),
   ],
   [
     /mount\.nfs.*(resolve|not known)/,
-    text('The node mounts the volume, and does not use cluster DNS. Use an IP, or a name that the node resolves.'),
+    text(
+      'The node mounts the volume, and does not use cluster DNS. Use an IP, or a name that the node resolves.',
+      '볼륨은 노드가 마운트하며, 노드는 클러스터 DNS를 쓰지 않습니다. IP나 노드에서 조회되는 이름을 쓰세요.',
+    ),
   ],
-  [/no runtime for|runtime handler/i, text("The node's container runtime has no handler for the pod's RuntimeClass.")],
+  [
+    /no runtime for|runtime handler/i,
+    text(
+      "The node's container runtime has no handler for the pod's RuntimeClass.",
+      '노드의 컨테이너 런타임에 파드의 RuntimeClass에 맞는 핸들러가 없습니다.',
+    ),
+  ],
   [/network|\bcni\b/i, text('Check the CNI plugin on the node.', '노드의 CNI 플러그인을 확인하세요.')],
 ];
 
@@ -69,7 +87,9 @@ export const podSetup: WorkloadRule = (workload, context) => {
     const step = lookup(steps, event?.reason);
     if (event === undefined || step === undefined) continue;
     const { reason = '', message = '' } = event;
-    const surge = message.includes('Multi-Attach') ? blockedSurge(workload, 'the ReadWriteOnce volume') : undefined;
+    const surge = message.includes('Multi-Attach')
+      ? blockedSurge(workload, text('the ReadWriteOnce volume', 'ReadWriteOnce 볼륨'))
+      : undefined;
     return {
       key: `setup/${workload.id}`,
       ...podFields(pod, workload),

@@ -1,6 +1,13 @@
 import { quantityToNumber } from '../../api/quantity.ts';
 import type { ContainerStateTerminated, Probe } from '../../generated/types/core-v1.ts';
-import { isLoopback, listenersOf, observedListeners, servingContainers, type Listener } from '../causes/listeners.ts';
+import {
+  isLoopback,
+  koreanOrigin,
+  listenersOf,
+  observedListeners,
+  servingContainers,
+  type Listener,
+} from '../causes/listeners.ts';
 import { eventsAbout, lastSeen } from '../model/events-about.ts';
 import type { Text } from '../model/language.ts';
 import type { Workload } from '../model/workloads.ts';
@@ -190,11 +197,13 @@ function wrongAddress(failed: FailedProbe): Text | undefined {
   if (host && failed.view.pod.pod.spec?.hostNetwork !== true && /dial tcp/.test(failed.message))
     return text(
       `The kubelet connects to \`host: ${host}\` from the node, not from the pod. Remove \`host\`, or send a Host header with \`httpHeaders\`.`,
+      `kubelet은 파드가 아니라 노드에서 \`host: ${host}\` 주소로 연결합니다. \`host\`를 지우거나 \`httpHeaders\`로 Host 헤더를 보내세요.`,
     );
   const listeners = probedListeners(failed);
   if (listeners.length === 0 || !listeners.every(({ address }) => isLoopback(address))) return undefined;
   return text(
     `According to ${listeners[0]?.origin}, it listens only on \`${listeners[0]?.address}\`, but the kubelet connects to the pod's IP. Listen on \`0.0.0.0\`.`,
+    `\`${listeners[0]?.address}\`에서만 수신하지만(근거: ${koreanOrigin(listeners[0])}) kubelet은 파드의 IP로 연결합니다. \`0.0.0.0\`에서 수신하세요.`,
   );
 }
 
@@ -207,7 +216,10 @@ function adviceFor(failed: FailedProbe): Text | undefined {
     listeners.length > 0 &&
     !view.spec.ports?.some(({ containerPort }) => containerPort === listeners[0]?.port)
   )
-    return text(`According to ${listeners[0]?.origin}, it listens on port \`${listeners[0]?.port}\`.`);
+    return text(
+      `According to ${listeners[0]?.origin}, it listens on port \`${listeners[0]?.port}\`.`,
+      `\`${listeners[0]?.port}\` 포트에서 수신합니다(근거: ${koreanOrigin(listeners[0])}).`,
+    );
   const declared = codeList((view.spec.ports ?? []).map(({ containerPort }) => containerPort));
   if (hasWrongPort(failed))
     return declared === ''
@@ -217,13 +229,21 @@ function adviceFor(failed: FailedProbe): Text | undefined {
   if (kind === 'liveness' && isStillStarting(message))
     return text(
       'The application is still starting when the kubelet kills it. Add a `startupProbe`, or let this probe accept that state.',
+      '애플리케이션이 시작하는 도중에 kubelet이 종료시킵니다. `startupProbe`를 추가하거나 이 프로브가 그 상태를 허용하게 하세요.',
     );
   const cpu = view.spec.resources?.limits?.['cpu'];
-  const throttled = cpu !== undefined && quantityToNumber(cpu) <= 0.1 && text(`Its CPU limit of ${cpu} slows it down.`);
+  const throttled =
+    cpu !== undefined &&
+    quantityToNumber(cpu) <= 0.1 &&
+    text(`Its CPU limit of ${cpu} slows it down.`, `CPU 제한(${cpu}) 때문에 느려집니다.`);
   if (/deadline exceeded|timed? ?out/i.test(message))
-    return joined(text('If it is only slow, raise that value.'), throttled);
+    return joined(text('If it is only slow, raise that value.', '단지 느린 것이라면 그 값을 높이세요.'), throttled);
   if (!isRefused(failed) || probe.exec !== undefined) return undefined;
-  if (kind === 'readiness') return text("Nothing listens on that port of the pod's IP yet.");
+  if (kind === 'readiness')
+    return text(
+      "Nothing listens on that port of the pod's IP yet.",
+      '아직 파드 IP의 그 포트에서 수신하는 프로세스가 없습니다.',
+    );
   const seconds = secondsToFail(probe) + (probe.periodSeconds ?? 10);
   const remedy =
     kind === 'startup'

@@ -78,11 +78,10 @@ export type WorkloadRule = (workload: Workload, context: Context) => Problem | u
 
 export type PodOfWorkload = Workload['pods'][number];
 
-/** A text without a Korean translation is shown in English. */
-export const text = (en: string, ko = en): Text => ({ en, ko });
+export const text = (en: string, ko: string): Text => ({ en, ko });
 
 /** Returns an error's reason and sentence. The reason is not translated, because kubectl prints it in English. */
-export const summary = (reason: string, en: string, ko = en): Pick<Problem, 'reason' | 'severity' | 'sentence'> => ({
+export const summary = (reason: string, en: string, ko: string): Pick<Problem, 'reason' | 'severity' | 'sentence'> => ({
   reason,
   severity: 'error',
   sentence: text(`${reason}: ${en}`, `${reason}: ${ko}`),

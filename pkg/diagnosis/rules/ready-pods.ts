@@ -1,5 +1,5 @@
 import { joinedCause } from '../causes/explain-failure.ts';
-import { firstCause, ifMistake, type Cause, type Failure } from '../causes/failure.ts';
+import { causeText, firstCause, ifMistake, type Cause, type Failure } from '../causes/failure.ts';
 import { mentionCause } from '../causes/mentions.ts';
 import { specMistake } from '../causes/spec-mistakes.ts';
 import { loggedErrors } from '../causes/symptoms.ts';
@@ -37,18 +37,26 @@ function containerProblem(failure: Failure): Problem | undefined {
   const checked = log.length > 0 ? failure : { ...failure, context: withoutObjectReads(context) };
   const cause = logged ?? specMistake(checked) ?? unstrippedPrefix(failure, log);
   if (cause === undefined) return undefined;
-  const name = containerName(view).en;
-  const state = pod.state === 'done' ? 'has completed' : 'is ready';
+  const name = containerName(view);
+  const state = pod.state === 'done' ? text('has completed', '완료') : text('is ready', '준비됨');
   return {
     key: `ready/${workload.id}`,
     ...podFields(pod, workload),
     evidence: [pod.id, workload.id, ...(cause.evidence ?? [])],
     ...(logged
-      ? summary('ErrorInLog', `${name} ${state}, but logs an error`)
-      : summary('Misconfigured', `${name} ${state}, but a setting cannot work as written`)),
+      ? summary(
+          'ErrorInLog',
+          `${name.en} ${state.en}, but logs an error`,
+          `${name.ko}의 상태는 ${state.ko}이지만 로그에 오류가 있습니다`,
+        )
+      : summary(
+          'Misconfigured',
+          `${name.en} ${state.en}, but a setting cannot work as written`,
+          `${name.ko}의 상태는 ${state.ko}이지만 동작할 수 없는 설정이 있습니다`,
+        )),
     // The application may do without what fails.
     severity: 'warning',
-    reasoning: text(cause.details),
+    reasoning: causeText(cause.details),
     container: log.length > 0 ? spec.name : undefined,
     suggestion: cause.command ?? cause.suggestion,
     nextStep: logged ? logsCommand(pod, spec.name) : describeCommand(pod.id),

@@ -65,9 +65,19 @@ function closestNode(spec: PodSpec | undefined, { nodes }: Context): Text | unde
   const [node] = nodes.toSorted((a, b) => missingLabels(a, pod).length - missingLabels(b, pod).length);
   if (node === undefined) return undefined;
   const labels = missingLabels(node, pod);
-  if (labels.length > 0) return text(`No node has ${codeList(labels)}. ${similarLabel(node, labels) ?? ''}`.trim());
+  if (labels.length > 0)
+    return joined(
+      text(`No node has ${codeList(labels)}.`, `${codeList(labels)} 레이블을 가진 노드가 없습니다.`),
+      similarLabel(node, labels),
+    );
   const taint = untoleratedTaint(node, pod);
-  return taint && text(`It does not tolerate the taint \`${taint.key}\` of node \`${node.name}\`.`);
+  return (
+    taint &&
+    text(
+      `It does not tolerate the taint \`${taint.key}\` of node \`${node.name}\`.`,
+      `\`${node.name}\` 노드의 \`${taint.key}\` 테인트를 허용하지 않습니다.`,
+    )
+  );
 }
 
 /** Finds a DaemonSet that matches no node, except those that platforms install for optional features. */

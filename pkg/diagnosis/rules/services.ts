@@ -95,7 +95,11 @@ function unmatchedSelector(view: ServiceView, neighbors: Neighbors, related: Rel
       .list(relatedResources.pods)
       ?.find(({ metadata }) => matchesLabels(requirements, metadata.labels));
     const elsewhere =
-      other && text(`Namespace \`${other.metadata.namespace}\` has such pods, but a Service cannot select them.`);
+      other &&
+      text(
+        `Namespace \`${other.metadata.namespace}\` has such pods, but a Service cannot select them.`,
+        `그런 파드가 \`${other.metadata.namespace}\` 네임스페이스에 있지만 서비스는 다른 네임스페이스의 파드를 선택할 수 없습니다.`,
+      );
     // Monitoring charts create headless Services for components that may not run as pods.
     const severity = view.service.spec?.clusterIP === 'None' && other === undefined ? 'note' : 'warning';
     return { ...common, severity, reasoning: joined(selects, elsewhere) };
@@ -180,8 +184,14 @@ function broadSelector(
     stranger &&
     objectProblem(view.id, view.service, {
       reason: 'Broad selector',
-      effect: `also sends requests to the pods of ${stranger.name}`,
-      details: `\`${pairs(spec?.selector ?? {})}\` matches the pods of both \`${own.name}\` and \`${stranger.name}\`. Add a label that tells them apart to the pods and the selector.`,
+      effect: text(
+        `also sends requests to the pods of ${stranger.name}`,
+        `${stranger.name}의 파드에도 요청을 보냅니다`,
+      ),
+      details: text(
+        `\`${pairs(spec?.selector ?? {})}\` matches the pods of both \`${own.name}\` and \`${stranger.name}\`. Add a label that tells them apart to the pods and the selector.`,
+        `\`${pairs(spec?.selector ?? {})}\` 셀렉터가 \`${own.name}\`, \`${stranger.name}\` 양쪽의 파드와 일치합니다. 둘을 구분하는 레이블을 파드와 셀렉터에 추가하세요.`,
+      ),
     })
   );
 }
@@ -289,7 +299,10 @@ function pendingLoadBalancer(view: ServiceView, context: Context): Problem | und
     ),
     reasoning: joined(
       spec.loadBalancerClass !== undefined &&
-        text(`Only a controller for the class \`${spec.loadBalancerClass}\` serves it.`),
+        text(
+          `Only a controller for the class \`${spec.loadBalancerClass}\` serves it.`,
+          `\`${spec.loadBalancerClass}\` 클래스의 컨트롤러만 이 서비스를 처리합니다.`,
+        ),
       text(
         'No load balancer controller has assigned one. Install one, or use the node port or `kubectl port-forward`.',
         '로드 밸런서 컨트롤러가 IP를 할당하지 않았습니다. 컨트롤러를 설치하거나 노드 포트 또는 `kubectl port-forward`를 쓰세요.',
@@ -331,10 +344,16 @@ function danglingAlias({ id, service }: ServiceView, { related }: Context): Prob
     return undefined;
   return objectProblem(id, service, {
     reason: 'Wrong externalName',
-    effect: 'is an alias for a name that does not resolve',
+    effect: text('is an alias for a name that does not resolve', '조회되지 않는 이름의 별칭입니다'),
     details: isQualified
-      ? `Namespace \`${namespace}\` has no Service \`${name}\`.`
-      : `No search domain is added to an \`externalName\`. Use \`${name}.${namespace}.svc.cluster.local\`.`,
+      ? text(
+          `Namespace \`${namespace}\` has no Service \`${name}\`.`,
+          `\`${namespace}\` 네임스페이스에 \`${name}\` 서비스가 없습니다.`,
+        )
+      : text(
+          `No search domain is added to an \`externalName\`. Use \`${name}.${namespace}.svc.cluster.local\`.`,
+          `\`externalName\`에는 검색 도메인이 붙지 않습니다. \`${name}.${namespace}.svc.cluster.local\`을 쓰세요.`,
+        ),
     severity: isQualified ? 'warning' : 'error',
   });
 }

@@ -18,6 +18,7 @@ export function standby(workload: Workload, pod: PodOfWorkload, { services }: Co
     explains: undefined,
     reasoning: text(
       'Exactly one replica is ready, and its Service also publishes the others. This looks like an active replica with standbys.',
+      '레플리카 하나만 준비되어 있고 서비스는 나머지도 게시합니다. 활성 레플리카 하나와 대기 레플리카로 보입니다.',
     ),
   };
 }

@@ -1,5 +1,12 @@
 import type { Container, ServicePort } from '../../generated/types/core-v1.ts';
-import { announcedListeners, isLoopback, listenersOf, mayUsePort, servingContainers } from '../causes/listeners.ts';
+import {
+  announcedListeners,
+  isLoopback,
+  koreanOrigin,
+  listenersOf,
+  mayUsePort,
+  servingContainers,
+} from '../causes/listeners.ts';
 import type { Text } from '../model/language.ts';
 import type { ServiceView } from '../model/model.ts';
 import { portOf } from '../model/network-policy.ts';
@@ -49,6 +56,7 @@ function unusedPort(targetPort: number, pod: PodOfWorkload, related: Related): M
     return {
       reasoning: text(
         `The containers declare only ${codeList(declared)}. Ignore this if the application also listens on \`${targetPort}\`.`,
+        `컨테이너가 선언한 포트는 ${codeList(declared)}뿐입니다. 애플리케이션이 \`${targetPort}\` 포트에서도 수신한다면 무시하세요.`,
       ),
       ports: declared,
       isConfirmed: false,
@@ -57,9 +65,17 @@ function unusedPort(targetPort: number, pod: PodOfWorkload, related: Related): M
   if (listeners[0]?.origin === 'its command' && [targetPort, ...ports].every((one) => declared.includes(one)))
     return undefined;
   const startsOthers = containers.some(({ spec }) => /[^&>]&[^&>]/.test(commandLine(spec)));
-  const remark = declared.includes(targetPort) ? ' `containerPort` does not change that.' : '';
+  const remark =
+    declared.includes(targetPort) &&
+    text('`containerPort` does not change that.', '`containerPort`는 이를 바꾸지 않습니다.');
   return {
-    reasoning: text(`According to ${listeners[0]?.origin}, the pod listens on ${codeList(ports)}.${remark}`),
+    reasoning: joined(
+      text(
+        `According to ${listeners[0]?.origin}, the pod listens on ${codeList(ports)}.`,
+        `파드는 ${codeList(ports)} 포트에서 수신합니다(근거: ${koreanOrigin(listeners[0])}).`,
+      ),
+      remark,
+    ),
     ports,
     isConfirmed: isKnown && !startsOthers,
   };
@@ -133,7 +149,11 @@ function wrongPort(
   const works = (other: ServicePort): boolean => other !== servicePort && mismatchOf(other, pod, related) === undefined;
   if (isDeclared(pod, targetPort) && service.spec?.ports?.some(works))
     return {
-      ...summary('Wrong targetPort', `Service ${name} targets port ${targetPort}, which seems unused`),
+      ...summary(
+        'Wrong targetPort',
+        `Service ${name} targets port ${targetPort}, which seems unused`,
+        `${name} 서비스의 대상인 ${targetPort} 포트는 쓰이지 않는 것 같습니다`,
+      ),
       severity: 'note',
       reasoning: mismatch.reasoning,
     };

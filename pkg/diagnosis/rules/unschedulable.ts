@@ -48,8 +48,6 @@ const explanation = ({ en, ko }: Text, reasoning: Text, suggestion?: string): Ex
   suggestion,
 });
 
-const remark = (en: string | undefined): Text | undefined => (en === undefined ? undefined : text(en));
-
 const shortage = (resource: string): Text => text(`insufficient ${resource}`, `${resource} 리소스가 부족합니다`);
 
 function requestText(resource: string, { pod }: PodOfWorkload): Text {
@@ -74,7 +72,7 @@ function insufficient({ workload, pod, node }: Candidate, context: Context): Exp
     shortage([resource, ...others].join(', ')),
     joined(
       requestText(resource, pod),
-      remark(requestOrigin(pod.pod, resource)),
+      requestOrigin(pod.pod, resource),
       text(`No eligible node has more than ${free.en} free.`, `배치 가능한 노드의 최대 여유량: ${free.ko}.`),
       resource.includes('/') && context.nodes.every(({ object }) => !object.status?.allocatable?.[resource])
         ? text(
@@ -96,7 +94,7 @@ function unmatchedLabels({ pod, node }: Candidate): Explanation {
   return explanation(
     text(`no available node matches ${list}`, `${list} 조건에 맞는 노드가 없습니다`),
     joined(
-      remark(similarLabel(node, labels)),
+      similarLabel(node, labels),
       text(
         "Correct the pod's `nodeSelector` or node affinity, or label a suitable node.",
         '파드의 `nodeSelector`나 노드 어피니티를 고치거나, 알맞은 노드에 레이블을 붙이세요.',
@@ -130,7 +128,7 @@ function tainted({ workload, pod, node }: Candidate): Explanation {
   return explanation(
     sentence,
     joined(
-      remark(similarToleration(pod.pod, untoleratedTaint(node, pod.pod) ?? {})),
+      similarToleration(pod.pod, untoleratedTaint(node, pod.pod) ?? {}),
       text(
         `The closest match is node \`${node.name}\`. Add a toleration, or remove the taint.`,
         `가장 가까운 노드는 \`${node.name}\`입니다. 톨러레이션을 추가하거나 테인트를 제거하세요.`,
@@ -265,32 +263,38 @@ function explainByMessage(pod: PodOfWorkload, message: string, context: Context)
   if (resource !== undefined && !/pod (anti-)?affinity|pods anti-affinity|topology spread/.test(reasons))
     return explanation(
       shortage(resource),
-      joined(requestText(resource, pod), remark(requestOrigin(pod.pod, resource)), lowerRequests),
+      joined(requestText(resource, pod), requestOrigin(pod.pod, resource), lowerRequests),
     );
   const [, sentence, reasoning] = byMessage.find(([pattern]) => pattern.test(reasons)) ?? [];
   return explanation(
     sentence ?? text('no node fits the pod', '파드에 맞는 노드가 없습니다'),
     joined(
-      remark(unmetConstraint(pod.pod, reasons, context)),
+      unmetConstraint(pod.pod, reasons, context),
       reasoning ?? text("The scheduler's message has the cause.", '원인은 스케줄러의 메시지에 있습니다.'),
     ),
   );
 }
 
 /** Names what a pod lacks, if it would get it from an older pod of its own workload. */
-function heldByOldPods({ pods }: Workload, { pod, version }: PodOfWorkload, sentence: string): string | undefined {
+function heldByOldPods({ pods }: Workload, { pod, version }: PodOfWorkload, sentence: string): Text | undefined {
   const old = pods.find((one) => one.version < version && one.state === 'ready')?.pod;
   if (old === undefined) return undefined;
   const same = (part: (one: Pod) => unknown): boolean => JSON.stringify(part(old)) === JSON.stringify(part(pod));
-  if (sentence.includes('ReadWriteOncePod') && same(claimNames)) return 'the ReadWriteOncePod volume';
+  if (sentence.includes('ReadWriteOncePod') && same(claimNames))
+    return text('the ReadWriteOncePod volume', 'ReadWriteOncePod 볼륨');
   if (sentence.includes('hostPort') && same(({ spec }) => spec?.containers.map(({ ports }) => ports)))
-    return 'the hostPort';
+    return text('the hostPort', 'hostPort');
   if (sentence.includes('anti-affinity') && same(({ spec }) => spec?.affinity))
-    return 'every place that the anti-affinity allows';
-  return sentence.includes('insufficient') && same(podRequests) ? 'the capacity that it needs' : undefined;
+    return text('every place that the anti-affinity allows', '안티 어피니티가 허용하는 모든 위치');
+  return sentence.includes('insufficient') && same(podRequests)
+    ? text('the capacity that it needs', '노드 용량')
+    : undefined;
 }
 
-const placeholder = text('It has a negative priority, so it is probably a placeholder that reserves capacity.');
+const placeholder = text(
+  'It has a negative priority, so it is probably a placeholder that reserves capacity.',
+  '우선순위가 음수이므로 용량을 예약하는 자리 표시 파드로 보입니다.',
+);
 
 /** Finds a pod that fits no node. */
 export const unschedulable: WorkloadRule = (workload, context) => {

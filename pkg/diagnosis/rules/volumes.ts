@@ -115,6 +115,7 @@ function podProblem(workload: Workload, pod: PodOfWorkload, name: string, contex
       !claim.spec.volumeName;
     const bypassed = text(
       'The claim waits for the scheduler to choose a node, but `nodeName` bypasses the scheduler. Use a `nodeSelector` instead.',
+      '클레임은 스케줄러가 노드를 고르기를 기다리지만 `nodeName`은 스케줄러를 건너뜁니다. 대신 `nodeSelector`를 쓰세요.',
     );
     const reasoning = joined(isBypassed ? bypassed : problem?.reasoning, availabilityNote(workload, pod));
     return problem && { ...problem, ...common, reasoning, message: problem.message || message };
