@@ -40,6 +40,13 @@ export interface OwnedDirectory {
   readonly leftBehind?: RegExp;
 }
 
+/** The build outputs in a cluster's cache, apart from the `rootfs-ID` to which `rootfs` links. Any user can use them. */
+export const portableBuildNames = /^(rootfs|commands-\w+|debs|layout|.+\.inputs|coxswain-base\.tar\.gz|busybox-.+)$/;
+/** The unpacked images, whose owners depend on the user's ID maps, and the file that marks the build as complete. */
+export const unpackedBuildNames = /^(containerd|state)$/;
+const otherCacheNames =
+  /^(rootfs(-\w+)?(\.new)?|(commands-\w+|images)\.new|node-docker(\.new)?|pulled|coxswain-base\.tar(\.new)?|docker|docker-images|node|node\.tar(\.new)?|node-layout|\.build-\w+|\.(docker|node)\.\w{6})$/;
+
 /** The subdirectories of a state directory. */
 export const ownedDirectories = {
   bin: {
@@ -49,8 +56,7 @@ export const ownedDirectories = {
     leftBehind: /^(sudo|etcdctl)$/,
   },
   cache: {
-    names:
-      /^(debs|layout|containerd|rootfs(-\w+)?(\.new)?|commands-\w+(\.new)?|images\.new|node-docker(\.new)?|pulled|state|.+\.inputs|coxswain-base\.tar(\.gz|\.new)?|busybox-.+|docker|docker-images|node|node\.tar(\.new)?|node-layout|\.build-\w+|\.(docker|node)\.\w{6})$/,
+    names: new RegExp([portableBuildNames, unpackedBuildNames, otherCacheNames].map(({ source }) => source).join('|')),
     markers: /^(debs|layout)$/,
   },
   lab: {

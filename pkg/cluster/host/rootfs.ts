@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { readdir, readlink, rename, rm, symlink } from 'node:fs/promises';
 import path from 'node:path';
 import { hostArchitecture } from './architecture.ts';
+import { portableBuildNames, unpackedBuildNames } from './owned-files.ts';
 
 /** In a cache: a symbolic link to the directory `rootfs-ID` that nodes boot from. */
 export function currentRootfs(cache: string): string {
@@ -14,6 +15,17 @@ export function withOwnLibraries(rootfs: string, program: string): readonly [str
   // The loader splits this path at colons before it expands $ORIGIN, so the root filesystem's path may contain them.
   const libraries = `$ORIGIN/../lib/${triplet}`;
   return [path.join(rootfs, 'usr/lib', triplet, loader), '--library-path', libraries, path.join(rootfs, program)];
+}
+
+/**
+ * Returns the names of a cache's build outputs. They exclude the images that a user pulled, and the earlier root
+ * filesystems that a cluster keeps while its nodes run on them.
+ */
+export async function buildEntries(cache: string, scope: 'portable' | 'all'): Promise<readonly string[]> {
+  const current = await readlink(currentRootfs(cache)).catch(() => undefined);
+  return (await readdir(cache)).filter(
+    (name) => name === current || portableBuildNames.test(name) || (scope === 'all' && unpackedBuildNames.test(name)),
+  );
 }
 
 export function hasRootfs(cache: string, id: string): boolean {

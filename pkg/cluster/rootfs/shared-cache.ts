@@ -4,10 +4,8 @@ import path from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { errorCode } from '../../base/errors.ts';
 import { cacheDirectory, type Environment } from '../host/host-user.ts';
+import { buildEntries } from '../host/rootfs.ts';
 import { DownloadStore } from './download-store.ts';
-
-/** The build outputs in a cluster's cache. Images that a user loaded or pulled are not shared. */
-const built = /^(rootfs|commands-\w+|debs|layout|containerd|state|.+\.inputs|coxswain-base\.tar\.gz|busybox-.+)$/;
 
 const sharedImages = (): string => path.join(cacheDirectory(process.env), 'images');
 
@@ -46,9 +44,8 @@ async function replaceWithLinks(from: string, to: string): Promise<void> {
   try {
     await mkdir(path.dirname(to), { recursive: true, mode: 0o700 });
     const { ino } = await stat(from);
-    // A cluster keeps earlier root filesystems while its nodes run on them.
-    const current = await readlink(path.join(from, 'rootfs')).catch(() => undefined);
-    await linkTree(from, fresh, (name) => built.test(name) || name === current);
+    const built = await buildEntries(from, 'all');
+    await linkTree(from, fresh, (name) => built.includes(name));
     // Another process may have replaced the source meanwhile.
     if ((await stat(from)).ino !== ino) return;
     if (existsSync(to)) await rename(to, previous);

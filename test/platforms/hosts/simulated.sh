@@ -14,7 +14,7 @@ trap 'exit 143' TERM INT
 # A user unpacks the images again, because their owners depend on the user's ID maps.
 copy_cache() {
   mkdir -m 700 "$home"/cache{,/coxswain,/coxswain/images}
-  cp -a "$cache"/{rootfs*,commands-*,debs,layout,busybox-*,*.inputs,coxswain-base.tar.gz} "$home/cache/coxswain/images/"
+  node --import tsx test/support/copy-build.ts portable "$cache" "$home/cache/coxswain/images"
 }
 
 on_linux() { # on_linux TRAITS [VARIABLE=VALUE]

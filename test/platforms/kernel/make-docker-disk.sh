@@ -13,5 +13,5 @@ tar -C $cache/rootfs/ -c . | "$engine" in "$work" docker import --change 'ENV PA
 "$engine" stop "$work"
 shared=$work/docker/volumes/coxswain/_data/cache/coxswain/images
 mkdir -p "$shared"
-cp -a $cache/{rootfs,"$(readlink $cache/rootfs)",debs,layout,containerd,commands-*,busybox-*,*.inputs,coxswain-base.tar.gz} "$shared/"
+node --import tsx test/support/copy-build.ts all $cache "$shared"
 truncate -s 12G "$image"; mkfs.ext4 -q -F -m 0 -d "$work/docker" "$image"

@@ -1,9 +1,7 @@
-import { realpathSync } from 'node:fs';
-import { readdir } from 'node:fs/promises';
 import type { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import type Docker from 'dockerode';
-import { currentRootfs } from '../../host/rootfs.ts';
+import { buildEntries } from '../../host/rootfs.ts';
 import { readOutput } from '../../images/image-source.ts';
 import type { LoadedImage } from '../../images/load-images.ts';
 import { callAgent, type AgentCaller, type NodeState } from './agent-protocol.ts';
@@ -71,9 +69,7 @@ export class ClusterContainer {
 
   /** Gives the cluster the build in a cache of the host. */
   async seedImages(cache: string): Promise<void> {
-    const rootfs = realpathSync(currentRootfs(cache)).split('/').at(-1);
-    const built = /^(rootfs|commands-\w+|debs|layout|.+\.inputs|coxswain-base\.tar\.gz|busybox-.+)$/;
-    const names = (await readdir(cache)).filter((name) => name === rootfs || built.test(name));
+    const names = await buildEntries(cache, 'portable');
     const move = `--transform=flags=rh;s,^,${inVolume(this.#directory).slice(1)}/state/cache/,`;
     await readOutput(['tar', '-C', cache, move, '-cf', '-', ...names], process.env, (archive) =>
       this.container.putArchive(archive, { path: volumeMount.Target }),
