@@ -11,6 +11,7 @@ import { SeededRandom } from '../../base/random.ts';
 import type { BringUpOptions } from '../bootstrap/bring-up.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { connectClusterEngine, recordEngine } from '../drivers/docker/cluster-engine.ts';
+import { DockerDriver } from '../drivers/docker/docker-driver.ts';
 import { driverOfSpec } from '../lifecycle/drivers.ts';
 import { withContext } from '../named/kubeconfig-text.ts';
 import { LocalCluster } from '../lifecycle/local-cluster.ts';
@@ -49,6 +50,8 @@ beforeEach(async () => {
   }
   Object.assign(env, { DOCKER_CONFIG: `${root}/docker`, PATH: `${root}/package/bin:${original['PATH']}` });
   useEngine(0);
+  // The fake engine runs no commands in containers, so its clusters have a container for each node.
+  jest.spyOn(DockerDriver.prototype, 'isLegacy').mockResolvedValue(true);
 });
 afterEach(async () => {
   for (const mount of mounts) execFileSync('umount', [mount]);

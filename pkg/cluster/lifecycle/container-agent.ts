@@ -12,11 +12,13 @@ import { Progress } from '../contracts/progress.ts';
 import type { AgentEvent, AgentRequest, NodeAction, NodeState } from '../drivers/docker/agent-protocol.ts';
 import { hostName } from '../drivers/docker/node-container.ts';
 import { networkNotice } from '../drivers/namespaces/sandbox-network.ts';
+import type { EngineHost } from '../drivers/namespaces/uplink-firewall.ts';
 import { packageDirectory } from '../host/package-directory.ts';
 import { loadImages } from '../images/load-images.ts';
 import { isQuick } from '../quick/quick-cluster.ts';
+import type { ClusterSpec } from '../settings/cluster-spec.ts';
 import type { ClusterHost } from './cluster-host.ts';
-import type { AgentMethods, StartedState } from './in-container.ts';
+import type { AgentEngine, AgentMethods, StartedState } from './in-container.ts';
 import { LocalCluster } from './local-cluster.ts';
 import { namespaceDriverOf } from './namespaces-options.ts';
 
@@ -51,25 +53,37 @@ async function stateAfter(cluster: LocalCluster, work: () => Promise<unknown>): 
   };
 }
 
-/** Tells drivers/namespaces/uplink-firewall.ts where the host is, as seen from this container. */
-async function findHost(): Promise<void> {
+/** Returns where the host is, as seen from this container. An offline cluster does not reach it. */
+async function findHost({ offline }: ClusterSpec, engine: AgentEngine): Promise<EngineHost | undefined> {
+  if (offline === true) return undefined;
   const found = await untilAborted(lookup(hostName, 4), AbortSignal.timeout(lookupMs)).catch(() => undefined);
-  if (found !== undefined) process.env['COXSWAIN_ENGINE_HOST'] = found.address;
+  return { address: found?.address, isLoopback: engine.reachesHostLoopback };
 }
 
-function methodsOf(cluster: LocalCluster, host: ClusterHost): AgentMethods & Readonly<Record<string, unknown>> {
+function methodsOf(
+  stateDirectory: string,
+  host: Omit<ClusterHost, 'driverOf'>,
+): AgentMethods & Readonly<Record<string, unknown>> {
+  const open = (engineHost?: EngineHost, requested?: ClusterSpec): LocalCluster => {
+    // The engine publishes ports of the container's own address.
+    const driverOf: ClusterHost['driverOf'] = (spec, paths, env) =>
+      namespaceDriverOf(spec, { ...paths, listenAddress: '0.0.0.0', engineHost }, env);
+    return new LocalCluster(stateDirectory, { ...host, driverOf }, requested);
+  };
+  const cluster = open();
   return {
-    start: async ({ action, spec, changes, from, force }) => {
-      if (spec.offline !== true) await findHost();
+    start: async ({ action, spec, changes, from, force, ...engine }) => {
+      const engineHost = await findHost(spec, engine);
       // The engine may have lost its volume, in which case the cluster is created again.
       const given = cluster.record?.isComplete === true ? changes : spec;
       const start = (): Promise<unknown> =>
-        action === 'reset'
-          ? new LocalCluster(cluster.stateDirectory, host, given).reset({ force })
-          : cluster.start({ from }, given);
+        action === 'reset' ? open(engineHost, given).reset({ force }) : open(engineHost).start({ from }, given);
       return stateAfter(cluster, start).finally(() => from !== undefined && rm(from, { force: true }));
     },
-    upgrade: ({ kubernetesVersion }) => stateAfter(cluster, () => cluster.upgrade(kubernetesVersion)),
+    upgrade: async ({ kubernetesVersion, ...engine }) => {
+      const engineHost = await findHost(cluster.record?.spec ?? {}, engine);
+      return stateAfter(cluster, () => open(engineHost).upgrade(kubernetesVersion));
+    },
     version: () => Promise.resolve(versionsOf(cluster)),
     stop: (options) => cluster.stop(options),
     save: ({ file }) => cluster.save(file),
@@ -102,11 +116,9 @@ export async function runAgent(): Promise<void> {
     lines.on('line', (line) => (line === '' ? listeners.at(-1)?.() : resolve(JSON.parse(line) as AgentRequest)));
   });
   const root = packageDirectory();
-  const host: ClusterHost = {
+  const host: Omit<ClusterHost, 'driverOf'> = {
     deployDirectory: path.join(root, 'deploy'),
     bundle: path.join(root, 'dist', 'coxswain.cjs'),
-    // The engine publishes ports of the container's own address.
-    driverOf: (spec, paths, env) => namespaceDriverOf(spec, { ...paths, listenAddress: '0.0.0.0' }, env),
     env: process.env,
     progress: new Progress(
       (text) => send({ type: 'progress', text }),
@@ -120,7 +132,7 @@ export async function runAgent(): Promise<void> {
     },
     signal: interruption.signal,
   };
-  const methods = methodsOf(new LocalCluster(path.join(root, '..', 'state'), host), host);
+  const methods = methodsOf(path.join(root, '..', 'state'), host);
   try {
     const run = must(methods[method], 'the host calls a known method') as (params: unknown) => Promise<unknown>;
     send({ type: 'result', value: await run(params) });

@@ -14,10 +14,11 @@ import type { ClusterContainer } from '../drivers/docker/cluster-container.ts';
 import { mountsInContainer } from '../drivers/docker/container-config.ts';
 import { downloadFile, uploadFile } from '../drivers/docker/container-files.ts';
 import { DockerDriver } from '../drivers/docker/docker-driver.ts';
+import type { EngineFacts } from '../drivers/docker/engine.ts';
 import { withServer } from '../host/admin-kubeconfig.ts';
 import type { Environment } from '../host/host-user.ts';
 import { settingsOf, settingsWith, withChanges, type ClusterSpec } from '../settings/cluster-spec.ts';
-import type { ShutdownResult } from '../shutdown/shut-down.ts';
+import { throwIfInterrupted, type ShutdownResult } from '../shutdown/shut-down.ts';
 import { reportFullDisk } from '../snapshot/disk-full.ts';
 import type { ClusterHost } from './cluster-host.ts';
 import { readRecord, writeRecord } from './cluster-record.ts';
@@ -35,7 +36,10 @@ export interface StartedState extends Versions {
   readonly notice: string | undefined;
 }
 
-interface AgentStart extends Pick<ClusterRequest, 'action' | 'from'> {
+/** What a method that boots nodes must know about the engine. */
+export type AgentEngine = Pick<EngineFacts, 'reachesHostLoopback'>;
+
+interface AgentStart extends Pick<ClusterRequest, 'action' | 'from'>, AgentEngine {
   /** The settings for a new cluster. */
   readonly spec: ClusterSpec;
   /** The settings for an existing one. */
@@ -51,7 +55,7 @@ interface Versions {
 /** Paths are those in the container. The driver calls `load`, `nodes` and `node` itself. */
 export interface AgentMethods {
   start(params: AgentStart): Promise<StartedState>;
-  upgrade(params: Pick<Versions, 'kubernetesVersion'>): Promise<StartedState>;
+  upgrade(params: Pick<Versions, 'kubernetesVersion'> & AgentEngine): Promise<StartedState>;
   version(params: object): Promise<Versions>;
   stop(params: { readonly force: boolean }): Promise<ShutdownResult>;
   save(params: { readonly file: string }): Promise<SaveResult>;
@@ -92,8 +96,7 @@ export class ContainerCluster {
   /** Returns undefined for the clusters of other drivers, and for those with a container for each node. */
   static async of(options: BringUpOptions, host: ClusterHost): Promise<ContainerCluster | undefined> {
     const { driver } = options;
-    // A test that replaces kubeadm has no container to run it in.
-    const isOwn = driver instanceof DockerDriver && host.bootstrapOf === undefined && !(await driver.isLegacy());
+    const isOwn = driver instanceof DockerDriver && !(await driver.isLegacy());
     return isOwn ? new ContainerCluster(options, driver, host) : undefined;
   }
 
@@ -127,7 +130,8 @@ export class ContainerCluster {
     if (from !== undefined)
       await progress.phase('snapshot copied', () => uploadFile(container.container, from, container.transferFile));
     if (source !== undefined) await source.#call(await source.#running(), 'save', { file: container.transferFile });
-    const params = { ...specsInContainer(spec, changes, env), action, from: file, force };
+    const { reachesHostLoopback } = await this.#driver.engineFacts();
+    const params = { ...specsInContainer(spec, changes, env), action, from: file, force, reachesHostLoopback };
     const state = await this.#call(container, 'start', params).catch(async (err: unknown) => {
       await this.#recordVersions(container).catch(() => undefined);
       throw err;
@@ -154,7 +158,10 @@ export class ContainerCluster {
   async upgrade(kubernetesVersion: KubernetesVersion | undefined): Promise<void> {
     const container = await this.#running();
     await container.install(this.#options);
-    await this.#call(container, 'upgrade', { kubernetesVersion }).finally(() => this.#recordVersions(container));
+    const { reachesHostLoopback } = await this.#driver.engineFacts();
+    await this.#call(container, 'upgrade', { kubernetesVersion, reachesHostLoopback }).finally(() =>
+      this.#recordVersions(container),
+    );
   }
 
   /** Stops the pods gracefully unless `force` is set, and then the container. */
@@ -173,8 +180,7 @@ export class ContainerCluster {
 
   /** Like `stop`, for a command that continues afterwards. */
   async stopFirst(): Promise<void> {
-    if ((await this.stop(false)).isInterrupted)
-      throw new ClusterError('not-up', 'interrupted; the cluster is stopped', 'run the command again');
+    throwIfInterrupted(await this.stop(false));
   }
 
   async save(file: string): Promise<SaveResult> {

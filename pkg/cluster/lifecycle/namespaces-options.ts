@@ -34,7 +34,7 @@ function quickFlags(spec: ClusterSpec): readonly string[] {
 
 export function namespaceDriverOf(
   spec: ClusterSpec,
-  paths: ClusterPaths & Pick<NamespaceDriverOptions, 'listenAddress'>,
+  paths: ClusterPaths & Pick<NamespaceDriverOptions, 'listenAddress' | 'engineHost'>,
   env: Environment,
 ): NamespaceDriver {
   const settings = settingsOf(spec, env);

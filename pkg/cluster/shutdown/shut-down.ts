@@ -67,10 +67,14 @@ export async function shutDown(options: BringUpOptions, host: ShutdownHost, forc
   }
 }
 
-/** Like `shutDown`, for a command that continues afterwards. Throws if the user has interrupted it. */
+/** Ends a command that would continue after a shutdown, if the user has interrupted that. */
+export function throwIfInterrupted({ isInterrupted }: ShutdownResult): void {
+  if (isInterrupted) throw new ClusterError('not-up', 'interrupted; the cluster is stopped', 'run the command again');
+}
+
+/** Like `shutDown`, for a command that continues afterwards. */
 export async function shutDownFirst(options: BringUpOptions, host: ShutdownHost): Promise<void> {
-  if ((await shutDown(options, host)).isInterrupted)
-    throw new ClusterError('not-up', 'interrupted; the cluster is stopped', 'run the command again');
+  throwIfInterrupted(await shutDown(options, host));
 }
 
 /** Writes a quick cluster's objects first, so that they survive even if the user then cuts the power. */

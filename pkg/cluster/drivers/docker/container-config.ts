@@ -96,13 +96,7 @@ export function containerConfig(request: ContainerRequest): Docker.ContainerCrea
   const registry = registryPort === undefined ? {} : { [`${registryPort}/tcp`]: at(registryPort) };
   const ports = { [`${apiPort}/tcp`]: at(hostPort), ...registry };
   const [binds, loopback] = [bindsOf(settings.mounts), loopbackPortsOf(settings, env).join()];
-  const variables = [
-    `PATH=${standardPath}`,
-    'HOME=/root',
-    `XDG_CACHE_HOME=${sharedCache}`,
-    `COXSWAIN_ENGINE_IN_VM=${Number(engine.reachesHostLoopback)}`,
-    ...downloadVariables(env),
-  ];
+  const variables = [`PATH=${standardPath}`, 'HOME=/root', `XDG_CACHE_HOME=${sharedCache}`, ...downloadVariables(env)];
   // A rootless engine cannot create devices. Podman's containers are privileged, and have them all.
   const tun = { PathOnHost: '/dev/net/tun', PathInContainer: '/dev/net/tun', CgroupPermissions: 'rwm' };
   return {

@@ -35,7 +35,7 @@ import { killContainer, waitForBoot } from './container-exec.ts';
 import { archiveOf } from './container-files.ts';
 import type { ContainerNode } from './container-node.ts';
 import { remoteHostOf } from './engine-address.ts';
-import { engineFacts, engineRefusalFix, isConflict, startContainer } from './engine.ts';
+import { engineFacts, engineRefusalFix, isConflict, startContainer, type EngineFacts } from './engine.ts';
 import { legacyNodes, nodeLabel, startLegacyNodes } from './legacy-cluster.ts';
 import { loadIntoNodes } from './legacy-images.ts';
 import { PortForwarder } from './port-forwarder.ts';
@@ -75,6 +75,7 @@ export class DockerDriver implements NodeDriver {
   isHalted = false;
   readonly #options: DockerDriverOptions;
   #engine: ClusterEngine | undefined;
+  #facts: EngineFacts | undefined;
   #hostCache: string | undefined;
   /** The containers at the last listing. */
   #rows: readonly Docker.ContainerInfo[] = [];
@@ -108,6 +109,10 @@ export class DockerDriver implements NodeDriver {
   async isLegacy(): Promise<boolean> {
     await this.#list();
     return this.#isLegacy;
+  }
+
+  async engineFacts(): Promise<EngineFacts> {
+    return (this.#facts ??= await engineFacts((await this.#list()).docker));
   }
 
   async runningContainer(): Promise<ClusterContainer | undefined> {
@@ -165,7 +170,7 @@ export class DockerDriver implements NodeDriver {
   async startContainer(start: ContainerStart): Promise<ClusterContainer> {
     const { docker, label, rows } = await this.#list();
     const { settings = defaultSettings(process.env), nodes = [] } = this.#options;
-    const [engine, cas] = await Promise.all([engineFacts(docker), hostCaBundle(process.env, settings.network.caFiles)]);
+    const [engine, cas] = await Promise.all([this.engineFacts(), hostCaBundle(process.env, settings.network.caFiles)]);
     const aliases = ['m-k8s', ...nodes.slice(0, 1).flatMap(({ hostname }) => hostname ?? [])];
     const config = containerConfig({
       label,
@@ -248,7 +253,7 @@ export class DockerDriver implements NodeDriver {
   /** Puts images on all nodes. `sources` are archives, OCI layouts, and names of images in Docker or Podman. */
   async loadImages(sources: readonly string[], progress: (detail: string) => void): Promise<readonly LoadedImage[]> {
     const [{ docker, rows }, cluster] = [await this.#list(), await this.runningContainer()];
-    const options = { sources, progress, architecture: (await engineFacts(docker)).architecture };
+    const options = { sources, progress, architecture: (await this.engineFacts()).architecture };
     if (this.#isLegacy) return loadIntoNodes(legacyNodes(docker, rows), options);
     if (cluster === undefined)
       throw new ClusterError('not-up', 'there is no cluster to load images into', 'run "coxswain create" first');
@@ -277,6 +282,6 @@ export class DockerDriver implements NodeDriver {
         .remove({ force: true })
         .catch(() => undefined);
     await removePath(path.join(this.#options.stateDirectory, engineFile));
-    this.#engine = undefined;
+    [this.#engine, this.#facts] = [undefined, undefined];
   }
 }

@@ -9,7 +9,7 @@ import { forwardToLoopback, loopbackRequests } from '../../forwarding/forward-lo
 import { sandboxPid } from '../../host/sandbox-process.ts';
 import { toolboxFor } from '../../host/toolbox.ts';
 import { uplinkFirewallOf, type RegistryConfig } from './registry-config.ts';
-import { applyFirewall, currentHostAddress, firewallRules, type UplinkFirewall } from './uplink-firewall.ts';
+import { applyFirewall, firewallRules, type UplinkFirewall } from './uplink-firewall.ts';
 
 const checkIntervalMs = 2_000;
 
@@ -58,7 +58,7 @@ export class HostAccess implements Runnable {
       await sleep(this.#clock, checkIntervalMs, { signal }).catch(() => undefined);
       if (signal.aborted) return;
       try {
-        const rules = firewallRules(this.#firewall, currentHostAddress());
+        const rules = firewallRules(this.#firewall);
         if (rules !== applied) await applyFirewall(this.#root, sandbox, rules);
         [applied, failure] = [rules, undefined];
       } catch (err) {

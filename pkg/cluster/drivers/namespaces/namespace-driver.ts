@@ -47,6 +47,7 @@ import {
   quickFlags,
   singleNodeService,
 } from '../../config/quick-node.ts';
+import type { EngineHost } from './uplink-firewall.ts';
 import { savedDirectory } from '../../host/owned-files.ts';
 import { RestoredImages } from '../../images/restored-images.ts';
 
@@ -61,6 +62,7 @@ export interface NamespaceDriverOptions {
   readonly hostPort?: number;
   /** The address for the ports of the API server and the local registry. Defaults to 127.0.0.1. */
   readonly listenAddress?: string;
+  readonly engineHost?: EngineHost | undefined;
   /** The nodes of a new cluster. Defaults to three, or to one for a quick cluster. */
   readonly nodes?: readonly NodeSpec[] | undefined;
   /** The /24 on which the nodes of a new cluster get their addresses. Defaults to that of `make up`. */
@@ -113,6 +115,7 @@ export class NamespaceDriver implements NodeDriver {
       settings: options.settings?.network,
       uplink: options.uplink,
       listenAddress: options.listenAddress,
+      engineHost: options.engineHost,
       cluster: () => {
         const { sharedAddress, runtime, hostPort } = this;
         return { specs: this.#specs, ...this.#addresses, sharedAddress, runtime, hostPort, adminFile: this.#adminFile };

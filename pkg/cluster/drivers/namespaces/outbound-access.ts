@@ -10,7 +10,6 @@ import { toolboxFor } from '../../host/toolbox.ts';
 import { releaseHostMounts } from './release-mounts.ts';
 import {
   applyFirewall,
-  currentHostAddress,
   firewallRules,
   runInSandboxNetwork,
   uplinkNetwork,
@@ -34,7 +33,7 @@ rule add iif lab0 lookup 100 priority 100
 export async function startOutboundAccess(root: string, sandbox: number, firewall: UplinkFirewall): Promise<void> {
   const toolbox = toolboxFor(root);
   // The rules come first, so that no packet leaves without them.
-  await applyFirewall(root, sandbox, firewallRules(firewall, currentHostAddress()));
+  await applyFirewall(root, sandbox, firewallRules(firewall));
   const flags = [
     '--configure',
     `--cidr=${uplinkNetwork.cidr}`,

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { errorCode, isNotFound } from '../../../base/errors.ts';
 import { allRanges, rangesOf, type ClusterRanges } from '../../config/address-ranges.ts';
 import { gatewayOf, nodeNetworkCidr } from '../../contracts/topology.ts';
-import type { UplinkFirewall } from './uplink-firewall.ts';
+import type { EngineHost, UplinkFirewall } from './uplink-firewall.ts';
 import type { NetworkSettings } from '../../config/cluster-settings.ts';
 import { PushedImages } from '../../images/pushed-images.ts';
 import { savedDirectory } from '../../host/owned-files.ts';
@@ -25,6 +25,7 @@ export interface RegistryConfig {
   /** The OCI layout of the built-in and loaded images. */
   readonly layout: string;
   readonly runtime: 'containerd' | 'docker';
+  readonly engineHost?: EngineHost | undefined;
   /** Authenticates nodes, as opposed to pods. Offline nodes that an earlier release started may have none. */
   readonly key?: string | undefined;
   /**
@@ -65,8 +66,8 @@ export function needsUplink(network: NetworkSettings): boolean {
   return pullsFromOutside(network) || (network.hostLoopbackPorts ?? []).length > 0;
 }
 
-export function uplinkFirewallOf({ gateway, ranges, network }: RegistryConfig): UplinkFirewall {
-  return { gateway, clusterRanges: allRanges(ranges), loopbackPorts: network.hostLoopbackPorts ?? [] };
+export function uplinkFirewallOf({ gateway, ranges, network, engineHost }: RegistryConfig): UplinkFirewall {
+  return { gateway, clusterRanges: allRanges(ranges), loopbackPorts: network.hostLoopbackPorts ?? [], engineHost };
 }
 
 export function nodeImagesOptions(root: string, { network, runtime, key }: RegistryConfig): NodeImagesOptions {

@@ -26,6 +26,7 @@ import {
 } from './registry-config.ts';
 import { checkNetworkSettings, withUplink, writeRegistryFiles } from './registry-node-files.ts';
 import { spawnInSandbox, spawnOnHost } from './spawn-service.ts';
+import type { EngineHost } from './uplink-firewall.ts';
 
 /** The properties of a cluster that its network depends on. */
 export interface NetworkedCluster {
@@ -50,6 +51,7 @@ export interface SandboxNetworkOptions {
   /** Turns outbound access on, whatever the settings say. */
   readonly uplink?: boolean | undefined;
   readonly listenAddress?: string | undefined;
+  readonly engineHost?: EngineHost | undefined;
 }
 
 /** The host's sockets that the forwarder inherits. */
@@ -192,7 +194,8 @@ export class SandboxNetwork {
     keys: Pick<RegistryConfig, 'key' | 'encryptionKey'>,
   ): Promise<RegistryConfig> {
     const { gateway, ranges, runtime } = this.#options.cluster();
-    const config: RegistryConfig = { network, gateway, ranges, layout, runtime, ...keys };
+    const { engineHost } = this.#options;
+    const config: RegistryConfig = { network, gateway, ranges, layout, runtime, engineHost, ...keys };
     await replaceFile(registryConfigFile(this.#paths.root), JSON.stringify(config), { mode: 0o600 });
     return config;
   }

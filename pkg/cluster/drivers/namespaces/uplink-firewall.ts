@@ -14,6 +14,14 @@ const loopbackRanges = ['127.0.0.0/8', '0.0.0.0/8'];
 /** Cloud metadata services, which hand out the host's credentials. The first range also covers `uplinkNetwork`. */
 const metadataRanges = ['169.254.0.0/16', '100.100.100.200/32', '168.63.129.16/32'];
 
+/** The host, as seen from the container of a Docker cluster. */
+export interface EngineHost {
+  /** Absent if the engine has no name for the host. */
+  readonly address?: string | undefined;
+  /** Whether the address leads to the host's loopback interface, as it does for an engine in a virtual machine. */
+  readonly isLoopback: boolean;
+}
+
 export interface UplinkFirewall {
   /** Any address on the node network. */
   readonly gateway: string;
@@ -21,29 +29,20 @@ export interface UplinkFirewall {
   readonly clusterRanges: readonly string[];
   /** The ports of host.coxswain.internal that are served in the sandbox. See host-access.ts. */
   readonly loopbackPorts: readonly number[];
-}
-
-/**
- * In the container of a Docker cluster, the address of the host. If the engine runs in a virtual machine, that address
- * leads to the host's loopback interface.
- */
-function engineHost(): { readonly address: string | undefined; readonly isLoopback: boolean } {
-  return { address: process.env['COXSWAIN_ENGINE_HOST'], isLoopback: process.env['COXSWAIN_ENGINE_IN_VM'] === '1' };
+  readonly engineHost?: EngineHost | undefined;
 }
 
 /** Returns the address to which host.coxswain.internal leads. A host without a network has none. */
-export function currentHostAddress(): string | undefined {
-  const engine = engineHost();
-  if (engine.isLoopback) return undefined;
-  return engine.address ?? hostAddresses().find(({ address }) => !isHostOnly(address))?.address;
+function currentHostAddress(engine: EngineHost | undefined): string | undefined {
+  if (engine?.isLoopback) return undefined;
+  return engine?.address ?? hostAddresses().find(({ address }) => !isHostOnly(address))?.address;
 }
 
-/** Returns the input of iptables-restore for the sandbox. `host` is an address of the host. */
-export function firewallRules({ gateway, clusterRanges, loopbackPorts }: UplinkFirewall, host?: string): string {
-  const alias = hostAddressOf(gateway);
+/** Returns the input of iptables-restore for the sandbox, with the host's current address. */
+export function firewallRules({ gateway, clusterRanges, loopbackPorts, engineHost: engine }: UplinkFirewall): string {
+  const [alias, host] = [hostAddressOf(gateway), currentHostAddress(engine)];
   const ipv4Ranges = clusterRanges.filter((cidr) => !cidr.includes(':'));
-  const engine = engineHost();
-  const hostLoopback = [...loopbackRanges, ...(engine.isLoopback && engine.address ? [`${engine.address}/32`] : [])];
+  const hostLoopback = [...loopbackRanges, ...(engine?.isLoopback && engine.address ? [`${engine.address}/32`] : [])];
   const rejected = [networkOf(gateway), ...ipv4Ranges, ...hostLoopback, ...metadataRanges];
   const toPort = (address: string, port: number): readonly string[] =>
     ['udp', 'tcp'].map((protocol) => `-d ${address}/32 -p ${protocol} --dport ${port}`);
