@@ -32,7 +32,6 @@ export interface MessageSocket {
   close(): void;
 }
 
-/** A local port and the pod port that it forwards to. */
 /** A file on PATH that is named like a plugin. */
 export interface PluginFile {
   readonly file: string;
@@ -40,6 +39,7 @@ export interface PluginFile {
   readonly isExecutable: boolean;
 }
 
+/** A local port and the pod port that it forwards to. */
 export interface PortPair {
   /** 0 selects a free port. */
   readonly local: number;
@@ -102,6 +102,8 @@ export interface ExtendedTerminal extends Terminal {
   readonly requiresSameVersion?: boolean;
   /** The working directory for relative paths. */
   readonly directory?: string;
+  /** Whether local paths may have drive letters and backslashes. */
+  readonly hasWindowsPaths?: boolean;
   /** Returns the file names in a directory, or undefined if the path is not a directory. */
   readonly listDirectory?: (path: string) => Promise<readonly string[] | undefined>;
   readonly pluginFiles?: () => readonly PluginFile[];

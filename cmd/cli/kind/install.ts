@@ -5,14 +5,14 @@ import path from 'node:path';
 import { errorMessage } from '../../../pkg/base/errors.ts';
 import { replaceFile } from '../../../pkg/base/files/replace-file.ts';
 import { ClusterError } from '../../../pkg/cluster/contracts/cluster-error.ts';
-import { shellArgument } from '../../../pkg/base/shell/quote.ts';
+import { batchQuote, shellArgument } from '../../../pkg/base/shell/quote.ts';
 
 const marker = 'Written by coxswain kind --install.';
 
 /** Returns the name and the text of a script that runs `command`. It survives the removal of this Node.js version. */
 export function kindScript(platform: string, node: string, command: string): readonly [name: string, text: string] {
   if (platform === 'win32') {
-    const [program, script] = [node, command].map((file) => `"${file.replaceAll('%', '%%')}"`);
+    const [program, script] = [node, command].map(batchQuote);
     const lines = [
       '@echo off',
       `rem ${marker}`,

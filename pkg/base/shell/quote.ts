@@ -7,3 +7,8 @@ export function shellQuote(word: string): string {
 export function shellArgument(word: string): string {
   return /^[\w./=:@+-]+$/.test(word) ? word : shellQuote(word);
 }
+
+/** Quotes a path for a Windows batch file. */
+export function batchQuote(file: string): string {
+  return `"${file.replaceAll('%', '%%')}"`;
+}

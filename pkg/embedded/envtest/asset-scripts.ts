@@ -1,6 +1,6 @@
 import { emulatedVersionFlags } from '../../base/flags/emulated-version-flag.ts';
 import { defaultKubernetesVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
-import { shellQuote } from '../../base/shell/quote.ts';
+import { batchQuote, shellQuote } from '../../base/shell/quote.ts';
 
 /** The values that are written into the scripts. */
 export interface AssetParts {
@@ -42,8 +42,7 @@ function serverArguments({ kubernetesVersion = defaultKubernetesVersion }: Asset
 function windowsScripts(parts: AssetParts): Readonly<Record<string, string>> {
   const { node, start, controllers } = parts;
   const args = serverArguments(parts, '%*');
-  const quoted = (file: string): string => `"${file.replaceAll('%', '%%')}"`;
-  const program = `${quoted(node)} --require "%~dp0end-with-parent.cjs" ${quoted(start)}`;
+  const program = `${batchQuote(node)} --require "%~dp0end-with-parent.cjs" ${batchQuote(start)}`;
   // The code page makes cmd.exe read paths as UTF-8.
   const script = (...lines: readonly string[]): string => ['@echo off', 'chcp 65001 > nul', ...lines, ''].join('\r\n');
   return {

@@ -8,12 +8,16 @@ import { Failure } from '../failure.ts';
 
 /** Opens text in the user's editor, and returns the result when the editor exits. */
 export async function editText(text: string, suffix: string): Promise<string> {
-  const editor = process.env['KUBE_EDITOR'] || process.env['EDITOR'] || 'vi';
+  const isWindows = process.platform === 'win32';
+  const editor = process.env['KUBE_EDITOR'] || process.env['EDITOR'] || (isWindows ? 'notepad' : 'vi');
   const directoryPath = mkdtempSync(path.join(tmpdir(), 'kubectl-edit-'));
   const file = path.join(directoryPath, `edit${suffix}`);
   try {
     writeFileSync(file, text, { mode: 0o600 });
-    const { status } = spawnSync('/bin/sh', ['-c', `${editor} ${shellQuote(file)}`], { stdio: 'inherit' });
+    const { status } = spawnSync(`${editor} ${isWindows ? `"${file}"` : shellQuote(file)}`, {
+      shell: true,
+      stdio: 'inherit',
+    });
     if (status !== 0) throw new Failure(`error: there was a problem with the editor ${JSON.stringify(editor)}`);
     return readTextFile(file);
   } finally {

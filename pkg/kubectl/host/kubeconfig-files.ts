@@ -97,7 +97,7 @@ function canReplace(file: string, stats: Stats): boolean {
 /** A command without a slash is looked up in PATH. */
 function withAbsoluteCommand(exec: JsonObject, directoryPath: string): JsonObject {
   const { command } = exec;
-  return typeof command === 'string' && command.includes('/')
+  return typeof command === 'string' && (command.includes('/') || command.includes(path.sep))
     ? { ...exec, command: path.resolve(directoryPath, command) }
     : exec;
 }

@@ -1,11 +1,11 @@
 /** Finds and runs plugins: executables on PATH whose names start with `kubectl-`. */
-import { spawn } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
-import { shellQuote } from '../../base/shell/quote.ts';
+import { batchQuote, shellQuote } from '../../base/shell/quote.ts';
 import { commands } from '../commands.ts';
 import { Failure } from '../failure.ts';
 import { named } from '../find-command.ts';
@@ -13,6 +13,9 @@ import type { PluginFile } from '../terminal.ts';
 
 const prefix = 'kubectl-';
 const forwardedSignals = ['SIGTERM', 'SIGHUP'] as const;
+const isWindows = process.platform === 'win32';
+/** On Windows, the extension makes a file executable. */
+const windowsExtension = /\.(com|exe|bat|cmd)$/i;
 
 export interface PluginCall {
   readonly file: string;
@@ -25,7 +28,8 @@ export function pluginFiles(searchPath: string): readonly PluginFile[] {
     namesIn(directory).flatMap((name) => {
       const file = path.join(directory, name);
       const stats = name.startsWith(prefix) ? statSync(file, { throwIfNoEntry: false }) : undefined;
-      return stats?.isFile() === true ? [{ file, name, isExecutable: (stats.mode & 0o111) !== 0 }] : [];
+      if (stats?.isFile() !== true) return [];
+      return [{ file, name, isExecutable: isWindows ? windowsExtension.test(name) : (stats.mode & 0o111) !== 0 }];
     }),
   );
 }
@@ -55,22 +59,37 @@ export function findPlugin(args: readonly string[], searchPath: string): PluginC
   const files = pluginFiles(searchPath).filter(({ file, isExecutable }) => isExecutable && path.isAbsolute(file));
   for (let count = words.length; count >= (builtIn === undefined ? 1 : 2); count--) {
     const parts = words.slice(0, count).map((word) => word.replaceAll('-', '_'));
-    const found = files.find(({ name }) => name === prefix + parts.join('-'));
+    const found = files.find(
+      ({ name }) => (isWindows ? name.replace(windowsExtension, '') : name) === prefix + parts.join('-'),
+    );
     if (found !== undefined) return { file: found.file, args: args.slice(count) };
   }
   return undefined;
+}
+
+/** Writes a script that runs a command line with the script's arguments, and returns its path. */
+function writeScript(directory: string, command: readonly string[]): string {
+  const [name, text] = isWindows
+    ? ['kubectl.cmd', `@${command.map(batchQuote).join(' ')} %*\r\n`]
+    : ['kubectl', `#!/bin/sh\nexec ${command.map(shellQuote).join(' ')} "$@"\n`];
+  writeFileSync(path.join(directory, name), text, { mode: 0o700 });
+  return path.join(directory, name);
+}
+
+function startPlugin({ file, args }: PluginCall, env: NodeJS.ProcessEnv): ChildProcess {
+  if (!isWindows || !/\.(bat|cmd)$/i.test(file)) return spawn(file, args, { stdio: 'inherit', env });
+  // Only cmd.exe can run a batch file.
+  const words = [file, ...args].map((word) => (/^[\w./:-]+$/.test(word) ? word : `"${word.replaceAll('"', '""')}"`));
+  return spawn(words.join(' '), { stdio: 'inherit', env, shell: true });
 }
 
 /**
  * Runs a plugin on this process's terminal, and returns its exit code. `kubectl` is the command line that starts this
  * kubectl. KUBECTL_PATH must name a single executable, so it names a temporary script that runs that command line.
  */
-export async function runPlugin({ file, args }: PluginCall, kubectl: readonly string[]): Promise<number> {
+export async function runPlugin(plugin: PluginCall, kubectl: readonly string[]): Promise<number> {
   const directory = mkdtempSync(path.join(tmpdir(), 'kubectl-plugin-'));
-  const script = path.join(directory, 'kubectl');
-  const quoted = kubectl.map(shellQuote);
-  writeFileSync(script, `#!/bin/sh\nexec ${quoted.join(' ')} "$@"\n`, { mode: 0o700 });
-  const child = spawn(file, args, { stdio: 'inherit', env: { ...process.env, KUBECTL_PATH: script } });
+  const child = startPlugin(plugin, { ...process.env, KUBECTL_PATH: writeScript(directory, kubectl) });
   const forward = (signal: NodeJS.Signals): void => void child.kill(signal);
   // The terminal sends SIGINT to the plugin too, which decides whether to exit.
   const ignore = (): void => undefined;
@@ -80,7 +99,7 @@ export async function runPlugin({ file, args }: PluginCall, kubectl: readonly st
     const [code, signal] = (await once(child, 'exit')) as [number, null] | [null, NodeJS.Signals];
     return code === null ? 128 + constants.signals[signal] : code;
   } catch (cause) {
-    throw new Failure(`error: failed to run plugin ${file}: ${errorMessage(cause)}`, 1, { cause });
+    throw new Failure(`error: failed to run plugin ${plugin.file}: ${errorMessage(cause)}`, 1, { cause });
   } finally {
     process.off('SIGINT', ignore);
     for (const signal of forwardedSignals) process.off(signal, forward);

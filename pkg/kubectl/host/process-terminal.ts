@@ -107,6 +107,7 @@ export function processTerminal(
     ...(stdout.columns !== undefined && { columns: stdout.columns }),
     processId: process.pid,
     directory: process.cwd(),
+    hasWindowsPaths: process.platform === 'win32',
     listDirectory: async (path) => (isDirectory(path) ? readdirSync(path).sort(compareUtf8) : undefined),
     edit: editText,
     keepText: saveEditedCopy,

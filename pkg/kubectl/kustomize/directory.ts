@@ -3,19 +3,12 @@ import { readYaml } from '../../api/yaml/read-yaml.ts';
 import { errorCode, errorMessage } from '../../base/errors.ts';
 import type { JsonValue } from '../../base/json.ts';
 import { readBytes } from '../objects/file-bytes.ts';
+import { isAbsolutePath, resolveLocalPath, withSlashes } from '../objects/local-path.ts';
 import type { ExtendedTerminal } from '../terminal.ts';
 import { BuildError } from './build-error.ts';
 
-/** Normalizes an absolute path: /a/b/../c becomes /a/c. */
-function cleaned(path: string): string {
-  const parts: string[] = [];
-  for (const part of path.split('/'))
-    if (part === '..') parts.pop();
-    else if (part !== '' && part !== '.') parts.push(part);
-  return `/${parts.join('/')}`;
-}
-
-const isWithin = (path: string, root: string): boolean => root === '/' || path === root || path.startsWith(`${root}/`);
+const isWithin = (path: string, root: string): boolean =>
+  path === root || path.startsWith(root.endsWith('/') ? root : `${root}/`);
 
 /** The root directory of one kustomization. It cannot read local files outside itself. */
 export class KustomizationRoot {
@@ -32,7 +25,7 @@ export class KustomizationRoot {
   /** Throws BuildError if the directory does not exist. */
   static async open(terminal: ExtendedTerminal, path: string): Promise<KustomizationRoot> {
     rejectRemote(path);
-    const absolute = cleaned(path.startsWith('/') ? path : `${terminal.directory ?? ''}/${path}`);
+    const absolute = resolveLocalPath(terminal, terminal.directory ?? '', path);
     await confirm(terminal, absolute, path);
     return new KustomizationRoot(terminal, absolute, []);
   }
@@ -40,8 +33,8 @@ export class KustomizationRoot {
   async root(path: string): Promise<KustomizationRoot> {
     if (path === '') throw new BuildError('new root cannot be empty');
     rejectRemote(path);
-    if (path.startsWith('/')) throw new BuildError(`new root '${path}' cannot be absolute`);
-    const absolute = cleaned(`${this.path}/${path}`);
+    if (isAbsolutePath(this.#terminal, path)) throw new BuildError(`new root '${path}' cannot be absolute`);
+    const absolute = resolveLocalPath(this.#terminal, this.path, path);
     await confirm(this.#terminal, absolute, absolute);
     const cycle = [this.path, ...this.#visited].find((visited) => isWithin(visited, absolute));
     if (cycle !== undefined)
@@ -59,14 +52,14 @@ export class KustomizationRoot {
       return readBytes(this.#terminal, path).catch((err: unknown) => {
         throw new BuildError(errorMessage(err));
       });
-    const absolute = cleaned(path.startsWith('/') ? path : `${this.path}/${path}`);
+    const absolute = resolveLocalPath(this.#terminal, this.path, path);
     if ((await this.#terminal.listDirectory?.(absolute)) !== undefined)
       throw new BuildError(`'${absolute}' must resolve to a file`);
     const bytes = await readOrExplain(this.#terminal, absolute, absolute);
     // A symlink must not leak a file from outside the root into the output.
     const { realPath = (given: string) => Promise.resolve(given) } = this.#terminal;
     const [target, realRoot] = [await realPath(absolute), await realPath(this.path)];
-    if (!isWithin(target, realRoot))
+    if (!isWithin(withSlashes(this.#terminal, target), withSlashes(this.#terminal, realRoot)))
       throw new BuildError(`security; file '${absolute}' is not in or below '${this.path}'`);
     return bytes;
   }

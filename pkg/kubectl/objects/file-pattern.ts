@@ -1,5 +1,6 @@
 import { Failure } from '../failure.ts';
 import type { ExtendedTerminal } from '../terminal.ts';
+import { withSlashes } from './local-path.ts';
 
 const special = /[*?[\\]/;
 
@@ -21,9 +22,9 @@ function segmentPattern(segment: string, pattern: string): RegExp {
 
 /** Returns the paths that match a pattern with `*`, `?` or `[a-z]`, in order. */
 export async function expandPattern(terminal: ExtendedTerminal, pattern: string): Promise<readonly string[]> {
-  if (!special.test(pattern)) return [];
-  const segments = pattern.split('/');
+  const segments = withSlashes(terminal, pattern).split('/');
   const first = segments.findIndex((segment) => special.test(segment));
+  if (first < 0) return [];
   let found = [
     segments
       .slice(0, first)

@@ -1,6 +1,7 @@
 import type { Call, Command } from '../command.ts';
 import { Failure } from '../failure.ts';
 import { int, on, text } from '../flags/flag.ts';
+import { withSlashes } from '../objects/local-path.ts';
 import { runRemotely } from '../streams/remote-command.ts';
 import { runningContainer } from '../streams/running-container.ts';
 import type { Archives, ExtendedTerminal } from '../terminal.ts';
@@ -59,7 +60,7 @@ async function copyToPod(call: Call, archives: Archives, from: FileSpec, to: Fil
       throw err;
     },
   );
-  const target = isDirectoryPath ? `${to.path}/${lastOf(from.path)}` : to.path;
+  const target = isDirectoryPath ? `${to.path}/${lastOf(withSlashes(call.terminal, from.path))}` : to.path;
   const input = archives.pack(from.path, lastOf(target));
   if (input === undefined) throw missing;
   const options = call.flags.on('no-preserve') ? ['--no-same-permissions', '--no-same-owner'] : [];

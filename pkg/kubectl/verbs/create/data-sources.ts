@@ -7,6 +7,7 @@ import { Failure, rejectIf } from '../../failure.ts';
 import { list, many, on } from '../../flags/flag.ts';
 import { readEnvLines } from '../../objects/env-lines.ts';
 import { fileErrorReason, readBytes } from '../../objects/file-bytes.ts';
+import { withSlashes } from '../../objects/local-path.ts';
 import type { Draft } from './generator.ts';
 import { withSortedKeys } from '../../../base/sort-keys.ts';
 
@@ -86,7 +87,8 @@ async function filesOf(call: Call, source: string): Promise<readonly DataEntry[]
     [key !== undefined && path === '', `file path for key name ${key} missing`],
   );
   const names = await terminal.listDirectory?.(path);
-  if (names === undefined) return [[key ?? path.split('/').at(-1) ?? '', await readSource(call, path)]];
+  if (names === undefined)
+    return [[key ?? withSlashes(terminal, path).split('/').at(-1) ?? '', await readSource(call, path)]];
   rejectIf([key !== undefined, 'cannot give a key name for a directory path']);
   const found: DataEntry[] = [];
   for (const name of names) {
