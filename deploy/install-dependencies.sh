@@ -29,7 +29,7 @@ optional=(
   slirp4netns=slirp4netns procps=ps unzip=unzip
 )
 tests=(
-  etcd-client=etcdctl etcd-server=/usr/bin/etcd shellcheck=shellcheck uidmap=newuidmap
+  etcd-client=etcdctl etcd-server=/usr/bin/etcd shellcheck=shellcheck uidmap=newuidmap xz-utils=xz
   python3-kubernetes=/usr/lib/python3/dist-packages/kubernetes/__init__.py python3-pytest=pytest
 )
 # Only "make test-all" and the benchmarks need these.

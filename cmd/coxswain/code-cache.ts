@@ -1,5 +1,15 @@
 import { isAscii } from 'node:buffer';
-import { closeSync, existsSync, fstatSync, openSync, readFileSync, readSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  fstatSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  readSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import Module, { createRequire } from 'node:module';
 import path from 'node:path';
 import { setFlagsFromString } from 'node:v8';
@@ -26,7 +36,42 @@ function readWrapped(file: string): Buffer {
   }
 }
 
-/** A bundle, NAME.cjs, compiled with the V8 code cache in NAME.cache. */
+/** The cache may be missing, or belong to another user. */
+function readCache(file: string): Buffer | undefined {
+  try {
+    return readFileSync(file);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Other processes may read the cache at any time. */
+function writeAtomically(file: string, content: () => Buffer): void {
+  const partial = `${file}.${process.pid}`;
+  mkdirSync(path.dirname(file), { recursive: true });
+  const fd = openSync(partial, 'w', 0o644);
+  try {
+    writeFileSync(fd, content());
+    closeSync(fd);
+    renameSync(partial, file);
+  } finally {
+    rmSync(partial, { force: true });
+  }
+}
+
+/** Returns the path of the code cache that is shipped with a bundle: NAME.cache for NAME.cjs. */
+export function cacheBeside(file: string): string {
+  return file.replace(/\.cjs$/, '.cache');
+}
+
+interface CompileOptions {
+  /** The file with the code cache. By default, it is beside the bundle. */
+  readonly cache?: string;
+  /** The cache is not read, and all functions are compiled now instead of at their first call. */
+  readonly eager?: boolean;
+}
+
+/** A bundle that was compiled with V8's code cache. */
 export interface CompiledBundle {
   /** False if there is no cache, or if it was written for another V8 version, other V8 flags or other source. */
   readonly fromCache: boolean;
@@ -36,10 +81,9 @@ export interface CompiledBundle {
   writeCache(): void;
 }
 
-/** With `eager`, the cache is not read, and all functions are compiled now instead of at their first call. */
-export function compileBundle(file: string, { eager = false }: { readonly eager?: boolean } = {}): CompiledBundle {
-  const cache = file.replace(/\.cjs$/, '.cache');
-  const cachedData = !eager && existsSync(cache) ? readFileSync(cache) : undefined;
+export function compileBundle(file: string, options: CompileOptions = {}): CompiledBundle {
+  const { cache = cacheBeside(file), eager = false } = options;
+  const cachedData = eager ? undefined : readCache(cache);
   // Node.js keeps an ASCII string outside the V8 heap if it is decoded as Latin-1. A shebang is not valid inside a
   // function, so it is turned into a comment.
   const text = readWrapped(file);
@@ -59,6 +103,6 @@ export function compileBundle(file: string, { eager = false }: { readonly eager?
       const start = script.runInThisContext() as (...module: readonly unknown[]) => void;
       start(main.exports, createRequire(file), main, file, path.dirname(file));
     },
-    writeCache: () => writeFileSync(cache, script.createCachedData()),
+    writeCache: () => writeAtomically(cache, () => script.createCachedData()),
   };
 }

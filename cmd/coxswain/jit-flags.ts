@@ -32,8 +32,13 @@ export function deferOptimization(program: string | undefined): void {
   const timer = setInterval(() => {
     const { user, system } = process.cpuUsage();
     if (process.uptime() < startSeconds.time && (user + system) / 1e6 < processorSeconds) return;
-    setFlagsFromString(`--interrupt-budget=${budgetBytes.later}`);
+    resumeOptimization();
     clearInterval(timer);
   }, checkMs);
   timer.unref();
+}
+
+/** Restores V8's default. */
+export function resumeOptimization(): void {
+  if (hasInterruptBudget(process.versions.v8)) setFlagsFromString(`--interrupt-budget=${budgetBytes.later}`);
 }

@@ -3,14 +3,14 @@ import { createRequire } from 'node:module';
 import path from 'node:path';
 import { withEntryPoint } from '../cli/command-names.ts';
 import { afterLoading } from './after-loading.ts';
-import { compileBundle } from './code-cache.ts';
 import { suspendHeapFlags } from './heap-flags.ts';
 import { deferOptimization } from './jit-flags.ts';
+import { runBundle } from './run-bundle.ts';
 
 /**
  * Usage: start.cjs SUBCOMMAND [FLAGS]
  *
- * Runs a subcommand from its own bundle with its code cache, or else from the combined bundle.
+ * Runs a subcommand from its own bundle, or else from the combined bundle.
  */
 const restoreHeapFlags = suspendHeapFlags();
 process.argv.push(...withEntryPoint(process.argv.splice(2)));
@@ -25,8 +25,9 @@ try {
 }
 // "coxswain cluster" installs this file on the nodes.
 process.argv[1] = bundle;
+const hasOwnBundle = existsSync(program) && !['compile', 'listen'].includes(path.parse(program).name);
 // Only the complete bundle has a source map.
-if (!process.sourceMapsEnabled && existsSync(program.replace(/\.cjs$/, '.cache'))) compileBundle(program).run();
+if (hasOwnBundle && !process.sourceMapsEnabled) runBundle(program);
 else createRequire(__filename)(bundle);
 afterLoading(process.argv[2], () => {
   restoreHeapFlags();

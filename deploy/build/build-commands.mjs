@@ -1,15 +1,13 @@
 // Bundles all commands into dist/coxswain.cjs, and each one into dist/coxswain/NAME.cjs. Called by
 // deploy/build/build.mjs.
-import { execFile } from 'node:child_process';
 import { chmodSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
-import { promisify } from 'node:util';
+import { totalmem } from 'node:os';
 import { build } from 'esbuild';
 import { buildDashboard } from './build-dashboard.mjs';
 import { minified, nodeBundle, sourceMap } from './bundle-options.mjs';
 import { thirdPartyNotices } from './notices.mjs';
 import { fastObjectSpread } from './object-spread.mjs';
-import { nodeVersion, release } from './release.mjs';
+import { release } from './release.mjs';
 
 // V8 parses a whole file before it runs any of it, and keeps the text. From a file of its own, a command starts in half
 // the time and with 15 MB less memory.
@@ -50,21 +48,22 @@ const withoutProtoLoader = {
   },
 };
 
-/** Saves V8's code cache for each command. cmd/coxswain/compile.ts chooses which functions it holds. */
-async function writeCodeCaches() {
-  const queue = [...programs, 'cluster-services'];
-  const compileQueued = async () => {
-    for (let name = queue.pop(); name !== undefined; name = queue.pop())
-      await promisify(execFile)(process.execPath, ['dist/coxswain/compile.cjs', name]);
-  };
-  await Promise.all(Array.from({ length: availableParallelism() }, compileQueued));
+/**
+ * esbuild is written in Go, and needs about 2 GB for these bundles. Collecting garbage only near that size saves a
+ * quarter of its time. This must be called before esbuild starts.
+ */
+function deferGarbageCollection() {
+  const memoryBytes = Math.min(totalmem(), process.constrainedMemory() || Infinity);
+  if (memoryBytes > 6 * 2 ** 30 && process.env.GOGC === undefined)
+    Object.assign(process.env, { GOGC: 'off', GOMEMLIMIT: '2304MiB' });
 }
 
 export async function buildCommands() {
+  deferGarbageCollection();
   const coxswainRelease = release();
   // Running nodes may have hard links to these files.
-  for (const old of ['dist/coxswain', 'dist/coxswain.cjs', 'dist/programs.br'])
-    rmSync(old, { recursive: true, force: true });
+  for (const old of ['.release', 'coxswain', 'coxswain.cjs', 'code-cache', 'programs.br'])
+    rmSync(`dist/${old}`, { recursive: true, force: true });
   mkdirSync('dist/coxswain', { recursive: true });
   const options = {
     ...nodeBundle,
@@ -98,7 +97,7 @@ export async function buildCommands() {
     chmodSync(`dist/${file}`, 0o755);
   writeFileSync('dist/package.json', '{"type":"commonjs"}\n');
   writeFileSync('dist/THIRD-PARTY-NOTICES.txt', thirdPartyNotices());
-  await Promise.all([buildDashboard(), writeCodeCaches()]);
+  await buildDashboard();
   // This file marks the build as complete.
-  writeFileSync('dist/coxswain/node-version', `${nodeVersion}\n`);
+  writeFileSync('dist/.release', `${coxswainRelease}\n`);
 }

@@ -3,9 +3,7 @@
 # are missing or older than the lock file. This is shell because it runs before any dependency is installed.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../.."
-release=$(sed -n -e '2s|^//release=||p' -e 2q dist/coxswain.cjs 2> /dev/null || true)
-node_version=$(cat dist/coxswain/node-version 2> /dev/null || true)
-if [ -e dist/coxswain.cjs ] && [ "$release $node_version" = "$(node deploy/build/release.mjs)" ]; then
+if [ -e dist/coxswain.cjs ] && [ -e dist/.release ] && [ "$(< dist/.release)" = "$(node deploy/build/release.mjs)" ]; then
   touch dist/coxswain.cjs
   exit
 fi

@@ -1,4 +1,4 @@
-// Prints "RELEASE NODE-VERSION PLATFORM ARCH", which identifies a build of these sources by this Node.js.
+// Prints the hash that identifies a build of these sources.
 import { createHash } from 'node:crypto';
 import { readFileSync, readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -13,7 +13,4 @@ export function release() {
   return hash.update(readFileSync('package-lock.json')).digest('hex').slice(0, 10);
 }
 
-/** A V8 code cache is valid for only one build of Node.js. */
-export const nodeVersion = `${process.version} ${process.platform} ${process.arch}`;
-
-if (process.argv[1] === fileURLToPath(import.meta.url)) process.stdout.write(`${release()} ${nodeVersion}\n`);
+if (process.argv[1] === fileURLToPath(import.meta.url)) process.stdout.write(`${release()}\n`);

@@ -15,21 +15,12 @@ function compress(file, bytes) {
   renameSync(`${file}.new`, file);
 }
 
-/**
- * Code caches are specific to this V8, so they are packed as empty placeholders. V8 rejects those, and the image build
- * writes its own.
- */
-function contentOf(name) {
-  if (name.endsWith('.cache')) return Buffer.alloc(0);
-  return name === 'coxswain/node-version' ? Buffer.from('none\n') : readFileSync(path.join(dist, name));
-}
-
 const names = ['coxswain.cjs', 'coxswain.cjs.map', 'coxswain', 'site'].flatMap((name) => {
   const place = path.join(dist, name);
   if (!existsSync(place)) return [];
   return statSync(place).isDirectory() ? readdirSync(place).map((file) => `${name}/${file}`) : [name];
 });
-const contents = names.map(contentOf);
+const contents = names.map((name) => readFileSync(path.join(dist, name)));
 const index = names.map((name, i) => [name, contents[i].length, statSync(path.join(dist, name)).mode & 0o777]);
 compress(path.join(dist, 'programs.br'), Buffer.concat([Buffer.from(`${JSON.stringify(index)}\n`), ...contents]));
 compress(path.join(dist, 'testing/library.br'), readFileSync(path.join(dist, 'testing/library.cjs')));

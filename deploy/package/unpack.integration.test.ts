@@ -26,8 +26,6 @@ beforeEach(() => {
     'package.json': '{}',
     'dist/coxswain.cjs': 'console.log("all", process.argv[2])',
     'dist/coxswain/start.cjs': 'console.log("start", process.argv[2], __dirname)',
-    'dist/coxswain/etcd.cache': 'compiled',
-    'dist/coxswain/node-version': process.version,
     'dist/testing/library.cjs': '',
   };
   for (const [name, text] of Object.entries(files)) writeFileSync(path.join(folder, name), text);
@@ -46,10 +44,6 @@ test('the first command unpacks the bundles, and later commands reuse them', () 
   rmSync(path.join(dist, 'programs.br'));
   expect(run('program.cjs')).toBe('all etcd\n');
   expect(readdirSync(dist).toSorted()).toEqual(['coxswain', 'coxswain.cjs', 'testing']);
-  // The image build then recompiles the code caches for its own Node.js.
-  expect(execFileSync('cat', [`${dist}/coxswain/etcd.cache`, `${dist}/coxswain/node-version`]).toString()).toBe(
-    'none\n',
-  );
 });
 
 test('a package without its bundles reports the missing file', () => {

@@ -14,7 +14,7 @@ import { provideBusybox } from './busybox.ts';
 import { baseLayerFile, buildComponentImages, buildPauseImage, componentVersion } from './component-images.ts';
 import { fingerprint } from './fingerprint.ts';
 import { discardBuildPackages, fetchImagePackages, imagePackages, requireSuite } from './image-packages.ts';
-import { finishAll } from './in-parallel.ts';
+import { finishAll } from '../host/in-parallel.ts';
 import { findNodePackage, unpackNodePackage } from './node-package.ts';
 import { packageSources } from './package-sources.ts';
 import { currentRootfs } from '../host/rootfs.ts';
@@ -60,7 +60,10 @@ async function updateImages(cache: string, build: ImageBuild, progress: (detail:
   for (const name of await readdir(cache))
     if (/^(state|package\.inputs|\.build-\w+)$/.test(name) || (!isIntact && name.endsWith('.inputs')))
       await rm(path.join(cache, name), { recursive: true });
-  const busybox = await provideBusybox(cache, deployDirectory, progress);
+  // Each has steps that use only one CPU.
+  const compiling = provideBusybox(cache, deployDirectory, progress);
+  await finishAll([compiling, provideNodeCommands(cache, bundle)]);
+  const busybox = await compiling;
   const [rootfs, work] = [realpathSync(currentRootfs(cache)), await mkdtemp(path.join(cache, '.build-'))];
   try {
     const fetchSuite = (suite: string): Promise<void> =>

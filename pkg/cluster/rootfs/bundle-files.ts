@@ -6,13 +6,19 @@ import path from 'node:path';
 import { currentRootfs } from '../host/rootfs.ts';
 import { toolboxFor } from '../host/toolbox.ts';
 import type { Layer } from '../images/layer.ts';
-import { inParallel } from './in-parallel.ts';
+import { inParallel } from '../host/in-parallel.ts';
 import { snapshotFlags } from './nodejs.ts';
 
 /** These commands run on the host, or rarely. On nodes and in pods, the combined bundle starts them, more slowly. */
 const omittedCommands = new Set([
-  ...'check-operator cli control-plane diagnose envtest-assets kubectl play what-if node-version'.split(' '),
+  ...'check-operator cli control-plane diagnose envtest-assets kubectl play what-if'.split(' '),
   ...['cloud-controller-manager', 'etcdutl', 'vpa'],
+]);
+
+/** A cluster starts these, or users run them often. The other commands are not worth compiling in advance. */
+const compiledCommands = new Set([
+  ...'etcd kube-apiserver kube-controller-manager kube-scheduler kubeadm kubelet kube-proxy node-network'.split(' '),
+  ...'cluster-dns cluster-services single-node metrics-server ingress-controller crictl'.split(' '),
 ]);
 
 /** Returns the hash of the sources that the build writes to the bundle's second line. */
@@ -23,7 +29,7 @@ export async function bundleRelease(bundle: string): Promise<string | undefined>
   return /^\/\/release=(.*)$/m.exec(buffer.toString())?.[1];
 }
 
-/** Lists the per-command bundles and code caches next to the combined bundle. A bundle may come without them. */
+/** Lists the files of the single commands next to the combined bundle. A bundle may come without them. */
 export function commandFiles(bundle: string): readonly string[] {
   const directory = bundle.replace(/\.cjs$/, '');
   if (directory === bundle || !existsSync(directory)) return [];
@@ -49,12 +55,12 @@ async function compileCommands(cache: string, bundle: string, target: string): P
     await chmod(to, 0o644);
   };
   await copy(bundle, path.join(target, 'coxswain.cjs'));
-  for (const file of files) if (!file.endsWith('.cache')) await copy(file, path.join(directory, path.basename(file)));
+  for (const file of files) await copy(file, path.join(directory, path.basename(file)));
   const node = ['node', ...snapshotFlags(currentRootfs(cache)), path.join(directory, 'compile.cjs')];
-  const names = files.filter((file) => file.endsWith('.cache')).map((file) => path.parse(file).name);
+  const names = files.map((file) => path.parse(file).name).filter((name) => compiledCommands.has(name));
   await inParallel(names, availableParallelism(), async (name) => {
     const written = path.join(directory, `${name}.cache`);
-    // Without its code cache, a command starts from the combined bundle.
+    // A command also runs without its code cache.
     if ((await toolboxFor(cache).run([...node, name])).code === 0 && existsSync(written)) await chmod(written, 0o644);
     else await rm(written, { force: true });
   });

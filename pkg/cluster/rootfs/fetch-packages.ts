@@ -3,7 +3,7 @@ import { mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import path from 'node:path';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { download, downloadError } from './download.ts';
-import { inParallel } from './in-parallel.ts';
+import { inParallel } from '../host/in-parallel.ts';
 import { fetchIndex, type PackageIndex } from './package-index.ts';
 import { hostArchitecture } from '../host/architecture.ts';
 import { packageName, type DebianFile, type PinnedGroup } from './package-list.ts';

@@ -5,7 +5,7 @@ import { ClusterError } from '../contracts/cluster-error.ts';
 import { busyboxSource } from './busybox.ts';
 import { download } from './download.ts';
 import { discardPackages, fetchPackages, missingRelease, wasDiscarded } from './fetch-packages.ts';
-import { finishAll } from './in-parallel.ts';
+import { finishAll } from '../host/in-parallel.ts';
 import { pinnedGroup } from './package-list.ts';
 import { withoutRetries, type PackageSources } from './package-sources.ts';
 

@@ -56,13 +56,12 @@ test.each(['main.blob', 'threads.blob'])(
   60_000,
 );
 
-test("the nodes' Node.js accepts the code caches, whichever Node.js wrote those of the installation", async () => {
+test("the nodes' Node.js accepts the code caches that are prepared for it", async () => {
   const dist = path.join(directory, 'dist/coxswain');
   mkdirSync(dist, { recursive: true });
   const entryPoints = ['compile', 'code-cache'].map((name) => path.join(repository, `cmd/coxswain/${name}.ts`));
   buildSync({ entryPoints, bundle: true, platform: 'node', outdir: dist, outExtension: { '.js': '.cjs' } });
-  for (const name of ['../coxswain.cjs', 'etcd.cjs', 'etcd.cache', 'what-if.cjs'])
-    writeFileSync(path.join(dist, name), '1');
+  for (const name of ['../coxswain.cjs', 'etcd.cjs', 'what-if.cjs']) writeFileSync(path.join(dist, name), '1');
 
   const commands = await provideNodeCommands(cache, `${dist}.cjs`);
   const names = commands.files.map((file) => path.basename(file));
@@ -75,7 +74,6 @@ test("the nodes' Node.js accepts the code caches, whichever Node.js wrote those 
   );
   expect(await run('main.blob', script, ...commands.files)).toBe('true\n');
 
-  writeFileSync(path.join(dist, 'etcd.cache'), 'written by another Node.js');
   expect(await provideNodeCommands(cache, `${dist}.cjs`)).toEqual(commands);
   writeFileSync(`${dist}.cjs`, '2');
   expect(readFileSync((await provideNodeCommands(cache, `${dist}.cjs`)).bundle, 'utf8')).toBe('2');

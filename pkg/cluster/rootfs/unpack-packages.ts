@@ -4,12 +4,14 @@ import { createReadStream } from 'node:fs';
 import { open, readdir, stat } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
+import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
+import { pipeline } from 'node:stream/promises';
 import { isMainThread } from 'node:worker_threads';
 import { findExecutable } from '../host/find-executable.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
-import { checkResult } from '../host/run-command.ts';
-import { inParallel } from './in-parallel.ts';
+import { checkResult, runCommand } from '../host/run-command.ts';
+import { inParallel } from '../host/in-parallel.ts';
 
 /** Nodes need none of these. The copyright files in /usr/share/doc stay, because the result is redistributed. */
 export const excludedFiles = [
@@ -25,6 +27,10 @@ export const excludedFiles = [
     .map((cpu) => `include/${cpu}-linux-*`),
   ...'alpha loongarch m68k mips parisc powerpc riscv s390 sh sparc'.split(' ').map((cpu) => `lib/linux/uapi/${cpu}`),
 ];
+
+/** Starting the tools takes longer than unpacking a small package, so several packages share them. */
+const batchBytes = 2 * 1024 * 1024;
+const readsPastEnd = '--ignore-zeros';
 
 /** Returns the position of data.tar.xz in a .deb, which is an ar archive. */
 async function locateData(file: string): Promise<readonly [offset: number, bytes: number]> {
@@ -44,8 +50,8 @@ async function locateData(file: string): Promise<readonly [offset: number, bytes
 
 /** Returns the tools for unpacking packages that the host lacks. Node.js cannot decompress xz. */
 export function missingUnpackTools(): readonly string[] {
-  const hasXz = findExecutable('dpkg-deb') !== undefined || findExecutable('xz') !== undefined;
-  return [...(findExecutable('tar') === undefined ? ['tar'] : []), ...(hasXz ? [] : ['xz'])];
+  const has = (name: string): boolean => findExecutable(name) !== undefined;
+  return [...(has('tar') ? [] : ['tar']), ...(has('xz') || (has('dpkg-deb') && has('xargs')) ? [] : ['xz'])];
 }
 
 /** Children inherit the umask when they are spawned, and tar applies it to the modes in the archive. */
@@ -59,25 +65,55 @@ function withStandardUmask<T>(start: () => T): T {
   }
 }
 
-async function unpackPackage(file: string, target: string): Promise<void> {
-  const [offset, bytes] = await locateData(file);
-  const hasDpkg = findExecutable('dpkg-deb') !== undefined;
-  const decompressor = hasDpkg ? spawn('dpkg-deb', ['--fsys-tarfile', file]) : spawn('xz', ['-dc']);
-  decompressor.stdin.on('error', () => undefined);
-  if (hasDpkg) decompressor.stdin.end();
-  else createReadStream(file, { start: offset, end: offset + bytes - 1 }).pipe(decompressor.stdin);
-  const exclusions = excludedFiles.map((pattern) => `--exclude=./usr/${pattern}`);
-  const flags = ['-xf', '-', '-C', target, '--no-same-owner', '--no-same-permissions', ...exclusions];
+/** Yields the compressed archives of these packages. xz accepts several in a row. */
+async function* compressedData(files: readonly string[]): AsyncGenerator<Buffer> {
+  for (const file of files) {
+    const [offset, bytes] = await locateData(file);
+    yield* createReadStream(file, { start: offset, end: offset + bytes - 1, highWaterMark: 2 ** 20 });
+  }
+}
+
+async function unpackBatch(files: readonly string[], target: string): Promise<void> {
+  // Either one writes the packages' archives, one after the other. Minimal Debian systems lack xz.
+  const [decompressor, input] =
+    findExecutable('xz') === undefined
+      ? [spawn('xargs', ['-0', '-n1', 'dpkg-deb', '--fsys-tarfile']), [files.join('\0')]]
+      : [spawn('xz', ['-dc']), compressedData(files)];
+  const feeding = pipeline(Readable.from(input), decompressor.stdin).catch((err: unknown) => err);
+  const flags = [
+    ...['-xf', '-', '-C', target, '--no-same-owner', '--no-same-permissions'],
+    ...(files.length > 1 ? [readsPastEnd] : []),
+    ...excludedFiles.map((pattern) => `--exclude=./usr/${pattern}`),
+  ];
   const tar = withStandardUmask(() => spawn('tar', flags, { stdio: [decompressor.stdout, 'ignore', 'pipe'] }));
   // tar has its own descriptor. With this one closed, the decompressor stops if tar fails.
   decompressor.stdout.destroy();
   const results = await Promise.all(
     [tar, decompressor].map(async (child) => {
       const [stderr] = await Promise.all([text(child.stderr), once(child, 'exit')]);
-      return { command: [child.spawnfile, file], code: child.exitCode ?? 128, stdout: '', stderr };
+      return { command: [child.spawnfile, ...files], code: child.exitCode ?? 128, stdout: '', stderr };
     }),
   );
+  const failure = await feeding;
+  if (failure instanceof ClusterError) throw failure;
   for (const result of results) checkResult(result.command, result, 'check that the disk has 2 GB free');
+  if (failure !== undefined) throw failure;
+}
+
+/** Groups the packages into batches of at least `bytesMin`. The largest come first, so that no CPU waits at the end. */
+async function batchesOf(files: readonly string[], bytesMin: number): Promise<readonly (readonly string[])[]> {
+  const sized = await Promise.all(files.map(async (file) => ({ file, size: (await stat(file)).size })));
+  const batches: string[][] = [];
+  let bytes = Infinity;
+  for (const { file, size } of sized.sort((a, b) => b.size - a.size)) {
+    if (bytes >= bytesMin) {
+      batches.push([]);
+      bytes = 0;
+    }
+    batches.at(-1)?.push(file);
+    bytes += size;
+  }
+  return batches;
 }
 
 /** Extracts the files of all packages in `directory`. They belong to the caller, and lose their setuid bits. */
@@ -87,14 +123,13 @@ export async function unpackPackages(
   progress: (detail: string) => void,
 ): Promise<void> {
   const names = (await readdir(directory)).filter((name) => name.endsWith('.deb'));
-  const files = await Promise.all(
-    names.map(async (name) => ({ file: path.join(directory, name), ...(await stat(path.join(directory, name))) })),
-  );
+  const files = names.map((name) => path.join(directory, name));
+  // BusyBox's tar stops at the end of the first archive.
+  const canBatch = (await runCommand('tar', [readsPastEnd, '--version'])).code === 0;
   let count = 0;
-  // The largest first, so that no CPU waits for one of them at the end.
-  const ordered = files.sort((a, b) => b.size - a.size).map(({ file }) => file);
-  await inParallel(ordered, availableParallelism(), async (file) => {
-    await unpackPackage(file, target);
-    progress(`unpacked ${++count} of ${ordered.length} packages`);
+  await inParallel(await batchesOf(files, canBatch ? batchBytes : 0), availableParallelism(), async (batch) => {
+    await unpackBatch(batch, target);
+    count += batch.length;
+    progress(`unpacked ${count} of ${files.length} packages`);
   });
 }
