@@ -7,8 +7,8 @@ import { packageSources } from '../../pkg/cluster/rootfs/package-sources.ts';
 
 const nginx = 'nginx-common libc6 libcrypt1 zlib1g bash libtinfo6';
 const wanted: Readonly<Record<PackageGroup, string>> = {
-  rootfs: `base-files bash dash coreutils findutils diffutils grep sed mawk tar gzip zstd hostname libc-bin ncurses-base
-    ncurses-bin bsdextrautils
+  rootfs: `base-files bash dash coreutils findutils diffutils grep sed mawk tar gzip pigz zstd hostname libc-bin
+    ncurses-base ncurses-bin bsdextrautils
     netbase ca-certificates util-linux mount procps sysvinit-utils e2fsprogs busybox-static vim-tiny vim-common jq curl
     openssl tini containerd crun runc containernetworking-plugins kubectl iptables nftables iproute2 conntrack ipset
     ipvsadm slirp4netns keepalived haproxy libjemalloc2 libstdc++6 libatomic1

@@ -4,11 +4,12 @@ import path from 'node:path';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { containerdConfig } from '../config/containerd-config.ts';
 import { ociArchive } from './image-archives.ts';
-import { layoutImages } from './layout-index.ts';
+import { layoutImages, type LayoutImage } from './layout-index.ts';
 import { OciLayout } from './oci-layout.ts';
 import { withTemporaryDaemon } from './temporary-daemon.ts';
 import { toolboxFor } from '../host/toolbox.ts';
 import type { Alias } from '../../snapshot/image-aliases.ts';
+import { inParallel } from '../host/in-parallel.ts';
 
 export interface ImportOptions {
   /** An OCI layout. Absent when there are only aliases. */
@@ -21,6 +22,8 @@ export interface ImportOptions {
 const state = '/run/coxswain-import';
 const socket = `${state}/containerd.sock`;
 const ctr = ['ctr', '--address', socket, '--namespace', 'k8s.io'];
+/** One import uses a single CPU, and often waits for the disk. */
+const importsMax = 4;
 
 /** Returns the images that are incomplete or not unpacked, from the table that `ctr images check` prints. */
 export function unusableImages(table: string): readonly string[] {
@@ -44,6 +47,19 @@ async function shareBlobs(layout: OciLayout, root: string): Promise<void> {
   }
 }
 
+/** Returns the layout's images in groups that can be unpacked independently, the largest first. */
+function groupedByBaseLayer(layout: OciLayout): readonly (readonly LayoutImage[])[] {
+  const groups = new Map<string, { readonly bytes: number; readonly images: LayoutImage[] }>();
+  for (const image of layoutImages(layout.directory)) {
+    // An index has no layers of its own. All indexes form one group.
+    const { digest = '', size = 0 } = layout.manifest(image.digest)?.layers?.[0] ?? {};
+    const group = groups.get(digest) ?? { bytes: size, images: [] };
+    group.images.push(image);
+    groups.set(digest, group);
+  }
+  return [...groups.values()].sort((a, b) => b.bytes - a.bytes).map(({ images }) => images);
+}
+
 /** Imports and unpacks images into the containerd root `directory/root`. */
 export async function importImages(directory: string, options: ImportOptions): Promise<void> {
   const { aliases = [], onlyOwnPlatform = false } = options;
@@ -62,8 +78,8 @@ export async function importImages(directory: string, options: ImportOptions): P
   const daemon = { toolbox: toolboxFor(directory), command, socket, probe: [...ctr, 'version'], logFile };
   await withTemporaryDaemon(daemon, async (run) => {
     if (layout !== undefined) {
-      const archive = ociArchive(layout, layoutImages(layout.directory));
-      await run([...ctr, 'images', 'import', ...(onlyOwnPlatform ? [] : ['--all-platforms']), '-'], archive);
+      const importing = [...ctr, 'images', 'import', ...(onlyOwnPlatform ? [] : ['--all-platforms']), '-'];
+      await inParallel(groupedByBaseLayer(layout), importsMax, (images) => run(importing, ociArchive(layout, images)));
       const unusable = unusableImages(await run([...ctr, 'images', 'check']));
       if (unusable.length > 0)
         throw new ClusterError(

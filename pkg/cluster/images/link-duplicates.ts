@@ -1,9 +1,10 @@
-import { link, readdir, readFile, rename, stat } from 'node:fs/promises';
+import { link, open, readdir, rename, stat, type FileHandle } from 'node:fs/promises';
 import path from 'node:path';
 import { errorCode } from '../../base/errors.ts';
 
 /** Smaller files are not worth a comparison. */
 const minBytes = 64 * 1024;
+const chunkBytes = 2 * 1024 * 1024;
 
 interface LargeFile {
   readonly file: string;
@@ -26,15 +27,37 @@ async function largeFiles(file: string): Promise<readonly LargeFile[]> {
   }
 }
 
+/** Compares two files in chunks, which are read into `buffers`. */
+async function haveSameContent(a: string, b: string, buffers: readonly [Buffer, Buffer]): Promise<boolean> {
+  const read = async (handle: FileHandle, buffer: Buffer): Promise<Buffer> =>
+    buffer.subarray(0, (await handle.read(buffer, 0, buffer.length)).bytesRead);
+  const first = await open(a);
+  try {
+    const second = await open(b);
+    try {
+      for (;;) {
+        const [left, right] = await Promise.all([read(first, buffers[0]), read(second, buffers[1])]);
+        if (!left.equals(right)) return false;
+        if (left.length === 0) return true;
+      }
+    } finally {
+      await second.close();
+    }
+  } finally {
+    await first.close();
+  }
+}
+
 /**
  * Replaces each large file below `directory` with a hard link to an equal one below `originals`, or below `directory`
  * itself. Besides disk space this saves memory, because processes then share the pages of their libraries.
  */
 export async function linkDuplicates(directory: string, originals: readonly string[]): Promise<void> {
   const known = (await Promise.all(originals.map(largeFiles))).flat();
+  const buffers = [Buffer.allocUnsafe(chunkBytes), Buffer.allocUnsafe(chunkBytes)] as const;
   const findEqual = async ({ file, key }: LargeFile): Promise<string | undefined> => {
     for (const other of known.filter((each) => each.key === key))
-      if ((await readFile(other.file)).equals(await readFile(file))) return other.file;
+      if (await haveSameContent(other.file, file, buffers)) return other.file;
     return undefined;
   };
   for (const each of await largeFiles(directory)) {

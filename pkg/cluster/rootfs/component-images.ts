@@ -20,6 +20,7 @@ import {
 import { hostArchitecture } from '../host/architecture.ts';
 import { copyFromRoot, librariesOf, libraryDirectory } from './rootfs-files.ts';
 import { nodejsDataFiles } from './nodejs.ts';
+import { finishAll } from '../host/in-parallel.ts';
 
 const node = 'usr/local/bin/node';
 const networkTools = [
@@ -106,10 +107,10 @@ async function ingressLayer({ rootfs, deployDirectory }: ImageBuildContext): Pro
   return layer;
 }
 
-/** Builds the control plane image, the same layers under the name of CoreDNS, and the ingress controller's image. */
-export async function buildComponentImages(context: ImageBuildContext): Promise<void> {
+/** Compresses the upper layers while the base layer is built. */
+async function buildOnBaseLayer(context: ImageBuildContext, newBase: Promise<StoredLayer | undefined>): Promise<void> {
   const { cache, bundle, deployDirectory, layout } = context;
-  const [newBase, compiled] = await Promise.all([buildBaseLayer(context), provideNodeCommands(cache, bundle)]);
+  const compiled = await provideNodeCommands(cache, bundle);
   const [version, release] = [componentVersion(), await bundleRelease(bundle)];
   // kubeadm asks for the tag with its own release. The tags of earlier builds are removed.
   const addImage = async (name: string, config: ContainerConfig, layers: readonly StoredLayer[]): Promise<void> => {
@@ -129,7 +130,8 @@ export async function buildComponentImages(context: ImageBuildContext): Promise<
   await buildIfChanged(context, 'coxswain', inputs, async () => {
     const commands = new Layer();
     addCoxswainCommand(commands, deployDirectory, { ...compiled, files });
-    const layers = [newBase ?? (await layout.addLayerFile(baseLayerFile(cache))), await layout.addLayer(commands)];
+    const [upper, ingress] = [await layout.addLayer(commands), await layout.addLayer(await ingressLayer(context))];
+    const layers = [(await newBase) ?? (await layout.addLayerFile(baseLayerFile(cache))), upper];
     await addImage(`docker.io/library/coxswain:${version}`, { Entrypoint: ['coxswain'] }, layers);
     await addImage(
       'registry.k8s.io/coredns/coredns:v1.14.2',
@@ -138,7 +140,13 @@ export async function buildComponentImages(context: ImageBuildContext): Promise<
     );
     await addImage(`docker.io/library/coxswain-ingress:${version}`, { Entrypoint: ['run-haproxy'] }, [
       ...layers,
-      await layout.addLayer(await ingressLayer(context)),
+      ingress,
     ]);
   });
+}
+
+/** Builds the control plane image, the same layers under the name of CoreDNS, and the ingress controller's image. */
+export async function buildComponentImages(context: ImageBuildContext): Promise<void> {
+  const newBase = buildBaseLayer(context);
+  await finishAll([newBase, buildOnBaseLayer(context, newBase)]);
 }

@@ -1,9 +1,9 @@
 /** Prepares Debian's Node.js for a quick start. docs/decisions/0012-nodejs-of-the-nodes.md has the measurements. */
 import { existsSync, readdirSync } from 'node:fs';
-import { chmod, mkdir, readFile, rm, symlink, type FileHandle } from 'node:fs/promises';
+import { chmod, mkdir, open, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { replaceFile } from '../../base/files/replace-file.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
+import { finishAll } from '../host/in-parallel.ts';
 import { withOwnLibraries } from '../host/rootfs.ts';
 import { runCommand } from '../host/run-command.ts';
 import { isRoot } from '../host/user-namespace.ts';
@@ -37,20 +37,25 @@ export function snapshotFlags(rootfs: string): readonly string[] {
   return existsSync(path.join(rootfs, snapshot)) ? [`--snapshot-blob=${snapshot}`] : [];
 }
 
+/** Nothing uses the root filesystem yet, so the write need not be atomic. */
+async function addFile(rootfs: string, name: string, content: string | Buffer): Promise<void> {
+  await writeFile(path.join(rootfs, name), content);
+  await chmod(path.join(rootfs, name), 0o644);
+}
+
 /**
  * At every start, Debian's Node.js reads undici, acorn and others from /usr/share/nodejs into memory. This points the
  * library to stubs that read a module when it is used. Their directory cannot conflict with a host's own packages.
  */
 async function deferExternalModules(rootfs: string, library: Buffer): Promise<void> {
   const prefix = '/usr/share/nodejs/';
-  const write = (name: string, content: string | Buffer): Promise<void> =>
-    replaceFile(path.join(rootfs, name), content, { mode: 0o644 });
   for (let index = 0, at = library.indexOf(prefix); at >= 0; at = library.indexOf(prefix, at + 1)) {
     const original = library.toString('latin1', at, library.indexOf(0, at));
     const [stub, source] = [`/${dataDirectory}/${index}.js`, `/${dataDirectory}/${index}-${path.basename(original)}`];
     if (!/^[\w/.-]+\.js$/.test(original) || original.length < stub.length) continue;
-    await write(source, await readFile(resolveInRoot(rootfs, original)));
-    await write(
+    await addFile(rootfs, source, await readFile(resolveInRoot(rootfs, original)));
+    await addFile(
+      rootfs,
       stub,
       `const filename = '${source}';
 const text = require('fs').readFileSync(filename, 'utf8');
@@ -70,7 +75,7 @@ async function writeSnapshots(rootfs: string): Promise<void> {
   const [script, built] = ['/tmp/snapshot.js', '/tmp/snapshot.blob'];
   const listModules = "require('fs').writeSync(1, process.moduleLoadList.join('\\n'))";
   const preload = preloadedModules.map((name) => `require('${name}');`).join('');
-  await replaceFile(path.join(rootfs, script), preload + listModules, { mode: 0o644 });
+  await addFile(rootfs, script, preload + listModules);
   const [unshare, ...args] = [
     ...withOwnLibraries(rootfs, 'usr/bin/unshare'),
     ...[...(isRoot() ? [] : ['--map-root-user']), `--root=${rootfs}`, '--', '/usr/bin/env', '-i'],
@@ -87,7 +92,7 @@ async function writeSnapshots(rootfs: string): Promise<void> {
     'threads.blob': asDefaultSnapshot(snapshot, (id) => !unusedModules.test(id) || isInHeap(id)),
   };
   for (const [name, content] of Object.entries(variants))
-    if (content !== undefined) await replaceFile(path.join(rootfs, dataDirectory, name), content, { mode: 0o644 });
+    if (content !== undefined) await addFile(rootfs, `${dataDirectory}/${name}`, content);
 }
 
 function findLibrary(rootfs: string, name: string): string {
@@ -101,23 +106,28 @@ function findLibrary(rootfs: string, name: string): string {
 async function trimIcuLibrary(file: string): Promise<void> {
   const library = await readFile(file);
   const [start, end] = trimIcuData(library) ?? [0, 0];
-  const write = async (handle: FileHandle): Promise<void> => {
+  const handle = await open(file, 'w');
+  try {
     await handle.writeFile(library.subarray(0, start));
     await handle.write(library, end, library.length - end, end);
-  };
-  await replaceFile(file, write, { mode: 0o644 });
+  } finally {
+    await handle.close();
+  }
+}
+
+async function prepareLibrary(rootfs: string): Promise<void> {
+  const file = findLibrary(rootfs, 'libnode');
+  const library = await readFile(file);
+  bindOwnSymbols(library);
+  await deferExternalModules(rootfs, library);
+  await writeFile(file, library);
 }
 
 /** Call it once, on a new root filesystem with the packages of Node.js. */
 export async function prepareNodejs(rootfs: string): Promise<void> {
-  await trimIcuLibrary(findLibrary(rootfs, 'libicudata'));
-  const file = findLibrary(rootfs, 'libnode');
   await mkdir(path.join(rootfs, dataDirectory));
   await chmod(path.join(rootfs, dataDirectory), 0o755);
-  const library = await readFile(file);
-  bindOwnSymbols(library);
-  await deferExternalModules(rootfs, library);
-  await replaceFile(file, library, { mode: 0o644 });
+  await finishAll([trimIcuLibrary(findLibrary(rootfs, 'libicudata')), prepareLibrary(rootfs)]);
   await rm(path.join(rootfs, 'usr/share/nodejs'), { recursive: true });
   await symlink('../../bin/node', path.join(rootfs, 'usr/local/bin/node'));
   await symlink('../../bin/node', path.join(rootfs, 'usr/lib/coxswain/node'));
