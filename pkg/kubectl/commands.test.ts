@@ -88,6 +88,24 @@ test('creates a deployment from a file, changes it and deletes it', async () => 
   expect(await ok('delete -f web.yaml')).toBe('deployment.apps "web" deleted from default namespace\n');
 });
 
+test.each([
+  ['names', 'cm/names-1 cm/names-2'],
+  ['file', '-f pair.yaml'],
+])('wait --for=create waits until all objects exist: %s', async (name, objects) => {
+  files['pair.yaml'] = [1, 2]
+    .map((n) => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: file-${n}}\n`)
+    .join('---\n');
+  await ok(`create configmap ${name}-1`);
+  expect(await kubectl(`wait --for=create --timeout=200ms ${objects}`)).toEqual({
+    code: 1,
+    out: '',
+    err: 'error: timed out waiting for the condition\n',
+  });
+  const waiting = ok(`wait --for=create ${objects}`);
+  await ok(`create configmap ${name}-2`);
+  expect(await waiting).toBe(`configmap/${name}-1 condition met\nconfigmap/${name}-2 condition met\n`);
+});
+
 test('runs a pod, waits for it and drains its node', async () => {
   expect(await ok('run p --image=nginx')).toBe('pod/p created\n');
   expect(await ok('wait --for=condition=Ready pod/p')).toBe('pod/p condition met\n');

@@ -6,7 +6,7 @@ import { Failure, unsupported } from '../../failure.ts';
 import { choiceFlags, printFlags } from '../../flags/flag-sets.ts';
 import { duration, list, many, on, text } from '../../flags/flag.ts';
 import { followObject } from '../../objects/follow-object.ts';
-import { type FoundObject, forEachObject } from '../../objects/read-objects.ts';
+import { type FoundObject, forEachObject, isNotFoundStatus } from '../../objects/read-objects.ts';
 import { type WaitCondition, parseWaitCondition } from './conditions.ts';
 
 const defaultMs = 30_000;
@@ -25,9 +25,19 @@ async function forEachNamed(
   return forEachObject(call, use, { allNamespaces: call.flags.on('all-namespaces'), ignoresMissing });
 }
 
+/** Whether every named object exists. A selector needs one match. */
+async function allExist(call: Call): Promise<boolean> {
+  const options = { allNamespaces: call.flags.on('all-namespaces'), stopsAtError: true };
+  try {
+    return (await forEachObject(call, () => undefined, options)) > 0;
+  } catch (err) {
+    if (isNotFoundStatus(err)) return false;
+    throw err;
+  }
+}
+
 async function untilCreated(call: Call, signal: AbortSignal): Promise<void> {
-  while ((await forEachNamed(call, true, async () => undefined)) === 0)
-    await sleep(call.terminal.clock, pollMs, { signal });
+  while (!(await allExist(call))) await sleep(call.terminal.clock, pollMs, { signal });
 }
 
 async function untilReached(
