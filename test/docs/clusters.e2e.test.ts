@@ -85,7 +85,7 @@ test('the troubleshooting commands show the conditions and the kubelet of a node
 
 test('an interrupted creation leaves nothing behind', async () => {
   const child = spawn(process.execPath, [start, 'create', 'halfway'], { env: { ...process.env, ...env } });
-  child.stdout.on('data', (chunk: Buffer) => /ok (machines|nodes)/.test(chunk.toString()) && child.kill('SIGINT'));
+  child.stdout.on('data', (chunk: Buffer) => /ok nodes started/.test(chunk.toString()) && child.kill('SIGINT'));
   expect(await once(child, 'close')).toEqual([130, null]);
   expect(existsSync(path.join(clusters, 'halfway'))).toBe(false);
 });

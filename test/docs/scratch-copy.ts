@@ -20,6 +20,7 @@ const parts = [
   'deploy',
   'pkg',
   'proto',
+  'test/playground/record-startup.ts',
   'test/recorded',
   'test/runner',
   'Makefile',
