@@ -45,6 +45,9 @@ on_macos() {
   "${macos[@]}" "$snapshots" save
   "$here/simulate.sh" "$home" '' "$snapshots" move
   "${macos[@]}" "$snapshots" restore
+  # Only "load" needs the docker command.
+  ln -s "$("$engine" in "$work/engine" sh -c 'command -v docker')" "$home/bin/docker"
+  "${macos[@]}" "${lifecycle%/*}/kind.sh"
   left=$("$engine" in "$work/engine" docker ps --all --quiet; ls "$work/engine/docker/volumes/coxswain/_data/clusters")
   [ -z "$left" ] || { echo "error: delete left $left"; exit 1; }
   "$engine" stop "$work/engine"
