@@ -27,6 +27,11 @@ test('containerd lets non-root pods bind ports below 1024', () => {
     expect(config).toContain('enable_unprivileged_ports = true');
 });
 
+test('containerd waits for the shims of a busy node', () => {
+  for (const config of [read('etc/containerd/coxswain.toml'), containerdConfig({ restrictOomScoreAdjust: false })])
+    expect(config).toMatch(/^\[timeouts\]\n[^[]*"io.containerd.timeout.task.state" = "30s"/m);
+});
+
 test('the kubelet starts once kubeadm has written its files, and uses them', () => {
   const unit = read('usr/lib/systemd/system/kubelet.service.d/10-kubeadm.conf');
   for (const file of [

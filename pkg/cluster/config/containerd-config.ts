@@ -28,6 +28,9 @@ export function installedOciRuntime(): string {
  * garbage four times a second. Both are made less frequent. The `restart` plugin is disabled because it handles only
  * containers that the kubelet does not manage.
  *
+ * On a busy host, a shim can miss the default timeouts of 2 and 5 seconds. containerd then takes 0 as the sandbox's PID,
+ * and fails to start the pod's next container. After its own restart, it gives up the shim's containers.
+ *
  * Non-root pods can bind ports below 1024, which is the default of containerd 2. Its other new default,
  * `enable_unprivileged_icmp`, is left off because containerd 1.x also applies it to pods with a user namespace.
  */
@@ -37,6 +40,9 @@ export function containerdConfig(options: ContainerdConfigOptions): string {
 root = ${JSON.stringify(options.root ?? '/var/lib/containerd')}
 state = "${state}"
 disabled_plugins = ["io.containerd.snapshotter.v1.aufs", "io.containerd.snapshotter.v1.btrfs", "io.containerd.snapshotter.v1.devmapper", "io.containerd.snapshotter.v1.zfs", "io.containerd.internal.v1.restart", "io.containerd.internal.v1.tracing", "io.containerd.tracing.processor.v1.otlp"]
+[timeouts]
+  "io.containerd.timeout.task.state" = "30s"
+  "io.containerd.timeout.shim.load" = "30s"
 [grpc]
   address = "${state}/containerd.sock"
 [plugins."io.containerd.gc.v1.scheduler"]
