@@ -11,6 +11,7 @@ import { MeasuredCluster } from './measured-cluster.ts';
 import { type Figures, print, printFigures, printPrograms, printRequests } from './report.ts';
 
 const { CHECKOUT, COMMAND = 'create', FLAGS = '', PORT, QUICK, ALL_IN_ONE, IDLE, BENCH_ROUNDS = '1' } = process.env;
+const hasEmptyCache = process.env['EMPTY_CACHE'] === '1';
 
 const portFlags = PORT === undefined ? [] : [`--api-port=${PORT}`];
 /** A saved file determines the cluster's type, so only a new cluster gets these. */
@@ -71,9 +72,9 @@ async function main(): Promise<void> {
   for (let round = 1; round <= Number(BENCH_ROUNDS); round++)
     for (const [checkout, rounds] of results) {
       print(`\nRound ${round} of ${checkout}`);
-      const cluster = new MeasuredCluster(checkout, COMMAND);
+      const cluster = new MeasuredCluster(checkout, COMMAND, hasEmptyCache);
       try {
-        await cluster.warmCache();
+        if (!hasEmptyCache) await cluster.warmCache();
         rounds.push(await measureRound(cluster, round === 1));
       } finally {
         await cluster.close();

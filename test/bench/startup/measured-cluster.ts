@@ -13,16 +13,21 @@ import { StartupMeter } from './meter.ts';
 /** `create` is a named cluster, and `up` is the cluster of `make up`. */
 export type StartCommand = 'create' | 'up';
 
-/** A temporary cluster of one built checkout. Each checkout has its own cache, because a cache holds only one build. */
+/**
+ * A temporary cluster of one built checkout. Each checkout has its own cache, because a cache holds only one build. A
+ * host's first cluster gets an empty one.
+ */
 export class MeasuredCluster {
   /** /tmp is often another file system than the cache, which would then be copied instead of linked. */
   readonly directory = mkdtempSync('/var/tmp/startup-');
   readonly meter: StartupMeter;
   readonly kubeconfig: string;
   readonly #checkout: string;
+  readonly #cache: string;
   readonly #isNamed: boolean;
-  constructor(checkout: string, command: StartCommand) {
+  constructor(checkout: string, command: StartCommand, isFirstOfHost: boolean) {
     this.#checkout = checkout;
+    this.#cache = path.resolve(isFirstOfHost ? this.directory : checkout, '.cache');
     this.#isNamed = command === 'create';
     const stateDirectory = path.join(this.directory, this.#isNamed ? 'coxswain/clusters/bench' : '.coxswain');
     this.kubeconfig = path.join(stateDirectory, 'kubeconfig');
@@ -34,7 +39,7 @@ export class MeasuredCluster {
     const env = {
       ...process.env,
       XDG_STATE_HOME: this.directory,
-      XDG_CACHE_HOME: path.resolve(this.#checkout, '.cache'),
+      XDG_CACHE_HOME: this.#cache,
       KUBECONFIG: path.join(this.directory, 'config'),
     };
     const [program, args] = isMeasured
