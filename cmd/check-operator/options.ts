@@ -48,7 +48,7 @@ export const checkOperatorOptions: OptionTable = {
     {
       name: 'faults',
       type: 'list',
-      description: `Inject these faults. Defaults to ${defaultFaults.join(',')}. Also accepts skip, all and none.`,
+      description: `Inject these faults. Defaults to ${defaultFaults.join(',')}. Also accepts skip, all, none, timeout for lose, and error for refuse.`,
     },
     {
       name: 'only',
@@ -57,15 +57,18 @@ export const checkOperatorOptions: OptionTable = {
         'Run only the plan with this name, or the plans whose names contain this text, among those of --faults. Repeatable.',
     },
     {
-      name: 'patience',
+      name: 'settle-time',
+      formerName: 'patience',
       type: 'duration',
       default: '5s',
       description: 'Consider a step finished when no object has changed for this long.',
     },
     {
-      name: 'confirm-patience',
+      name: 'confirm-time',
+      formerName: 'confirm-patience',
       type: 'duration',
-      description: 'Wait this long in the rerun that confirms a finding. Defaults to 65s with the default --patience.',
+      description:
+        'Wait this long in the rerun that confirms a finding. Defaults to 65s with the default --settle-time.',
     },
     {
       name: 'jobs',
@@ -106,11 +109,17 @@ export const checkOperatorOptions: OptionTable = {
   ],
 };
 
+/** Reports and plan names use the second name of each pair. */
+const faultAliases = new Map([
+  ['timeout', 'lose'],
+  ['error', 'refuse'],
+]);
+
 function faultsOf(options: Options): CheckOptions['faults'] {
   if (!options.has('faults')) return undefined;
   return options.list('faults').flatMap((name) => {
     if (name === 'none' || name === 'all') return name === 'all' ? allFaults : [];
-    const fault = allFaults.find((one) => one === name);
+    const fault = allFaults.find((one) => one === (faultAliases.get(name) ?? name));
     if (fault === undefined)
       throw new OptionError(`--faults: "${name}" must be one of ${allFaults.join(', ')}, all, none`);
     return [fault];
@@ -146,9 +155,9 @@ function atLeast(name: string, value: number, minimum: number): number {
 
 export function checkOptionsOf(options: Options): CheckOptions {
   if (options.args.length === 0) throw new OptionError('missing the operator\'s command; add it after "--"');
-  const patienceMs = atLeast('patience', options.durationMs('patience'), 1);
+  const settleMs = atLeast('settle-time', options.durationMs('settle-time'), 1);
   // 65 s covers frameworks such as kopf, which retry after a minute.
-  const confirmMs = Math.min(13 * patienceMs, Math.max(65_000, 2 * patienceMs));
+  const confirmMs = Math.min(13 * settleMs, Math.max(65_000, 2 * settleMs));
   return {
     command: options.args,
     install: options.list('install'),
@@ -165,10 +174,8 @@ export function checkOptionsOf(options: Options): CheckOptions {
     kubernetesVersion: parseKubernetesVersion('--kubernetes-version', options.optional('kubernetes-version')),
     webhookPort: atLeast('webhook-port', options.int('webhook-port'), 1),
     jobs: options.has('jobs') ? atLeast('jobs', options.int('jobs'), 1) : Math.min(8, 2 * availableParallelism()),
-    patienceMs,
-    confirmPatienceMs: options.has('confirm-patience')
-      ? atLeast('confirm-patience', options.durationMs('confirm-patience'), 1)
-      : confirmMs,
+    settleMs,
+    confirmMs: options.has('confirm-time') ? atLeast('confirm-time', options.durationMs('confirm-time'), 1) : confirmMs,
     recordings: options.required('recordings'),
   };
 }

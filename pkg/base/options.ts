@@ -12,6 +12,8 @@ export interface OptionRow {
   readonly default?: string;
   readonly description: string;
   readonly short?: string;
+  /** An earlier name of the flag, which still works. */
+  readonly formerName?: string;
   /** Accepted without effect, so that upstream's command lines work; --help says so. */
   readonly ignored?: boolean;
   /** The heading in --help. */
@@ -123,7 +125,11 @@ export function parseOptions(table: OptionTable, argv: readonly string[]): Optio
       process.exit(err.exitCode === 0 ? 0 : 2);
     });
   if (table.usage !== undefined) command.usage(table.usage);
-  for (const row of table.rows) command.addOption(commanderOption(row));
+  for (const row of table.rows) {
+    command.addOption(commanderOption(row));
+    if (row.formerName !== undefined)
+      command.addOption(commanderOption({ ...row, short: undefined, hidden: true }, row.formerName));
+  }
   command.parse(normalizeBooleans(table.rows, argv), { from: 'user' });
   const values = new Map<string, string | readonly string[]>();
   const given = command.opts<Record<string, string | readonly string[] | boolean>>();
@@ -139,11 +145,11 @@ function attributeName(name: string): string {
   return name.replace(/-([a-z0-9])/g, (_, letter: string) => letter.toUpperCase());
 }
 
-function commanderOption(row: OptionRow): Option {
+function commanderOption(row: OptionRow, flag = row.name): Option {
   const short = row.short === undefined ? '' : `-${row.short}, `;
   const fallback = row.default === undefined || row.default === '' ? '' : ` (default ${row.default})`;
   const note = row.ignored ? ' Accepted for compatibility; has no effect.' : '';
-  const option = new Option(`${short}--${row.name} <${row.type}>`, `${row.description}${note}${fallback}`);
+  const option = new Option(`${short}--${flag} <${row.type}>`, `${row.description}${note}${fallback}`);
   option.attributeName = () => attributeName(row.name);
   // --no-trunc is a flag by that name, not the opposite of --trunc.
   option.negate = false;

@@ -37,9 +37,9 @@ export interface CheckOptions extends Release {
   readonly webhookPort: number;
   readonly jobs: number;
   /** A step is over when no object has changed for this long. */
-  readonly patienceMs: number;
+  readonly settleMs: number;
   /** The same for the rerun that confirms a finding. */
-  readonly confirmPatienceMs: number;
+  readonly confirmMs: number;
   /** The directory for the recordings and logs of findings. */
   readonly recordings: string;
 }

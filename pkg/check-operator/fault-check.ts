@@ -50,7 +50,7 @@ export class FaultCheck {
   }
 
   #start(options: Partial<RunOptions>): Promise<RunResult> {
-    return runSteps(this.#scenario, { patienceMs: this.#scenario.options.patienceMs, ...options });
+    return runSteps(this.#scenario, { settleMs: this.#scenario.options.settleMs, ...options });
   }
 
   #run(options: Partial<RunOptions>): Promise<RunResult> {
@@ -182,11 +182,11 @@ export class FaultCheck {
   }
 
   #rerun(baseline: Baseline, options: Partial<RunOptions>): Promise<RunResult> {
-    const { patienceMs, confirmPatienceMs } = this.#scenario.options;
+    const { settleMs, confirmMs } = this.#scenario.options;
     return this.#run({
       baseline,
-      patienceMs: confirmPatienceMs,
-      minQuietMs: Math.min(carefulQuietMs, patienceMs),
+      settleMs: confirmMs,
+      minQuietMs: Math.min(carefulQuietMs, settleMs),
       records: true,
       ...options,
     });
@@ -203,7 +203,7 @@ export class FaultCheck {
     const [before = [], after = []] = [first, control].map((run) => leftovers(this.#scenario.steps, run, step));
     const [summary] = after;
     if (before.length === 0 || summary === undefined) return [];
-    const waitedSeconds = this.#scenario.options.confirmPatienceMs / 1000;
+    const waitedSeconds = this.#scenario.options.confirmMs / 1000;
     const problem = { kind: 'left-behind', step, summary, details: after, waitedSeconds } as const;
     return [{ finding: this.#results.describe(problem, control) }];
   }
@@ -222,7 +222,7 @@ export class FaultCheck {
     const [late] = withoutFault.differences;
     if (late !== undefined)
       this.#results.notes.add(
-        `a longer wait changes the result even without faults; try a higher --patience (${late.message})`,
+        `a longer wait changes the result even without faults; try a higher --settle-time (${late.message})`,
       );
     const differences = run.differences.filter(({ key }) => !isIn(withoutFault, key));
     return differences.length === 0 ? undefined : { ...run, differences };
@@ -254,7 +254,7 @@ export class FaultCheck {
       fault: `${plan.description}${plan.step === confirmed.step ? '' : `, in ${stepName}`}`,
       otherPlans,
       cause: causeOf(plan, stepName, confirmed.gaveUpOnWrite),
-      ...(confirmed.loop === undefined && { waitedSeconds: options.confirmPatienceMs / 1000 }),
+      ...(confirmed.loop === undefined && { waitedSeconds: options.confirmMs / 1000 }),
     };
     return [{ finding, signature: signatureOf(confirmed) }, ...others.flat()];
   }

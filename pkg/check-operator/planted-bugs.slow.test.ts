@@ -95,7 +95,7 @@ test('gives all failed writes that are not retried one cause', async () => {
 });
 
 test('a difference that heals with a longer wait is not a finding', async () => {
-  const flags = ['--only=refuse 02-configure update configmaps/shop-config', '--confirm-patience=10s'];
+  const flags = ['--only=refuse 02-configure update configmaps/shop-config', '--confirm-time=10s'];
   expect(await reportOf(directory, flags, 'slow-retry')).toMatchObject({
     findings: [],
     plans: [{ outcome: 'recovered' }],

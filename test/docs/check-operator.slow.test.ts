@@ -45,7 +45,7 @@ test('the upgrade example reports replaced pods', () => {
     ...{ 'old/manager': manager('none'), 'old/config/all.yaml': config },
     ...{ 'bin/manager': manager('new-label'), 'config/all.yaml': config },
   };
-  expect(runExample('--upgrade-from', files, '--patience=1s')).toMatchObject({
+  expect(runExample('--upgrade-from', files, '--settle-time=1s')).toMatchObject({
     status: 1,
     stdout: expect.stringContaining('StatefulSet default/shop: its pod template changed, and its pods were replaced'),
   });
@@ -62,7 +62,7 @@ test('the upgrade example reports replaced pods', () => {
     ),
     'bin/manager': manager('none'),
   };
-  expect(runExample('helm template', files, '--patience=1s', '--faults=down')).toMatchObject({
+  expect(runExample('helm template', files, '--settle-time=1s', '--faults=down')).toMatchObject({
     status: 0,
     stdout: expect.stringContaining('create StatefulSet default/shop'),
   });

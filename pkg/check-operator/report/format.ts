@@ -31,7 +31,7 @@ function findingText(finding: Finding, sameCause: readonly Finding[] = []): stri
     `After ${step}: ${summary}`,
     ...rows('likely cause:', optional(cause)),
     ...rows(kind === 'fault' ? 'fault:' : 'when:', optional(fault)),
-    ...rows('waited:', optional(waitedSeconds?.toString().concat(' s without a change (--confirm-patience)'))),
+    ...rows('waited:', optional(waitedSeconds?.toString().concat(' s without a change (--confirm-time)'))),
     ...rows('seen in:', optional(runs && `${runs.affected} of ${plural(runs.total, 'run')}`)),
     ...rows(
       kind === 'fault' ? 'also differs:' : 'details:',

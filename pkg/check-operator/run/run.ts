@@ -21,10 +21,10 @@ export interface RunOptions {
   /** Absent for a reference run. */
   readonly baseline?: Baseline;
   readonly plan?: Plan | undefined;
-  readonly patienceMs: number;
+  readonly settleMs: number;
   /** The quiet time after which a step that has reached the expected state ends early. */
   readonly minQuietMs?: number;
-  /** Waits the full patience at this step even if the state is as expected, and then stops. */
+  /** Waits the full settle time at this step even if the state is as expected, and then stops. */
   readonly lingerAt?: number;
   readonly records?: boolean;
 }
@@ -172,13 +172,13 @@ class Run {
   async #settleAndCompare(step: number, baseline: Baseline, hasFault: boolean): Promise<void> {
     const session = this.#session;
     const { plan, lingerAt, minQuietMs = 0 } = this.#options;
-    const { patienceMs } = step < (lingerAt ?? plan?.step ?? 0) ? this.#scenario.options : this.#options;
+    const { settleMs } = step < (lingerAt ?? plan?.step ?? 0) ? this.#scenario.options : this.#options;
     const compare = (): readonly Difference[] => {
       this.states[step] = session.capture();
       return baseline.expectation.compare(step, this.states[step], this.states[step - 1]);
     };
     this.loop = await session.settle({
-      quietMs: Math.max(patienceMs, hasFault ? afterFaultQuietMs : 0),
+      quietMs: Math.max(settleMs, hasFault ? afterFaultQuietMs : 0),
       minQuietMs: Math.max(minQuietMs, hasFault ? afterFaultQuietMs : 0),
       done: () => step !== lingerAt && this.#isStarted(baseline) && compare().length === 0,
     });

@@ -171,7 +171,7 @@ export class Session {
   async #waitForWebhooks(): Promise<void> {
     const { port } = this.#webhooks;
     for (let waitedMs = 0; !(await canConnect({ host: '127.0.0.1', port })); waitedMs += await this.#tick())
-      if (waitedMs > this.#scenario.options.confirmPatienceMs)
+      if (waitedMs > this.#scenario.options.confirmMs)
         throw new CheckError(
           `the operator does not serve its webhooks on 127.0.0.1:${port}; set --webhook-port, or do not install them`,
         );

@@ -16,20 +16,20 @@ const isTerminatingNamespace = ({ object }: CapturedObject): boolean =>
 /** Waits for the end of a step whose result is not known in advance. It stops soon after RBAC denies a request. */
 export async function settleStep(session: Session, step: number): Promise<Settled> {
   const { options, steps } = session.scenario;
-  const { patienceMs, confirmPatienceMs } = options;
+  const { settleMs, confirmMs } = options;
   const isDenied = (): boolean => session.activity.denied.size > 0;
-  let loop = await session.settle({ quietMs: patienceMs, done: isDenied, minQuietMs: 500 });
+  let loop = await session.settle({ quietMs: settleMs, done: isDenied, minQuietMs: 500 });
   const isOver = (): boolean => loop !== undefined || isDenied() || session.operator.hasGivenUp;
   const waitLonger = async (quietMs: number, done: () => boolean | Promise<boolean>): Promise<void> => {
     if (isOver() || (await done())) return;
-    loop = await session.settle({ quietMs, done, minQuietMs: patienceMs });
+    loop = await session.settle({ quietMs, done, minQuietMs: settleMs });
   };
   // The namespace controller waits for five seconds before it deletes anything.
-  await waitLonger(patienceMs + 10_000, () => !session.capture().objects.some(isTerminatingNamespace));
+  await waitLonger(settleMs + 10_000, () => !session.capture().objects.some(isTerminatingNamespace));
   for (const { condition, object } of steps[step]?.conditions ?? []) {
     const check = () =>
       kubectl(session.controlPlane, ['wait', `--for=${condition}`, '--timeout=0', '-f', '-'], [object]);
-    await waitLonger(confirmPatienceMs, async () => (await check()).ok);
+    await waitLonger(confirmMs, async () => (await check()).ok);
     const { ok, stderr } = await check();
     if (!ok && !isOver())
       return {

@@ -15,7 +15,7 @@ const here = (name: string): string => path.join(__dirname, name);
 function run(cwd: string, flags: readonly string[]): Promise<CheckResult> {
   const args = [
     ...[bundledBinary('coxswain'), 'check-operator', '--steps', here('steps')],
-    ...['--service-account=system/manager', '--patience=500ms', '--confirm-patience=2s', ...flags],
+    ...['--service-account=system/manager', '--settle-time=500ms', '--confirm-time=2s', ...flags],
   ];
   return new Promise((resolve) => {
     execFile(process.execPath, args, { cwd }, (error, stdout, stderr) =>

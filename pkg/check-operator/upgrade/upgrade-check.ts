@@ -16,7 +16,7 @@ async function prepare(current: Scenario, release: Release, results: Results, ru
   const old = { ...current, options, installation: await install(options, { isOld: true }) };
   for (const note of old.installation.notes) results.notes.add(note);
   results.progress('running the old release');
-  const reference = await runner.run(() => runSteps(old, { patienceMs: options.patienceMs }));
+  const reference = await runner.run(() => runSteps(old, { settleMs: options.settleMs }));
   const { loop, step, states, exits, log } = reference;
   if (loop !== undefined) throw new CheckError(writeLoop(step, loop).summary);
   requireEffect(reference);

@@ -219,10 +219,10 @@ class UpgradeRun {
       );
     };
     if (remaining().length === 0) return;
-    await session.settle({ quietMs: options.confirmPatienceMs, done: () => remaining().length === 0 });
+    await session.settle({ quietMs: options.confirmMs, done: () => remaining().length === 0 });
     const details = remaining();
     const [summary] = details;
-    const waitedSeconds = options.confirmPatienceMs / 1000;
+    const waitedSeconds = options.confirmMs / 1000;
     if (summary !== undefined) this.problems.push({ kind: 'left-behind', step, summary, details, waitedSeconds });
   }
 
