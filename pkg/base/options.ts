@@ -128,7 +128,9 @@ export function parseOptions(table: OptionTable, argv: readonly string[]): Optio
   for (const row of table.rows) {
     command.addOption(commanderOption(row));
     if (row.formerName !== undefined)
-      command.addOption(commanderOption({ ...row, short: undefined, hidden: true }, row.formerName));
+      command.addOption(
+        commanderOption({ name: row.name, type: row.type, description: '', hidden: true }, row.formerName),
+      );
   }
   command.parse(normalizeBooleans(table.rows, argv), { from: 'user' });
   const values = new Map<string, string | readonly string[]>();
