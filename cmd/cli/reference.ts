@@ -8,6 +8,8 @@ import type { CommandRow } from './command-line.ts';
 import { commands } from './commands.ts';
 import { flagDescription, flagSyntax, nameRules, usageLine, visibleFlags, wrapped } from './help.ts';
 import { controlPlaneOptions } from '../control-plane/options.ts';
+import { envtestAssetsOptions } from '../envtest-assets/options.ts';
+import { playgroundOptions } from '../playground/options.ts';
 import { aliases } from './cluster-aliases.ts';
 
 const variables = {
@@ -72,8 +74,16 @@ export function cliReference(): string {
     paragraph(diagnoseDescription.replaceAll('\n', ' ')),
     'Usage: `coxswain diagnose [flags]`',
     ...table('Flag', diagnoseFlags),
-    ...optionsSection(checkOperatorOptions),
-    ...optionsSection(controlPlaneOptions),
+    '## coxswain what-if',
+    paragraph(
+      '[Predict the effect](../what-if.md) of a change. COMMAND is "upgrade", or a kubectl command that modifies objects, with its own flags.',
+    ),
+    'Usage: `coxswain what-if COMMAND [flags]`',
+    ...table('Flag', [
+      ['-o, --output FORMAT', 'Print the result as text or json.'],
+      ['--kubeconfig, --context', 'Select the cluster, as in kubectl.'],
+    ]),
+    ...[checkOperatorOptions, controlPlaneOptions, envtestAssetsOptions, playgroundOptions].flatMap(optionsSection),
     '## Environment variables',
     ...table('Variable', Object.entries(variables)),
     '## Tools and components',

@@ -1,35 +1,10 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { version as coxswainVersion } from '../../package.json';
-import { parseOptions, type OptionTable } from '../../pkg/base/options.ts';
-import { parseKubernetesVersion, supportedVersionsText } from '../../pkg/base/parse-kubernetes-version.ts';
+import { parseOptions } from '../../pkg/base/options.ts';
+import { parseKubernetesVersion } from '../../pkg/base/parse-kubernetes-version.ts';
 import { cacheDirectory, writeScripts } from '../../pkg/embedded/envtest/asset-directory.ts';
-import { assetScripts, controllersVariable } from '../../pkg/embedded/envtest/asset-scripts.ts';
-
-const table: OptionTable = {
-  name: 'coxswain envtest-assets',
-  version: coxswainVersion,
-  description:
-    'Print a directory with the binaries for envtest, the test library of Go operators: KUBEBUILDER_ASSETS=$(coxswain envtest-assets) go test ./...',
-  rows: [
-    {
-      name: 'kubernetes-version',
-      type: 'string',
-      description: `Run this Kubernetes version: ${supportedVersionsText}.`,
-    },
-    {
-      name: 'controllers',
-      type: 'bool',
-      default: 'false',
-      description: `Run controllers and garbage collection with the API server. ${controllersVariable} overrides the list at test time: "*" for all, "" for none.`,
-    },
-    {
-      name: 'directory',
-      type: 'string',
-      description: "Write the binaries to this directory instead of the user's cache.",
-    },
-  ],
-};
+import { assetScripts } from '../../pkg/embedded/envtest/asset-scripts.ts';
+import { envtestAssetsOptions } from './options.ts';
 
 /** Prefers start.cjs, which loads a single component and starts faster than the combined bundle. */
 function startFile(): string {
@@ -43,7 +18,7 @@ export async function main(argv: readonly string[]): Promise<void> {
     await serveWithControllers(argv.slice(1));
     return;
   }
-  const options = parseOptions(table, argv);
+  const options = parseOptions(envtestAssetsOptions, argv);
   const controllers = options.bool('controllers') ? '*' : '';
   const kubernetesVersion = parseKubernetesVersion('--kubernetes-version', options.optional('kubernetes-version'));
   const scripts = assetScripts({ node: process.execPath, start: startFile(), controllers, kubernetesVersion });
