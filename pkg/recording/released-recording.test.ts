@@ -17,3 +17,12 @@ test('opens a recording from release 29933703 without loss', async () => {
   expect([...new Set(counts)]).toEqual([0, 1, 2, 3]);
   expect(history.stateAfter(history.changes.length).of('nodes').size).toBe(2);
 });
+
+test("opens check-operator's recording from release b1412221", async () => {
+  const name = 'b1412221/check-operator/crash-01-create-create-configmaps-first.json.gz';
+  const bytes = readFileSync(path.resolve(__dirname, '../../test/recorded/stores', name));
+  const history = new History();
+  readRecording(await decompressRecording(new Uint8Array(bytes)), history, new Steps());
+  const configMaps = [...history.stateAfter(history.changes.length).of('configmaps').values()];
+  expect(configMaps.map(({ metadata }) => metadata.name)).toEqual(expect.arrayContaining(['source', 'first']));
+});

@@ -1,0 +1,62 @@
+/** The files that release b1412221 wrote, opened with the commands that its users run. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { runCommand } from '../../pkg/cluster/host/run-command.ts';
+import { repository } from '../docs/code-blocks.ts';
+
+jest.setTimeout(600_000);
+
+const samples = path.join(repository, 'test/recorded/stores/b1412221');
+const root = mkdtempSync(path.join(tmpdir(), 'released-'));
+const env = { XDG_STATE_HOME: root, KUBECONFIG: path.join(root, 'kubeconfig'), SAMPLES: samples };
+
+async function run(commands: string): Promise<string> {
+  const script = `cd "$XDG_STATE_HOME"; coxswain() { node "$0/dist/coxswain/start.cjs" "$@"; }\n${commands}`;
+  const { code, stdout, stderr } = await runCommand('bash', ['-euo', 'pipefail', '-c', script, repository], { env });
+  if (code !== 0) throw new Error(`${commands} exited with ${code}: ${stdout}${stderr}`);
+  return stdout;
+}
+
+const nodeSettings = (): Promise<string> =>
+  run('coxswain kubectl get nodes -o jsonpath="{..nodeInfo.kubeletVersion} {..capacity.pods}"');
+
+afterEach(() => run('coxswain delete --all'));
+afterAll(() => rmSync(root, { recursive: true }));
+
+test('a snapshot of format 3 keeps its version, flags, objects and volumes', async () => {
+  await run('coxswain create --from "$SAMPLES/quick-cluster-1.37.tar"');
+  expect(await nodeSettings()).toMatch(/^v1\.37\.\S+ 50$/);
+  expect(await run('coxswain kubectl get devicetaintrule sample -o jsonpath={.spec.taint.key}')).toBe(
+    'example.com/broken',
+  );
+  const note = 'cat /data/note.txt; stat -c "%u:%g %a" /data/note.txt';
+  expect(await run(`coxswain kubectl -n sample exec deploy/web -- sh -c '${note}'`)).toMatch(
+    /^written before the save\s*1000:2000 640\n$/,
+  );
+});
+
+test('a v1alpha1 configuration creates its cluster', async () => {
+  await run('coxswain create --config "$SAMPLES/cluster-config.yaml"');
+  expect(await run('coxswain list')).toMatch(/sample +Running +1\/1/);
+  expect(await nodeSettings()).toMatch(/^v1\.37\.\S+ 50$/);
+});
+
+test.each(['coxswain-cluster.json', 'coxswain-cluster-kubeadm.json'])('the record %s starts', async (record) => {
+  const nodes = record.includes('kubeadm') ? 2 : 1;
+  await run(`mkdir -p src coxswain/clusters/old
+    sed "s|/home/user|$PWD|" "$SAMPLES/${record}" > coxswain/clusters/old/coxswain-cluster.json
+    coxswain start old`);
+  expect(await run('coxswain list')).toMatch(new RegExp(`old +Running +${nodes}/${nodes}`));
+});
+
+test("check-operator's command line gives a report with the same fields and plans", async () => {
+  const output = await run(`cp -r "$SAMPLES/check-operator/." .
+    mkdir -p bin; printf '#!/bin/sh\\nexec node "%s" kubectl "$@"\\n' "$0/dist/coxswain/start.cjs" > bin/kubectl
+    chmod +x bin/kubectl; PATH=$PWD/bin:$PATH
+    coxswain check-operator --steps steps --faults crash --jobs 1 --confirm-patience 8s -o json -- sh operator.sh ||
+      [ $? = 1 ]`);
+  const released = JSON.parse(readFileSync(path.join(samples, 'check-operator/report.json'), 'utf8')) as object;
+  const [seconds, plansPerMinute, notes] = [expect.any(Number), expect.any(Number), expect.any(Array)] as unknown[];
+  expect(JSON.parse(output)).toMatchObject({ ...released, seconds, plansPerMinute, notes });
+});
