@@ -64,7 +64,7 @@ class VagrantfileTest < Minitest::Test
     assert_equal ['127.0.0.1'], ports.map { |_, options| options[:host_ip] }.uniq
   end
 
-  # A VM whose commands succeed once its results allow it.
+  # A VM whose tests have these results. The last one repeats.
   class FakeConnection
     attr_reader :commands
 
@@ -74,7 +74,7 @@ class VagrantfileTest < Minitest::Test
     end
 
     def test(*)
-      result = @results.shift
+      result = @results.size > 1 ? @results.shift : @results.first
       result.is_a?(Exception) ? raise(result) : result
     end
 
@@ -84,17 +84,58 @@ class VagrantfileTest < Minitest::Test
     end
   end
 
+  # Stands in for both the terminal and the clock.
+  class FakeHost
+    attr_reader :now, :lines
+
+    def initialize
+      @now = 0
+      @lines = []
+    end
+
+    def sleep(seconds)
+      @now += seconds
+    end
+
+    def info(line)
+      @lines << line
+    end
+  end
+
+  def setup
+    @host = FakeHost.new
+  end
+
+  def deliver(worker, &connect)
+    JoinCommand.deliver(worker, ui: @host, boot_seconds: 300, time: @host, &connect)
+  end
+
   def test_a_worker_waits_for_the_control_plane_and_gets_an_expiring_token
     control = FakeConnection.new([Vagrant::Errors::VagrantError.new, false, true])
     worker = FakeConnection.new([false])
-    JoinCommand.deliver(worker, pause: 0) { control }
+    deliver(worker) { control }
     assert_equal ['kubeadm token create --ttl 1h --print-join-command'], control.commands
     assert_match(%r{umask 077.*abcdef\.0123456789abcdef.*/etc/kubernetes/join-command}m, worker.commands.join)
   end
 
+  def test_a_worker_reports_why_it_cannot_connect_and_waits_only_for_a_boot
+    control = FakeConnection.new([Vagrant::Errors::VagrantError.new("SSH is not\nready. Try again.\n")])
+    error = assert_raises(HostCheck::Failure) { deliver(FakeConnection.new([false])) { control } }
+    assert_match(/\Afailed: cannot connect to m-k8s: SSH is not ready\nfix: /, error.to_s)
+    assert_equal 305, @host.now
+    assert_equal 6, @host.lines.count('Waiting: cannot connect to m-k8s: SSH is not ready')
+  end
+
+  def test_a_lost_connection_during_a_long_init_is_retried
+    control = FakeConnection.new([*[false] * 100, IOError.new('closed stream'), false])
+    error = assert_raises(HostCheck::Failure) { deliver(FakeConnection.new([false])) { control } }
+    assert_match(/\Afailed: m-k8s has no control plane/, error.to_s)
+    assert_equal 3605, @host.now
+  end
+
   def test_a_worker_that_has_joined_gets_no_token
     worker = FakeConnection.new([true])
-    JoinCommand.deliver(worker) { flunk 'connected to the control plane' }
+    deliver(worker) { flunk 'connected to the control plane' }
     assert_empty worker.commands
   end
 
