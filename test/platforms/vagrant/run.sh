@@ -12,7 +12,7 @@ export EMULATION=1 IMAGE_MIRROR=http://127.0.0.1:8099 WORKERS=$workers VAGRANT_N
 export KUBECONFIG=$work/state/kubeconfig
 # The VMs start one at a time, because they share the CPUs that emulate them.
 export VAGRANT_NO_PARALLEL=1
-mkdir -p "$work/state"
+rm -rf "$work/state"; mkdir -p "$work/state"
 # The VMs cannot download anything, so packages and images come from the checkout.
 ln -sfn "$PWD/.coxswain/cache" "$work/state/cache"
 
@@ -74,10 +74,13 @@ deploy_nginx() {
   kubectl expose deployment nginx-deployment --port=80 --type=NodePort
   kubectl rollout status deployment/nginx-deployment --timeout=30m
 }
+serves_nginx() { "${@:2}" curl -sS --max-time 60 "http://$1/" | grep '<title>Welcome to nginx'; }
 service_answers() {
-  local port; port=$(kubectl get service nginx-deployment -o 'jsonpath={.spec.ports[0].nodePort}')
-  eventually in_libvirt curl -sS --max-time 60 -o "$work/page" "http://192.168.1.10:$port/" && grep -i '<title>' "$work/page" &&
-    on w1-k8s "curl -sS --max-time 60 http://$(kubectl get service nginx-deployment -o 'jsonpath={.spec.clusterIP}')/" | grep -i '<title>'
+  local port ip
+  port=$(kubectl get service nginx-deployment -o 'jsonpath={.spec.ports[0].nodePort}')
+  ip=$(kubectl get service nginx-deployment -o 'jsonpath={.spec.clusterIP}')
+  eventually serves_nginx "192.168.1.10:$port" in_libvirt
+  eventually serves_nginx "$ip" on w1-k8s
 }
 drain() {
   kubectl drain w1-k8s --ignore-daemonsets --timeout=30m --request-timeout=0
