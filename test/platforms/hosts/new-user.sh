@@ -23,6 +23,9 @@ run_other_commands() { # the README's commands after the quick start
 # The repository belongs to another user, and without HOME, git has no configuration in which to trust it.
 git config --system --add safe.directory '*'
 install=$(block 'make demo')
+# The network is that of the real host, where another cluster may use the default port.
+PORT=$(node -e 'const server = net.createServer().listen(0, () => { console.log(`${server.address().port}`); server.close(); })')
+export PORT
 set -x
 git clone --depth 1 file:///repository coxswain
 cd coxswain
@@ -34,7 +37,7 @@ eval "$try"
 make status
 make stop
 make down
-unset KUBECONFIG
+unset KUBECONFIG PORT
 [ -z "$ALL_COMMANDS" ] || run_other_commands
 { set +x; } 2> /dev/null
 eval "${THEN:-}"

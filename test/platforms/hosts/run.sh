@@ -9,7 +9,6 @@ skip() { echo "hosts: SKIPPED, so the README's commands are untested on other sy
 [ "$(id -u)" = 0 ] || skip 'this needs root'
 command -v debootstrap > /dev/null || apt-get -q install -y --no-install-recommends debootstrap > /dev/null || skip 'debootstrap is not installed'
 unshare --mount --pid --fork true || skip 'this host cannot create namespaces'
-! (exec 3<> /dev/tcp/127.0.0.1/6443) 2> /dev/null || skip 'port 6443 is in use, perhaps by a cluster of yours'
 cache=$PWD/.cache/hosts; mkdir -p "$cache"
 failed=0 summary=() folder=
 trap 'rm -rf --one-file-system "$folder"' EXIT; trap 'exit 143' TERM INT
