@@ -23,7 +23,7 @@ cat /usr/lib/binfmt.d/qemu-aarch64.conf > /proc/sys/fs/binfmt_misc/register
 echo "Object.defineProperty(process, 'arch', { value: 'arm64' });" > "$work/arm64.cjs"
 # Emulation makes code caches slow to write, so only kubeadm gets one.
 mkdir -p "$work/dist/coxswain"; cp -r deploy package.json "$work/"
-cp --parents dist/coxswain.cjs dist/coxswain/{start.cjs,compile.cjs,kubeadm.cjs,kubeadm.cache} "$work/"
+cp --parents dist/coxswain.cjs dist/coxswain/{start.cjs,compile.cjs,kubeadm.cjs} "$work/"
 XDG_CACHE_HOME=$work/cache node --require="$work/arm64.cjs" "$work/dist/coxswain.cjs" cluster images \
   --state-dir="$work/state"
 
