@@ -23,6 +23,8 @@ test("opens check-operator's recording from release b1412221", async () => {
   const bytes = readFileSync(path.resolve(__dirname, '../../test/recorded/stores', name));
   const history = new History();
   readRecording(await decompressRecording(new Uint8Array(bytes)), history, new Steps());
-  const configMaps = [...history.stateAfter(history.changes.length).of('configmaps').values()];
-  expect(configMaps.map(({ metadata }) => metadata.name)).toEqual(expect.arrayContaining(['source', 'first']));
+  const state = history.stateAfter(0);
+  expect(['nodes', 'namespaces', 'services', 'events'].map((resource) => state.of(resource).size)).toEqual([
+    3, 4, 1, 3,
+  ]);
 });
