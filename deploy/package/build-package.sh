@@ -52,21 +52,16 @@ install "$loader" "$lib/lib/ld.so"
 (cd "${loader%/*}" && "$loader" --inhibit-cache --library-path . --list "$lib/lib/node" |
   awk '$1 ~ /^lib/ {print $1}' | xargs install -m 644 -t "$lib/lib")
 
-# The package includes kubectl if "make deps" has downloaded it. Otherwise it depends on the distribution's.
-client=kubernetes-client
-if [ -x ../../.cache/clients/kubectl ]; then
-  install -m 755 ../../.cache/clients/kubectl "$root/usr/bin/kubectl"
-  client=
-fi
+# Ubuntu has no kubectl package. The kubectl of the nodes is included, unless "make deps" has downloaded a newer one.
+kubectl=../../.cache/clients/kubectl
+[ -x $kubectl ] || kubectl=$rootfs/usr/bin/kubectl
+install -m 755 "$kubectl" "$root/usr/bin/kubectl"
 
 node "$bundle" cluster export-images deb "$cache/layout" "$lib/images"
 
 mkdir "$root/DEBIAN"
 sed -e "s/@VERSION@/$version/; s/@ARCH@/$arch/; s/@SIZE@/$(du -sk "$root" | cut -f1)/" \
-  -e "s/@CLIENT@/${client:+, $client}/" debian/control.in >"$root/DEBIAN/control"
-if [ -n "$client" ]; then
-  sed -i -E '/^(Conflicts|Replaces|Provides):/ s/, (kubectl|kubernetes-client)//g' "$root/DEBIAN/control"
-fi
+  debian/control.in >"$root/DEBIAN/control"
 install -m 755 debian/postinst debian/prerm debian/postrm "$root/DEBIAN/"
 echo /etc/containerd/coxswain.toml >"$root/DEBIAN/conffiles"
 (cd "$root" && find usr etc -type f -print0 | sort -z | xargs -0 md5sum) >"$root/DEBIAN/md5sums"

@@ -1,26 +1,43 @@
 #!/usr/bin/env bash
-# Builds coxswain.deb on a VM from the coxswain-source.tar.gz next to this script. The images are built from Debian
-# packages, and DEBIAN_MIRROR selects another mirror. The build needs 2 GB, so do not run it in /tmp, which is a tmpfs
-# in Debian 13.
+# Builds coxswain.deb on a VM from the coxswain-source.tar.gz next to this script. DEBIAN_MIRROR selects another mirror.
+# The build needs 3 GB, so do not run it in /tmp, which is a tmpfs in Debian 13.
+#
+# It runs in a temporary Debian 13 root filesystem. The Node.js of Debian 12 and Ubuntu 24.04 is too old, and a node
+# should not keep the build tools.
 set -euo pipefail
-export DEBIAN_FRONTEND=noninteractive
-here=$(dirname "$(readlink -f "$0")") build=$(dirname "$(readlink -f "$0")")/coxswain-build
-apt-get -q update
-apt-get -q -o DPkg::Lock::Timeout=600 install -y --no-install-recommends npm curl jq zstd unzip libjemalloc2 iptables nftables \
-  conntrack ipset ipvsadm iproute2 ca-certificates debian-archive-keyring haproxy containerd
-# Only the executable is needed.
-systemctl disable --now --quiet haproxy.service || true
-rm -rf "$build"; mkdir -p "$build/tools"; cd "$build"
-tar -xzf "$here/coxswain-source.tar.gz"
-# Debian 13's Node.js can run the build, but those of Debian 12 and Ubuntu 24.04 are too old.
-if dpkg --compare-versions "$(node -p process.versions.node)" lt 20.19; then
-  release=https://nodejs.org/dist/latest-v24.x
-  line=$(curl -fsSL $release/SHASUMS256.txt | grep -- "-linux-$(node -p process.arch).tar.gz\$")
-  (cd tools && curl -fsSLO "$release/${line##* }" && sha256sum --check <<< "$line" && tar -xzf "${line##* }" --strip-components=1)
-  PATH=$PWD/tools/bin:$PATH
+export DEBIAN_FRONTEND=noninteractive LC_ALL=C
+here=$(dirname "$(readlink -f "$0")")
+build=$here/coxswain-build root=$here/coxswain-build/root source=$here/coxswain-build/source
+cas=/etc/ssl/certs/ca-certificates.crt
+
+build_in_root() {
+  # Only the keys that the image build trusts can sign the index.
+  gpg --homedir "$build" --dearmor < "$source/deploy/images/debian-archive-keyring.asc" > "$build/keyring.gpg"
+  echo 'installing Debian 13 and its Node.js into a temporary directory'
+  debootstrap --variant=minbase --keyring="$build/keyring.gpg" --force-check-gpg trixie "$root" \
+    "${DEBIAN_MIRROR:-http://deb.debian.org/debian}" | sed -n '/^[WE]:/p'
+  # The image build creates mount namespaces, so its root must be a mount point.
+  mount --bind "$root" "$root"
+  mount --bind "$source" "$root/srv"
+  for directory in /dev /proc /sys; do mount --rbind $directory "$root$directory"; done
+  chroot "$root" apt-get -qq -o Dpkg::Options::=--force-unsafe-io install --no-install-recommends npm > /dev/null
+  cp $cas "$root$cas"
+  # Without a limit, esbuild uses more memory than a worker has.
+  NODE_EXTRA_CA_CERTS=$cas GOMEMLIMIT=600MiB chroot "$root" bash -euc 'cd /srv
+    deploy/build/programs.sh
+    node dist/coxswain/start.cjs cluster images
+    deploy/package/build-package.sh .coxswain/cache dist/coxswain.cjs dist/package > /dev/null'
+}
+if [ "${1:-}" = --in-namespace ]; then build_in_root; exit; fi
+
+if ! command -v debootstrap > /dev/null || ! command -v gpg > /dev/null || ! command -v gpgv > /dev/null; then
+  apt-get -q update
+  apt-get -q -o DPkg::Lock::Timeout=600 install -y --no-install-recommends debootstrap gpg gpgv
 fi
-npm install --no-save --no-audit --no-fund --loglevel=error
-deploy/fetch-clients.sh
-node dist/coxswain.cjs cluster images
-cp "$(deploy/package/build-package.sh .coxswain/cache dist/coxswain.cjs dist/package)" "$here/coxswain.deb"
-cd "$here"; rm -rf "$build" coxswain-source.tar.gz
+trap 'rm -rf --one-file-system "$build"' EXIT
+rm -rf --one-file-system "$build"; mkdir -p "$source"
+tar -C "$source" --no-same-owner -xzf "$here/coxswain-source.tar.gz"
+# A private mount namespace ensures that no mount outlives the build.
+unshare --mount --propagation private -- bash "$0" --in-namespace
+mv "$source"/dist/package/coxswain_*.deb "$here/coxswain.deb"
+rm "$here/coxswain-source.tar.gz"

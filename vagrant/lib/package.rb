@@ -5,7 +5,7 @@ require 'fileutils'
 # kept in dist/package for the others.
 class PackageProvisioner < Vagrant.plugin('2', :provisioner)
   ROOT = File.expand_path('../..', __dir__)
-  SOURCES = %w[.npmrc cmd pkg deploy package.json package-lock.json LICENSE].freeze
+  SOURCES = %w[.npmrc cmd pkg deploy package.json package-lock.json tsconfig.json LICENSE].freeze
   BUILDING = Mutex.new
 
   def provision
