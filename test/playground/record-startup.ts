@@ -6,8 +6,10 @@ import { setMaxListeners } from 'node:events';
 import { statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { build, type Metafile, type Plugin } from 'esbuild';
+import { readIdentity } from '../../pkg/dashboard/source/identity.ts';
 import { kubectlIn, startTestWorker } from '../../pkg/dashboard/source/playground/testing/test-worker.ts';
 import type { WorkerClient } from '../../pkg/dashboard/source/playground/worker-client.ts';
+import { WorkerTransport } from '../../pkg/dashboard/source/playground/worker-transport.ts';
 import { watchedResources } from '../../pkg/history/watched-resources.ts';
 import { browserOptions } from '../../pkg/playground/browser/bundle.ts';
 
@@ -50,6 +52,11 @@ const recordReads: Plugin = {
 
 async function startSession(worker: WorkerClient): Promise<void> {
   await worker.call('ready', undefined);
+  const transport = new WorkerTransport(worker);
+  await readIdentity(transport);
+  // Components record their work only while somebody watches.
+  const { signal } = new AbortController();
+  await transport.send({ method: 'GET', path: '/debug/steps?since=0&watch=1', headers: {}, signal });
   for (const command of commands) {
     const output = await kubectlIn(worker, command);
     if (/^error/im.test(output)) throw new Error(`kubectl ${command} failed: ${output}`);

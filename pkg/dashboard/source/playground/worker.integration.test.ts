@@ -9,6 +9,7 @@ import { until } from '../../../base/testing/until.ts';
 import { deployments, pods } from '../../../client/resources.ts';
 import { kubectlIn as kubectl, startTestWorker } from './testing/test-worker.ts';
 import type { WorkerClient } from './worker-client.ts';
+import { readIdentity } from '../identity.ts';
 import { WorkerTransport } from './worker-transport.ts';
 import { watchBySocket } from '../watch-socket.ts';
 import { bundleWorker } from '../../../playground/browser/bundle-worker.ts';
@@ -173,9 +174,10 @@ test('loads the deferred modules, the YAML parser and the regular expression eng
   };
   const worker = startWorker('', { importScripts }, parts.get(startup));
   await worker.call('ready', undefined);
-  // The dashboard asks for request traces when it opens.
+  // The dashboard asks for its user and watches request traces when it opens.
+  await readIdentity(new WorkerTransport(worker));
   const signal = new AbortController().signal;
-  await new WorkerTransport(worker).send({ method: 'GET', path: '/debug/steps?since=0', headers: {}, signal });
+  await new WorkerTransport(worker).send({ method: 'GET', path: '/debug/steps?since=0&watch=1', headers: {}, signal });
   await createWeb(clientOf(worker), 1);
   // If this fails, run "make generate": startup now needs a module that deferred-modules.ts lists.
   expect(loaded).toEqual([]);
