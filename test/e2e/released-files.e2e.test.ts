@@ -42,12 +42,15 @@ test('a v1alpha1 configuration creates its cluster', async () => {
   expect(await nodeSettings()).toMatch(/^v1\.37\.\S+ 50$/);
 });
 
-test.each(['coxswain-cluster.json', 'coxswain-cluster-kubeadm.json'])('the record %s starts', async (record) => {
-  const nodes = record.includes('kubeadm') ? 2 : 1;
-  await run(`mkdir -p src coxswain/clusters/old
+// A record applies only while its nodes exist, so it replaces the record of a stopped cluster of the same size.
+test.each([
+  ['coxswain-cluster.json', '--quick --kubernetes-version=1.37', /old +Running +1\/1 .*:22492 +1\.37/],
+  ['coxswain-cluster-kubeadm.json', '--workers=1', /old +Running +2\/2 .*:23378 +1\.36/],
+])('a cluster starts with the record %s', async (record, flags, row) => {
+  await run(`mkdir -p src; coxswain create old ${flags}; coxswain stop old
     sed "s|/home/user|$PWD|" "$SAMPLES/${record}" > coxswain/clusters/old/coxswain-cluster.json
     coxswain start old`);
-  expect(await run('coxswain list')).toMatch(new RegExp(`old +Running +${nodes}/${nodes}`));
+  expect(await run('coxswain list')).toMatch(row);
 });
 
 test("check-operator's command line gives a report with the same fields and plans", async () => {

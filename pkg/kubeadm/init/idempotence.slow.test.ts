@@ -206,7 +206,7 @@ testPhaseIdempotence('kubeadm init', {
       keeps: {
         'how many there are': edited(deployments, kubeSystem('ingress'), (deployment) => ({
           ...deployment,
-          spec: { ...deployment.spec!, replicas: 0 },
+          spec: { ...deployment.spec!, replicas: 2 },
         })),
         'how it is reached': edited(services, kubeSystem('ingress'), (service) => ({
           ...service,

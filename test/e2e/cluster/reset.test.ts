@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { sharedDiskFlags } from '../../../pkg/cluster/config/shared-disk.ts';
 import { json, kubectl, clusterNode, readyNode, readyPods } from './cluster.ts';
 import { useCluster } from './use-cluster.ts';
 
@@ -24,7 +25,7 @@ test('a worker is reset and joins again', async () => {
   ]);
   expect(wrong.code).not.toBe(0);
   expect(wrong.stderr).toContain('matches none of the given hashes');
-  const joined = await worker.exec([...command, '--node-name=w2-k8s']);
+  const joined = await worker.exec([...command, '--node-name=w2-k8s', ...(await sharedDiskFlags(worker))]);
   expect(joined.stderr).toBe('');
   await readyNode('w2-k8s');
   await kubectl('run', 'after-reset', '--image=nginx:1.22.1', '--overrides={"spec":{"nodeName":"w2-k8s"}}');
