@@ -24,8 +24,10 @@ echo "Object.defineProperty(process, 'arch', { value: 'arm64' });" > "$work/arm6
 # Emulation makes code caches slow to write, so only kubeadm gets one.
 mkdir -p "$work/dist/coxswain"; cp -r deploy package.json "$work/"
 cp --parents dist/coxswain.cjs dist/coxswain/{start.cjs,compile.cjs,kubeadm.cjs} "$work/"
+# The last step, which unpacks the images, cannot run: qemu-user has several threads, so it cannot join a mount namespace.
 XDG_CACHE_HOME=$work/cache node --require="$work/arm64.cjs" "$work/dist/coxswain.cjs" cluster images \
-  --state-dir="$work/state"
+  --state-dir="$work/state" 2>&1 | tee "$work/log" || grep -q "reassociate to namespace 'ns/mnt' failed" "$work/log"
+grep -q -E '^  ok images +[0-9]' "$work/log"
 
 cp -al "$cache"/commands-*/coxswain* "$cache/rootfs/tmp/"
 node=(chroot "$cache/rootfs" /usr/bin/node --snapshot-blob=/usr/lib/coxswain/js/main.blob --max-semi-space-size=1)
