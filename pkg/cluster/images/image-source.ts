@@ -57,6 +57,7 @@ export async function readOutput<Result>(
   [program = '', ...args]: readonly string[],
   env: Environment,
   read: (output: Readable) => Promise<Result>,
+  hasSucceeded: (code: number | null, errors: string) => boolean = (code) => code === 0,
 ): Promise<Result> {
   const child = spawn(program, args, { env, stdio: ['ignore', 'pipe', 'pipe'] });
   const exit = new Promise<number | null>((resolve, reject) => {
@@ -65,8 +66,9 @@ export async function readOutput<Result>(
   const reading = read(child.stdout).finally(() => child.stdout.resume());
   const [result, code, output] = await Promise.allSettled([reading, exit, text(child.stderr)]);
   if (code.status === 'rejected') throw new Error(`${program} is not installed`, { cause: code.reason });
-  const lastLine = output.status === 'fulfilled' ? output.value.trim().split('\n').at(-1) : '';
-  if (code.value !== 0) throw new Error(`${program}: ${lastLine || `exit code ${code.value}`}`);
+  const errors = output.status === 'fulfilled' ? output.value.trim() : '';
+  if (!hasSucceeded(code.value, errors))
+    throw new Error(`${program}: ${errors.split('\n').at(-1) || `exit code ${code.value}`}`);
   if (result.status === 'rejected') throw result.reason;
   return result.value;
 }

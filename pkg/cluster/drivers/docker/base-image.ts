@@ -5,7 +5,7 @@ import { errorMessage } from '../../../base/errors.ts';
 import { imageTag } from '../../../base/kubernetes-version.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { currentRootfs } from '../../host/rootfs.ts';
-import { readOutput } from '../../images/image-source.ts';
+import { readCacheArchive } from './cache-archive.ts';
 import { followEngine, type EngineProgress } from './engine-progress.ts';
 import { unlessMissing } from './engine.ts';
 
@@ -58,7 +58,7 @@ export async function pullOfficialImage(
 /** Makes `importedImage` from the root filesystem in a cache of the host. */
 export async function importRootfs(docker: Docker, cache: string): Promise<void> {
   const [repo = '', tag = ''] = importedImage.split(':');
-  await readOutput(['tar', '-C', realpathSync(currentRootfs(cache)), '-cf', '-', '.'], process.env, async (archive) =>
+  await readCacheArchive(realpathSync(currentRootfs(cache)), ['.'], async (archive) =>
     followEngine(docker, await docker.importImage(archive, { repo, tag })),
   ).catch((cause: unknown) => {
     const message = `Docker failed to import ${importedImage}: ${errorMessage(cause)}`;

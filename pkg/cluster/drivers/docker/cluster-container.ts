@@ -2,9 +2,9 @@ import type { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import type Docker from 'dockerode';
 import { buildEntries } from '../../host/rootfs.ts';
-import { readOutput } from '../../images/image-source.ts';
 import type { LoadedImage } from '../../images/load-images.ts';
 import { callAgent, type AgentCaller, type NodeState } from './agent-protocol.ts';
+import { readCacheArchive } from './cache-archive.ts';
 import { clusterDirectory, sharedCache, volumeMount } from './container-config.ts';
 import { openCommand } from './container-exec.ts';
 import {
@@ -71,7 +71,7 @@ export class ClusterContainer {
   async seedImages(cache: string): Promise<void> {
     const names = await buildEntries(cache, 'portable');
     const move = `--transform=flags=rh;s,^,${inVolume(this.#directory).slice(1)}/state/cache/,`;
-    await readOutput(['tar', '-C', cache, move, '-cf', '-', ...names], process.env, (archive) =>
+    await readCacheArchive(cache, [move, ...names], (archive) =>
       this.container.putArchive(archive, { path: volumeMount.Target }),
     );
   }
