@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
@@ -98,7 +98,13 @@ describe.each(Object.entries(projects))('%s', (name, packages) => {
 
   if (packages.includes('typescript')) {
     test("the README's commands install and run the example", async () => {
-      const commands = blockOf('README.md', '--install-links').replace('../coxswain', process.cwd());
+      // The commands rebuild dist, which the tests of other stages are using, so they get a copy of the sources.
+      const sources = (await run('.', 'git', 'ls-files', '--cached', '--others', '--exclude-standard', '-z')).split(
+        '\0',
+      );
+      for (const file of sources.filter((source) => existsSync(source)))
+        cpSync(file, path.join(directory, 'coxswain', file), { verbatimSymlinks: true });
+      const commands = blockOf('README.md', '--install-links');
       const own = path.join(directory, 'beside');
       mkdirSync(own);
       copyFileSync(path.join(project, 'readme.test.mjs'), path.join(own, 'pod.test.mjs'));
