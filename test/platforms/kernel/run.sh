@@ -20,6 +20,7 @@ if [ "${IN_NETWORK:-}" != yes ]; then
   mkdir -p "$cache"
   "$here/make-system.sh" "$cache/system" >"$cache/system.log" 2>&1 || { tail "$cache/system.log" >&2; exit 1; }
   test/platforms/vagrant/fetch-qemu.sh "$cache/qemu"
+  [[ $* != *docker* ]] || test/support/docker/fetch-docker.sh "${COXSWAIN_CACHE:-.cache}" >/dev/null
   IN_NETWORK=yes exec unshare --net -- "$script" "$@"
 fi
 ip link set lo up
