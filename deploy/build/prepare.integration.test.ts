@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 
@@ -11,7 +11,7 @@ function prepare(installed: readonly string[], environment: (checkout: string) =
     for (const directory of ['deploy/build', 'deploy/package', ...installed.map((name) => `node_modules/${name}`)])
       mkdirSync(inCheckout(directory), { recursive: true });
     copyFileSync(path.join(__dirname, 'prepare.mjs'), inCheckout('deploy/build/prepare.mjs'));
-    writeFileSync(inCheckout('npm.cjs'), "console.log('npm', ...process.argv.slice(2, 6))");
+    writeFileSync(inCheckout('npm.cjs'), "console.log('npm', ...process.argv.slice(2, 7))");
     writeFileSync(inCheckout('deploy/build/build.mjs'), "console.log('build')");
     writeFileSync(
       inCheckout('deploy/build/build-commands.mjs'),
@@ -26,12 +26,14 @@ function prepare(installed: readonly string[], environment: (checkout: string) =
   }
 }
 
+const installation = 'npm ci --include=dev --ignore-scripts --no-global --no-dry-run';
+
 test.each([
   ['without packages', []],
   ['with only its runtime dependencies', ['esbuild']],
 ])('a checkout %s installs its tools locally when npm installs it globally', (_, installed) => {
   expect(prepare(installed, () => ({ INIT_CWD: '/', npm_command: 'install', npm_config_global: 'true' }))).toEqual([
-    'npm ci --include=dev --ignore-scripts --no-global',
+    installation,
     'build',
     'pack',
   ]);
@@ -41,4 +43,15 @@ test('"npm ci" builds everything, and "npm ci --omit=dev" only the commands', ()
   const inCheckout = (checkout: string): NodeJS.ProcessEnv => ({ INIT_CWD: checkout, npm_command: 'ci' });
   expect(prepare(['esbuild', '@typescript/native'], inCheckout)).toEqual(['build', 'pack']);
   expect(prepare(['esbuild'], inCheckout)).toEqual(['programs']);
+});
+
+test.each(['pack', 'publish'])('"npm %s --dry-run" installs the tools and builds everything', (command) => {
+  const dryRun = (checkout: string) => ({ INIT_CWD: checkout, npm_command: command, npm_config_dry_run: 'true' });
+  expect(prepare([], dryRun)).toEqual([installation, 'build', 'pack']);
+  expect(prepare(['esbuild'], dryRun)).toEqual([installation, 'build', 'pack']);
+});
+
+// A dry run does not report this.
+test('the package is not marked as private', () => {
+  expect(JSON.parse(readFileSync(path.join(__dirname, '../../package.json'), 'utf8'))).not.toHaveProperty('private');
 });

@@ -1,17 +1,19 @@
-// npm runs this after "npm ci", before it packs this checkout, and when another project installs it.
+// npm runs this after "npm ci", before it packs or publishes this checkout, and when another project installs it.
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 
 const { INIT_CWD, npm_command: command, npm_execpath: npm } = process.env;
 const hasCompiler = existsSync('node_modules/@typescript/native');
+const isPacking = command === 'pack' || command === 'publish';
 
-if (!hasCompiler && command !== 'pack' && INIT_CWD === process.cwd() && existsSync('node_modules/esbuild')) {
+if (!hasCompiler && !isPacking && INIT_CWD === process.cwd() && existsSync('node_modules/esbuild')) {
   // "npm ci --omit=dev" in this checkout.
   await (await import('./build-commands.mjs')).buildCommands();
 } else {
-  // npm installs no dependencies into a directory that another project installs. Under "npm install -g", the npm that
-  // is started here would inherit the global setting.
-  const flags = ['--include=dev', '--ignore-scripts', '--no-global', '--location=project', `--prefix=${process.cwd()}`];
+  // npm installs no dependencies into a directory that another project installs. The npm that is started here
+  // inherits the settings of the outer one, such as --global and --dry-run.
+  const overrides = ['--no-global', '--no-dry-run', '--location=project', `--prefix=${process.cwd()}`];
+  const flags = ['--include=dev', '--ignore-scripts', ...overrides];
   if (!hasCompiler) execFileSync(process.execPath, [npm, 'ci', ...flags], { stdio: ['ignore', 2, 2] });
   await import('./build.mjs');
   await import('../package/pack-programs.mjs');
