@@ -18,11 +18,11 @@ export interface SourceFile {
 
 /** Lists the tracked files, and the untracked ones that Git does not ignore. */
 export function listFiles(pattern: RegExp): readonly string[] {
-  const listing = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard'], {
+  const listing = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard', '-z'], {
     cwd: root,
     maxBuffer: 64 * 2 ** 20,
   }).toString();
-  return listing.split('\n').filter((file) => pattern.test(file) && existsSync(path.join(root, file)));
+  return listing.split('\0').filter((file) => pattern.test(file) && existsSync(path.join(root, file)));
 }
 
 export function isGenerated(file: string): boolean {

@@ -1,10 +1,9 @@
 // Runs ShellCheck on every shell script in the repository.
-import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { listFiles } from '../lint/source-tree.ts';
 import { skippedCode } from './results.ts';
 
-const listing = ['ls-files', '--cached', '--others', '--exclude-standard', '*.sh', '.ci/run'];
-const scripts = execFileSync('git', listing, { encoding: 'utf8' }).split('\n').filter(existsSync);
+const scripts = listFiles(/\.sh$|^\.ci\/run$/);
 const { status, error } = spawnSync('shellcheck', ['--severity=warning', '--format=gcc', ...scripts], {
   stdio: 'inherit',
 });

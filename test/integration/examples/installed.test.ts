@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { blockOf } from '../../docs/code-blocks.ts';
+import { listFiles } from '../../lint/source-tree.ts';
 
 const examples = path.join(__dirname, 'project');
 const testTimeoutMs = 120_000;
@@ -99,10 +100,7 @@ describe.each(Object.entries(projects))('%s', (name, packages) => {
   if (packages.includes('typescript')) {
     test("the README's commands install and run the example", async () => {
       // The commands rebuild dist, which the tests of other stages are using, so they get a copy of the sources.
-      const sources = (await run('.', 'git', 'ls-files', '--cached', '--others', '--exclude-standard', '-z')).split(
-        '\0',
-      );
-      for (const file of sources.filter((source) => existsSync(source)))
+      for (const file of listFiles(/./))
         cpSync(file, path.join(directory, 'coxswain', file), { verbatimSymlinks: true });
       const commands = blockOf('README.md', '--install-links');
       const own = path.join(directory, 'beside');
