@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -54,4 +54,31 @@ test.each(['pack', 'publish'])('"npm %s --dry-run" installs the tools and builds
 // A dry run does not report this.
 test('the package is not marked as private', () => {
   expect(JSON.parse(readFileSync(path.join(__dirname, '../../package.json'), 'utf8'))).not.toHaveProperty('private');
+});
+
+test('a global installation from a Git URL names the flag that it needs, and works with it', () => {
+  const work = mkdtempSync(path.join(tmpdir(), 'coxswain-git-'));
+  const scripts = { prepare: 'node deploy/build/prepare.mjs' };
+  const files = {
+    'package.json': JSON.stringify({ name: 'coxswain', version: '1.0.0', scripts }),
+    'package-lock.json': JSON.stringify({ lockfileVersion: 3, packages: {} }),
+    'deploy/build/prepare.mjs': readFileSync(path.join(__dirname, 'prepare.mjs')),
+    'deploy/build/build.mjs': "(await import('node:fs')).writeFileSync('built', 'yes')",
+    'deploy/package/pack-programs.mjs': '',
+  };
+  const env = { PATH: process.env['PATH'], HOME: work, npm_config_allow_git: 'all' };
+  const run = (script: string) => spawnSync('/bin/sh', ['-ec', script], { cwd: work, env, encoding: 'utf8' });
+  try {
+    for (const [file, content] of Object.entries(files)) {
+      mkdirSync(path.dirname(path.join(work, 'source', file)), { recursive: true });
+      writeFileSync(path.join(work, 'source', file), content);
+    }
+    run('cd source; git init; git add .; git -c user.name=test -c user.email=test@example.com commit -m test');
+    const install = 'npm install --global --offline --no-audit --prefix="$PWD/prefix" "git+file://$PWD/source"';
+    expect(run(install)).toMatchObject({ status: 1, stderr: expect.stringContaining('with --install-links') });
+    expect(run(`${install} --install-links`)).toMatchObject({ status: 0 });
+    expect(readFileSync(path.join(work, 'prefix/lib/node_modules/coxswain/built'), 'utf8')).toBe('yes');
+  } finally {
+    rmSync(work, { recursive: true, force: true });
+  }
 });

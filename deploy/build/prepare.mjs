@@ -1,10 +1,23 @@
 // npm runs this after "npm ci", before it packs or publishes this checkout, and when another project installs it.
 import { execFileSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
+import path from 'node:path';
 
 const { INIT_CWD, npm_command: command, npm_execpath: npm } = process.env;
 const hasCompiler = existsSync('node_modules/@typescript/native');
 const isPacking = command === 'pack' || command === 'publish';
+
+/** For a global installation from a Git URL, npm links to a temporary clone, and then deletes that clone. */
+function isLinkedTemporaryClone() {
+  const { _PACOTE_NO_PREPARE_: gitUrls, npm_config_global_prefix: prefix = '' } = process.env;
+  const installed = path.join(prefix, process.platform === 'win32' ? '' : 'lib', 'node_modules/coxswain');
+  return gitUrls !== undefined && existsSync(installed) && realpathSync(installed) === realpathSync('.');
+}
+
+if (isLinkedTemporaryClone()) {
+  console.error('error: npm cannot install a Git URL globally as a link. Repeat the command with --install-links.');
+  process.exit(1);
+}
 
 if (!hasCompiler && !isPacking && INIT_CWD === process.cwd() && existsSync('node_modules/esbuild')) {
   // "npm ci --omit=dev" in this checkout.
