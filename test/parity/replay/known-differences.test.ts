@@ -60,6 +60,7 @@ test('an age in years depends on the present date; other changes in the same tex
     gate([{ mode: 'replay', results: [{ name: 'a', area: 'x', ok: false, steps: [step(expected, got)] }] }], [])
       .unexpected;
   expect(checked('3 (6y325d ago)', '3 (6y352d ago)')).toEqual([]);
+  expect(checked('3 (6y325d ago)', '3 (7y ago)')).toEqual([]);
   expect(checked('MESSAGE\n6y325d  Normal', 'MESSAGE\n6y352d  Normal')).toEqual([]);
   expect(checked('3 (6y325d ago)', '4 (6y352d ago)')).toEqual(['replay a s01: GET /pods']);
 });

@@ -46,7 +46,8 @@ export function knownDifferencesIn(version: KubernetesVersion): readonly KnownDi
   ];
 }
 
-const yearsAndDays = /\d+y\d+d\b/g;
+/** An age has no days if they are zero, or from eight years on. */
+const yearsAndDays = /\d+y(\d+d)?\b/g;
 
 /**
  * Returns whether all differences are ages in years and days. Some recordings contain the age of a date in 2020, which
