@@ -10,6 +10,8 @@ export interface RunOptions {
   readonly stdin?: string | undefined;
   readonly env?: Readonly<Record<string, string>> | undefined;
   readonly timeoutMs?: number | undefined;
+  /** Counts `timeoutMs` from the first output, so that a watch is not killed while kubectl is still starting. */
+  readonly awaitsOutput?: boolean;
 }
 
 const defaultTimeoutMs = 30_000;
@@ -37,15 +39,22 @@ export class Kubectl {
   }
 
   /** Never rejects. A failure to start is returned as a result, and a timeout has the code `killed`. */
-  run(args: readonly string[], { stdin = '', env, timeoutMs = defaultTimeoutMs }: RunOptions = {}): Promise<Output> {
+  run(args: readonly string[], options: RunOptions = {}): Promise<Output> {
+    const { stdin = '', env, timeoutMs = defaultTimeoutMs, awaitsOutput = false } = options;
     return new Promise((resolve) => {
       const child = endWithParent(
         spawn(this.#program, args, { env: { ...this.#environment, ...env }, cwd: this.#directory }),
       );
       let [stdout, stderr, killed] = ['', '', false];
-      const timer = this.#clock.after(timeoutMs, () => {
+      const kill = (): void => {
         killed = child.kill();
-      });
+      };
+      let timer = this.#clock.after(awaitsOutput ? defaultTimeoutMs : timeoutMs, kill);
+      if (awaitsOutput)
+        child.stdout.once('data', () => {
+          timer.cancel();
+          timer = this.#clock.after(timeoutMs, kill);
+        });
       child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text));
       child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr += text));
       // A command that does not read its input closes it.

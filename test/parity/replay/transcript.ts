@@ -125,11 +125,13 @@ export class TranscriptRun {
     );
   }
 
-  async #untilPrinted({ args, stdin, env, timeoutMs, until, untilNot, untilMs }: Command): Promise<Output> {
-    const { clock } = this.#target;
+  async #untilPrinted({ args, stdin, env, timeoutMs, until, untilNot, untilMs, expect }: Command): Promise<Output> {
+    const { clock, version } = this.#target;
+    const recorded = ofVersion(expect, version);
     const filled = args.map((argument) => fillScript(argument, this.#variables));
     const options = {
       timeoutMs,
+      awaitsOutput: recorded?.code === 'killed' && recorded.stdout !== '',
       stdin: stdin && fillText(stdin, this.#variables),
       env:
         env && Object.fromEntries(Object.entries(env).map(([name, value]) => [name, fillText(value, this.#variables)])),
