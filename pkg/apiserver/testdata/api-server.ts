@@ -37,7 +37,7 @@ const hourMs = 3_600_000;
 
 /** A complete API server on the memory store, with TLS on loopback. It reads the files in `files`. */
 export class TestServer {
-  readonly #clock = new SystemClock();
+  readonly #clock: SystemClock;
   readonly files = new Map<string, string>();
   readonly stop = new AbortController();
   readonly storage: Storage;
@@ -48,8 +48,9 @@ export class TestServer {
   admin!: KeyPair;
   port = 0;
   running: Promise<void> = Promise.resolve();
-  constructor(storage?: (memory: MemoryStorage) => Storage) {
-    const memory = new MemoryStorage({ clock: this.#clock });
+  constructor(storage?: (memory: MemoryStorage) => Storage, clock = new SystemClock()) {
+    this.#clock = clock;
+    const memory = new MemoryStorage({ clock });
     this.storage = storage?.(memory) ?? memory;
   }
 

@@ -75,7 +75,8 @@ interface OpenServer {
 
 async function openServer(): Promise<OpenServer> {
   const { TestServer } = await import('../../../../pkg/apiserver/testdata/api-server.ts');
-  const server = await new TestServer().start();
+  const { QuietClock } = await import('./quiet-clock.ts');
+  const server = await new TestServer(undefined, new QuietClock()).start();
   const credentials = { ca: server.ca.certPem, cert: server.admin.certPem, key: server.admin.keyPem };
   const client = new Client(server.port, credentials);
   const writer = new Client(server.port, credentials);

@@ -7,7 +7,7 @@ import { Audience } from './audience.ts';
 
 /** Starts a single member with a real disk and real ports. */
 async function openMember(): Promise<{ readonly client: EtcdClient; readonly close: () => Promise<void> }> {
-  const { SystemClock } = await import('../../../../pkg/base/clock.ts');
+  const { QuietClock } = await import('./quiet-clock.ts');
   const { silentLogger } = await import('../../../../pkg/base/log.ts');
   const { parseOptions } = await import('../../../../pkg/base/options.ts');
   const { SeededRandom } = await import('../../../../pkg/base/random.ts');
@@ -32,7 +32,7 @@ async function openMember(): Promise<{ readonly client: EtcdClient; readonly clo
   };
   const argv = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
   const config = memberConfig(parseOptions({ name: 'etcd', version: '', description: '', rows: etcdOptions }, argv));
-  const deps = { clock: new SystemClock(), random: new SeededRandom(1), logger: silentLogger };
+  const deps = { clock: new QuietClock(), random: new SeededRandom(1), logger: silentLogger };
   const stop = new AbortController();
   const running = new EtcdMember(config, deps).run(stop.signal);
   const client = new Client({ endpoints: [clientUrl], ...deps });
