@@ -1,6 +1,8 @@
-import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { copyFileSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { startCluster } from '../../../pkg/cluster/start-cluster.ts';
 import { driver, eventually, stateDirectory } from './cluster.ts';
@@ -122,12 +124,8 @@ test('after its process is killed, a new one resumes from the saved state, and p
   const before = await restarts();
   await kubectl('create', 'configmap', 'kept');
   const written = path.join(state, 'lab/nodes/m-k8s/var-lib/coxswain/state.tar');
-  const whole = readFileSync(written);
-  await eventually(
-    'the state is on the disk',
-    () => Promise.resolve(readFileSync(written).equals(whole)),
-    (isOld) => !isOld,
-  );
+  const objects = () => gunzipSync(execFileSync('tar', ['-xOf', written, 'objects.json.gz'], { maxBuffer: 2 ** 26 }));
+  await eventually('the ConfigMap is on the disk', async () => objects().includes('"name":"kept"'), Boolean);
   must('exec', `--state-dir=${state}`, '--', 'm-k8s', 'pkill', '-KILL', '-x', 'single-node');
   await eventually(
     'the objects are back, and both nodes are ready',
