@@ -16,14 +16,20 @@ const port = 7643;
 const options = { encoding: 'utf8' } as const;
 /** The cluster has outbound access, so its host is a network namespace with nothing but a loopback interface. */
 const network = spawn('unshare', ['--net', 'sh', '-c', 'ip link set lo up && echo && read -r _']);
-const onHost = (...command: readonly string[]): string[] => [`--target=${network.pid}`, '--net', '--', ...command];
+/** Other stages run kubectl meanwhile, which writes to the home directory that the stages share. */
+const home = mkdtempSync(path.join(tmpdir(), 'host-home-'));
+const enterHost = [`--target=${network.pid}`, '--net', '--', 'env', `HOME=${home}`];
+const onHost = (...command: readonly string[]): string[] => [...enterHost, ...command];
+/** Other stages start clusters too. The name of a cluster's cgroup ends with the PID of the command that created it. */
+const commandPids: (number | undefined)[] = [];
+const isOwnCgroup = (name: string): boolean => commandPids.some((pid) => name.endsWith(`.${pid}`));
 beforeAll(async () => {
   await once(network.stdout, 'data');
   spawnSync('cp', ['-al', path.join(repository, '.coxswain/cache'), stateDirectory]);
 });
 afterAll(async () => {
   await driver.down({ purge: true });
-  rmSync(stateDirectory, { recursive: true, force: true });
+  for (const directory of [stateDirectory, home]) rmSync(directory, { recursive: true, force: true });
   network.stdin.end();
 });
 
@@ -52,7 +58,7 @@ function host(): Readonly<Record<string, readonly string[]>> {
     processes: processes(),
     interfaces: output("ip -o addr | awk '{print $2, $4}'; ip route; ip rule"),
     mounts: output("cut -d' ' -f4- /proc/self/mountinfo"),
-    cgroups: output('find /sys/fs/cgroup -maxdepth 2 -name "coxswain-lab.*"'),
+    cgroups: output('find /sys/fs/cgroup -maxdepth 2 -name "coxswain-lab.*"').filter(isOwnCgroup),
     rules: output(
       `for save in iptables-{legacy,nft}-save ip6tables-{legacy,nft}-save; do $save; done 2> /dev/null | grep -v '^[#:]'`,
     ),
@@ -75,6 +81,7 @@ const cluster = (command: string, flags = ['--uplink']): readonly string[] => [
 /** Kills "cluster up" once `reached` is true, as a closed terminal or the OOM killer would. */
 async function upAndKill(reached: () => boolean): Promise<void> {
   const command = spawn('nsenter', cluster('up'), { stdio: 'ignore', detached: true });
+  commandPids.push(command.pid);
   const ended = new Promise((resolve) => {
     command.once('close', resolve);
   });
@@ -86,10 +93,12 @@ async function upAndKill(reached: () => boolean): Promise<void> {
 test('"up", "status" and "down" leave nothing on the host', () => {
   const before = host();
   const run = (command: string): readonly unknown[] => {
-    const { status, stderr } = spawnSync('nsenter', cluster(command), options);
+    const { pid, status, stderr } = spawnSync('nsenter', cluster(command), options);
+    commandPids.push(pid);
     return [status, stderr];
   };
   expect(run('up')).toEqual([0, '']);
+  expect(host()['cgroups']).not.toEqual([]);
   expect(run('status')).toEqual([0, '']);
   expect(run('down')).toEqual([0, '']);
   expect(host()).toEqual(before);
