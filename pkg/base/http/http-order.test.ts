@@ -47,8 +47,14 @@ describe.each(['http', 'https'])('over %s', (scheme) => {
 
   /** Reads until the server closes the connection. Returns the short bodies, and the size of the large ones. */
   async function received(): Promise<readonly string[]> {
-    const parts = (await buffer(client)).toString().match(/<[^>]*>|\.{2,}/g) ?? [];
-    return parts.map((part) => (part.startsWith('.') ? String(part.length) : part));
+    // A repetition needs stack space for each character when V8 does not optimize the pattern, so it is bounded.
+    const text = (await buffer(client)).toString();
+    const parts: string[] = [];
+    for (const { 0: part, index } of text.matchAll(/<[^>]*>|\.{2,4096}|(?<=\.)\./g)) {
+      const continues = text[index - 1] === '.';
+      parts.push(part.startsWith('.') ? String(part.length + (continues ? Number(parts.pop()) : 0)) : part);
+    }
+    return parts;
   }
 
   test('a request of several TLS records is served although the previous response has not drained', async () => {
