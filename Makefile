@@ -170,7 +170,7 @@ size: node_modules ## Print the lines of code of each component
 
 .PHONY: unit test test-all test-rest test-replay test-parity test-cluster test-dashboard contract clients \
   examples containers runtimes hosts simulated-hosts kernel cgroup2 ipvs vagrant-test sim fuzz soak conformance \
-  api-coverage line-coverage
+  ecosystem api-coverage line-coverage
 
 unit: node_modules ## Run the unit tests
 	@npm test
@@ -252,6 +252,10 @@ soak: node_modules dist/coxswain.cjs ## Run a cluster under churn and faults, an
 conformance: node_modules dist/coxswain.cjs ## Run upstream's E2E_TEST on a new cluster (FOCUS, SKIP, IMAGES, KUBERNETES_VERSION)
 	@# The tsx command kills a process that does not acknowledge a signal within milliseconds, which loses the results.
 	@KUBERNETES_VERSION=$(if $(VERSION_FLAG),$(KUBERNETES_VERSION)) exec node --import tsx test/conformance/main.ts
+
+ecosystem: node_modules dist/coxswain.cjs ## Install and use third-party projects, each on a new cluster (PROJECTS, IMAGES, MANIFESTS, CREATE_FLAGS)
+	@deploy/fetch-clients.sh
+	@exec node --import tsx test/ecosystem/main.ts
 
 api-coverage: node_modules dist/coxswain.cjs ## Report which API paths and verbs are served
 	@npx tsx test/parity/coverage/run.ts

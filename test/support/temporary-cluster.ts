@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 
 export const repository = path.resolve(__dirname, '../..');
-const cli = path.join(repository, 'dist/coxswain/start.cjs');
+export const cli = path.join(repository, 'dist/coxswain/start.cjs');
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 export class CommandError extends Error {
@@ -14,6 +14,8 @@ export class CommandError extends Error {
 
 export interface TemporaryCluster {
   readonly stateDirectory: string;
+  /** The environment in which `coxswain` and kubectl find this cluster. */
+  readonly env: Readonly<Record<string, string | undefined>>;
   /** Runs a `coxswain` command for this cluster, with its output on the terminal. Returns the exit code. */
   tryRun(...args: readonly string[]): Promise<number>;
   /** The same, but throws CommandError if the command fails. */
@@ -100,7 +102,7 @@ export async function withTemporaryCluster<T>(
   };
   try {
     await run('create', name, '--driver=namespaces', ...flags);
-    return await use({ stateDirectory: path.join(home, 'coxswain/clusters', name), tryRun, run, runOnNode });
+    return await use({ stateDirectory: path.join(home, 'coxswain/clusters', name), env, tryRun, run, runOnNode });
   } finally {
     await remove();
   }

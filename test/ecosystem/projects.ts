@@ -1,0 +1,4 @@
+import type { Project } from './project.ts';
+
+/** The projects of `make ecosystem`, in the order in which they run. */
+export const projects: readonly Project[] = [];
