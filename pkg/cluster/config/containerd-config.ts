@@ -56,7 +56,6 @@ disabled_plugins = ["io.containerd.snapshotter.v1.aufs", "io.containerd.snapshot
   disable_apparmor = true
   disable_cgroup = ${options.disableCgroups === true}
   restrict_oom_score_adj = ${options.restrictOomScoreAdjust}
-  netns_mounts_under_state_dir = true
   enable_unprivileged_ports = true
   [plugins."io.containerd.grpc.v1.cri".containerd]
     snapshotter = "overlayfs"

@@ -82,7 +82,7 @@ async function start(name: string, socket: string, daemons: readonly Daemon[]): 
       cri.close();
       for (const daemon of [...daemons].reverse()) await daemon.stop('SIGTERM');
       // containerd keeps the network namespace of a sandbox whose network it could not set up.
-      spawnSync('sh', ['-c', 'umount /run/containerd/io.containerd.grpc.v1.cri/netns/*'], { stdio: 'ignore' });
+      spawnSync('sh', ['-c', 'umount /run/netns/cni-*'], { stdio: 'ignore' });
       // dockerd would use a containerd whose socket it finds.
       rmSync('/run/containerd', { recursive: true, force: true });
     },
