@@ -119,7 +119,7 @@ export async function main(argv: readonly string[]): Promise<void> {
         nodes: informer,
         iptables: (family) => new Iptables(backend, runSystemCommand, family),
         run: runSystemCommand,
-        hasPolicies: () => policies.hasPolicies,
+        policies,
         clock,
         logger,
       },

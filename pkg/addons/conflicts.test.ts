@@ -241,7 +241,14 @@ const trials = {
           bootDir: directory,
           mtu: 1500,
         },
-        { ...deps, client, nodes: informer, iptables: () => new Iptables('nft', run), run, hasPolicies: () => false },
+        {
+          ...deps,
+          client,
+          nodes: informer,
+          iptables: () => new Iptables('nft', run),
+          run,
+          policies: { hasRules: false, onChange: () => undefined },
+        },
       );
       return runServices([informer, network], signal);
     },

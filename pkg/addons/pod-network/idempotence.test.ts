@@ -52,7 +52,7 @@ async function run(world: World, faultyRun: FaultyRun, hasPolicies: boolean): Pr
     },
     {
       ...deps,
-      hasPolicies: () => hasPolicies,
+      policies: { hasRules: hasPolicies, onChange: () => undefined },
       client,
       nodes: informer,
       iptables: () => new Iptables('nft', command),
@@ -72,7 +72,7 @@ function outcome({ directory, kernel, problem }: World): unknown {
   const names = existsSync(config) ? readdirSync(config).filter((name) => name.endsWith('.conflist')) : [];
   return {
     problem,
-    files: names.map((name) => [name, readFileSync(path.join(config, name), 'utf8')]),
+    files: names.map((name) => [name, readFileSync(path.join(config, name), 'utf8').replace(config, '')]),
     routes: [...kernel.routes],
     addresses: [...kernel.addresses],
     announced: [...kernel.announced],

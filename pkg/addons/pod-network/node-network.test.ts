@@ -14,6 +14,7 @@ import { advanceSeconds } from '../../client/testing/virtual-time.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 import { Iptables, type CommandRunner } from '../../iptables/iptables.ts';
 import { cniConfigName } from './cni-config.ts';
+import { gateName } from './cni-directory.ts';
 import { NodeNetwork } from './node-network.ts';
 import { Kernel } from './testing/kernel.ts';
 
@@ -62,7 +63,14 @@ test('a route that the kernel rejects does not prevent pods on the node', async 
       bootDir: path.join(directory, 'boot'),
       mtu: 1500,
     },
-    { ...deps, hasPolicies: () => false, client, nodes: informer, iptables: () => new Iptables('nft', run), run },
+    {
+      ...deps,
+      policies: { hasRules: false, onChange: () => undefined },
+      client,
+      nodes: informer,
+      iptables: () => new Iptables('nft', run),
+      run,
+    },
   );
   const stop = new AbortController();
   for (const index of [1, 2]) server.seed(nodes, node(index));
@@ -83,7 +91,8 @@ test('writes nothing in ten minutes without changes; detects a new node and remo
   const client = transport.client(deps);
   const kernel = new Kernel();
   const informer = new Informer(client, nodes, {}, deps);
-  let hasPolicies = false;
+  let notify = (): void => undefined;
+  const policies = { hasRules: false as boolean | undefined, onChange: (listener: () => void) => (notify = listener) };
   const network = new NodeNetwork(
     {
       nodeName: 'w1',
@@ -95,7 +104,7 @@ test('writes nothing in ten minutes without changes; detects a new node and remo
     },
     {
       ...deps,
-      hasPolicies: () => hasPolicies,
+      policies,
       client,
       nodes: informer,
       iptables: () => new Iptables('nft', kernel.run),
@@ -151,12 +160,20 @@ test('writes nothing in ten minutes without changes; detects a new node and remo
   expect(kernel.rules.length).toBe(5);
   expect(kernel.takeCalls()).toMatchObject({ 'iptables-nft-restore': 1, 'iptables-nft -A': 1 });
 
-  hasPolicies = true;
-  await advanceSeconds(clock, 30);
-  expect(await readlink(path.join(directory, cniConfigName))).toBe(path.join(directory, 'boot', cniConfigName));
-  hasPolicies = false;
-  await advanceSeconds(clock, 30);
-  expect((await lstat(path.join(directory, cniConfigName))).isFile()).toBe(true);
+  policies.hasRules = true;
+  notify();
+  await advanceSeconds(clock, 1);
+  expect(await readlink(path.join(directory, gateName))).toBe(path.join(directory, 'boot', gateName));
+  // After a reboot, pods wait for the rules.
+  await rm(path.join(directory, 'boot'), { recursive: true });
+  policies.hasRules = undefined;
+  await advanceSeconds(clock, 60);
+  await expect(stat(path.join(directory, gateName))).rejects.toThrow('ENOENT');
+  policies.hasRules = false;
+  notify();
+  await advanceSeconds(clock, 1);
+  expect((await lstat(path.join(directory, gateName))).isFile()).toBe(true);
+  expect((await lstat(path.join(directory, cniConfigName))).ctimeMs).toBe(config.ctimeMs);
   stop.abort(new Error('test over'));
   await running;
   expect(clock.pendingTimers).toBe(0);

@@ -1,7 +1,5 @@
 import { parseCidr, type IpFamily } from '../../api/addresses.ts';
 import { formatTime } from '../../api/meta/time.ts';
-import { mkdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
-import path from 'node:path';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { jsonText } from '../../base/json-text.ts';
@@ -15,8 +13,10 @@ import { tryAll } from '../../client/try-each.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 import { type Iptables, Rounds, type CommandRunner } from '../../iptables/iptables.ts';
 import { assignedAddresses, BalancerAddresses } from './balancer-addresses.ts';
-import { bridgeIsStale, bridgeName, cniConfig, cniConfigName } from './cni-config.ts';
+import { bridgeIsStale, bridgeName } from './cni-config.ts';
+import { CniDirectory } from './cni-directory.ts';
 import { type ClusterRule, jumps, ownRules, restoreText } from './cluster-rules.ts';
+import type { Enforcement } from './policy/policy-enforcer.ts';
 import {
   desiredRoutes,
   directAddresses,
@@ -46,8 +46,7 @@ export interface NodeNetworkDependencies {
   readonly nodes: Informer<Node>;
   readonly iptables: (family: IpFamily) => Iptables;
   readonly run: CommandRunner;
-  /** Whether the cluster has network policies. */
-  readonly hasPolicies: () => boolean;
+  readonly policies: Enforcement;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -69,7 +68,7 @@ export class NodeNetwork implements Runnable {
   readonly name = 'node network';
   readonly #options: NodeNetworkOptions;
   readonly #deps: NodeNetworkDependencies;
-  #written = '';
+  readonly #cni: CniDirectory;
   /** Whether each node address is on a directly connected network. */
   readonly #isDirect = new Map<string, boolean>();
   #hasTunnel = false;
@@ -84,6 +83,7 @@ export class NodeNetwork implements Runnable {
   constructor(options: NodeNetworkOptions, deps: NodeNetworkDependencies) {
     this.#options = options;
     this.#deps = deps;
+    this.#cni = new CniDirectory(options.cniConfDir, options.bootDir);
     this.#balancerAddresses = new BalancerAddresses(deps);
   }
 
@@ -93,12 +93,13 @@ export class NodeNetwork implements Runnable {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const { nodes, clock, logger } = this.#deps;
+    const { nodes, policies, clock, logger } = this.#deps;
     const queue = new WorkQueue({ name: 'node-network', clock, logger, workers: 1 });
     nodes.onChange((event) => {
       if (isRelevant(event)) queue.add('sync');
     });
     await nodes.waitForSync({ signal });
+    policies.onChange(() => queue.add('sync'));
     queue.add('sync');
     await queue.run(async () => {
       try {
@@ -127,6 +128,9 @@ export class NodeNetwork implements Runnable {
   async #syncPods(self: Node): Promise<void> {
     for (const range of this.#options.clusterCidrs) await this.#syncRules(range);
     await this.#removeStaleBridge(podRanges(self));
+    const { hasRules } = this.#deps.policies;
+    if (hasRules === undefined) return;
+    await this.#cni.openGate(hasRules);
     await this.#writeCni(podRanges(self));
     await tryAll(
       () => this.#reportAvailable(self),
@@ -222,28 +226,11 @@ export class NodeNetwork implements Runnable {
     this.#bridgeRanges = ranges.join();
   }
 
-  /**
-   * Replaces the file atomically, as the last step: the runtime reports the network as ready as soon as it exists. While
-   * there are policies, the file is a link to one that the next boot removes, so that no pod starts before its rules.
-   */
+  /** This is the last step, because the runtime reports the network as ready as soon as the configuration exists. */
   async #writeCni(ranges: readonly string[]): Promise<void> {
-    const { cniConfDir, bootDir, mtu } = this.#options;
-    const text = cniConfig(ranges, mtu - (this.#hasTunnel ? tunnelOverhead : 0));
-    const file = path.join(cniConfDir, cniConfigName);
-    const target = this.#deps.hasPolicies() ? path.join(bootDir, cniConfigName) : file;
-    const state = `${target}\n${text}`;
-    if (this.#written === state && (await readFile(file, 'utf8').catch(() => '')) === text) return;
-    await mkdir(cniConfDir, { recursive: true });
-    await mkdir(path.dirname(target), { recursive: true });
-    await writeFile(`${target}.new`, text);
-    await rename(`${target}.new`, target);
-    if (target !== file) {
-      await rm(`${file}.new`, { force: true });
-      await symlink(target, `${file}.new`);
-      await rename(`${file}.new`, file);
-    }
-    this.#written = state;
-    this.#deps.logger.info({ file, target, ranges }, 'wrote the CNI configuration');
+    const mtu = this.#options.mtu - (this.#hasTunnel ? tunnelOverhead : 0);
+    if (await this.#cni.writeConfig(ranges, mtu))
+      this.#deps.logger.info({ ranges, mtu }, 'wrote the CNI configuration');
   }
 
   async #reportAvailable(self: Node): Promise<void> {

@@ -62,6 +62,7 @@ async function cleanUp(context: ResetContext): Promise<void> {
   if (files.exists(kubeadmPaths.cniConfig)) {
     // The node may get a different pod CIDR next time, so the bridge must not keep its address.
     await host.run('ip', ['link', 'delete', kubeadmPaths.bridge]);
+    await files.remove(kubeadmPaths.cniGate);
     await files.remove(kubeadmPaths.cniConfig);
   }
   for (const directory of emptied) {

@@ -78,6 +78,8 @@ test('rules exist only while there are policies, and a pod has its own before th
   });
   server.seed(namespaces, { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'default' } });
   server.seed(pods, pod('web', '172.16.1.2') as never);
+  const reports: unknown[] = [];
+  enforcer.onChange(() => reports.push([enforcer.hasRules, kernel.exists]));
   const stop = new AbortController();
   const running = runServices([informer, enforcer], stop.signal);
   await advanceSeconds(clock, 600);
@@ -112,6 +114,11 @@ test('rules exist only while there are policies, and a pod has its own before th
   server.remove(networkPolicies, 'default/closed');
   await advanceSeconds(clock, 1);
   expect([kernel.exists, enforcer.problem]).toEqual([false, undefined]);
+  expect(reports).toEqual([
+    [false, false],
+    [true, true],
+    [false, true],
+  ]);
   stop.abort(new Error('test over'));
   await running;
   expect(clock.pendingTimers).toBe(0);

@@ -26,6 +26,12 @@ export interface PolicyEnforcerDependencies extends ClientDependencies {
   readonly run: CommandRunner;
 }
 
+export interface Enforcement {
+  /** Whether the kernel has rules for policies. Undefined until they are first written, or known to be unnecessary. */
+  readonly hasRules: boolean | undefined;
+  onChange(listener: () => void): void;
+}
+
 const resyncMs = 30_000;
 const stopped = 'no network policies';
 
@@ -42,7 +48,7 @@ interface Watched {
  * Keeps the kernel rules for this node's pods in sync with the cluster's NetworkPolicies. While no policy exists, there
  * are no rules, and neither pods nor namespaces are watched.
  */
-export class PolicyEnforcer implements Runnable {
+export class PolicyEnforcer implements Runnable, Enforcement {
   readonly name = 'network policies';
   readonly #nodeName: string;
   readonly #deps: PolicyEnforcerDependencies;
@@ -54,6 +60,8 @@ export class PolicyEnforcer implements Runnable {
   /** Undefined if the kernel state is unknown, in which case the next transaction starts with an empty table. */
   #applied: NftTable | undefined;
   #checkedMs = 0;
+  #hasRules: boolean | undefined;
+  readonly #listeners: (() => void)[] = [];
   /** The error of the last sync, or undefined if it succeeded or none was needed. */
   #lastError: string | undefined;
   constructor(nodeName: string, deps: PolicyEnforcerDependencies) {
@@ -68,8 +76,18 @@ export class PolicyEnforcer implements Runnable {
     return this.#lastError;
   }
 
-  get hasPolicies(): boolean {
-    return this.#policies.size > 0;
+  get hasRules(): boolean | undefined {
+    return this.#hasRules;
+  }
+
+  onChange(listener: () => void): void {
+    this.#listeners.push(listener);
+  }
+
+  #report(hasRules: boolean): void {
+    if (hasRules === this.#hasRules) return;
+    this.#hasRules = hasRules;
+    for (const listener of this.#listeners) listener();
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -103,6 +121,7 @@ export class PolicyEnforcer implements Runnable {
     await this.#policies.waitForSync({ signal });
     await this.#deps.nodes.waitForSync({ signal });
     if (this.#policies.size === 0) {
+      this.#report(false);
       await this.#stopWatching();
       await this.#removeTable();
       return;
@@ -189,6 +208,7 @@ export class PolicyEnforcer implements Runnable {
     this.#applied = undefined;
     if (start + changes !== '') await runNft(run, start + changes);
     this.#applied = wanted;
+    this.#report(true);
     if (changes !== '') logger.debug({ policies: plan.policies.size, pods: plan.pods.size }, 'wrote policy rules');
   }
 
