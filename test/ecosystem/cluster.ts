@@ -1,4 +1,5 @@
 import path from 'node:path';
+import { must } from '../../pkg/base/assert.ts';
 import { until } from '../../pkg/base/testing/until.ts';
 import { mustRun } from '../../pkg/cluster/host/run-command.ts';
 import { cli, repository } from '../support/temporary-cluster.ts';
@@ -31,6 +32,17 @@ export class Cluster {
     return new Cluster(this.#env, name);
   }
 
+  /** Creates a cluster that `named` has returned, with these flags and `CREATE_FLAGS`. */
+  create(...flags: readonly string[]): Promise<string> {
+    const common = this.#env['CREATE_FLAGS']?.match(/\S+/g) ?? [];
+    return this.coxswain('create', this.#name, '--driver=namespaces', ...flags, ...common);
+  }
+
+  /** Returns a path for a file that is deleted with the cluster. */
+  temporaryFile(name: string): string {
+    return path.join(must(this.#env['XDG_STATE_HOME'], 'the cluster has no temporary directory'), name);
+  }
+
   kubectl(...args: readonly string[]): Promise<string> {
     return this.#kubectl(args);
   }
@@ -41,8 +53,8 @@ export class Cluster {
   }
 
   /** Applies manifests that are given as YAML. */
-  apply(yaml: string): Promise<string> {
-    return this.#kubectl(['apply', '--filename=-'], yaml);
+  apply(yaml: string, ...flags: readonly string[]): Promise<string> {
+    return this.#kubectl(['apply', '--filename=-', ...flags], yaml);
   }
 
   /** Returns a field of an object, such as `.status.phase` of `pod/web`. */
