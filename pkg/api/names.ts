@@ -13,13 +13,15 @@ const configKeyText = '[-._a-zA-Z0-9]+';
 
 const fullMatch = (text: string): RegExp => new RegExp(`^(?:${text})$`);
 const label1123Pattern = fullMatch(label1123);
-const subdomain1123Pattern = fullMatch(subdomain1123);
 const label1035Pattern = fullMatch(label1035);
-const wildcardPattern = fullMatch(`\\*\\.${subdomain1123}`);
 const qualifiedPattern = fullMatch(qualifiedPart);
 const labelValuePattern = fullMatch(labelValueText);
 const configKeyPattern = fullMatch(configKeyText);
 const cIdentifierPattern = /^[A-Za-z_][A-Za-z0-9_]*$/;
+
+/** Equivalent to `subdomain1123`, whose repeated group overflows V8's stack on a value of some megabytes. */
+const isSubdomain1123 = (value: string): boolean =>
+  /^[a-z0-9](?:[-.a-z0-9]*[a-z0-9])?$/.test(value) && !/\.[-.]|-\./.test(value);
 
 /** Appends the examples and the pattern to a "must consist of" message. */
 export function regexMessage(text: string, pattern: string, ...examples: readonly string[]): string {
@@ -58,8 +60,9 @@ const label1035Message = regexMessage(
   'my-name',
   'abc-123',
 );
-const searchDomain = '_?[a-z0-9]([-_a-z0-9]*[a-z0-9])?(\\._?[a-z0-9]([-_a-z0-9]*[a-z0-9])?)*';
-const searchDomainPattern = fullMatch(searchDomain);
+const searchLabel = '_?[a-z0-9]([-_a-z0-9]*[a-z0-9])?';
+const searchDomain = `${searchLabel}(\\.${searchLabel})*`;
+const searchLabelPattern = fullMatch(searchLabel);
 const searchDomainMessage = regexMessage(
   "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '_', '-' or '.', and must start and end with an alphanumeric character",
   searchDomain,
@@ -103,18 +106,18 @@ export const checkDns1123Label: NameCheck = (value) => [
   ...(value.length > 63 ? [maxLengthMessage(63)] : []),
   ...(label1123Pattern.test(value)
     ? []
-    : [subdomain1123Pattern.test(value) ? 'must not contain dots' : label1123Message]),
+    : [isSubdomain1123(value) ? 'must not contain dots' : label1123Message]),
 ];
 
 export const checkDns1123Subdomain: NameCheck = (value) => [
   ...(value.length > 253 ? [maxLengthMessage(253)] : []),
-  ...(subdomain1123Pattern.test(value) ? [] : [subdomain1123Message]),
+  ...(isSubdomain1123(value) ? [] : [subdomain1123Message]),
 ];
 
 /** For DNS search domains, which may contain underscores. */
 export const checkSearchDomain: NameCheck = (value) => [
   ...(value.length > 253 ? [maxLengthMessage(253)] : []),
-  ...(searchDomainPattern.test(value) ? [] : [searchDomainMessage]),
+  ...(value.split('.').every((label) => searchLabelPattern.test(label)) ? [] : [searchDomainMessage]),
 ];
 
 export const checkDns1035Label: NameCheck = (value) => [
@@ -124,7 +127,7 @@ export const checkDns1035Label: NameCheck = (value) => [
 
 export const checkWildcardSubdomain: NameCheck = (value) => [
   ...(value.length > 253 ? [maxLengthMessage(253)] : []),
-  ...(wildcardPattern.test(value) ? [] : [wildcardMessage]),
+  ...(value.startsWith('*.') && isSubdomain1123(value.slice(2)) ? [] : [wildcardMessage]),
 ];
 
 /** For `[prefix/]name`: the key of a label or an annotation, a finalizer, the name of a resource. */

@@ -49,9 +49,8 @@ function isDuration(text: string): boolean {
 
 function isEmail(text: string): boolean {
   const bare = /<([^<>]+)>$/.exec(text)?.[1] ?? text;
-  return /^[A-Za-z0-9!#$%&'*+/=?^_`{|}~-]+(?:\.[A-Za-z0-9!#$%&'*+/=?^_`{|}~-]+)*@(?:\[[^\]\s]+\]|[A-Za-z0-9](?:[A-Za-z0-9.-]*[A-Za-z0-9])?)$/.test(
-    bare,
-  );
+  const user = /^([\w.!#$%&'*+/=?^`{|}~-]+)@(?:\[[^\]\s]+\]|[A-Za-z0-9](?:[A-Za-z0-9.-]*[A-Za-z0-9])?)$/.exec(bare)?.[1];
+  return user !== undefined && !/^\.|\.\.|\.$/.test(user);
 }
 
 /** Accepts a request URI as in an HTTP request line: an absolute URI, or a path. */
@@ -110,7 +109,7 @@ function isCreditCard(text: string): boolean {
 }
 
 function isBase64(text: string): boolean {
-  return text !== '' && /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/.test(text);
+  return text.length % 4 === 0 && /^[A-Za-z0-9+/]+={0,2}$/.test(text);
 }
 
 function isMac(text: string): boolean {

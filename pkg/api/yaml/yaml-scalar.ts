@@ -57,12 +57,17 @@ const reservedWords = new Set(
   ),
 );
 
+/** Reports whether YAML 1.1 reads the text as a number in base 60, such as 1:30. */
+function isBase60(text: string): boolean {
+  return /^[-+]?\d[\d_]*:[\d:]+(?:\.[\d_]*)?$/.test(text) && !/:(?![0-5]?\d(?:[:.]|$))/.test(text);
+}
+
 /** Reports whether a reader would take the plain text for another type: a word like `true`, a number, a time. */
 function hasOtherType(text: string): boolean {
   if (reservedWords.has(text)) return true;
   if (!/^[-+.\d]/.test(text)) return false;
   if (text.startsWith('.')) return /^\.\d+(?:[eE][-+]?\d+)?$/.test(text) && Number.isFinite(Number(text));
-  if (isTimestamp(text) || /^[-+]?\d[\d_]*(?::[0-5]?\d)+(?:\.[\d_]*)?$/.test(text)) return true;
+  if (isTimestamp(text) || isBase60(text)) return true;
   const plain = text.replaceAll('_', '');
   return (
     isInteger(plain) ||

@@ -1,3 +1,4 @@
+import { checkDns1123Label, checkDns1123Subdomain } from '../../api/names.ts';
 import type { JsonObject } from '../../base/json.ts';
 
 export interface User {
@@ -35,9 +36,6 @@ export function serviceAccountGroups(namespace: string): readonly string[] {
   return [serviceAccountsGroup, `${serviceAccountsGroup}:${namespace}`];
 }
 
-const dnsSubdomain = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/;
-const dnsLabel = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/;
-
 /** Splits system:serviceaccount:NAMESPACE:NAME; returns undefined for any other name. */
 export function splitServiceAccountUserName(
   userName: string,
@@ -46,7 +44,8 @@ export function splitServiceAccountUserName(
   const parts = userName.slice(serviceAccountPrefix.length).split(':');
   const [namespace, name] = parts;
   if (parts.length !== 2 || namespace === undefined || name === undefined) return undefined;
-  return dnsLabel.test(namespace) && dnsSubdomain.test(name) ? { namespace, name } : undefined;
+  const isValid = checkDns1123Label(namespace).length === 0 && checkDns1123Subdomain(name).length === 0;
+  return isValid ? { namespace, name } : undefined;
 }
 
 /** Returns the node of a kubelet: a user system:node:NAME in the group system:nodes. Undefined for other users. */
@@ -58,7 +57,7 @@ export function kubeletNodeOf(user: User): { readonly name: string } | undefined
 /** Returns the NAME in system:node:NAME, regardless of the user's groups; undefined for any other user name. */
 export function nodeNameOfUser(userName: string): string | undefined {
   const name = userName.startsWith(nodeUserPrefix) ? userName.slice(nodeUserPrefix.length) : '';
-  return dnsSubdomain.test(name) ? name : undefined;
+  return checkDns1123Subdomain(name).length === 0 ? name : undefined;
 }
 
 /** Returns the UserInfo of the API, without empty fields. */

@@ -4,12 +4,15 @@ const label = '[a-zA-Z0-9]+(?:-+[a-zA-Z0-9]+)*';
 const registryShape = new RegExp(`^(?:${label}(?:\\.${label})*|\\[[a-fA-F0-9:]+\\])(?::\\d+)?$`);
 const digestShape = /^(?:sha256:[0-9a-f]{64}|sha384:[0-9a-f]{96}|sha512:[0-9a-f]{128})$/;
 const docker = 'docker.io';
+/** More than a valid name, tag and digest can have together. */
+const referenceMax = 1024;
 
 /**
  * Returns name[:tag][@digest] with the default domain and tag filled in, or undefined if it is not a valid image name.
  * Follows the grammar of github.com/distribution/reference, as runtimes do.
  */
 export function normalizeImage(image: string): string | undefined {
+  if (image.length > referenceMax) return undefined;
   const [nameTag = '', digest, ...more] = image.split('@');
   const slash = nameTag.indexOf('/');
   const first = slash < 0 ? '' : nameTag.slice(0, slash);

@@ -45,7 +45,7 @@ export function decodeJson<T>(typeName: string, json: unknown): T {
 export function parseGatewayJson(text: string): unknown {
   try {
     return JSON.parse(
-      text.replace(/"(?:\\.|[^"\\])*"|-?\d{16,}(?![\d.eE])/g, (token) =>
+      text.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d{16}\d*(?![\d.eE])/g, (token) =>
         token.startsWith('"') ? token : `"${token}"`,
       ),
     ) as unknown;

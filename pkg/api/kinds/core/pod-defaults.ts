@@ -33,12 +33,14 @@ const imageReference =
 /** A name of this form could be an image ID, so it is invalid. */
 const imageId = /^[0-9a-f]{64}$/;
 const imageNameMax = 255;
+/** More than a valid name, tag and digest can have together. */
+const imageReferenceMax = 1024;
 
 /**
  * Returns Always for the tag `latest` or no tag, and IfNotPresent for any other tag, a digest or an invalid reference.
  */
 export function defaultPullPolicy(image: string): 'Always' | 'IfNotPresent' {
-  if (!imageReference.test(image) || imageId.test(image)) return 'IfNotPresent';
+  if (image.length > imageReferenceMax || !imageReference.test(image) || imageId.test(image)) return 'IfNotPresent';
   const digest = image.indexOf('@');
   const name = digest < 0 ? image : image.slice(0, digest);
   const last = name.slice(name.lastIndexOf('/') + 1);

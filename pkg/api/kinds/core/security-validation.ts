@@ -104,7 +104,7 @@ const credentialBytesMax = 65_536;
 const domainMax = 256;
 const userMax = 104;
 const netBios = /^[^\\/:*?"<>|.][^\\/:*?"<>|]{0,14}$/;
-const dnsDomain = /^[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?(?:\.[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?)*$/;
+const dnsLabel = /^[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?$/;
 
 /** Validates USER or DOMAIN\USER by the rules of Windows. */
 function userNameProblems(name: string): readonly string[] {
@@ -118,7 +118,7 @@ function userNameProblems(name: string): readonly string[] {
   const problems: string[] = [];
   if ((domain?.length ?? 0) >= domainMax)
     problems.push(`runAsUserName's Domain length must be under ${String(domainMax)} characters`);
-  if (domain !== undefined && !netBios.test(domain) && !dnsDomain.test(domain))
+  if (domain !== undefined && !netBios.test(domain) && !domain.split('.').every((label) => dnsLabel.test(label)))
     problems.push("runAsUserName's Domain doesn't match the NetBios nor the DNS format");
   if (user === '') problems.push("runAsUserName's User cannot be empty");
   else if (user.length > userMax)
