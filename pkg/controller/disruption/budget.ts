@@ -94,7 +94,7 @@ export interface Counts {
 
 /**
  * Returns the status for these counts. A condition keeps its transition time unless its status changes, and its message
- * unless a count changes.
+ * unless its reason or a count changes.
  */
 export function budgetStatus(
   { metadata: { generation = 0 }, status: before }: PodDisruptionBudget,
@@ -112,9 +112,10 @@ export function budgetStatus(
   };
   const conditions = before?.conditions;
   const status = allowed > 0 ? 'True' : 'False';
-  if (findCondition(conditions, conditionType)?.status === status && equalStatus({ ...counts, conditions }, before))
-    return before ?? counts;
   const reason = allowed > 0 ? 'SufficientPods' : 'InsufficientPods';
+  const condition = findCondition(conditions, conditionType);
+  const isCurrent = condition?.status === status && condition.reason === reason;
+  if (isCurrent && equalStatus({ ...counts, conditions }, before)) return before ?? counts;
   return { ...counts, conditions: withCondition(conditions, { status, reason, message: '' }, generation, now) };
 }
 

@@ -137,6 +137,19 @@ test('with an unknown controller no disruption is allowed, and an event gives th
   });
 });
 
+test('the reason SyncFailed goes with the pod that caused it, although no count changes', async () => {
+  await withRig([disruptionController(5)], async (rig) => {
+    const reason = () => rig.server.get(podDisruptionBudgets, 'ns/b')?.status?.conditions?.[0]?.reason;
+    rig.server.seed(podDisruptionBudgets, budget({ maxUnavailable: 1 }));
+    await rig.until('the first status', () => reason() === 'InsufficientPods');
+    rig.server.seed(pods, pod('a', true, 'missing'));
+    await rig.until('the failure', () => reason() === 'SyncFailed');
+    rig.server.remove(pods, 'ns/a');
+    await rig.until('the recovery', () => reason() !== 'SyncFailed');
+    expect(reason()).toBe('InsufficientPods');
+  });
+});
+
 test('a budget that matches no pods records an event', async () => {
   await withRig([disruptionController(5)], async (rig) => {
     rig.server.seed(podDisruptionBudgets, budget({ minAvailable: 1 }));
