@@ -250,6 +250,13 @@ function standardCall({ overloadId, target, args, argCosts }: CallInput): Standa
         cost: scale(sizeOf(first), textFactor),
         size: { min: Math.floor(sizeOf(first).min / 4), max: sizeOf(first).max },
       };
+    case 'string_format':
+      return { cost: scale(sizeOf(target), textFactor) };
+    case 'strings_quote':
+      return {
+        cost: scale(sizeOf(first), textFactor),
+        size: { min: sizeOf(first).min + 2, max: Math.min(unbounded, sizeOf(first).max * 2 + 2) },
+      };
     case 'starts_with_string':
     case 'ends_with_string':
       return { cost: scale(sizeOf(first), textFactor) };

@@ -98,6 +98,8 @@ const byOverload: Readonly<Record<string, CallCost | undefined>> = Object.assign
   ends_with_string: read(1),
   string_to_bytes: read(1),
   bytes_to_string: read(1),
+  string_format: read(1),
+  strings_quote: read(1),
   in_list: (_value, list) => actualSize(list),
   add_string: join,
   add_bytes: join,
