@@ -104,9 +104,7 @@ export type NameCheck = (value: string) => readonly string[];
 /** For a pod's hostname, a container's name, a namespace. */
 export const checkDns1123Label: NameCheck = (value) => [
   ...(value.length > 63 ? [maxLengthMessage(63)] : []),
-  ...(label1123Pattern.test(value)
-    ? []
-    : [isSubdomain1123(value) ? 'must not contain dots' : label1123Message]),
+  ...(label1123Pattern.test(value) ? [] : [isSubdomain1123(value) ? 'must not contain dots' : label1123Message]),
 ];
 
 export const checkDns1123Subdomain: NameCheck = (value) => [

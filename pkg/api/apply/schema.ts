@@ -123,7 +123,9 @@ function shapeOfField(field: JsonFieldPlan, version: KubernetesVersion): Shape {
       };
     case 'single': {
       const shape = shapeOfItem(field, version);
-      return row.mapType === 'atomic' && shape.map !== undefined ? { map: { ...shape.map, atomic: true } } : shape;
+      // A field's marker overrides that of its type, in both directions.
+      if (row.mapType === undefined || shape.map === undefined) return shape;
+      return { map: { ...shape.map, atomic: row.mapType === 'atomic' } };
     }
   }
 }

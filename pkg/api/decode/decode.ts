@@ -238,10 +238,12 @@ class Decoder {
       case 'quantity':
         return field.shape === 'map' ? roundUpToMilli(readQuantity(value)) : readQuantity(value);
       case 'date-time':
-      case 'date-time-micro':
-        return typeof value === 'string'
-          ? readTime(value, field.form === 'date-time-micro')
-          : this.fatalMismatch(value, 'string');
+      case 'date-time-micro': {
+        if (typeof value !== 'string') return this.fatalMismatch(value, 'string');
+        const time = readTime(value, field.form === 'date-time-micro');
+        // Go cannot tell its zero time from an absent one.
+        return time === '0001-01-01T00:00:00Z' || time === '0001-01-01T00:00:00.000000Z' ? undefined : time;
+      }
       case 'int-or-string':
         if (typeof value === 'string') return wellFormed(value);
         return (
@@ -253,7 +255,9 @@ class Decoder {
           ? value.map((item: unknown) => this.scalar('string', item, 'string') ?? '')
           : this.mismatch(value, field.itemGoType);
       case 'schema-or-bool':
-        return typeof value === 'boolean' ? value : this.schemas(field, value);
+        if (typeof value === 'boolean') return value;
+        if (!isObject(value)) throw new DecodeError('type', 'boolean or JSON schema expected');
+        return this.schemas(field, value);
       case 'schema-or-array':
       case 'schema-or-string-array':
         return this.schemas(field, value);

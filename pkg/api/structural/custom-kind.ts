@@ -4,8 +4,9 @@ import type { FieldError, KindBehavior } from '../behavior.ts';
 import { invalid } from '../field-errors.ts';
 import { metadataOf } from '../meta/accessors.ts';
 import { checkLabelKey } from '../names.ts';
-import { generationOf, specChanged, withMembers, withMetadata } from '../strategy.ts';
+import { generationOf, withMembers, withMetadata } from '../strategy.ts';
 import { compareUtf8 } from '../../base/bytes.ts';
+import { sameJson } from '../../base/same-json.ts';
 import { quoteAsGo } from '../text.ts';
 import { customTable } from './custom-columns.ts';
 import { setSchemaDefaults } from './defaulting.ts';
@@ -53,7 +54,7 @@ export function customBehavior(version: CustomVersion): KindBehavior {
       withMetadata(hasStatus ? withMembers(object, { status: undefined }) : object, { generation: 1 }),
     prepareForUpdate: (object, old) => {
       const next = hasStatus ? withMembers(object, { status: old['status'] }) : object;
-      const changed = hasStatus ? specChanged(next, old) : specOrStatusChanged(next, old);
+      const changed = !sameJson(withoutMetadata(next), withoutMetadata(old));
       return withMetadata(next, { generation: changed ? generationOf(old) + 1 : generationOf(old) });
     },
     prepareForStatusUpdate: (object, old) =>
@@ -99,11 +100,9 @@ function shown(value: JsonValue | undefined): string {
   return value === undefined || value === null ? '' : String(value as string);
 }
 
-/** Reports changes for a kind without a status subresource, where a changed status counts like any other change. */
-function specOrStatusChanged(object: JsonObject, old: JsonObject): boolean {
-  const renamed = (value: JsonObject): JsonObject =>
-    withMembers(value, { status: undefined, '\u0000status': value['status'] });
-  return specChanged(renamed(object), renamed(old));
+/** Returns the part of an object whose changes increase its generation. */
+function withoutMetadata(object: JsonObject): JsonObject {
+  return { ...object, metadata: undefined, kind: undefined, apiVersion: undefined };
 }
 
 function* objectErrors(

@@ -55,6 +55,15 @@ export function decodeCustom(schema: StructuralSchema, parsed: ParsedJson): Deco
 }
 
 /**
+ * Decodes the result of a server-side apply. Upstream drops forbidden nulls only from other bodies, so validation
+ * rejects those of an applied configuration. The result also has nulls where the apply has emptied a field.
+ */
+export function decodeAppliedCustom(schema: StructuralSchema, merged: JsonObject, config: JsonObject): JsonObject {
+  if (dropForbiddenNulls(config, schema) === config) return coerced(schema, merged).object;
+  return withMetadata(pruneObject(merged, schema).value, { ...schema, embeddedResource: true }, '', []) as JsonObject;
+}
+
+/**
  * Returns the object as the schema of its version has it: unknown fields and forbidden nulls are dropped. `unknown`
  * lists first the unknown fields of the object's metadata, then those of the object, then those of embedded metadata.
  */

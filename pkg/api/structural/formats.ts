@@ -49,7 +49,9 @@ function isDuration(text: string): boolean {
 
 function isEmail(text: string): boolean {
   const bare = /<([^<>]+)>$/.exec(text)?.[1] ?? text;
-  const user = /^([\w.!#$%&'*+/=?^`{|}~-]+)@(?:\[[^\]\s]+\]|[A-Za-z0-9](?:[A-Za-z0-9.-]*[A-Za-z0-9])?)$/.exec(bare)?.[1];
+  const user = /^([\w.!#$%&'*+/=?^`{|}~-]+)@(?:\[[^\]\s]+\]|[A-Za-z0-9](?:[A-Za-z0-9.-]*[A-Za-z0-9])?)$/.exec(
+    bare,
+  )?.[1];
   return user !== undefined && !/^\.|\.\.|\.$/.test(user);
 }
 

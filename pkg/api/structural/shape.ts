@@ -16,45 +16,46 @@ const shapes = new WeakMap<StructuralSchema, Shape>();
 
 /** Returns the shape of a whole resource, which has apiVersion, kind and metadata whatever its schema says. */
 export function resourceShape(schema: StructuralSchema): Shape {
-  return shapeOf({ ...schema, embeddedResource: true });
+  return shapeOf({ ...schema, embeddedResource: true }, false);
 }
 
-export function shapeOf(schema: StructuralSchema): Shape {
+/** `isPreserved` says that an enclosing schema preserves unknown fields, which upstream's shapes inherit. */
+function shapeOf(schema: StructuralSchema, isPreserved: boolean): Shape {
   const known = shapes.get(schema);
   if (known !== undefined) return known;
-  const shape = makeShape(schema);
+  const shape = makeShape(schema, isPreserved || schema.preserveUnknownFields);
   shapes.set(schema, shape);
   return shape;
 }
 
-function makeShape(schema: StructuralSchema): Shape {
-  if (schema.intOrString) return { scalar: 'any' };
+function makeShape(schema: StructuralSchema, isPreserved: boolean): Shape {
   switch (schema.type) {
     case 'object':
-      return { map: mapShape(schema) };
+      return { map: mapShape(schema, isPreserved) };
     case 'array':
-      return { list: listShape(schema) };
+      return { list: listShape(schema, isPreserved) };
     case '':
-      return anyShape;
+      return { scalar: 'any', list: listShape(schema, isPreserved), map: mapShape(schema, isPreserved) };
     default:
       return { scalar: scalars[schema.type] ?? 'any' };
   }
 }
 
-function mapShape(schema: StructuralSchema): MapShape {
+function mapShape(schema: StructuralSchema, isPreserved: boolean): MapShape {
   const element = elementSchema(schema);
-  // Fields without a schema are kept when one of these keywords is set.
-  const open = element === undefined && (schema.preserveUnknownFields || schema.additionalProperties === true);
+  const isFreeForm = schema.properties.size === 0 && !schema.embeddedResource;
+  // An apply may then have fields without a schema, even if they are pruned afterwards.
+  const open = schema.additionalProperties === true || isPreserved || isFreeForm;
   return {
     atomic: schema.mapType === 'atomic',
     field: (name) => {
       if (schema.embeddedResource && (name === 'apiVersion' || name === 'kind')) return stringShape;
       if (schema.embeddedResource && name === 'metadata') return metaShape();
       const own = schema.properties.get(name);
-      return own === undefined ? undefined : shapeOf(own);
+      return own === undefined ? undefined : shapeOf(own, isPreserved);
     },
     get element() {
-      return element === undefined ? (open ? dynamicShape : undefined) : shapeOf(element);
+      return element === undefined ? (open ? dynamicShape : undefined) : shapeOf(element, isPreserved);
     },
   };
 }
@@ -72,7 +73,7 @@ const dynamicShape: Shape = {
   },
 };
 
-function listShape(schema: StructuralSchema): ListShape {
+function listShape(schema: StructuralSchema, isPreserved: boolean): ListShape {
   const { items, listType, mapKeys } = schema;
   const keys = listType === 'map' ? mapKeys : [];
   return {
@@ -80,6 +81,6 @@ function listShape(schema: StructuralSchema): ListShape {
     keys: [...keys]
       .sort()
       .map((name) => ({ name, default: items?.properties.get(name)?.default as JsonValue | undefined })),
-    item: () => (items === undefined ? anyShape : shapeOf(items)),
+    item: () => (items === undefined ? anyShape : shapeOf(items, isPreserved)),
   };
 }

@@ -73,6 +73,15 @@ export function stampNew(
   });
 }
 
+const systemFields = ['uid', 'creationTimestamp', 'deletionTimestamp', 'deletionGracePeriodSeconds', 'selfLink'];
+
+/** Clears what only the server sets, so that admission does not see it in a create and no manager owns it. */
+export function withoutSystemFields(object: JsonObject): JsonObject {
+  const metadata = metadataOf(object);
+  if (systemFields.every((name) => metadata[name] === undefined)) return object;
+  return setMeta(object, Object.fromEntries(systemFields.map((name) => [name, undefined])));
+}
+
 const keptKeys = [
   'uid',
   'creationTimestamp',

@@ -1,7 +1,7 @@
 import { sha256 } from '../../base/digest.ts';
 import type { Shape } from '../../api/apply/schema.ts';
 import { customBehavior, type ValidationRules } from '../../api/structural/custom-kind.ts';
-import { canonicalCustom, decodeCustom } from '../../api/structural/custom-object.ts';
+import { canonicalCustom, decodeAppliedCustom, decodeCustom } from '../../api/structural/custom-object.ts';
 import { structuralOf, type StructuralSchema } from '../../api/structural/schema.ts';
 import { resourceShape } from '../../api/structural/shape.ts';
 import type { KindRow, SubresourceRow } from '../../generated/schema-types.ts';
@@ -133,6 +133,7 @@ function schemaOf(schema: StructuralSchema): KindSchema {
   let shape: Shape | undefined;
   return {
     decode: (parsed) => decodeCustom(schema, parsed),
+    decodeApplied: (merged, config) => decodeAppliedCustom(schema, merged, config),
     canonical: canonicalCustom,
     get shape() {
       return (shape ??= resourceShape(schema));

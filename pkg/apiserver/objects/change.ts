@@ -10,6 +10,7 @@ import {
   checkNew,
   defaultAgain,
   defaultAndTrack,
+  dryRunResult,
   mayFitUntracked,
   optionsObject,
   prepareNew,
@@ -135,7 +136,8 @@ async function store(target: Target, run: (current: Stored | undefined) => Promi
 }
 
 async function dryRun(target: Target, run: (current: Stored | undefined) => Promise<JsonObject>): Promise<Written> {
-  return { object: await run(await target.server.storage.get(storageOf(target), keyFor(target, target.name))) };
+  const current = await target.server.storage.get(storageOf(target), keyFor(target, target.name));
+  return dryRunResult(target, await run(current));
 }
 
 async function removeExactly(target: Target, stored: Stored): Promise<boolean> {

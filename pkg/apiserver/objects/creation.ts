@@ -7,10 +7,11 @@ import { warn } from '../responses/exchange.ts';
 import { admissionAttributes, keyFor, storageOf, type Target } from './target.ts';
 import { StorageError, type Stored } from '../storage/storage.ts';
 import type { Reservation } from './kind-hooks.ts';
-import { metaText, setMeta, stampNew } from '../contracts/object-meta.ts';
+import { metaText, setMeta, stampNew, withoutSystemFields } from '../contracts/object-meta.ts';
 import { withManagedFields } from './managed-fields.ts';
 import { withoutRepeatedOwners } from './repeated-owners.ts';
 import { setTaintTimes, setStatusTimes } from './timestamps.ts';
+import { uint64Problem } from './list-options.ts';
 import type { WriteOptions } from './request-options.ts';
 import { inSlice, inSlices, isHeavy, pause } from '../responses/slices.ts';
 import type { Sliced } from '../../base/work.ts';
@@ -153,8 +154,9 @@ export async function checkNew(
       }),
     );
     exchange.stages?.mark('admission');
-    // Upstream's storage layer rejects this, which a dry run never reaches.
-    if (!options.dryRun && metaText(reservation.object, 'resourceVersion') !== '')
+    // Upstream's storage layer rejects this, which a dry run never reaches. It ignores what is not a positive number.
+    const version = metaText(reservation.object, 'resourceVersion');
+    if (!options.dryRun && Number(version) !== 0 && uint64Problem(version) === undefined)
       throw plainError('resourceVersion should not be set on objects to be created');
     const { whenStored } = served.behavior;
     return whenStored === undefined
@@ -185,7 +187,8 @@ export function unreserved(object: JsonObject): Reservation {
  *
  * If a generated name is taken, another one is generated. Updates and patches have the same steps, in change.ts.
  */
-export async function createObject(target: Target, decoded: JsonObject, options: WriteOptions): Promise<Written> {
+export async function createObject(target: Target, given: JsonObject, options: WriteOptions): Promise<Written> {
+  const decoded = withoutSystemFields(given);
   const generates = metaText(decoded, 'name') === '' && metaText(decoded, 'generateName') !== '';
   for (let tries = 1; ; tries++) {
     const prepared = await prepareNew(target, decoded, options);
@@ -223,7 +226,7 @@ async function storeNew(target: Target, object: JsonObject, { dryRun }: WriteOpt
   if (isHeavy(target.exchange)) await pause(target.exchange);
   if (!dryRun) {
     try {
-      return { stored: await server.storage.create(resource, key, object, ttl(target)) };
+      return { stored: await server.storage.create(resource, key, withoutVersion(object), ttl(target)) };
     } catch (err) {
       if (!mayFitUntracked(err, object)) throw err;
       return {
@@ -232,7 +235,12 @@ async function storeNew(target: Target, object: JsonObject, { dryRun }: WriteOpt
     }
   }
   if ((await server.storage.get(resource, key)) !== undefined) throw new StorageError('exists', 'key exists');
-  return { object };
+  return dryRunResult(target, object);
+}
+
+/** Returns the object as a read would: a custom resource then gets its defaults, also for a status that was dropped. */
+export function dryRunResult({ served }: Target, object: JsonObject): Written {
+  return { object: served.custom === undefined ? object : served.storedSchema.canonical(setDefaults(served, object)) };
 }
 
 /** Events expire: they are stored with a time to live. */

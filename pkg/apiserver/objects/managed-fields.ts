@@ -175,7 +175,8 @@ export function* applyConfig(
 
 function decodeApplied(served: ServedResource, config: JsonObject, merged: JsonObject): JsonObject {
   try {
-    return withKind(served.schema.decode(parsedValue(merged)).object, served);
+    const { schema } = served;
+    return withKind(schema.decodeApplied?.(merged, config) ?? schema.decode(parsedValue(merged)).object, served);
   } catch (err) {
     if (!(err instanceof DecodeError)) throw err;
     const kind = `${served.group}/${served.version}, Kind=${served.kind}`;

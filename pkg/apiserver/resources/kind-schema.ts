@@ -12,6 +12,8 @@ import type { JsonObject } from '../../base/json.ts';
 export interface KindSchema {
   /** Throws DecodeError. */
   decode(parsed: ParsedJson): Decoded;
+  /** Decodes the result of applying `config`, for kinds that do not use `decode` for it. Throws DecodeError. */
+  decodeApplied?(merged: JsonObject, config: JsonObject): JsonObject;
   /** Returns the object in the form that is stored and sent. */
   canonical(object: JsonObject): JsonObject;
   readonly shape: Shape;

@@ -1,7 +1,6 @@
 import { namespaceFinalizerErrors } from '../../api/kinds/core/namespace.ts';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
-import { metaText } from '../contracts/object-meta.ts';
-import { invalidObject } from '../contracts/api-error.ts';
+import { validatePart } from '../objects/write-steps.ts';
 import { partOfObject } from './partial-update.ts';
 import type { Subresource } from './subresource.ts';
 
@@ -22,10 +21,8 @@ export function finalizeSubresource(): Subresource {
       spec: { ...(old['spec'] as JsonObject | undefined), finalizers: finalizers(object) },
       status: old['status'],
     }),
-    validate: (served, object) => {
-      const errors = namespaceFinalizerErrors(object, (index) => `spec.finalizers[${index}]`);
-      if (errors.length > 0) throw invalidObject('', served.kind, metaText(object, 'name'), errors);
-    },
+    validate: (served, object, old) =>
+      validatePart(served, object, old, () => namespaceFinalizerErrors(object, (index) => `spec.finalizers[${index}]`)),
   });
   return { update };
 }

@@ -198,13 +198,7 @@ const updateMessage =
   "updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template', 'updateStrategy', 'revisionHistoryLimit', 'persistentVolumeClaimRetentionPolicy' and 'minReadySeconds' are forbidden";
 
 function comparedClaims({ volumeClaimTemplates = [] }: StatefulSetSpec): readonly object[] {
-  return volumeClaimTemplates.map(({ metadata: { name, labels, annotations }, spec, status }) => ({
-    name,
-    labels,
-    annotations,
-    spec,
-    status,
-  }));
+  return volumeClaimTemplates.map(({ metadata, spec, status }) => ({ metadata, spec, status }));
 }
 
 /** Before 1.37, one error covers all immutable fields. */

@@ -2,12 +2,11 @@ import type { JsonObject } from '../../../base/json.ts';
 import type { CronJob } from '../../../generated/types/batch-v1.ts';
 import { behaviorFor, type FieldError } from '../../behavior.ts';
 import { age, columnsOf, containerCells, nameOf, stringAt } from '../../columns.ts';
-import { templateDefaults } from '../core/pod-defaults.ts';
 import { invalid, nonNegative, notSupported, oneOf, required } from '../../field-errors.ts';
 import { ageOf } from '../../meta/time.ts';
 import { formatLabelSelector } from '../../selectors/label-selector.ts';
 import { setAbsent, strategy, mapMember } from '../../strategy.ts';
-import { jobWarnings, validateJobSpec } from './job.ts';
+import { jobWarnings, nestedJobDefaults, validateJobSpec } from './job.ts';
 import { isTimeZone, scheduleError } from '../../cron.ts';
 import { perFeatures } from '../../features/features.ts';
 import { podOptions, type PodOptions } from '../core/pod-options.ts';
@@ -25,7 +24,7 @@ function defaults(object: JsonObject): JsonObject {
         failedJobsHistoryLimit: 1,
       }),
       'jobTemplate',
-      (template) => mapMember(template, 'spec', templateDefaults),
+      (template) => mapMember(template, 'spec', nestedJobDefaults),
     ),
   );
 }

@@ -19,7 +19,7 @@ import { isConditionTrue } from '../../meta/conditions.ts';
 import { humanDuration, parseTime } from '../../meta/time.ts';
 import { formatLabelSelector, selectorMatches, SelectorError } from '../../selectors/label-selector.ts';
 import { validateLabelSelector } from '../../selectors/validate-selector.ts';
-import { setAbsent, strategy, mapMember } from '../../strategy.ts';
+import { setAbsent, strategy, mapItems, mapMember } from '../../strategy.ts';
 import { metadataOf } from '../../meta/accessors.ts';
 import { checkDns1123Label } from '../../names.ts';
 import { sortedKeys } from '../../text.ts';
@@ -49,23 +49,18 @@ function jobSpecDefaults(given: JsonObject): JsonObject {
       podReplacementPolicy: spec['podFailurePolicy'] === undefined ? 'TerminatingOrFailed' : 'Failed',
     },
   );
-  spec = mapMember(spec, 'podFailurePolicy', (policy) => {
-    const rules = (policy['rules'] ?? []) as readonly JsonObject[];
-    return {
-      ...policy,
-      rules: rules.map((rule) =>
-        Array.isArray(rule['onPodConditions'])
-          ? {
-              ...rule,
-              onPodConditions: (rule['onPodConditions'] as readonly JsonObject[]).map((pattern) =>
-                ((pattern['status'] ?? '') as string) === '' ? { ...pattern, status: 'True' } : pattern,
-              ),
-            }
-          : rule,
+  return nestedJobDefaults(spec);
+}
+
+/** Sets the defaults of the types inside a Job's spec, which also apply in a CronJob's template. */
+export function nestedJobDefaults(spec: JsonObject): JsonObject {
+  return mapMember(templateDefaults(spec), 'podFailurePolicy', (policy) =>
+    mapItems(policy, 'rules', (rule) =>
+      mapItems(rule, 'onPodConditions', (pattern) =>
+        (pattern['status'] ?? '') === '' ? { ...pattern, status: 'True' } : pattern,
       ),
-    };
-  });
-  return templateDefaults(spec);
+    ),
+  );
 }
 
 /** A Job without labels gets those of its template. */
