@@ -54,7 +54,8 @@ export class Kubelet implements Runnable {
     const { settings, rootDir, mounter, logLinksDir } = this.deps;
     const { userNamespaces, csi, devices, placement, cgroups } = this.parts;
     const driver = await cgroupDriver(this.deps, settings.source['cgroupDriver'], { signal });
-    await mkdir(path.join(rootDir, 'pods'), { recursive: true, mode: 0o750 });
+    // CSI drivers mount `plugins` as a hostPath of the type Directory.
+    for (const name of ['pods', 'plugins']) await mkdir(path.join(rootDir, name), { recursive: true, mode: 0o750 });
     await userNamespaces.load();
     await mounter.share(rootDir);
     await csi.start();

@@ -151,11 +151,27 @@ async function reopenParent(level: Level): Promise<void> {
     throw new Error(`directory "${level.name.toString()}" was moved while it was being read`);
 }
 
-/** Removes a file, or a directory with everything in it, like `rm -rf`. Unmount what is mounted below it first. */
+/** Returns whether the directory has entries. Unlike a comparison of devices, rmdir also detects a bind mount. */
+async function removeUnlessFilled(directory: Buffer): Promise<boolean> {
+  try {
+    await rmdir(directory);
+  } catch (error) {
+    if (errorCode(error) === 'ENOTEMPTY' || errorCode(error) === 'EEXIST') return true;
+    ifGone(error);
+  }
+  return false;
+}
+
+/**
+ * Removes a file, or a directory with everything in it, like `rm -rf`. Rejects with EBUSY at a mount point, before it
+ * has touched anything in that mount.
+ */
 export async function removeTree(root: string | Buffer): Promise<void> {
   await walkTree(root, {
     enter: async ({ stats, address }) => {
-      if (!stats.isDirectory()) await unlink(address).catch(ifGone);
+      if (stats.isDirectory()) return removeUnlessFilled(address);
+      await unlink(address).catch(ifGone);
+      return false;
     },
     leave: async ({ address }) => rmdir(address).catch(ifGone),
   });

@@ -32,6 +32,8 @@ export interface MountInputs {
   readonly container: Container;
   /** Volumes by name, with their paths on the node. */
   readonly volumes: ReadonlyMap<string, string>;
+  /** The names of the PersistentVolumes behind volumes, which upstream uses for their directories. */
+  readonly persistentNames: ReadonlyMap<string, string>;
   readonly images: ImageMounts;
   readonly environment: ReadonlyMap<string, string>;
   readonly podDir: string;
@@ -123,7 +125,8 @@ export async function containerMounts(inputs: MountInputs): Promise<readonly Mou
           'volume',
           `ImageVolumeMountFailed: the image of volume "${mount.name}" has no "${subPath}"`,
         );
-      hostPath = path.join(podDir, 'volume-subpaths', mount.name, container.name, String(index));
+      const name = inputs.persistentNames.get(mount.name) ?? mount.name;
+      hostPath = path.join(podDir, 'volume-subpaths', name, container.name, String(index));
       await bindSubPath(volume, subPath, hostPath, inputs.mounter);
     }
     if (mount.recursiveReadOnly === 'Enabled' || mount.recursiveReadOnly === 'IfPossible')

@@ -64,6 +64,7 @@ export interface ContainerInputs {
   readonly pod: Pod;
   readonly podDir: string;
   readonly volumes: ReadonlyMap<string, string>;
+  readonly persistentNames: ReadonlyMap<string, string>;
   readonly facts: (podIps: readonly string[]) => NodeFacts;
   readonly pullSecrets: (image: string) => Promise<readonly PullCredential[]>;
   /** Called when an image cannot be pulled. */
@@ -114,6 +115,7 @@ export async function createContainer(
       pod,
       container,
       volumes: inputs.volumes,
+      persistentNames: inputs.persistentNames,
       images: mountedImages,
       environment,
       podDir: inputs.podDir,

@@ -40,6 +40,7 @@ const nothingMounted: Mounter = {
   bind: async () => Promise.resolve(),
   bindReadOnly: async () => Promise.resolve(),
   share: async () => Promise.resolve(),
+  makePrivate: async () => Promise.resolve(),
   device: async () => Promise.resolve(),
   grow: async () => Promise.resolve(),
   nfs: async () => Promise.resolve(),

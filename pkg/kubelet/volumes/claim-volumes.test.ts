@@ -5,6 +5,8 @@ import { VirtualClock } from '../../base/clock.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { type ClaimVolumesDeps, ClaimVolumes, localFileSystem } from './claim-volumes.ts';
 
+const mounter = { below: async () => Promise.resolve([]), bind: async () => Promise.resolve() };
+
 test.each([
   [undefined, 'ext4'],
   ['', 'ext4'],
@@ -27,6 +29,7 @@ test('a second pod on the node does not get a volume whose access mode is ReadWr
     const volumes = new ClaimVolumes({
       rootDir,
       objects,
+      mounter,
       sizes: { add: async () => Promise.resolve() },
     } as unknown as ClaimVolumesDeps);
     const setUp = async (uid: string): Promise<string> => {
@@ -34,7 +37,7 @@ test('a second pod on the node does not get a volume whose access mode is ReadWr
       const pod = { metadata: { name: uid, uid }, spec: { containers: [] } } as unknown as Pod;
       return volumes.setUp(pod, { name: 'data', claimName: 'c', readOnly: false, isEphemeral: false, isSetUp: false });
     };
-    await expect(setUp('a')).resolves.toBe(rootDir);
+    await expect(setUp('a')).resolves.toBe(path.join(rootDir, 'pods/a/volumes/kubernetes.io~local-volume/v'));
     await expect(setUp('b')).rejects.toThrow('is already in use by another pod');
   } finally {
     await rm(rootDir, { recursive: true });
@@ -63,6 +66,7 @@ test('a pod is warned if another pod uses its local volume with a different fsGr
     const warned: string[] = [];
     const volumes = new ClaimVolumes({
       rootDir,
+      mounter,
       clock: new VirtualClock(),
       objects: {
         claim: async () => Promise.resolve({ metadata: {}, spec: { volumeName: 'v' }, status: { phase: 'Bound' } }),

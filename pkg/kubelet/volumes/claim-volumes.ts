@@ -20,7 +20,7 @@ import { persistentSource } from './csi/csi-source.ts';
 import type { CsiVolumes } from './csi/csi-volumes.ts';
 import { linkDevice } from './device-links.ts';
 import { prepareHostPath } from './host-path.ts';
-import { mountLocalDevice } from './local-device.ts';
+import { localVolumeDirectory, mountedLocalDevices, mountLocalDevice, releaseLocalDevice } from './local-device.ts';
 import type { LocalSizes } from './local-sizes.ts';
 import type { Mounter } from './mounts.ts';
 import { type OwnershipReporter, ownVolume } from './ownership.ts';
@@ -66,6 +66,8 @@ export class ClaimVolumes {
   readonly #singles: SinglePodVolumes;
   /** The groups that the annotations of each pod's PersistentVolumes grant, by pod UID. */
   readonly #groups = new Map<string, readonly number[]>();
+  /** The PersistentVolume behind each of a pod's volumes, by pod UID. */
+  readonly #names = new Map<string, ReadonlyMap<string, string>>();
   constructor(deps: ClaimVolumesDeps) {
     this.#deps = deps;
     this.#singles = new SinglePodVolumes(deps.rootDir);
@@ -89,6 +91,7 @@ export class ClaimVolumes {
       );
     const seLinuxLabel = this.#deps.seLinux?.mountLabel(pod, use.name, volume);
     await this.#singles.take(pod, volume);
+    this.#names.set(podUid(pod), new Map([...this.names(podUid(pod)), [use.name, name]]));
     const group = volume.metadata.annotations?.['pv.beta.kubernetes.io/gid'] ?? '';
     if (/^\d+$/.test(group)) this.#groups.set(podUid(pod), [...new Set([...this.groups(podUid(pod)), Number(group)])]);
     if (hostPath !== undefined) {
@@ -117,8 +120,17 @@ export class ClaimVolumes {
   groups(uid: string): readonly number[] {
     return this.#groups.get(uid) ?? [];
   }
-  forget(uid: string): void {
+  names(uid: string): ReadonlyMap<string, string> {
+    return this.#names.get(uid) ?? new Map();
+  }
+
+  /** Call this after the pod's directory was removed. Unmounts the local devices that no pod uses. */
+  async release(uid: string): Promise<void> {
+    const { mounter, rootDir } = this.#deps;
+    for (const name of await mountedLocalDevices(rootDir))
+      await this.#turns.take(`mounts of ${name}`, async () => releaseLocalDevice(mounter, rootDir, name));
     this.#groups.delete(uid);
+    this.#names.delete(uid);
   }
 
   async #claim(pod: Pod, { claimName, isEphemeral, isSetUp }: ClaimUse): Promise<PersistentVolumeClaim> {
@@ -160,18 +172,15 @@ export class ClaimVolumes {
     }
     if (!found.isDirectory() && !found.isBlockDevice())
       throw new KubeletError('volume', `path "${source}" is neither a directory nor a block device`);
-    if (found.isDirectory() && options.length === 0) {
-      if (!isSetUp) await this.#own(pod, name, source);
-      return source;
-    }
-    const podDir = path.join(rootDir, 'pods', podUid(pod));
-    const directory = path.join(podDir, 'volumes', 'kubernetes.io~local-volume', name);
-    await mkdir(directory, { recursive: true });
-    await this.#turns.take(source, async () => {
+    const directory = localVolumeDirectory(rootDir, podUid(pod), name);
+    await this.#turns.take(`mounts of ${name}`, async () => {
+      await mkdir(directory, { recursive: true, mode: 0o750 });
       if ((await mounter.below(directory)).includes(directory)) return;
       if (found.isDirectory()) await mounter.bind(source, directory, options);
-      else
-        await mountLocalDevice(mounter, { device: source, fsType: localFileSystem(local), options }, podDir, directory);
+      else {
+        const device = { name, device: source, fsType: localFileSystem(local), options };
+        await mountLocalDevice(mounter, rootDir, device, directory);
+      }
     });
     if (!readOnly && !isSetUp) await this.#own(pod, name, directory);
     return directory;
@@ -203,7 +212,7 @@ export class ClaimVolumes {
   ): Promise<string> {
     const { mounter, rootDir } = this.#deps;
     const directory = path.join(rootDir, 'pods', podUid(pod), 'volumes', 'kubernetes.io~nfs', name);
-    await mkdir(directory, { recursive: true });
+    await mkdir(directory, { recursive: true, mode: 0o750 });
     const host = isIPv6(server) ? `[${server}]` : server;
     if (!(await mounter.below(directory)).includes(directory))
       await mounter.nfs(`${host}:${source}`, directory, withReadOnly(mountOptions, readOnly === true));

@@ -38,6 +38,8 @@ export interface Mounter {
   bindReadOnly(source: string, target: string): Promise<void>;
   /** Makes the directory a shared mount, for mount propagation between containers and the node. */
   share(directory: string): Promise<void>;
+  /** Stops the propagation of mounts and unmounts inside this mount. */
+  makePrivate(target: string): Promise<void>;
   nfs(source: string, target: string, options: readonly string[]): Promise<void>;
   /** Mounts a block device; a blank one gets a file system first, and any other is checked. */
   device(device: string, target: string, fsType: string, options: readonly string[]): Promise<void>;
@@ -192,7 +194,7 @@ export class SystemMounter implements Mounter {
   }
   async bindReadOnly(source: string, target: string): Promise<void> {
     await this.#shell.run('mount', ['--no-canonicalize', '--rbind', source, target]);
-    await this.#shell.run('mount', ['--make-rprivate', target]);
+    await this.makePrivate(target);
     // The other flags of a mount have to be repeated, or the kernel clears them.
     for (const { path, options } of (await mounts()).filter(isInside(await listedPath(target))))
       await this.#shell.run('mount', [
@@ -210,6 +212,9 @@ export class SystemMounter implements Mounter {
     if (nearest?.isShared === true) return;
     if (nearest?.path !== directory) await this.#shell.run('mount', ['--bind', directory, directory]);
     await this.#shell.run('mount', ['--make-rshared', directory]);
+  }
+  async makePrivate(target: string): Promise<void> {
+    await this.#shell.run('mount', ['--no-canonicalize', '--make-rprivate', target]);
   }
   async nfs(source: string, target: string, options: readonly string[]): Promise<void> {
     await this.#execute('mount', ['-t', 'nfs', ...withOptions(options), source, target], { timeout: 60_000 });

@@ -215,6 +215,11 @@ export class PodVolumes {
     return { ...pod, spec: { ...pod.spec, securityContext: { ...securityContext, supplementalGroups } } };
   }
 
+  /** Returns the names of the PersistentVolumes behind the pod's volumes. Call `setUp` first. */
+  persistentNames(uid: string): ReadonlyMap<string, string> {
+    return this.#claims.names(uid);
+  }
+
   /** Returns the PVCs that are set up for the pod. */
   mountedClaims(pod: Pod): readonly MountedClaim[] {
     const uid = podUid(pod);
@@ -246,8 +251,10 @@ export class PodVolumes {
     // subPath mounts are elsewhere in the directory. Remove them first, because a driver cannot unmount a volume in
     // use.
     const ofDrivers = path.join(directory, 'volumes', 'kubernetes.io~csi');
-    for (const point of await mounter.below(directory))
-      if (!point.startsWith(`${ofDrivers}/`)) await mounter.unmount(point);
+    const own = (await mounter.below(directory)).filter((point) => !point.startsWith(`${ofDrivers}/`));
+    // A mount inside a bound directory is a copy of one at the source, which must not be unmounted with it.
+    for (const point of own) if (own.some((inner) => inner.startsWith(`${point}/`))) await mounter.makePrivate(point);
+    for (const point of own) await mounter.unmount(point);
     for (const point of await mounter.below(path.join(this.#deps.rootDir, 'plugins/kubernetes.io')))
       if (isMountedDevice(this.#deps.rootDir, uid, point)) await mounter.unmount(point);
     await csi.tearDown(uid);
@@ -258,7 +265,7 @@ export class PodVolumes {
     await unlinkLocalDevices(this.#deps.rootDir, uid);
     await removeTree(directory);
     this.#ready.delete(uid);
-    this.#claims.forget(uid);
+    await this.#claims.release(uid);
     this.#deps.sizes.forget(uid);
     this.#deps.seLinux?.forget(uid);
     this.#deps.onRemoved(uid);

@@ -360,6 +360,7 @@ export class PodWorkers implements Runnable, TriggerReceiver {
         pod: volumes.withVolumeGroups(pod),
         cgroupParent,
         volumes: ready,
+        persistentNames: volumes.persistentNames(uid),
         facts: node.facts,
         podDir: volumes.podDir(uid),
         ...podPullSecrets(pod, this.#deps.objects, events, this.#deps.settings.features),
