@@ -66,7 +66,7 @@ mount_shares() {
 
 configure_system() {
   local id line
-  mkdir -p /run/lock /run/netns /etc/kubernetes/manifests /etc/cni/net.d
+  mkdir -p /run/lock /run/netns /lib/modules /etc/kubernetes/manifests /etc/cni/net.d
   hostname "$host_name"
   echo "$host_name" > /etc/hostname
   if [ ! -s /etc/machine-id ]; then

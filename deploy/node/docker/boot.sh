@@ -13,6 +13,7 @@ case ${COXSWAIN_OFFLINE:-} in '' | 0 | false) offline=false ;; *) offline=true ;
 . $here/unlock.sh
 [ "${1:-}" = cluster ] || fail "boot.sh: unknown command: ${1:-}" 'use "cluster"'
 mount --make-rshared /
+mkdir -p /lib/modules
 . $here/cgroups.sh
 if is_unified; then enable_controllers /sys/fs/cgroup; fi
 

@@ -122,3 +122,9 @@ export function containerConfig(request: ContainerRequest): Docker.ContainerCrea
     NetworkingConfig: { EndpointsConfig: { [name]: { Aliases: [...aliases] } } },
   };
 }
+
+/** Adds the kernel modules of the engine's host, which nodes mount as kind's do. */
+export function withKernelModules(config: Docker.ContainerCreateOptions): Docker.ContainerCreateOptions {
+  const modules = { Type: 'bind', Source: '/lib/modules', Target: '/lib/modules', ReadOnly: true } as const;
+  return { ...config, HostConfig: { ...config.HostConfig, Mounts: [...(config.HostConfig?.Mounts ?? []), modules] } };
+}

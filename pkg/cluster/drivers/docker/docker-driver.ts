@@ -30,7 +30,7 @@ import { ClusterContainer, containerCommand } from './cluster-container.ts';
 import { clusterLabel, connectClusterEngine, labelFilter, recordEngine, type ClusterEngine } from './cluster-engine.ts';
 import { createNetwork } from './cluster-network.ts';
 import { removeBuild } from './container-build.ts';
-import { configLabel, containerConfig, containerName, portLabel } from './container-config.ts';
+import { configLabel, containerConfig, containerName, portLabel, withKernelModules } from './container-config.ts';
 import { killContainer, waitForBoot } from './container-exec.ts';
 import { archiveOf } from './container-files.ts';
 import type { ContainerNode } from './container-node.ts';
@@ -241,7 +241,12 @@ export class DockerDriver implements NodeDriver {
       await createNetwork(docker, { name, labels: { [clusterLabel]: label }, reserved, hostRoutes: hostRoutes() });
     }
     const command = { Image: image, Entrypoint: containerCommand(label), Cmd: ['boot'] };
-    return docker.createContainer({ ...config, ...command }).catch((cause: unknown) => {
+    const created = docker.createContainer({ ...withKernelModules(config), ...command }).catch((err: unknown) => {
+      // Only the engine knows whether its host has that directory.
+      if (isConflict(err, 'mount')) return docker.createContainer({ ...config, ...command });
+      throw err;
+    });
+    return created.catch((cause: unknown) => {
       const message = `cannot create the cluster's container: ${errorMessage(cause)}`;
       const fix = isConflict(cause, 'mount')
         ? "share that path with the engine's virtual machine, or omit --mount; a remote engine has none of your files"

@@ -17,7 +17,7 @@ import {
   sweepCgroups,
   thawKilled,
 } from '../../host/cgroups.ts';
-import { savedMounts } from './host-mounts.ts';
+import { moduleMounts, savedMounts } from './host-mounts.ts';
 import {
   diskDirectories,
   encodeFstab,
@@ -188,7 +188,7 @@ async function writeBootFiles(
   const disk = { name, directory, rootfs: currentRootfs(cache), cgroups, inUserNamespace: isInUserNamespace(sandbox) };
   const shared = [
     ...legacyDiskPaths(directory),
-    ...hostMountPaths(mountsOfNode(savedMounts(paths.root), name)),
+    ...hostMountPaths([...moduleMounts(), ...mountsOfNode(savedMounts(paths.root), name)]),
     // Coxswain's own files come last, so that no other mount hides them.
     ...readOnlyPaths([path.join(paths.scripts, '../..'), paths.bin, path.join(cache, 'node-docker')]),
   ];

@@ -50,6 +50,12 @@ export function savedMounts(root: string): readonly HostMount[] {
   return mounts.filter(({ hostPath }) => existsSync(hostPath));
 }
 
+/** As with kind, nodes can read the kernel's modules. A user's mount at the same path goes on top. */
+export function moduleMounts(): readonly HostMount[] {
+  const nodePath = '/lib/modules';
+  return existsSync(nodePath) ? [{ hostPath: realpathSync(nodePath), nodePath, readOnly: true }] : [];
+}
+
 export async function saveMounts(root: string, mounts: readonly HostMount[]): Promise<void> {
   const isKnown = existsSync(path.join(root, mountsFile));
   if (isKnown || mounts.length > 0) await replaceFile(path.join(root, mountsFile), JSON.stringify(mounts));

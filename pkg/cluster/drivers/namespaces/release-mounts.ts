@@ -2,7 +2,7 @@ import { existsSync, readlinkSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { isWithin, mountPoints, type MountPoint } from '../../host/mount-points.ts';
 import { runCommand } from '../../host/run-command.ts';
-import { savedMounts } from './host-mounts.ts';
+import { moduleMounts, savedMounts } from './host-mounts.ts';
 import type { SandboxPaths } from '../../host/sandbox-process.ts';
 import { Toolbox } from '../../host/toolbox.ts';
 import { joinNamespaceFlags } from '../../host/user-namespace.ts';
@@ -48,6 +48,6 @@ export async function releaseHostMounts(root: string, pid: number, needed: reado
 export function sandboxNeeds({ root, scripts }: Pick<SandboxPaths, 'root' | 'scripts'>): readonly string[] {
   const withTargets = (file: string): readonly string[] => (existsSync(file) ? [file, realpathSync(file)] : [file]);
   const own = [root, path.join(root, '../bin'), path.join(root, '../cache'), path.join(scripts, '../..')];
-  const shared = savedMounts(root).flatMap(({ hostPath }) => withTargets(hostPath));
+  const shared = [...moduleMounts(), ...savedMounts(root)].flatMap(({ hostPath }) => withTargets(hostPath));
   return [...own.flatMap(withTargets), process.execPath, ...shared, ...shared.map((file) => path.join(hostRoot, file))];
 }
