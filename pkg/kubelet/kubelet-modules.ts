@@ -224,6 +224,7 @@ function makeGrants(deps: KubeletDeps, below: Observed): WithGrants {
     idsPerPod: settings.idsPerPod,
     podsMax: settings.maxPods,
     ids: deps.subordinateIds,
+    mappedIds: deps.mappedIds,
     handlers: () => agent.handlers,
   });
   return { ...below, allocations, devices, placement, userNamespaces };

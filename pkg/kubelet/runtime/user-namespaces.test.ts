@@ -24,11 +24,12 @@ afterEach(() => {
   rmSync(podsDir, { recursive: true, force: true });
 });
 
-async function namespaces(ids?: IdRange, idsPerPod = unit, podsMax = 3): Promise<UserNamespaces> {
+async function namespaces(ids?: IdRange, mappedIds?: number): Promise<UserNamespaces> {
   const made = new UserNamespaces({
     podsDir,
-    idsPerPod,
-    podsMax,
+    idsPerPod: unit,
+    podsMax: 3,
+    mappedIds,
     ids: async () => Promise.resolve(ids),
     handlers: () => supporting,
   });
@@ -93,6 +94,12 @@ describe('pod ID ranges', () => {
     mkdirSync(path.join(podsDir, 'a'));
     writeFileSync(path.join(podsDir, 'a/userns'), content);
     await expect(namespaces()).rejects.toThrow(problem);
+  });
+
+  test.each([1, unit + 1])('are refused on a rootless node with %d IDs, with the reason', async (mappedIds) => {
+    await expect(firstId(await namespaces(undefined, mappedIds), 'a')).rejects.toThrow(
+      'the pod needs the IDs 65536 to 131071, which a rootless node lacks; create the cluster as root',
+    );
   });
 
   test('come from the user kubelet, if there is one', async () => {

@@ -15,6 +15,8 @@ export interface UserNamespacesDeps {
   readonly podsMax: number;
   /** The ID range for pods, if the administrator has configured one. */
   readonly ids: () => Promise<IdRange | undefined>;
+  /** The number of IDs in the node's own user namespace, if it runs in one. */
+  readonly mappedIds?: number | undefined;
   /** The runtime's handlers; older runtimes report nothing. */
   readonly handlers: () => readonly RuntimeHandler[];
 }
@@ -130,12 +132,18 @@ export class UserNamespaces {
   }
 
   async #take(uid: string): Promise<number> {
-    const { podsDir, idsPerPod } = this.#deps;
+    const { podsDir, idsPerPod, mappedIds = Infinity } = this.#deps;
     const taken = new Set(this.#firstIds.values());
     let first = this.#ids.first;
     while (taken.has(first)) first += idsPerPod;
     if (first >= this.#ids.first + this.#ids.count)
       throw new KubeletError('unsupported', 'could not find an empty slot to allocate a user namespace');
+    if (first + idsPerPod > mappedIds)
+      throw new KubeletError(
+        'unsupported',
+        `can't set \`spec.hostUsers: false\`, the pod needs the IDs ${first} to ${first + idsPerPod - 1}, which a ` +
+          'rootless node lacks; create the cluster as root, or remove the field',
+      );
     this.#firstIds.set(uid, first);
     const mappings = [{ hostId: first, containerId: 0, length: idsPerPod }];
     const directory = path.join(podsDir, uid);
