@@ -1,8 +1,12 @@
-// npx tsx deploy/images/list-packages.ts   Rewrites packages.list with the current versions of Debian's packages.
-import { writeFileSync } from 'node:fs';
+// npx tsx deploy/images/list-packages.ts [--check]
+//
+// Rewrites packages.list with the current versions of Debian's packages. With --check, it only prints the pins that are
+// outdated, and fails if there are any.
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { fetchIndex } from '../../pkg/cluster/rootfs/package-index.ts';
-import { groupSuites, type IndexedPackage, type PackageGroup } from '../../pkg/cluster/rootfs/package-list.ts';
+import { parseArgs } from 'node:util';
+import { DebianArchives, type SuitePackage } from '../../pkg/cluster/rootfs/debian-archives.ts';
+import { groupSuites, securitySuite, testingSuite, type PackageGroup } from '../../pkg/cluster/rootfs/package-list.ts';
 import { packageSources } from '../../pkg/cluster/rootfs/package-sources.ts';
 
 const nginx = 'nginx-common libc6 libcrypt1 zlib1g bash libtinfo6';
@@ -12,6 +16,7 @@ const wanted: Readonly<Record<PackageGroup, string>> = {
     netbase ca-certificates util-linux mount procps sysvinit-utils e2fsprogs busybox-static vim-tiny vim-common jq curl
     openssl tini containerd crun runc containernetworking-plugins kubectl iptables nftables iproute2 conntrack ipset
     ipvsadm slirp4netns keepalived haproxy libjemalloc2 libstdc++6 libatomic1
+    kmod ethtool nfs-common rpcbind libtirpc-common
     dpkg tcc musl-dev linux-libc-dev make bzip2
     nodejs node-acorn node-cjs-module-lexer node-minimatch node-brace-expansion node-balanced-match node-undici`,
   docker: 'docker.io docker-cli',
@@ -19,41 +24,66 @@ const wanted: Readonly<Record<PackageGroup, string>> = {
   bookworm: `nginx ${nginx} libpcre2-8-0 libssl3`,
   bullseye: `nginx-light ${nginx} libpcre3 libssl1.1`,
 };
+const fromTesting = new Set(['containerd']);
+/** The programs that nodes keep of these packages need only libraries that other packages bring. */
+const withoutLibraries = new Set(['nfs-common', 'kmod']);
 
 /** Only shared library dependencies are needed, because no maintainer script runs. */
 const isLibrary = (name: string): boolean =>
   /^lib|^zlib/.test(name) && !/-(dev|common|base|config|runtime)$/.test(name);
 
-function withLibraries(names: readonly string[], index: ReadonlyMap<string, IndexedPackage>): Set<string> {
-  const all = new Set(names);
-  for (const name of all)
-    for (const dependency of index.get(name)?.depends ?? [])
-      if (isLibrary(dependency) && index.has(dependency)) all.add(dependency);
-  return all;
+async function packagesOf(group: PackageGroup, archives: DebianArchives): Promise<Map<string, SuitePackage>> {
+  const suite = groupSuites[group];
+  const required = wanted[group].split(/\s+/);
+  const names = new Set(required);
+  const packages = new Map<string, SuitePackage>();
+  for (const name of names) {
+    const found = await archives.newest(name, { fromTesting: fromTesting.has(name) });
+    if (fromTesting.has(name) && found?.suite !== testingSuite)
+      throw new Error(`${testingSuite} has no ${name} that runs on ${suite}`);
+    if (found === undefined && required.includes(name)) throw new Error(`${suite} has no package ${name}`);
+    if (found === undefined) continue;
+    packages.set(name, found);
+    if (group !== suite && !withoutLibraries.has(name))
+      for (const library of found.depends.filter(isLibrary)) names.add(library);
+  }
+  if (group === 'docker') for (const name of (await packagesOf('rootfs', archives)).keys()) packages.delete(name);
+  return packages;
+}
+
+/** Returns the lines of packages.list for the groups of one Debian release. */
+async function currentLines(release: string, architecture: string): Promise<readonly string[]> {
+  const sources = packageSources(process.env, { deployDirectory: path.dirname(__dirname) });
+  const archives = new DebianArchives({ release, architecture, publishedMs: {} }, sources);
+  const lines: string[] = [];
+  for (const suite of release === groupSuites.rootfs ? [release, securitySuite, testingSuite] : [release]) {
+    const index = await archives.index(suite);
+    if (index === undefined) throw new Error(`the mirror does not have ${suite} for ${architecture}`);
+    if (architecture === 'amd64') lines.push(`published ${suite} ${new Date(index.dateMs).toISOString()}`);
+  }
+  for (const group of Object.keys(wanted) as PackageGroup[]) {
+    if (groupSuites[group] !== release) continue;
+    for (const [, file] of [...(await packagesOf(group, archives))].sort(([a], [b]) => (a < b ? -1 : 1)))
+      lines.push(
+        `${group} ${architecture} ${file.sha256} ${file.path}${file.suite === release ? '' : ` ${file.suite}`}`,
+      );
+  }
+  return lines;
 }
 
 async function main(): Promise<void> {
+  const { values } = parseArgs({ options: { check: { type: 'boolean' } } });
+  const list = path.join(__dirname, 'packages.list');
   const lines: string[] = [];
-  const sources = packageSources(process.env, { deployDirectory: path.dirname(__dirname) });
-  const namesOf = (group: PackageGroup): readonly string[] => wanted[group].split(/\s+/);
-  for (const suite of new Set(Object.values(groupSuites)))
-    for (const architecture of ['amd64', 'arm64']) {
-      const found = await fetchIndex(sources.mirror, { suite, architecture, notBeforeMs: 0 }, sources);
-      if (found === undefined) throw new Error(`the archive does not have ${suite} for ${architecture}`);
-      const index = found.packages;
-      if (architecture === 'amd64') lines.push(`published ${suite} ${new Date(found.dateMs).toISOString()}\n`);
-      for (const group of Object.keys(wanted) as PackageGroup[]) {
-        if (groupSuites[group] !== suite) continue;
-        const names = group === suite ? new Set(namesOf(group)) : withLibraries(namesOf(group), index);
-        if (group === 'docker') for (const name of withLibraries(namesOf('rootfs'), index)) names.delete(name);
-        for (const name of [...names].sort()) {
-          const file = index.get(name);
-          if (file === undefined) throw new Error(`${suite} has no package ${name}`);
-          lines.push(`${group} ${architecture} ${file.sha256} ${file.path}\n`);
-        }
-      }
-    }
-  writeFileSync(path.join(__dirname, 'packages.list'), lines.join(''));
+  for (const release of new Set(Object.values(groupSuites)))
+    for (const architecture of ['amd64', 'arm64']) lines.push(...(await currentLines(release, architecture)));
+  if (values.check !== true) return writeFileSync(list, `${lines.join('\n')}\n`);
+  const pinned = new Set(readFileSync(list, 'utf8').split('\n'));
+  const newer = lines.filter((line) => !line.startsWith('published ') && !pinned.has(line));
+  if (newer.length === 0) return;
+  process.stdout.write(`${newer.map((line) => line.replace(/ \w{64} \S*\//, ' ')).join('\n')}\n`);
+  process.stderr.write(`${newer.length} pins are outdated; run "npx tsx deploy/images/list-packages.ts"\n`);
+  process.exitCode = 1;
 }
 
 void main();

@@ -9,7 +9,7 @@ export interface ContainerdConfigOptions {
   readonly state?: string;
   /** The OCI runtime binary. Default: runc. */
   readonly ociRuntime?: string;
-  /** For a node that cannot create cgroups. */
+  /** For a node that cannot create cgroups. containerd 2 ignores this, and leaves it to the OCI runtime. */
   readonly disableCgroups?: boolean;
 }
 
@@ -22,7 +22,8 @@ export function installedOciRuntime(): string {
 }
 
 /**
- * Returns /etc/containerd/config.toml for containerd 1.6 or later with the cgroupfs driver.
+ * Returns /etc/containerd/config.toml for containerd 1.6 or later with the cgroupfs driver. Like kind's, it has the
+ * format of version 2, which containerd 2 converts when it starts.
  *
  * An idle containerd spends most of its time measuring containers' disk usage every ten seconds, and checking for
  * garbage four times a second. Both are made less frequent. The `restart` plugin is disabled because it handles only
@@ -32,10 +33,19 @@ export function installedOciRuntime(): string {
  * and fails to start the pod's next container. After its own restart, it gives up the shim's containers.
  *
  * Non-root pods can bind ports below 1024, which is the default of containerd 2. Its other new default,
- * `enable_unprivileged_icmp`, is left off because containerd 1.x also applies it to pods with a user namespace.
+ * `enable_unprivileged_icmp`, is not set, because containerd 1.x also applies it to pods with a user namespace.
+ *
+ * As on kind, the CRI plugin pulls images itself, and not through the transfer service. The handler `test-handler` is
+ * the one that upstream's tests of RuntimeClasses expect.
  */
 export function containerdConfig(options: ContainerdConfigOptions): string {
   const state = options.state ?? '/run/containerd';
+  const handler = (name: string): string => `[plugins."io.containerd.grpc.v1.cri".containerd.runtimes.${name}]
+      runtime_type = "io.containerd.runc.v2"
+      pod_annotations = ["io.containerd.runc.v2.group"]
+      [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.${name}.options]
+        SystemdCgroup = false
+        BinaryName = "${options.ociRuntime ?? 'runc'}"`;
   return `version = 2
 root = ${JSON.stringify(options.root ?? '/var/lib/containerd')}
 state = "${state}"
@@ -47,6 +57,8 @@ disabled_plugins = ["io.containerd.snapshotter.v1.aufs", "io.containerd.snapshot
   address = "${state}/containerd.sock"
 [plugins."io.containerd.gc.v1.scheduler"]
   pause_threshold = 0.001
+[plugins."io.containerd.cri.v1.images"]
+  use_local_image_pull = true
 [plugins."io.containerd.grpc.v1.cri"]
   sandbox_image = "${pauseImage}"
   disable_tcp_service = true
@@ -60,12 +72,8 @@ disabled_plugins = ["io.containerd.snapshotter.v1.aufs", "io.containerd.snapshot
   [plugins."io.containerd.grpc.v1.cri".containerd]
     snapshotter = "overlayfs"
     default_runtime_name = "runc"
-    [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc]
-      runtime_type = "io.containerd.runc.v2"
-      pod_annotations = ["io.containerd.runc.v2.group"]
-      [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc.options]
-        SystemdCgroup = false
-        BinaryName = "${options.ociRuntime ?? 'runc'}"
+    ${handler('runc')}
+    ${handler('test-handler')}
   [plugins."io.containerd.grpc.v1.cri".cni]
     bin_dir = "/opt/cni/bin"
     conf_dir = "/etc/cni/net.d"

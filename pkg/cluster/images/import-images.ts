@@ -70,7 +70,7 @@ export async function importImages(directory: string, options: ImportOptions): P
     config,
     containerdConfig({ restrictOomScoreAdjust: true, root, state }).replace(
       'disabled_plugins = [',
-      'disabled_plugins = ["io.containerd.grpc.v1.cri", ',
+      'disabled_plugins = ["io.containerd.grpc.v1.cri", "io.containerd.cri.v1.images", "io.containerd.cri.v1.runtime", ',
     ),
   );
   const logFile = path.join(directory, 'containerd.log');
@@ -78,7 +78,7 @@ export async function importImages(directory: string, options: ImportOptions): P
   const daemon = { toolbox: toolboxFor(directory), command, socket, probe: [...ctr, 'version'], logFile };
   await withTemporaryDaemon(daemon, async (run) => {
     if (layout !== undefined) {
-      const importing = [...ctr, 'images', 'import', ...(onlyOwnPlatform ? [] : ['--all-platforms']), '-'];
+      const importing = [...ctr, 'images', 'import', '--local', ...(onlyOwnPlatform ? [] : ['--all-platforms']), '-'];
       await inParallel(groupedByBaseLayer(layout), importsMax, (images) => run(importing, ociArchive(layout, images)));
       const unusable = unusableImages(await run([...ctr, 'images', 'check']));
       if (unusable.length > 0)

@@ -108,13 +108,14 @@ export async function buildImages(build: ImageBuild): Promise<string> {
     });
     return layout;
   }
-  const sources = packageSources(process.env, build);
+  const downgrades = new Set<string>();
+  const sources = { ...packageSources(process.env, build), onWarning: (text: string) => void downgrades.add(text) };
   const earlierRootfs = await readlink(currentRootfs(cache)).catch(() => undefined);
   const warnings = await progress.phase('root filesystem and packages', async (detail) => {
     const fetching = fetchImagePackages(cache, deployDirectory, sources, keepsPackages);
     const building = buildRootfs({ cache, deployDirectory, progress: detail, sources, keepsPackages });
     await finishAll([building, fetching]);
-    return [await building, ...(await fetching)].filter((warning) => warning !== undefined);
+    return [await building, ...(await fetching), ...downgrades].filter((warning) => warning !== undefined);
   });
   for (const warning of warnings) progress.note(`Warning: ${warning}`);
   build.signal?.throwIfAborted();

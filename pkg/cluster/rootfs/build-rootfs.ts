@@ -24,11 +24,23 @@ export interface RootfsBuild {
 
 /** Files that Debian's installer and maintainer scripts would write. Those scripts need root, so they are not run. */
 const files: Readonly<Record<string, string>> = {
-  'etc/passwd': 'root:x:0:0:root:/var/lib/root:/bin/bash\nnobody:x:65534:65534:nobody:/:/usr/sbin/nologin\n',
+  'etc/passwd': `root:x:0:0:root:/var/lib/root:/bin/bash
+_rpc:x:100:65534::/run/rpcbind:/usr/sbin/nologin
+nobody:x:65534:65534:nobody:/:/usr/sbin/nologin
+`,
   'etc/group': 'root:x:0:\ntty:x:5:\nnogroup:x:65534:\n',
   'etc/hosts': '127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n',
   'etc/nsswitch.conf': 'passwd: files\ngroup: files\nhosts: files dns\nprotocols: files\nservices: files\n',
   'etc/resolv.conf': 'nameserver 10.0.2.3\n',
+  // mount.nfs runs this for the file locks of NFS 3. Debian's version relies on systemd to start rpcbind.
+  'usr/sbin/start-statd': `#!/bin/sh
+export PATH=/usr/sbin:/usr/bin
+exec < /dev/null >> /var/log/statd.log 2>&1 9> /run/rpc.statd.lock
+flock 9
+mkdir -p /var/lib/nfs/sm /var/lib/nfs/sm.bak
+rpcinfo -p 127.0.0.1 > /dev/null 2>&1 || rpcbind 9>&-
+rpcinfo -T udp 127.0.0.1 status > /dev/null 2>&1 || rpc.statd 9>&-
+`,
 };
 
 const iptablesNames = ['iptables', 'ip6tables'].flatMap((name) => [name, `${name}-save`, `${name}-restore`]);
@@ -72,7 +84,7 @@ async function configure(rootfs: string): Promise<void> {
   const inside = (name: string): string => path.join(rootfs, name);
   const write = async (name: string, content: string | Buffer): Promise<void> => {
     await writeFile(inside(name), content);
-    await chmod(inside(name), 0o644);
+    await chmod(inside(name), name.startsWith('usr/sbin/') ? 0o755 : 0o644);
   };
   for (const name of ['.', ...directories]) {
     await mkdir(inside(name), { recursive: true });

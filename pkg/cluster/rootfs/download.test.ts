@@ -172,6 +172,8 @@ test.each([
 ])("with %j, Debian's servers are used over %s", (env, scheme) => {
   expect(mirror.sources({ ...env, DEBIAN_MIRROR: '', DEBIAN_ARCHIVE: '' })).toMatchObject({
     mirror: `${scheme}://deb.debian.org/debian`,
+    security: `${scheme}://deb.debian.org/debian-security`,
+    isSecurityGuessed: false,
     archive: `${scheme}://archive.debian.org/debian`,
   });
 });

@@ -5,14 +5,18 @@ import { discardPackages, fetchedNames, fetchPackages, wasDiscarded } from './fe
 import { fetchImagePackages } from './image-packages.ts';
 import { debian, MockMirror } from './mirror.fixture.ts';
 import { hostArchitecture } from '../host/architecture.ts';
+import type { Environment } from '../host/host-user.ts';
 import { groupSuites, pinnedGroup, type PackageGroup } from './package-list.ts';
 
 const mirror = new MockMirror();
 const directory = (): string => path.join(mirror.home, 'debs');
 const packages = (): readonly string[] => readdirSync(directory()).filter((name) => name !== '.complete');
 
+const pinnedMs = Date.parse('2026-01-01');
+const publishedMs = { trixie: pinnedMs, 'trixie-security': pinnedMs, forky: pinnedMs };
+
 function fetch(names: readonly string[]): Promise<boolean> {
-  const group = { suite: 'trixie', pinned: names.map(debian), dateMs: Date.parse('2026-01-01') };
+  const group = { suite: 'trixie', pinned: names.map(debian), publishedMs };
   return fetchPackages(directory(), group, mirror.sources(), () => undefined);
 }
 
@@ -49,7 +53,7 @@ test('keeps what has arrived when a download fails and the directory is removed'
 
 test('remembers discarded packages, and downloads them again on request', async () => {
   mirror.publish(['a_1', 'b_1']);
-  const group = (names: readonly string[]) => ({ suite: 'trixie', dateMs: 0, pinned: names.map(debian) });
+  const group = (names: readonly string[]) => ({ suite: 'trixie', publishedMs, pinned: names.map(debian) });
   await fetch(['a_1', 'b_1']);
   expect(await wasDiscarded(directory(), group(['a_1', 'b_1']))).toBe(false);
   await discardPackages(directory());
@@ -97,9 +101,104 @@ describe('a package that Debian has replaced', () => {
   });
 });
 
-test('the package list has a date for each group', () => {
-  for (const group of Object.keys(groupSuites) as PackageGroup[])
-    expect(pinnedGroup(path.resolve(__dirname, '../../../deploy'), group).dateMs).toBeGreaterThan(0);
+/** Fetches one package that is pinned in another suite, and returns the warnings. */
+async function fetchFromSuite(name: string, suite: string, env: Environment = {}): Promise<readonly string[]> {
+  const warnings: string[] = [];
+  const group = { suite: 'trixie', pinned: [{ ...debian(name), suite }], publishedMs };
+  const sources = { ...mirror.sources(env), onWarning: (text: string) => void warnings.push(text) };
+  expect(await fetchPackages(directory(), group, sources, () => undefined)).toBe(true);
+  return warnings;
+}
+
+function publish(names: readonly string[], options: Parameters<MockMirror['publishIndex']>[1] = {}): void {
+  mirror.publish(names, options.where);
+  mirror.publishIndex(names, options);
+}
+
+describe('a security update', () => {
+  const security = { where: '/mirror-security', suite: 'trixie-security' };
+  const fetchUpdate = (env: Environment = {}) => fetchFromSuite('a_1-1+deb13u2', security.suite, env);
+  beforeEach(() => publish(['a_1-1']));
+
+  test('comes from the archive next to the mirror, or from the one that the user names', async () => {
+    mirror.publish(['a_1-1+deb13u2'], '/mirror-security');
+    expect([await fetchUpdate(), mirror.requests]).toEqual([[], ['/mirror-security/pool/a_1-1+deb13u2.deb']]);
+    mirror.publish(['b_1'], '/other');
+    await fetchFromSuite('b_1', security.suite, { DEBIAN_SECURITY_MIRROR: `${mirror.base}/other/` });
+    expect(packages()).toEqual(['b_1.deb']);
+  });
+
+  test.each([
+    ['a later update', 'a_1-1', 'a_1-1+deb13u10', 'a_1-1+deb13u10.deb'],
+    ['a later point release', 'a_1-1+deb13u10', 'a_1-1+deb13u3', 'a_1-1+deb13u10.deb'],
+  ])('that Debian has removed is replaced by %s', async (_, inRelease, inSecurity, expected) => {
+    publish([inRelease]);
+    publish([inSecurity], security);
+    expect([await fetchUpdate(), packages()]).toEqual([[], [expected]]);
+  });
+
+  test('replaces a package of the release that Debian has removed', async () => {
+    publish(['a_1-1+deb13u1'], security);
+    await fetch(['a_0-1']);
+    expect(packages()).toEqual(['a_1-1+deb13u1.deb']);
+  });
+
+  test.each([
+    ['is older than the pins', { date: '2025-12-31' }, 'is older than'],
+    ['is that of the release', { codename: 'trixie' }, 'not the index of Debian trixie-security'],
+  ])('is not taken from an index that %s', async (_, options, message) => {
+    publish(['a_1-1+deb13u3'], { ...security, ...options });
+    await expect(fetchUpdate()).rejects.toThrow(message);
+  });
+
+  test('is not taken from an index that was changed after it was signed', async () => {
+    publish(['a_1-1+deb13u3'], security);
+    const release = '/mirror-security/dists/trixie-security/InRelease';
+    mirror.files.set(release, String(mirror.files.get(release)).replace('2026', '2027'));
+    await expect(fetchUpdate()).rejects.toThrow('no valid signature');
+  });
+
+  test.each([404, 403])("is left out with a warning if the user's mirror responds with %d", async (status) => {
+    mirror.fault = ({ url }, response) => url?.includes('-security') && response.writeHead(status).end();
+    expect(await fetchUpdate()).toEqual([expect.stringMatching(/lack security updates.*set DEBIAN_SECURITY_MIRROR/)]);
+    expect(packages()).toEqual(['a_1-1.deb']);
+  });
+
+  test('is not left out if the archive is failing, or is known to exist', async () => {
+    const env = { DEBIAN_SECURITY_MIRROR: `${mirror.base}/other` };
+    await expect(fetchUpdate(env)).rejects.toThrow('/other lacks the security update of a');
+    mirror.fault = ({ url }, response) => url?.includes('-security') && response.writeHead(503).end();
+    await expect(fetchUpdate()).rejects.toThrow('responded with 503');
+  });
+
+  test('is never requested from a host that the user has not named', () => {
+    expect(mirror.sources({ DEBIAN_MIRROR: 'http://mirror.invalid/' }).security).toBeUndefined();
+  });
+});
+
+describe("a package of Debian's next release that has been replaced", () => {
+  const fallback = [[expect.stringContaining('the nodes get a 1.7-1 instead of 2.1-1')], ['a_1.7-1.deb']];
+  beforeEach(() => publish(['a_1.7-1', 'libc6_2.41-12']));
+
+  test.each([
+    ['runc, libc6 (>= 2.41)', [[], ['a_2.2-1.deb']]],
+    ['runc, libc6 (>= 2.42)', fallback],
+    ['libc6 (>= 2.34), libbtrfs0', fallback],
+  ])('has a successor only if nodes can run it: %s', async (depends, expected) => {
+    publish(['a_2.2-1'], { suite: 'forky', depends });
+    expect([await fetchFromSuite('a_2.1-1', 'forky'), packages()]).toEqual(expected);
+  });
+
+  test("comes from the nodes' release if the mirror has no other", async () => {
+    expect([await fetchFromSuite('a_2.1-1', 'forky'), packages()]).toEqual(fallback);
+  });
+});
+
+test('the package list has a date for each suite', () => {
+  for (const group of Object.keys(groupSuites) as PackageGroup[]) {
+    const listed = pinnedGroup(path.resolve(__dirname, '../../../deploy'), group);
+    for (const { suite = listed.suite } of listed.pinned) expect(listed.publishedMs[suite]).toBeGreaterThan(0);
+  }
 });
 
 describe('the inputs of the built-in images', () => {

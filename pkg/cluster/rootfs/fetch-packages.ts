@@ -2,11 +2,12 @@ import { existsSync, readFileSync } from 'node:fs';
 import { mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { ClusterError } from '../contracts/cluster-error.ts';
-import { download, downloadError } from './download.ts';
+import { DebianArchives } from './debian-archives.ts';
+import { compareVersions, packageVersion } from './debian-version.ts';
+import { downloadError } from './download.ts';
 import { inParallel } from '../host/in-parallel.ts';
-import { fetchIndex, type PackageIndex } from './package-index.ts';
 import { hostArchitecture } from '../host/architecture.ts';
-import { packageName, type DebianFile, type PinnedGroup } from './package-list.ts';
+import { packageName, securitySuite, testingSuite, type DebianFile, type PinnedGroup } from './package-list.ts';
 import type { PackageSources } from './package-sources.ts';
 
 export function missingRelease(suite: string, { mirror }: PackageSources): ClusterError {
@@ -39,13 +40,28 @@ export async function wasDiscarded(directory: string, { pinned }: PinnedGroup): 
   return (await readFile(complete, 'utf8')).startsWith(await inventory(directory, pinned));
 }
 
+/** Reports that `older` is the newest available version of a pinned package. Throws if that is not acceptable. */
+function reportDowngrade(pinned: DebianFile, older: DebianFile, sources: PackageSources): void {
+  const name = packageName(pinned);
+  if (pinned.suite === testingSuite)
+    return sources.onWarning?.(
+      `the nodes get ${name} ${packageVersion(older)} instead of ${packageVersion(pinned)}, ` +
+        `because ${sources.mirror} has no usable version in Debian ${testingSuite}`,
+    );
+  const fix = "set DEBIAN_SECURITY_MIRROR to a mirror of Debian's security archive";
+  // Otherwise a network that hides the security archive could bring back vulnerable packages.
+  if (!sources.isSecurityGuessed)
+    throw new ClusterError('command-failed', `${sources.security ?? ''} lacks the security update of ${name}`, fix);
+  sources.onWarning?.(`the nodes lack security updates, because ${sources.mirror} has no ${securitySuite}; ${fix}`);
+}
+
 /**
  * Makes `directory` hold exactly the pinned packages, and a file `.complete`. Debian removes a file when it publishes a
  * newer version, which then takes its place. Returns false when no server has the release any more.
  */
 export async function fetchPackages(
   directory: string,
-  { suite, pinned, dateMs }: PinnedGroup,
+  { suite, pinned, publishedMs }: PinnedGroup,
   sources: PackageSources,
   progress: (detail: string) => void,
 ): Promise<boolean> {
@@ -54,23 +70,23 @@ export async function fetchPackages(
   if (existsSync(complete) && (await readFile(complete, 'utf8')) === (await inventory(directory, pinned))) return true;
   await rm(complete, { force: true });
   const fetched = new Set<string>();
-  const options = { ...sources, onRetry: progress };
-  const request = { suite, architecture: hostArchitecture().debian, notBeforeMs: dateMs };
-  const indexes = new Map<string, Promise<PackageIndex | undefined>>();
+  const request = { release: suite, architecture: hostArchitecture().debian, publishedMs };
+  const current = new DebianArchives(request, { ...sources, onRetry: progress });
+  const dropped = new DebianArchives(request, { ...sources, onRetry: progress, mirror: sources.archive });
   /** Returns the file or its successor, or undefined when the server does not have the release. */
-  const fetchFrom = async (base: string, file: DebianFile): Promise<DebianFile | undefined> => {
-    if (await download(base, file, directory, options)) return file;
-    if (!indexes.has(base)) indexes.set(base, fetchIndex(base, request, options));
-    const index = await indexes.get(base);
-    if (index === undefined) return undefined;
-    const successor = index.packages.get(packageName(file)) ?? file;
-    if (await download(base, successor, directory, options)) return successor;
-    throw downloadError(`${base}/${successor.path}`, 'the server responded with 404');
+  const fetchFrom = async (archives: DebianArchives, file: DebianFile): Promise<DebianFile | undefined> => {
+    if (await archives.download(file, directory)) return file;
+    if ((await archives.index(suite)) === undefined) return undefined;
+    const successor = (await archives.newest(packageName(file), { fromTesting: file.suite === testingSuite })) ?? file;
+    if (file.suite !== undefined && compareVersions(packageVersion(successor), packageVersion(file)) < 0)
+      reportDowngrade(file, successor, sources);
+    if (await archives.download(successor, directory)) return successor;
+    throw downloadError(archives.urlOf(successor), 'the server responded with 404');
   };
   let isPublished = true;
   await inParallel(pinned, 8, async (file) => {
     if (!isPublished) return;
-    const found = (await fetchFrom(sources.mirror, file)) ?? (await fetchFrom(sources.archive, file));
+    const found = (await fetchFrom(current, file)) ?? (await fetchFrom(dropped, file));
     if (found === undefined) isPublished = false;
     else fetched.add(path.basename(found.path));
     progress(`downloaded ${fetched.size} of ${pinned.length} packages`);

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { createHash, generateKeyPairSync, sign, type KeyObject } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -44,10 +45,22 @@ function clearSign(text: string, key: KeyObject): string {
   return `-----BEGIN PGP SIGNED MESSAGE-----\nHash: SHA256\n\n${text}\n${signature}`;
 }
 
+interface IndexOptions {
+  readonly where?: string;
+  readonly suite?: string;
+  readonly codename?: string;
+  readonly date?: string;
+  /** The dependencies of each package. */
+  readonly depends?: string;
+}
+
 /** Returns true if it has handled the request. `count` numbers the requests from 1. */
 export type Fault = (request: IncomingMessage, response: ServerResponse, count: number) => unknown;
 
-/** A Debian mirror at /mirror and an archive at /archive, on the loopback interface. It is reset before each test. */
+/**
+ * A Debian mirror at /mirror and /mirror-security, and an archive at /archive, on the loopback interface. It is reset
+ * before each test.
+ */
 export class MockMirror {
   readonly files = new Map<string, string | Buffer>();
   readonly requests: string[] = [];
@@ -91,15 +104,19 @@ export class MockMirror {
     for (const name of names) this.files.set(`${where}/${debian(name).path}`, name);
   }
 
-  /** Publishes a signed index of trixie. */
-  publishIndex(names: readonly string[], { where = '/mirror', codename = 'trixie', date = '2026-02-01' } = {}): void {
+  /** Publishes a signed index. Like Debian's, that of the security archive exists only as xz. */
+  publishIndex(names: readonly string[], options: IndexOptions = {}): void {
+    const { where = '/mirror', suite = 'trixie', codename = suite, date = '2026-02-01', depends = '' } = options;
     const stanza = (name: string): string =>
-      `Package: ${name.split('_')[0]}\nFilename: ${debian(name).path}\nSHA256: ${debian(name).sha256}\n`;
-    const index = gzipSync(names.map(stanza).join('\n'));
-    const name = `main/binary-${hostArchitecture().debian}/Packages.gz`;
+      `Package: ${name.split('_')[0]}\nFilename: ${debian(name).path}\nSHA256: ${debian(name).sha256}\n` +
+      (depends && `Depends: ${depends}\n`);
+    const input = names.map(stanza).join('\n');
+    const isSecurity = suite.endsWith('-security');
+    const index = isSecurity ? execFileSync('xz', ['-0'], { input }) : gzipSync(input);
+    const name = `main/binary-${hostArchitecture().debian}/Packages.${isSecurity ? 'xz' : 'gz'}`;
     const fields = `Codename: ${codename}\nDate: ${new Date(date).toUTCString()}`;
     const release = `${fields}\nSHA256:\n ${sha256Of(index)} ${index.length} ${name}`;
-    this.files.set(`${where}/dists/trixie/${name}`, index);
-    this.files.set(`${where}/dists/trixie/InRelease`, clearSign(release, this.#key));
+    this.files.set(`${where}/dists/${suite}/${name}`, index);
+    this.files.set(`${where}/dists/${suite}/InRelease`, clearSign(release, this.#key));
   }
 }

@@ -8,8 +8,9 @@ import { createGunzip } from 'node:zlib';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { download, downloadError, downloadUrl } from './download.ts';
 import { signedText } from './openpgp.ts';
-import { parseIndex, type IndexedPackage } from './package-list.ts';
+import { parseIndex, securitySuite, type IndexedPackage } from './package-list.ts';
 import type { PackageSources } from './package-sources.ts';
+import { readXz } from './read-xz.ts';
 
 export interface PackageIndex {
   /** When Debian published the index. */
@@ -45,9 +46,13 @@ export async function fetchIndex(
   { suite, architecture, notBeforeMs }: IndexRequest,
   sources: PackageSources,
 ): Promise<PackageIndex | undefined> {
-  const [directory, name] = [`${base}/dists/${suite}`, `main/binary-${architecture}/Packages.gz`];
+  const directory = `${base}/dists/${suite}`;
+  const isSecurity = suite === securitySuite;
+  // The security archive has its index only as xz.
+  const name = `main/binary-${architecture}/Packages.${isSecurity ? 'xz' : 'gz'}`;
+  const fix = `set ${isSecurity ? 'DEBIAN_SECURITY_MIRROR' : 'DEBIAN_MIRROR'} to an up-to-date mirror`;
   const rejected = (problem: string): ClusterError =>
-    new ClusterError('bad-file', `${directory}/InRelease ${problem}`, 'set DEBIAN_MIRROR to an up-to-date mirror');
+    new ClusterError('bad-file', `${directory}/InRelease ${problem}`, fix);
   const work = await mkdtemp(path.join(tmpdir(), 'coxswain-index-'));
   try {
     const release = await signedRelease(`${directory}/InRelease`, work, sources);
@@ -59,7 +64,8 @@ export async function fetchIndex(
     if (sha256 === undefined) throw rejected(`does not list ${name}`);
     if (!(await download(directory, { path: name, sha256 }, work, sources)))
       throw downloadError(`${directory}/${name}`, 'the server responded with 404');
-    const index = await pipeline(createReadStream(path.join(work, 'Packages.gz')), createGunzip(), text);
+    const file = path.join(work, path.basename(name));
+    const index = await (isSecurity ? readXz(file) : pipeline(createReadStream(file), createGunzip(), text));
     return { dateMs, packages: parseIndex(index) };
   } finally {
     await rm(work, { recursive: true, force: true });

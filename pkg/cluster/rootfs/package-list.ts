@@ -7,6 +7,8 @@ export interface DebianFile {
   readonly sha256: string;
   /** Relative to the archive's root, such as pool/main/b/bash/bash_5.2.37-2_amd64.deb. */
   readonly path: string;
+  /** The suite that has the file, if that is not the release itself. */
+  readonly suite?: string;
 }
 
 /** The groups of deploy/images/packages.list, each with the Debian release that it comes from. */
@@ -19,25 +21,31 @@ export const groupSuites = {
 } as const;
 export type PackageGroup = keyof typeof groupSuites;
 
+/** The security updates of the nodes' release. The older releases only provide old versions of nginx. */
+export const securitySuite = 'trixie-security';
+/** Debian's next release, from which nodes take containerd 2. */
+export const testingSuite = 'forky';
+
 export interface PinnedGroup {
   readonly suite: string;
-  /** When Debian published the index from which the packages were pinned. */
-  readonly dateMs: number;
+  /** For each suite, when Debian published the index from which the packages were pinned. */
+  readonly publishedMs: Readonly<Record<string, number>>;
   readonly pinned: readonly DebianFile[];
 }
 
-/** Reads a group from the list, whose lines are "GROUP ARCHITECTURE SHA256 PATH" or "published SUITE DATE". */
+/** Reads a group from the list, whose lines are "GROUP ARCHITECTURE SHA256 PATH [SUITE]" or "published SUITE DATE". */
 export function pinnedGroup(deployDirectory: string, group: PackageGroup): PinnedGroup {
-  const [{ debian }, suite] = [hostArchitecture(), groupSuites[group]];
+  const { debian } = hostArchitecture();
   const rows = readFileSync(path.join(deployDirectory, 'images/packages.list'), 'utf8')
     .split('\n')
     .map((line) => line.split(' '));
+  const published = rows.filter(([name]) => name === 'published');
   return {
-    suite,
-    dateMs: Date.parse(rows.find((row) => row[0] === 'published' && row[1] === suite)?.[2] ?? ''),
+    suite: groupSuites[group],
+    publishedMs: Object.fromEntries(published.map(([, suite = '', date = '']) => [suite, Date.parse(date)])),
     pinned: rows
       .filter(([name, architecture]) => name === group && architecture === debian)
-      .map(([, , sha256 = '', file = '']) => ({ sha256, path: file })),
+      .map(([, , sha256 = '', file = '', suite]) => ({ sha256, path: file, ...(suite !== undefined && { suite }) })),
   };
 }
 
@@ -48,6 +56,8 @@ export function packageName(file: DebianFile): string {
 export interface IndexedPackage extends DebianFile {
   /** Only the first of each group of alternatives. */
   readonly depends: readonly string[];
+  /** The oldest version of libc6 with which it runs. */
+  readonly libcVersion: string;
 }
 
 /** Parses an archive's Packages index. */
@@ -61,6 +71,7 @@ export function parseIndex(text: string): ReadonlyMap<string, IndexedPackage> {
       path: /^Filename: (.*)$/m.exec(stanza)?.[1] ?? '',
       sha256: /^SHA256: (.*)$/m.exec(stanza)?.[1] ?? '',
       depends: depends.map((entry) => entry.split(/[ :]/)[0] ?? ''),
+      libcVersion: /\blibc6 \(>= (.*?)\)/.exec(depends.join())?.[1] ?? '0',
     });
   }
   return packages;

@@ -10,10 +10,16 @@ import { sharedDownloads } from './shared-cache.ts';
 export interface PackageSources extends DownloadOptions {
   /** A base URL. */
   readonly mirror: string;
+  /** The base URL of Debian's security archive, or undefined if it is unknown. */
+  readonly security: string | undefined;
+  /** Whether the user has named a mirror, but not that of the security archive. Then the latter may not exist. */
+  readonly isSecurityGuessed: boolean;
   /** The base URL of the releases that mirrors have dropped. */
   readonly archive: string;
   /** The file with the OpenPGP keys that sign the archives' indexes. */
   readonly keyring: string;
+  /** Is told about packages that are older than the pinned ones. */
+  readonly onWarning?: (warning: string) => void;
 }
 
 /** Files are verified by checksum, so Debian's servers are used over HTTP, unless only HTTPS has a proxy. */
@@ -41,8 +47,14 @@ export function packageSources(
   },
 ): PackageSources {
   const base = (name: string, hostname: string): string => (env[name] || debianUrl(hostname, env)).replace(/\/$/, '');
+  const mirror = base('DEBIAN_MIRROR', 'deb.debian.org');
+  const security = env['DEBIAN_SECURITY_MIRROR']?.replace(/\/$/, '');
+  // Mirrors have /debian-security next to /debian. If the URL has no path, the suffix would name another host.
+  const sibling = /:\/\/[^/]+\/./.test(mirror) ? `${mirror}-security` : undefined;
   return {
-    mirror: base('DEBIAN_MIRROR', 'deb.debian.org'),
+    mirror,
+    security: security || sibling,
+    isSecurityGuessed: !security && Boolean(env['DEBIAN_MIRROR']),
     archive: base('DEBIAN_ARCHIVE', 'archive.debian.org'),
     keyring: path.join(deployDirectory, 'images/debian-archive-keyring.asc'),
     get: httpClient(env, () => hostCaBundle(env, caFiles)),

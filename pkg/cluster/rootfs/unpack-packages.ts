@@ -18,6 +18,13 @@ export const excludedFiles = [
   ...['doc/*/*.gz', 'doc/*/examples', 'man', 'info', 'locale', 'lintian', 'zsh'].map((name) => `share/${name}`),
   ...['lib/*/perl', 'lib/*/gconv', 'bin/containerd-shim', 'bin/containerd-shim-runc-v1'],
   ...['share/vim/*/doc/version*', 'lib/*/libcrun.a', 'lib/*/libmvec.so*', 'bin/pzstd'],
+  // Programs of containerd's own tests.
+  ...['lib/containerd', 'lib/cni/cni-bridge-fp'],
+  // The NFS client's programs for Kerberos, ID mapping and block layouts need more libraries, and its reports Python.
+  ...'rpc.gssd rpc.svcgssd rpc.idmapd nfsidmap blkmapd mountstats nfsiostat rpcctl'
+    .split(' ')
+    .map((name) => `sbin/${name}`),
+  ...['libexec/nfsrahead', 'lib/systemd/system-generators'],
   // The nodes of kind lack these CNI plugins too.
   ...'dhcp firewall host-device ipvlan macvlan sbr static tuning vlan vrf'.split(' ').map((name) => `lib/cni/${name}`),
   // BusyBox is compiled with the other kernel headers.

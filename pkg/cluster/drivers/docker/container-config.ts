@@ -57,7 +57,8 @@ function bindsOf(mounts: readonly HostMount[]): Docker.MountConfig {
 /** Returns the variables with which a container downloads as the host would. `hostName` replaces localhost. */
 export function downloadVariables(env: Environment, hostName?: string): readonly string[] {
   const proxies = proxyVariables(env, { noProxy: [], ...(hostName !== undefined && { hostName }) });
-  const variables = { ...proxies, DEBIAN_MIRROR: env['DEBIAN_MIRROR'], DEBIAN_ARCHIVE: env['DEBIAN_ARCHIVE'] };
+  const { DEBIAN_MIRROR, DEBIAN_SECURITY_MIRROR, DEBIAN_ARCHIVE } = env;
+  const variables = { ...proxies, DEBIAN_MIRROR, DEBIAN_SECURITY_MIRROR, DEBIAN_ARCHIVE };
   return Object.entries(variables).flatMap(([name, value]) => (value ? [`${name}=${value}`] : []));
 }
 

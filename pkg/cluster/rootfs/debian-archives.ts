@@ -1,0 +1,87 @@
+import { ClusterError } from '../contracts/cluster-error.ts';
+import { compareVersions, packageVersion } from './debian-version.ts';
+import { download } from './download.ts';
+import { HttpError } from './http-get.ts';
+import { fetchIndex, type PackageIndex } from './package-index.ts';
+import { securitySuite, testingSuite, type DebianFile, type IndexedPackage } from './package-list.ts';
+import type { PackageSources } from './package-sources.ts';
+
+export interface ArchiveRequest {
+  /** The Debian release on which the packages must run. */
+  readonly release: string;
+  readonly architecture: string;
+  /** For each suite, the date of the oldest index that is accepted. */
+  readonly publishedMs: Readonly<Record<string, number>>;
+}
+
+/** A package, with the suite that lists it. */
+export type SuitePackage = IndexedPackage & { readonly suite: string };
+
+const isRefusal = (err: unknown): boolean =>
+  err instanceof ClusterError && err.cause instanceof HttpError && !err.cause.isTransient;
+
+/** Finds and downloads the packages of one Debian release and architecture. Each index is fetched at most once. */
+export class DebianArchives {
+  readonly #request: ArchiveRequest;
+  readonly #sources: PackageSources;
+  readonly #indexes = new Map<string, Promise<PackageIndex | undefined>>();
+  constructor(request: ArchiveRequest, sources: PackageSources) {
+    this.#request = request;
+    this.#sources = sources;
+  }
+
+  /** Returns undefined if the server of a suite does not have what `action` asks for. */
+  async #ask<T>(suite: string, action: (base: string) => Promise<T>): Promise<T | undefined> {
+    const { mirror, security, isSecurityGuessed } = this.#sources;
+    if (suite !== securitySuite) return action(mirror);
+    if (security === undefined) return undefined;
+    return action(security).catch((err: unknown) => {
+      // Some servers respond to an unknown path with 400 or 403.
+      if (isSecurityGuessed && isRefusal(err)) return undefined;
+      throw err;
+    });
+  }
+
+  /** Returns undefined if the server does not have the suite. */
+  index(suite: string): Promise<PackageIndex | undefined> {
+    const { architecture, publishedMs } = this.#request;
+    const request = { suite, architecture, notBeforeMs: publishedMs[suite] ?? 0 };
+    const index = this.#indexes.get(suite) ?? this.#ask(suite, (base) => fetchIndex(base, request, this.#sources));
+    this.#indexes.set(suite, index);
+    return index;
+  }
+
+  /** Returns false if the server does not have the file. */
+  async download(file: DebianFile, directory: string): Promise<boolean> {
+    const suite = file.suite ?? this.#request.release;
+    return (await this.#ask(suite, (base) => download(base, file, directory, this.#sources))) === true;
+  }
+
+  urlOf({ path, suite }: DebianFile): string {
+    return `${suite === securitySuite ? (this.#sources.security ?? '') : this.#sources.mirror}/${path}`;
+  }
+
+  async #find(name: string, suite: string): Promise<SuitePackage | undefined> {
+    const found = (await this.index(suite))?.packages.get(name);
+    return found && { ...found, suite };
+  }
+
+  /** A package of a later release runs if the only library that it needs is a version of libc that this release has. */
+  async #runs({ depends, libcVersion }: IndexedPackage): Promise<boolean> {
+    const libc = await this.#find('libc6', this.#request.release);
+    if (libc === undefined || depends.some((name) => /^lib(?!c6$)/.test(name))) return false;
+    return compareVersions(libcVersion, packageVersion(libc)) <= 0;
+  }
+
+  /** Returns the newest version in the release and its security updates, and optionally in Debian's next release. */
+  async newest(name: string, { fromTesting }: { readonly fromTesting: boolean }): Promise<SuitePackage | undefined> {
+    const { release } = this.#request;
+    const suites = securitySuite === `${release}-security` ? [release, securitySuite] : [release];
+    const versions = await Promise.all(suites.map((suite) => this.#find(name, suite)));
+    const next = fromTesting ? await this.#find(name, testingSuite) : undefined;
+    if (next !== undefined && (await this.#runs(next))) versions.push(next);
+    return versions
+      .filter((version) => version !== undefined)
+      .sort((a, b) => compareVersions(packageVersion(b), packageVersion(a)))[0];
+  }
+}
