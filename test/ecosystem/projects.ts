@@ -1,4 +1,5 @@
 import type { Project } from './project.ts';
+import { calico, calicoIpip } from './projects/calico.ts';
 
 /** The projects of `make ecosystem`, in the order in which they run. */
-export const projects: readonly Project[] = [];
+export const projects: readonly Project[] = [calico, calicoIpip];
