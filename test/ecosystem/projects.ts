@@ -1,5 +1,6 @@
 import type { Project } from './project.ts';
+import { argoCd } from './projects/argo-cd.ts';
 import { calico, calicoIpip } from './projects/calico.ts';
 
 /** The projects of `make ecosystem`, in the order in which they run. */
-export const projects: readonly Project[] = [calico, calicoIpip];
+export const projects: readonly Project[] = [calico, calicoIpip, argoCd];
