@@ -11,3 +11,16 @@ export function referencesObject({ spec }: Pod, kind: WatchedKind, name: string)
     return names.includes(name);
   });
 }
+
+/**
+ * The delay from a pod's arrival until its live volumes are refreshed and their objects are watched. Upstream refreshes
+ * them when a container has started, and operators that mount a Secret which they write at startup depend on that. The
+ * ServiceAccount's volume, which almost every pod has, can wait until a burst of new pods is over.
+ */
+export function firstRefreshMs({ spec }: Pod): number {
+  const mountsObjects = (spec.volumes ?? []).some(
+    ({ name, configMap, secret, projected }) =>
+      (configMap ?? secret ?? projected) !== undefined && !name.startsWith('kube-api-access-'),
+  );
+  return mountsObjects ? 1000 : 20_000;
+}

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
-import { configMaps, nodes, pods } from '../../client/resources.ts';
+import { configMaps, nodes, pods, secrets } from '../../client/resources.ts';
 import type { Pod, Volume } from '../../generated/types/core-v1.ts';
 import { fnv1a32 } from '../../api/hash.ts';
 import { containerHashAnnotation } from '../contracts/labels.ts';
@@ -145,6 +145,20 @@ test('a running pod sees a changed ConfigMap within a second, also after an API 
   rig.startKubelet();
   await rig.advanceSeconds(25);
   expect(await readFile(file, 'utf8')).toBe('white');
+});
+
+test.each([
+  ['secret', { secret: { secretName: 'cert', optional: true } }],
+  ['projected', { projected: { sources: [{ secret: { name: 'cert', optional: true } }] } }],
+])('a pod soon sees the Secret that it creates at startup, in a %s volume', async (plugin, source) => {
+  rig.run('operator', { volumes: [{ name: 'cert', ...source }] as unknown as readonly Volume[] });
+  await rig.until('it is ready', () => rig.isReady('operator'));
+  const metadata = { name: 'cert', namespace: 'default' };
+  rig.server.seed(secrets, { apiVersion: 'v1', kind: 'Secret', metadata, data: { key: btoa('issued') } });
+  await rig.advanceSeconds(3);
+  const uid = rig.pod('operator')?.metadata.uid ?? '';
+  const file = path.join(rig.directory, 'pods', uid, `volumes/kubernetes.io~${plugin}/cert/key`);
+  expect(await readFile(file, 'utf8')).toBe('issued');
 });
 
 describe('a crashed container is restarted', () => {

@@ -28,12 +28,10 @@ import { unenforcedSettings, type NodeAbilities } from '../pod/unenforced-settin
 import type { PodRuntime } from '../runtime/pod-runtime.ts';
 import { removeDeadContainers } from '../runtime/dead-containers.ts';
 import type { ManifestPods } from '../sources/manifest-pods.ts';
-import { referencesObject } from '../volumes/referenced-objects.ts';
+import { firstRefreshMs, referencesObject } from '../volumes/referenced-objects.ts';
 
 /** Interval between syncs of an unchanged pod, with jitter. */
 const resyncMs = 60_000;
-/** The delay from pod start until its live volumes are refreshed and their objects are watched. */
-const volumesFollowMs = 20_000;
 const workersMax = 1000;
 const networkRetryMs = 500;
 const endingError = new Error('the pod is terminating');
@@ -118,7 +116,7 @@ export class PodWorkers implements Runnable, TriggerReceiver {
     const uid = podUid(pod);
     const record = this.#records.get(uid);
     if (record === undefined) {
-      this.#records.add(pod, this.#deps.clock.monotonicMs() + volumesFollowMs);
+      this.#records.add(pod, this.#deps.clock.monotonicMs() + firstRefreshMs(pod));
     } else {
       if (isEdited(record.pod, pod)) {
         this.#deps.prober.probeUnready(uid);
