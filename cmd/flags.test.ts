@@ -1,50 +1,58 @@
-import { checkAccepted, type AcceptedFlags } from '../pkg/base/flags/accepted-flags.ts';
-import { parseOptions, type OptionRow } from '../pkg/base/options.ts';
+import { checkFlags } from '../pkg/base/flags/check-flags.ts';
+import { parseOptions, type OptionRow, type Options } from '../pkg/base/options.ts';
+import { componentNames } from '../pkg/cluster/config/component-settings.ts';
+import { flagDifferences, recordedFlags } from '../test/support/upstream-flags.ts';
+import { flagTables } from './cli/check-components.ts';
 import { optionRows as cloudOptions } from './cloud-controller-manager/options.ts';
-import { acceptedFlags as acceptedByEtcd } from './etcd/accepted-options.ts';
-import { etcdOptions } from './etcd/options.ts';
-import { acceptedFlags as acceptedByApiserver } from './kube-apiserver/accepted-options.ts';
-import { optionRows as apiserverOptions } from './kube-apiserver/options.ts';
-import { optionRows as managerOptions } from './kube-controller-manager/options.ts';
 import { optionRows as networkOptions } from './node-network/main.ts';
-import { recordedFacts } from '../pkg/base/testing/recorded.ts';
 
-const processes: readonly (readonly [name: string, rows: readonly OptionRow[], accepted: AcceptedFlags])[] = [
-  ['etcd', etcdOptions, acceptedByEtcd],
-  ['kube-apiserver', apiserverOptions, acceptedByApiserver],
-];
+const parse = (rows: readonly OptionRow[], ...argv: readonly string[]): Options =>
+  parseOptions({ name: 'test', version: '', description: '', rows }, argv);
 
-describe.each(processes)('%s', (name, rows, accepted) => {
-  const warningsOf = (...argv: readonly string[]): readonly string[] =>
-    checkAccepted(accepted, parseOptions({ name, version: '', description: '', rows }, argv));
+describe.each(componentNames)('%s', (name) => {
+  const { rows } = flagTables[name];
   test('no flag is declared twice', () => {
     expect(new Set(rows.map((row) => row.name)).size).toBe(rows.length);
   });
-  test('default values are silent; a flag without effect causes a warning; an unsupported flag that matters is rejected', () => {
-    expect(warningsOf()).toEqual([]);
-    const [warned, refused] = [
-      accepted.warned.find(([, type]) => type === 'string'),
-      accepted.refused.find(([, type]) => type === 'string'),
-    ];
-    expect(warningsOf(`--${warned?.[0] ?? ''}=x`)).toEqual([`--${warned?.[0] ?? ''} is ignored: ${warned?.[3] ?? ''}`]);
-    expect(() => warningsOf(`--${refused?.[0] ?? ''}=x`)).toThrow(
-      `--${refused?.[0] ?? ''}=x is not supported: ${refused?.[3] ?? ''}`,
-    );
+  test('has every flag of upstream, with its type and short form', () => {
+    expect(recordedFlags(name).length).toBeGreaterThan(50);
+    expect(flagDifferences(rows, recordedFlags(name))).toEqual([]);
   });
-  test('accepts or rejects every flag of upstream explicitly', () => {
-    const { flags } = recordedFacts<{
-      readonly flags: Readonly<Record<string, readonly { readonly name: string }[]>>;
-    }>('flags');
-    const known = new Set(['help', 'version', ...rows.map((row) => row.name)]);
-    expect((flags[name] ?? []).map((flag) => flag.name).filter((flag) => !known.has(flag))).toEqual([]);
+  test('every default is valid, and causes no warning', () => {
+    const defaults = rows.flatMap((row) => (row.default === undefined ? [] : [`--${row.name}=${row.default}`]));
+    expect(checkFlags(parse(rows, ...defaults))).toEqual([]);
   });
 });
 
-test.each([
-  ['kube-controller-manager', managerOptions],
-  ['cloud-controller-manager', cloudOptions],
-])('%s starts: no flag is declared twice', (name, rows) => {
-  expect(parseOptions({ name, version: '', description: '', rows }, []).string('cloud-provider')).toBe('local');
+describe('checkFlags', () => {
+  const check = (line: string): readonly string[] =>
+    checkFlags(parse(flagTables['kube-controller-manager'].rows, ...line.split(' ')));
+  test.each([
+    '--min-resync-period=720m',
+    '--profiling=False --cluster-name=kind --logging-format=text',
+    '-v=4 --namespace_sync_period 10s --leader-elect=0 --version=false',
+  ])('%s is silent', (line) => {
+    expect(check(line)).toEqual([]);
+  });
+  test('a warning says what the flag does not do', () => {
+    expect(check('--kube-api-qps=100')).toEqual([
+      '--kube-api-qps is ignored: the API server limits request rates, not the client',
+    ]);
+  });
+  test.each([
+    ['--enable-leader-migration', '--enable-leader-migration=true is not supported: '],
+    ['--min-resync-period=12', '--min-resync-period: "12" is not a valid duration'],
+    ['--concurrent-service-endpoint-syncs=51', '"51" must be between 1 and 50'],
+    ['--attach-detach-reconcile-sync-period=10ms', '"10ms" must be at least 1000ms'],
+    ['--logging-format=xml', '"xml" must be one of text, json'],
+    ['--leader-elect false', '"false" is not a flag'],
+  ])('%s is rejected', (line, message) => {
+    expect(() => check(line)).toThrow(message);
+  });
+});
+
+test('cloud-controller-manager starts: no flag is declared twice', () => {
+  expect(parse(cloudOptions).string('cloud-provider')).toBe('local');
 });
 
 test('node-network leaves the upstream default ports to kubelet and kube-proxy', () => {

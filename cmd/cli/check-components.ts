@@ -1,30 +1,35 @@
 import { readFileSync } from 'node:fs';
 import { checkPluginNames } from '../../pkg/apiserver/admission/admission.ts';
-import { acceptedRows, checkAccepted, type AcceptedFlags } from '../../pkg/base/flags/accepted-flags.ts';
+import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
 import { errorMessage } from '../../pkg/base/errors.ts';
+import { defaultKubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import { OptionError, type OptionRow, type Options } from '../../pkg/base/options.ts';
 import type { ClusterSpec } from '../../pkg/cluster/settings/cluster-spec.ts';
 import { withSource } from '../../pkg/cluster/settings/spec-values.ts';
 import { componentNames, type ComponentName } from '../../pkg/cluster/config/component-settings.ts';
-import { acceptedFlags as acceptedByEtcd } from '../etcd/accepted-options.ts';
+import { sharedDiskSettings } from '../../pkg/cluster/config/shared-disk.ts';
+import { UnknownController } from '../../pkg/controller/registry.ts';
+import { proxySettings } from '../../pkg/proxy/settings.ts';
 import { etcdOptions } from '../etcd/options.ts';
-import { acceptedFlags as acceptedByApiserver } from '../kube-apiserver/accepted-options.ts';
 import { readFeatures } from '../../pkg/api/features/read-features.ts';
 import { optionRows as apiserverOptions } from '../kube-apiserver/options.ts';
 import { auditConfig, authenticationConfig, enabledVersions, nodePorts } from '../kube-apiserver/security-config.ts';
 import { optionRows as managerOptions } from '../kube-controller-manager/options.ts';
-import { acceptedFlags as acceptedByProxy, optionRows as proxyOptions } from '../kube-proxy/options.ts';
+import { selectedControllers } from '../kube-controller-manager/selected-controllers.ts';
+import { checkServingFlags } from '../kube-controller-manager/serving-options.ts';
+import { optionRows as proxyOptions, withFlags } from '../kube-proxy/options.ts';
 import { optionRows as schedulerOptions } from '../kube-scheduler/options.ts';
+import { nodeLabels } from '../kubelet/flag-values.ts';
 import { kubeletOptions } from '../kubelet/options.ts';
+import { fieldsOutsideLimits, settingsWithFlags } from '../kubelet/settings.ts';
 import { checkQuickArgs } from '../single-node/component-args.ts';
 import { optionsOfArgs } from './component-options.ts';
-import { checkKubeadmPatches } from './check-patches.ts';
+import { checkKubeadmPatches, patchedFields } from './check-patches.ts';
 
 interface FlagTable {
   readonly rows: readonly OptionRow[];
-  readonly accepted?: AcceptedFlags;
-  /** Throws for values that the component rejects when it starts. */
-  readonly check?: (options: Options) => unknown;
+  /** Throws for values that the component rejects when it starts, and returns its warnings. */
+  readonly check?: (options: Options, spec: ClusterSpec) => readonly string[] | void;
 }
 
 function checkApiserver(options: Options): void {
@@ -42,29 +47,54 @@ function checkApiserver(options: Options): void {
   }
 }
 
-const tables: Readonly<Record<ComponentName, FlagTable>> = {
-  etcd: { rows: etcdOptions, accepted: acceptedByEtcd },
-  'kube-apiserver': { rows: apiserverOptions, accepted: acceptedByApiserver, check: checkApiserver },
-  'kube-controller-manager': { rows: managerOptions },
-  'kube-scheduler': { rows: schedulerOptions },
-  kubelet: { rows: kubeletOptions.rows },
-  'kube-proxy': { rows: [...proxyOptions, ...acceptedRows(acceptedByProxy)], accepted: acceptedByProxy },
+function checkManager(options: Options): void {
+  checkServingFlags(options);
+  try {
+    selectedControllers(options);
+  } catch (cause) {
+    throw cause instanceof UnknownController ? new OptionError(cause.message, { cause }) : cause;
+  }
+}
+
+function checkKubelet(options: Options, spec: ClusterSpec): readonly string[] {
+  const fields = { ...sharedDiskSettings, ...patchedFields(spec, 'KubeletConfiguration') };
+  nodeLabels(options);
+  const { warnings } = settingsWithFlags(options, fields);
+  const [problem] = fieldsOutsideLimits(fields);
+  if (problem !== undefined) throw new OptionError(problem);
+  return warnings;
+}
+
+function checkProxy(options: Options, spec: ClusterSpec): readonly string[] {
+  return proxySettings(withFlags(patchedFields(spec, 'KubeProxyConfiguration'), options)).warnings;
+}
+
+export const flagTables: Readonly<Record<ComponentName, FlagTable>> = {
+  etcd: { rows: etcdOptions },
+  'kube-apiserver': { rows: apiserverOptions, check: checkApiserver },
+  'kube-controller-manager': { rows: managerOptions, check: checkManager },
+  'kube-scheduler': { rows: schedulerOptions, check: checkServingFlags },
+  kubelet: { rows: kubeletOptions.rows, check: checkKubelet },
+  'kube-proxy': { rows: proxyOptions, check: checkProxy },
 };
 
+/** Checks the command line of a component on each node that has its own flags, and on the others. */
 function checkArgs(spec: ClusterSpec, component: ComponentName): readonly string[] {
-  const { rows, accepted, check } = tables[component];
+  const { rows, check } = flagTables[component];
   const args = (spec.extraArgs ?? []).filter((arg) => arg.component === component);
   if (args.some(({ name }) => name === 'emulated-version'))
     throw new OptionError('--emulated-version: use --kubernetes-version, which sets it for all components');
-  const options = optionsOfArgs(rows, args);
-  check?.(options);
-  const hasGates = component !== 'etcd' && rows.some(({ name, type }) => name === 'feature-gates' && type === 'map');
-  const ignored = rows.filter((row) => row.ignored === true && args.some(({ name }) => name === row.name));
-  return [
-    ...(accepted === undefined ? [] : checkAccepted(accepted, options)),
-    ...(hasGates ? readFeatures(options.map('feature-gates'), spec.kubernetesVersion).warnings : []),
-    ...ignored.map(({ name }) => `--${name} has no effect`),
-  ];
+  const version = { name: 'emulated-version', value: spec.kubernetesVersion ?? defaultKubernetesVersion };
+  const nodes = new Set(args.length === 0 ? [undefined] : args.map(({ node }) => node));
+  return [...nodes].flatMap((name) => {
+    const own = args.filter(({ node }) => node === undefined || node === name);
+    const options = optionsOfArgs(rows, component === 'etcd' ? own : [version, ...own]);
+    return [
+      ...checkFlags(options),
+      ...(component === 'etcd' ? [] : readFeatures(options.map('feature-gates'), spec.kubernetesVersion).warnings),
+      ...(check?.(options, spec) ?? []),
+    ];
+  });
 }
 
 /**
@@ -81,7 +111,7 @@ export function checkComponents(spec: ClusterSpec): readonly string[] {
     ...checkKubeadmPatches(spec),
   ];
   if (spec.quick === true) checkQuickArgs(spec.extraArgs ?? []);
-  return warnings;
+  return [...new Set(warnings)];
 }
 
 /** Checks a spec on the standard input for `startCluster()`, which does not contain the components' option tables. */

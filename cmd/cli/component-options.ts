@@ -1,23 +1,18 @@
 import { OptionError, Options, type OptionRow } from '../../pkg/base/options.ts';
 import type { ComponentArg } from '../../pkg/cluster/config/component-settings.ts';
 
-/** Parses flags as the component would. Throws an OptionError for an unknown flag or a value of the wrong type. */
+/** Parses flags as the component would. Throws an OptionError for an unknown flag. */
 export function optionsOfArgs(
   rows: readonly OptionRow[],
   args: readonly Pick<ComponentArg, 'name' | 'value'>[],
 ): Options {
   const table = new Map(rows.map((row) => [row.name, row]));
-  const given = new Map<string, string>();
+  const given = new Map<string, readonly string[]>();
   for (const { name, value } of args) {
-    const type = table.get(name)?.type;
-    if (type === undefined) throw new OptionError(`unknown flag --${name}`);
-    given.set(name, (type === 'list' || type === 'map') && given.has(name) ? `${given.get(name)},${value}` : value);
+    const row = table.get(name.replaceAll('_', '-')) ?? rows.find(({ formerName }) => formerName === name);
+    if (row === undefined) throw new OptionError(`unknown flag --${name}`);
+    const earlier = row.type === 'list' || row.type === 'map' ? (given.get(row.name) ?? []) : [];
+    given.set(row.name, [...earlier, value]);
   }
-  const defaults = rows.flatMap((row) => (row.default === undefined ? [] : [[row.name, row.default] as const]));
-  const options = new Options(table, new Map([...defaults, ...given]), []);
-  for (const name of given.keys()) {
-    const type = table.get(name)?.type ?? 'string';
-    options[type === 'duration' ? 'durationMs' : type](name);
-  }
-  return options;
+  return new Options(table, given, []);
 }

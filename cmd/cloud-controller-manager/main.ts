@@ -1,5 +1,7 @@
 import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
+import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
+import { createRegistry } from '../../pkg/base/metrics/metrics.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { runServices } from '../../pkg/base/lifecycle.ts';
 import { createLogger } from '../../pkg/base/create-logger.ts';
@@ -13,6 +15,7 @@ import { InformerSet } from '../../pkg/client/informer-set.ts';
 import { localControllers, type CloudController } from '../../pkg/addons/cloud/controllers.ts';
 import { clientConfig } from '../kube-controller-manager/config.ts';
 import { healthService, lead } from '../kube-controller-manager/serving.ts';
+import { checkServingFlags } from '../kube-controller-manager/serving-options.ts';
 import { optionRows, componentName } from './options.ts';
 
 function selected(options: Options): readonly CloudController[] {
@@ -53,6 +56,8 @@ async function runCloud(
 }
 
 async function run(options: Options, logger: Logger, signal: AbortSignal): Promise<void> {
+  for (const warning of checkFlags(options)) logger.warn({ warning }, 'flag has no effect');
+  checkServingFlags(options);
   const controllers = selected(options);
   const deps: ClientDependencies = { clock: new SystemClock(), random: new SystemRandom(), logger };
   const client = connectClient({ ...clientConfig(options, process.env), userAgent: componentName }, deps);
@@ -63,7 +68,8 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
       options.bool('leader-elect') ? lead(options, client, onLeading, deps, stop) : onLeading(stop),
   };
   try {
-    await runServices([...(await healthService(componentName, options, deps)), manager], signal);
+    const health = await healthService(componentName, options, deps, { registry: createRegistry() });
+    await runServices([...health, manager], signal);
   } finally {
     client.close();
   }

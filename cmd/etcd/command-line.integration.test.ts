@@ -2,11 +2,10 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { checkAccepted } from '../../pkg/base/flags/accepted-flags.ts';
+import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
 import { parseOptions } from '../../pkg/base/options.ts';
 import { memberConfig, type MemberConfig } from '../../pkg/etcd/config.ts';
 import { grpcTarget, urlAddress } from '../../pkg/etcd/url-address.ts';
-import { acceptedFlags } from './accepted-options.ts';
 import { gatherFlags } from './command-line.ts';
 import { etcdOptions } from './options.ts';
 import { tools34, tools35 } from '../../test/integration/etcd/test-tools.ts';
@@ -17,7 +16,7 @@ function configOf(
 ): { readonly config: MemberConfig; readonly warnings: readonly string[] } {
   const line = gatherFlags(argv, environment, etcdOptions);
   const options = parseOptions({ name: 'etcd', version: '0', description: '', rows: etcdOptions }, line.argv);
-  return { config: memberConfig(options), warnings: [...line.warnings, ...checkAccepted(acceptedFlags, options)] };
+  return { config: memberConfig(options), warnings: [...line.warnings, ...checkFlags(options)] };
 }
 
 describe('flags', () => {

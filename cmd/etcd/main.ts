@@ -1,4 +1,4 @@
-import { checkAccepted } from '../../pkg/base/flags/accepted-flags.ts';
+import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { createLogger, type LogLevel } from '../../pkg/base/create-logger.ts';
@@ -7,7 +7,6 @@ import { SystemRandom } from '../../pkg/base/random.ts';
 import { memberConfig, type MemberConfig } from '../../pkg/etcd/config.ts';
 import { EtcdMember, etcdVersion } from '../../pkg/etcd/member.ts';
 import { TokenError } from '../../pkg/etcd/token/token-error.ts';
-import { acceptedFlags } from './accepted-options.ts';
 import { gatherFlags } from './command-line.ts';
 import { etcdOptions } from './options.ts';
 
@@ -35,7 +34,7 @@ function settingsOf(argv: readonly string[]): Settings {
   return {
     options,
     config: memberConfig(options),
-    warnings: [...line.warnings, ...checkAccepted(acceptedFlags, options)],
+    warnings: [...line.warnings, ...checkFlags(options)],
   };
 }
 

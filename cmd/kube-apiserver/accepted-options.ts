@@ -1,12 +1,10 @@
 import type { AcceptedFlag, AcceptedFlags } from '../../pkg/base/flags/accepted-flags.ts';
-import { loggingFlags } from '../../pkg/base/flags/logging-flags.ts';
 
 const oneVersion = 'only the APIs of the emulated version are served';
 const ownWatch = 'the etcd connection is monitored with keepalive pings';
-const allMetrics = 'the set of metrics is fixed';
 const noCoordination = 'leader election is not coordinated by the server';
 const noPeerProxy = 'every server of a cluster serves the same versions';
-const ownPort = 'the port is not shared with other processes';
+const leases = 'the endpoints of the kubernetes Service always follow the leases of the servers';
 const noTracing = 'tracing is not supported';
 
 const warned: readonly AcceptedFlag[] = [
@@ -33,15 +31,11 @@ const warned: readonly AcceptedFlag[] = [
   ['lease-reuse-duration-seconds', 'int', '60', 'leases of events are shared for a fixed time'],
   ['watch-cache', 'bool', 'true', 'the watch cache is always on'],
   ['watch-cache-sizes', 'list', '', 'the size of the cache follows the number of objects'],
-  ['permit-address-sharing', 'bool', 'false', 'addresses are always reused'],
-  ['permit-port-sharing', 'bool', 'false', ownPort],
-  ['contention-profiling', 'bool', 'false', "Go profiling is not available; use Node.js's --inspect"],
   ['debug-socket-path', 'string', '', "Go profiling is not available; use Node.js's --inspect"],
-  ['allow-metric-labels', 'list', '', allMetrics],
-  ['allow-metric-labels-manifest', 'string', '', allMetrics],
-  ['disabled-metrics', 'list', '', allMetrics],
-  ['show-hidden-metrics-for-version', 'string', '', allMetrics],
-  ...loggingFlags,
+  ['default-watch-cache-size', 'int', '100', 'the size of the cache follows the number of objects'],
+  ['endpoint-reconciler-type', 'string', 'lease', leases, { choices: ['lease', 'master-count', 'none'] }],
+  ['apiserver-count', 'int', '1', leases, { range: [1, Infinity] }],
+  ['kubelet-port', 'int', '10250', "kubelets are reached at the port in their Node's status"],
   ['coordinated-leadership-lease-duration', 'duration', '15s', noCoordination],
   ['coordinated-leadership-renew-deadline', 'duration', '10s', noCoordination],
   ['coordinated-leadership-retry-period', 'duration', '2s', noCoordination],
@@ -62,7 +56,7 @@ const refused: readonly AcceptedFlag[] = [
     'dependents are always collected; stop the controller in kube-controller-manager',
   ],
   ['etcd-servers-overrides', 'list', '', 'all resources are stored in one etcd cluster'],
-  ['tls-curve-preferences', 'list', '', 'Node.js selects the curves'],
+  ['allow-privileged', 'bool', 'true', 'use Pod Security Admission to reject privileged containers'],
   ['egress-selector-config-file', 'string', '', 'connections to nodes are made directly'],
   ['tracing-config-file', 'string', '', noTracing],
   ['aggregator-reject-forwarding-redirect', 'bool', 'true', 'redirects of aggregated servers are never followed'],
@@ -72,4 +66,8 @@ const refused: readonly AcceptedFlag[] = [
   ['service-account-signing-endpoint', 'string', '', 'tokens are signed with --service-account-signing-key-file'],
 ];
 
-export const acceptedFlags: AcceptedFlags = { warned, refused };
+const harmless: readonly AcceptedFlag[] = [
+  ['kubelet-read-only-port', 'int', '10255', 'the read-only port of kubelets is not used'],
+];
+
+export const acceptedFlags: AcceptedFlags = { harmless, warned, refused };

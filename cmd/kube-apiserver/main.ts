@@ -6,7 +6,7 @@ import { loadMetricsFormat } from '../../pkg/api/features/metrics-format.ts';
 import { adoptWhenAvailable, versionRecorder } from '../../pkg/apiserver/downgrade/stored-version.ts';
 import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
 import { featureSettings } from './feature-options.ts';
-import { checkAccepted } from '../../pkg/base/flags/accepted-flags.ts';
+import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { collectWhenIdle } from '../../pkg/base/memory/heap.ts';
 import { runMain } from '../../pkg/base/main.ts';
@@ -27,7 +27,6 @@ import { raftEndpoint } from '../../pkg/apiserver/routes/raft-endpoint.ts';
 import { openStorage } from '../../pkg/apiserver/storage/open-storage.ts';
 import { loadDashboardFiles } from '../../pkg/dashboard/server/static-files.ts';
 import { StoreMembers } from '../../pkg/etcd/client/store-members.ts';
-import { acceptedFlags } from './accepted-options.ts';
 import { optionRows } from './options.ts';
 import {
   auditConfig,
@@ -178,10 +177,9 @@ export async function main(argv: readonly string[]): Promise<void> {
   await runMain(logger, async (signal) => {
     const clock = new SystemClock();
     const { features, warnings } = featureSettings(options);
+    for (const warning of [...checkFlags(options), ...warnings]) logger.warn({ warning }, 'flag has no effect');
     const metricsFormat = await loadMetricsFormat(features);
     const config = await readConfig(options, features, clock.nowMs());
-    for (const warning of [...checkAccepted(acceptedFlags, options), ...warnings])
-      logger.warn({ warning }, 'flag has no effect');
     for (const warning of securityWarnings(options, features.version))
       logger.warn({ warning }, 'flag was overridden or ignored');
     const random = new SystemRandom();

@@ -1,5 +1,6 @@
 import { acceptedRows } from '../../pkg/base/flags/accepted-flags.ts';
 import type { OptionRow } from '../../pkg/base/options.ts';
+import { controlPlaneRows } from '../../pkg/base/flags/control-plane-flags.ts';
 import { acceptedFlags } from './accepted-options.ts';
 import { securityRows } from './security-options.ts';
 
@@ -181,7 +182,7 @@ export const optionRows: readonly OptionRow[] = [
   },
   {
     name: 'service-cluster-ip-range',
-    type: 'list',
+    type: 'string',
     default: '10.0.0.0/24',
     description: 'CIDR for Service cluster IPs. For dual stack, specify one CIDR per IP family.',
   },
@@ -217,32 +218,12 @@ export const optionRows: readonly OptionRow[] = [
   },
   { name: 'v', type: 'int', default: '0', short: 'v', description: 'Log level; 4 or more logs every request.' },
   {
-    name: 'allow-privileged',
-    type: 'bool',
-    default: 'false',
-    ignored: true,
-    description: 'Privileged containers are always allowed.',
-  },
-  {
     name: 'enable-aggregator-routing',
     type: 'bool',
     default: 'false',
     description: 'Call aggregated servers and webhooks at the endpoints of their Service instead of its cluster IP.',
   },
-  {
-    name: 'profiling',
-    type: 'bool',
-    default: 'true',
-    ignored: true,
-    description: 'Profiling endpoints are not supported.',
-  },
-  {
-    name: 'endpoint-reconciler-type',
-    type: 'string',
-    default: 'lease',
-    ignored: true,
-    description: 'The reconciler always uses leases.',
-  },
   ...securityRows,
   ...acceptedRows(acceptedFlags),
+  ...controlPlaneRows,
 ];

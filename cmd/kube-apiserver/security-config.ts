@@ -268,7 +268,9 @@ export function enabledVersions(options: Options): ReadonlySet<string> {
     .map(({ group, version }) => (group === '' ? version : `${group}/${version}`));
   const known = new Set(kinds.map(({ group }) => group));
   const enabled = new Set<string>();
-  for (const [key, value] of options.map('runtime-config')) {
+  // A key without a value enables its version.
+  const settings = options.list('runtime-config').map((pair) => pair.split('='));
+  for (const [key, value] of new Map(settings.map(([name = '', text]) => [name, text]))) {
     const on = value !== 'false' && value !== '0';
     const [group = '', version = '', resource] = key.includes('/') ? key.split('/') : ['', key];
     if (resource !== undefined)

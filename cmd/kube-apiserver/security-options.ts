@@ -227,6 +227,7 @@ const audit: readonly OptionRow[] = [
   },
   {
     name: 'audit-webhook-initial-backoff',
+    formerName: 'audit-webhook-batch-initial-backoff',
     type: 'duration',
     default: '10s',
     description: 'Wait before the first retry of a failed batch; increases with each retry.',

@@ -6,20 +6,38 @@ import { controllers, type ControllerOptions } from '../../pkg/controller/regist
 import { withRig } from '../../pkg/controller/testing/rig.ts';
 import { controllerOptions } from './config.ts';
 import { optionRows } from './options.ts';
+import { tuningRows } from './tuning-options.ts';
 
 const optionsOf = (...flags: readonly string[]): ControllerOptions =>
   controllerOptions(parseOptions({ name: 'test', version: '1', description: '', rows: optionRows }, flags), {
     server: '',
   });
 
-test('--concurrent-disruption-syncs defaults to 5, and must be positive', () => {
-  expect(optionsOf().disruptionWorkers).toBe(5);
-  expect(() => optionsOf('--concurrent-disruption-syncs=0')).toThrow('must be greater than 0, but got 0');
+test('each --concurrent-*-syncs flag names its own controller', () => {
+  const flags = tuningRows.filter(({ name }) => name.endsWith('-syncs')).map(({ name }) => `--${name}=3`);
+  const named = Object.keys(optionsOf(...flags).workers);
+  expect(named).toHaveLength(flags.length);
+  expect(controllers.map(({ name }) => name)).toEqual(expect.arrayContaining(named));
+});
+
+test('flags override only their own settings', () => {
+  const flags = [
+    '--horizontal-pod-autoscaler-tolerance=0.02',
+    '--namespace-sync-period=10s',
+    '--disable-force-detach-on-timeout',
+  ];
+  expect(optionsOf(...flags)).toEqual({
+    ...optionsOf(),
+    autoscalerTolerance: 0.02,
+    namespacePeriodMs: 10_000,
+    neverForcesDetach: true,
+  });
 });
 
 test('--concurrent-disruption-syncs is the number of budgets that are synced at once', async () => {
   const entry = controllers.find(({ name }) => name === 'disruption-controller');
-  const create = entry?.make(optionsOf('--concurrent-disruption-syncs=2')) as ControllerFactory;
+  const options = optionsOf('--concurrent-disruption-syncs=2');
+  const create = entry?.make(options) as ControllerFactory;
   let [writing, most] = [0, 0];
   let release = (): void => undefined;
   const released = new Promise<void>((resolve) => (release = resolve));
@@ -29,7 +47,7 @@ test('--concurrent-disruption-syncs is the number of budgets that are synced at 
       await released;
       return context.client.update(...args).finally(() => writing--);
     };
-    return create({ ...context, client: { update } as ApiClient });
+    return create({ ...context, workers: options.workers['disruption-controller'], client: { update } as ApiClient });
   };
   await withRig([held], async (rig) => {
     const type = { apiVersion: 'policy/v1', kind: 'PodDisruptionBudget' } as const;

@@ -1,48 +1,30 @@
-import { existsSync, readFileSync } from 'node:fs';
 import { featureSettings } from '../kube-apiserver/feature-options.ts';
 import { OptionError, type Options } from '../../pkg/base/options.ts';
 import type { KeyPair } from '../../pkg/pki/certificates.ts';
-import { inClusterConfig, loadKubeconfig, type ClientConfig } from '../../pkg/client/kubeconfig.ts';
+import { inClusterConfig, loadKubeconfig, withServer, type ClientConfig } from '../../pkg/client/kubeconfig.ts';
+import { defaultOptions } from '../../pkg/controller/default-options.ts';
 import type { ControllerOptions } from '../../pkg/controller/registry.ts';
+import { read } from './read-file.ts';
+import { tuningOfFlags } from './tuning-options.ts';
 
 export function clientConfig(options: Options, environment: NodeJS.ProcessEnv): ClientConfig {
   const file = options.optional('kubeconfig');
   const config = file === undefined ? inClusterConfig(environment) : loadKubeconfig(file);
-  const server = options.optional('master');
-  return {
-    ...config,
-    ...(server === undefined ? {} : { server: server.replace(/\/+$/, '') }),
-  };
+  return withServer(config, options.optional('master'));
 }
 
 export function controllerOptions(options: Options, client: ClientConfig): ControllerOptions {
-  const mask = options.int('node-cidr-mask-size');
-  const disruptionWorkers = options.int('concurrent-disruption-syncs');
-  if (disruptionWorkers < 1)
-    throw new OptionError(`concurrent-disruption-syncs must be greater than 0, but got ${disruptionWorkers}`);
   return {
+    ...defaultOptions,
+    ...tuningOfFlags(options),
     clusterCidrs: options.list('cluster-cidr'),
     serviceCidrs: options.list('service-cluster-ip-range'),
     allocateNodeCidrs: options.bool('allocate-node-cidrs'),
-    maskIpv4: mask === 0 ? options.int('node-cidr-mask-size-ipv4') : mask,
-    maskIpv6: mask === 0 ? options.int('node-cidr-mask-size-ipv6') : mask,
     rootCaPem: rootCa(options, client),
     serviceAccountKeyPem: options.has('service-account-private-key-file')
       ? read(options.string('service-account-private-key-file'), 'service-account-private-key-file')
       : undefined,
     authorities: cas(options),
-    signingDurationMs: options.durationMs('cluster-signing-duration'),
-    endpointsPerSliceMax: options.int('max-endpoints-per-slice'),
-    nodeMonitorPeriodMs: options.durationMs('node-monitor-period'),
-    nodeMonitorGraceMs: options.durationMs('node-monitor-grace-period'),
-    nodeStartupGraceMs: options.durationMs('node-startup-grace-period'),
-    nodeEvictionRate: options.float('node-eviction-rate'),
-    secondaryNodeEvictionRate: options.float('secondary-node-eviction-rate'),
-    largeClusterSize: options.int('large-cluster-size-threshold'),
-    unhealthyZoneShare: options.float('unhealthy-zone-threshold'),
-    terminatedPodsMax: options.int('terminated-pod-gc-threshold'),
-    legacyTokenPeriodMs: options.durationMs('legacy-service-account-token-clean-up-period'),
-    disruptionWorkers,
     features: featureSettings(options).features,
   };
 }
@@ -77,9 +59,4 @@ function keyPair(options: Options, prefix: string): KeyPair | undefined {
   if (cert === undefined || key === undefined)
     throw new OptionError(`--${prefix}-cert-file and --${prefix}-key-file must be used together`);
   return { certPem: read(cert, `${prefix}-cert-file`), keyPem: read(key, `${prefix}-key-file`) };
-}
-
-export function read(file: string, flag: string): string {
-  if (!existsSync(file)) throw new OptionError(`--${flag}: file ${file} does not exist`);
-  return readFileSync(file, 'utf8');
 }

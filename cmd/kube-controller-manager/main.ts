@@ -4,24 +4,25 @@ import { createRegistry } from '../../pkg/base/metrics/metrics.ts';
 import { defaultGitVersion, gitVersionOf } from '../../pkg/base/kubernetes-version.ts';
 import { featureSettings } from '../kube-apiserver/feature-options.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
+import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { type Runnable, runServices } from '../../pkg/base/lifecycle.ts';
 import { createLogger } from '../../pkg/base/create-logger.ts';
 import type { Logger } from '../../pkg/base/log.ts';
-import { OptionError, parseOptions, type Options } from '../../pkg/base/options.ts';
+import { parseOptions, type Options } from '../../pkg/base/options.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
 import type { ClientDependencies } from '../../pkg/client/api-client.ts';
 import { connectClient } from '../../pkg/client/connect-client.ts';
 import { StepSender } from '../../pkg/client/step-sender.ts';
 import type { ClientConfig } from '../../pkg/client/kubeconfig.ts';
 import { runControllers } from '../../pkg/controller/controller-manager.ts';
-import { controllers, selectControllers, type ControllerEntry } from '../../pkg/controller/registry.ts';
+import type { ControllerEntry } from '../../pkg/controller/registry.ts';
 import { ServiceAccountClients } from '../../pkg/controller/service-account-clients.ts';
-import { localControllers } from '../../pkg/addons/cloud/controllers.ts';
 import { clientConfig, controllerOptions } from './config.ts';
-import { ingressActivator } from './ingress-activator.ts';
 import { optionRows } from './options.ts';
+import { selectedControllers } from './selected-controllers.ts';
 import { healthService, lead } from './serving.ts';
+import { checkServingFlags } from './serving-options.ts';
 
 const table = {
   name: 'kube-controller-manager',
@@ -38,10 +39,9 @@ export async function main(argv: readonly string[]): Promise<void> {
 }
 
 async function run(options: Options, logger: Logger, signal: AbortSignal): Promise<void> {
-  if (options.string('leader-elect-resource-lock') !== 'leases')
-    throw new OptionError('--leader-elect-resource-lock: only leases are supported');
   const { features, warnings } = featureSettings(options);
-  for (const warning of warnings) logger.warn({ warning }, 'ignoring a flag that has no effect');
+  for (const warning of [...checkFlags(options), ...warnings]) logger.warn({ warning }, 'flag has no effect');
+  checkServingFlags(options);
   const selected = selectedControllers(options);
   const deps: ClientDependencies = { clock: new SystemClock(), random: new SystemRandom(), logger };
   const config = {
@@ -50,27 +50,10 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
   };
   const registry = createRegistry(featureMetrics(features), await loadMetricsFormat(features));
   const services = [
-    ...(await healthService(table.name, options, deps, registry)),
+    ...(await healthService(table.name, options, deps, { registry })),
     managerService(options, config, selected, deps),
   ];
   await runServices(services, signal);
-}
-
-function selectedControllers(options: Options): readonly ControllerEntry[] {
-  const words = options.list('controllers');
-  const cloud = options.string('cloud-provider');
-  if (!['local', 'external', ''].includes(cloud))
-    throw new OptionError(`--cloud-provider: use local or external, not "${cloud}"`);
-  const ofCloud = cloud === 'local' ? localControllers : [];
-  const all = [
-    ...ofCloud.map((row): ControllerEntry => ({ ...row, make: () => row.make })),
-    ...controllers,
-    ingressActivator,
-  ];
-  const chosen = selectControllers(all, words.length === 0 ? ['*'] : words);
-  return options.bool('enable-garbage-collector')
-    ? chosen
-    : chosen.filter(({ name }) => name !== 'garbage-collector-controller');
 }
 
 function managerService(

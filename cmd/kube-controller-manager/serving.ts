@@ -1,14 +1,13 @@
 import { hostname } from 'node:os';
 import { HealthServer, type HealthServerOptions } from '../../pkg/base/http/health-server.ts';
 import type { Runnable } from '../../pkg/base/lifecycle.ts';
-import { createRegistry } from '../../pkg/base/metrics/metrics.ts';
-import { OptionError, type Options } from '../../pkg/base/options.ts';
-import type { Registry } from '../../pkg/base/metrics/registry.ts';
+import type { Options } from '../../pkg/base/options.ts';
 import { createSelfSigned } from '../../pkg/pki/certificates.ts';
 import type { ApiClient, ClientDependencies } from '../../pkg/client/api-client.ts';
 import { runLeaderElection } from '../../pkg/client/leader-election.ts';
 import { delegatedAccess } from './access.ts';
-import { read } from './config.ts';
+import { read } from './read-file.ts';
+import { servingLimits } from './serving-options.ts';
 
 /** Runs the controllers while this process holds the Lease named by the --leader-elect-resource-* flags. */
 export function lead(
@@ -43,20 +42,19 @@ export async function healthService(
   name: string,
   options: Options,
   deps: ClientDependencies,
-  registry: Registry = createRegistry(),
+  pages: Pick<HealthServerOptions, 'registry' | 'moreMetrics' | 'extra'>,
 ): Promise<readonly Runnable[]> {
   const port = options.int('secure-port');
   if (port === 0) return [];
   const certFile = options.optional('tls-cert-file');
   const keyFile = options.optional('tls-private-key-file');
-  if ((certFile === undefined) !== (keyFile === undefined))
-    throw new OptionError('--tls-cert-file and --tls-private-key-file must be used together');
-  const tls =
+  const pair =
     certFile === undefined || keyFile === undefined
       ? await createSelfSigned(name, deps.clock.nowMs())
       : { cert: read(certFile, 'tls-cert-file'), key: read(keyFile, 'tls-private-key-file') };
+  const tls = { ...pair, ...servingLimits(options) };
   const access = delegatedAccess(options, deps);
   const admission: HealthServerOptions['admission'] = (request) => access.refusal(request);
   const address = options.string('bind-address');
-  return [access, new HealthServer({ address, port, tls, admission, checks: {}, registry })];
+  return [access, new HealthServer({ address, port, tls, admission, checks: {}, ...pages })];
 }

@@ -6,7 +6,7 @@ import type { IpFamily } from '../../pkg/api/addresses.ts';
 import { readEmulatedVersion } from '../../pkg/api/features/emulated-version.ts';
 import { featureMetrics } from '../../pkg/api/features/feature-metrics.ts';
 import { loadMetricsFormat } from '../../pkg/api/features/metrics-format.ts';
-import { acceptedRows, checkAccepted } from '../../pkg/base/flags/accepted-flags.ts';
+import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { errorMessage } from '../../pkg/base/errors.ts';
 import { HealthServer } from '../../pkg/base/http/health-server.ts';
@@ -19,7 +19,7 @@ import { SystemRandom } from '../../pkg/base/random.ts';
 import { connectClient } from '../../pkg/client/connect-client.ts';
 import { StepSender } from '../../pkg/client/step-sender.ts';
 import { Informer, keepLabels } from '../../pkg/client/informer.ts';
-import { loadKubeconfig } from '../../pkg/client/kubeconfig.ts';
+import { loadKubeconfig, withServer } from '../../pkg/client/kubeconfig.ts';
 import { endpointSlices, nodes, services } from '../../pkg/client/resources.ts';
 import { runSystemCommand } from '../../pkg/iptables/iptables.ts';
 import { healthReport } from '../../pkg/proxy/health-report.ts';
@@ -28,18 +28,13 @@ import { Proxy } from '../../pkg/proxy/proxy.ts';
 import { proxyFeatures } from '../../pkg/proxy/proxy-features.ts';
 import { serviceKeyOf } from '../../pkg/proxy/service-ports.ts';
 import { parseConfiguration, proxySettings } from '../../pkg/proxy/settings.ts';
-import { acceptedFlags, optionRows, withFlags } from './options.ts';
+import { optionRows, withFlags } from './options.ts';
 import { removeAllRules, ruleWriters } from '../../pkg/proxy/rule-writers.ts';
 
 function readSettings(options: Options): ReturnType<typeof proxySettings> {
   const file = options.optional('config');
   try {
-    const { settings, warnings } = proxySettings(
-      withFlags(file === undefined ? {} : parseConfiguration(readFileSync(file)), options),
-    );
-    if (!['', 'iptables', 'nftables', 'ipvs'].includes(settings.mode))
-      throw new OptionError(`mode: "${settings.mode}" is not one of iptables, nftables, ipvs`);
-    return { settings, warnings };
+    return proxySettings(withFlags(file === undefined ? {} : parseConfiguration(readFileSync(file)), options));
   } catch (cause) {
     throw new OptionError(`${file === undefined ? '' : `--config=${file}: `}${errorMessage(cause)}`, { cause });
   }
@@ -62,7 +57,7 @@ async function run(options: Options, signal: AbortSignal): Promise<void> {
     settings.mode,
     readEmulatedVersion(options.list('emulated-version')),
   );
-  for (const warning of [...warnings, ...gateWarnings, ...checkAccepted(acceptedFlags, options)])
+  for (const warning of [...warnings, ...gateWarnings, ...checkFlags(options)])
     logger.warn({ warning }, 'configuration');
   if (options.bool('cleanup')) {
     await removeAllRules(settings, options.string('iptables-backend'));
@@ -74,7 +69,8 @@ async function run(options: Options, signal: AbortSignal): Promise<void> {
   const registry = createRegistry(featureMetrics(features), await loadMetricsFormat(features));
   const clock = new SystemClock();
   const deps = { clock, random: new SystemRandom(), logger };
-  const client = connectClient({ ...loadKubeconfig(settings.kubeconfig), userAgent: 'kube-proxy' }, deps);
+  const connection = withServer(loadKubeconfig(settings.kubeconfig), options.optional('master'));
+  const client = connectClient({ ...connection, userAgent: 'kube-proxy' }, deps);
   const steps = new StepSender(deps);
   const nodeName = (settings.hostnameOverride || hostname()).toLowerCase();
   const serviceInformer = new Informer(client, services, { transform: keepLabels }, deps);
@@ -152,7 +148,7 @@ export async function main(argv: readonly string[]): Promise<void> {
       name: 'kube-proxy',
       version: defaultGitVersion,
       description: 'Route Service traffic on one node.',
-      rows: [...optionRows, ...acceptedRows(acceptedFlags)],
+      rows: optionRows,
     },
     argv,
   );

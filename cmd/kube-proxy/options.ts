@@ -1,7 +1,7 @@
-import type { AcceptedFlags } from '../../pkg/base/flags/accepted-flags.ts';
+import { acceptedRows, type AcceptedFlags } from '../../pkg/base/flags/accepted-flags.ts';
 import type { JsonObject, JsonValue } from '../../pkg/base/json.ts';
 import { defaultKubernetesVersion, versionRangeText } from '../../pkg/base/kubernetes-version.ts';
-import { loggingFlags } from '../../pkg/base/flags/logging-flags.ts';
+import { loggingRows } from '../../pkg/base/flags/logging-flags.ts';
 import type { OptionRow, Options } from '../../pkg/base/options.ts';
 
 /** Upstream's flags that override a field of the configuration file: flag, type, path of the field, description. */
@@ -119,35 +119,44 @@ const fieldFlags: readonly (readonly [name: string, type: OptionRow['type'], pat
   ['v', 'int', 'logging.verbosity', 'Log level; 4 or more logs every synchronisation.'],
 ];
 
-const notNeeded = 'not applicable to this implementation';
+const noRate = 'kube-proxy sends few requests and does not rate-limit them';
+const portInAddress = 'it is deprecated; add the port to the bind address';
 
-export const acceptedFlags: AcceptedFlags = {
+const acceptedFlags: AcceptedFlags = {
+  harmless: [
+    ['bind-address-hard-fail', 'bool', 'false', 'the process always exits when a port cannot be bound'],
+    ['boot-id-file', 'string', '/proc/sys/kernel/random/boot_id', 'kube-proxy does not use the boot ID'],
+    ['machine-id-file', 'string', '/etc/machine-id,/var/lib/dbus/machine-id', 'kube-proxy does not use the machine ID'],
+    ['show-hidden-metrics-for-version', 'string', '', 'no metric is hidden'],
+  ],
   warned: [
     ['bind-address', 'string', '0.0.0.0', 'address families are determined by the Services and the kernel'],
-    ['bind-address-hard-fail', 'bool', 'false', 'the process always exits when a port cannot be bound'],
-    ['boot-id-file', 'string', '/proc/sys/kernel/random/boot_id', notNeeded],
-    ['config-sync-period', 'duration', '15m0s', 'the cache is updated by watches'],
-    ['kube-api-burst', 'int', '10', notNeeded],
-    ['kube-api-qps', 'float', '5', notNeeded],
+    ['config-sync-period', 'duration', '15m0s', 'the cache is updated by watches', { range: [1, Infinity] }],
+    ['healthz-port', 'int', '10256', portInAddress],
+    ['metrics-port', 'int', '10249', portInAddress],
+    ['kube-api-burst', 'int', '10', noRate, { range: [0, Infinity] }],
+    ['kube-api-qps', 'float', '5', noRate],
     ['kube-api-content-type', 'string', 'application/vnd.kubernetes.protobuf', 'the client always uses JSON'],
-    ['machine-id-file', 'string', '/etc/machine-id,/var/lib/dbus/machine-id', notNeeded],
-    ['oom-score-adj', 'int', '-999', 'the kubelet sets it for the pod'],
+    ['oom-score-adj', 'int', '-999', 'the kubelet sets it for the pod', { range: [-1000, 1000] }],
     ['profiling', 'bool', 'false', 'profiling is not supported'],
-    ['show-hidden-metrics-for-version', 'string', '', 'there are no hidden metrics'],
-    ...loggingFlags,
   ],
   refused: [
     ['init-only', 'bool', 'false', 'kernel settings are applied at every start and cannot be applied separately'],
-    ['master', 'string', '', 'set the server in the kubeconfig'],
     ['write-config-to', 'string', '', 'writing the defaults to a file is not supported'],
   ],
 };
 
 export const optionRows: readonly OptionRow[] = [
   { name: 'config', type: 'string', description: 'File with a KubeProxyConfiguration; flags override it.' },
+  { name: 'master', type: 'string', description: 'Address of the API server; overrides the one in the kubeconfig.' },
   { name: 'cleanup', type: 'bool', description: 'Remove the rules of all modes, and exit.' },
   ...fieldFlags.map(
-    ([name, type, , description]): OptionRow => ({ name, type, description, ...(name === 'v' && { short: 'v' }) }),
+    ([name, type, , description]): OptionRow => ({
+      name,
+      type,
+      description,
+      ...(name === 'v' && { short: 'v' }),
+    }),
   ),
   {
     name: 'feature-gates',
@@ -165,6 +174,8 @@ export const optionRows: readonly OptionRow[] = [
     default: 'auto',
     description: 'nft, legacy, or auto, which picks the backend with more existing rules on this node.',
   },
+  ...acceptedRows(acceptedFlags),
+  ...loggingRows,
 ];
 
 function typed(options: Options, name: string, type: OptionRow['type']): JsonValue {

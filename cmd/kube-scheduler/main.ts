@@ -1,41 +1,30 @@
 import { hostname } from 'node:os';
-import { readFileSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { featureMetrics } from '../../pkg/api/features/feature-metrics.ts';
 import { loadMetricsFormat } from '../../pkg/api/features/metrics-format.ts';
 import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
 import { featureSettings } from '../kube-apiserver/feature-options.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
-import { HealthServer } from '../../pkg/base/http/health-server.ts';
+import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { runServices, startAfter } from '../../pkg/base/lifecycle.ts';
 import { createLogger } from '../../pkg/base/create-logger.ts';
 import { createRegistry } from '../../pkg/base/metrics/metrics.ts';
 import { Registry } from '../../pkg/base/metrics/registry.ts';
 import { parseDurationMs } from '../../pkg/base/duration.ts';
-import { parseOptions, type Options } from '../../pkg/base/options.ts';
-import { createSelfSigned } from '../../pkg/pki/certificates.ts';
+import { parseBoolean, parseOptions, type Options } from '../../pkg/base/options.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
 import { connectClient } from '../../pkg/client/connect-client.ts';
 import { StepSender } from '../../pkg/client/step-sender.ts';
-import { inClusterConfig, loadKubeconfig } from '../../pkg/client/kubeconfig.ts';
+import { inClusterConfig, loadKubeconfig, withServer } from '../../pkg/client/kubeconfig.ts';
 import { runLeaderElection } from '../../pkg/client/leader-election.ts';
 import { podResourceMetrics } from '../../pkg/scheduler/pod-resources.ts';
 import { buildScheduler } from '../../pkg/scheduler/scheduler-parts.ts';
 import type { Scheduler } from '../../pkg/scheduler/scheduler.ts';
-import { delegatedAccess } from '../kube-controller-manager/access.ts';
+import { healthService } from '../kube-controller-manager/serving.ts';
+import { checkServingFlags } from '../kube-controller-manager/serving-options.ts';
 import { readSchedulerConfig, type SchedulerConfig } from '../../pkg/scheduler/config/config-file.ts';
 import { optionRows } from './options.ts';
-
-async function servingCertificate(
-  options: Options,
-  nowMs: number,
-): Promise<{ readonly cert: string; readonly key: string }> {
-  const cert = options.optional('tls-cert-file');
-  if (cert !== undefined)
-    return { cert: readFileSync(cert, 'utf8'), key: readFileSync(options.required('tls-private-key-file'), 'utf8') };
-  return createSelfSigned('kube-scheduler', nowMs);
-}
 
 /** Serves /debug/why?pod=NAMESPACE/NAME: the results of all filters and scores in the pod's last scheduling cycle. */
 function answerWhy(scheduler: Scheduler, request: IncomingMessage, response: ServerResponse): boolean {
@@ -54,11 +43,15 @@ async function run(options: Options, signal: AbortSignal): Promise<void> {
   const config: SchedulerConfig = file === undefined ? {} : readSchedulerConfig(file, gates.features);
   const { leaderElection = {} } = config;
   const logger = createLogger('kube-scheduler', options.int('v') >= 4 ? 'debug' : 'info');
-  for (const warning of gates.warnings) logger.warn({ warning }, 'ignoring an unsupported option');
+  for (const warning of [...checkFlags(options), ...gates.warnings]) logger.warn({ warning }, 'flag has no effect');
+  checkServingFlags(options);
   const deps = { clock: new SystemClock(), random: new SystemRandom(), logger };
   const kubeconfig = config.kubeconfig ?? options.optional('kubeconfig');
   const connection = kubeconfig === undefined ? inClusterConfig(process.env) : loadKubeconfig(kubeconfig);
-  const client = connectClient({ ...connection, userAgent: 'kube-scheduler' }, deps);
+  const client = connectClient(
+    { ...withServer(connection, options.optional('master')), userAgent: 'kube-scheduler' },
+    deps,
+  );
   const steps = new StepSender(deps);
   const { scheduler, informers } = buildScheduler(
     client,
@@ -67,24 +60,21 @@ async function run(options: Options, signal: AbortSignal): Promise<void> {
     {
       ...config,
       features: gates.features,
+      unschedulableMaxMs: options.durationMs('pod-max-in-unschedulable-pods-duration'),
     },
   );
-  const access = delegatedAccess(options, deps);
   const resources = new Registry();
   resources.register(...podResourceMetrics(() => scheduler.pods()));
-  const health = new HealthServer({
-    address: options.string('bind-address'),
-    port: options.int('secure-port'),
-    tls: await servingCertificate(options, deps.clock.nowMs()),
-    admission: (request) => access.refusal(request),
-    checks: {},
+  const health = await healthService('kube-scheduler', options, deps, {
     registry: createRegistry(featureMetrics(gates.features), metricsFormat),
     moreMetrics: { resources },
     extra: (request, response) => answerWhy(scheduler, request, response),
   });
-  const durationMs = (own: string | undefined, flag: string): number =>
-    own === undefined ? options.durationMs(flag) : parseDurationMs(own);
-  const elects = options.bool('leader-elect') && leaderElection.leaderElect !== false;
+  // As upstream, a flag for leader election overrides the file.
+  const setting = (flag: string, ofFile: string | undefined): string =>
+    ofFile === undefined || options.given().some(({ name }) => name === flag) ? options.string(flag) : ofFile;
+  const durationMs = (ofFile: string | undefined, flag: string): number => parseDurationMs(setting(flag, ofFile));
+  const elects = parseBoolean(setting('leader-elect', leaderElection.leaderElect?.toString()), 'leaderElect');
   let onNewLeader = (): void => undefined;
   // Until the Lease can be read, the API server is starting, and each informer would retry twice a second.
   const hasLeader = new Promise<void>((resolve) => {
@@ -102,8 +92,8 @@ async function run(options: Options, signal: AbortSignal): Promise<void> {
               onLeading: (lead) => scheduler.run(lead),
               onNewLeader,
               lease: {
-                namespace: leaderElection.resourceNamespace ?? options.string('leader-elect-resource-namespace'),
-                name: leaderElection.resourceName ?? options.string('leader-elect-resource-name'),
+                namespace: setting('leader-elect-resource-namespace', leaderElection.resourceNamespace),
+                name: setting('leader-elect-resource-name', leaderElection.resourceName),
               },
               leaseDurationMs: durationMs(leaderElection.leaseDuration, 'leader-elect-lease-duration'),
               renewDeadlineMs: durationMs(leaderElection.renewDeadline, 'leader-elect-renew-deadline'),
@@ -114,7 +104,7 @@ async function run(options: Options, signal: AbortSignal): Promise<void> {
           )
         : scheduler.run(stop),
   };
-  await runServices([access, health, steps.through(client), ...caches, leading], signal);
+  await runServices([...health, steps.through(client), ...caches, leading], signal);
 }
 
 export async function main(argv: readonly string[]): Promise<void> {

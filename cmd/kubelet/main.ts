@@ -5,6 +5,7 @@ import { loadMetricsFormat } from '../../pkg/api/features/metrics-format.ts';
 import { quantityToInteger, quantityToMilli } from '../../pkg/api/quantity.ts';
 import { SystemClock, type Clock } from '../../pkg/base/clock.ts';
 import { aborted } from '../../pkg/base/signals.ts';
+import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { type Runnable, runServices } from '../../pkg/base/lifecycle.ts';
 import { createLogger } from '../../pkg/base/create-logger.ts';
@@ -21,8 +22,8 @@ import { SnapshotClient } from '../../pkg/cri/client/snapshot-client.ts';
 import { CgroupTree } from '../../pkg/kubelet/cgroups/cgroup-tree.ts';
 import { SystemdUnits } from '../../pkg/kubelet/cgroups/systemd-units.ts';
 import { CommandShell } from '../../pkg/kubelet/contracts/command-shell.ts';
-import { fieldsWithoutEffect } from '../../pkg/kubelet/settings/config-fields.ts';
-import { parseTaint, type KubeletSettings } from '../../pkg/kubelet/settings/config.ts';
+import { readConfigFiles } from '../../pkg/kubelet/settings/config-files.ts';
+import type { KubeletSettings } from '../../pkg/kubelet/settings/config.ts';
 import { Iptables } from '../../pkg/iptables/iptables.ts';
 import { CredentialProviders } from '../../pkg/kubelet/images/credential-providers.ts';
 import { keyringEntries } from '../../pkg/kubelet/images/docker-config.ts';
@@ -62,8 +63,9 @@ import { LogindWatch } from '../../pkg/kubelet/shutdown/logind-watch.ts';
 import { SignalWatch } from '../../pkg/kubelet/shutdown/signal-watch.ts';
 import { SystemMounter } from '../../pkg/kubelet/volumes/mounts.ts';
 import type { KubeletDeps } from '../../pkg/kubelet/work/kubelet-deps.ts';
+import { nodeLabels } from './flag-values.ts';
 import { kubeletOptions } from './options.ts';
-import { settings } from './settings.ts';
+import { fieldsOutsideLimits, settingsWithFlags } from './settings.ts';
 
 /** The upstream location, regardless of where the logs themselves are stored. */
 const logLinksDir = '/var/log/containers';
@@ -91,16 +93,16 @@ function identity(options: Options, config: KubeletSettings): NodeIdentity {
     hostname: name,
     providerId: config.providerId,
     externalCloud: externalCloud(options.string('cloud-provider'), options.list('node-ip')),
-    register: options.bool('register-node') && config.registerNode,
+    register: config.registerNode,
     labels: {
       'beta.kubernetes.io/arch': arch,
       'beta.kubernetes.io/os': 'linux',
       'kubernetes.io/arch': arch,
       'kubernetes.io/hostname': name,
       'kubernetes.io/os': 'linux',
-      ...Object.fromEntries(options.map('node-labels')),
+      ...nodeLabels(options),
     },
-    taints: [...config.registerWithTaints, ...options.list('register-with-taints').map(parseTaint)],
+    taints: config.registerWithTaints,
   };
 }
 
@@ -183,10 +185,18 @@ async function seLinuxLabels({ features }: KubeletSettings): Promise<KubeletDeps
   return host && new SeLinuxLabels(host, features);
 }
 
+function readSettings(options: Options, logger: Logger): KubeletSettings {
+  const ofFlags = checkFlags(options);
+  const { fields, skipped } = readConfigFiles(options.string('config'), options.string('config-dir'));
+  if (skipped.length > 0) logger.warn({ files: skipped }, 'skipped files in --config-dir without the .conf suffix');
+  const { settings, warnings } = settingsWithFlags(options, fields);
+  for (const warning of [...ofFlags, ...warnings, ...fieldsOutsideLimits(fields)])
+    logger.warn({ warning }, 'configuration');
+  return settings;
+}
+
 async function run(options: Options, logger: Logger, signal: AbortSignal): Promise<void> {
-  const config = settings(options, logger);
-  for (const { field, why } of fieldsWithoutEffect(config.source))
-    logger.warn({ field, why }, 'ignoring unsupported kubelet configuration field');
+  const config = readSettings(options, logger);
   // The headers can hold credentials.
   const { staticPodURLHeader: _, ...shown } = config.source;
   if (config.features.atLeast('1.37')) logger.info({ config: JSON.stringify(shown) }, 'Effective KubeletConfiguration');
@@ -196,9 +206,6 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
   const random = new SystemRandom();
   const rootDir = options.string('root-dir');
   mkdirSync(rootDir, { recursive: true, mode: 0o750 });
-  const endpoint = options.optional('image-service-endpoint');
-  if (endpoint !== undefined && endpoint !== config.containerRuntimeEndpoint)
-    throw new OptionError('--image-service-endpoint: a separate endpoint for images is not supported');
   const node = identity(options, config);
   const addresses = nodeAddresses(options.list('node-ip'));
   const kubeconfig = options.string('kubeconfig');

@@ -1,60 +1,76 @@
 import { readEmulatedVersion } from '../../pkg/api/features/emulated-version.ts';
-import type { Logger } from '../../pkg/base/log.ts';
+import { applyMergePatch } from '../../pkg/api/patch/merge-patch.ts';
+import { readDuration } from '../../pkg/base/duration.ts';
+import { limitProblem } from '../../pkg/base/flags/check-flags.ts';
+import { isJsonObject, type JsonObject, type JsonValue } from '../../pkg/base/json.ts';
 import { OptionError, type Options } from '../../pkg/base/options.ts';
-import { readConfigFiles } from '../../pkg/kubelet/settings/config-files.ts';
+import { KubeletError } from '../../pkg/kubelet/contracts/kubelet-error.ts';
+import { configDefaults } from '../../pkg/kubelet/settings/config-defaults.ts';
+import { fieldsWithoutEffect } from '../../pkg/kubelet/settings/config-fields.ts';
 import { settingsFrom, type KubeletSettings } from '../../pkg/kubelet/settings/config.ts';
+import { fieldFlags } from './field-flags.ts';
+import { syntaxes } from './flag-values.ts';
 
-/** Applies flags on top of the configuration files. Each flag that is set overrides one field. */
-export function settings(options: Options, logger: Logger): KubeletSettings {
-  const { fields, skipped } = readConfigFiles(options.string('config'), options.string('config-dir'));
-  if (skipped.length > 0) logger.warn({ files: skipped }, 'skipped files in --config-dir without the .conf suffix');
-  const given: Record<string, unknown> = {};
-  const set = (flag: string, field: string, convert: (text: string) => unknown = (text) => text): void => {
-    const text = options.optional(flag);
-    if (text !== undefined) given[field] = convert(text);
-  };
-  set('pod-manifest-path', 'staticPodPath');
-  set('container-runtime-endpoint', 'containerRuntimeEndpoint');
-  set('address', 'address');
-  set('port', 'port', Number);
-  set('read-only-port', 'readOnlyPort', Number);
-  set('healthz-port', 'healthzPort', Number);
-  set('healthz-bind-address', 'healthzBindAddress');
-  set('cluster-domain', 'clusterDomain');
-  set('resolv-conf', 'resolvConf');
-  set('max-pods', 'maxPods', Number);
-  set('cgroup-driver', 'cgroupDriver');
-  set('provider-id', 'providerID');
-  const flag = (name: string): boolean | undefined => (options.has(name) ? options.bool(name) : undefined);
-  if (options.has('rotate-certificates')) given['rotateCertificates'] = options.bool('rotate-certificates');
-  if (options.has('fail-swap-on')) given['failSwapOn'] = options.bool('fail-swap-on');
-  if (options.has('cgroups-per-qos')) given['cgroupsPerQOS'] = options.bool('cgroups-per-qos');
-  if (options.has('enforce-node-allocatable'))
-    given['enforceNodeAllocatable'] = options.list('enforce-node-allocatable');
-  const gates = [...options.map('feature-gates')].map(([gate, value]) => {
-    if (value !== 'true' && value !== 'false') throw new OptionError(`--feature-gates: ${gate} must be true or false`);
-    return [gate, value === 'true'] as const;
-  });
-  if (gates.length > 0)
-    given['featureGates'] = { ...(fields['featureGates'] as object | undefined), ...Object.fromEntries(gates) };
-  const dns = options.list('cluster-dns');
-  if (dns.length > 0) given['clusterDNS'] = dns;
-  const sysctls = options.list('allowed-unsafe-sysctls');
-  if (sysctls.length > 0) given['allowedUnsafeSysctls'] = sysctls;
-  const authentication = fields['authentication'] as Record<string, Record<string, unknown>> | undefined;
-  const ca = options.optional('client-ca-file');
-  const webhook = flag('authentication-token-webhook');
-  const anonymous = flag('anonymous-auth');
-  if (ca !== undefined || webhook !== undefined || anonymous !== undefined) {
-    given['authentication'] = {
-      x509: ca === undefined ? authentication?.['x509'] : { clientCAFile: ca },
-      webhook:
-        webhook === undefined ? authentication?.['webhook'] : { ...authentication?.['webhook'], enabled: webhook },
-      anonymous: anonymous === undefined ? authentication?.['anonymous'] : { enabled: anonymous },
-    };
+/** An empty flag clears its field, unless the kubelet cannot work without one. */
+const isNeeded = (field: string): boolean => field !== 'resolvConf' && Object.hasOwn(configDefaults, field);
+
+/** Returns the fields that the flags set. A map replaces that of the file, except for the feature gates. */
+function fieldsOfFlags(options: Options, ofFile: JsonObject): JsonObject {
+  let fields: JsonObject = {};
+  for (const [name, syntax, field] of fieldFlags.filter(([flag]) => options.has(flag))) {
+    const value = syntaxes[syntax].read(options, name);
+    if (value === '' && isNeeded(field)) continue;
+    const nested = field.split('.').reduceRight((inner: JsonValue, key) => ({ [key]: inner }), value);
+    fields = applyMergePatch(fields, nested as JsonObject);
   }
-  const mode = options.optional('authorization-mode');
-  if (mode !== undefined) given['authorization'] = { ...(fields['authorization'] as object | undefined), mode };
-  const version = readEmulatedVersion(options.list('emulated-version'), []);
-  return settingsFrom({ ...fields, ...given } as KubeletSettings['source'], version);
+  const { featureGates, cgroupsPerQOS } = fields;
+  // A node without cgroups adds its own flags to the user's, and can enforce nothing.
+  const enforcesNothing = cgroupsPerQOS === false && options.list('enforce-node-allocatable').includes('none');
+  return {
+    ...fields,
+    ...(isJsonObject(featureGates) && applyMergePatch({ featureGates: ofFile['featureGates'] }, { featureGates })),
+    ...(enforcesNothing && { enforceNodeAllocatable: ['none'] }),
+  };
+}
+
+export interface CheckedSettings {
+  readonly settings: KubeletSettings;
+  /** One for each flag or field that has no effect. */
+  readonly warnings: readonly string[];
+}
+
+/** Applies the flags on top of the fields of the configuration files. Throws OptionError. */
+export function settingsWithFlags(options: Options, ofFile: JsonObject): CheckedSettings {
+  const ofFlags = fieldsOfFlags(options, ofFile);
+  const nameOf = (field: string): string => {
+    const flag = fieldFlags.find(([name, , path]) => path === field && options.has(name));
+    return flag === undefined ? field : `--${flag[0]}`;
+  };
+  try {
+    return {
+      settings: settingsFrom(ofFile, readEmulatedVersion(options.list('emulated-version'), []), ofFlags),
+      warnings: fieldsWithoutEffect({ ...ofFile, ...ofFlags }).map(
+        ({ field, why }) => `${nameOf(field)} is ignored: ${why}`,
+      ),
+    };
+  } catch (cause) {
+    if (!(cause instanceof KubeletError)) throw cause;
+    const named = (field: string): string => (nameOf(field) === field ? field : `${field} (${nameOf(field)})`);
+    throw new OptionError(cause.message.replace(/(?<=^invalid kubelet configuration: )[\w.]+/, named), { cause });
+  }
+}
+
+/**
+ * Returns the fields of a valid file that are outside upstream's limits. The kubelet only warns about them, because
+ * existing clusters may have such values. Zero and empty values stand for the default.
+ */
+export function fieldsOutsideLimits(ofFile: JsonObject): readonly string[] {
+  return fieldFlags.flatMap(([, syntax, field, , limits]) => {
+    const given = ofFile[field];
+    const value =
+      syntax === 'duration' && typeof given === 'string' && given !== '' ? Number(readDuration(given)) / 1e6 : given;
+    if ((typeof value !== 'number' && typeof value !== 'string') || value === 0 || value === '') return [];
+    const problem = limitProblem({ type: syntaxes[syntax].type, ...limits }, value);
+    return problem === undefined ? [] : [`${field}: ${JSON.stringify(given)} ${problem}`];
+  });
 }

@@ -40,12 +40,15 @@ test('the controller manager and the scheduler get only the specified flags', ()
   expect(
     settingsOf(
       'controller-manager:terminated-pod-gc-threshold=5',
+      'controller-manager:concurrent-deployment-syncs=30',
+      'controller-manager:profiling=false',
+      'etcd:max-wals=9',
       'controller-manager:controllers=*,-job-controller',
       'scheduler:feature-gates=DRADeviceTaintRules=true',
     ),
   ).toEqual({
     apiserver: expect.any(Function) as unknown,
-    controllerOptions: { terminatedPodsMax: 5 },
+    controllerOptions: { terminatedPodsMax: 5, workers: { 'deployment-controller': 30 } },
     controllers: ['*', '-job-controller'],
     schedulerOptions: { features: new Features('1.36', { DRADeviceTaintRules: true }) },
   });

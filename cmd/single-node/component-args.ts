@@ -2,11 +2,11 @@
 import type { Features } from '../../pkg/api/features/features.ts';
 import type { ApiServerConfig } from '../../pkg/apiserver/config.ts';
 import { defaultKubernetesVersion, type KubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
-import { OptionError, type Options } from '../../pkg/base/options.ts';
-import type { ControllerOptions } from '../../pkg/controller/registry.ts';
+import { OptionError, type OptionRow, type Options } from '../../pkg/base/options.ts';
 import type { FirstNodeOptions } from '../../pkg/cluster/quick/node/run-node.ts';
 import type { ComponentArg, ComponentName } from '../../pkg/cluster/config/component-settings.ts';
 import { optionsOfArgs } from '../cli/component-options.ts';
+import { etcdOptions } from '../etcd/options.ts';
 import { featureSettings } from '../kube-apiserver/feature-options.ts';
 import { optionRows as apiserverRows } from '../kube-apiserver/options.ts';
 import {
@@ -16,11 +16,12 @@ import {
   enabledVersions,
   nodePorts,
 } from '../kube-apiserver/security-config.ts';
-import { controllerOptions } from '../kube-controller-manager/config.ts';
+import { tuningOfFlags, tuningRows } from '../kube-controller-manager/tuning-options.ts';
 import { optionRows as managerRows } from '../kube-controller-manager/options.ts';
 import { readSchedulerConfig } from '../../pkg/scheduler/config/config-file.ts';
 import { optionRows as schedulerRows } from '../kube-scheduler/options.ts';
 
+const unschedulableFlag = 'pod-max-in-unschedulable-pods-duration';
 const featuresOf = (options: Options): Features => featureSettings(options).features;
 
 /** Maps flags to the API server settings that they control. Storage, certificates and ports cannot be changed. */
@@ -87,34 +88,26 @@ const apiserverParts: readonly (readonly [
   ],
 ];
 
-const managerFields: Readonly<Record<string, keyof ControllerOptions>> = {
-  'feature-gates': 'features',
-  'node-cidr-mask-size': 'maskIpv4',
-  'node-cidr-mask-size-ipv4': 'maskIpv4',
-  'node-cidr-mask-size-ipv6': 'maskIpv6',
-  'max-endpoints-per-slice': 'endpointsPerSliceMax',
-  'node-monitor-period': 'nodeMonitorPeriodMs',
-  'node-monitor-grace-period': 'nodeMonitorGraceMs',
-  'node-startup-grace-period': 'nodeStartupGraceMs',
-  'node-eviction-rate': 'nodeEvictionRate',
-  'secondary-node-eviction-rate': 'secondaryNodeEvictionRate',
-  'large-cluster-size-threshold': 'largeClusterSize',
-  'unhealthy-zone-threshold': 'unhealthyZoneShare',
-  'concurrent-disruption-syncs': 'disruptionWorkers',
-  'terminated-pod-gc-threshold': 'terminatedPodsMax',
-  'legacy-service-account-token-clean-up-period': 'legacyTokenPeriodMs',
-};
+const named = (rows: readonly OptionRow[], name: string): OptionRow | undefined =>
+  rows.find((row) => row.name === name);
+
+/** A flag that has no effect on a separate process has none here either. */
+const hasNoEffect = (rows: readonly OptionRow[], name: string): boolean => named(rows, name)?.accepted !== undefined;
 
 function isSupported({ component, name }: ComponentArg): boolean {
   switch (component) {
     case 'etcd':
-      return false;
+      return hasNoEffect(etcdOptions, name);
     case 'kube-apiserver':
-      return apiserverParts.some(([flags]) => flags.test(name));
+      return apiserverParts.some(([flags]) => flags.test(name)) || hasNoEffect(apiserverRows, name);
     case 'kube-controller-manager':
-      return name === 'controllers' || Object.hasOwn(managerFields, name);
+      return (
+        /^(controllers|feature-gates)$/.test(name) ||
+        named(tuningRows, name) !== undefined ||
+        hasNoEffect(managerRows, name)
+      );
     case 'kube-scheduler':
-      return name === 'feature-gates' || name === 'config';
+      return ['feature-gates', 'config', unschedulableFlag].includes(name) || hasNoEffect(schedulerRows, name);
     case 'kubelet':
     case 'kube-proxy':
       return true;
@@ -146,20 +139,24 @@ export function controlPlaneSettings(
   const apiserver = optionsOfArgs(apiserverRows, [...modes, ...of('kube-apiserver')]);
   const parts = apiserverParts.filter(([flags]) => of('kube-apiserver').some(({ name }) => flags.test(name)));
   const manager = optionsOfArgs(managerRows, of('kube-controller-manager'));
-  const all = controllerOptions(manager, { server: '' });
-  const fields = of('kube-controller-manager').flatMap(({ name }) => managerFields[name] ?? []);
   const scheduler = optionsOfArgs(schedulerRows, of('kube-scheduler'));
   const file = scheduler.optional('config');
   const features = featuresOf(scheduler);
   return {
     apiserver: (own) => parts.reduce((config, [, part]) => ({ ...config, ...part(apiserver, config) }), own),
     ...(of('kube-apiserver').some(({ name }) => name === 'feature-gates') && { features: featuresOf(apiserver) }),
-    controllerOptions: Object.fromEntries(fields.map((field) => [field, all[field]])),
+    controllerOptions: {
+      ...tuningOfFlags(manager),
+      ...(manager.has('feature-gates') && { features: featuresOf(manager) }),
+    },
     ...(of('kube-controller-manager').some(({ name }) => name === 'controllers') && {
       controllers: manager.list('controllers'),
     }),
     schedulerOptions: {
       ...(file !== undefined && readSchedulerConfig(file, features)),
+      ...(args.some(({ name }) => name === unschedulableFlag) && {
+        unschedulableMaxMs: scheduler.durationMs(unschedulableFlag),
+      }),
       features,
     },
   };

@@ -16,15 +16,29 @@ export interface OptionRow {
   readonly formerName?: string;
   /** Accepted without effect, so that upstream's command lines work; --help says so. */
   readonly ignored?: boolean;
+  /** The least and the greatest valid value, for `checkFlags`. Those of a duration are in milliseconds. */
+  readonly range?: readonly [min: number, max: number];
+  /** The valid values, for `checkFlags`. */
+  readonly choices?: readonly string[];
+  /** How `checkFlags` treats a value other than the default, if the flag has no effect. */
+  readonly accepted?: { readonly as: 'harmless' | 'warned' | 'refused'; readonly why: string };
   /** The heading in --help. */
   readonly group?: string;
   /** Hidden from --help, for internal use. */
   readonly hidden?: boolean;
 }
 
+/** Parses a boolean as Go's flags do. `source` starts the error message. */
+export function parseBoolean(text: string, source: string): boolean {
+  if (/^([1tT]|[tT]rue|TRUE)$/.test(text)) return true;
+  if (/^([0fF]|[fF]alse|FALSE)$/.test(text)) return false;
+  throw new OptionError(`${source}: "${text}" must be true or false`);
+}
+
 /** Typed access to parsed options. A name that is not in the table is a bug and throws. */
 export class Options {
   readonly #rows: ReadonlyMap<string, OptionRow>;
+  /** The values that were specified. */
   readonly #values: ReadonlyMap<string, string | readonly string[]>;
   readonly args: readonly string[];
   constructor(
@@ -38,8 +52,17 @@ export class Options {
   }
   #text(name: string): string | undefined {
     if (!this.#rows.has(name)) throw new Error(`option --${name} is not defined`);
-    const value = this.#values.get(name);
-    return typeof value === 'string' ? value : value?.join(',');
+    const values = this.each(name);
+    return values.length === 0 ? undefined : values.join(',');
+  }
+  /** Returns the value of each occurrence of a repeatable flag. */
+  each(name: string): readonly string[] {
+    const value = this.#values.get(name) ?? this.#rows.get(name)?.default ?? [];
+    return typeof value === 'string' ? [value] : value;
+  }
+  /** Returns the rows of the flags that were specified, whatever their values. */
+  given(): readonly OptionRow[] {
+    return [...this.#rows.values()].filter(({ name }) => this.#values.has(name));
   }
   has(name: string): boolean {
     return this.#text(name) !== undefined;
@@ -58,7 +81,7 @@ export class Options {
   }
   int(name: string): number {
     const text = this.string(name);
-    if (!/^-?\d+$/.test(text)) throw new OptionError(`--${name}: "${text}" is not an integer`);
+    if (!/^[+-]?\d+$/.test(text)) throw new OptionError(`--${name}: "${text}" is not an integer`);
     return Number(text);
   }
   float(name: string): number {
@@ -68,8 +91,7 @@ export class Options {
   }
   bool(name: string): boolean {
     const text = this.#text(name) ?? 'false';
-    if (text !== 'true' && text !== 'false') throw new OptionError(`--${name}: "${text}" must be true or false`);
-    return text === 'true';
+    return parseBoolean(text, `--${name}`);
   }
   durationMs(name: string): number {
     try {
@@ -79,9 +101,9 @@ export class Options {
     }
   }
   list(name: string): readonly string[] {
-    const value = this.#values.get(name);
-    const text = Array.isArray(value) ? (value as readonly string[]) : typeof value === 'string' ? [value] : [];
-    return text.flatMap((part) => part.split(',')).filter((part) => part !== '');
+    return this.each(name)
+      .flatMap((part) => part.split(','))
+      .filter((part) => part !== '');
   }
   /** Returns every option of the table with its value as Go prints it: [a,b] for a list, an empty string when unset. */
   all(): Readonly<Record<string, string>> {
@@ -132,13 +154,12 @@ export function parseOptions(table: OptionTable, argv: readonly string[]): Optio
         commanderOption({ name: row.name, type: row.type, description: '', hidden: true }, row.formerName),
       );
   }
-  command.parse(normalizeBooleans(table.rows, argv), { from: 'user' });
+  command.parse(normalizeBooleans(table.rows, normalizeSpellings(table.rows, argv)), { from: 'user' });
   const values = new Map<string, string | readonly string[]>();
   const given = command.opts<Record<string, string | readonly string[] | boolean>>();
   for (const row of table.rows) {
     const value = given[attributeName(row.name)];
     if (value !== undefined) values.set(row.name, typeof value === 'boolean' ? String(value) : value);
-    else if (row.default !== undefined) values.set(row.name, row.default);
   }
   return new Options(new Map(table.rows.map((row) => [row.name, row])), values, command.args);
 }
@@ -160,6 +181,21 @@ function commanderOption(row: OptionRow, flag = row.name): Option {
   if (row.type === 'list' || row.type === 'map')
     option.argParser((text: string, before: readonly string[] | undefined) => [...(before ?? []), text]);
   return option;
+}
+
+/** Rewrites the other spellings that Kubernetes' programs accept: --max_pods, -v=4 and --version=raw. */
+function normalizeSpellings(rows: readonly OptionRow[], argv: readonly string[]): readonly string[] {
+  const end = argv.includes('--') ? argv.indexOf('--') : argv.length;
+  const respell = (word: string): readonly string[] => {
+    const [, flag = '', value = ''] = /^(-[\w-]+)(=.*)?$/s.exec(word) ?? [];
+    const row = rows.find(
+      ({ name, short }) => `--${name}` === flag.replaceAll('_', '-') || (value !== '' && `-${short}` === flag),
+    );
+    if (row !== undefined) return [`--${row.name}${value}`];
+    if (word === '--version=false') return [];
+    return [/^--version=(true|raw)$/.test(word) ? '--version' : word];
+  };
+  return [...argv.slice(0, end).flatMap(respell), ...argv.slice(end)];
 }
 
 function normalizeBooleans(rows: readonly OptionRow[], argv: readonly string[]): string[] {

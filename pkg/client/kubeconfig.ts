@@ -175,3 +175,8 @@ function withoutUndefined(config: { readonly [K in keyof ClientConfig]: ClientCo
     Object.entries(config).filter(([, value]) => value !== undefined),
   ) as unknown as ClientConfig;
 }
+
+/** Applies a component's --master flag. */
+export function withServer(config: ClientConfig, server: string | undefined): ClientConfig {
+  return server === undefined ? config : { ...config, server: server.replace(/\/+$/, '') };
+}

@@ -7,6 +7,7 @@ import type { StepRecorder } from '../base/tracing/step.ts';
 import type { ApiClient } from '../client/api-client.ts';
 import type { EventRecorder } from '../client/event-recorder.ts';
 import type { InformerSet } from '../client/informer-set.ts';
+import type { Tuning } from './tuning.ts';
 
 /** The dependencies of a controller. It reads through `informers` and writes through `client`. */
 export interface ControllerContext {
@@ -16,6 +17,9 @@ export interface ControllerContext {
   readonly informers: InformerSet;
   /** The Kubernetes version and the feature gates. */
   readonly features: Features;
+  readonly tuning: Tuning;
+  /** Overrides the number of objects that the controller syncs concurrently. */
+  readonly workers?: number | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;

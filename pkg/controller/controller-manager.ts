@@ -56,6 +56,8 @@ function contextFor(
     reader: config.client,
     informers,
     features: config.options.features,
+    tuning: config.options,
+    workers: config.options.workers[entry.name],
     logger: deps.logger.child({ controller: entry.name }),
     recorder: recordersOf(client, deps),
   };

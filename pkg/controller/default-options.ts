@@ -1,11 +1,13 @@
 import { defaultFeatures } from '../api/features/features.ts';
 import type { ControllerOptions } from './registry.ts';
+import { defaultTuning } from './tuning.ts';
 
 const secondMs = 1_000;
 const yearMs = 365 * 24 * 3600 * secondMs;
 
 /** The default settings of all controllers. The flags of kube-controller-manager show and override them. */
 export const defaultOptions: ControllerOptions = {
+  ...defaultTuning,
   clusterCidrs: [],
   serviceCidrs: [],
   allocateNodeCidrs: false,
@@ -25,6 +27,6 @@ export const defaultOptions: ControllerOptions = {
   unhealthyZoneShare: 0.55,
   terminatedPodsMax: 12_500,
   legacyTokenPeriodMs: yearMs,
-  disruptionWorkers: 5,
+  workers: {},
   features: defaultFeatures,
 };

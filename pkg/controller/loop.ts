@@ -35,7 +35,7 @@ export class ControllerLoop implements Runnable {
       name: options.name,
       clock: context.clock,
       logger: context.logger,
-      workers: options.workers ?? defaultWorkers,
+      workers: context.workers ?? options.workers ?? defaultWorkers,
     });
   }
 

@@ -39,6 +39,7 @@ import { statefulSetController } from './statefulset/statefulset-controller.ts';
 import { storageVersionMigrator } from './storageversionmigrator/storage-version-migrator.ts';
 import { taintEvictionController } from './tainteviction/taint-eviction-controller.ts';
 import { ttlController } from './ttl/ttl-controller.ts';
+import type { Tuning } from './tuning.ts';
 import { attachDetachController } from './volume/attach-detach-controller.ts';
 import { volumeBinderController } from './volume/binder-controller.ts';
 import { ephemeralVolumeController } from './volume/ephemeral-volume-controller.ts';
@@ -51,7 +52,7 @@ import {
 } from './volume/protection-controllers.ts';
 
 /** The configuration of all controllers, from the flags of the controller manager. */
-export interface ControllerOptions {
+export interface ControllerOptions extends Tuning {
   readonly clusterCidrs: readonly string[];
   readonly serviceCidrs: readonly string[];
   readonly allocateNodeCidrs: boolean;
@@ -74,8 +75,8 @@ export interface ControllerOptions {
   readonly unhealthyZoneShare: number;
   readonly terminatedPodsMax: number;
   readonly legacyTokenPeriodMs: number;
-  /** The number of PodDisruptionBudgets that are synced concurrently. */
-  readonly disruptionWorkers: number;
+  /** The number of objects that are synced concurrently, by controller name. Each controller has a default. */
+  readonly workers: Readonly<Record<string, number>>;
   /** The Kubernetes version and the feature gates. */
   readonly features: Features;
 }
@@ -266,7 +267,7 @@ export const controllers: readonly ControllerEntry[] = [
     name: 'disruption-controller',
     alias: 'disruption',
     account: 'disruption-controller',
-    make: ({ disruptionWorkers }) => disruptionController(disruptionWorkers),
+    make: always(disruptionController),
   },
   {
     name: 'horizontal-pod-autoscaler-controller',
@@ -438,6 +439,13 @@ export const upstreamControllers: readonly string[] = [
   'volumeattributesclass-protection-controller',
 ];
 
+/** --controllers also accepts the names of controllers that need an alpha API or a cloud, and their aliases. */
+const otherNames = [
+  ...['podgroup-protection-controller', 'resourcepoolstatusrequest-controller', 'storage-version-gc'],
+  ...['service-lb-controller', 'service', 'node-route-controller', 'route'],
+  ...['cloud-node-lifecycle-controller', 'cloud-node-lifecycle'],
+];
+
 export class UnknownController extends Error {
   override readonly name = 'UnknownController';
   readonly code = 'UNKNOWN_CONTROLLER';
@@ -451,7 +459,11 @@ export function selectControllers(
   entries: readonly ControllerEntry[],
   words: readonly string[],
 ): readonly ControllerEntry[] {
-  const known = new Set([...upstreamControllers, ...entries.flatMap(({ name, alias = name }) => [name, alias])]);
+  const known = new Set([
+    ...upstreamControllers,
+    ...otherNames,
+    ...entries.flatMap(({ name, alias = name }) => [name, alias]),
+  ]);
   for (const word of words) {
     if (word !== '*' && !known.has(word.replace(/^-/, '')))
       throw new UnknownController(`--controllers: "${word}" is not in the list of known controllers`);

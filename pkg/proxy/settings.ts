@@ -127,6 +127,8 @@ function detectLocal(fields: Fields): DetectLocal {
 const schedulers = ['rr', 'wrr', 'lc', 'wlc', 'lblc', 'lblcr', 'sh', 'dh', 'sed', 'nq', 'fo', 'ovf', 'mh'];
 
 function checkSettings(settings: ProxySettings): void {
+  if (!['', 'iptables', 'nftables', 'ipvs'].includes(settings.mode))
+    throw new OptionError(`mode: "${settings.mode}" is not one of iptables, nftables, ipvs`);
   for (const range of settings.clusterCidrs)
     if (parseCidr(range) === undefined)
       throw new OptionError(`clusterCIDR: "${range}" is not an address range such as 10.244.0.0/16`);

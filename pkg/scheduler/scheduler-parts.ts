@@ -46,7 +46,7 @@ export function schedulerInformers(
 /** A configured profile, as differences from the default profile. */
 export type ProfileSettings = Omit<Profile, 'plugins'> & PluginSettings;
 
-export interface BuildOptions extends Pick<SchedulerOptions, 'backoffMs'> {
+export interface BuildOptions extends Pick<SchedulerOptions, 'backoffMs' | 'unschedulableMaxMs'> {
   readonly profiles?: readonly ProfileSettings[];
   /** The Kubernetes version and the feature gates. */
   readonly features?: Features;
@@ -75,7 +75,7 @@ export function buildScheduler(
   client: ApiClient,
   host: string,
   deps: ClientDependencies,
-  { profiles, features = defaultFeatures, backoffMs }: BuildOptions = {},
+  { profiles, features = defaultFeatures, backoffMs, unschedulableMaxMs }: BuildOptions = {},
 ): SchedulerParts {
   const informers = schedulerInformers(client, deps, features);
   const events = new PodEvents(client, host, deps);
@@ -90,6 +90,7 @@ export function buildScheduler(
     {
       profiles: buildProfiles(profiles, claims, features),
       features,
+      unschedulableMaxMs,
       ...(backoffMs === undefined ? {} : { backoffMs }),
     },
     { ...deps, client, informers, claims, events },

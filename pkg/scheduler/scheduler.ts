@@ -55,6 +55,8 @@ export interface SchedulerOptions {
   readonly profiles: readonly Profile[];
   /** The initial and maximum back-off of a pod. */
   readonly backoffMs?: { readonly initial: number; readonly max: number };
+  /** The time after which an unschedulable pod is retried without an event. */
+  readonly unschedulableMaxMs?: number | undefined;
   readonly features?: Features;
 }
 
@@ -87,7 +89,12 @@ export class Scheduler implements Runnable {
   /** Index of the node where the next search starts. */
   #from = 0;
   constructor(
-    { profiles, backoffMs = { initial: 1000, max: 10_000 }, features = defaultFeatures }: SchedulerOptions,
+    {
+      profiles,
+      backoffMs = { initial: 1000, max: 10_000 },
+      unschedulableMaxMs = 300_000,
+      features = defaultFeatures,
+    }: SchedulerOptions,
     deps: SchedulerDependencies,
   ) {
     this.#features = features;
@@ -112,7 +119,7 @@ export class Scheduler implements Runnable {
       {
         initialBackoffMs: backoffMs.initial,
         maxBackoffMs: backoffMs.max,
-        unschedulableMaxMs: 300_000,
+        unschedulableMaxMs,
         worthRetry: (event, rejectedBy) => worthRetry(plugins, event, rejectedBy),
       },
       deps.clock,

@@ -1,4 +1,5 @@
 import { at } from '../../api/behavior.ts';
+import { isRestrictedNodeLabel } from '../../api/node-labels.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { isJsonObject, jsonObjects, type JsonObject } from '../../base/json.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../contracts/admission-plugin.ts';
@@ -15,20 +16,6 @@ import { nameFor, forbid, type MutateAttributes } from './plugin.ts';
 import { sameJson } from '../../base/same-json.ts';
 
 const leaseNamespace = 'kube-node-lease';
-const kubeletLabels = new Set([
-  'kubernetes.io/hostname',
-  'kubernetes.io/os',
-  'kubernetes.io/arch',
-  'beta.kubernetes.io/os',
-  'beta.kubernetes.io/arch',
-  'node.kubernetes.io/instance-type',
-  'beta.kubernetes.io/instance-type',
-  'topology.kubernetes.io/zone',
-  'topology.kubernetes.io/region',
-  'failure-domain.beta.kubernetes.io/zone',
-  'failure-domain.beta.kubernetes.io/region',
-]);
-
 const restrictedResources = new Set([
   'pods.',
   'nodes.',
@@ -185,7 +172,7 @@ function nodeProblem(node: string, attributes: AdmissionAttributes): string | un
   const name = nameFor(attributes);
   if (name !== node) return `node "${node}" is not allowed to modify node "${name}"`;
   if (operation === 'CREATE') {
-    const rejected = Object.keys(labelsOf(object)).filter(isRestricted).sort();
+    const rejected = Object.keys(labelsOf(object)).filter(isRestrictedNodeLabel).sort();
     return rejected.length === 0
       ? undefined
       : `node "${node}" is not allowed to set the following labels: ${rejected.join(', ')}`;
@@ -199,7 +186,7 @@ function nodeProblem(node: string, attributes: AdmissionAttributes): string | un
   const before = labelsOf(oldObject);
   const after = labelsOf(object);
   const rejected = [...new Set([...Object.keys(before), ...Object.keys(after)])]
-    .filter((key) => before[key] !== after[key] && isRestricted(key))
+    .filter((key) => before[key] !== after[key] && isRestrictedNodeLabel(key))
     .sort();
   return rejected.length === 0 ? undefined : `is not allowed to modify labels: ${rejected.join(', ')}`;
 }
@@ -211,20 +198,6 @@ function emptyAsAbsent(value: JsonObject[string]): JsonObject[string] {
 function labelsOf(object: JsonObject | undefined): Readonly<Record<string, unknown>> {
   const labels = at(object, 'metadata', 'labels');
   return isJsonObject(labels) ? labels : {};
-}
-
-/**
- * Reports whether a kubelet may not set the label: labels that isolate nodes, and all prefixes of the Kubernetes
- * project except those for kubelets.
- */
-function isRestricted(key: string): boolean {
-  const slash = key.indexOf('/');
-  if (slash < 0) return false;
-  const prefix = key.slice(0, slash);
-  const under = (domain: string): boolean => prefix === domain || prefix.endsWith(`.${domain}`);
-  if (under('node-restriction.kubernetes.io')) return true;
-  if (kubeletLabels.has(key) || under('kubelet.kubernetes.io') || under('node.kubernetes.io')) return false;
-  return under('kubernetes.io') || under('k8s.io');
 }
 
 function leaseProblem(node: string, attributes: AdmissionAttributes): string | undefined {

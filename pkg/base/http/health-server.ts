@@ -6,6 +6,7 @@ import {
   type ServerResponse,
 } from 'node:http';
 import { createServer as createTls } from 'node:https';
+import type { TlsLimits } from '../crypto/tls-limits.ts';
 import { HealthMetrics } from '../metrics/health-metrics.ts';
 import { httpDate } from './http-date.ts';
 import { endInChunks, endStalledClients, httpLimits } from './http-limits.ts';
@@ -34,7 +35,7 @@ export interface HealthServerOptions {
   readonly address: string;
   /** 0 chooses a free port. */
   readonly port: number;
-  readonly tls?: { readonly cert: string; readonly key: string };
+  readonly tls?: TlsLimits & { readonly cert: string; readonly key: string };
   /** Authorizes every request. If set, the server requests client certificates. If unset, all endpoints are public. */
   readonly admission?: (request: IncomingMessage) => Promise<RequestDenial | undefined>;
   readonly checks: Readonly<Record<string, HealthCheck>>;

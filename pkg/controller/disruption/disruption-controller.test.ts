@@ -69,7 +69,7 @@ test('removes DisruptionTarget from a pod that was not deleted after all', async
     const mark = { type: 'DisruptionTarget', status: 'True', reason, lastTransitionTime };
     return { ...fresh, status: { ...fresh.status, conditions: [mark] } } as Pod;
   };
-  await withRig([disruptionController(5)], async (rig) => {
+  await withRig([disruptionController], async (rig) => {
     rig.server.seed(pods, marked('evicted', 'EvictionByEvictionAPI'));
     rig.server.seed(pods, marked('ending', 'TerminationByKubelet'));
     const status = (name: string): unknown => rig.server.get(pods, `ns/${name}`)?.status.conditions?.[0]?.status;
@@ -93,7 +93,7 @@ test('a custom resource counts with the replicas of its scale', async () => {
 });
 
 test("compares the controllers' desired replicas with the ready pods", async () => {
-  await withRig([disruptionController(5)], async (rig) => {
+  await withRig([disruptionController], async (rig) => {
     rig.server.seed(replicaSets, {
       apiVersion: 'apps/v1',
       kind: 'ReplicaSet',
@@ -123,7 +123,7 @@ test("compares the controllers' desired replicas with the ready pods", async () 
 });
 
 test('with an unknown controller no disruption is allowed, and an event gives the reason', async () => {
-  await withRig([disruptionController(5)], async (rig) => {
+  await withRig([disruptionController], async (rig) => {
     rig.server.seed(pods, pod('a', true, 'missing'));
     rig.server.seed(podDisruptionBudgets, budget({ maxUnavailable: 1 }));
     await rig.until(
@@ -151,7 +151,7 @@ test('the reason SyncFailed goes with the pod that caused it, although no count 
 });
 
 test('a budget that matches no pods records an event', async () => {
-  await withRig([disruptionController(5)], async (rig) => {
+  await withRig([disruptionController], async (rig) => {
     rig.server.seed(podDisruptionBudgets, budget({ minAvailable: 1 }));
     await rig.until('the event', () => rig.events().includes('NoPods: No matching pods found'));
     await rig.until('the status', () => rig.server.get(podDisruptionBudgets, 'ns/b')?.status?.desiredHealthy === 1);

@@ -17,12 +17,10 @@ const managedBy = 'endpointslicemirroring-controller.k8s.io';
 const mirrorIndex = 'mirrored';
 /** Delay before a sync that was skipped because the cache is behind is repeated, in case an event was lost. */
 const writesCheckMs = 30_000;
-/** Maximum number of addresses that are mirrored from one subset; the rest is left out. */
-const addressesMax = 1000;
 const notMirrored = new Set([triggerAnnotation, 'kubectl.kubernetes.io/last-applied-configuration']);
 
 /** Returns the EndpointSlices for Endpoints that a user created: one for each subset and address family. */
-export function mirroredSlices(source: Persisted<Endpoints>): readonly NewObject<EndpointSlice>[] {
+function mirroredSlices(source: Persisted<Endpoints>, addressesMax: number): readonly NewObject<EndpointSlice>[] {
   const annotations = Object.fromEntries(
     Object.entries(source.metadata.annotations ?? {}).filter(([name]) => !notMirrored.has(name)),
   );
@@ -70,7 +68,7 @@ function endpointOf({ ip, hostname = '', nodeName, targetRef }: EndpointAddress,
   };
 }
 
-function leftOut({ subsets = [] }: Persisted<Endpoints>): number {
+function leftOut({ subsets = [] }: Persisted<Endpoints>, addressesMax: number): number {
   return subsets
     .map(({ addresses = [], notReadyAddresses = [] }) => addresses.length + notReadyAddresses.length - addressesMax)
     .reduce((sum, surplus) => sum + Math.max(0, surplus), 0);
@@ -105,6 +103,7 @@ export const endpointSliceMirroringController: ControllerFactory = (context) => 
   const sliceInformer = context.informers.informer(endpointSlices, {
     indexes: { [mirrorIndex]: (slice) => mirrorKey(slice) },
   });
+  const addressesMax = context.tuning.mirroredAddressesMax;
   const writes = new OwnWrites(context.clock);
   const events = context.recorder('endpoint-slice-mirroring-controller');
   const loop = new ControllerLoop(context, {
@@ -114,8 +113,8 @@ export const endpointSliceMirroringController: ControllerFactory = (context) => 
       // Otherwise another slice would be created for the same addresses.
       if (!writes.areSeen(key)) return { requeueAfterMs: writesCheckMs };
       const source = endpointsInformer.get(key);
-      const desired = isMirrored(serviceInformer.get(key), source) ? mirroredSlices(source) : [];
-      const surplus = desired.length === 0 || source === undefined ? 0 : leftOut(source);
+      const desired = isMirrored(serviceInformer.get(key), source) ? mirroredSlices(source, addressesMax) : [];
+      const surplus = desired.length === 0 || source === undefined ? 0 : leftOut(source, addressesMax);
       if (surplus > 0)
         events.record(source as Endpoints, {
           type: 'Warning',

@@ -21,7 +21,6 @@ import {
 } from './graph.ts';
 import { Monitors } from './monitors.ts';
 
-const workers = 20;
 const syncPollMs = 50;
 /** An owner that exists but is not watched may be deleted unnoticed. */
 const unobservedPollMs = 30_000;
@@ -41,7 +40,7 @@ class GarbageCollector implements Runnable {
     this.#context = context;
     this.#events = context.recorder(this.name);
     this.#client = context.client;
-    const { clock, logger, random } = context;
+    const { clock, logger, random, workers = 20 } = context;
     this.#checks = new WorkQueue({ name: 'garbage collector', clock, logger, workers });
     this.#orphans = new WorkQueue({ name: 'garbage collector orphans', clock, logger, workers: 2 });
     this.#monitors = new Monitors(

@@ -56,7 +56,8 @@ async function reconcile(
     signal,
   );
   if (updated === undefined) return undefined;
-  if (!done) return { requeueAfterMs: Math.max(recheckMs, (progress.graceSeconds / 2) * 1000) };
+  const waitMs = Math.min((progress.graceSeconds / 2) * 1000, context.tuning.namespacePeriodMs || Infinity);
+  if (!done) return { requeueAfterMs: Math.max(recheckMs, waitMs) };
   const finalizers = (updated.spec?.finalizers ?? []).filter((other) => other !== finalizer);
   await context.client
     .update(namespaces, { ...updated, spec: { ...updated.spec, finalizers } }, { subresource: 'finalize', signal })

@@ -20,6 +20,7 @@ import { taintEvictionController } from '../tainteviction/taint-eviction-control
 import { defaultOptions } from '../default-options.ts';
 import { managerOf } from '../testing/idempotence/controller-trial.ts';
 import { withRig } from '../testing/rig.ts';
+import { defaultTuning } from '../tuning.ts';
 import { desiredTaints, isEvicting } from './node-health.ts';
 import { nodeLifecycleController } from './node-lifecycle-controller.ts';
 import { evictionRates, ZoneLimiter } from './zones.ts';
@@ -256,7 +257,15 @@ test('conflicts neither repeat the NodeNotReady event nor prevent other pods fro
   const informers = new InformerSet(client, deps);
   const recorder = (component: string): EventRecorder => new EventRecorder(client, { component }, deps);
   const create = nodeLifecycleController({ ...rates, monitorPeriodMs: 10, graceMs: 60_000, startupGraceMs: 60_000 });
-  const controller = create({ ...deps, client, reader: client, informers, recorder, features: defaultFeatures });
+  const controller = create({
+    ...deps,
+    client,
+    reader: client,
+    informers,
+    recorder,
+    features: defaultFeatures,
+    tuning: defaultTuning,
+  });
   server.seed(nodes, node('n', 'True'));
   for (const name of ['a', 'b', 'c']) server.seed(pods, pod(name, 'n'));
   const stop = new AbortController();

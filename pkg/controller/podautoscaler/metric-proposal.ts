@@ -1,6 +1,7 @@
 import type { Features } from '../../api/features/features.ts';
 import type { MetricStatus } from '../../generated/types/autoscaling-v2.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
+import type { Tuning } from '../tuning.ts';
 import type { Tolerance } from './tolerance.ts';
 
 export interface MetricQuery {
@@ -13,6 +14,7 @@ export interface MetricQuery {
   readonly selector: string;
   readonly pods: readonly Pod[];
   readonly tolerance: Tolerance;
+  readonly tuning?: Tuning;
   readonly nowMs: number;
   readonly features?: Features;
 }

@@ -26,7 +26,6 @@ export const autoscalers: Resource<HorizontalPodAutoscaler> = {
   kind: 'HorizontalPodAutoscaler',
   namespaced: true,
 };
-const periodMs = 15_000;
 const scaleAttemptsMax = 5;
 
 type Condition = NonNullable<HorizontalPodAutoscalerStatus['conditions']>[number];
@@ -266,7 +265,8 @@ export class PodAutoscaler {
       present: status.replicas,
       selector: status.selector ?? '',
       pods: selected,
-      tolerance: toleranceOf(autoscaler.spec),
+      tolerance: toleranceOf(autoscaler.spec, this.#context.tuning.autoscalerTolerance),
+      tuning: this.#context.tuning,
       nowMs: clock.nowMs(),
       features,
     };
@@ -283,8 +283,9 @@ export class PodAutoscaler {
     const { autoscaler } = sync;
     const nowMs = this.#context.clock.nowMs();
     const history = this.#historyOf(autoscaler);
-    const { replicas, stabilized, limited } = limitReplicas(autoscaler, current, proposed, history, nowMs);
-    this.#history.set(keyOf(autoscaler), withProposal(autoscaler, history, proposed, nowMs));
+    const windowMs = this.#context.tuning.autoscalerDownWindowMs;
+    const { replicas, stabilized, limited } = limitReplicas(autoscaler, current, proposed, history, nowMs, windowMs);
+    this.#history.set(keyOf(autoscaler), withProposal(autoscaler, history, proposed, nowMs, windowMs));
     sync.set('AbleToScale', 'True', stabilized.reason, stabilized.message);
     sync.set('ScalingLimited', limited.status, limited.reason, limited.message);
     return replicas;
@@ -361,6 +362,7 @@ async function writeScale(
 export const podAutoscalerController: ControllerFactory = (context) => {
   const informer = context.informers.informer(autoscalers);
   const { features } = context;
+  const periodMs = context.tuning.autoscalerPeriodMs;
   const podAutoscaler = new PodAutoscaler(context);
   const ownWrites = new OwnWrites(context.clock);
   const forget = (key: string): void => {

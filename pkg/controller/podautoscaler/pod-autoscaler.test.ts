@@ -98,6 +98,10 @@ test('bounds, the stabilization window for scaling down, and scaling policies', 
     } = limitReplicas(autoscaler(spec), current, proposed, history, 1_000_000);
     return `${replicas} ${stabilized.reason} ${reason}`;
   };
+  const lastMinute = { proposals: [{ replicas: 8, atMs: 940_000 }], changes: [] };
+  const withWindow = (windowMs: number): number =>
+    limitReplicas(autoscaler(), 8, 3, lastMinute, 1_000_000, windowMs).replicas;
+  expect([withWindow(120_000), withWindow(30_000)]).toEqual([8, 3]);
   expect(limited(3, 5)).toBe('5 ReadyForNewScale DesiredWithinRange');
   expect(limited(3, 9)).toBe('6 ReadyForNewScale ScaleUpLimit');
   expect(limited(15, 25)).toBe('20 ReadyForNewScale TooManyReplicas');
@@ -272,6 +276,21 @@ describe('scaling to zero in 1.37', () => {
       expect(await synced(rig, 2)).toBe(expected);
     });
   });
+
+  test.each([
+    [0.1, /^3 /],
+    [0.3, /^2 /],
+  ])(
+    "with the manager's tolerance of %d, a metric that is a quarter too high gives %s",
+    async (autoscalerTolerance, expected) => {
+      const tuned: typeof controller = (context) =>
+        controller({ ...context, tuning: { ...context.tuning, autoscalerTolerance } });
+      await withRig([tuned], async (rig) => {
+        start(rig, 2, '25');
+        expect(await synced(rig, 1)).toMatch(expected);
+      });
+    },
+  );
 
   test('a target that a user scaled to zero stays there', async () => {
     await withRig([controller], async (rig) => {

@@ -4,6 +4,7 @@ import { quantityToMilli } from '../../api/quantity.ts';
 import { podRequests } from '../../api/resources.ts';
 import type { MetricTarget } from '../../generated/types/autoscaling-v2.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
+import { defaultTuning, type Tuning } from '../tuning.ts';
 import type { MetricQuery } from './metric-proposal.ts';
 import { isWithin } from './tolerance.ts';
 
@@ -14,7 +15,7 @@ export interface Sample {
   readonly windowMs: number;
 }
 
-export interface UsageQuery extends Pick<MetricQuery, 'current' | 'pods' | 'tolerance' | 'nowMs'> {
+export interface UsageQuery extends Pick<MetricQuery, 'current' | 'pods' | 'tolerance' | 'tuning' | 'nowMs'> {
   /** Undefined unless this is a resource metric. */
   readonly resource: string | undefined;
   /** Restricts a resource to this container; undefined for all containers. */
@@ -77,7 +78,7 @@ interface PodGroups {
   readonly ignored: readonly string[];
 }
 
-function groupPods({ pods, samples, resource, nowMs }: UsageQuery): PodGroups {
+function groupPods({ pods, samples, resource, nowMs, tuning = defaultTuning }: UsageQuery): PodGroups {
   let ready = 0;
   const unready: string[] = [];
   const missing: string[] = [];
@@ -87,26 +88,21 @@ function groupPods({ pods, samples, resource, nowMs }: UsageQuery): PodGroups {
     if (isPodTerminating(pod) || pod.status.phase === 'Failed') ignored.push(nameOf(pod));
     else if (pod.status.phase === 'Pending') unready.push(nameOf(pod));
     else if (sample === undefined) missing.push(nameOf(pod));
-    else if (resource === 'cpu' && startsUp(pod, sample, nowMs)) unready.push(nameOf(pod));
+    else if (resource === 'cpu' && startsUp(pod, sample, nowMs, tuning)) unready.push(nameOf(pod));
     else ready++;
   }
   return { ready, unready, missing, ignored };
 }
 
-/** The CPU initialization period. During it, a sample counts only if the pod was ready for the whole window. */
-const startupMs = 300_000;
-/** A pod that turned unready later than this after starting is assumed to have been ready before. */
-const firstReadinessMs = 30_000;
-
-function startsUp(pod: Pod, { atMs, windowMs }: Sample, nowMs: number): boolean {
+function startsUp(pod: Pod, { atMs, windowMs }: Sample, nowMs: number, tuning: Tuning): boolean {
   const condition = podCondition(pod, 'Ready');
   const startMs = parseTime(pod.status.startTime);
   if (condition === undefined || startMs === undefined) return true;
   const isUnready = condition.status === 'False';
   const sinceMs = parseTime(condition.lastTransitionTime) ?? 0;
-  return startMs + startupMs > nowMs
+  return startMs + tuning.autoscalerStartupMs > nowMs
     ? isUnready || atMs < sinceMs + windowMs
-    : isUnready && startMs + firstReadinessMs > sinceMs;
+    : isUnready && startMs + tuning.autoscalerFirstReadinessMs > sinceMs;
 }
 
 interface Goal {

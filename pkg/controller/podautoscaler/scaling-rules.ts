@@ -1,4 +1,5 @@
 import type { HorizontalPodAutoscaler, HPAScalingRules } from '../../generated/types/autoscaling-v2.ts';
+import { defaultTuning } from '../tuning.ts';
 
 /** Recent proposals and scaling operations of one autoscaler. */
 export interface ScalingHistory {
@@ -19,7 +20,6 @@ export interface Limited {
   readonly limited: ConditionReason & { readonly status: 'True' | 'False' };
 }
 
-const downWindowMs = 300_000;
 /** Without scaling policies, a scale-up is limited to the greater of this number and twice the current replicas. */
 const scaleUpMinimum = 4;
 
@@ -61,6 +61,7 @@ export function limitReplicas(
   proposed: number,
   history: ScalingHistory,
   nowMs: number,
+  downWindowMs = defaultTuning.autoscalerDownWindowMs,
 ): Limited {
   const { minReplicas = 1, maxReplicas, behavior } = spec;
   if (behavior === undefined) {
@@ -151,6 +152,7 @@ export function withProposal(
   { proposals, changes }: ScalingHistory,
   replicas: number,
   atMs: number,
+  downWindowMs = defaultTuning.autoscalerDownWindowMs,
 ): ScalingHistory {
   const windowsMs = [behavior?.scaleDown, behavior?.scaleUp].map(
     (rules) => (rules?.stabilizationWindowSeconds ?? 0) * 1000,

@@ -1,5 +1,6 @@
 import { quantityToMilli } from '../../api/quantity.ts';
 import type { HorizontalPodAutoscalerSpec } from '../../generated/types/autoscaling-v2.ts';
+import { defaultTuning } from '../tuning.ts';
 
 /** The fractions by which a metric may deviate from its target without triggering scaling. */
 export interface Tolerance {
@@ -7,9 +8,10 @@ export interface Tolerance {
   readonly up: number;
 }
 
-const usual = 0.1;
-
-export function toleranceOf({ behavior }: Pick<HorizontalPodAutoscalerSpec, 'behavior'>): Tolerance {
+export function toleranceOf(
+  { behavior }: Pick<HorizontalPodAutoscalerSpec, 'behavior'>,
+  usual = defaultTuning.autoscalerTolerance,
+): Tolerance {
   const share = (quantity: string | undefined): number =>
     quantity === undefined ? usual : Number(quantityToMilli(quantity)) / 1000;
   return { down: share(behavior?.scaleDown?.tolerance), up: share(behavior?.scaleUp?.tolerance) };

@@ -21,10 +21,6 @@ import { ControllerLoop } from '../loop.ts';
 import { CountedCollections } from './counted-collections.ts';
 import { countedResource, deviceClaims, quotaStatus, sameQuantities, type Counted } from './usage.ts';
 
-/**
- * A write may be charged to a quota and then fail, which leaves no event: only a periodic recount releases that usage.
- */
-const recountPeriodMs = 300_000;
 const listWaitMs = 5_000;
 
 const finished = (pod: Pod): boolean => pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed';
@@ -166,7 +162,8 @@ class ResourceQuotaController implements Runnable {
           if (!hasCode(err, 'notFound')) throw err;
         });
     }
-    return { requeueAfterMs: unlisted.length > 0 ? listWaitMs : recountPeriodMs };
+    const requeueAfterMs = unlisted.length > 0 ? listWaitMs : this.#context.tuning.quotaPeriodMs;
+    return requeueAfterMs > 0 ? { requeueAfterMs } : undefined;
   }
 
   /** Returns the shared informer of this resource, if another controller has one, and subscribes to its changes. */

@@ -12,6 +12,7 @@ import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
 import { until } from '../../base/testing/until.ts';
 import type { KindRow } from '../../generated/schema-types.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
+import { defaultTuning } from '../tuning.ts';
 
 /** Runs complete controllers against the fake API server, over real HTTP on the loopback interface. */
 export class ControllerRig {
@@ -39,6 +40,7 @@ export class ControllerRig {
       reader: client,
       informers,
       features: defaultFeatures,
+      tuning: defaultTuning,
       recorder: recordersOf(client, deps),
     };
     const services: readonly Runnable[] = factories.map((factory) => factory(context));

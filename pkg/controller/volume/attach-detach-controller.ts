@@ -108,6 +108,7 @@ class AttachDetach {
       attachments,
       node: (node) => this.#nodes.get(node),
       unusedMs: (node) => {
+        if (this.#context.tuning.neverForcesDetach) return 0;
         const key = `${name} ${node}`;
         const sinceMs = this.#unneededAtMs.get(key) ?? nowMs;
         this.#unneededAtMs.set(key, sinceMs);

@@ -24,8 +24,6 @@ import type { ControllerContext, ControllerFactory } from '../contracts.ts';
 import { ControllerLoop } from '../loop.ts';
 import { VolumeWriter } from './volume-writer.ts';
 
-/** Interval at which a claim without a matching volume is retried; changes of volumes trigger a sync too. */
-const retryMs = 15_000;
 const noProvisioner = 'kubernetes.io/no-provisioner';
 const provisionerAnnotations = [
   'volume.beta.kubernetes.io/storage-provisioner',
@@ -74,7 +72,7 @@ class Binder {
     if (await this.#assignDefaultClass(claim, signal)) return undefined;
     await this.#writer.setClaimStatus(claim, { ...claim.status, phase: 'Pending' }, signal);
     await this.#explainPending(claim, signal);
-    return retryMs;
+    return this.#context.tuning.binderPeriodMs || undefined;
   }
 
   /**
@@ -123,7 +121,7 @@ class Binder {
         reason: 'ProvisioningFailed',
         message: `no volume plugin matched name: ${noProvisioner}`,
       });
-    } else {
+    } else if (this.#context.tuning.provisionsVolumes) {
       await this.#requestProvisioning(claim, found.provisioner, signal);
     }
   }

@@ -116,6 +116,7 @@ export const commonRows: readonly OptionRow[] = [
     short: 'v',
     description: 'Log verbosity. At 5 or higher, errors include a stack trace.',
   },
+  { name: 'vmodule', type: 'string', description: 'Ignored, because --v applies to all modules.', ignored: true },
   { name: 'rootfs', type: 'string', description: 'Not supported. Run kubeadm under chroot instead.' },
   ...(['add-dir-header', 'one-output', 'skip-headers', 'skip-log-headers'] as const).map(
     (name): OptionRow => ({

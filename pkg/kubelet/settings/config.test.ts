@@ -1,4 +1,4 @@
-import { parseTaint, settingsFrom } from './config.ts';
+import { settingsFrom } from './config.ts';
 import { cpuWeight, parseCgroupMounts } from '../cgroups/cgroup-tree.ts';
 import { removableImages } from '../images/image-gc.ts';
 import { normalizeImage } from '../../cri/client/image-name.ts';
@@ -74,15 +74,6 @@ describe('KubeletConfiguration', () => {
     expect(settingsFrom({}).parallelImagePulls).toBe(1);
     expect(settingsFrom({ serializeImagePulls: false }).parallelImagePulls).toBe(Infinity);
     expect(settingsFrom({ serializeImagePulls: false, maxParallelImagePulls: 3 }).parallelImagePulls).toBe(3);
-  });
-  test('taints', () => {
-    expect(parseTaint('node-role.kubernetes.io/control-plane=:NoSchedule')).toEqual({
-      key: 'node-role.kubernetes.io/control-plane',
-      value: '',
-      effect: 'NoSchedule',
-    });
-    expect(parseTaint('a:NoExecute')).toEqual({ key: 'a', effect: 'NoExecute' });
-    expect(() => parseTaint('a=b')).toThrow('invalid taint');
   });
 });
 

@@ -1,4 +1,5 @@
 import type { Features } from '../../api/features/features.ts';
+import { applyMergePatch } from '../../api/patch/merge-patch.ts';
 import { quantityToInteger } from '../../api/quantity.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
@@ -13,7 +14,7 @@ import { kubeletFeatures } from './kubelet-features.ts';
 import { memoryQosSettings } from './memory-qos-settings.ts';
 import type { MemoryQos } from '../pod/memory-qos.ts';
 import type { VerificationRules } from '../images/pull-records.ts';
-import { invalidField, KubeletError } from '../contracts/kubelet-error.ts';
+import { invalidField } from '../contracts/kubelet-error.ts';
 import { parseThresholds, type Threshold } from '../node/thresholds.ts';
 import { crashBackoffMaxMs, goDuration } from '../pod/crash-backoff.ts';
 import { type PinningSettings, pinningSettings } from '../pinning/pinning-settings.ts';
@@ -119,23 +120,32 @@ export interface KubeletSettings {
   readonly source: JsonObject;
 }
 
-/** Validates the settings. Unknown fields, wrong types and unsupported values throw instead of being ignored. */
+/**
+ * Validates the settings. Unknown fields, wrong types and unsupported values throw instead of being ignored. The fields
+ * `ofFlags` are applied after the defaults, so a flag can set a zero or empty value.
+ */
 export function settingsFrom(
   source: JsonObject,
   version: KubernetesVersion = defaultKubernetesVersion,
+  ofFlags: JsonObject = {},
 ): KubeletSettings {
   const { apiVersion, kind, ...fields } = source;
   if (apiVersion !== undefined && apiVersion !== 'kubelet.config.k8s.io/v1beta1')
     throw invalidField('apiVersion', `${JSON.stringify(apiVersion)} is not kubelet.config.k8s.io/v1beta1`);
   if (kind !== undefined && kind !== 'KubeletConfiguration')
     throw invalidField('kind', `${JSON.stringify(kind)} is not KubeletConfiguration`);
-  for (const [name, value] of Object.entries(fields)) {
+  for (const [name, value] of Object.entries({ ...fields, ...ofFlags })) {
     checkType(name, value);
     const rejection = unsupportedFieldError(name, value);
     if (rejection !== undefined) throw invalidField(name, rejection);
   }
-  const features = kubeletFeatures(new Reader(fields).map('featureGates'), version);
-  const complete = features.atLeast('1.37') ? withoutDefaultThrottling(fields) : withDefaults(fields);
+  const features = kubeletFeatures(new Reader({ ...fields, ...ofFlags }).map('featureGates'), version);
+  const ofFile = features.atLeast('1.37') ? withoutDefaultThrottling(fields) : withDefaults(fields);
+  const { authentication = {}, authorization = {} } = ofFlags;
+  // A flag sets one member of these two fields, and replaces any other field.
+  const access = { authentication: ofFile['authentication'], authorization: ofFile['authorization'] };
+  for (const [name, value] of Object.entries(access)) checkType(name, value);
+  const complete: JsonObject = { ...ofFile, ...ofFlags, ...applyMergePatch(access, { authentication, authorization }) };
   const read = new Reader(complete);
   const factor = read.at('memoryThrottlingFactor') as number | undefined;
   return {
@@ -500,15 +510,4 @@ function amount(field: string, text: string): number {
   } catch (err) {
     throw invalidField(field, errorMessage(err));
   }
-}
-
-/** Parses key=value:Effect or key:Effect, the format of --register-with-taints. */
-export function parseTaint(text: string): Taint {
-  const match = /^([^=:]+)(?:=([^:]*))?:(NoSchedule|PreferNoSchedule|NoExecute)$/.exec(text);
-  if (match === null) throw new KubeletError('badConfig', `invalid taint "${text}": expected key[=value]:Effect`);
-  return {
-    key: match[1] as string,
-    ...(match[2] === undefined ? {} : { value: match[2] }),
-    effect: match[3] as 'NoSchedule',
-  };
 }

@@ -10,6 +10,7 @@ import type { InformerSet } from '../../../pkg/client/informer-set.ts';
 import type { InformerEvent } from '../../../pkg/client/informer.ts';
 import { keyOf, type ApiObject, type NewObject, type ObjectKey, type Resource } from '../../../pkg/client/resource.ts';
 import type { ControllerContext, ControllerFactory } from '../../../pkg/controller/contracts.ts';
+import { defaultTuning } from '../../../pkg/controller/tuning.ts';
 
 export interface World {
   /** Keyed by plural name. A getter may return different objects on each sync. */
@@ -140,6 +141,7 @@ export class ControllerHarness {
       client,
       reader: client,
       features: defaultFeatures,
+      tuning: defaultTuning,
       informers: { informer: (resource: Resource) => this.#informer(resource) } as unknown as InformerSet,
       clock: this.clock,
       random: new SeededRandom(1),

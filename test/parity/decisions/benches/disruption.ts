@@ -60,7 +60,7 @@ export const comparisons: Bench['comparisons'] = {
         },
       },
       now,
-    ).start(disruptionController(1));
+    ).start((context) => disruptionController({ ...context, workers: 1 }));
     await play.stop();
     const [written] = play.updated as readonly PodDisruptionBudget[];
     return {
