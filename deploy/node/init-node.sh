@@ -78,8 +78,35 @@ configure_system() {
   done <<< "$hosts"
   # tools/crun-rootless applies these to the config.json of each container.
   [ ${#spec_edits[@]} = 0 ] || printf '%s\n' "${spec_edits[@]}" > /run/spec-edits.sed
+  [ -e /etc/crictl.yaml ] || echo 'runtime-endpoint: unix:///run/containerd/containerd.sock' > /etc/crictl.yaml
+  # The rest of /dev is the host's.
+  if [ -d /dev/shm ]; then mount -t tmpfs -o nosuid,nodev shm /dev/shm; fi
+  set_product_uuid
   mount --make-rshared /
 }
+
+# Kubernetes expects each node to have its own system UUID.
+set_product_uuid() {
+  local id file=/sys/class/dmi/id/product_uuid
+  [ -e $file ] || return 0
+  read -r id < /etc/machine-id
+  echo "${id:0:8}-${id:8:4}-${id:12:4}-${id:16:4}-${id:20}" > /run/product_uuid
+  # A pod with a user namespace can mount sysfs only while the node has a mount of it in which nothing is covered.
+  mount --mkdir --bind /sys /run/sysfs
+  mount --bind -o ro /run/product_uuid $file
+}
+
+# A pod that enters the node has its own PATH, so the programs are also where kind's nodes have them. The links stay
+# valid in a copy of this disk, and do not replace the user's files.
+link_programs() {
+  local program links=()
+  ln -s "${root%/*}/bin" /run/programs
+  for program in /run/programs/*; do
+    if [ -f "$program" ] && [ -x "$program" ]; then links+=("$program"); fi
+  done
+  ln -s -t /usr/bin "${links[@]}" || true
+  ln -s -t /usr/local/bin /run/programs/crictl /usr/bin/{containerd,ctr} || true
+} 2> /dev/null
 
 # Packets for Service addresses that do not exist must not leave the node. Pods must not reach the cluster's registry,
 # which pulls with the user's credentials.
@@ -115,7 +142,7 @@ masquerade_bridge() {
 
 configure_network() {
   # The host creates eth0 while the node boots. A read from an idle pipe sleeps without starting a process.
-  local idle
+  local idle name
   exec {idle}<> <(:)
   until [ -e /sys/class/net/eth0 ]; do read -r -t 0.01 -u "$idle" || true; done
   exec {idle}<&-
@@ -127,6 +154,11 @@ route add default via ${gateways[0]}
 END
   echo 1 > /proc/sys/net/ipv4/ip_forward
   echo 1 > /proc/sys/net/ipv4/conf/all/route_localnet
+  # A new network namespace inherits these from the host. The values are kind's.
+  for name in all default eth0; do
+    echo 1 > /proc/sys/net/ipv4/conf/$name/rp_filter
+    echo 0 > /proc/sys/net/ipv4/conf/$name/arp_ignore
+  done
   select_iptables
   if [ -e /proc/sys/net/bridge ]; then
     echo 1 > /proc/sys/net/bridge/bridge-nf-call-iptables
@@ -153,6 +185,7 @@ stage_shares
 switch_root
 mount_shares
 configure_system
+link_programs
 configure_network
 [ ${#addresses[@]} = 1 ] || configure_ipv6
 eval "$services"

@@ -5,6 +5,11 @@
 # must be read again before each start.
 # shellcheck source=/dev/null
 . /var/lib/kubelet/kubeadm-flags.env
-# shellcheck disable=SC2086 # the variable holds several flags
+# In systemd's format, a value with spaces needs no quotes.
+extra=
+[ ! -e /etc/default/kubelet ] ||
+  extra=$(sed -En "s/^\s*KUBELET_EXTRA_ARGS=([\"']?)(.*)\1\s*$/\2/p" /etc/default/kubelet | tail -n 1)
+set -f
+# shellcheck disable=SC2086 # the variables hold several flags
 exec kubelet --config=/var/lib/kubelet/config.yaml --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf \
-  --kubeconfig=/etc/kubernetes/kubelet.conf $KUBELET_KUBEADM_ARGS "$@"
+  --kubeconfig=/etc/kubernetes/kubelet.conf $KUBELET_KUBEADM_ARGS "$@" $extra

@@ -32,6 +32,40 @@ systemctl show nothing -p LoadState`);
   );
 });
 
+asRoot('systemctl takes the flags and verbs that scripts use (needs root)', () => {
+  const output = run(`systemctl is-active --quiet kubelet && systemctl is-system-running && systemctl daemon-reexec
+systemctl list-unit-files -t service; systemctl is-failed kubelet || echo not failed
+systemctl kill -s KILL kubelet; until grep -o 'exited with code 137' /var/log/kubelet.log; do sleep 0.05; done
+systemctl stop kubelet; systemctl try-restart kubelet; systemctl is-active kubelet`);
+  expect(output).toMatch(
+    /^running\nkubelet.service +enabled enabled\nactive\nnot failed\nexited with code 137\ninactive\n$/,
+  );
+});
+
+asRoot("a service that is restarted from other namespaces runs in the node's (needs root)", () => {
+  const output = run(`SECRET=1 unshare -m -n systemctl restart kubelet; read -r pid _ < /run/services/kubelet/pid
+for name in mnt net; do [ /proc/$pid/ns/$name -ef /proc/1/ns/$name ] && echo same $name; done; grep -c SECRET= /proc/$pid/environ`);
+  expect(output).toBe('same mnt\nsame net\n0\n');
+});
+
+asRoot('a start of containerd lasts until it responds, and fails if it exits (needs root)', () => {
+  const output = run(`mkdir /run/bin; PATH=/run/bin:$PATH
+printf '#!/bin/sh\\ntest -e /run/serving' > /run/bin/crictl; chmod +x /run/bin/crictl
+setsid -f ${__dirname}/supervise.sh /var/log/containerd.log - sh -c 'sleep 0.5; [ ! -e /run/broken ] && touch /run/serving && exec sleep 99'
+until [ -e /run/serving ]; do sleep 0.05; done; rm /run/serving; systemctl restart containerd && ls /run/serving
+rm /run/serving; touch /run/broken; systemctl restart containerd 2>&1; echo $?`);
+  expect(output).toMatch(/^\/run\/serving\nJob for containerd.service failed.*\n1\n$/);
+});
+
+asRoot('the kubelet gets the flags in /etc/default/kubelet (needs root)', () => {
+  const output = run(`mount -t tmpfs t /var/lib; mount -t tmpfs t /etc/default; mkdir /var/lib/kubelet /run/bin
+echo 'KUBELET_KUBEADM_ARGS="--own"' > /var/lib/kubelet/kubeadm-flags.env; ln -s /bin/echo /run/bin/kubelet
+for value in '--a --b=c<1' '"--a --b=c<1"'; do
+  echo "KUBELET_EXTRA_ARGS=$value" > /etc/default/kubelet; PATH=/run/bin:$PATH ${__dirname}/kubelet.sh | grep -o -- '--own.*'
+done`);
+  expect(output).toBe('--own --a --b=c<1\n'.repeat(2));
+});
+
 asRoot('systemctl status explains why a service is activating (needs root)', () => {
   // At first neither service is known, and the broken one is "activating (start)" or active until it exits.
   const status = (unit: string, why: string): string =>
