@@ -14,7 +14,7 @@ import { releaseLeases } from './release-leases.ts';
 import { renewControlPlanes, renewKubelets } from './renew-certificates.ts';
 import { initControlPlane, join, resumeHint } from './run-kubeadm.ts';
 import { waitForNodes } from './wait-for-nodes.ts';
-import { waitForPods, type PodRow } from './wait-for-pods.ts';
+import { isFailingSystemPod, waitForPods, type PodRow } from './wait-for-pods.ts';
 
 /** Marks one-time setup as done. It stays on the first control-plane node until `kubeadm reset`. */
 const setupMarker = '/var/lib/kubelet/load-balancer-addresses';
@@ -91,7 +91,7 @@ export class KubeadmBootstrap extends Bootstrap {
     await progress.phase(needsReady ? 'nodes ready' : 'nodes registered', (detail) =>
       waitForNodes(this.nodes, { poll, client: this.#client, clock, signal, detail, boots, needsReady }),
     );
-    if (boots.size > 0)
+    if (boots.size > 0 || this.#initialPods?.some((pod) => isFailingSystemPod(pod)) === true)
       await progress.phase('pods ready', (detail) =>
         waitForPods({ listPods: this.#podLister(), clock, detail, boots, initialPods: this.#initialPods }),
       );

@@ -93,3 +93,32 @@ test('new pods, and pods on nodes that did not boot, do not fail the start', asy
   expect(await outcome([[created]])).toBeUndefined();
   expect(await outcome([[pod(stopped as State)]], { boots: new Map([['w2', 2500]]) })).toBeUndefined();
 });
+
+describe('a system pod', () => {
+  const system = (state: object, priorityClassName = 'system-node-critical'): PodRow => {
+    const { spec, status } = pod(state as State);
+    return {
+      metadata: { namespace: 'kube-system', name: 'kube-proxy' },
+      spec: { ...spec, priorityClassName },
+      ...(status && { status }),
+    };
+  };
+  const crashing = { waiting: { reason: 'CrashLoopBackOff' } };
+  const message = 'system pods are failing: pod kube-system/kube-proxy (CrashLoopBackOff)';
+
+  test('that crashes fails the start, also if no node has booted or it crashed before', async () => {
+    expect(await outcome([[system(crashing)]], { boots: new Map() })).toMatchObject({ message });
+    expect(await outcome([[system({ ...unreadySince(1), ...crashing })]])).toMatchObject({ message });
+  });
+
+  test('has not recovered if it runs for a moment', async () => {
+    const responses = [crashing, runningSince(3), runningSince(3), crashing].map((state) => [system(state)]);
+    expect(await outcome(responses, { boots: new Map() })).toMatchObject({ message });
+  });
+
+  test('may recover, and other pods of its namespace may keep crashing', async () => {
+    const other = { ...system(crashing, ''), metadata: { namespace: 'kube-system', name: 'other' } };
+    const responses = [crashing, runningSince(3)].map((state) => [system(state), other]);
+    expect(await outcome(responses, { boots: new Map() })).toBeUndefined();
+  });
+});

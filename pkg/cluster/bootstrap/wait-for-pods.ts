@@ -11,7 +11,7 @@ export interface PodRow {
     readonly creationTimestamp?: string;
     readonly deletionTimestamp?: string;
   };
-  readonly spec: { readonly restartPolicy?: string; readonly nodeName?: string };
+  readonly spec: { readonly restartPolicy?: string; readonly nodeName?: string; readonly priorityClassName?: string };
   readonly status?: {
     readonly phase?: string;
     readonly conditions?: readonly {
@@ -21,7 +21,7 @@ export interface PodRow {
     }[];
     readonly containerStatuses?: readonly {
       readonly state?: {
-        readonly terminated?: object;
+        readonly terminated?: { readonly startedAt?: string };
         readonly running?: { readonly startedAt?: string };
         readonly waiting?: { readonly reason?: string };
       };
@@ -32,16 +32,20 @@ export interface PodRow {
 
 const namesMax = 10;
 
-/** The cluster has started and keeps running, but some workloads that were ready before are not ready again. */
+/** The cluster has started and keeps running, but system pods fail, or workloads that were ready before are not. */
 export class WorkloadsNotReadyError extends ClusterError {
   /** One entry for each workload, such as "pod default/web (ImagePullBackOff)". */
   readonly missing: readonly string[];
   constructor(missing: readonly string[]) {
     const more = missing.length > namesMax ? [`and ${missing.length - namesMax} more`] : [];
+    const names = [...missing.slice(0, namesMax), ...more].join(', ');
+    const areSystemPods = missing.every((name) => name.startsWith('pod kube-system/'));
     super(
       'timeout',
-      `workloads that were ready before did not become ready again: ${[...missing.slice(0, namesMax), ...more].join(', ')}`,
-      'the cluster is still running; inspect the pods with "kubectl get pods -A" and "kubectl describe pod"',
+      `${areSystemPods ? 'system pods are failing' : 'workloads that were ready before did not become ready again'}: ${names}`,
+      areSystemPods
+        ? 'the cluster is still running; "coxswain diagnose -n kube-system" looks for the cause, and "coxswain stop" followed by "coxswain start" restarts all containers'
+        : 'the cluster is still running; inspect the pods with "kubectl get pods -A" and "kubectl describe pod"',
     );
     this.missing = missing;
   }
@@ -50,6 +54,8 @@ export class WorkloadsNotReadyError extends ClusterError {
 /** How long to wait without progress. Some pods never recover, but a slow host needs time to create containers. */
 const timeoutMs = { creating: 120_000, otherwise: 30_000 };
 const pollMs = 300;
+/** A crashing container without a readiness probe is Ready whenever it runs, so it must stay up for this long. */
+const stableMs = 5_000;
 const creatingReasons = ['ContainerCreating', 'PodInitializing'];
 
 const conditionOf = ({ status }: PodRow, name: string) => status?.conditions?.find(({ type }) => type === name);
@@ -81,6 +87,19 @@ function isUnready(pod: PodRow): boolean {
 const waitingReasons = ({ status }: PodRow): readonly string[] =>
   (status?.containerStatuses ?? []).flatMap(({ state }) => state?.waiting?.reason ?? []);
 
+/** Reports whether a pod that the cluster needs cannot start, or has exited since `bootMs`. */
+export function isFailingSystemPod(pod: PodRow, bootMs = 0): boolean {
+  const { metadata, spec, status } = pod;
+  if (metadata?.namespace !== 'kube-system' || spec.priorityClassName?.startsWith('system-') !== true) return false;
+  if (spec.restartPolicy !== 'Always' || !['Pending', 'Running'].includes(status?.phase ?? '')) return false;
+  return (
+    waitingReasons(pod).some((reason) => !creatingReasons.includes(reason)) ||
+    (status?.containerStatuses ?? []).some(
+      ({ state }) => state?.terminated !== undefined && !isBefore(state.terminated.startedAt, bootMs),
+    )
+  );
+}
+
 const idOf = ({ metadata }: PodRow): string => metadata?.uid ?? `${metadata?.namespace}/${metadata?.name}`;
 
 export interface PodWait {
@@ -95,17 +114,26 @@ export interface PodWait {
 
 /**
  * Waits for the pods that were ready before their nodes booted, so that an operator's webhook works when the start
- * returns. Throws a WorkloadsNotReadyError if some do not recover. Pods that were already failing are ignored.
+ * returns. Throws a WorkloadsNotReadyError if some do not recover. Pods that were already failing are ignored,
+ * except for system pods.
  */
 export async function waitForPods({ listPods, clock, detail, boots, initialPods = [] }: PodWait): Promise<void> {
   const bootMsOf = ({ spec }: PodRow): number => boots.get(spec.nodeName ?? '') ?? 0;
   const failing = new Set<string>();
-  const pendingOf = (pods: readonly PodRow[]): readonly PodRow[] => {
-    for (const pod of pods) if (wasFailing(pod, bootMsOf(pod))) failing.add(idOf(pod));
-    return pods
-      .filter((pod) => boots.has(pod.spec.nodeName ?? '') && pod.metadata?.deletionTimestamp === undefined)
-      .filter((pod) => !failing.has(idOf(pod)) && (isRestarting(pod, bootMsOf(pod)) || isUnready(pod)));
+  /** When each system pod was last seen failing. */
+  const failedMs = new Map<string, number>();
+  const isPending = (pod: PodRow): boolean => {
+    const id = idOf(pod);
+    if (wasFailing(pod, bootMsOf(pod))) failing.add(id);
+    if (isFailingSystemPod(pod, bootMsOf(pod))) failedMs.set(id, clock.monotonicMs());
+    const lastFailureMs = failedMs.get(id);
+    if (lastFailureMs !== undefined) return isUnready(pod) || clock.monotonicMs() - lastFailureMs < stableMs;
+    return (
+      boots.has(pod.spec.nodeName ?? '') && !failing.has(id) && (isRestarting(pod, bootMsOf(pod)) || isUnready(pod))
+    );
   };
+  const pendingOf = (pods: readonly PodRow[]): readonly PodRow[] =>
+    pods.filter((pod) => pod.metadata?.deletionTimestamp === undefined && isPending(pod));
   pendingOf(initialPods);
   let [progressMs, fewest] = [clock.monotonicMs(), Infinity];
   for (;;) {
@@ -114,14 +142,16 @@ export async function waitForPods({ listPods, clock, detail, boots, initialPods 
     if (pending?.length === 0) return;
     if (pending !== undefined && pending.length < fewest) [progressMs, fewest] = [clock.monotonicMs(), pending.length];
     const isCreating = pending?.some(
-      (pod) => isRestarting(pod, bootMsOf(pod)) || waitingReasons(pod).includes('ContainerCreating'),
+      (pod) =>
+        (isRestarting(pod, bootMsOf(pod)) && !failedMs.has(idOf(pod))) ||
+        waitingReasons(pod).includes('ContainerCreating'),
     );
     if (clock.monotonicMs() - progressMs > (isCreating === false ? timeoutMs.otherwise : timeoutMs.creating)) {
       if (pending === undefined)
         throw new ClusterError('timeout', 'timed out listing pods', 'check the API server with "coxswain status"');
       // A pod that was created since the boot, by a CronJob for example, has never been ready.
       const missing = pending
-        .filter((pod) => isBefore(pod.metadata?.creationTimestamp, bootMsOf(pod)))
+        .filter((pod) => failedMs.has(idOf(pod)) || isBefore(pod.metadata?.creationTimestamp, bootMsOf(pod)))
         .map(
           (pod) => `pod ${pod.metadata?.namespace}/${pod.metadata?.name} (${waitingReasons(pod)[0] ?? 'not ready'})`,
         );

@@ -5,6 +5,7 @@ import { type ClusterNode, type NodeDriver } from '../contracts/node.ts';
 import { isControlPlane } from '../contracts/topology.ts';
 import { waitForClusterNodes, type BringUpOptions } from '../bootstrap/bring-up.ts';
 import { KubeadmBootstrap } from '../bootstrap/kubeadm-bootstrap.ts';
+import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
 import { mustExec, readFileIfExists } from '../bootstrap/node-commands.ts';
 
 export const apiServerManifest = '/etc/kubernetes/manifests/kube-apiserver.yaml';
@@ -30,7 +31,12 @@ export async function upgradeCluster(options: BringUpOptions): Promise<void> {
   const { driver, progress } = options;
   requireFeatures(driver.name, 'upgrade');
   await requireRunning(driver);
-  const nodes = await new KubeadmBootstrap(options).run();
+  const bootstrap = new KubeadmBootstrap(options);
+  await bootstrap.run().catch((err: unknown) => {
+    // The upgrade may be what repairs these pods.
+    if (!(err instanceof WorkloadsNotReadyError)) throw err;
+  });
+  const { nodes } = bootstrap;
   const ordered = [...nodes.filter(isControlPlane), ...nodes.filter((node) => !isControlPlane(node))];
   for (const [index, node] of ordered.entries())
     await progress.phase(`${node.name} (kubeadm upgrade ${index === 0 ? 'apply' : 'node'})`, async (detail) => {
