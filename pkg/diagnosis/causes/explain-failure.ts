@@ -19,6 +19,7 @@ import { mountsOf } from './mounts.ts';
 import { permissionCause } from './permissions.ts';
 import { privilegeCause, restrictions } from './privileges.ts';
 import { rejectionCause } from './rejections.ts';
+import { rootlessCause } from './rootless.ts';
 import { absentValueCause, unsetInScript } from './script-variables.ts';
 import { ownMistake } from './spec-mistakes.ts';
 import { storageCause, volumeRoot } from './storage.ts';
@@ -27,6 +28,7 @@ import { lastWords, symptomsOf, type Symptom } from './symptoms.ts';
 
 /** A wrong value also breaks the lookup or the file access that uses it, so the environment comes first. */
 const joins: readonly Join[] = [
+  rootlessCause,
   permissionCause,
   environmentCause,
   absentValueCause,

@@ -99,7 +99,7 @@ function kernelSetting(line: string, { view }: Failure): Cause | undefined {
   return {
     details: isNamespaced
       ? `It needs the sysctl \`${name}\`, which only a privileged container can write. Set it in the pod's \`securityContext.sysctls\`.`
-      : `It needs the sysctl \`${name}\`, which belongs to the node. Set it there, or in a privileged init container.`,
+      : `It needs the sysctl \`${name}\`, which belongs to the node. Set it there, or in a privileged init container. For a rootless cluster, set it on the host.`,
   };
 }
 

@@ -37,6 +37,13 @@ const advice: readonly (readonly [RegExp, Text])[] = [
     text("The node's pod CIDR has no free address.", '노드의 파드 CIDR에 남은 주소가 없습니다.'),
   ],
   [
+    /NFS needs root/,
+    text(
+      'A rootless node cannot mount NFS. Create the cluster with `sudo`, or use the default StorageClass.',
+      '루트리스 노드는 NFS를 마운트할 수 없습니다. `sudo`로 클러스터를 만들거나 기본 스토리지클래스를 쓰세요.',
+    ),
+  ],
+  [
     /mount\.<type> helper/,
     text(
       'The node lacks the mount helper for this type of volume. For NFS, install `nfs-common` or `nfs-utils`.',

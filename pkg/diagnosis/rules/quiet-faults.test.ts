@@ -411,6 +411,11 @@ const blocked: readonly (readonly [finding: RegExp, ...parts: Part[]])[] = [
     ),
   ],
   [
+    /A rootless node cannot mount NFS/,
+    waiting('ContainerCreating', ''),
+    event('FailedMount', 'MountVolume.SetUp failed for volume "pv" : NFS needs root: this node is rootless'),
+  ],
+  [
     /does not exist on the node/,
     waiting('ContainerCreating', ''),
     event('FailedMount', 'MountVolume.NewMounter initialization failed for volume "pv" : path "/mnt/a" does not exist'),

@@ -96,14 +96,15 @@ export function readHostInfo(rootDir: string, overrides: HostOverrides, features
       architecture: nodeArchitecture(),
       ...(swapBytes === 0 ? {} : { swap: { capacity: swapBytes } }),
       ...(features.atLeast('1.37') && features.enabled('KubeletInUserNamespace')
-        ? { runningInUserNamespace: isInUserNamespace(firstLine('/proc/self/uid_map')) }
+        ? { runningInUserNamespace: isInUserNamespace() }
         : {}),
     },
   };
 }
 
 /** Only the initial user namespace maps all IDs to themselves. A kernel without user namespaces has no map. */
-function isInUserNamespace(uidMap: string): boolean {
+export function isInUserNamespace(): boolean {
+  const uidMap = firstLine('/proc/self/uid_map');
   return uidMap !== '' && !/^0\s+0\s+4294967295$/.test(uidMap);
 }
 

@@ -91,3 +91,17 @@ test.each<[string, Readonly<Record<string, number | string>>, readonly string[],
   await mounter.device('/dev/data', '/b', 'ext4', options).catch(() => commands.push('rejected'));
   expect(commands.join(' ')).toBe(expected);
 });
+
+test.each([
+  [true, {}, /^NFS needs root: this node is rootless/],
+  [false, { killed: true }, /^mount failed: the server did not respond/],
+  [
+    false,
+    { code: 32, stderr: 'mount.nfs: access denied' },
+    /^mount failed: exit status 32\nMounting command: mount\nMounting arguments: -t nfs -o hard,ro s:\/ \/b\nOutput: mount.nfs: access denied$/,
+  ],
+])('a failed NFS mount names its cause (rootless: %s, %j)', async (isRootless, failure, message) => {
+  const execute = async (): Promise<never> => Promise.reject(Object.assign(new Error('failed'), failure));
+  const mounter = new SystemMounter({ run: execute }, execute, () => isRootless);
+  await expect(mounter.nfs('s:/', '/b', ['hard', 'ro'])).rejects.toThrow(message);
+});

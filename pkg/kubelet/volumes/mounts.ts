@@ -7,6 +7,7 @@ import { isNotFound } from '../../base/errors.ts';
 import type { LayerMount } from '../../cri/client/snapshot-client.ts';
 import { CommandShell } from '../contracts/command-shell.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
+import { isInUserNamespace } from '../host/host-info.ts';
 import { layerArguments } from './layer-arguments.ts';
 
 /** Runs a command that can take long, or whose output matters. Rejects with its exit code in `code`. */
@@ -19,6 +20,9 @@ type Execute = (
 interface CommandFailure {
   readonly code?: unknown;
   readonly stdout?: string;
+  readonly stderr?: string;
+  /** Whether the command ran into its timeout. */
+  readonly killed?: boolean;
 }
 
 /** Mounts and unmounts file systems on the node with the standard Linux tools. */
@@ -140,10 +144,13 @@ export class SystemMounter implements Mounter {
   readonly #shell: Pick<CommandShell, 'run'>;
   #keepsMemory: Promise<boolean> | undefined;
   readonly #execute: Execute;
+  readonly #isRootless: () => boolean;
   constructor(
     shell: Pick<CommandShell, 'run'> = new CommandShell(),
     execute: Execute = async (command, args, options = {}) => promisify(execFile)(command, args, options),
+    isRootless = isInUserNamespace,
   ) {
+    this.#isRootless = isRootless;
     this.#execute = execute;
     this.#shell = shell;
   }
@@ -217,7 +224,18 @@ export class SystemMounter implements Mounter {
     await this.#shell.run('mount', ['--no-canonicalize', '--make-rprivate', target]);
   }
   async nfs(source: string, target: string, options: readonly string[]): Promise<void> {
-    await this.#execute('mount', ['-t', 'nfs', ...withOptions(options), source, target], { timeout: 60_000 });
+    if (this.#isRootless())
+      throw new KubeletError(
+        'unsupported',
+        'NFS needs root: this node is rootless, and the kernel does not mount NFS in a user namespace; create the cluster with sudo',
+      );
+    const args = ['-t', 'nfs', ...withOptions(options), source, target];
+    await this.#execute('mount', args, { timeout: 60_000 }).catch((cause: unknown) => {
+      const { code, killed, stdout = '', stderr = '' } = cause as CommandFailure;
+      const status = killed === true ? 'the server did not respond within a minute' : `exit status ${String(code)}`;
+      const message = `mount failed: ${status}\nMounting command: mount\nMounting arguments: ${args.join(' ')}\nOutput: ${stderr}${stdout}`;
+      throw new KubeletError('volume', message);
+    });
   }
   async device(device: string, target: string, fsType: string, options: readonly string[]): Promise<void> {
     // Exits with 2 if the device has neither a file system nor partitions.
