@@ -1,6 +1,7 @@
 // The README's path for a new user: no root, the packed archive, and an empty cache. The tests build on each other.
 import { readdirSync } from 'node:fs';
 import { eventually } from '../cluster/cluster.ts';
+import { testNodeLayout } from '../cluster/node-layout.ts';
 import { OrdinaryUser } from './ordinary-user.ts';
 import { SampleApp } from './sample-app.ts';
 
@@ -42,6 +43,8 @@ test('a volume keeps its data when its pod is replaced', async () => {
   await app.runsOn('client', ['w1-k8s']);
   expect(await app.inClient('cat /data/replaced')).toBe('kept\n');
 });
+
+testNodeLayout(kubectl, 'w2-k8s');
 
 test(
   'a stopped cluster starts with its volumes and Services',
