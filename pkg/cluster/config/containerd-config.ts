@@ -36,7 +36,7 @@ export function installedOciRuntime(): string {
  * `enable_unprivileged_icmp`, is not set, because containerd 1.x also applies it to pods with a user namespace.
  *
  * As on kind, the CRI plugin pulls images itself, and not through the transfer service. The handler `test-handler` is
- * the one that upstream's tests of RuntimeClasses expect.
+ * the one that upstream's tests of RuntimeClasses expect. Each boot rewrites this file, so lasting changes go in conf.d.
  */
 export function containerdConfig(options: ContainerdConfigOptions): string {
   const state = options.state ?? '/run/containerd';
@@ -49,6 +49,7 @@ export function containerdConfig(options: ContainerdConfigOptions): string {
   return `version = 2
 root = ${JSON.stringify(options.root ?? '/var/lib/containerd')}
 state = "${state}"
+imports = ["conf.d/*.toml"]
 disabled_plugins = ["io.containerd.snapshotter.v1.aufs", "io.containerd.snapshotter.v1.btrfs", "io.containerd.snapshotter.v1.devmapper", "io.containerd.snapshotter.v1.zfs", "io.containerd.internal.v1.restart", "io.containerd.internal.v1.tracing", "io.containerd.tracing.processor.v1.otlp"]
 [timeouts]
   "io.containerd.timeout.task.state" = "30s"

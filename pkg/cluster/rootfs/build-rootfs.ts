@@ -44,18 +44,20 @@ rpcinfo -T udp 127.0.0.1 status > /dev/null 2>&1 || rpc.statd 9>&-
 };
 
 const iptablesNames = ['iptables', 'ip6tables'].flatMap((name) => [name, `${name}-save`, `${name}-restore`]);
-const busyboxNames = 'killall less nc netstat nslookup ping traceroute unzip wget which xxd'.split(' ');
+const busyboxNames = 'killall less nc netstat nslookup ping run-parts traceroute unzip wget which xxd'.split(' ');
 const links: Readonly<Record<string, string>> = {
   'usr/bin/awk': 'mawk',
   'usr/bin/vi': 'vim.tiny',
   'usr/bin/vim': 'vim.tiny',
   'var/run': '../run',
   'var/lock': '../run/lock',
+  'etc/localtime': '../usr/share/zoneinfo/Etc/UTC',
   'etc/mtab': '../proc/self/mounts',
   ...Object.fromEntries(iptablesNames.map((name) => [`usr/sbin/${name}`, 'xtables-nft-multi'])),
   ...Object.fromEntries(busyboxNames.map((name) => [`usr/bin/${name}`, 'busybox'])),
 };
-const directories = 'dev proc sys run mnt srv opt/cni/bin home usr/local/bin usr/lib/coxswain etc/ssl/certs'.split(' ');
+const directories = `dev proc sys run mnt srv opt/cni/bin home usr/local/bin usr/local/sbin
+  usr/local/share/ca-certificates usr/lib/coxswain etc/ssl/certs`.split(/\s+/);
 
 /** Downloads a group of packages into the cache, and returns their directory. */
 async function fetchGroup(group: PackageGroup, build: RootfsBuild): Promise<string> {
@@ -98,7 +100,10 @@ async function configure(rootfs: string): Promise<void> {
     await symlink(target, inside(name));
   }
   const authorities = inside('usr/share/ca-certificates/mozilla');
-  const pems = await Promise.all((await readdir(authorities)).map((name) => readFile(path.join(authorities, name))));
+  const names = await readdir(authorities);
+  // update-ca-certificates keeps only the authorities that this file lists.
+  await write('etc/ca-certificates.conf', names.map((name) => `mozilla/${name}\n`).join(''));
+  const pems = await Promise.all(names.map((name) => readFile(path.join(authorities, name))));
   await write('etc/ssl/certs/ca-certificates.crt', Buffer.concat(pems));
   await write('usr/lib/coxswain/single-id.bpf', singleIdFilter(process.arch));
 }
