@@ -1,6 +1,7 @@
 import type { Project } from './project.ts';
 import { argoCd } from './projects/argo-cd.ts';
+import { kyverno } from './projects/kyverno.ts';
 import { calico, calicoIpip } from './projects/calico.ts';
 
 /** The projects of `make ecosystem`, in the order in which they run. */
-export const projects: readonly Project[] = [calico, calicoIpip, argoCd];
+export const projects: readonly Project[] = [calico, calicoIpip, argoCd, kyverno];
