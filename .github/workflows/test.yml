@@ -102,3 +102,44 @@ jobs:
           name: results
           path: .cache/results
           include-hidden-files: true
+
+  pins:
+    name: Debian packages are current
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci
+      - run: npx tsx deploy/images/list-packages.ts --check
+
+  # An ordinary user installs the published manifests, with images from the projects' registries.
+  ecosystem:
+    name: make ecosystem
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci
+      - run: |
+          sudo apt-get update && sudo apt-get install -y uidmap
+          sudo modprobe -a br_netfilter vxlan ipip ip_set xt_set
+          sudo install -m 644 deploy/apparmor/coxswain /etc/apparmor.d/
+          sudo apparmor_parser -r /etc/apparmor.d/coxswain
+          sudo loginctl enable-linger "$USER"
+      - run: make ecosystem
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: ecosystem
+          path: .cache/ecosystem/logs
+          include-hidden-files: true
