@@ -1,17 +1,27 @@
 #!/bin/bash
-# Usage: run.sh [DRIVER...]
+# Usage: run.sh [PART...]
 #
-# Boots a stock Debian 13 with its own kernel in QEMU, where an ordinary user logs in and creates a cluster. The drivers
-# are "namespaces" and "docker". Each has its own boot, so that it finds no modules loaded. Requires root,
-# dist/, kubectl from "make deps", and the cache of "coxswain cluster images". The VM has no external network.
+# Boots a stock Debian 13 with its own kernel in QEMU, and creates clusters there. Requires root, dist/, kubectl from
+# "make deps", and the cache of "coxswain cluster images". The VM has no external network. The parts are:
 #
-# CREATE_FLAGS replaces --quick. KEEP=1 keeps the VM after a failure, and prints the command to log in.
+#   namespaces, docker   An ordinary user logs in and creates a cluster with that driver. Each has its own boot, so that
+#                        it finds no modules loaded. CREATE_FLAGS replaces --quick.
+#   nfs                  Root creates two nodes, whose pods share NFS volumes.
+#   ecosystem            Root runs "make ecosystem" for PROJECTS, with the substitutes in IMAGES and MANIFESTS.
+#
+# The default is "ecosystem" if PROJECTS is set, and otherwise all others. KEEP=1 keeps the VM after a failure, and
+# prints the command to log in.
 set -euo pipefail
 script=$(readlink -f "$0"); cd "${script%/*}/../../.."
 here=$PWD/test/platforms/kernel cache=$PWD/.cache/kernel work=$PWD/.cache/kernel/run flags=${CREATE_FLAGS---quick} vm=
-[ $# -gt 0 ] || set -- namespaces docker
-for driver in "$@"; do
-  [[ $driver =~ ^(namespaces|docker)$ ]] || { echo "run.sh: unknown driver $driver" >&2; exit 2; }
+[ $# -gt 0 ] || [ -z "${PROJECTS:-}" ] || set -- ecosystem
+[ $# -gt 0 ] || set -- namespaces docker nfs
+for part in "$@"; do
+  [[ $part =~ ^(namespaces|docker|nfs|ecosystem)$ ]] || { echo "run.sh: unknown part $part; use namespaces, docker, nfs or ecosystem" >&2; exit 2; }
+done
+[[ $* != *ecosystem* || -n ${PROJECTS:-} ]] || { echo 'run.sh: set PROJECTS to the projects to run' >&2; exit 2; }
+for directory in ${IMAGES:-} ${MANIFESTS:-}; do
+  [[ $* != *ecosystem* || -d $directory ]] || { echo "run.sh: $directory does not exist" >&2; exit 2; }
 done
 if [ "${IN_NETWORK:-}" != yes ]; then
   for program in qemu-system-x86_64 debootstrap ssh; do
@@ -26,28 +36,40 @@ fi
 ip link set lo up
 source test/platforms/steps.sh
 source "$here/cluster-checks.sh"
+source "$here/root-checks.sh"
 
 # Each user keeps one connection, and with it one login session.
 ssh_options=(-F /dev/null -i "$cache/system/key" -p 2222 -o LogLevel=ERROR -o StrictHostKeyChecking=no
   -o UserKnownHostsFile=/dev/null -o BatchMode=yes -o ControlMaster=auto -o ControlPersist=yes -o "ControlPath=$work/%r")
 as_root() { ssh "${ssh_options[@]}" root@127.0.0.1 "$@"; }
 as_user() { ssh "${ssh_options[@]}" dev@127.0.0.1 "PATH=\$HOME/bin:\$PATH; $*"; }
+# Root's clusters are on the larger disk.
+in_root_home() { as_root "export HOME=/home/root TMPDIR=/home/root/tmp PATH=/home/dev/bin:\$PATH; cd; $*"; }
 kubectl() { as_user kubectl "${@@Q}"; }
 
 # The user has installed Coxswain and its node archive, so the guest builds no images.
-make_home() { # make_home DRIVER...
+make_home() { # make_home PART...
   local home=$work/home/dev modules=$work/home/dev/node_modules archive
   mkdir -p "$home/bin" "$modules/coxswain/dist"
   cp -a deploy package.json "$modules/coxswain/"; cp -a dist/{coxswain,coxswain.cjs,package.json} "$modules/coxswain/dist/"
-  if [[ $* = *namespaces* ]]; then
+  if [ "$*" != docker ]; then
     archive=$(deploy/package/build-node-package.sh .coxswain/cache dist/coxswain.cjs "$work")
     mkdir "$modules/coxswain-node-linux-x64"; tar -xf "$archive" --strip-components=1 -C "$modules/coxswain-node-linux-x64"
   fi
   install "$(readlink -f "$(command -v node)")" .cache/clients/kubectl "$home/bin/"
-  printf '#!/bin/sh\nexec node ~/node_modules/coxswain/dist/coxswain/start.cjs "$@"\n' | install /dev/stdin "$home/bin/coxswain"
+  printf '#!/bin/sh\nexec node /home/dev/node_modules/coxswain/dist/coxswain/start.cjs "$@"\n' | install /dev/stdin "$home/bin/coxswain"
+  if [[ $* = *nfs* || $* = *ecosystem* ]]; then make_root_home "$work/home/root" "$modules/coxswain"; fi
+  if [[ $* = *ecosystem* ]]; then install_ecosystem "$modules/coxswain" "$work/home/root"; fi
   chown -R 1000:1000 "$home"
   truncate -s 12G "$work/home.img"; mkfs.ext4 -q -F -m 0 -d "$work/home" "$work/home.img"
   rm -r "${work:?}/home"
+}
+
+# Root has created a cluster before, so the images in its cache are unpacked.
+make_root_home() { # make_root_home HOME PACKAGE
+  mkdir -p "$1/tmp"
+  XDG_CACHE_HOME=$1/.cache node "$2/dist/coxswain/start.cjs" cluster images --state-dir "$work/state"
+  rm -r "${work:?}/state"
 }
 
 boot() { # boot [QEMU-OPTION...]
@@ -126,7 +148,16 @@ test_docker() {
   step 'no container is left' no_container_is_left
 }
 
+# These two share a boot.
+boot_for_root() { [ -n "$vm" ] || { boot; step 'Debian boots with cgroup v2, and without the modules of a cluster' is_stock; }; }
+test_nfs() { boot_for_root; check_nfs; }
+test_ecosystem() { boot_for_root; step "make ecosystem PROJECTS=$PROJECTS" run_ecosystem; }
+
 trap finish EXIT; trap 'exit 143' TERM INT
 rm -rf "$work"; mkdir -p "$work"
 step "the user's home directory" make_home "$@"
-for driver in "$@"; do echo "== $driver"; "test_$driver"; power_off; done
+while [ $# -gt 0 ]; do
+  echo "== $1"; "test_$1"
+  [[ "$1 ${2:-}" =~ ^(nfs|ecosystem)\ (nfs|ecosystem)$ ]] || power_off
+  shift
+done
