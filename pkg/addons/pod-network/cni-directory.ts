@@ -22,6 +22,10 @@ export class CniDirectory {
     this.#bootDirectory = bootDirectory;
   }
 
+  async isGateOpen(): Promise<boolean> {
+    return (await stat(path.join(this.#directory, gateName)).catch(undefinedIfMissing)) !== undefined;
+  }
+
   /**
    * Lets pods start. The gate is the `resolvConf` of host-local, which assigns no address while that file is missing.
    * If there are policies, it links to a file that the next boot removes, so that no pod starts before its rules.
@@ -29,8 +33,7 @@ export class CniDirectory {
   async openGate(hasPolicies: boolean): Promise<void> {
     const gate = path.join(this.#directory, gateName);
     const target = path.join(this.#bootDirectory, gateName);
-    const isOpen = (await stat(gate).catch(undefinedIfMissing)) !== undefined;
-    if (isOpen && (await lstat(gate)).isSymbolicLink() === hasPolicies) return;
+    if ((await this.isGateOpen()) && (await lstat(gate)).isSymbolicLink() === hasPolicies) return;
     await mkdir(this.#directory, { recursive: true });
     await rm(`${gate}.new`, { force: true });
     if (hasPolicies) {

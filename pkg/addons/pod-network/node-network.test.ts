@@ -125,7 +125,8 @@ test('writes nothing in ten minutes without changes; detects a new node and remo
     'ip -o -4 addr': 1,
     'ip -o -force -batch': 1,
     'ip -force -batch -': 1,
-    'ip -o addr show': 1,
+    'ip -o addr show': 2,
+    'ip link set cni0': 1,
     'iptables-nft -C': 3,
   });
   expect([...kernel.routes.keys()]).toEqual(['172.16.2.0/24', '172.16.3.0/24']);

@@ -53,6 +53,8 @@ export interface NodeNetworkDependencies {
 
 /** Marks our routes in the kernel (`ip route show proto 158`), so that other routes are never changed. */
 export const routeProtocol = 158;
+/** A locally administered address. Nodes can share it, because each bridge is a network of its own. */
+const bridgeMacAddress = '02:63:6e:69:30:01';
 const resyncMs = 30_000;
 /** Whether the node's pod ranges or addresses changed. Its other status changes all the time. */
 function isRelevant({ object, previous }: InformerEvent<Node>): boolean {
@@ -130,6 +132,7 @@ export class NodeNetwork implements Runnable {
     await this.#removeStaleBridge(podRanges(self));
     const { hasRules } = this.#deps.policies;
     if (hasRules === undefined) return;
+    if (!(await this.#cni.isGateOpen())) await this.#fixBridgeAddress();
     await this.#cni.openGate(hasRules);
     await this.#writeCni(podRanges(self));
     await tryAll(
@@ -224,6 +227,16 @@ export class NodeNetwork implements Runnable {
       logger.warn({ bridge: bridgeName, ranges, had: stdout.trim() }, 'removed a bridge of an earlier pod range');
     }
     this.#bridgeRanges = ranges.join();
+  }
+
+  /**
+   * A pod that failed at the gate leaves a bridge without a MAC address, for which the bridge plugin then fails to set
+   * one. The kernel would change the address as pods come and go. This does nothing if there is no bridge.
+   */
+  async #fixBridgeAddress(): Promise<void> {
+    const { run } = this.#deps;
+    const { code, stdout } = await run('ip', ['-o', 'addr', 'show', 'dev', bridgeName, 'scope', 'global'], '');
+    if (code === 0 && stdout === '') await run('ip', ['link', 'set', bridgeName, 'address', bridgeMacAddress], '');
   }
 
   /** This is the last step, because the runtime reports the network as ready as soon as the configuration exists. */
