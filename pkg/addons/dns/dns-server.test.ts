@@ -8,7 +8,7 @@ import { SystemClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
 import { createRegistry } from '../../base/metrics/metrics.ts';
 import { SeededRandom } from '../../base/random.ts';
-import { endpointSlices, namespaces, services } from '../../client/resources.ts';
+import { endpointSlices, namespaces, nodes, services } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
 import { until } from '../../base/testing/until.ts';
 import { ClusterSources } from './cluster/cluster-sources.ts';
@@ -261,10 +261,36 @@ describe('a server on real sockets', () => {
     expect(other.received).toBe(requested);
   });
 
-  test("counts queries under upstream's names", async () => {
-    const metrics = await (await fetch(`http://127.0.0.1:${http}/metrics`)).text();
-    expect(metrics).toMatch(/coredns_dns_requests_total\{server="dns:\/\/:\d+",zone="\.",proto="udp",type="A"\} \d+/);
-    expect(metrics).toContain('coredns_dns_request_duration_seconds_bucket');
+  test('the names of nodes resolve while they exist, unless they have a domain', async () => {
+    for (const name of ['w7', 'w7.example.org']) {
+      const status = { addresses: [{ type: 'InternalIP', address: '192.0.2.107' }] };
+      api.seed(nodes, { apiVersion: 'v1', kind: 'Node', metadata: { name }, spec: {}, status });
+    }
+    await until('the node resolves', async () => addresses(await request('w7'))[0] === '192.0.2.107');
+    expect(addresses(await request('W7'))).toEqual(['192.0.2.107']);
+    expect((await request('w7', 'AAAA')).answers).toEqual([]);
+    expect(addresses(await request('w7.example.org'))).toEqual(['192.0.2.9']);
+    api.remove(nodes, 'w7');
+    await until('the node is gone', async () => addresses(await request('W7'))[0] === '192.0.2.9');
+  });
+
+  test("measures queries under upstream's names, including those that reuse an encoded answer", async () => {
+    const sums = async (): Promise<readonly number[]> => {
+      const lines = (await (await fetch(`http://127.0.0.1:${http}/metrics`)).text()).split('\n');
+      return [
+        /^coredns_dns_requests_total\{server="dns:\/\/:\d+",zone="\.",proto="udp",type="A",family="1"/,
+        /^coredns_dns_request_duration_seconds_bucket.*le="\+Inf"/,
+        /^coredns_dns_request_size_bytes_bucket.*proto="udp".*le="100"/,
+        /^coredns_dns_response_size_bytes_sum/,
+        /^coredns_cache_entries.*type="success"/,
+        /^coredns_cache_misses_total/,
+        /^coredns_cache_hits_total/,
+      ].map((series) => lines.reduce((sum, line) => sum + (series.test(line) ? Number(line.split(' ')[1]) : 0), 0));
+    };
+    const before = await sums();
+    for (let count = 0; count < 4; count++) await request('a.example');
+    // An answer has a header of 12 bytes, a question of 15 and a record of 16.
+    expect((await sums()).map((sum, index) => sum - (before[index] ?? 0))).toEqual([4, 4, 4, 4 * 43, 1, 1, 3]);
   });
 
   test('a malformed message is answered with FORMERR; a response is not answered', async () => {

@@ -135,7 +135,7 @@ export class DnsServer implements Runnable {
         await this.#http.change(configs);
         logger.info({}, 'reloaded the Corefile');
       } catch (err) {
-        this.#metrics.count('coredns_reload_failed_total');
+        this.#metrics.counter('coredns_reload_failed_total').value++;
         logger.error(
           { cause: errorMessage(err) },
           'the changed Corefile is invalid; keeping the previous configuration',

@@ -142,7 +142,7 @@ export function dnsAddonObjects(
       kind: 'ClusterRole',
       metadata: { name: role },
       rules: [
-        { apiGroups: [''], resources: ['endpoints', 'services', 'pods', 'namespaces'], verbs: reads },
+        { apiGroups: [''], resources: ['endpoints', 'services', 'pods', 'namespaces', 'nodes'], verbs: reads },
         { apiGroups: ['discovery.k8s.io'], resources: ['endpointslices'], verbs: reads },
       ],
     },

@@ -41,6 +41,8 @@ export interface ClusterNames {
   servicesAt(address: string): readonly ServiceRow[];
   endpointsAt(address: string): readonly EndpointRow[];
   hasPod(namespace: string, address: string): boolean;
+  /** Returns the internal addresses of a node. */
+  nodeAddresses(name: string): readonly string[];
   /** Returns a token that is invalidated when the data for this key changes. */
-  tokenOf(thing: 'namespace' | 'service' | 'address', key: string): InvalidationToken;
+  tokenOf(thing: 'namespace' | 'service' | 'address' | 'node', key: string): InvalidationToken;
 }

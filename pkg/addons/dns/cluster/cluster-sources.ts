@@ -2,10 +2,12 @@ import { errorMessage } from '../../../base/errors.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
 import { linkSignal, type LinkedSignal } from '../../../base/signals.ts';
 import type { ClientDependencies } from '../../../client/api-client.ts';
+import { hasCode } from '../../../client/client-error.ts';
 import { connectClient } from '../../../client/connect-client.ts';
 import { Informer, keepLabels } from '../../../client/informer.ts';
 import { inClusterConfig, loadKubeconfig, type ClientConfig } from '../../../client/kubeconfig.ts';
-import { endpointSlices, namespaces, pods, services } from '../../../client/resources.ts';
+import { endpointSlices, namespaces, nodes, pods, services } from '../../../client/resources.ts';
+import type { Node } from '../../../generated/types/core-v1.ts';
 import type { ClusterSource } from '../corefile/kubernetes-options.ts';
 import { ClusterView } from './cluster-view.ts';
 
@@ -95,11 +97,20 @@ export class ClusterSources {
     };
     const link = linkSignal();
     const all: readonly Runnable[] = Object.values(informers).filter((informer) => informer !== undefined);
-    const done = Promise.all(all.map((informer) => informer.run(link.signal))).then(() => client.close());
+    const transform = (node: Node): Node => ({ ...keepLabels(node), status: { addresses: node.status.addresses } });
+    const nodeInformer = new Informer(client, nodes, { transform }, this.#deps);
+    const followNodes = async (signal: AbortSignal): Promise<void> => {
+      const failure = await client.list(nodes, { limit: 1 }, { signal }).catch((err: unknown) => err);
+      if (hasCode(failure, 'forbidden')) this.#deps.logger.info({}, 'cannot list nodes, so their names do not resolve');
+      else await nodeInformer.run(signal);
+    };
+    const done = Promise.all([followNodes(link.signal), ...all.map((informer) => informer.run(link.signal))]).then(() =>
+      client.close(),
+    );
     const synced = Promise.all(Object.values(informers).map((informer) => informer?.waitForSync())).then(
       () => undefined,
     );
-    return { view: new ClusterView(informers, this.#deps.clock), link, done, synced };
+    return { view: new ClusterView(informers, nodeInformer, this.#deps.clock), link, done, synced };
   }
 
   #clientConfig({ kubeconfig }: ClusterSource): ClientConfig {

@@ -3,7 +3,7 @@ import { isHeadless, isReadyEndpoint } from '../../../api/service-backends.ts';
 import type { Clock } from '../../../base/clock.ts';
 import type { Informer, InformerEvent } from '../../../client/informer.ts';
 import type { ApiObject } from '../../../client/resource.ts';
-import type { Namespace, Pod, Service } from '../../../generated/types/core-v1.ts';
+import type { Namespace, Node, Pod, Service } from '../../../generated/types/core-v1.ts';
 import type { EndpointSlice } from '../../../generated/types/discovery-v1.ts';
 import type { InvalidationToken } from '../message.ts';
 import type { ClusterNames, EndpointRow, PortRow, ServiceRow } from './cluster-names.ts';
@@ -25,8 +25,11 @@ export class ClusterView implements ClusterNames {
   readonly #informers: ClusterInformers;
   readonly #clock: Clock;
   readonly #tokens = new InvalidationTokens();
+  readonly #nodes: Informer<Node>;
   #serial: number;
-  constructor(informers: ClusterInformers, clock: Clock) {
+  /** `nodes` may never sync, because CoreDNS's own role does not cover them. */
+  constructor(informers: ClusterInformers, nodes: Informer<Node>, clock: Clock) {
+    this.#nodes = nodes;
     this.#informers = informers;
     this.#clock = clock;
     this.#serial = Math.floor(clock.nowMs() / 1000);
@@ -34,6 +37,7 @@ export class ClusterView implements ClusterNames {
     services.addIndexes({ address: serviceAddresses });
     slices?.addIndexes({ service: (slice) => [serviceKey(slice)], address: sliceAddresses });
     pods?.addIndexes({ address: podAddresses });
+    nodes.onChange(({ object }) => this.#tokens.invalidate(`node/${object.metadata.name}`));
     this.#follow(namespaces, ({ metadata }) => [`namespace/${metadata.name ?? ''}`]);
     this.#follow(services, (service) => [
       `service/${service.metadata.namespace ?? ''}/${service.metadata.name ?? ''}`,
@@ -65,6 +69,11 @@ export class ClusterView implements ClusterNames {
     return this.#serial;
   }
 
+  nodeAddresses(name: string): readonly string[] {
+    const addresses = this.#nodes.get(name)?.status.addresses ?? [];
+    return addresses.flatMap(({ type, address }) => (type === 'InternalIP' ? (canonicalIp(address) ?? []) : []));
+  }
+
   hasNamespace(namespace: string): boolean {
     return this.#informers.namespaces.get(namespace) !== undefined;
   }
@@ -94,7 +103,7 @@ export class ClusterView implements ClusterNames {
     );
   }
 
-  tokenOf(thing: 'namespace' | 'service' | 'address', key: string): InvalidationToken {
+  tokenOf(thing: 'namespace' | 'service' | 'address' | 'node', key: string): InvalidationToken {
     return this.#tokens.get(`${thing}/${key}`);
   }
 }

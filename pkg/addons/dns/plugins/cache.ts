@@ -13,9 +13,18 @@ interface Entry {
   readonly expiresMs: number;
 }
 
+/** A hit with or without records, or a miss. */
+export type CacheOutcome = 'success' | 'denial' | 'miss';
+
 export interface CacheMetrics {
-  hit(kind: 'success' | 'denial'): void;
-  miss(): void;
+  readonly count: (outcome: CacheOutcome) => void;
+  readonly followSize: (type: 'success' | 'denial', size: () => number) => void;
+}
+
+/** Returns how this plugin would count another query for a reply that can be reused. */
+export function outcomeOfReuse({ answers, freshness }: Reply): CacheOutcome {
+  if ((freshness?.tokens.length ?? 0) > 0) return 'miss';
+  return answers.length > 0 ? 'success' : 'denial';
 }
 
 /**
@@ -24,6 +33,8 @@ export interface CacheMetrics {
  */
 export function cachePlugin(options: CacheOptions, clock: Clock, metrics: CacheMetrics): Plugin {
   const cache = new AnswerCache(options, clock);
+  metrics.followSize('success', () => cache.sizeOf('success'));
+  metrics.followSize('denial', () => cache.sizeOf('denial') + cache.sizeOf('failure'));
   const inFlight = new Map<string, Promise<Reply>>();
   return (next) => (query) => {
     if (!options.zones.some((zone) => isInZone(query.name, zone))) return next(query);
@@ -39,10 +50,10 @@ export function cachePlugin(options: CacheOptions, clock: Clock, metrics: CacheM
     };
     const found = cache.find(key);
     if (found !== undefined && !found.stale) {
-      metrics.hit(found.reply.answers.length > 0 ? 'success' : 'denial');
+      metrics.count(outcomeOfReuse(found.reply));
       return withQuestionCase(found.reply, query);
     }
-    metrics.miss();
+    metrics.count('miss');
     if (found === undefined) return mapReply(fetch(), (reply) => withQuestionCase(reply, query));
     const fresh = fetch();
     if (options.staleMode === 'immediate') {
@@ -78,6 +89,10 @@ class AnswerCache {
       denial: cacheOf(options.denial),
       failure: cacheOf(options.denial),
     };
+  }
+
+  sizeOf(kind: Kind): number {
+    return this.#entries[kind].size;
   }
 
   find(key: string): { readonly reply: Reply; readonly stale: boolean } | undefined {

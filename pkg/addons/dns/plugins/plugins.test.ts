@@ -42,7 +42,7 @@ function found(name: string, ttl: number, data = '192.0.2.1'): Reply {
 
 describe('cache', () => {
   const clock = new VirtualClock();
-  const metrics = { hit: () => undefined, miss: () => undefined };
+  const metrics = { count: () => undefined, followSize: () => undefined };
 
   test('caches an answer for its TTL, reduces the TTL, and reports how long the bytes can be reused', () => {
     let requested = 0;

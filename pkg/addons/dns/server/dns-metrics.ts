@@ -1,155 +1,166 @@
 import type { InstrumentRow } from '../../../base/metrics/instruments.ts';
 import type { Registry } from '../../../base/metrics/registry.ts';
-import type { Rcode, Reply } from '../message.ts';
+import type { Query, Rcode } from '../message.ts';
 
-const secondsOfBuckets = [
-  0.00025, 0.0005, 0.001, 0.002, 0.004, 0.008, 0.016, 0.032, 0.064, 0.128, 0.256, 0.512, 1.024, 2.048, 4.096, 8.192,
-] as const;
+const secondsBounds = Array.from({ length: 16 }, (_, index) => 0.00025 * 2 ** index);
+const bytesBounds = [0, 100, 200, 300, 400, 511, 1023, 2047, 4095, 8291, 16_000, 32_000, 48_000, 64_000];
 
 type Labels = Readonly<Record<string, string>>;
 
-/** Counters for queries with the same labels. Plain numbers, because they are updated for every message. */
-export class QueryMetrics {
-  requests = 0;
-  responses = 0;
-  seconds = 0;
-  readonly buckets = new Array<number>(secondsOfBuckets.length + 1).fill(0);
-  readonly labels: Labels;
-  readonly rcode: string;
-  constructor(labels: Labels, rcode: string) {
-    this.labels = labels;
-    this.rcode = rcode;
+/** A histogram of plain numbers, because it is updated for every message. */
+class Buckets {
+  count = 0;
+  #sum = 0;
+  readonly #bounds: readonly number[];
+  readonly #counts: number[];
+  constructor(bounds: readonly number[]) {
+    this.#bounds = bounds;
+    this.#counts = new Array<number>(bounds.length + 1).fill(0);
   }
 
-  answered(seconds: number): void {
-    this.requests++;
-    this.responses++;
-    this.seconds += seconds;
+  observe(value: number): void {
     let bucket = 0;
-    while (bucket < secondsOfBuckets.length && seconds > (secondsOfBuckets[bucket] ?? 0)) bucket++;
-    this.buckets[bucket] = (this.buckets[bucket] ?? 0) + 1;
+    while (value > (this.#bounds[bucket] ?? Infinity)) bucket++;
+    this.#counts[bucket] = (this.#counts[bucket] ?? 0) + 1;
+    this.#sum += value;
+    this.count++;
+  }
+
+  rows(labels: Labels): readonly InstrumentRow[] {
+    let total = 0;
+    return [
+      ...this.#counts.map((count, bucket) => ({
+        suffix: '_bucket',
+        labels: { ...labels, le: String(this.#bounds[bucket] ?? '+Inf') },
+        value: (total += count),
+      })),
+      { suffix: '_sum', labels, value: this.#sum },
+      { suffix: '_count', labels, value: this.count },
+    ];
+  }
+}
+
+type QueryLabels = Readonly<Record<'server' | 'zone' | 'proto' | 'family' | 'type' | 'rcode', string>>;
+
+/** The measurements of the queries that have the same labels and DNSSEC OK bit. */
+export class QueryMetrics {
+  readonly seconds = new Buckets(secondsBounds);
+  readonly requestBytes = new Buckets(bytesBounds);
+  readonly responseBytes = new Buckets(bytesBounds);
+  readonly labels: QueryLabels;
+  readonly dnssecOk: boolean;
+  constructor(labels: QueryLabels, dnssecOk: boolean) {
+    this.labels = labels;
+    this.dnssecOk = dnssecOk;
+  }
+
+  answered(seconds: number, requestBytes: number, responseBytes: number): void {
+    this.seconds.observe(seconds);
+    this.requestBytes.observe(requestBytes);
+    this.responseBytes.observe(responseBytes);
   }
 }
 
 /** Types with their own label value, as in upstream; the rest is "other". */
-const namedTypes = new Set([
-  'A',
-  'AAAA',
-  'CNAME',
-  'DNSKEY',
-  'DS',
-  'MX',
-  'NS',
-  'NSEC',
-  'NSEC3',
-  'PTR',
-  'RRSIG',
-  'SOA',
-  'SRV',
-  'TXT',
-]);
+const namedTypes = new Set(
+  'A AAAA ANY AXFR CNAME DNSKEY DS HTTPS IXFR MX NS NSEC NSEC3 PTR RRSIG SOA SRV TXT'.split(' '),
+);
+
+const counters = {
+  coredns_cache_requests_total: 'Queries that were looked up in the cache.',
+  coredns_cache_hits_total: 'Answers from the cache.',
+  coredns_cache_misses_total: 'Queries that were not in the cache.',
+  coredns_forward_failures_total: 'Queries that no upstream answered.',
+  coredns_panics_total: 'Queries that caused an internal error.',
+  coredns_reload_failed_total: 'Failed reloads of the Corefile.',
+} as const;
+
+/** The value of the label `family`: 1 for IPv4 and 2 for IPv6. */
+export const familyOf = (client: string): string => (client.includes(':') && !client.includes('.') ? '2' : '1');
+
+/** Adds up the rows that have the same suffix and labels. */
+function summed(rows: Iterable<InstrumentRow>): readonly InstrumentRow[] {
+  const sums = new Map<string, InstrumentRow>();
+  for (const row of rows) {
+    const key = JSON.stringify([row.suffix, row.labels]);
+    sums.set(key, { ...row, value: row.value + (sums.get(key)?.value ?? 0) });
+  }
+  return [...sums.values()];
+}
 
 /** Provides the metrics of CoreDNS under the same names. */
 export class DnsMetrics {
-  readonly #rows = new Map<string, QueryMetrics>();
-  readonly #counts = new Map<
-    string,
-    { readonly name: string; readonly help: string; readonly labels: Labels; value: number }
-  >();
+  readonly #queries = new Map<string, QueryMetrics>();
+  readonly #counters = new Map<string, { readonly name: string; readonly labels: Labels; value: number }>();
+  readonly #caches = new Set<{ readonly labels: Labels; readonly size: () => number }>();
   constructor(registry: Registry) {
-    this.#register(registry, 'coredns_dns_requests_total', 'Queries by zone, protocol and type.', 'counter', () =>
-      this.#sums(
-        ({ labels }) => labels,
-        (row) => row.requests,
-      ),
-    );
-    this.#register(registry, 'coredns_dns_responses_total', 'Answers by response code.', 'counter', () =>
-      this.#sums(
-        ({ labels, rcode }) => ({ server: labels['server'] ?? '', zone: labels['zone'] ?? '', rcode }),
-        (row) => row.responses,
-      ),
-    );
-    this.#register(
-      registry,
-      'coredns_dns_request_duration_seconds',
-      'Seconds from a query to its answer.',
-      'histogram',
-      () => this.#durations(),
-    );
-    const counters: readonly (readonly [string, string])[] = [
-      ['coredns_cache_hits_total', 'Answers from the cache.'],
-      ['coredns_cache_misses_total', 'Queries that were not in the cache.'],
-      ['coredns_forward_failures_total', 'Queries that no upstream answered.'],
-      ['coredns_reload_failed_total', 'Failed reloads of the Corefile.'],
-    ];
-    for (const [name, help] of counters)
-      this.#register(registry, name, help, 'counter', () =>
-        [...this.#counts.values()]
-          .filter((row) => row.name === name)
-          .map(({ labels, value }) => ({ suffix: '', labels, value })),
-      );
+    const register = (
+      name: string,
+      type: 'counter' | 'histogram',
+      help: string,
+      labelNames: readonly (keyof QueryLabels)[],
+      valueOf: (query: QueryMetrics) => Buckets | number,
+    ): void => {
+      const rowsOf = (query: QueryMetrics): readonly InstrumentRow[] => {
+        const { server, zone } = query.labels;
+        const labels = {
+          server,
+          zone,
+          ...Object.fromEntries(labelNames.map((key) => [key, query.labels[key]])),
+          view: '',
+        };
+        const value = valueOf(query);
+        return value instanceof Buckets ? value.rows(labels) : [{ suffix: '', labels, value }];
+      };
+      const rows = (): readonly InstrumentRow[] => summed([...this.#queries.values()].flatMap(rowsOf));
+      registry.register({ name: `coredns_dns_${name}`, help, type, rows });
+    };
+    const count = ({ seconds }: QueryMetrics): number => seconds.count;
+    register('requests_total', 'counter', 'Queries by zone, protocol and type.', ['proto', 'type', 'family'], count);
+    register('do_requests_total', 'counter', 'Queries with the DO bit.', [], (row) => (row.dnssecOk ? count(row) : 0));
+    register('responses_total', 'counter', 'Answers by response code.', ['rcode'], count);
+    register('request_duration_seconds', 'histogram', 'Seconds from a query to its answer.', [], (row) => row.seconds);
+    register('request_size_bytes', 'histogram', 'The size of queries.', ['proto'], (row) => row.requestBytes);
+    register('response_size_bytes', 'histogram', 'The size of answers.', ['proto'], (row) => row.responseBytes);
+    registry.register({
+      name: 'coredns_cache_entries',
+      help: 'Answers in the cache.',
+      type: 'gauge',
+      rows: () => summed([...this.#caches].map(({ labels, size }) => ({ suffix: '', labels, value: size() }))),
+    });
+    for (const [name, help] of Object.entries(counters)) {
+      const rows = (): readonly InstrumentRow[] =>
+        [...this.#counters.values()].flatMap((row) => (row.name === name ? { ...row, suffix: '' } : []));
+      registry.register({ name, help, type: 'counter', rows });
+    }
+    this.counter('coredns_panics_total');
+    this.counter('coredns_reload_failed_total');
   }
 
-  query(server: string, zone: string, transport: string, type: string, rcode: Rcode | Reply['rcode']): QueryMetrics {
-    const shown = namedTypes.has(type) ? type : 'other';
-    const key = `${server} ${zone} ${transport} ${shown} ${rcode}`;
-    let row = this.#rows.get(key);
-    if (row === undefined)
-      this.#rows.set(key, (row = new QueryMetrics({ server, zone: `${zone}.`, proto: transport, type: shown }, rcode)));
+  query(server: string, zone: string, { transport, client, question, dnssecOk }: Query, rcode: Rcode): QueryMetrics {
+    const type = namedTypes.has(question.type) ? question.type : 'other';
+    const family = familyOf(client);
+    const key = `${server} ${zone} ${transport} ${family} ${type} ${rcode} ${dnssecOk}`;
+    let row = this.#queries.get(key);
+    if (row === undefined) {
+      row = new QueryMetrics({ server, zone: `${zone}.`, proto: transport, family, type, rcode }, dnssecOk);
+      this.#queries.set(key, row);
+    }
     return row;
   }
 
-  count(name: string, labels: Labels = {}): void {
+  /** Returns a series for the caller to increment. */
+  counter(name: keyof typeof counters, labels: Labels = {}): { value: number } {
     const key = `${name} ${Object.values(labels).join(' ')}`;
-    const row = this.#counts.get(key) ?? { name, help: '', labels, value: 0 };
-    row.value++;
-    this.#counts.set(key, row);
+    const row = this.#counters.get(key) ?? { name, labels, value: 0 };
+    this.#counters.set(key, row);
+    return row;
   }
 
-  #sums(labelsOf: (row: QueryMetrics) => Labels, valueOf: (row: QueryMetrics) => number): readonly InstrumentRow[] {
-    const sums = new Map<string, { readonly suffix: ''; readonly labels: Labels; value: number }>();
-    for (const row of this.#rows.values()) {
-      const labels = labelsOf(row);
-      const key = Object.values(labels).join(' ');
-      const sum = sums.get(key) ?? { suffix: '', labels, value: 0 };
-      sum.value += valueOf(row);
-      sums.set(key, sum);
-    }
-    return [...sums.values()];
-  }
-
-  #durations(): readonly InstrumentRow[] {
-    const zones = new Map<string, QueryMetrics[]>();
-    for (const row of this.#rows.values())
-      zones.set(`${row.labels['server']} ${row.labels['zone']}`, [
-        ...(zones.get(`${row.labels['server']} ${row.labels['zone']}`) ?? []),
-        row,
-      ]);
-    return [...zones.values()].flatMap((rows) => {
-      const labels = { server: rows[0]?.labels['server'] ?? '', zone: rows[0]?.labels['zone'] ?? '' };
-      const upTo = (bucket: number): number =>
-        rows.reduce((sum, row) => sum + row.buckets.slice(0, bucket + 1).reduce((a, b) => a + b, 0), 0);
-      const total = upTo(secondsOfBuckets.length);
-      return [
-        ...secondsOfBuckets.map((le, bucket) => ({
-          labels: { ...labels, le: String(le) },
-          value: upTo(bucket),
-          suffix: '_bucket',
-        })),
-        { labels: { ...labels, le: '+Inf' }, value: total, suffix: '_bucket' },
-        { labels, value: rows.reduce((sum, row) => sum + row.seconds, 0), suffix: '_sum' },
-        { labels, value: total, suffix: '_count' },
-      ];
-    });
-  }
-
-  #register(
-    registry: Registry,
-    name: string,
-    help: string,
-    type: 'counter' | 'histogram',
-    rows: () => readonly InstrumentRow[],
-  ): void {
-    registry.register({ name, help, type, rows });
+  /** Reports the size of a cache until the signal aborts. */
+  followCache(labels: Labels, size: () => number, signal: AbortSignal): void {
+    const cache = { labels, size };
+    this.#caches.add(cache);
+    signal.addEventListener('abort', () => this.#caches.delete(cache), { once: true });
   }
 }

@@ -4,13 +4,16 @@ import { rotateAddresses, type CompressedMessage } from '../codec/compress.ts';
 import { decodeQuery, type Request } from '../codec/decode.ts';
 import { encodeReply } from '../codec/encode.ts';
 import { failedReply, type Query, type Reply, type ReuseConditions } from '../message.ts';
-import type { DnsMetrics, QueryMetrics } from './dns-metrics.ts';
+import { outcomeOfReuse, type CacheOutcome } from '../plugins/cache.ts';
+import { familyOf, type DnsMetrics, type QueryMetrics } from './dns-metrics.ts';
 import { BoundedCache } from '../../../base/collections/bounded-cache.ts';
 
 export interface Zone {
   readonly zone: string;
   readonly rotate: boolean;
   readonly resolve: (query: Query) => Reply | Promise<Reply>;
+  /** Counts a lookup for the plugin `cache`, which does not see the queries that get an encoded answer. */
+  readonly countReuse: ((outcome: CacheOutcome) => void) | undefined;
 }
 
 export interface ResponderOptions {
@@ -34,6 +37,8 @@ interface CachedResponse {
   readonly freshness: ReuseConditions;
   readonly rotate: boolean;
   readonly metrics: QueryMetrics;
+  readonly zone: Zone | undefined;
+  readonly outcome: CacheOutcome;
 }
 
 const cacheEntriesMax = 10_000;
@@ -59,11 +64,13 @@ export class Responder {
   respond(message: Buffer, transport: Query['transport'], client: string, send: (response: Buffer) => void): void {
     const startMs = this.#deps.clock.monotonicMs();
     // The key has all bytes except the id: queries with different flags or options are answered separately.
-    const key = message.length <= questionBytesMax ? transport + message.toString('latin1', 2) : undefined;
+    const key =
+      message.length <= questionBytesMax ? transport + familyOf(client) + message.toString('latin1', 2) : undefined;
     const cached = key === undefined ? undefined : this.#find(key, startMs);
     if (cached !== undefined) {
       send(this.#copy(cached, message));
-      cached.metrics.answered((this.#deps.clock.monotonicMs() - startMs) / 1000);
+      cached.metrics.answered(this.#secondsSince(startMs), message.length, cached.message.bytes.length);
+      cached.zone?.countReuse?.(cached.outcome);
       return;
     }
     const request = decodeQuery(message, transport, client);
@@ -73,6 +80,10 @@ export class Responder {
       return;
     }
     this.#resolve(request, key, startMs, send);
+  }
+
+  #secondsSince(startMs: number): number {
+    return (this.#deps.clock.monotonicMs() - startMs) / 1000;
   }
 
   #find(key: string, nowMs: number): CachedResponse | undefined {
@@ -99,22 +110,24 @@ export class Responder {
     const { query, fault } = request;
     const zone = fault === undefined ? this.#options.zoneFor(query.name) : undefined;
     const finish = (reply: Reply): void => {
-      const metrics = this.#deps.metrics.query(
-        this.#options.server,
-        zone?.zone ?? '',
-        query.transport,
-        query.question.type,
-        reply.rcode,
-      );
+      const metrics = this.#deps.metrics.query(this.#options.server, zone?.zone ?? '', query, reply.rcode);
       const message = encodeReply(request, reply);
       const rotate =
         zone?.rotate === true && reply.answers.every((record) => record.type === 'A' || record.type === 'AAAA');
       if (key !== undefined && reply.freshness !== undefined)
-        this.#store(key, { message, freshness: reply.freshness, rotate, metrics });
+        this.#store(key, {
+          message,
+          freshness: reply.freshness,
+          rotate,
+          metrics,
+          zone,
+          outcome: outcomeOfReuse(reply),
+        });
       send(this.#copy({ message, rotate }, request.bytes));
-      metrics.answered((this.#deps.clock.monotonicMs() - startMs) / 1000);
+      metrics.answered(this.#secondsSince(startMs), request.bytes.length, message.bytes.length);
     };
     const fail = (err: unknown): void => {
+      this.#deps.metrics.counter('coredns_panics_total').value++;
       this.#deps.reportError(query, err);
       finish(failedReply('SERVFAIL'));
     };

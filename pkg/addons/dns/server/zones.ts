@@ -8,11 +8,12 @@ import type { ClusterSource } from '../corefile/kubernetes-options.ts';
 import type { ServerConfig } from '../corefile/server-config.ts';
 import { failedReply, type Query, type Reply, type Resolve } from '../message.ts';
 import { zoneOf } from '../names.ts';
-import { cachePlugin } from '../plugins/cache.ts';
+import { cachePlugin, type CacheMetrics } from '../plugins/cache.ts';
 import { Forwarder, type QueryUpstream } from '../plugins/forward.ts';
 import { hostsPlugin, HostsTable } from '../plugins/hosts.ts';
 import { ErrorLog, logPlugin } from '../plugins/log.ts';
 import { LoopCheck } from '../plugins/loop.ts';
+import { nodeNamesPlugin } from '../plugins/node-names.ts';
 import { chain, type Plugin } from '../plugins/plugin.ts';
 import { rewritePlugin } from '../plugins/rewrite.ts';
 import { Responder, type Zone } from './responder.ts';
@@ -31,6 +32,23 @@ export interface ZonesDependencies {
   readonly loopFound: (config: ServerConfig) => void;
 }
 
+function cacheMetrics(server: string, zones: readonly string[], { metrics, signal }: ZonesDependencies): CacheMetrics {
+  const labels = { server, zones: zones.map((zone) => `${zone}.`).join(), view: '' };
+  const requests = metrics.counter('coredns_cache_requests_total', labels);
+  const outcomes = {
+    success: metrics.counter('coredns_cache_hits_total', { ...labels, type: 'success' }),
+    denial: metrics.counter('coredns_cache_hits_total', { ...labels, type: 'denial' }),
+    miss: metrics.counter('coredns_cache_misses_total', labels),
+  };
+  return {
+    count: (outcome) => {
+      requests.value++;
+      outcomes[outcome].value++;
+    },
+    followSize: (type, size) => metrics.followCache({ ...labels, type }, size, signal),
+  };
+}
+
 /** The server blocks for one address and port. A name is answered by the most specific zone. */
 export class Zones {
   readonly responder: Responder;
@@ -41,9 +59,11 @@ export class Zones {
   constructor(port: number, configs: readonly ServerConfig[], deps: ZonesDependencies) {
     const server = `dns://:${port}`;
     for (const config of configs) {
-      const resolve = this.#chain(config, server, deps);
+      const cache = config.cache && cacheMetrics(server, config.cache.zones, deps);
+      const resolve = this.#chain(config, server, cache, deps);
       for (const row of config.listen)
-        if (row.port === port) this.#zones.set(row.zone, { zone: row.zone, rotate: config.loadbalance, resolve });
+        if (row.port === port)
+          this.#zones.set(row.zone, { zone: row.zone, rotate: config.loadbalance, resolve, countReuse: cache?.count });
     }
     this.responder = new Responder(
       { server, zoneFor: (name) => this.#zoneFor(name) },
@@ -73,14 +93,15 @@ export class Zones {
   }
 
   /** Returns the plugin chain of a block in upstream's order, regardless of the order in the file. */
-  #chain(config: ServerConfig, server: string, deps: ZonesDependencies): Resolve {
+  #chain(config: ServerConfig, server: string, cache: CacheMetrics | undefined, deps: ZonesDependencies): Resolve {
     const { clock, random, logger, metrics } = deps;
     const errors = config.errors ? new ErrorLog(logger, clock) : undefined;
     const reportFailure = (query: Query, cause: string): void => {
-      metrics.count('coredns_forward_failures_total', { server });
+      metrics.counter('coredns_forward_failures_total', { server }).value++;
       errors?.report(query, cause);
     };
     const plugins: Plugin[] = [];
+    const table = config.hosts && new HostsTable(config.hosts);
     // Before the cache, because there a query that comes back would wait for its own answer.
     const check =
       config.loop && config.forward.length > 0
@@ -89,16 +110,13 @@ export class Zones {
     if (check !== undefined) plugins.push(check.plugin);
     if (config.log !== undefined) plugins.push(logPlugin(config.log, clock, logger));
     if (config.rewrite.length > 0) plugins.push(rewritePlugin(config.rewrite));
-    if (config.cache !== undefined) {
+    // Before the cache, which may know that a new node's name did not exist. Entries of the plugin hosts come first.
+    if (config.kubernetes !== undefined)
       plugins.push(
-        cachePlugin(config.cache, clock, {
-          hit: (type) => metrics.count('coredns_cache_hits_total', { server, type }),
-          miss: () => metrics.count('coredns_cache_misses_total', { server }),
-        }),
+        nodeNamesPlugin(deps.cluster(config.kubernetes.source), (query) => table?.answer(query) !== undefined),
       );
-    }
-    if (config.hosts !== undefined) {
-      const table = new HostsTable(config.hosts);
+    if (config.cache !== undefined && cache !== undefined) plugins.push(cachePlugin(config.cache, clock, cache));
+    if (config.hosts !== undefined && table !== undefined) {
       this.hosts.push([table, config.hosts]);
       plugins.push(hostsPlugin(config.hosts, table));
     }

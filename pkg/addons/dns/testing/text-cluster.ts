@@ -73,7 +73,10 @@ export class TextCluster implements ClusterNames {
   hasPod(namespace: string, address: string): boolean {
     return this.#pods.has(`${namespace}/${address}`);
   }
-  tokenOf(thing: 'namespace' | 'service' | 'address', key: string): InvalidationToken {
+  nodeAddresses(): readonly string[] {
+    return [];
+  }
+  tokenOf(thing: string, key: string): InvalidationToken {
     return this.#tokens.get(`${thing}/${key}`);
   }
 }
