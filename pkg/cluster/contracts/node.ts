@@ -74,6 +74,8 @@ export interface ForwardedPort {
   readonly wanted: number;
   /** The actual host port. Undefined if no port was free. */
   readonly port?: number;
+  /** The Services that have ports which this one prefers, by port. */
+  readonly usedBy?: Readonly<Record<string, string>>;
 }
 
 /**

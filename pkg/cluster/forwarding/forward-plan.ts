@@ -45,16 +45,14 @@ export interface PlannedPort {
   readonly kind: 'NodePort' | 'LoadBalancer' | 'Mapping';
   /** The host address of a mapping. Other ports are published on 127.0.0.1. */
   readonly address?: string;
-  /** Changes when an ingress controller gains or loses its priority, so that the port is opened again. */
-  readonly role: 'ingress' | 'displaced' | 'other';
   /** Host ports in order of preference. 0 means any free port. */
   readonly candidates: readonly number[];
   /** Traffic goes to the first target that accepts it. */
   readonly targets: readonly { readonly host: string; readonly port: number }[];
 }
 
-export const idOf = ({ service, servicePort, protocol, kind, role, address, candidates }: PlannedPort): string =>
-  `${kind} ${service} ${servicePort}/${protocol} ${{ LoadBalancer: role, NodePort: '', Mapping: `${address} ${candidates[0]}` }[kind]}`;
+export const idOf = ({ service, servicePort, protocol, kind, address, candidates }: PlannedPort): string =>
+  `${kind} ${service} ${servicePort}/${protocol} ${kind === 'Mapping' ? `${address} ${candidates[0]}` : ''}`;
 
 /** Returns the user's mappings, followed by the Service ports that they do not publish already. */
 export function withMappings(
@@ -78,7 +76,6 @@ export function withMappings(
       ({ listenAddress, hostPort, node, containerPort, protocol }): PlannedPort => ({
         ...{ service: node, servicePort: containerPort, protocol, address: listenAddress, candidates: [hostPort] },
         kind: 'Mapping',
-        role: 'other',
         targets: [{ host: addressOf(node, protocol, containerPort), port: containerPort }],
       }),
     ),
@@ -93,36 +90,59 @@ const ingressName = 'ingress';
 /** Added to a port that is taken, so 80 becomes 8080 and 443 becomes 8443. */
 const fallbackOffset = 8000;
 
+const nameOf = ({ metadata }: ServiceFields): string => `${metadata.namespace}/${metadata.name}`;
+
+function oldestFirst(services: readonly ServiceFields[]): ServiceFields[] {
+  const order = (service: ServiceFields): string => `${service.metadata.creationTimestamp} ${nameOf(service)}`;
+  return [...services].sort((a, b) => (order(a) < order(b) ? -1 : 1));
+}
+
+/** Returns the next `serving` for `planPorts`. Services that get endpoints at the same time are ordered by age. */
+export function servingOrder(
+  before: readonly string[],
+  services: readonly ServiceFields[],
+  withEndpoints: ReadonlySet<string>,
+): readonly string[] {
+  const published = services.filter(({ spec }) => spec.type === 'LoadBalancer' || spec.type === 'NodePort');
+  const now = new Set(
+    oldestFirst(published)
+      .map(nameOf)
+      .filter((name) => withEndpoints.has(name)),
+  );
+  return [...new Set([...before.filter((name) => now.has(name)), ...now])];
+}
+
 /**
  * Returns the TCP and UDP ports to publish on the host. A node port is forwarded to the nodes. A load balancer's port
- * is forwarded to its address, or to the nodes until it has one. An ingress controller that the user has installed has
- * priority, followed by the built-in one and the oldest Service.
+ * is forwarded to its address, or to the nodes until it has one.
+ *
+ * The result is in order of priority. `serving` lists the Services with endpoints, in the order in which they got them.
+ * They come first, led by an ingress controller that the user has installed. The others follow by age, except that the
+ * idle built-in controller is last.
  */
 export function planPorts(
   services: readonly ServiceFields[],
   nodes: readonly string[],
   classes: readonly ClassFields[] = [],
+  serving: readonly string[] = [],
 ): readonly PlannedPort[] {
   const controllers = new Set(classes.flatMap(({ metadata }) => metadata.labels?.[appLabel] ?? []));
   const isInstalled = ({ metadata, spec }: ServiceFields): boolean =>
     spec.type === 'LoadBalancer' && controllers.has(metadata.labels?.[appLabel] ?? '');
-  const builtInRole = services.some(isInstalled) ? 'displaced' : 'ingress';
-  const roleOf = (service: ServiceFields): PlannedPort['role'] =>
-    isInstalled(service) ? 'ingress' : service.metadata.name === ingressName ? builtInRole : 'other';
-  const rank = (service: ServiceFields): string => {
-    const { creationTimestamp = '', namespace, name } = service.metadata;
-    return `${['ingress', 'displaced', 'other'].indexOf(roleOf(service))} ${creationTimestamp} ${namespace}/${name}`;
+  const rank = (service: ServiceFields): number => {
+    const position = serving.indexOf(nameOf(service));
+    if (position >= 0) return isInstalled(service) ? -1 : position;
+    return serving.length + (service.metadata.name === ingressName ? 1 : 0);
   };
   const result: PlannedPort[] = [];
-  for (const service of [...services].sort((a, b) => (rank(a) < rank(b) ? -1 : 1))) {
+  for (const service of oldestFirst(services).sort((a, b) => rank(a) - rank(b))) {
     const { metadata, spec, status } = service;
     if (spec.type !== 'NodePort' && spec.type !== 'LoadBalancer') continue;
-    const role = roleOf(service);
     const addresses = (status?.loadBalancer?.ingress ?? []).flatMap(({ ip }) => ip ?? []);
     const hosts = spec.ipFamilies?.includes('IPv4') === false ? nodes.map(ipv6AddressOf) : nodes;
     for (const { port, nodePort = 0, protocol = 'TCP' } of spec.ports ?? []) {
       if (protocol !== 'TCP' && protocol !== 'UDP') continue;
-      const about = { service: `${metadata.namespace}/${metadata.name}`, servicePort: port, protocol, role } as const;
+      const about = { service: nameOf(service), servicePort: port, protocol } as const;
       const onNodes = nodePort === 0 ? [] : hosts.map((host) => ({ host, port: nodePort }));
       if (onNodes.length > 0) result.push({ ...about, kind: 'NodePort', candidates: [nodePort, 0], targets: onNodes });
       if (spec.type !== 'LoadBalancer' && metadata.name !== ingressName) continue;

@@ -7,9 +7,10 @@ import { type Runnable, runServices } from '../../base/lifecycle.ts';
 import { WorkQueue } from '../../base/workqueue.ts';
 import type { ClientDependencies } from '../../client/api-client.ts';
 import { connectClient } from '../../client/connect-client.ts';
-import { Informer } from '../../client/informer.ts';
+import { Informer, keepLabels } from '../../client/informer.ts';
 import { loadKubeconfig, type ClientConfig } from '../../client/kubeconfig.ts';
-import { ingressClasses, services } from '../../client/resources.ts';
+import { endpointSlices, ingressClasses, services } from '../../client/resources.ts';
+import type { EndpointSlice } from '../../generated/types/discovery-v1.ts';
 import { readPortMappings, type PortMapping } from '../config/port-mappings.ts';
 import type { ForwardedPort } from '../contracts/node.ts';
 import { forwardConnections } from './forward.ts';
@@ -18,6 +19,7 @@ import type { HostListener, PortRequest } from './forward-listen.ts';
 import {
   planPorts,
   idOf,
+  servingOrder,
   withMappings,
   type ClassFields,
   type PlannedPort,
@@ -43,6 +45,19 @@ interface Open {
 }
 
 const lookAgainMs = 500;
+const serviceLabel = 'kubernetes.io/service-name';
+
+/** Unready endpoints count too, so that a Service keeps its port while its pods restart. */
+function servedBy({ metadata, endpoints }: EndpointSlice): readonly string[] {
+  return (endpoints ?? []).length === 0 ? [] : [`${metadata.namespace}/${metadata.labels?.[serviceLabel]}`];
+}
+
+/** Whether the load balancer `open` would rather have the port of `other`. Its last candidate is any free port. */
+function hasBetterPort(other: Open, { plan, listener }: Open): boolean {
+  if (plan.kind !== 'LoadBalancer' || plan.protocol !== other.plan.protocol) return false;
+  const better = plan.candidates.slice(0, plan.candidates.indexOf(listener?.port ?? 0));
+  return other.listener !== undefined && better.includes(other.listener.port);
+}
 
 /** Watches Services, and publishes their node ports and load balancers on the host, beside the user's mappings. */
 export class ServiceForwarder implements Runnable {
@@ -50,6 +65,7 @@ export class ServiceForwarder implements Runnable {
   readonly #options: ServiceForwarderOptions;
   readonly #deps: ClientDependencies;
   #mappings = '[]';
+  #serving: readonly string[] = [];
   readonly #open = new Map<string, Open>();
   constructor(options: ServiceForwarderOptions, deps: ClientDependencies) {
     this.#options = options;
@@ -68,15 +84,25 @@ export class ServiceForwarder implements Runnable {
     const informer = new Informer(client, services, {}, this.#deps);
     const queue = new WorkQueue({ name: this.name, clock, logger, workers: 1 });
     const classes = new Informer(client, ingressClasses, {}, this.#deps);
+    const transform = (slice: EndpointSlice): EndpointSlice => ({
+      ...keepLabels(slice),
+      endpoints: slice.endpoints?.slice(0, 1),
+    });
+    const slices = new Informer(client, endpointSlices, { transform }, this.#deps);
     for (const source of [informer, classes]) source.onChange(() => queue.add('ports'));
+    slices.onChange(({ object, previous }) => {
+      if (previous === undefined || servedBy(object).length !== servedBy(previous).length) queue.add('ports');
+    });
     const { mappingsFile: file } = this.#options;
     const onMappings = (): void => queue.add('ports');
     if (file !== undefined) watchFile(file, { interval: lookAgainMs, persistent: false }, onMappings);
-    const sync = (): Promise<void> =>
-      this.sync(informer.list(), classes.list(), file === undefined ? [] : readPortMappings(file));
+    const sync = (): Promise<void> => {
+      const mappings = file === undefined ? [] : readPortMappings(file);
+      return this.sync(informer.list(), classes.list(), mappings, new Set(slices.list().flatMap(servedBy)));
+    };
     const follow = { name: 'ports', run: (stop: AbortSignal) => queue.run(sync, stop) };
     try {
-      await runServices([informer, classes, follow], signal);
+      await runServices([informer, classes, slices, follow], signal);
     } finally {
       if (file !== undefined) unwatchFile(file, onMappings);
       for (const { listener } of this.#open.values()) listener?.server.close();
@@ -98,21 +124,20 @@ export class ServiceForwarder implements Runnable {
     rows: readonly ServiceFields[],
     classes: readonly ClassFields[],
     mappings: readonly PortMapping[] = [],
+    withEndpoints: ReadonlySet<string> = new Set(),
   ): Promise<void> {
     const { nodes } = this.#options;
-    const wanted = new Map(
-      withMappings(planPorts(rows, nodes, classes), mappings, nodes).map((port) => [idOf(port), port]),
-    );
+    this.#serving = servingOrder(this.#serving, rows, withEndpoints);
+    const ofServices = planPorts(rows, nodes, classes, this.#serving);
+    const wanted = new Map(withMappings(ofServices, mappings, nodes).map((port) => [idOf(port), port]));
     // Mappings have priority, so a change reassigns all ports. Established connections stay open.
     const isRemapped = JSON.stringify(mappings) !== this.#mappings;
     this.#mappings = JSON.stringify(mappings);
-    let isChanged = false;
-    for (const [id, { plan, listener }] of this.#open)
-      if (!wanted.has(id) || isRemapped || (plan.kind === 'Mapping' && listener === undefined)) {
-        listener?.server.close();
-        this.#open.delete(id);
-        isChanged = true;
-      }
+    const closed: Open[] = [];
+    for (const [id, open] of this.#open)
+      if (!wanted.has(id) || isRemapped || (open.plan.kind === 'Mapping' && open.listener === undefined))
+        closed.push(this.#close(open));
+    this.#reassign([...wanted.values()], closed);
     const fresh: PlannedPort[] = [];
     for (const [id, plan] of wanted) {
       const open = this.#open.get(id);
@@ -120,7 +145,31 @@ export class ServiceForwarder implements Runnable {
       else open.plan = plan;
     }
     if (fresh.length > 0) await this.#listen(fresh);
-    if (fresh.length > 0 || isChanged) await this.#write();
+    if (fresh.length > 0 || closed.length > 0) await this.#write();
+  }
+
+  #close(open: Open): Open {
+    open.listener?.server.close();
+    this.#open.delete(idOf(open.plan));
+    return open;
+  }
+
+  /**
+   * Closes the port of each load balancer that can get a better one, because that is in `closed` or belongs to a load
+   * balancer later in `plans`. The latter is closed too. Adds them to `closed`.
+   */
+  #reassign(plans: readonly PlannedPort[], closed: Open[]): void {
+    const later = new Set([...this.#open.values()].filter(({ plan }) => plan.kind === 'LoadBalancer'));
+    for (const plan of plans) {
+      const own = this.#open.get(idOf(plan));
+      if (own !== undefined) later.delete(own);
+      const isBetter = (other: Open): boolean => hasBetterPort(other, { plan, listener: own?.listener });
+      for (const other of [...later].filter(isBetter)) {
+        later.delete(other);
+        closed.push(this.#close(other));
+      }
+      if (own !== undefined && closed.some(isBetter)) closed.push(this.#close(own));
+    }
   }
 
   async #listen(fresh: readonly PlannedPort[]): Promise<void> {
@@ -141,13 +190,19 @@ export class ServiceForwarder implements Runnable {
   }
 
   async #write(): Promise<void> {
-    const rows = [...this.#open.values()].map(
-      ({ plan: { service, servicePort, protocol, kind, candidates, address }, listener }): ForwardedPort => ({
+    const all = [...this.#open.values()];
+    const rows = all.map((open): ForwardedPort => {
+      const { service, servicePort, protocol, kind, candidates, address } = open.plan;
+      const holders = all.filter((other) => hasBetterPort(other, open));
+      return {
         ...{ service, servicePort, protocol, kind, wanted: candidates[0] ?? 0 },
         ...(address !== undefined && { address }),
-        ...(listener !== undefined && { port: listener.port }),
-      }),
-    );
+        ...(open.listener !== undefined && { port: open.listener.port }),
+        ...(holders.length > 0 && {
+          usedBy: Object.fromEntries(holders.map(({ plan, listener }) => [String(listener?.port), plan.service])),
+        }),
+      };
+    });
     await writeFile(`${this.#options.stateFile}.new`, JSON.stringify(rows));
     await rename(`${this.#options.stateFile}.new`, this.#options.stateFile);
   }

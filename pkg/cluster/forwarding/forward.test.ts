@@ -2,7 +2,7 @@ import { createSocket, type Socket } from 'node:dgram';
 import { connect, createServer, type AddressInfo, type Server } from 'node:net';
 import { forwardConnections } from './forward.ts';
 import { forwardDatagrams } from './forward-datagrams.ts';
-import { idOf, planPorts, withMappings, type ServiceFields } from './forward-plan.ts';
+import { planPorts, withMappings, type ServiceFields } from './forward-plan.ts';
 
 const nodes = ['192.168.1.10', '192.168.1.101'];
 const service = (name: string, spec: ServiceFields['spec'], ip?: string): ServiceFields => ({
@@ -11,7 +11,7 @@ const service = (name: string, spec: ServiceFields['spec'], ip?: string): Servic
   ...(ip !== undefined && { status: { loadBalancer: { ingress: [{ ip }] } } }),
 });
 
-test('node ports go to the nodes, load balancers go to their address, and the ingress controller has priority', () => {
+test('node ports go to the nodes, load balancers go to their address, and a Service with endpoints has priority', () => {
   const rows = planPorts(
     [
       service('web', { type: 'LoadBalancer', ports: [{ port: 80, nodePort: 30001 }] }, '192.168.1.200'),
@@ -20,6 +20,8 @@ test('node ports go to the nodes, load balancers go to their address, and the in
       service('ingress', { type: 'NodePort', ports: [{ port: 443, nodePort: 30003 }] }),
     ],
     nodes,
+    [],
+    ['default/ingress'],
   );
   expect(rows.map(({ service: name, kind, candidates, targets }) => [name, kind, candidates, targets[0]])).toEqual([
     ['default/ingress', 'NodePort', [30003, 0], { host: '192.168.1.10', port: 30003 }],
@@ -27,26 +29,6 @@ test('node ports go to the nodes, load balancers go to their address, and the in
     ['default/dns', 'NodePort', [30002, 0], { host: '192.168.1.10', port: 30002 }],
     ['default/web', 'NodePort', [30001, 0], { host: '192.168.1.10', port: 30001 }],
     ['default/web', 'LoadBalancer', [80, 8080, 0], { host: '192.168.1.200', port: 80 }],
-  ]);
-});
-
-test('an installed ingress controller takes ports from the built-in one, whose ports are then opened again', () => {
-  const http = { type: 'LoadBalancer', ports: [{ port: 80 }] };
-  const labels = { 'app.kubernetes.io/name': 'ingress-nginx' };
-  const installed = service('nginx-controller', http, '192.168.1.202');
-  const rows = [
-    service('web', http, '192.168.1.200'),
-    service('ingress', http, '192.168.1.201'),
-    { ...installed, metadata: { ...installed.metadata, labels } },
-  ];
-  const [before, after] = [
-    planPorts(rows, nodes, [{ metadata: {} }]),
-    planPorts(rows, nodes, [{ metadata: { labels } }]),
-  ];
-  expect(before[0]?.service).toBe('default/ingress');
-  expect(after.map((port) => port.service)).toEqual(['default/nginx-controller', 'default/ingress', 'default/web']);
-  expect(after.filter((port) => before.map(idOf).includes(idOf(port))).map((port) => port.service)).toEqual([
-    'default/web',
   ]);
 });
 

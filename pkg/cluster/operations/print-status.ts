@@ -5,8 +5,12 @@ import { quorumWarning } from '../bootstrap/control-planes.ts';
 import type { ForwardedPort, ClusterNode } from '../contracts/node.ts';
 import { hostnameOfNode } from '../contracts/topology.ts';
 
-function portLine({ service, servicePort, protocol, kind, port, wanted, address }: ForwardedPort): string {
-  const taken = port === wanted || wanted === 0 ? '' : `  (${wanted} is not available on this host)`;
+function portLine({ service, servicePort, protocol, kind, port, wanted, address, usedBy = {} }: ForwardedPort): string {
+  const reasons = [
+    ...(wanted in usedBy ? [] : [`${wanted} is not available on this host`]),
+    ...Object.entries(usedBy).map(([used, holder]) => `${used} is used by ${holder}`),
+  ];
+  const taken = port === wanted || wanted === 0 ? '' : `  (${reasons.join('; ')})`;
   const scheme = protocol === 'UDP' ? 'udp' : servicePort === 443 ? 'https' : 'http';
   const host = address === undefined || address === '127.0.0.1' ? 'localhost' : address.replace(/.*:.*/, '[$&]');
   const url = port === undefined ? 'no free port' : `${scheme}://${host}:${port}`;
