@@ -12,7 +12,7 @@ import {
 } from '../../pkg/addons/ingress/gateway/crds/definitions.ts';
 import { installGatewayApi, reinstallGatewayApi } from '../../pkg/addons/ingress/gateway/install.ts';
 import { gatewayClasses } from '../../pkg/addons/ingress/gateway/types.ts';
-import { findStreamKinds } from '../../pkg/addons/ingress/gateway/stream-kinds.ts';
+import { findOptionalKinds } from '../../pkg/addons/ingress/gateway/optional-kinds.ts';
 
 const deps = { clock: new SystemClock(), logger: silentLogger, signal: new AbortController().signal };
 const name = 'gatewayclasses.gateway.networking.k8s.io';
@@ -65,10 +65,12 @@ test('other releases of the Gateway API replace the built-in one, which returns 
 test('a release in which TCPRoute is alpha can replace its CRD, and its version is then read', async () => {
   await installGatewayApi(client, deps);
   const versions = async (): Promise<readonly string[]> =>
-    (await findStreamKinds(client, deps.signal)).map(({ kind, version }) => `${kind} ${version}`);
+    (await findOptionalKinds(client, deps.signal))
+      .filter(({ kind }) => kind.startsWith('T'))
+      .map(({ kind, version }) => `${kind} ${version}`);
   expect(await versions()).toEqual(['TLSRoute v1', 'TCPRoute v1']);
   const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
-  await client.patch(
+  await client.named('kubectl').patch(
     customResourceDefinitions,
     { name: 'tcproutes.gateway.networking.k8s.io' },
     {

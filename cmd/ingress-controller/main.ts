@@ -18,7 +18,7 @@ import { callRuntimeApi } from '../../pkg/addons/ingress/haproxy/runtime-api.ts'
 import { Proxy } from '../../pkg/addons/ingress/haproxy/proxy.ts';
 import { IngressController } from '../../pkg/addons/ingress/ingress-controller.ts';
 import type { Certificate } from '../../pkg/addons/ingress/model.ts';
-import { findStreamKinds } from '../../pkg/addons/ingress/gateway/stream-kinds.ts';
+import { findOptionalKinds } from '../../pkg/addons/ingress/gateway/optional-kinds.ts';
 import { sameJson } from '../../pkg/base/same-json.ts';
 
 const rows: readonly OptionRow[] = [
@@ -101,8 +101,8 @@ export async function main(argv: readonly string[]): Promise<void> {
     const namespace = options.required('namespace');
     const proxyPods = { namespace, selector: { 'k8s-app': 'ingress' }, firstPort: options.int('gateway-port-min') };
     const isServed = options.bool('gateway-api') && (await installGatewayApi(client, { ...deps, signal }));
-    const streamKinds = isServed ? await findStreamKinds(client, signal) : [];
-    const gateways = isServed ? new GatewayApi(client, proxyPods, deps, streamKinds) : withoutGateways(client);
+    const kinds = isServed ? await findOptionalKinds(client, signal) : [];
+    const gateways = isServed ? new GatewayApi(client, proxyPods, deps, kinds) : withoutGateways(client);
     const state = new ClusterState(client, gateways.watches, deps);
     const proxy = new Proxy(
       {
@@ -138,10 +138,10 @@ export async function main(argv: readonly string[]): Promise<void> {
     const installer: Runnable = {
       name: 'Gateway API installer',
       run: async (stop) => {
-        const isOutdated = async (): Promise<boolean> => !sameJson(await findStreamKinds(client, stop), streamKinds);
+        const isOutdated = async (): Promise<boolean> => !sameJson(await findOptionalKinds(client, stop), kinds);
         await reinstallGatewayApi(client, { ...deps, signal: stop }, isOutdated);
         // The proxy keeps serving while this process restarts.
-        if (!stop.aborted) throw new Error('the served versions of TLSRoute or TCPRoute have changed');
+        if (!stop.aborted) throw new Error('the served versions of the Gateway API have changed');
       },
     };
     await runServices([health, state, controller, ...(isServed ? [installer] : [])], signal);

@@ -50,6 +50,7 @@ import { AllocationRepair } from './services/repair.ts';
 import { podCertificateRequestHooks, withCertificateRules } from './certificates/certificate-rules.ts';
 import { certificateRequestHooks } from './objects/certificate-request-hooks.ts';
 import { deviceClaimHooks } from './objects/device-claim-hooks.ts';
+import { apiServiceHooks, definitionHooks } from './custom/placeholder-hooks.ts';
 import type { KindHooks } from './objects/kind-hooks.ts';
 import { ServiceHooks } from './services/service-hooks.ts';
 import { discoveryEndpoints } from './routes/discovery.ts';
@@ -190,6 +191,8 @@ export async function buildApiServer(config: ApiServerConfig, deps: ApiServerDep
   const serviceHooks = new ServiceHooks(addresses, ports);
   const hooks: Readonly<Record<string, KindHooks>> = {
     '/services': serviceHooks,
+    'apiextensions.k8s.io/customresourcedefinitions': definitionHooks(storage),
+    'apiregistration.k8s.io/apiservices': apiServiceHooks,
     'certificates.k8s.io/certificatesigningrequests': certificateRequestHooks,
     'certificates.k8s.io/podcertificaterequests': podCertificateRequestHooks(authorization.authorizer),
     'resource.k8s.io/resourceclaims': {

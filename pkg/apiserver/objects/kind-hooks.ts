@@ -21,5 +21,9 @@ export interface KindHooks {
   beforeUpdate?(object: JsonObject, old: JsonObject, options: { readonly dryRun: boolean }): Promise<Reservation>;
   /** Throws if the client is not allowed to make this status change. */
   checkStatus?(object: JsonObject, old: JsonObject, request: RequestAttributes): Promise<void>;
+  /** Whether the creation of an object with the same name replaces this one. */
+  isPlaceholder?(object: JsonObject): boolean;
+  /** Whether the objects that depend on the placeholder `old` stay whole if `wanted` replaces it. */
+  keepsData?(wanted: JsonObject, old: JsonObject): Promise<boolean>;
   afterDelete?(object: JsonObject): void | Promise<void>;
 }

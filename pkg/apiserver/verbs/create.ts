@@ -6,6 +6,7 @@ import { createObject } from '../objects/creation.ts';
 import { checkNamespace, metaText } from '../contracts/object-meta.ts';
 import { parseWriteOptions } from '../objects/request-options.ts';
 import { badRequest } from '../contracts/api-error.ts';
+import { replacePlaceholder } from './placeholders.ts';
 import { writeResult } from './write-result.ts';
 
 /** Handles POST to a collection. */
@@ -15,5 +16,8 @@ export async function create(target: Target): Promise<ApiResponse> {
   const object = toStored(target.served, checkNamespace(decoded, target.served.namespaced, target.namespace));
   if (target.served.namespaced && target.namespace === '' && metaText(object, 'namespace') === '')
     throw badRequest('an empty namespace may not be set during creation');
-  return writeResult(target, 201, await createObject(target, object, options));
+  const written = await createObject(target, object, options).catch((err: unknown) =>
+    replacePlaceholder(target, object, options, err),
+  );
+  return writeResult(target, 201, written);
 }

@@ -7,6 +7,7 @@ import { deleteObject, warnOfOrphans } from '../objects/deletion.ts';
 import { metaText } from '../contracts/object-meta.ts';
 import { successStatus } from '../contracts/status.ts';
 import { allowsUnsafeDeletion, deleteUnreadable, objectReadError } from '../objects/unreadable-objects.ts';
+import { hidePlaceholder } from './placeholders.ts';
 
 /** Resources whose deletion returns the object even when it is gone; others return a Status. */
 const returnsObject: ReadonlySet<string> = new Set([
@@ -45,6 +46,7 @@ export async function remove(target: Target): Promise<ApiResponse> {
       'this is a system priority class and cannot be deleted',
     );
   const options = await readDeleteOptions(exchange, allowsUnsafeDeletion(target));
+  await hidePlaceholder(target);
   if (options.ignoresReadError === true) {
     await deleteUnreadable(target, options.dryRun);
     return deletedStatus(target, {});

@@ -5,12 +5,14 @@ import { badRequest, notFound } from '../contracts/api-error.ts';
 import { queryBool } from '../contracts/request-info.ts';
 import type { Stored } from '../storage/storage.ts';
 import { objectReadError } from '../objects/unreadable-objects.ts';
+import { hidePlaceholder } from './placeholders.ts';
 
 /** Handles GET of an object. */
 export async function get(target: Target): Promise<ApiResponse> {
   const { served, name, representation, exchange } = target;
   if (queryBool(exchange.info.query, 'export'))
     throw badRequest('the export parameter, deprecated since v1.14, is no longer supported');
+  await hidePlaceholder(target);
   const stored = await read(target).catch((err: unknown) => {
     throw objectReadError(target, err);
   });

@@ -11,15 +11,8 @@ const role = 'coxswain:ingress';
 const healthPort = 10254;
 
 const reads = ['get', 'list', 'watch'];
-const gatewayKinds = [
-  'gatewayclasses',
-  'gateways',
-  'httproutes',
-  'grpcroutes',
-  'tlsroutes',
-  'tcproutes',
-  'backendtlspolicies',
-];
+const optionalKinds = ['grpcroutes', 'tlsroutes', 'tcproutes', 'backendtlspolicies'];
+const gatewayKinds = ['gatewayclasses', 'gateways', 'httproutes', ...optionalKinds];
 
 const clusterRules: readonly JsonObject[] = [
   { apiGroups: [''], resources: ['services', 'secrets', 'configmaps', 'namespaces'], verbs: reads },
@@ -40,6 +33,13 @@ const clusterRules: readonly JsonObject[] = [
     apiGroups: ['apiextensions.k8s.io'],
     resources: ['customresourcedefinitions'],
     verbs: ['get', 'create', 'patch'],
+  },
+  // It removes those that the user's release of the Gateway API lacks.
+  {
+    apiGroups: ['apiextensions.k8s.io'],
+    resources: ['customresourcedefinitions'],
+    resourceNames: [...optionalKinds, 'referencegrants'].map((kind) => `${kind}.gateway.networking.k8s.io`),
+    verbs: ['delete'],
   },
 ];
 

@@ -1,11 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import { onDemandAnnotation } from '../../api/on-demand.ts';
+import { isReplaced } from '../../api/placeholders.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { isAtLeast } from '../../base/kubernetes-version.ts';
 import type { Resource } from '../../client/resource.ts';
 import {
   apiServices,
   configMaps,
+  customResourceDefinitions,
   deployments,
   ingressClasses,
   services,
@@ -39,7 +41,7 @@ export function isClass(object: JsonObject): boolean {
 
 /**
  * Merges an add-on's objects with those already in the cluster. User changes to the Corefile, replica counts, Service
- * exposure, APIServices and class objects are preserved.
+ * exposure, APIServices, CRDs and class objects are preserved.
  */
 export async function keepChanges(
   session: Pick<ClusterSession, 'find'>,
@@ -103,7 +105,13 @@ async function keepChange(session: Pick<ClusterSession, 'find'>, object: JsonObj
       return (await session.find(apiServices, key)) === undefined ? object : undefined;
     case 'ConfigMap':
       // The other ConfigMaps hold kubeadm's own settings.
-      return name !== 'coredns' || (await session.find(configMaps, key)) === undefined ? object : undefined;
+      return !['coredns', 'local-path-config'].includes(name) || (await session.find(configMaps, key)) === undefined
+        ? object
+        : undefined;
+    case 'CustomResourceDefinition': {
+      const found = await session.find(customResourceDefinitions, key);
+      return found !== undefined && isReplaced(found as unknown as JsonObject) ? undefined : object;
+    }
     case 'Deployment': {
       const found = await session.find(deployments, key);
       // The add-on may start at any moment, which the update must not undo.

@@ -70,8 +70,9 @@ export async function ensure(client: ApiClient, object: JsonObject, signal?: Abo
       throw hasCode(writeError, 'notFound') ? err : writeError;
     });
   }
-  // An API has one APIService, which another project's manifest must be able to take over.
-  if (object['kind'] === 'APIService') await releaseFields(client, `${path}/${name}`, signal);
+  // An API has one APIService or CRD, which another project's manifest must be able to take over.
+  if (object['kind'] === 'APIService' || object['kind'] === 'CustomResourceDefinition')
+    await releaseFields(client, `${path}/${name}`, signal);
 }
 
 export interface WaitOptions {

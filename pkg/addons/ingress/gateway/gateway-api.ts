@@ -18,6 +18,8 @@ import {
   grpcRoutes,
   httpRoutes,
   referenceGrants,
+  tcpRoutes,
+  tlsRoutes,
   type StreamRoute,
 } from './types.ts';
 import { fromGrpc, routeOf } from './route-rules.ts';
@@ -35,10 +37,14 @@ export class GatewayApi implements RouteSource {
     client: ApiClient,
     options: ServiceOptions,
     deps: ClientDependencies,
-    streamKinds: readonly Resource<StreamRoute>[] = [],
+    optional: readonly Resource[] = [grpcRoutes, referenceGrants, backendTlsPolicies],
   ) {
     const informer = <T extends ApiObject>(resource: Resource<T>): Informer<T> =>
       new Informer(client, resource, { transform: trimObject }, deps);
+    const ifServed = <T extends ApiObject>(resource: Resource<T>): Informer<T> | undefined => {
+      const version = optional.find(({ kind }) => kind === resource.kind)?.version;
+      return version === undefined ? undefined : informer({ ...resource, version });
+    };
     this.#options = options;
     this.#clock = deps.clock;
     this.#client = client;
@@ -46,14 +52,16 @@ export class GatewayApi implements RouteSource {
       classes: informer(gatewayClasses),
       gateways: informer(gateways),
       httpRoutes: informer(httpRoutes),
-      grpcRoutes: informer(grpcRoutes),
-      grants: informer(referenceGrants),
-      tlsPolicies: informer(backendTlsPolicies),
+      grpcRoutes: ifServed(grpcRoutes),
+      grants: ifServed(referenceGrants),
+      tlsPolicies: ifServed(backendTlsPolicies),
     };
-    this.#streamRoutes = streamKinds.map(informer);
+    this.#streamRoutes = [tlsRoutes, tcpRoutes].flatMap((kind) => ifServed(kind) ?? []);
     this.#configMaps = new Informer(client, configMaps, { transform: onlyCas }, deps);
     this.watches = [
-      ...[...Object.values(this.#objects), ...this.#streamRoutes].map((row) => ({ informer: row })),
+      ...[...Object.values(this.#objects), ...this.#streamRoutes].flatMap((row) =>
+        row === undefined ? [] : { informer: row },
+      ),
       { informer: this.#configMaps, isRelevant: changesCas },
     ];
   }
@@ -69,16 +77,16 @@ export class GatewayApi implements RouteSource {
       gateways: this.#objects.gateways.list(),
       routes: [
         ...[http, ...this.#streamRoutes].flatMap((row) => row.list().map((object) => routeOf(row.resource, object))),
-        ...grpc.list().map(fromGrpc),
+        ...(grpc?.list().map((object) => ({ ...fromGrpc(object), resource: grpc.resource })) ?? []),
       ],
-      grants: grants.list(),
-      tlsPolicies: tlsPolicies.list(),
+      grants: grants?.list() ?? [],
+      tlsPolicies: tlsPolicies?.list() ?? [],
     };
     const now = formatTime(this.#clock.nowMs());
     const plan = planGateways(objects, view, services, { ...this.#options, now });
     return {
       frontends: plan.frontends,
-      publish: (signal) => publishPlan(this.#client, plan, services, signal),
+      publish: (signal) => publishPlan(this.#client, plan, services, signal, tlsPolicies?.resource),
     };
   }
 }

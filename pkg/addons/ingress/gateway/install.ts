@@ -1,3 +1,4 @@
+import { isPlaceholder, isReplaced } from '../../../api/placeholders.ts';
 import { sleep, type Clock } from '../../../base/clock.ts';
 import { relaxed } from '../../../base/coalescing-clock.ts';
 import { errorMessage } from '../../../base/errors.ts';
@@ -6,7 +7,7 @@ import type { Logger } from '../../../base/log.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
 import { hasCode, readOrUndefined } from '../../../client/client-error.ts';
 import { releaseFields } from '../../../client/release-fields.ts';
-import type { ApiObject } from '../../../client/resource.ts';
+import type { ApiObject, Resource } from '../../../client/resource.ts';
 import { customResourceDefinitions } from '../../../client/resources.ts';
 import type { ObjectMeta } from '../../../generated/types/meta-v1.ts';
 import { gatewayControllerName } from './attach-routes.ts';
@@ -14,10 +15,10 @@ import {
   bundleVersion,
   channelAnnotation,
   gatewayDefinitions,
-  neededVersion,
   servedVersions,
   versionAnnotation,
 } from './crds/definitions.ts';
+import { optionalKinds } from './optional-kinds.ts';
 import { gatewayClasses } from './types.ts';
 
 const collection = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
@@ -27,6 +28,8 @@ const reinstallCheckMs = 30_000;
 
 type Definition = JsonObject & ApiObject;
 
+const nameOf = ({ plural, group }: Resource): string => `${plural}.${group}`;
+
 interface InstallDependencies {
   readonly clock: Clock;
   readonly logger: Logger;
@@ -35,13 +38,20 @@ interface InstallDependencies {
 
 /**
  * Installs the Gateway API CRDs and our GatewayClass. Retries until it succeeds, and returns false if the API server
- * rejects them, as the admission policy of a later release does.
+ * rejects them, as the admission policy of a later release does, or if the user's release is older than v1.0.
  */
 export async function installGatewayApi(client: ApiClient, deps: InstallDependencies): Promise<boolean> {
   const { clock, logger, signal } = deps;
   for (;;) {
     try {
-      for (const definition of gatewayDefinitions()) await ensureDefinition(client, definition, signal);
+      const other = await findOtherRelease(client, signal);
+      if (other !== undefined && !servedVersions(other).includes(gatewayClasses.version)) {
+        logger.error({}, 'the installed Gateway API is older than v1.0, so Gateways are not served');
+        return false;
+      }
+      const skipped = other === undefined ? [] : optionalKinds.map(([kind]) => nameOf(kind));
+      for (const definition of gatewayDefinitions() as readonly Definition[])
+        if (!skipped.includes(definition.metadata.name ?? '')) await ensureDefinition(client, definition, signal);
       await ensureClass(client, signal);
       return true;
     } catch (err) {
@@ -71,20 +81,22 @@ export async function reinstallGatewayApi(
   const { clock, signal } = deps;
   const current = async (): Promise<ObjectMeta | undefined> => {
     const resource = { ...customResourceDefinitions, metadataOnly: true };
-    const key = { name: `${gatewayClasses.plural}.${gatewayClasses.group}` };
-    return (await readOrUndefined(client.get(resource, key, { signal })))?.metadata;
+    return (await readOrUndefined(client.get(resource, { name: nameOf(gatewayClasses) }, { signal })))?.metadata;
   };
   let installed: ObjectMeta | undefined;
   let wasChanged = false;
-  while (!signal.aborted) {
+  let hasLeftovers = true;
+  for (let check = 1; !signal.aborted; check++) {
     try {
       const found = await current();
       installed ??= found;
-      const isReplaced = found === undefined || found.uid !== installed?.uid;
-      const isChanged = isReplaced || found.generation !== installed?.generation;
-      // Waiting for a second check lets an uninstall finish, and lets the user install another release first.
-      if (isChanged && wasChanged) {
-        if (isReplaced) await installGatewayApi(client, deps);
+      const wasDeleted = found === undefined || found.uid !== installed?.uid;
+      const isChanged = wasDeleted || found.generation !== installed?.generation;
+      // Waiting for a second check lets an installation or an uninstall finish.
+      if (isChanged ? wasChanged : check > 1 && hasLeftovers) {
+        if (wasDeleted) await installGatewayApi(client, deps);
+        await removeLeftovers(client, signal);
+        hasLeftovers = false;
         if (await isOutdated()) return;
         installed = await current();
       }
@@ -108,12 +120,44 @@ async function ensureClass(client: ApiClient, signal: AbortSignal): Promise<void
   });
 }
 
-async function ensureDefinition(client: ApiClient, definition: JsonObject, signal: AbortSignal): Promise<void> {
-  const { name } = definition['metadata'] as { readonly name: string };
+function findDefinition(client: ApiClient, name: string, signal: AbortSignal): Promise<Definition | undefined> {
+  return readOrUndefined(client.raw<Definition>('GET', `${collection}/${name}`, undefined, { signal }));
+}
+
+/** Returns the CRD of GatewayClass if the user has installed another release than ours. */
+async function findOtherRelease(client: ApiClient, signal: AbortSignal): Promise<Definition | undefined> {
+  const found = await findDefinition(client, nameOf(gatewayClasses), signal);
+  const isOwn = found?.metadata.annotations?.[versionAnnotation] === bundleVersion;
+  return found === undefined || isOwn || !isReplaced(found) ? undefined : found;
+}
+
+/**
+ * Deletes our unused CRDs that the user's release lacks. Other controllers take a CRD as a sign that their version of
+ * it is served, and some reject a mix of releases.
+ */
+async function removeLeftovers(client: ApiClient, signal: AbortSignal): Promise<void> {
+  if ((await findOtherRelease(client, signal)) === undefined) return;
+  for (const [kind] of optionalKinds) {
+    const name = nameOf(kind);
+    const found = await findDefinition(client, name, signal);
+    if (found === undefined || !isPlaceholder(found)) continue;
+    try {
+      if ((await client.list(kind, { limit: 1 }, { signal })).items.length > 0) continue;
+      const preconditions = { resourceVersion: found.metadata.resourceVersion };
+      await client.delete(customResourceDefinitions, { name }, { preconditions }, { signal });
+    } catch (err) {
+      // The role of a cluster from an earlier release lacks these permissions.
+      if (!hasCode(err, 'forbidden', 'notFound')) throw err;
+    }
+  }
+}
+
+async function ensureDefinition(client: ApiClient, definition: Definition, signal: AbortSignal): Promise<void> {
+  const { name = '' } = definition.metadata;
   const path = `${collection}/${name}`;
-  let found = await readOrUndefined(client.raw<Definition>('GET', path, undefined, { signal }));
+  let found = await findDefinition(client, name, signal);
   if (found === undefined) found = await client.raw<Definition>('POST', collection, definition, { signal });
-  else if (needsUpgrade(found, neededVersion(name), client.config.userAgent))
+  else if (needsUpgrade(found))
     found = await client.raw<Definition>('PATCH', path, definition, {
       signal,
       contentType: 'application/merge-patch+json',
@@ -121,16 +165,11 @@ async function ensureDefinition(client: ApiClient, definition: JsonObject, signa
   await releaseFields(client, path, signal, found);
 }
 
-/** An older CRD is upgraded if this controller installed it, or if it lacks a version that this controller needs. */
-function needsUpgrade(found: JsonObject, needed: string | undefined, ownManager: string | undefined): boolean {
-  const { annotations = {}, managedFields = [] } = found['metadata'] as ObjectMeta;
-  if (!isOlder(annotations[versionAnnotation] ?? '')) return false;
-  const isUsers = managedFields.some(
-    ({ manager, fieldsV1 }) => manager !== ownManager && JSON.stringify(fieldsV1 ?? {}).includes(versionAnnotation),
-  );
-  // The experimental channel has more fields, which objects would lose.
-  if (!isUsers && annotations[channelAnnotation] === 'standard') return true;
-  return needed !== undefined && !servedVersions(found).includes(needed);
+/** Whether an earlier release of this controller has installed the CRD. */
+function needsUpgrade(found: Definition): boolean {
+  const { annotations = {} } = found.metadata;
+  const isStandard = annotations[channelAnnotation] === 'standard';
+  return isStandard && !isReplaced(found) && isOlder(annotations[versionAnnotation] ?? '');
 }
 
 function isOlder(version: string): boolean {

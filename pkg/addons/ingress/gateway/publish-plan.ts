@@ -16,9 +16,10 @@ export async function publishPlan(
   plan: GatewayPlan,
   existing: readonly Service[],
   signal: AbortSignal,
+  policyKind: Resource = backendTlsPolicies,
 ): Promise<void> {
   const { present, failure } = await syncServices(client, plan.services, existing, signal);
-  await publishStatuses(client, plan, present, signal);
+  await publishStatuses(client, plan, present, policyKind, signal);
   if (failure !== undefined) throw failure as Error;
 }
 
@@ -26,12 +27,13 @@ async function publishStatuses(
   client: ApiClient,
   plan: GatewayPlan,
   present: readonly Service[],
+  policyKind: Resource,
   signal: AbortSignal,
 ): Promise<void> {
   const rows = [
     ...plan.classes.map((row) => ({ ...row, resource: gatewayClasses as Resource })),
     ...plan.gateways(present).map((row) => ({ ...row, resource: gateways as Resource })),
-    ...plan.tlsPolicies.map((row) => ({ ...row, resource: backendTlsPolicies as Resource })),
+    ...plan.tlsPolicies.map((row) => ({ ...row, resource: policyKind })),
     ...plan.routes,
   ];
   await writeStatuses(

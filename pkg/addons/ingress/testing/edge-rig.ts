@@ -21,6 +21,7 @@ import { FakeApiServer } from '../../../client/testing/fake-api-server.ts';
 import { kindRow } from '../../../client/testing/kind-row.ts';
 import { MemoryTransport } from '../../../client/testing/memory-transport.ts';
 import { ClusterState } from '../cluster/cluster-state.ts';
+import { optionalKinds } from '../gateway/optional-kinds.ts';
 import { GatewayApi } from '../gateway/gateway-api.ts';
 import {
   backendTlsPolicies,
@@ -107,7 +108,12 @@ export class EdgeRig {
         this.output += text.toString();
       });
     const options = { namespace: 'kube-system', selector, firstPort: gateway };
-    const gatewayApi = new GatewayApi(this.#client, options, this.#deps, [tlsRoutes, tcpRoutes]);
+    const gatewayApi = new GatewayApi(
+      this.#client,
+      options,
+      this.#deps,
+      optionalKinds.map(([kind]) => kind),
+    );
     const state = new ClusterState(this.#client, gatewayApi.watches, this.#deps);
     const controller = new IngressController(
       {

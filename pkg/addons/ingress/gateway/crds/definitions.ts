@@ -166,9 +166,3 @@ export function servedVersions({ spec }: JsonObject): readonly string[] {
   const { versions } = spec as { readonly versions: readonly { readonly name: string; readonly served: boolean }[] };
   return versions.filter(({ served }) => served).map(({ name }) => name);
 }
-
-/** Returns the version that a CRD must serve for the controller. It reads any version of TLSRoute and TCPRoute. */
-export function neededVersion(name: string): string | undefined {
-  const row = rows.find(({ plural }) => name === `${plural}.${gatewayGroupName}`);
-  return row?.storesFormer === true ? undefined : row?.versions[0];
-}
