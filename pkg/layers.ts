@@ -372,6 +372,7 @@ export const packageRules: Readonly<Record<string, PackageRule>> = {
   'pkg/addons/pod-network': { layer: 3, uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/client', 'pkg/iptables'] },
   'pkg/addons/cloud': { layer: 3, uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/client'] },
   'pkg/addons/dns': { layer: 3, uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/client'] },
+  'pkg/addons/local-path': { layer: 3, uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/client'] },
   'pkg/addons/metrics-server': { layer: 3, uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/client'] },
   'pkg/addons/ingress': { layer: 3, uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/client'] },
   'pkg/addons/ingress/gateway': {

@@ -23,6 +23,7 @@ const programs: Readonly<Record<EntryPoint, Load>> = {
   'cluster-dns': () => import('../cluster-dns/main.ts'),
   'metrics-server': () => import('../metrics-server/main.ts'),
   'ingress-controller': () => import('../ingress-controller/main.ts'),
+  'local-path-provisioner': () => import('../local-path-provisioner/main.ts'),
   vpa: () => import('../vpa/main.ts'),
   kubeadm: () => import('../kubeadm/main.ts'),
   'all-in-one': () => import('../all-in-one/main.ts'),

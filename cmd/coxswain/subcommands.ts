@@ -27,6 +27,7 @@ export const components = {
   'cluster-dns': 'Resolve the names of Services and pods',
   'metrics-server': 'Serve resource metrics for kubectl top and autoscalers',
   'ingress-controller': 'Serve Ingresses and Gateways through HAProxy',
+  'local-path-provisioner': "Provision the volumes of a kind cluster's StorageClasses",
   vpa: 'Recommend and apply resource requests for VerticalPodAutoscalers',
   kubeadm: 'Initialize, join, upgrade and reset nodes',
   crictl: "Inspect a node's container runtime",

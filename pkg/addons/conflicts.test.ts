@@ -19,8 +19,11 @@ import {
   ingressClasses,
   ingresses,
   nodes,
+  persistentVolumeClaims,
+  persistentVolumes,
   pods,
   services,
+  storageClasses,
 } from '../client/resources.ts';
 import type { Trial } from '../client/testing/idempotence/component-idempotence.ts';
 import { runTrial, testConflicts } from '../client/testing/idempotence/conflicts.ts';
@@ -39,7 +42,8 @@ import { RouteController } from './cloud/route-controller.ts';
 import { ClusterState } from './ingress/cluster/cluster-state.ts';
 import { gatewayControllerName } from './ingress/gateway/attach-routes.ts';
 import { GatewayApi } from './ingress/gateway/gateway-api.ts';
-import { installGatewayApi } from './ingress/gateway/install.ts';
+import { LocalPathProvisioner } from './local-path/provisioner.ts';
+import { installGatewayApi, reinstallGatewayApi } from './ingress/gateway/install.ts';
 import {
   backendTlsPolicies,
   gatewayClasses,
@@ -165,6 +169,30 @@ const createOnApply: Step = (cluster) => {
   if (isApplied && cluster.server.all(apiServices).length === 0) create(apiServices, metricsApiName)(cluster);
 };
 
+const definitionBy = (manager: string, plural: string): Step =>
+  create(customResourceDefinitions, `${plural}.${gatewayClasses.group}`, {
+    metadata: { managedFields: [{ manager, fieldsV1: { 'f:spec': {} } }] },
+    spec: { group: gatewayClasses.group },
+  });
+
+const localPath = 'rancher.io/local-path';
+/** A claim that needs a volume, and a volume that has been released. */
+const localPathWork = inOrder(
+  create(configMaps, 'local-path-config', {
+    data: { 'config.json': '{"sharedFileSystemPath": "/data"}', 'helperPod.yaml': 'spec: {containers: [{name: a}]}' },
+  }),
+  create(storageClasses, 'standard', { provisioner: localPath }),
+  create(persistentVolumeClaims, 'new', {
+    metadata: { annotations: { 'volume.kubernetes.io/storage-provisioner': localPath } },
+    spec: { storageClassName: 'standard' },
+  }),
+  create(persistentVolumes, 'old', {
+    metadata: { annotations: { 'pv.kubernetes.io/provisioned-by': localPath } },
+    spec: { hostPath: { path: '/data/old' }, persistentVolumeReclaimPolicy: 'Delete' },
+    status: { phase: 'Released' },
+  }),
+);
+
 const trials = {
   'service-lb-controller': [
     cloud(local('service-lb-controller')),
@@ -223,6 +251,22 @@ const trials = {
       start: () => undefined,
       then: { 'the CRDs are older': changeAll(customResourceDefinitions, { metadata: { annotations: olderRelease } }) },
     },
+  ],
+  'Gateway API cleanup': [
+    (client, deps, signal) => reinstallGatewayApi(client, { ...deps, signal }),
+    {
+      customKinds: gatewayKinds,
+      start: inOrder(definitionBy('kubectl', 'gatewayclasses'), definitionBy('ingress-controller', 'grpcroutes')),
+      seconds: 150,
+    },
+  ],
+  'local path provisioner': [
+    (client, deps, signal) =>
+      new LocalPathProvisioner(
+        { namespace: 'default', helperImage: 'helper' },
+        { ...deps, client, fillTemplate: (text) => text },
+      ).run(signal),
+    { start: localPathWork, others: changeAll(pods, { status: { phase: 'Succeeded' } }) },
   ],
   'metrics API registration': [
     (client, deps, signal) => apiRegistration(client, { namespace: 'kube-system', name: 'metrics' }, deps).run(signal),

@@ -87,6 +87,10 @@ export async function initArguments(
   const { pods, services } = rangesOf(settings);
   const controlPlaneEndpoint = sharedAddress === undefined ? undefined : `${sharedAddress}:${apiPort}`;
   const hasOneMember = settings.etcdMembers === 1 && sharedAddress === undefined;
+  const featureGates = {
+    ...(allInOne ? { AllInOne: true } : hasOneMember && { SingleEtcdMember: true }),
+    ...(settings.kindName !== undefined && { KindAddOns: true }),
+  };
   const config = await configFlag(control, settings, [
     {
       kind: 'InitConfiguration',
@@ -101,7 +105,7 @@ export async function initArguments(
       controlPlaneEndpoint,
       // The API server's certificate and the address of the DNS Service depend on the Service range.
       networking: { podSubnet: pods.join(), serviceSubnet: services.join() },
-      featureGates: allInOne ? { AllInOne: true } : hasOneMember ? { SingleEtcdMember: true } : undefined,
+      featureGates: Object.keys(featureGates).length === 0 ? undefined : featureGates,
       apiServer: { certSANs: extraSans, ...staticPod(settings, 'kube-apiserver') },
       controllerManager: staticPod(settings, 'kube-controller-manager'),
       scheduler: staticPod(settings, 'kube-scheduler'),

@@ -1,12 +1,14 @@
 import { metricsResources } from '../../api/metrics-resources.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { clusterRoles, daemonSets } from '../../client/resources.ts';
+import { clusterRoles, daemonSets, deployments } from '../../client/resources.ts';
 import type { ControlPlaneNode } from '../plan/control-plane-node.ts';
 import type { ClusterSession } from './session.ts';
 import { metricsServerObjects, metricsWorkload, migrateMetricsServer } from './metrics-addon.ts';
 import { localStorageRbac, standardClass } from './local-storage.ts';
+import { localPathKey, localPathObjects } from './local-path-addon.ts';
 import { ingressObjects } from './ingress-addon.ts';
-import { addressAnnouncerObjects, nodeNetworkObjects } from './node-daemons.ts';
+import { addressAnnouncerObjects, hasKindAddOns, networkName, nodeNetworkObjects } from './node-daemons.ts';
+import { isClass } from './preserve-changes.ts';
 import { standardSnapshotClass, volumeSnapshotRbac } from './volume-snapshots.ts';
 import { groupSnapshotDefinitions } from './group-snapshot-crds.ts';
 import { snapshotDefinitions } from './snapshot-crds.ts';
@@ -18,23 +20,30 @@ export interface AddOn {
   /** Includes one Deployment or DaemonSet in kube-system, so that an upgrade can detect it. */
   readonly objects: (node: ControlPlaneNode) => readonly JsonObject[];
   /** The name of that workload. Default: the add-on's name. */
-  readonly workload?: string;
+  readonly workload?: (node: ControlPlaneNode) => string;
   /** If set, a new cluster starts the Deployment on its first use. This is the value of `onDemandAnnotation`. */
   readonly onDemand?: string;
   /** Whether `kubeadm init` installs it. Default: always. */
-  readonly isNeeded?: (session: ClusterSession) => Promise<boolean>;
+  readonly isNeeded?: (session: ClusterSession, node: ControlPlaneNode) => Promise<boolean>;
   /** Runs before an upgrade, and replaces objects that an earlier release gave other names. */
   readonly migrate?: (session: ClusterSession, node: ControlPlaneNode) => Promise<void>;
-  /** For an add-on without such a workload: how to detect it, and which objects an upgrade updates. */
-  readonly upgrade?: {
-    readonly isInstalled: (session: ClusterSession) => Promise<boolean>;
-    readonly objects: readonly JsonObject[];
-  };
+  /** For an add-on without such a workload: returns the objects that an upgrade updates, or none if it is missing. */
+  readonly upgrade?: (session: ClusterSession, node: ControlPlaneNode) => Promise<readonly JsonObject[]>;
 }
 
 async function hasRole(session: ClusterSession, name: string): Promise<boolean> {
   return (await session.find(clusterRoles, { name })) !== undefined;
 }
+
+/** The user owns the class after its creation, including whether it is the default. */
+async function localStorageUpgrade(session: ClusterSession, node: ControlPlaneNode): Promise<readonly JsonObject[]> {
+  if (!hasKindAddOns(node)) return (await hasRole(session, 'coxswain:local-storage')) ? localStorageRbac : [];
+  // Rancher's provisioner has the same names.
+  const [running] = (await session.find(deployments, localPathKey))?.spec.template.spec?.containers ?? [];
+  return running?.command?.[0] === 'coxswain' ? localPathObjects(node).filter((object) => !isClass(object)) : [];
+}
+
+const snapshotSupport = [...volumeSnapshotRbac, ...groupSnapshotDefinitions, ...snapshotDefinitions];
 
 /**
  * The add-ons besides cluster DNS and kube-proxy, in installation order. A user can skip one and install a replacement,
@@ -45,43 +54,37 @@ export const addOns: readonly AddOn[] = [
     name: 'node-network',
     description: 'Install the pod network; skip it to use another CNI plugin',
     objects: nodeNetworkObjects,
+    workload: networkName,
   },
   {
     name: 'address-announcer',
     description: 'Announce load balancer addresses, unless node-network is installed',
     objects: addressAnnouncerObjects,
     // A dry run has no cluster to query, and assumes the default.
-    isNeeded: async (session) =>
+    isNeeded: async (session, node) =>
       !session.isDryRun &&
-      (await session.find(daemonSets, { namespace: 'kube-system', name: 'node-network' })) === undefined,
+      (await session.find(daemonSets, { namespace: 'kube-system', name: networkName(node) })) === undefined,
   },
   {
     name: 'metrics-server',
     description: 'Install the metrics server for kubectl top and autoscalers',
     objects: metricsServerObjects,
-    workload: metricsWorkload,
+    workload: () => metricsWorkload,
     onDemand: JSON.stringify(metricsResources),
     migrate: migrateMetricsServer,
   },
   {
     name: 'local-storage',
     description: 'Install the default StorageClass; skip it to use another provisioner',
-    objects: () => [...localStorageRbac, standardClass],
-    // The user owns the class after its creation, including whether it is the default.
-    upgrade: {
-      isInstalled: async (session) => hasRole(session, 'coxswain:local-storage'),
-      objects: localStorageRbac,
-    },
+    objects: (node) => (hasKindAddOns(node) ? localPathObjects(node) : [...localStorageRbac, standardClass]),
+    upgrade: localStorageUpgrade,
   },
   {
     name: 'volume-snapshots',
     description:
       'Install VolumeSnapshot support and a default class for local-storage; skip it to use another snapshot controller',
-    objects: () => [...volumeSnapshotRbac, ...groupSnapshotDefinitions, ...snapshotDefinitions, standardSnapshotClass],
-    upgrade: {
-      isInstalled: async (session) => hasRole(session, 'coxswain:volume-snapshots'),
-      objects: [...volumeSnapshotRbac, ...groupSnapshotDefinitions, ...snapshotDefinitions],
-    },
+    objects: () => [...snapshotSupport, standardSnapshotClass],
+    upgrade: async (session) => ((await hasRole(session, 'coxswain:volume-snapshots')) ? snapshotSupport : []),
   },
   {
     name: 'ingress',

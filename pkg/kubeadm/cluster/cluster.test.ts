@@ -137,9 +137,9 @@ describe('ClusterSession', () => {
 
   test('needs the address announcer only without node-network', async () => {
     const { isNeeded } = addOns.find(({ name }) => name === 'address-announcer')!;
-    expect(await isNeeded?.(session)).toBe(true);
+    expect(await isNeeded?.(session, nodeOf())).toBe(true);
     await session.apply(nodeNetworkObjects(node));
-    expect(await isNeeded?.(session)).toBe(false);
+    expect(await isNeeded?.(session, nodeOf())).toBe(false);
   });
 
   test('does not let nodes join with the token that owns the certificates Secret', async () => {

@@ -149,16 +149,24 @@ export const nodeNetworkRules: readonly JsonObject[] = [
   { apiGroups: ['networking.k8s.io'], resources: ['networkpolicies'], verbs: ['get', 'list', 'watch'] },
 ];
 
+/** Whether the add-ons have the names of kind's, which scripts wait for. */
+export function hasKindAddOns({ cluster }: ControlPlaneNode): boolean {
+  return cluster.featureGates?.['KindAddOns'] === true;
+}
+
+export const networkName = (node: ControlPlaneNode): string => (hasKindAddOns(node) ? 'kindnet' : 'node-network');
+
 /** The pod network DaemonSet, which users of upstream's kubeadm install themselves. It tolerates every taint. */
 export function nodeNetworkObjects(node: ControlPlaneNode): readonly JsonObject[] {
+  const name = networkName(node);
   return daemon({
-    name: 'node-network',
+    name,
     image: controlPlaneImage(node.cluster),
-    labels: { 'k8s-app': 'node-network' },
+    labels: { 'k8s-app': name, ...(hasKindAddOns(node) && { app: name, tier: 'node' }) },
     command: [
       'coxswain',
       'node-network',
-      '--kubeconfig=/var/lib/node-network/kubeconfig.conf',
+      `--kubeconfig=/var/lib/${name}/kubeconfig.conf`,
       '--node-name=$(NODE_NAME)',
       `--cluster-cidr=${node.cluster.networking.podSubnet}`,
       '--cni-conf-dir=/etc/cni/net.d',

@@ -27,10 +27,11 @@ export function throwFieldErrors(errors: Errors): void {
   if (errors.length > 0) throw new KubeadmError('bad-input', formatFieldErrors(errors));
 }
 
-/** AllInOne and SingleEtcdMember are specific to Coxswain. */
+/** AllInOne, KindAddOns and SingleEtcdMember are specific to Coxswain. */
 const gates: readonly string[] = [
   'AllInOne',
   'ControlPlaneKubeletLocalMode',
+  'KindAddOns',
   'NodeLocalCRISocket',
   'PublicKeysECDSA',
   'RootlessControlPlane',

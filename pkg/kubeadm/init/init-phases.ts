@@ -333,7 +333,7 @@ const addon: InitPhase = {
       description,
       run: async (context: InitContext) => {
         const { node, session, printLine } = context;
-        if ((await isNeeded?.(session)) === false) return;
+        if ((await isNeeded?.(session, node)) === false) return;
         const live = liveSession(context);
         const kept = await keepChanges(live, objects(node));
         const isEager = onDemand === undefined || context.isSinglePhase === true;

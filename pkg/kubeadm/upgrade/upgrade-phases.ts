@@ -173,7 +173,7 @@ const addon: UpgradePhase = {
         printLine('[addons] Applied essential addon: kube-proxy');
       },
     },
-    ...addOns.map(({ name, workload = name, objects, migrate, upgrade }) => ({
+    ...addOns.map(({ name, workload, objects, migrate, upgrade }) => ({
       name,
       description: `Upgrade ${name} if it is installed`,
       run: async (context: UpgradeContext) => {
@@ -181,12 +181,13 @@ const addon: UpgradePhase = {
         if (!(await mayUpgradeAddOns(context))) return;
         await migrate?.(session, node);
         if (upgrade !== undefined) {
-          if (!(await upgrade.isInstalled(session))) return;
-          await session.apply(upgrade.objects);
+          const installed = await upgrade(session, node);
+          if (installed.length === 0) return;
+          await session.apply(await keepChanges(session, installed));
           printLine(`[addons] Applied addon: ${name}`);
           return;
         }
-        const key = { namespace: 'kube-system', name: workload };
+        const key = { namespace: 'kube-system', name: workload?.(node) ?? name };
         const found = await Promise.all([session.find(deployments, key), session.find(daemonSets, key)]);
         if (found.every((object) => object === undefined)) return;
         // Do not recreate a class that the user has deleted.
