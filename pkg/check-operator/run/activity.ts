@@ -162,6 +162,8 @@ export class Activity {
       if (map.size < distinctMax) map.set(key, entry);
     };
     const { verb, group, resource, subresource, path } = request;
+    // cert-manager and Flux detect API Priority and Fairness from the headers of this response, even if it is a 403.
+    if (verb === 'head' && path === '/livez/ping') return;
     if (!authorized && error?.status === 403)
       count(this.denied, [verb, group, resource || path, subresource].join(' '), {});
     else if (error && ![404, 409].includes(error.status) && !['get', 'list', 'watch'].includes(verb))

@@ -173,7 +173,7 @@ export class Session {
     for (let waitedMs = 0; !(await canConnect({ host: '127.0.0.1', port })); waitedMs += await this.#tick())
       if (waitedMs > this.#scenario.options.confirmMs)
         throw new CheckError(
-          `the operator does not serve its webhooks on 127.0.0.1:${port}; set --webhook-port, or do not install them`,
+          `the operator does not serve its webhooks on 127.0.0.1:${port}; set --webhook-port, or leave them out with --skip-install '*WebhookConfiguration' if another program serves them`,
         );
     this.#servesWebhooks = true;
   }

@@ -154,5 +154,7 @@ if (webhookPort !== undefined) {
   };
   https.createServer({ cert: file('tls.crt'), key: file('tls.key') }, admit).listen(Number(webhookPort), '127.0.0.1');
 }
+// RBAC denies this check for API Priority and Fairness, which is not a bug.
+(await send('HEAD', '/livez/ping')).resume();
 setInterval(() => undefined, 60_000);
 for (const start of await Promise.all([widgets, configMaps].map(inform))) void start();
