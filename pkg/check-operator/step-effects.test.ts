@@ -1,8 +1,9 @@
 import type { JsonObject } from '../base/json.ts';
 import type { ApiRequest } from '../embedded/faults/fault-types.ts';
 import { Activity } from './run/activity.ts';
+import { marker, stepMark } from './run/operator-log.ts';
 import type { Manifest } from './setup/manifests.ts';
-import { idleStepWarnings, stepWrites } from './step-effects.ts';
+import { idleStepWarnings, stepWrites, stuckStepWarnings } from './step-effects.ts';
 import { stateOf } from './testing/state-of.ts';
 
 const object = (kind: string, fields: JsonObject = {}, annotations = {}): Manifest => ({
@@ -51,4 +52,20 @@ test("the step's own status and a framework's bookkeeping are not", () => {
 test('a deletion needs no writes if the garbage collector removes objects', () => {
   expect(effects([], { deletes: true, after: [] }).warnings).toEqual([]);
   expect(effects([], { deletes: true, after: [child] }).warnings).toHaveLength(1);
+});
+
+test.each([
+  '{"level":"error","msg":"Reconciler error","reconcileID":"ID","error":"no such disk","stacktrace":"..."}',
+  '2026-01-01T00:00:00Z\tERROR\tReconciler error\t{"reconcileID": "ID", "error": "no such disk"}',
+  'E0101 00:00:00.000000 1 controller.go:157] "re-queuing item" err="no such disk" key="ID"',
+  'time=2026-01-01T00:00:00Z level=ERROR msg="sync failed" id=ID error="no such disk"',
+])('warns if a step ends while the operator retries after %s', (line) => {
+  const warnings = (count: number): readonly string[] => {
+    const lines = Array.from({ length: count }, (_, index) => line.replace(/\bID\b/, String(index)));
+    const log = [`${marker} ${stepMark('create')}`, ...lines, `${marker} ${stepMark('scale')}`, ''].join('\n');
+    const steps = ['create', 'scale'].map((name) => ({ ...startup, name }));
+    return stuckStepWarnings(steps, log);
+  };
+  expect(warnings(10)).toEqual(['step create may be incomplete, because the operator kept logging: no such disk']);
+  expect(warnings(2)).toEqual([]);
 });

@@ -1,7 +1,7 @@
 import { CheckError } from './check-options.ts';
 import type { StepWrites } from './report/finding.ts';
 import { describeWrite, hasEffect, type Write } from './run/activity.ts';
-import { stepOutput, withLogTail } from './run/operator-log.ts';
+import { repeatedError, stepOutput, withLogTail } from './run/operator-log.ts';
 import type { RunResult } from './run/run.ts';
 import { describes } from './setup/manifests.ts';
 import type { Step } from './setup/steps.ts';
@@ -47,6 +47,14 @@ export function idleStepWarnings(steps: readonly Step[], { states, activity, log
     return [
       `step ${name} may have had no effect, because the operator made no writes${writes.length > 0 ? ' to other objects' : ''}${output.join('')}`,
     ];
+  });
+}
+
+/** Warns about the steps that only seem finished, because the operator backs off from an error. */
+export function stuckStepWarnings(steps: readonly Step[], log: string): readonly string[] {
+  return steps.flatMap(({ name }) => {
+    const error = repeatedError(log, name);
+    return error === undefined ? [] : [`step ${name} may be incomplete, because the operator kept logging: ${error}`];
   });
 }
 

@@ -5,7 +5,7 @@ import { explainExit } from '../run/operator-log.ts';
 import type { RunResult } from '../run/run.ts';
 import type { Scenario } from '../run/session.ts';
 import type { Observed } from '../run/with-session.ts';
-import { idleStepWarnings, stepWrites } from '../step-effects.ts';
+import { idleStepWarnings, stepWrites, stuckStepWarnings } from '../step-effects.ts';
 import type { ExitContext, ExitReport, Finding, PlanOutcome, Report, StepWrites } from './finding.ts';
 import { commandLine } from './format.ts';
 
@@ -111,7 +111,11 @@ export class Results {
       plans: [...this.outcomes].map(([id, outcome]) => ({ id, outcome })),
       findings: [...this.findings, ...this.#exitFindings()],
       notes: [...this.notes],
-      warnings: [...(reference === undefined ? [] : idleStepWarnings(steps, reference)), ...this.warnings],
+      warnings: [
+        ...(reference === undefined ? [] : idleStepWarnings(steps, reference)),
+        ...stuckStepWarnings(steps, reference?.log ?? ''),
+        ...this.warnings,
+      ],
       stepWrites: [...(reference === undefined ? [] : stepWrites(steps, reference)), ...this.upgradeWrites],
       exits: [...this.#exits.values()].map(({ report }) => report),
       isUpgrade: options.upgradeFrom !== undefined,
