@@ -2,6 +2,17 @@ import type { Project } from './project.ts';
 import { argoCd } from './projects/argo-cd.ts';
 import { kyverno } from './projects/kyverno.ts';
 import { calico, calicoIpip } from './projects/calico.ts';
+import { certManager } from './projects/cert-manager.ts';
+import { cloudNativePg } from './projects/cloudnative-pg.ts';
+import { metricsServer } from './projects/metrics-server.ts';
 
 /** The projects of `make ecosystem`, in the order in which they run. */
-export const projects: readonly Project[] = [calico, calicoIpip, argoCd, kyverno];
+export const projects: readonly Project[] = [
+  calico,
+  calicoIpip,
+  argoCd,
+  kyverno,
+  metricsServer,
+  certManager,
+  cloudNativePg,
+];
