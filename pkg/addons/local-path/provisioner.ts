@@ -28,7 +28,7 @@ export interface ProvisionerDependencies extends ClientDependencies {
   readonly fillTemplate: FillTemplate;
 }
 
-/** Whether the Deployment runs Rancher's provisioner for the same classes. Its chart chooses another name by default. */
+/** Whether the Deployment runs Rancher's provisioner for the same classes. Its chart defaults to another name. */
 function isReplacement({ spec }: Deployment): boolean {
   const containers = spec.replicas === 0 ? [] : (spec.template.spec?.containers ?? []);
   return containers.some(({ image = '', command, args, env }) => {
@@ -47,7 +47,7 @@ function isDisposable({ metadata, spec, status }: PersistentVolume): boolean {
   );
 }
 
-/** Creates and deletes the volumes of `rancher.io/local-path`, with helper pods that run the scripts of its ConfigMap. */
+/** Creates and deletes the volumes of `rancher.io/local-path`, with helper pods that run its ConfigMap's scripts. */
 export class LocalPathProvisioner implements Runnable {
   readonly name = 'local-path-provisioner';
   readonly #options: HelperOptions;

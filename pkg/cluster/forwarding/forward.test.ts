@@ -11,7 +11,7 @@ const service = (name: string, spec: ServiceFields['spec'], ip?: string): Servic
   ...(ip !== undefined && { status: { loadBalancer: { ingress: [{ ip }] } } }),
 });
 
-test('node ports go to the nodes, load balancers go to their address, and a Service with endpoints has priority', () => {
+test('node ports go to the nodes, load balancers to their address, and a Service with endpoints has priority', () => {
   const rows = planPorts(
     [
       service('web', { type: 'LoadBalancer', ports: [{ port: 80, nodePort: 30001 }] }, '192.168.1.200'),
