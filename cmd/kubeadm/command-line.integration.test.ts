@@ -49,6 +49,9 @@ const upstream: Readonly<Record<string, string>> = {
     'cert-dir cleanup-tmp-dir config cri-socket dry-run force ignore-preflight-errors kubeconfig skip-phases rootfs',
   'upgrade apply':
     'allow-experimental-upgrades allow-release-candidate-upgrades certificate-renewal config dry-run etcd-upgrade force ignore-preflight-errors kubeconfig patches print-config skip-phases yes',
+  'upgrade plan':
+    'allow-experimental-upgrades allow-missing-template-keys allow-release-candidate-upgrades config etcd-upgrade ignore-preflight-errors kubeconfig output print-config show-managed-fields vmodule',
+  'init phase addon all': 'config dry-run kubeconfig kubernetes-version pod-network-cidr print-manifest service-cidr',
   'upgrade node':
     'certificate-renewal config dry-run etcd-upgrade ignore-preflight-errors kubeconfig patches skip-phases',
   'token create': 'certificate-key config description groups print-join-command ttl usages dry-run kubeconfig',

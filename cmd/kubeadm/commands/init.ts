@@ -52,6 +52,7 @@ export const initCommands: readonly KubeadmCommand[] = [
       'controller-manager-extra-args',
       'kubeconfig',
       'kubeconfig-dir',
+      'print-manifest',
       'scheduler-extra-args',
     ],
     run: runInitPhase,

@@ -18,7 +18,7 @@ export const upgradeCommands: readonly KubeadmCommand[] = [
     description: 'Show the current component versions and the versions after an upgrade.',
     usage: '[VERSION]',
     argsMax: 1,
-    flags: [...source, ...prereleases, 'etcd-upgrade'],
+    flags: [...source, ...prereleases, 'allow-missing-template-keys', 'etcd-upgrade', 'output', 'show-managed-fields'],
     run: plan,
   },
   {

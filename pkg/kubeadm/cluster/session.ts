@@ -26,6 +26,8 @@ export interface SessionOptions {
   readonly clock: Clock;
   readonly printLine: (line: string) => void;
   readonly dryRun: boolean;
+  /** How a dry run shows an object that it would write. */
+  readonly show?: (object: JsonObject) => void;
   readonly kubeconfig?: string;
   /** How long a request is retried. */
   readonly timeoutMs: number;
@@ -72,9 +74,9 @@ export class ClusterSession {
 
   /** Creates or updates the objects concurrently. */
   async apply(objects: readonly JsonObject[]): Promise<void> {
-    const { dryRun, printLine, clock, timeoutMs } = this.#options;
+    const { dryRun, printLine, show = (object) => printLine(wouldWrite(object)), clock, timeoutMs } = this.#options;
     if (dryRun) {
-      for (const object of objects) printLine(wouldWrite(object));
+      for (const object of objects) show(object);
       return;
     }
     await Promise.all(

@@ -22,9 +22,11 @@ const allowedWithConfig: readonly string[] = [
   'output',
   'patches',
   'print-join-command',
+  'print-manifest',
   'timeout',
   'upload-certs',
   'v',
+  'vmodule',
   'yes',
 ];
 

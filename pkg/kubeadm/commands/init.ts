@@ -1,3 +1,4 @@
+import { yamlText } from '../../api/yaml/yaml-text.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { OptionError } from '../../base/options.ts';
 import { ClusterSession } from '../cluster/session.ts';
@@ -82,7 +83,8 @@ async function initContext(invocation: Invocation, only?: string): Promise<InitC
   // An add-on that init skipped can be installed later with the same file.
   const skipped = only?.startsWith('addon') ? [] : skippedPhases(options, settings);
   const cluster = withSkippedAddOns(settings.cluster, skipped);
-  const dryRun = options.flag('dry-run') || init.dryRun === true;
+  const printsManifest = options.flag('print-manifest');
+  const dryRun = options.flag('dry-run') || init.dryRun === true || printsManifest;
   const context = await runContext('init', {
     dryRun,
     patches: options.text('patches') ?? init.patches?.directory,
@@ -93,11 +95,13 @@ async function initContext(invocation: Invocation, only?: string): Promise<InitC
     clock,
     printLine,
     dryRun,
+    ...(printsManifest && { show: (object: JsonObject) => process.stdout.write(`---\n${yamlText(object)}`) }),
     timeoutMs: parseDurationMs(init.timeouts.kubernetesAPICall),
     ...(options.text('kubeconfig') !== undefined && { kubeconfig: options.text('kubeconfig') as string }),
   });
   return {
     ...context,
+    ...(printsManifest && { printLine: () => undefined }),
     settings: { ...settings, cluster },
     node: {
       cluster,
@@ -141,6 +145,8 @@ export async function runInit(invocation: Invocation): Promise<void> {
 export async function runInitPhase(invocation: Invocation): Promise<void> {
   const { path, rest } = phaseOf(initPhases, invocation.args, 'kubeadm init phase');
   if (rest.length > 0) throw new OptionError(`unknown argument "${rest[0]}" for "kubeadm init phase ${path}"`);
+  if (new GivenOptions(invocation).flag('print-manifest') && !path.startsWith('addon'))
+    throw new OptionError('--print-manifest applies only to "kubeadm init phase addon"');
   const context = await initContext(invocation, path);
   try {
     // A single phase records no progress, so a later init does not try to resume it.

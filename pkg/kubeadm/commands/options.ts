@@ -81,6 +81,7 @@ const rows = {
   'pod-network-cidr': text('CIDR for pod IPs (default 172.16.0.0/16). For dual-stack, add an IPv6 CIDR after a comma.'),
   'print-config': flag("Print the cluster's configuration first."),
   'print-join-command': flag('Print the whole join command instead of the token.'),
+  'print-manifest': flag("Print an add-on's objects instead of installing them."),
   'scheduler-extra-args': { type: 'map', description: 'Extra flags for kube-scheduler, as NAME=VALUE.' },
   'service-cidr': text('CIDR for Service IPs (default 10.96.0.0/12). For dual-stack, add an IPv6 CIDR after a comma.'),
   'service-dns-domain': text('DNS domain of services (default cluster.local).'),

@@ -14,12 +14,13 @@ import type { RunContext } from '../node/run-context.ts';
 import { runPhases, type Phase } from '../phases/phase.ts';
 import { kubeadmPaths } from '../config/constants.ts';
 import { ignoredChecks } from '../preflight/run-checks.ts';
-import { diffText, planText } from '../upgrade/plan.ts';
+import { diffText, upgradePlan } from '../upgrade/plan.ts';
 import { currentEndpoint, currentNodeName, type UpgradeContext, currentVersion } from '../upgrade/upgrade-context.ts';
 import { upgradeTarget, checkGatesForTarget } from '../upgrade/version-policy.ts';
 import type { Invocation } from './invocation.ts';
 import { GivenOptions, readConfigFile } from './config-source.ts';
 import { phaseOf } from './phase-arguments.ts';
+import { outputVersion, printOutput } from './print-output.ts';
 import { clock, confirm, runContext, printLine } from './environment.ts';
 
 type Action = 'apply' | 'node' | 'plan' | 'diff';
@@ -77,7 +78,9 @@ async function open(action: Action, requested: string | undefined, invocation: I
     kubeconfig:
       options.text('kubeconfig') ?? (endpoint === undefined ? kubeadmPaths.kubeletConf : kubeadmPaths.adminConf),
   });
-  printLine('[upgrade] Reading configuration from the "kubeadm-config" ConfigMap in namespace "kube-system"...');
+  // Structured output must be the only text on standard output.
+  if ((options.text('output') ?? 'text') === 'text')
+    printLine('[upgrade] Reading configuration from the "kubeadm-config" ConfigMap in namespace "kube-system"...');
   const cluster = await session.clusterConfiguration();
   const wanted = requested ?? section.kubernetesVersion ?? '';
   const target = await targetCluster(cluster, wanted, action, plain);
@@ -154,7 +157,13 @@ export async function runUpgradePhase(
 export async function plan(invocation: Invocation): Promise<void> {
   const { context, clusterVersion } = await open('plan', invocation.args[0], invocation);
   try {
-    process.stdout.write(await planText(context, clusterVersion));
+    const { text, availableUpgrades } = await upgradePlan(context, clusterVersion);
+    const object = { kind: 'UpgradePlan', apiVersion: outputVersion, availableUpgrades };
+    printOutput(
+      new GivenOptions(invocation),
+      () => text,
+      () => [object],
+    );
   } finally {
     context.session.close();
   }

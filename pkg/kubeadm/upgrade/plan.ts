@@ -1,4 +1,5 @@
 import { unifiedDiff } from '../../api/line-diff.ts';
+import type { JsonObject } from '../../base/json.ts';
 import { nodes } from '../../client/resources.ts';
 import { currentEtcdPlan, renderManifest } from '../control-plane/manifests.ts';
 import { components, manifestFile, type Component } from '../control-plane/static-pods.ts';
@@ -41,8 +42,14 @@ function currentTag({ before }: { readonly before: string }): string {
   return /^\s+image: "?[^\s"]+:([^\s":]+)"?$/m.exec(before)?.[1] ?? '-';
 }
 
+export interface UpgradePlan {
+  readonly text: string;
+  /** The same versions, for JSON and YAML output. */
+  readonly availableUpgrades: readonly JsonObject[];
+}
+
 /** Returns the output of `kubeadm upgrade plan`: the current and target versions. */
-export async function planText(context: UpgradeContext, clusterVersion: string): Promise<string> {
+export async function upgradePlan(context: UpgradeContext, clusterVersion: string): Promise<UpgradePlan> {
   const { session, node, files } = context;
   const target = node.cluster.kubernetesVersion;
   const changes = await manifestChanges(context);
@@ -54,7 +61,7 @@ export async function planText(context: UpgradeContext, clusterVersion: string):
   const head = `[upgrade/versions] Cluster version: ${clusterVersion}\n[upgrade/versions] kubeadm version: ${kubernetesVersion}\n${newer}\n`;
   const late = items.filter(({ status }) => status?.nodeInfo?.kubeletVersion !== target);
   if (changes.length === 0 && clusterVersion === target && late.length === 0)
-    return `${head}Awesome, you're up-to-date! Enjoy!\n`;
+    return { text: `${head}Awesome, you're up-to-date! Enjoy!\n`, availableUpgrades: [] };
   const rows: (readonly string[])[] = [];
   for (const component of components) {
     const before = (await files.readIfExists(manifestFile(component))) ?? '';
@@ -81,10 +88,22 @@ export async function planText(context: UpgradeContext, clusterVersion: string):
             ]),
           ],
         )}\n`;
-  return `${head}${kubelets}Upgrade to ${target}:\n\n${tableText([
+  const text = `${head}${kubelets}Upgrade to ${target}:\n\n${tableText([
     ['COMPONENT', 'NODE', 'CURRENT', 'TARGET', 'MANIFEST CHANGES'],
     ...rows,
     ['kube-proxy', '', clusterVersion, target, ''],
     ['CoreDNS', '', '', tagOf(dnsImage), ''],
   ])}\nYou can now apply the upgrade by executing the following command:\n\n\tkubeadm upgrade apply ${target}\n\n"kubeadm upgrade diff" shows what changes in the static pods.\n`;
+  const versions = [
+    ...late.map(({ metadata, status }) => ({
+      name: 'kubelet',
+      currentVersion: status?.nodeInfo?.kubeletVersion ?? '',
+      nodeName: metadata.name,
+    })),
+    ...components
+      .filter((name) => name !== 'etcd')
+      .map((name) => ({ name, currentVersion: clusterVersion, nodeName: node.nodeName })),
+    { name: 'kube-proxy', currentVersion: clusterVersion },
+  ].map((version) => ({ ...version, newVersion: target }));
+  return { text, availableUpgrades: [{ description: `version ${target}`, components: versions }] };
 }
