@@ -75,7 +75,7 @@ const fieldFlags: readonly (readonly [name: string, type: OptionRow['type'], pat
     'nodeport-addresses',
     'list',
     'nodePortAddresses',
-    'Address ranges on which node ports are available, or "primary"; default: all addresses of the node.',
+    'Address ranges on which node ports are available, or primary, localhost or all; default: all addresses of the node.',
   ],
   ['healthz-bind-address', 'string', 'healthzBindAddress', 'Address and port of /healthz (default 0.0.0.0:10256).'],
   ['metrics-bind-address', 'string', 'metricsBindAddress', 'Address and port of /metrics (default 127.0.0.1:10249).'],

@@ -30,19 +30,18 @@ function nodePortIps(
   nodeIps: readonly string[],
 ): RenderOptions['nodePortIps'] {
   const loopback = family === 'IPv6' ? '::1/128' : localhostNodePorts ? undefined : '127.0.0.0/8';
-  if (nodePortAddresses[0] === 'primary') {
-    return (node?.status.addresses ?? [])
-      .filter((row) => row.type === 'InternalIP' && ipFamily(row.address) === family)
-      .map((row) => row.address);
-  }
+  const primary = (nodePortAddresses.includes('primary') ? (node?.status.addresses ?? []) : [])
+    .filter((row) => row.type === 'InternalIP' && ipFamily(row.address) === family)
+    .map((row) => row.address);
   const ranges = nodePortAddresses
     .flatMap((range) => parseCidr(range) ?? [])
     .filter((range) => range.family === family);
   if (nodePortAddresses.length === 0 || ranges.some((range) => range.prefix === 0)) return { allBut: loopback };
   const closed = loopback === undefined ? undefined : parseCidr(loopback);
-  return nodeIps.filter(
+  const inRanges = nodeIps.filter(
     (ip) => ranges.some((range) => cidrContains(range, ip)) && !(closed !== undefined && cidrContains(closed, ip)),
   );
+  return [...new Set([...primary, ...inRanges])];
 }
 
 /** Applies the settings to this node's current state. `nodeIps`: the addresses of its interfaces in this family. */

@@ -121,6 +121,8 @@ describe('on a node', () => {
   test('node ports are served at nodePortAddresses', () => {
     expect(seen('').nodePortIps).toEqual({ allBut: undefined });
     expect(seen('nodePortAddresses: [primary]').nodePortIps).toEqual(['192.168.1.101']);
+    expect(seen('nodePortAddresses: [localhost, primary]').nodePortIps).toEqual(['192.168.1.101', '127.0.0.1']);
+    expect(seen('nodePortAddresses: [all]').nodePortIps).toEqual(seen('nodePortAddresses: []').nodePortIps);
     expect(seen('nodePortAddresses: [192.168.0.0/16, 127.0.0.0/8]').nodePortIps).toEqual([
       '127.0.0.1',
       '192.168.1.101',

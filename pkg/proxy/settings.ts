@@ -126,6 +126,11 @@ function detectLocal(fields: Fields): DetectLocal {
 /** IPVS's own schedulers; the kernel's modules are named after them. */
 const schedulers = ['rr', 'wrr', 'lc', 'wlc', 'lblc', 'lblcr', 'sh', 'dh', 'sed', 'nq', 'fo', 'ovf', 'mh'];
 
+const rangeWords = new Map([
+  ['all', ['0.0.0.0/0', '::/0']],
+  ['localhost', ['127.0.0.0/8', '::1/128']],
+]);
+
 function checkSettings(settings: ProxySettings): void {
   if (!['', 'iptables', 'nftables', 'ipvs'].includes(settings.mode))
     throw new OptionError(`mode: "${settings.mode}" is not one of iptables, nftables, ipvs`);
@@ -133,9 +138,8 @@ function checkSettings(settings: ProxySettings): void {
     if (parseCidr(range) === undefined)
       throw new OptionError(`clusterCIDR: "${range}" is not an address range such as 10.244.0.0/16`);
   for (const range of settings.nodePortAddresses) {
-    if (range === 'primary' && settings.nodePortAddresses.length === 1) continue;
-    if (parseCidr(range) === undefined)
-      throw new OptionError(`nodePortAddresses: "${range}" is neither an address range nor "primary" alone`);
+    if (range !== 'primary' && parseCidr(range) === undefined)
+      throw new OptionError(`nodePortAddresses: "${range}" is not an address range, "primary", "localhost" or "all"`);
   }
   for (const range of settings.ipvs.excludeCidrs)
     if (parseCidr(range) === undefined)
@@ -174,7 +178,7 @@ export function proxySettings(source: JsonObject): {
   const isNftables = mode === 'nftables';
   const marks = isNftables ? fields.group('nftables') : iptables;
   const periods = mode === 'ipvs' ? ipvs : marks;
-  const nodePortAddresses = fields.texts('nodePortAddresses');
+  const nodePortAddresses = fields.texts('nodePortAddresses').flatMap((word) => rangeWords.get(word) ?? word);
   const hour = 3_600_000;
   const settings: ProxySettings = {
     kubeconfig: fields.group('clientConnection').text('kubeconfig'),
