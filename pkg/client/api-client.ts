@@ -1,6 +1,7 @@
 import { readJson } from '../api/decode/json-text.ts';
 import { afterIoTimeout, type Clock, sleep } from '../base/clock.ts';
-import { Counter, Histogram, published } from '../base/metrics/instruments.ts';
+import { clientRequests } from '../base/metrics/client-metrics.ts';
+import { Histogram, published } from '../base/metrics/instruments.ts';
 import type { JsonObject, JsonValue } from '../base/json.ts';
 import { jsonText } from '../base/json-text.ts';
 import type { Logger } from '../base/log.ts';
@@ -24,9 +25,6 @@ import {
 import type { Transport, TransportResponse } from './transport.ts';
 import { decodeWatch, type WatchEvent } from './watch-stream.ts';
 
-const requests = published(
-  new Counter('rest_client_requests_total', 'Requests to the API server by status code.', ['code', 'method', 'host']),
-);
 const requestTimes = published(
   new Histogram(
     'rest_client_request_duration_seconds',
@@ -437,7 +435,7 @@ export class ApiClient {
       if (response.status === 401) this.#token.refused?.();
       return response;
     } finally {
-      requests.add([code, call.method, this.#host]);
+      clientRequests.add([code, call.method, this.#host]);
       requestTimes.observeMs(this.#clock.monotonicMs() - startMs, [call.method, this.#host]);
     }
   }

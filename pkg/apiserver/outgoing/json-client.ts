@@ -6,6 +6,7 @@ import { jsonText } from '../../base/json-text.ts';
 import { linkSignal } from '../../base/signals.ts';
 import type { KeptConnections, Outgoing, OutgoingResponse, ReceivedHeaders } from '../contracts/outgoing.ts';
 import { OutgoingError, type Destination } from './kubeconfig.ts';
+import { sendCounted } from './send-counted.ts';
 import { wholeBody } from './whole-body.ts';
 import { cleanPath } from './clean-path.ts';
 
@@ -134,7 +135,7 @@ export class JsonClient {
   ): Promise<OutgoingResponse> {
     const { hostname, port, protocol } = this.#url;
     const isPlain = protocol === 'http:';
-    return this.#connections.send({
+    return sendCounted(this.#connections, {
       tls: isPlain ? 'none' : this.#to,
       host: hostname.replace(/^\[|\]$/g, ''),
       port: port === '' ? (isPlain ? 80 : 443) : Number(port),

@@ -5,6 +5,7 @@ import { type JsonObject, isJsonObject } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { linkSignal } from '../../base/signals.ts';
 import type { KeptConnections, Outgoing, OutgoingResponse } from '../contracts/outgoing.ts';
+import { sendCounted } from '../outgoing/send-counted.ts';
 import type { ClientCredentials } from '../outgoing/kubeconfig.ts';
 import { wholeBody } from '../outgoing/whole-body.ts';
 import { cleanPath } from '../outgoing/clean-path.ts';
@@ -146,27 +147,25 @@ export class WebhookClient {
 
   async #post(endpoint: Endpoint, identity: Identity, body: string, signal: AbortSignal): Promise<JsonObject> {
     const { host, port, serverName, serverPort, path } = endpoint;
-    const response = await this.#connections
-      .send({
-        tls: { ...identity, serverName },
-        host,
-        port,
-        path,
-        method: 'POST',
-        signal,
-        headers: {
-          host: `${serverName}${serverPort === 443 ? '' : `:${String(serverPort)}`}`,
-          'content-type': 'application/json',
-          accept: 'application/json',
-          'user-agent': 'kube-apiserver-admission',
-          'content-length': String(Buffer.byteLength(body)),
-          ...identity.headers,
-        },
-        body,
-      })
-      .catch((cause: unknown) => {
-        throw new WebhookError('connect', connectText(cause, `${host}:${String(port)}`), { cause });
-      });
+    const response = await sendCounted(this.#connections, {
+      tls: { ...identity, serverName },
+      host,
+      port,
+      path,
+      method: 'POST',
+      signal,
+      headers: {
+        host: `${serverName}${serverPort === 443 ? '' : `:${String(serverPort)}`}`,
+        'content-type': 'application/json',
+        accept: 'application/json',
+        'user-agent': 'kube-apiserver-admission',
+        'content-length': String(Buffer.byteLength(body)),
+        ...identity.headers,
+      },
+      body,
+    }).catch((cause: unknown) => {
+      throw new WebhookError('connect', connectText(cause, `${host}:${String(port)}`), { cause });
+    });
     return readResponse(response, endpoint);
   }
 }

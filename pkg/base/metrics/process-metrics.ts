@@ -71,6 +71,13 @@ function activity(): readonly Instrument[] {
     reading('gauge', `${name}_total`, `Total number of active ${all}.`, () => types().length),
   ];
   return [
+    // Dashboards plot this name to show leaks of concurrent work.
+    reading(
+      'gauge',
+      'go_goroutines',
+      'Node.js has no goroutines. Number of timers, sockets and requests that the event loop waits for.',
+      () => process.getActiveResourcesInfo().length,
+    ),
     ...both(
       'nodejs_active_resources',
       'Number of active resources that are currently keeping the event loop alive, grouped by async resource type.',

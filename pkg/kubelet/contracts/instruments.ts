@@ -80,6 +80,9 @@ export const clientRenewalErrors = published(
     'Number of client certificate renewal errors.',
   ),
 );
+export const servingRenewalErrors = published(
+  new Counter('kubelet_server_expiration_renew_errors', 'Number of serving certificate renewal errors.'),
+);
 export const servingCertificateLeft = published(
   new TimeLeft(
     'kubelet_certificate_manager_server_ttl_seconds',

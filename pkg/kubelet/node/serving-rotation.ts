@@ -5,6 +5,7 @@ import { sleep } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { ApiClient } from '../../client/api-client.ts';
+import { servingRenewalErrors } from '../contracts/instruments.ts';
 import { requestCertificate, rotationTimeMs, storePair, type CertificateDeps } from './client-certificate.ts';
 
 const stem = 'kubelet-server';
@@ -73,6 +74,7 @@ export class ServingRotation implements Runnable {
         logger.info({ node: nodeName }, 'received the serving certificate');
       } catch (err) {
         if (signal.aborted) return;
+        servingRenewalErrors.add();
         logger.warn({ cause: errorMessage(err) }, 'failed to get a serving certificate; retrying');
         await sleep(clock, retryMs, { signal }).catch(() => undefined);
       }

@@ -44,7 +44,8 @@ const requested = {
     'kubelet_certificate_manager_server_ttl_seconds',
     'kubelet_started_containers_total',
     'storage_operation_duration_seconds_bucket',
-    'volume_manager_total_volumes',
+    'kubelet_server_expiration_renew_errors',
+    'volume_manager_total_volumes.*state="actual_state_of_world"}',
   ],
 } as const;
 
@@ -66,7 +67,7 @@ test.each(Object.keys(requested) as (keyof typeof requested)[])(
   '%s exports the metrics that dashboards and alerts use',
   async (name) => {
     const missing = (text: string): readonly string[] =>
-      requested[name].filter((metric) => !new RegExp(`^${metric}[{ ]`, 'm').test(text));
+      [...requested[name], 'go_goroutines'].filter((metric) => !new RegExp(`^${metric}[{ ]`, 'm').test(text));
     const text = await eventually('all metrics', sources[name], (found) => missing(found).length === 0).catch(
       sources[name],
     );
