@@ -33,6 +33,8 @@ interface FlagTable {
 }
 
 function checkApiserver(options: Options): void {
+  if (!options.bool('allow-privileged'))
+    throw new OptionError('--allow-privileged=false is not supported: use Pod Security Admission');
   enabledVersions(options);
   authenticationConfig(options);
   auditConfig(options);

@@ -8,6 +8,8 @@ const leases = 'the endpoints of the kubernetes Service always follow the leases
 const noTracing = 'tracing is not supported';
 
 const warned: readonly AcceptedFlag[] = [
+  // Existing clusters may have false, so only the check before creation rejects it.
+  ['allow-privileged', 'bool', 'true', 'privileged containers are always allowed; use Pod Security Admission'],
   ['external-hostname', 'string', '', 'no document contains the host name of this server'],
   ['livez-grace-period', 'duration', '0s', '/livez succeeds from the start'],
   ['shutdown-send-retry-after', 'bool', 'false', 'during shutdown /readyz fails and requests are still served'],
@@ -56,7 +58,6 @@ const refused: readonly AcceptedFlag[] = [
     'dependents are always collected; stop the controller in kube-controller-manager',
   ],
   ['etcd-servers-overrides', 'list', '', 'all resources are stored in one etcd cluster'],
-  ['allow-privileged', 'bool', 'true', 'use Pod Security Admission to reject privileged containers'],
   ['egress-selector-config-file', 'string', '', 'connections to nodes are made directly'],
   ['tracing-config-file', 'string', '', noTracing],
   ['aggregator-reject-forwarding-redirect', 'bool', 'true', 'redirects of aggregated servers are never followed'],

@@ -1,0 +1,43 @@
+import { parseConfig } from '../../pkg/cluster/settings/config-file.ts';
+import { checkComponents } from './check-components.ts';
+
+function check(patches: readonly string[], quick = false): readonly string[] {
+  const text = `kind: Cluster\napiVersion: kind.x-k8s.io/v1alpha4\nnodes: [{role: control-plane}, {role: worker}, {role: worker}]`;
+  const { spec } = parseConfig(`${text}\nkubeadmConfigPatches: ${JSON.stringify(patches)}`, '/', __dirname, {});
+  return checkComponents({ ...spec, ...(quick && { quick }) });
+}
+
+const manager = (args: string): string => `{kind: ClusterConfiguration, controllerManager: {extraArgs: ${args}}}`;
+const workers = (args: string): string => `{kind: JoinConfiguration, nodeRegistration: {kubeletExtraArgs: ${args}}}`;
+
+test.each([false, true])('the flags of a kind file are accepted as a map and as a list; quick: %s', (quick) => {
+  const patches = [
+    manager('{namespace-sync-period: 10s, concurrent-deployment-syncs: "30", min-resync-period: 1h}'),
+    workers('[{name: eviction-hard, value: "memory.available<5%"}, {name: event-qps, value: "5"}]'),
+  ];
+  expect(check(patches, quick)).toEqual([
+    'kube-controller-manager: --min-resync-period is ignored: controllers sync objects when they change, and do not resync',
+    'kubelet: --event-qps is ignored: this kubelet sends few requests and does not rate-limit them',
+  ]);
+});
+
+test("a kubelet's flags are checked together with its file", () => {
+  const soft = workers('{eviction-soft: "memory.available<1Gi"}');
+  expect(() => check([soft])).toThrow('grace period');
+  const file = '{kind: KubeletConfiguration, evictionSoftGracePeriod: {memory.available: 1m}, eventBurst: 7}';
+  expect(check([soft, file])).toEqual([expect.stringMatching(/^kubelet: eventBurst is ignored: /)]);
+});
+
+test.each([
+  [manager('{controllers: "*,-typo"}'), '"-typo" is not in the list of known controllers'],
+  [manager('{leader-elect-lease-duration: 5s}'), 'must be greater than --leader-elect-renew-deadline'],
+  [manager('{tls-min-version: TLS13}'), 'unknown tls version'],
+  [workers('{node-labels: node-role.kubernetes.io/worker=}'), 'a kubelet may not set them'],
+  [workers('{cpu-manager-policy: dynamic}'), 'cpuManagerPolicy (--cpu-manager-policy)'],
+  ['{kind: KubeletConfiguration, containerLogMaxFiles: 1}', 'containerLogMaxFiles: 1 must be at least 2'],
+  ['{kind: KubeletConfiguration, maxPod: 5}', 'unknown field'],
+  ['{kind: KubeProxyConfiguration, mode: userspace}', 'is not one of iptables, nftables, ipvs'],
+  ['{kind: ClusterConfiguration, apiServer: {extraArgs: {allow-privileged: "false"}}}', 'is not supported'],
+])('%s is rejected before anything is created', (patch, message) => {
+  expect(() => check([patch])).toThrow(message);
+});
