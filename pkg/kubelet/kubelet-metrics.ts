@@ -1,3 +1,4 @@
+import { isPodTerminal } from '../api/pod.ts';
 import { reading, tally, type Instrument, type Reading } from '../base/metrics/instruments.ts';
 import { gitVersionOf } from '../base/kubernetes-version.ts';
 import { createRegistry } from '../base/metrics/metrics.ts';
@@ -17,8 +18,6 @@ export function kubeletMetrics(kubelet: Kubelet, claims: () => Promise<readonly 
       .all()
       .flatMap((pod) => pod.containers)
       .map(({ state }) => state.replace('CONTAINER_', '').toLowerCase());
-  const plugins = (): readonly string[] =>
-    kubelet.parts.workers.pods().flatMap(({ spec }) => (spec.volumes ?? []).map(volumePluginName));
   registry.register(
     gauge(
       'kubernetes_build_info',
@@ -38,8 +37,8 @@ export function kubeletMetrics(kubelet: Kubelet, claims: () => Promise<readonly 
     gauge('kubelet_desired_pods', 'Number of pods in all sources.', () => kubelet.parts.workers.pods().length),
     // A kubelet whose configuration has an error does not start.
     gauge('kubelet_node_config_error', 'Whether the configuration has an error.', () => 0),
-    gauge('volume_manager_total_volumes', 'Volumes of the pods of this node, by plugin.', () =>
-      tally(plugins(), (plugin) => ({ plugin_name: plugin, state: 'desired_state_of_world' })),
+    gauge('volume_manager_total_volumes', 'Volumes that pods need, and those that are set up, by plugin.', () =>
+      volumeCounts(kubelet),
     ),
     gauge('kubelet_node_name', 'Name of this node.', one({ node: kubelet.deps.identity.name })),
     gauge('kubelet_evictions', 'Cumulative number of pod evictions, by eviction signal or exceeded limit.', () =>
@@ -85,6 +84,25 @@ export function kubeletMetrics(kubelet: Kubelet, claims: () => Promise<readonly 
       ),
     );
   return registry;
+}
+
+function volumeCounts({ parts }: Kubelet): readonly Reading[] {
+  const needed = parts.workers
+    .pods()
+    .filter((pod) => !isPodTerminal(pod))
+    .flatMap((pod) => parts.volumes.states(pod));
+  const count = (volumes: typeof needed, state: string): readonly Reading[] =>
+    tally(
+      volumes.map(({ volume }) => volumePluginName(volume)),
+      (plugin) => ({ plugin_name: plugin, state }),
+    );
+  return [
+    ...count(needed, 'desired_state_of_world'),
+    ...count(
+      needed.filter(({ isReady }) => isReady),
+      'actual_state_of_world',
+    ),
+  ];
 }
 
 function gauge(name: string, help: string, read: Parameters<typeof reading>[3]): Instrument {

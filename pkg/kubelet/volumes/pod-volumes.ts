@@ -220,6 +220,12 @@ export class PodVolumes {
     return this.#claims.names(uid);
   }
 
+  /** Returns the volumes that the pod uses, and whether each one is set up. */
+  states(pod: Pod): readonly { readonly volume: Volume; readonly isReady: boolean }[] {
+    const ready = this.#ready.get(podUid(pod));
+    return usedVolumes(pod).map((volume) => ({ volume, isReady: ready?.has(volume.name) === true }));
+  }
+
   /** Returns the PVCs that are set up for the pod. */
   mountedClaims(pod: Pod): readonly MountedClaim[] {
     const uid = podUid(pod);
