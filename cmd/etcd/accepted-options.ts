@@ -104,6 +104,9 @@ const warned: readonly AcceptedFlag[] = [
   ...['cert', 'key', 'cacert', 'user', 'password'].map(
     (name) => [`discovery-${name}`, 'string', '', 'discovery is not supported'] as const,
   ),
+  ['enable-log-rotation', 'bool', 'false', jsonLines],
+  ['experimental-enable-distributed-tracing', 'bool', 'false', noTracing],
+  ['enable-distributed-tracing', 'bool', 'false', noTracing],
 ];
 
 const refused: readonly AcceptedFlag[] = [
@@ -127,9 +130,6 @@ const refused: readonly AcceptedFlag[] = [
     '',
     'exclude revoked peers with another --peer-trusted-ca-file or --peer-cert-allowed-cn',
   ],
-  ['enable-log-rotation', 'bool', 'false', jsonLines],
-  ['experimental-enable-distributed-tracing', 'bool', 'false', noTracing],
-  ['enable-distributed-tracing', 'bool', 'false', noTracing],
 ];
 
 export const acceptedFlags: AcceptedFlags = { warned, refused };

@@ -45,11 +45,15 @@ const warned: readonly AcceptedFlag[] = [
   ['peer-advertise-ip', 'string', '', noPeerProxy],
   ['peer-advertise-port', 'string', '', noPeerProxy],
   ['peer-ca-file', 'string', '', noPeerProxy],
+  ['emulation-forward-compatible', 'bool', 'false', oneVersion],
+  ['runtime-config-emulation-forward-compatible', 'bool', 'false', oneVersion],
+  ['tracing-config-file', 'string', '', noTracing],
+  ['aggregator-reject-forwarding-redirect', 'bool', 'true', 'redirects of aggregated servers are never followed'],
+  ['enable-logs-handler', 'bool', 'false', 'host logs are not served'],
+  ['kubernetes-service-node-port', 'int', '0', 'the kubernetes Service is always of type ClusterIP'],
 ];
 
 const refused: readonly AcceptedFlag[] = [
-  ['emulation-forward-compatible', 'bool', 'false', oneVersion],
-  ['runtime-config-emulation-forward-compatible', 'bool', 'false', oneVersion],
   ['admission-control', 'list', '', 'upstream has dropped it; use --enable-admission-plugins'],
   [
     'enable-garbage-collector',
@@ -59,10 +63,6 @@ const refused: readonly AcceptedFlag[] = [
   ],
   ['etcd-servers-overrides', 'list', '', 'all resources are stored in one etcd cluster'],
   ['egress-selector-config-file', 'string', '', 'connections to nodes are made directly'],
-  ['tracing-config-file', 'string', '', noTracing],
-  ['aggregator-reject-forwarding-redirect', 'bool', 'true', 'redirects of aggregated servers are never followed'],
-  ['enable-logs-handler', 'bool', 'false', 'host logs are not served'],
-  ['kubernetes-service-node-port', 'int', '0', 'the kubernetes Service is always of type ClusterIP'],
   ['max-connection-bytes-per-sec', 'int', '0', 'there is no per-connection limit'],
   ['service-account-signing-endpoint', 'string', '', 'tokens are signed with --service-account-signing-key-file'],
 ];

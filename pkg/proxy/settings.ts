@@ -139,7 +139,7 @@ function checkSettings(settings: ProxySettings): void {
       throw new OptionError(`clusterCIDR: "${range}" is not an address range such as 10.244.0.0/16`);
   for (const range of settings.nodePortAddresses) {
     if (range !== 'primary' && parseCidr(range) === undefined)
-      throw new OptionError(`nodePortAddresses: "${range}" is not an address range, "primary", "localhost" or "all"`);
+      throw new OptionError(`nodePortAddresses: "${range}" is neither an address range nor primary, localhost or all`);
   }
   for (const range of settings.ipvs.excludeCidrs)
     if (parseCidr(range) === undefined)
