@@ -2,12 +2,12 @@
 import type { OptionRow } from '../../pkg/base/options.ts';
 
 /** A type of `OptionRow`, or the name of a syntax that `flag-values.ts` reads. */
-export type FlagSyntax =
+export type SyntaxName =
   Exclude<OptionRow['type'], 'float'> | 'address' | 'gates' | 'headers' | 'memory' | 'taints' | 'thresholds';
 
 export type FieldFlag = readonly [
   name: string,
-  syntax: FlagSyntax,
+  syntax: SyntaxName,
   /** The path of the field, with dots. */
   field: string,
   description: string,

@@ -3,7 +3,7 @@ import { isRestrictedNodeLabel } from '../../pkg/api/node-labels.ts';
 import { checkLabelKey, checkLabelValue } from '../../pkg/api/names.ts';
 import type { JsonValue } from '../../pkg/base/json.ts';
 import { OptionError, parseBoolean, type OptionRow, type Options } from '../../pkg/base/options.ts';
-import type { FlagSyntax } from './field-flags.ts';
+import type { SyntaxName } from './field-flags.ts';
 
 type Pair = readonly [key: string, value: string];
 
@@ -61,7 +61,7 @@ interface Syntax {
   readonly read: (options: Options, flag: string) => JsonValue;
 }
 
-export const syntaxes: Readonly<Record<FlagSyntax, Syntax>> = {
+export const syntaxes: Readonly<Record<SyntaxName, Syntax>> = {
   string: { type: 'string', read: (options, flag) => options.string(flag) },
   duration: { type: 'duration', read: (options, flag) => options.string(flag) },
   int: { type: 'int', read: (options, flag) => options.int(flag) },
