@@ -44,7 +44,7 @@ ssh_options=(-F /dev/null -i "$cache/system/key" -p 2222 -o LogLevel=ERROR -o St
 as_root() { ssh "${ssh_options[@]}" root@127.0.0.1 "$@"; }
 as_user() { ssh "${ssh_options[@]}" dev@127.0.0.1 "PATH=\$HOME/bin:\$PATH; $*"; }
 # Root's clusters are on the larger disk.
-in_root_home() { as_root "export HOME=/home/root TMPDIR=/home/root/tmp PATH=/home/dev/bin:\$PATH; cd; $*"; }
+in_root_home() { as_root "export HOME=/home/root XDG_CACHE_HOME=/home/root/.cache TMPDIR=/home/root/tmp PATH=/home/dev/bin:\$PATH; cd; $*"; }
 kubectl() { as_user kubectl "${@@Q}"; }
 
 # The user has installed Coxswain and its node archive, so the guest builds no images.
