@@ -72,7 +72,8 @@ export class ImageIndex {
 
   /** Imports an archive from `docker save` or `export`. `text` lists the images, or describes the error. */
   async add(archive: Readable): Promise<Outcome> {
-    const outcome = await ctr(['import', '-'], archive);
+    // Without --local, containerd 2 prints a progress display, which shortens the images' names.
+    const outcome = await ctr(['import', '--local', '-'], archive);
     const args = outcome.text.split(/\s+/);
     if (outcome.ok) await this.#load((name) => args.includes(name));
     return outcome;
@@ -91,7 +92,8 @@ export class ImageIndex {
   async export(file: string, names: readonly string[]): Promise<readonly string[]> {
     const partial = partialImages(await mustCtr(['check']));
     const whole = names.filter((name) => !partial.includes(name));
-    if (whole.length > 0) await mustCtr(['export', file, ...whole]);
+    // With --local, only the node's platform is exported. A pulled image lacks the others.
+    if (whole.length > 0) await mustCtr(['export', '--local', file, ...whole]);
     return names.filter((name) => partial.includes(name));
   }
 
