@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, truncateSync, wr
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { findExecutable } from '../host/find-executable.ts';
+import { readXz } from './read-xz.ts';
 import { unpackPackages } from './unpack-packages.ts';
 
 jest.mock('../host/find-executable.ts');
@@ -30,6 +31,12 @@ describe.each(['xz', 'dpkg-deb'])('with %s', (tool) => {
   test('all packages of a batch are unpacked', async () => {
     await unpack();
     expect(readdirSync(at('root/usr/bin')).toSorted()).toEqual(names);
+  });
+
+  test('an index is decompressed', async () => {
+    const input = 'Package: a\n'.repeat(100_000);
+    writeFileSync(at('Packages.xz'), execFileSync('xz', { input }));
+    expect(await readXz(at('Packages.xz'))).toBe(input);
   });
 
   test.each([
