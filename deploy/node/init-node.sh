@@ -52,6 +52,15 @@ switch_root() {
   hash -r
 }
 
+# The volumes of a kind cluster must not be on an overlay, where pods could not create their own. Files that are already
+# there stay visible.
+mount_local_path() {
+  local name=local-path-provisioner
+  compgen -G "/var/$name/*" > /dev/null && return
+  mkdir -p /var/$name /var/lib/$name
+  mount --bind /var/lib/$name /var/$name
+}
+
 mount_shares() {
   local index staged target
   for index in "${!share_targets[@]}"; do
@@ -183,6 +192,7 @@ END
 mount_disk
 stage_shares
 switch_root
+mount_local_path
 mount_shares
 configure_system
 link_programs

@@ -127,6 +127,7 @@ const checks: readonly (readonly [subject: string, script: string, output: strin
   ["the container's processes", 'chroot /node ctr -n k8s.io task ps $id | grep -c "^$orphan "', '1'],
   ['systemctl', 'nsenter -t 1 -m -- systemctl is-active kubelet containerd | uniq', 'active'],
   ['its own /dev/shm', 'grep -c " /dev/shm .* - tmpfs shm " /proc/1/mountinfo', '1'],
+  ["kind's volume directory", 'stat -f -c %T /node/var/lib /node/var/local-path-provisioner | uniq | wc -l', '1'],
   ['sysctls', 'nsenter -t 1 -n -- sysctl -n net.ipv4.ip_forward net.ipv4.conf.all.rp_filter | uniq', '1'],
 ];
 
