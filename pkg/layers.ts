@@ -63,7 +63,6 @@ const apiserver: Readonly<Record<string, PackageRule>> = {
   'pkg/apiserver/admission': apiserverPart(
     'authorization webhook objects responses resources contracts outgoing storage',
     'pkg/cel',
-    'pkg/pki',
   ),
   'pkg/apiserver/authorization': apiserverPart('contracts outgoing files storage', 'pkg/cel'),
   'pkg/apiserver/delegated': apiserverPart('authentication authorization contracts files', 'pkg/client', 'pkg/pki'),

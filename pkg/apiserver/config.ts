@@ -77,6 +77,8 @@ export interface ApiServerConfig {
   readonly publicHandler?: PublicHandler;
   /** --enable-aggregator-routing */
   readonly aggregatorToEndpoints?: boolean;
+  /** For the playground, which has no signer and cannot verify the signature of a CertificateSigningRequest. */
+  readonly skipsRequestSignatures?: boolean;
 }
 
 /** Settings of the listener and of shutdown. */

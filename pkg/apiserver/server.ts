@@ -148,7 +148,7 @@ export async function buildApiServer(config: ApiServerConfig, deps: ApiServerDep
     parts,
   );
   const table = new ResourceTable(
-    withCertificateRules(deps.behaviors, clock),
+    withCertificateRules(deps.behaviors, clock, config),
     (version) => config.enabledVersions.has(version),
     features,
   );

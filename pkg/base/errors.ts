@@ -18,6 +18,15 @@ export function errorCode(thrown: unknown): string | undefined {
   return undefined;
 }
 
+/** Returns undefined if `parse` throws, as parsers do for malformed input. */
+export function attempt<T>(parse: () => T): T | undefined {
+  try {
+    return parse();
+  } catch {
+    return undefined;
+  }
+}
+
 export function isNotFound(thrown: unknown): boolean {
   return errorCode(thrown) === 'ENOENT';
 }

@@ -1,6 +1,6 @@
-import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { Clock } from '../base/clock.ts';
+import { firstCertificate } from '../base/crypto/parse-certificates.ts';
 import { errorMessage } from '../base/errors.ts';
 import { HealthMetrics } from '../base/metrics/health-metrics.ts';
 import { HealthServer } from '../base/http/health-server.ts';
@@ -77,7 +77,7 @@ async function servingPair(kubelet: Kubelet, { certDir, clock }: ServerPaths): P
             cert: readFileSync(settings.tlsCertFile, 'utf8'),
             key: readFileSync(settings.tlsPrivateKeyFile, 'utf8'),
           });
-    servingCertificateLeft.until(Date.parse(new X509Certificate(found.cert).validTo), clock);
+    servingCertificateLeft.until(firstCertificate(found.cert).notAfterMs, clock);
     return found;
   };
 }

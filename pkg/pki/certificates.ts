@@ -1,20 +1,15 @@
-import { createHash, createPrivateKey, randomBytes, X509Certificate, type KeyObject } from 'node:crypto';
-import { bitsOf, isTagged, partsOf, readDer } from './der-reader.ts';
-import { integer, numbered, numberedList, octets, sequence, tags, time, yes } from './der.ts';
+import { createHash, randomBytes, type KeyObject } from 'node:crypto';
+import { firstCertificate } from '../base/crypto/parse-certificates.ts';
+import { parsePrivateKey } from '../base/crypto/parse-keys.ts';
+import type { AlternativeNames } from '../base/x509/alternative-names.ts';
+import { bitsOf, derPartsOf, readDer } from '../base/x509/der-reader.ts';
+import { derInteger, numbered, numberedList, octets, sequence, time, yes } from '../base/x509/der.ts';
+import { oids, writeExtensions, type Extension } from '../base/x509/extensions.ts';
+import { pemText } from '../base/x509/pem.ts';
+import { writeSubject } from '../base/x509/subject.ts';
 import { generateKeys, privateKeyPem, type KeyAlgorithm } from './keys.ts';
-import { readRequest, wantedBy, type CertificateIdentity } from './signing-requests.ts';
-import {
-  alternativeNames,
-  oids,
-  pemText,
-  publicKeyInfo,
-  readExtension,
-  signed,
-  writeAlgorithm,
-  writeExtensions,
-  writeSubject,
-  type Extension,
-} from './syntax.ts';
+import { verifiedRequest, type CertificateIdentity } from './signing-requests.ts';
+import { hostNames, nameExtensions, publicKeyInfo, signed, writeAlgorithm } from './syntax.ts';
 import type { KeyPair } from './pem-pair.ts';
 import { usageExtensions, type KeyUsage } from './usages.ts';
 
@@ -61,13 +56,14 @@ export async function createCa(
   keyAlgorithm: KeyAlgorithm = 'ECDSA-P256',
 ): Promise<KeyPair> {
   const { publicKey, privateKey } = await generateKeys(keyAlgorithm);
-  const [name, key] = [writeSubject({ commonName, organizations: [] }), publicKeyInfo(publicKey)];
+  const name = writeSubject({ commonName });
+  const key = publicKeyInfo(publicKey);
   const id = keyId(key);
   const extensions: Extension[] = [
     { oid: oids.basicConstraints, critical: true, value: sequence(yes) },
     ...usageExtensions([...tlsUsages, 'cert sign']),
     { oid: oids.subjectKeyId, value: octets(id) },
-    ...alternativeNames([commonName]),
+    ...nameExtensions(hostNames([commonName])),
   ];
   const content = { subject: name, issuer: name, publicKey: key, notBeforeMs, notAfterMs, extensions };
   const ca = { certPem: certificate(content, privateKey), keyPem: privateKeyPem(privateKey) };
@@ -79,7 +75,7 @@ export async function createCa(
 export async function createCertificate(ca: KeyPair, request: CertificateRequest): Promise<KeyPair> {
   const { publicKey, privateKey } = await generateKeys(request.keyAlgorithm);
   const subject = writeSubject({ commonName: request.commonName, organizations: request.organizations ?? [] });
-  const names = alternativeNames(request.dnsNames, request.ipAddresses);
+  const names = hostNames(request.dnsNames, request.ipAddresses);
   const grant = { ...request, usages: [...tlsUsages, ...request.usages] };
   return {
     certPem: issued(ca, grant, subject, publicKeyInfo(publicKey), names),
@@ -91,10 +87,8 @@ export async function createCertificate(ca: KeyPair, request: CertificateRequest
  * Issues a certificate for a PEM request: subject and names come from the request, usages and lifetime from `grant`.
  */
 export function signRequest(ca: KeyPair, csrPem: string, grant: CertificateTerms): string {
-  const request = readRequest(csrPem);
-  const wanted = wantedBy(request);
-  const names = alternativeNames(wanted.dnsNames, wanted.ipAddresses);
-  return issued(ca, grant, writeSubject(wanted), request.publicKey.bytes, names);
+  const { subject, publicKey, names } = verifiedRequest(csrPem);
+  return issued(ca, grant, writeSubject(subject), publicKey.bytes, names);
 }
 
 const yearMs = 365 * 24 * 3_600_000;
@@ -121,44 +115,38 @@ function issued(
   { usages, notBeforeMs, notAfterMs }: CertificateTerms,
   subject: Uint8Array,
   publicKey: Uint8Array,
-  names: readonly Extension[],
+  names: AlternativeNames,
 ): string {
   const { name, id, key } = issuers.get(ca) ?? issuerOf(ca);
   const extensions: Extension[] = [
     ...usageExtensions(usages),
     { oid: oids.basicConstraints, critical: true, value: sequence() },
     { oid: oids.authorityKeyId, value: sequence(numbered(0, id)) },
-    ...names,
+    // Without a subject, verifiers must understand the names (RFC 5280, 4.2.1.6).
+    ...nameExtensions(names, sequence().equals(subject)),
   ];
   const content = { subject, issuer: name, publicKey, notBeforeMs, notAfterMs, extensions };
   return certificate(content, key);
 }
 
 function issuerOf({ certPem, keyPem }: KeyPair): Issuer {
-  const [content] = partsOf(readDer(new X509Certificate(certPem).raw));
-  // The version, [0], may be absent.
-  const fields = partsOf(content).filter((field) => !isTagged(field, 0));
-  const [, , , , name, publicKey] = fields;
-  if (name === undefined || publicKey === undefined) throw new Error('malformed certificate');
-  const list = fields.find((field) => isTagged(field, 3));
-  const [extensions] = list === undefined ? [] : partsOf(list);
-  const id = extensions === undefined ? undefined : readExtension(extensions, oids.subjectKeyId);
+  const details = firstCertificate(certPem);
   return {
-    name: name.bytes,
-    id: id?.tag === tags.octets ? id.content : keyId(publicKey.bytes),
-    key: createPrivateKey(keyPem),
+    name: details.rawSubject,
+    id: details.keyId ?? keyId(details.publicKey.bytes),
+    key: parsePrivateKey(keyPem),
   };
 }
 
 const keyId = (publicKey: Uint8Array): Uint8Array =>
   createHash('sha1')
-    .update(bitsOf(partsOf(readDer(publicKey))[1]))
+    .update(bitsOf(derPartsOf(readDer(publicKey))[1]))
     .digest();
 
 function certificate(content: Content, key: KeyObject): string {
   const body = sequence(
-    numberedList(0, integer(Buffer.of(2))),
-    integer(randomSerial()),
+    numberedList(0, derInteger(Buffer.of(2))),
+    derInteger(randomSerial()),
     writeAlgorithm(key),
     content.issuer,
     sequence(time(content.notBeforeMs), time(content.notAfterMs)),

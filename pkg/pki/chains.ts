@@ -1,6 +1,10 @@
 import type { X509Certificate } from 'node:crypto';
-import { certificateDetails, type CertificateDetails } from './certificate-details.ts';
-import { nameConstraintViolation } from './name-constraints.ts';
+import { detailsOf } from '../base/crypto/parse-certificates.ts';
+import { attempt } from '../base/errors.ts';
+import type { CertificateDetails } from '../base/x509/certificate-details.ts';
+import { isWeakKey, signatureError } from './keys.ts';
+import { meetsNameConstraints } from './name-constraints.ts';
+import { hasValidPolicies } from './policies.ts';
 
 /** The inclusive period in which all certificates of a chain are valid. */
 export interface ChainValidity {
@@ -8,39 +12,31 @@ export interface ChainValidity {
   readonly toMs: number;
 }
 
-interface Link {
-  readonly certificate: X509Certificate;
-  readonly facts: CertificateDetails;
-}
+/** Starts with the leaf. */
+type Chain = readonly CertificateDetails[];
 
 /** Go's limit on signature checks while building chains. */
 const signatureChecksMax = 100;
-const rsaBitsMin = 1024;
 const anyUsage = '2.5.29.37.0';
-/** MD5 and SHA-1 with RSA, DSA and elliptic curves: their signatures can be forged. */
-const brokenSignatures: ReadonlySet<string> = new Set([
-  '1.2.840.113549.1.1.2',
-  '1.2.840.113549.1.1.4',
-  '1.2.840.113549.1.1.5',
-  '1.2.840.10040.4.3',
-  '1.2.840.10045.4.1',
-]);
 
 /**
  * Returns the valid chains from a certificate to a trusted CA, by the rules of Go's crypto/x509: signatures, basic
- * constraints, path length, extended key usages, name constraints and critical extensions. The caller checks dates,
- * since only they change over time. Up to `chainMax` intermediates that the peer sent are found through
- * `issuerCertificate`.
+ * constraints, path length, extended key usages, name constraints, policies and critical extensions. The caller checks
+ * dates, since only they change over time. Up to `chainMax` intermediates that the peer sent are found through
+ * `issuerCertificate`. If the peer sent a malformed certificate, no chain is valid.
  */
 export function validChains(
   certificate: X509Certificate,
   authorities: readonly X509Certificate[],
   { usage, chainMax }: { readonly usage: string; readonly chainMax: number },
 ): readonly ChainValidity[] {
-  const first = linkOf(certificate);
+  const sent = sentIssuers(certificate, chainMax);
+  if (attempt(() => [certificate, ...sent].map(detailsOf)) === undefined) return [];
+  const leaf = detailsOf(certificate);
+  // Go's TLS handshake rejects these keys.
+  if (leaf.publicKey.type === undefined || attempt(() => isWeakKey(certificate.publicKey)) !== false) return [];
   const known = authorities.some((ca) => ca.fingerprint256 === certificate.fingerprint256);
-  const search = { authorities, sent: sentIssuers(certificate, chainMax), signaturesLeft: signatureChecksMax };
-  const chains = known ? [[first]] : extend([first], search);
+  const chains = known ? [[leaf]] : extend([leaf], { authorities, sent, signaturesLeft: signatureChecksMax });
   return chains.filter((chain) => isSound(chain, usage)).map(validityOf);
 }
 
@@ -52,8 +48,6 @@ export function sentIssuers(certificate: X509Certificate, max: number): readonly
   return sent;
 }
 
-const linkOf = (certificate: X509Certificate): Link => ({ certificate, facts: certificateDetails(certificate) });
-
 interface Search {
   readonly authorities: readonly X509Certificate[];
   /** In any order, and possibly with certificates that belong to no chain. */
@@ -61,47 +55,46 @@ interface Search {
   signaturesLeft: number;
 }
 
-function extend(chain: readonly Link[], search: Search): readonly (readonly Link[])[] {
-  const last = chain.at(-1);
-  if (last === undefined) return [];
-  const issuers = (candidates: readonly X509Certificate[]): readonly Link[] =>
-    candidates
-      // Not checkIssued: a renewed CA can have another key identifier for the same key.
-      .filter(
-        (candidate) =>
-          last.certificate.issuer === candidate.subject &&
-          !chain.some((link) => link.certificate.fingerprint256 === candidate.fingerprint256) &&
-          search.signaturesLeft-- > 0 &&
-          last.certificate.verify(candidate.publicKey),
-      )
-      .map(linkOf)
-      .filter(({ facts }) => facts.subject.equals(last.facts.issuer));
+function extend(chain: Chain, search: Search): readonly Chain[] {
+  const { rawIssuer, signature } = chain.at(-1) as CertificateDetails;
+  if (signature.algorithm?.digest === 'sha1') return [];
+  // Key identifiers are not compared: a renewed CA can have another one for the same key.
+  const isIssuer = (candidate: X509Certificate): boolean => {
+    const details = detailsOf(candidate);
+    return (
+      details.rawSubject.equals(rawIssuer) &&
+      !chain.some((link) => isSameEntity(link, details)) &&
+      search.signaturesLeft-- > 0 &&
+      attempt(() => signatureError(signature, candidate.publicKey) === undefined) === true
+    );
+  };
+  const issuers = (candidates: readonly X509Certificate[]): Chain => candidates.filter(isIssuer).map(detailsOf);
   return [
     ...issuers(search.authorities).map((link) => [...chain, link]),
-    ...issuers(search.sent).flatMap((link) => (link.facts.isCa ? extend([...chain, link], search) : [])),
+    ...issuers(search.sent).flatMap((link) => (link.isCa ? extend([...chain, link], search) : [])),
   ];
 }
 
-function isSound(chain: readonly Link[], usage: string): boolean {
-  return chain.every(({ certificate, facts }, i) => {
-    const below = chain.slice(0, i);
-    return (
-      facts.unknownCritical.length === 0 &&
-      !certificate.serialNumber.startsWith('-') &&
-      (certificate.publicKey.asymmetricKeyDetails?.modulusLength ?? rsaBitsMin) >= rsaBitsMin &&
-      (facts.usages?.some((own) => own === usage || own === anyUsage) ?? true) &&
-      // The last certificate is a trust anchor, so its signature is irrelevant.
-      (i === chain.length - 1 || !brokenSignatures.has(facts.signatureAlgorithm)) &&
-      (i === 0 || (facts.signsCertificates && (facts.isCa || facts.version < 3))) &&
-      (facts.pathLength === undefined || i - 1 <= facts.pathLength) &&
-      below.every((link) => nameConstraintViolation(facts, link.facts) === undefined)
-    );
-  });
+/** Ends loops among CAs that have signed each other. */
+const isSameEntity = (a: CertificateDetails, b: CertificateDetails): boolean =>
+  a.rawSubject.equals(b.rawSubject) &&
+  a.publicKey.bytes.equals(b.publicKey.bytes) &&
+  a.rawNames?.toString('hex') === b.rawNames?.toString('hex');
+
+function isSound(chain: Chain, usage: string): boolean {
+  const allows = ({ nameConstraints, ...link }: CertificateDetails, index: number): boolean =>
+    !link.hasUnhandledExtension &&
+    (link.usages.length === 0 || link.usages.some((own) => own === usage || own === anyUsage)) &&
+    (index === 0 || (link.signsCertificates && (link.isCa || link.version < 3))) &&
+    index - 1 <= link.pathLength &&
+    (nameConstraints === undefined ||
+      chain.slice(0, index).every(({ names }) => meetsNameConstraints(names, nameConstraints)));
+  return chain.every(allows) && hasValidPolicies(chain);
 }
 
-function validityOf(chain: readonly Link[]): ChainValidity {
+function validityOf(chain: Chain): ChainValidity {
   return {
-    fromMs: Math.max(...chain.map(({ certificate }) => Date.parse(certificate.validFrom))),
-    toMs: Math.min(...chain.map(({ certificate }) => Date.parse(certificate.validTo))),
+    fromMs: Math.max(...chain.map(({ notBeforeMs }) => notBeforeMs)),
+    toMs: Math.min(...chain.map(({ notAfterMs }) => notAfterMs)),
   };
 }

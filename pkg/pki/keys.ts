@@ -1,14 +1,9 @@
-import {
-  constants,
-  createPrivateKey,
-  createPublicKey,
-  generateKeyPairSync,
-  generatePrime,
-  sign,
-  verify,
-  type KeyObject,
-} from 'node:crypto';
-import { rsaKeyOf } from './rsa-key.ts';
+import { constants, generateKeyPair, generateKeyPairSync, sign, verify, type KeyObject } from 'node:crypto';
+import { promisify } from 'node:util';
+import { parsePublicKey } from '../base/crypto/parse-keys.ts';
+import { attempt } from '../base/errors.ts';
+import { signatureAlgorithms, type Signature, type SignatureAlgorithm } from '../base/x509/algorithms.ts';
+import type { RequestDetails } from '../base/x509/request-details.ts';
 
 export type KeyAlgorithm =
   'ECDSA-P256' | 'ECDSA-P384' | 'ECDSA-P521' | 'Ed25519' | 'RSA-2048' | 'RSA-3072' | 'RSA-4096';
@@ -18,48 +13,10 @@ export interface KeyObjects {
   readonly privateKey: KeyObject;
 }
 
-/** The signature algorithm of a certificate or CSR: its OID, and its digest if it has one. */
-interface SignatureAlgorithm {
-  readonly oid: string;
-  readonly keyType: string;
-  readonly digest: string | undefined;
-}
-
-/** As in Go, signatures with SHA-1 and older digests are rejected. */
-const signatureAlgorithms: readonly SignatureAlgorithm[] = [
-  { oid: '1.2.840.10045.4.3.2', keyType: 'ec', digest: 'sha256' },
-  { oid: '1.2.840.10045.4.3.3', keyType: 'ec', digest: 'sha384' },
-  { oid: '1.2.840.10045.4.3.4', keyType: 'ec', digest: 'sha512' },
-  { oid: '1.2.840.113549.1.1.11', keyType: 'rsa', digest: 'sha256' },
-  { oid: '1.2.840.113549.1.1.12', keyType: 'rsa', digest: 'sha384' },
-  { oid: '1.2.840.113549.1.1.13', keyType: 'rsa', digest: 'sha512' },
-  { oid: '1.3.101.112', keyType: 'ed25519', digest: undefined },
-];
 const digestOfCurve: Readonly<Record<string, string>> = { secp384r1: 'sha384', secp521r1: 'sha512' };
 
-/**
- * Generates an RSA key from two random primes of OpenSSL (FIPS 186-5, A.1.3), as Go does. OpenSSL's own key generation
- * also constructs auxiliary primes, and takes four times as long.
- */
-export async function generateRsaKey(bits: number): Promise<KeyObject> {
-  for (;;) {
-    const [p, q] = await Promise.all([randomPrime(bits / 2), randomPrime(bits / 2)]);
-    const key = rsaKeyOf(p, q, bits);
-    if (key !== undefined) return createPrivateKey({ format: 'jwk', key });
-  }
-}
-
-function randomPrime(bits: number): Promise<bigint> {
-  return new Promise((resolve, reject) => {
-    generatePrime(bits, { bigint: true }, (err, prime) => (err ? reject(err) : resolve(prime)));
-  });
-}
-
 export async function generateKeys(kind: KeyAlgorithm = 'ECDSA-P256'): Promise<KeyObjects> {
-  if (kind.startsWith('RSA-')) {
-    const privateKey = await generateRsaKey(Number(kind.slice(4)));
-    return { publicKey: createPublicKey(privateKey), privateKey };
-  }
+  if (kind.startsWith('RSA-')) return promisify(generateKeyPair)('rsa', { modulusLength: Number(kind.slice(4)) });
   // Synchronous generation is faster than a round trip to the thread pool.
   if (kind === 'Ed25519') return generateKeyPairSync('ed25519');
   return generateKeyPairSync('ec', { namedCurve: kind.replace('ECDSA-P', 'P-') });
@@ -85,17 +42,37 @@ export function signBytes(bytes: Uint8Array, key: KeyObject): Uint8Array {
   return sign(signatureAlgorithmOf(key).digest, bytes, key);
 }
 
-/** `publicKey` is a SubjectPublicKeyInfo in DER. */
-export function isSignedBy(publicKey: Uint8Array, oid: string, bytes: Uint8Array, signature: Uint8Array): boolean {
-  const key = createPublicKey({ key: Buffer.from(publicKey), format: 'der', type: 'spki' });
-  const algorithm = signatureAlgorithms.find((row) => row.oid === oid && row.keyType === key.asymmetricKeyType);
-  if (algorithm === undefined) throw new Error(`signature algorithm ${oid} is not accepted for this key`);
-  return verify(algorithm.digest, bytes, key, signature);
+/** Go does not use RSA keys with fewer than 1024 bits, or with an exponent that is even, 1 or too large. */
+export function isWeakKey({ asymmetricKeyDetails }: KeyObject): boolean {
+  const { modulusLength = 1024, publicExponent = 3n } = asymmetricKeyDetails ?? {};
+  return modulusLength < 1024 || publicExponent < 3n || publicExponent >= 2n ** 31n || publicExponent % 2n === 0n;
 }
 
-/** Throws unless the bytes are a DER-encoded SubjectPublicKeyInfo. */
-export function parsePublicKey(der: Buffer): KeyObject {
-  return createPublicKey({ key: der, format: 'der', type: 'spki' });
+const unsupported = 'x509: cannot verify signature: algorithm unimplemented';
+const verificationFailures = {
+  rsa: 'crypto/rsa: verification error',
+  ec: 'x509: ECDSA verification failure',
+  ed25519: 'x509: Ed25519 verification failure',
+} as const;
+
+/** Returns why the key has not made the signature, or undefined if it has. */
+export function signatureError({ algorithm, signedBytes, value }: Signature, key: KeyObject): string | undefined {
+  if (algorithm === undefined) return unsupported;
+  if (algorithm.keyType !== key.asymmetricKeyType) return 'x509: signature algorithm does not match the public key';
+  if (isWeakKey(key)) return 'crypto/rsa: the key is insecure; use at least 1024 bits and the exponent 65537';
+  const padding = algorithm.isPss && {
+    padding: constants.RSA_PKCS1_PSS_PADDING,
+    saltLength: constants.RSA_PSS_SALTLEN_DIGEST,
+  };
+  const isValid = attempt(() => verify(algorithm.digest, signedBytes, { key, ...padding }, value));
+  return isValid === true ? undefined : verificationFailures[algorithm.keyType];
+}
+
+/** Returns why a request is not signed by its own key, or undefined if it is. */
+export function requestSignatureError({ publicKey, signature }: RequestDetails): string | undefined {
+  if (publicKey.type === undefined) return unsupported;
+  const key = attempt(() => parsePublicKey(publicKey.bytes));
+  return key === undefined ? 'x509: invalid public key' : signatureError(signature, key);
 }
 
 /** Verifies a proof of possession: an Ed25519 signature, or an ECDSA or RSA-PSS signature with SHA-256. */

@@ -9,7 +9,7 @@ import * as x509 from '@peculiar/x509';
 import { certificateUser } from '../base/crypto/certificate-user.ts';
 import { createCa, createCertificate, createSelfSigned, signRequest } from './certificates.ts';
 import type { KeyAlgorithm } from './keys.ts';
-import { createSigningRequest, parseSigningRequest, tryParseSigningRequest } from './signing-requests.ts';
+import { createSigningRequest, parseSigningRequest } from './signing-requests.ts';
 import type { KeyUsage } from './usages.ts';
 
 x509.cryptoProvider.set(webcrypto as never);
@@ -18,7 +18,8 @@ const lifetime = { notBeforeMs: Date.UTC(2026, 0, 1), notAfterMs: Date.UTC(2055,
 const algorithms: readonly KeyAlgorithm[] = ['ECDSA-P256', 'ECDSA-P384', 'RSA-2048'];
 const identity = {
   commonName: 'system:node:wörk_1',
-  organizations: ['system:nodes', 'qa'],
+  // A set is sorted by encoding, so the shorter name comes first.
+  organizations: ['qa', 'system:nodes'],
   dnsNames: ['w1', '*.example.org'],
   ipAddresses: ['192.168.1.101', '2001:db8::1:0:5'],
 };
@@ -162,13 +163,13 @@ test('rejects a malformed or tampered CSR', async () => {
   expect(() => parseSigningRequest(csrPem.replaceAll(' REQUEST', ''))).toThrow('PEM block type');
   const changed = Buffer.from(der);
   changed.write('system:masts', der.indexOf('system:nodes'), 'latin1');
-  expect(() => parseSigningRequest(asPem(changed))).toThrow('the certificate request has an invalid signature');
+  expect(() => parseSigningRequest(asPem(changed))).toThrow('x509: ECDSA verification failure');
   expect(() => parseSigningRequest(asPem(Buffer.concat([der, Buffer.of(0)])))).toThrow('malformed');
   // Parsing must throw an Error, whichever byte is corrupt or missing.
   for (let at = 0; at < der.length; at++) {
     const broken = Buffer.from(der);
     broken[at] = (broken[at] ?? 0) ^ 0xff;
-    expect(tryParseSigningRequest(asPem(broken))).toBeUndefined();
-    expect(tryParseSigningRequest(asPem(der.subarray(0, at)))).toBeUndefined();
+    expect(() => parseSigningRequest(asPem(broken))).toThrow();
+    expect(() => parseSigningRequest(asPem(der.subarray(0, at)))).toThrow();
   }
 });

@@ -1,5 +1,5 @@
-import { bits, oid, sequence } from './der.ts';
-import { oids, type Extension } from './syntax.ts';
+import { bits, oid, sequence } from '../base/x509/der.ts';
+import { oids, type Extension } from '../base/x509/extensions.ts';
 
 /** Bits of the key usage, as RFC 5280 numbers them. */
 const keyBits = {

@@ -2,19 +2,12 @@ import type { KeyObject } from 'node:crypto';
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { connect, createServer, type TLSSocket } from 'node:tls';
-import { integer, numberedList, sequence, time, yes } from './der.ts';
+import { derInteger, numberedList, sequence, time, yes } from '../base/x509/der.ts';
+import { oids, writeExtensions, type Extension } from '../base/x509/extensions.ts';
+import { pemText } from '../base/x509/pem.ts';
+import { writeSubject } from '../base/x509/subject.ts';
 import { generateKeys, privateKeyPem } from './keys.ts';
-import {
-  alternativeNames,
-  oids,
-  pemText,
-  publicKeyInfo,
-  signed,
-  writeAlgorithm,
-  writeExtensions,
-  writeSubject,
-  type Extension,
-} from './syntax.ts';
+import { hostNames, nameExtensions, publicKeyInfo, signed, writeAlgorithm } from './syntax.ts';
 import { usageExtensions } from './usages.ts';
 import { clientCertificateError, connectVerified, noResumption } from './verify-peer.ts';
 
@@ -35,7 +28,7 @@ async function make(
   const name = commonName === '' ? sequence() : writeSubject({ commonName, organizations: [] });
   const by = issuer ?? { name, key };
   const validity = sequence(time(Date.now() - 3_600_000), time(Date.now() + lifetimeMs));
-  const head = [numberedList(0, integer(Buffer.of(2))), integer(Buffer.of(7)), writeAlgorithm(by.key)];
+  const head = [numberedList(0, derInteger(Buffer.of(2))), derInteger(Buffer.of(7)), writeAlgorithm(by.key)];
   const content = sequence(
     ...head,
     by.name,
@@ -48,7 +41,7 @@ async function make(
 }
 
 const authority: readonly Extension[] = [{ oid: oids.basicConstraints, critical: true, value: sequence(yes) }];
-const local = alternativeNames([], ['127.0.0.1']);
+const local = nameExtensions(hostNames([], ['127.0.0.1']));
 const filesOf = (chain: readonly Made[]) => ({
   cert: chain.map(({ pem }) => pem).join(''),
   key: privateKeyPem((chain[0] as Made).key),
@@ -122,7 +115,7 @@ test('dates, usages and names are checked', async () => {
   expect(await verdicts([await make('root', local, root, -60_000)], root.pem)).toEqual([expired, expired]);
   const client = await make('root', [...local, ...usageExtensions(['client auth'])], root);
   expect(await verdicts([client], root.pem)).toEqual([unknown, 'ok']);
-  const elsewhere = await make('root', alternativeNames([], ['127.0.0.2']), root);
+  const elsewhere = await make('root', nameExtensions(hostNames([], ['127.0.0.2'])), root);
   expect(await verdicts([elsewhere], root.pem)).toEqual([
     'x509: certificate is valid for 127.0.0.2, not 127.0.0.1',
     'ok',

@@ -1,12 +1,14 @@
-import { constants, X509Certificate } from 'node:crypto';
+import { constants, type X509Certificate } from 'node:crypto';
 import { Agent, type AgentOptions } from 'node:https';
 import { connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
 import { BoundedCache } from '../base/collections/bounded-cache.ts';
 import { sha256 } from '../base/digest.ts';
 import { noRoots } from '../base/crypto/insecure-tls.ts';
-import { pemBlocks } from '../base/crypto/pem.ts';
-import { checkServerName, serverChecks } from '../base/crypto/server-checks.ts';
+import { parseDerCertificate } from '../base/crypto/parse-certificates.ts';
+import { attempt } from '../base/errors.ts';
+import { certificateBlocks } from '../base/x509/pem.ts';
 import { sentIssuers, validChains, type ChainValidity } from './chains.ts';
+import { checkServerName, serverChecks } from './server-checks.ts';
 
 /**
  * Verifies TLS peers against a CA bundle by the rules of Go's crypto/x509. OpenSSL is stricter in some cases and laxer
@@ -47,13 +49,7 @@ export function peerCertificate(
 
 /** Skips certificates that cannot be parsed, as Go does. */
 function readBundle(text: string): readonly X509Certificate[] {
-  return pemBlocks(text).flatMap((block) => {
-    try {
-      return block.startsWith('-----BEGIN CERTIFICATE-----') ? [new X509Certificate(block)] : [];
-    } catch {
-      return [];
-    }
-  });
+  return certificateBlocks(text).flatMap((der) => attempt(() => parseDerCertificate(der)) ?? []);
 }
 
 function chainsOf(certificate: X509Certificate, ca: Bundle, usage: string): readonly ChainValidity[] {
@@ -65,12 +61,7 @@ function chainsOf(certificate: X509Certificate, ca: Bundle, usage: string): read
   if (chains !== undefined) return chains;
   const cas = bundles.get(digest) ?? readBundle(text);
   bundles.set(digest, cas);
-  try {
-    chains = validChains(certificate, cas, { usage, chainMax });
-  } catch {
-    // OpenSSL parsed the certificate, but it does not conform to RFC 5280.
-    chains = [];
-  }
+  chains = validChains(certificate, cas, { usage, chainMax });
   results.set(key, chains);
   return chains;
 }
@@ -96,6 +87,14 @@ export function clientCertificateError(socket: TLSSocket, ca: Bundle): Error | u
   const certificate = peerCertificate(socket);
   if (certificate === undefined) return new Error("tls: client didn't provide a certificate");
   return chainError(certificate, ca, 'client', Date.now());
+}
+
+/** Returns why the client's certificate is valid for none of the hosts that `flag` lists. An empty list allows all. */
+export function allowedHostError(socket: TLSSocket, hosts: readonly string[], flag: string): string | undefined {
+  const certificate = peerCertificate(socket);
+  const errors = hosts.map((host) => (certificate ? checkServerName(host, certificate)?.message : 'there is none'));
+  if (errors.length === 0 || errors.includes(undefined)) return undefined;
+  return `the certificate is not valid for any of ${flag}: ${errors[0]}`;
 }
 
 /** Disables session resumption, because a resumed session lacks the client's intermediate certificates. */

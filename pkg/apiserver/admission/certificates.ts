@@ -1,6 +1,8 @@
 import { at } from '../../api/behavior.ts';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
-import { tryParseSigningRequest } from '../../pki/signing-requests.ts';
+import { errorMessage } from '../../base/errors.ts';
+import { parseRequestPem } from '../../base/x509/request-details.ts';
+import type { SubjectName } from '../../base/x509/subject.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../contracts/admission-plugin.ts';
 import type { Authorizer } from '../contracts/authorizer.ts';
 import { type User, mastersGroup } from '../contracts/user.ts';
@@ -33,6 +35,11 @@ export async function mayUseSigner(
     if (decision.allowed === true) return true;
   }
   return false;
+}
+
+/** Returns the subject of a CertificateSigningRequest. Throws if the request is malformed. */
+export function requestedSubject(object: JsonObject | undefined): SubjectName {
+  return parseRequestPem(Buffer.from(String(at(object, 'spec', 'request') ?? ''), 'base64').toString()).subject;
 }
 
 function signerOf({ oldObject, object }: AdmissionAttributes): string {
@@ -101,10 +108,13 @@ export function certificatePlugins(authorizer: Authorizer): readonly AdmissionPl
       handles: forResource(['CREATE'], group, 'certificatesigningrequests'),
       validate: async (attributes) => {
         if (at(attributes.object, 'spec', 'signerName') !== clientSigner) return;
-        const request = tryParseSigningRequest(
-          Buffer.from(String(at(attributes.object, 'spec', 'request') ?? ''), 'base64').toString(),
-        );
-        if (request?.organizations.includes(mastersGroup) === true)
+        let subject: SubjectName;
+        try {
+          subject = requestedSubject(attributes.object);
+        } catch (err) {
+          throw forbid(attributes, `failed to parse CSR: ${errorMessage(err)}`);
+        }
+        if (subject.organizations.includes(mastersGroup))
           throw forbid(attributes, `use of ${clientSigner} signer with ${mastersGroup} group is not allowed`);
       },
     },

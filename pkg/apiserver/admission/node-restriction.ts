@@ -8,8 +8,8 @@ import { type ServerDeps } from '../contracts/server-deps.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import { notFound, resourceName } from '../contracts/api-error.ts';
 import { kubeletNodeOf, nodeUserPrefix } from '../contracts/user.ts';
-import { parseSigningRequest } from '../../pki/signing-requests.ts';
 import { apiReference } from '../../api/api-references.ts';
+import { requestedSubject } from './certificates.ts';
 import { podCertificateProblem } from './node-pod-certificates.ts';
 import { audienceProblem } from './node-token-audience.ts';
 import { nameFor, forbid, type MutateAttributes } from './plugin.ts';
@@ -255,9 +255,7 @@ async function signingProblem(node: string, { operation, object }: AdmissionAttr
   )
     return undefined;
   try {
-    const { commonName } = parseSigningRequest(
-      Buffer.from(String(at(object, 'spec', 'request') ?? ''), 'base64').toString(),
-    );
+    const { commonName } = requestedSubject(object);
     return commonName === `${nodeUserPrefix}${node}`
       ? undefined
       : `can only create a node CSR with CN=${nodeUserPrefix}${node}`;

@@ -5,7 +5,7 @@ import type { JsonObject } from '../../base/json.ts';
 import { createCa, createCertificate } from '../../pki/certificates.ts';
 import type { RequestCredentials } from '../contracts/authenticator.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
-import { loadSigningKey } from '../tokens/key-set.ts';
+import { loadSigningKey } from '../../base/crypto/token-keys.ts';
 import { TokenIssuer } from '../tokens/token-issuer.ts';
 import { TokenRequestResource } from '../tokens/token-request.ts';
 import { authenticate } from '../request/authenticate.ts';
@@ -102,7 +102,7 @@ describe('client certificates', () => {
       );
     const good = await cert(ca, startMs + hourMs);
     const known = await authenticateAs({ certificate: good });
-    expect(known).toMatchObject({ name: 'alice', groups: ['dev', 'qa', 'system:authenticated'] });
+    expect(known).toMatchObject({ name: 'alice', groups: ['qa', 'dev', 'system:authenticated'] });
     expect(known?.extra['authentication.kubernetes.io/credential-id']?.[0]).toMatch(/^X509SHA256=[0-9a-f]{64}$/);
     deps.clock.advance(2 * hourMs);
     await expect(authenticateAs({ certificate: good })).rejects.toMatchObject(rejected);
@@ -175,7 +175,7 @@ describe('tokens', () => {
     expect(await bearer('secret-a')).toEqual({
       name: 'alice',
       uid: 'alice-uid',
-      groups: ['dev', 'qa', 'system:authenticated'],
+      groups: ['qa', 'dev', 'system:authenticated'],
       extra: {},
     });
     expect(await bearer('secret-b')).toMatchObject({ name: 'bob, jr', groups: ['system:authenticated'] });

@@ -1,6 +1,6 @@
 import type { Authenticator } from '../contracts/authenticator.ts';
 import type { WatchedFiles } from '../files/watched-files.ts';
-import { loadVerificationKeys, type VerificationKey } from '../tokens/key-set.ts';
+import { loadVerificationKeys, type VerificationKey } from '../../base/crypto/token-keys.ts';
 import { AuthenticatorUnion } from './authenticator-union.ts';
 import { BearerAuthenticator } from './bearer.ts';
 import { BootstrapTokenAuthenticator } from './bootstrap-token.ts';
@@ -8,7 +8,7 @@ import { CertificateVerifier } from './certificate-verifier.ts';
 import type { ServerDeps } from '../contracts/server-deps.ts';
 import { FrontProxyAuthenticator, identifyingHeaders, type RequestHeaderNames } from './front-proxy.ts';
 import { loadIssuers, webhookTokens, type AnonymousRule, type RemoteIdentityConfig } from './remote-identity.ts';
-import { parseCertificates } from '../../base/crypto/pem.ts';
+import { parseCertificates } from '../../base/crypto/parse-certificates.ts';
 import { ServiceAccountAuthenticator } from './service-account.ts';
 import { TokenUnion, type TokenAuthenticator } from './token-authenticator.ts';
 import { TokenCache } from './token-cache.ts';

@@ -28,7 +28,10 @@ test("a connection's certificate is verified once, until the CAs are replaced", 
   const ca = await createCa('ca', dates.notBeforeMs, dates.notAfterMs);
   const { certPem } = await createCertificate(ca, { commonName: 'node', usages: ['client auth'], ...dates });
   const certificate = new X509Certificate(certPem);
-  const verify = jest.spyOn(certificate, 'verify');
+  // Each verification checks the strength of the key.
+  const { publicKey } = certificate;
+  const verify = jest.fn(() => publicKey);
+  Object.defineProperty(certificate, 'publicKey', { get: verify });
   const verifier = new CertificateVerifier([new X509Certificate(ca.certPem)]);
   expect(verifier.signed(certificate)).toBe(true);
   // As many other nodes as Kubernetes supports.

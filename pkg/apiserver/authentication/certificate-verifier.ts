@@ -59,17 +59,8 @@ export class CertificateVerifier {
     const key = [certificate, ...sentIssuers(certificate, chainMax)].map(({ fingerprint256 }) => fingerprint256).join();
     const known = this.#verified.get(key);
     if (known !== undefined) return known;
-    const chains = this.#read(certificate);
+    const chains = validChains(certificate, this.#cas, { usage: clientAuthUsage, chainMax });
     this.#verified.set(key, chains);
     return chains;
-  }
-
-  #read(certificate: X509Certificate): readonly ChainValidity[] {
-    try {
-      return validChains(certificate, this.#cas, { usage: clientAuthUsage, chainMax });
-    } catch {
-      // OpenSSL parsed it, but it does not conform to RFC 5280.
-      return [];
-    }
   }
 }

@@ -3,7 +3,7 @@ import { at } from '../../api/behavior.ts';
 import { dateOf, dayMs, invalidSinceLabel, lastUsedLabel } from '../../api/legacy-tokens.ts';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
 import { StorageError, type ObjectKey, type Storage } from '../storage/storage.ts';
-import type { VerificationKey } from '../tokens/key-set.ts';
+import type { VerificationKey } from '../../base/crypto/token-keys.ts';
 import { goStrings } from '../../api/struct-text.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import type { TokenAuthenticator, TokenIdentity } from './token-authenticator.ts';

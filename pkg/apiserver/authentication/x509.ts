@@ -4,7 +4,7 @@ import type { Authenticator, RequestCredentials } from '../contracts/authenticat
 import { type User, credentialIdKey } from '../contracts/user.ts';
 import type { CertificateVerifier } from './certificate-verifier.ts';
 import { unauthorized } from '../contracts/api-error.ts';
-import { certificateUser } from '../../base/crypto/certificate-user.ts';
+import { detailsOf } from '../../base/crypto/parse-certificates.ts';
 
 /**
  * Authenticates client certificates: the common name is the user, each organization a group. Rejects certificates that
@@ -27,10 +27,10 @@ export class CertificateAuthenticator implements Authenticator {
       return Promise.reject(unauthorized('the client certificate has expired or is not yet valid'));
     const known = this.#users.get(certificate);
     if (known !== undefined) return Promise.resolve(known);
-    const { name, groups } = certificateUser(certificate);
-    const uids = uidsOf(certificate);
-    if (uids.length > 1) return Promise.reject(unauthorized('the client certificate contains more than one uid'));
+    const { commonName: name, organizations: groups, uids } = detailsOf(certificate).subject;
     if (name === '') return Promise.resolve(undefined);
+    if (uids.length > 1) return Promise.reject(unauthorized('the client certificate contains more than one uid'));
+    if (uids[0] === '') return Promise.reject(unauthorized('the client certificate contains an empty uid'));
     const user: User = {
       name,
       uid: uids[0] ?? '',
@@ -40,18 +40,6 @@ export class CertificateAuthenticator implements Authenticator {
     this.#users.set(certificate, user);
     return Promise.resolve(user);
   }
-}
-
-/**
- * The subject attribute for the uid of a user, which Kubernetes has defined; Node prints unknown attributes by their
- * number.
- */
-const uidAttribute = '1.3.6.1.4.1.57683.2=';
-
-function uidsOf(certificate: X509Certificate): readonly string[] {
-  return certificate.subject
-    .split('\n')
-    .flatMap((line) => (line.startsWith(uidAttribute) ? [line.slice(uidAttribute.length)] : []));
 }
 
 function fingerprint(certificate: X509Certificate): string {

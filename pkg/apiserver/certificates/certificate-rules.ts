@@ -1,11 +1,15 @@
-/** The rules of ClusterTrustBundle and PodCertificateRequest that need cryptography, the time or the authorizer. */
+/** The rules of the kinds in certificates.k8s.io that need cryptography, the time or the authorizer. */
 import { at, behaviorFor, type KindBehavior } from '../../api/behavior.ts';
-import { forbidden } from '../../api/field-errors.ts';
+import { forbidden, invalid } from '../../api/field-errors.ts';
 import { outcomeOf } from '../../api/kinds/certificates/pod-certificate-request.ts';
 import { quoteAsGo } from '../../api/text.ts';
 import type { Clock } from '../../base/clock.ts';
+import { attempt } from '../../base/errors.ts';
 import { sameTyped } from '../../base/same-json.ts';
+import { parseRequestPem } from '../../base/x509/request-details.ts';
+import type { CertificateSigningRequest } from '../../generated/types/certificates-v1.ts';
 import type { ClusterTrustBundle, PodCertificateRequest } from '../../generated/types/certificates-v1beta1.ts';
+import { requestSignatureError } from '../../pki/keys.ts';
 import { mayUseSigner } from '../admission/certificates.ts';
 import { invalidObject } from '../contracts/api-error.ts';
 import type { Authorizer } from '../contracts/authorizer.ts';
@@ -18,14 +22,33 @@ import { trustBundleErrors } from './trust-bundle-errors.ts';
 
 const certificatesGroup = 'certificates.k8s.io';
 
-/** Extends the validation of the two kinds with the checks of their keys and certificates. */
-export function withCertificateRules(behaviors: BehaviorLookup, clock: Clock): BehaviorLookup {
+/** Extends the validation of the kinds with the checks of their keys, signatures and certificates. */
+export function withCertificateRules(
+  behaviors: BehaviorLookup,
+  clock: Clock,
+  { skipsRequestSignatures = false }: { readonly skipsRequestSignatures?: boolean } = {},
+): BehaviorLookup {
   return (group, version, kind, features) => {
     const behavior = behaviors(group, version, kind, features);
     if (behavior === undefined || group !== certificatesGroup) return behavior;
+    if (kind === 'CertificateSigningRequest' && !skipsRequestSignatures) return checkingSignature(behavior);
     if (kind === 'ClusterTrustBundle') return checkingAnchors(behavior);
     return kind === 'PodCertificateRequest' ? checkingKeys(behavior, clock) : behavior;
   };
+}
+
+function checkingSignature(base: KindBehavior): KindBehavior {
+  return behaviorFor<CertificateSigningRequest>({
+    ...base,
+    validate: (object) => {
+      const { request } = object.spec;
+      // The kind's own validation reports a malformed request.
+      const parsed = attempt(() => parseRequestPem(Buffer.from(request, 'base64').toString()));
+      const error = parsed && requestSignatureError(parsed);
+      const errors = base.validate?.(object) ?? [];
+      return error === undefined ? errors : [invalid('spec.request', request, error), ...errors];
+    },
+  });
 }
 
 function checkingAnchors(base: KindBehavior): KindBehavior {

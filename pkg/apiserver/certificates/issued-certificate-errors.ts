@@ -1,12 +1,13 @@
-import type { X509Certificate } from 'node:crypto';
 import type { FieldError } from '../../api/behavior.ts';
 import { invalid, required, tooLong } from '../../api/field-errors.ts';
 import { byteLength } from '../../api/text.ts';
 import type { Sliced } from '../../base/work.ts';
 import type { PodCertificateRequest } from '../../generated/types/certificates-v1beta1.ts';
-import { decodePem } from '../../pki/pem-blocks.ts';
-import { publicKeyInfo, type AlternativeNames } from '../../pki/syntax.ts';
-import { parseCertificate } from './parse-certificate.ts';
+import { attempt } from '../../base/errors.ts';
+import type { AlternativeNames } from '../../base/x509/alternative-names.ts';
+import { certificateDetails, type CertificateDetails } from '../../base/x509/certificate-details.ts';
+import { decodePem } from '../../base/x509/pem.ts';
+import { publicKeyInfo } from '../../pki/syntax.ts';
 import { requestedKey } from './requested-key.ts';
 
 const chainField = 'status.certificateChain';
@@ -22,34 +23,29 @@ export function* issuedCertificateErrors(request: PodCertificateRequest, nowMs: 
   if (first === undefined) return [chainError('issued certificate chain must contain at least one certificate')];
   if (first.type !== 'CERTIFICATE')
     return [chainError('issued certificate chain must consist entirely of CERTIFICATE PEM blocks')];
-  const leaf = parseCertificate(first.bytes);
+  const leaf = attempt(() => certificateDetails(first.bytes));
   if (leaf === undefined) return [chainError('leaf certificate does not parse as valid X.509')];
-  const errors = nameErrors(leaf.details.names);
-  if (!hasRequestedKey(leaf.certificate, request))
+  const errors = nameErrors(leaf.names);
+  if (!hasRequestedKey(leaf, request))
     return [...errors, chainError('leaf certificate was not issued to the requested public key')];
   errors.push(...missingTimeErrors(request));
   if (errors.length > 0) return errors;
-  const wrongTime = timeError(request, leaf.certificate, nowMs);
+  const wrongTime = timeError(request, leaf, nowMs);
   if (wrongTime !== undefined) return [wrongTime];
   for (const { type, bytes } of intermediates) {
     // The misspelling is upstream's.
     if (type !== 'CERTIFICATE')
       return [chainError('issued certificate chain must consist entirely of CERTFICATE PEM blocks')];
-    if (parseCertificate(bytes) === undefined)
+    if (attempt(() => certificateDetails(bytes)) === undefined)
       return [chainError('intermediate certificate does not parse as valid X.509')];
     yield;
   }
   return [];
 }
 
-function hasRequestedKey(leaf: X509Certificate, { spec }: PodCertificateRequest): boolean {
+function hasRequestedKey(leaf: CertificateDetails, { spec }: PodCertificateRequest): boolean {
   const key = requestedKey(spec);
-  try {
-    return key !== undefined && Buffer.compare(publicKeyInfo(key), publicKeyInfo(leaf.publicKey)) === 0;
-  } catch {
-    // OpenSSL does not know the algorithm of the certificate's key.
-    return false;
-  }
+  return key !== undefined && leaf.publicKey.bytes.equals(publicKeyInfo(key));
 }
 
 function nameErrors({ dnsNames, emailAddresses }: AlternativeNames): FieldError[] {
@@ -80,13 +76,13 @@ function missingTimeErrors({ status = {} }: PodCertificateRequest): readonly Fie
 
 function timeError(
   { spec, status = {} }: PodCertificateRequest,
-  leaf: X509Certificate,
+  leaf: CertificateDetails,
   nowMs: number,
 ): FieldError | undefined {
   type TimeField = 'notBefore' | 'notAfter' | 'beginRefreshAt';
   const msOf = (name: TimeField): number => Date.parse(status[name] ?? '');
   const wrong = (name: TimeField, detail: string): FieldError => invalid(`status.${name}`, status[name], detail);
-  const [fromMs, toMs] = [Date.parse(leaf.validFrom), Date.parse(leaf.validTo)];
+  const { notBeforeMs: fromMs, notAfterMs: toMs } = leaf;
   if (msOf('notBefore') !== fromMs)
     return wrong('notBefore', 'must be set to the NotBefore time encoded in the leaf certificate');
   if (Math.abs(fromMs - nowMs) >= 5 * minuteMs)

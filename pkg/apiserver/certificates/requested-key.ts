@@ -3,8 +3,10 @@ import type { KeyObject } from 'node:crypto';
 import type { FieldError } from '../../api/behavior.ts';
 import { invalid, invalidHidden, tooLong } from '../../api/field-errors.ts';
 import type { PodCertificateRequestSpec } from '../../generated/types/certificates-v1beta1.ts';
-import { isProofBy, parsePublicKey } from '../../pki/keys.ts';
-import { decodeSigningRequest } from '../../pki/signing-requests.ts';
+import { parsePublicKey } from '../../base/crypto/parse-keys.ts';
+import { attempt } from '../../base/errors.ts';
+import { requestDetails } from '../../base/x509/request-details.ts';
+import { isProofBy, requestSignatureError } from '../../pki/keys.ts';
 
 const stubField = 'spec.stubPKCS10Request';
 const keyField = 'spec.pkixPublicKey';
@@ -15,20 +17,11 @@ const curves = ['prime256v1', 'secp384r1', 'secp521r1'];
 
 const bytesOf = (base64: string | null | undefined): Buffer => Buffer.from(base64 ?? '', 'base64');
 
-/** Returns undefined if `read` throws, as the parsers and OpenSSL do for malformed input. */
-function attempt<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
-}
-
 /** Returns undefined if the key is malformed. */
 export function requestedKey(spec: PodCertificateRequestSpec): KeyObject | undefined {
   const stub = bytesOf(spec.stubPKCS10Request);
   return attempt(() => {
-    const key = stub.length > 0 ? decodeSigningRequest(stub).publicKey.bytes : bytesOf(spec.pkixPublicKey);
+    const key = stub.length > 0 ? requestDetails(stub).publicKey.bytes : bytesOf(spec.pkixPublicKey);
     return parsePublicKey(key);
   });
 }
@@ -52,7 +45,7 @@ function stubErrors(spec: PodCertificateRequestSpec): readonly FieldError[] {
   if (!isKnownType(key)) return [invalidHidden(stubField, unknownType)];
   const weakness = strengthError(key, stubField, 'P256, P384, or P521');
   if (weakness !== undefined) return [weakness];
-  return attempt(() => decodeSigningRequest(stub).isSelfSigned()) === true
+  return requestSignatureError(requestDetails(stub)) === undefined
     ? []
     : [invalidHidden(stubField, 'invalid signature')];
 }

@@ -2,8 +2,9 @@ import type { FieldError } from '../../api/behavior.ts';
 import { invalid, tooLong } from '../../api/field-errors.ts';
 import { byteLength } from '../../api/text.ts';
 import type { Sliced } from '../../base/work.ts';
-import { decodePem, type PemBlock } from '../../pki/pem-blocks.ts';
-import { parseCertificate } from './parse-certificate.ts';
+import { attempt } from '../../base/errors.ts';
+import { certificateDetails } from '../../base/x509/certificate-details.ts';
+import { decodePem, type PemBlock } from '../../base/x509/pem.ts';
 
 const field = 'spec.trustBundle';
 const bundleBytesMax = 1024 * 1024;
@@ -34,7 +35,7 @@ export function* trustBundleErrors(pem: string): Sliced<readonly FieldError[]> {
 function anchorProblem({ type, hasHeaders, bytes }: PemBlock): string | undefined {
   if (type !== 'CERTIFICATE') return `has bad block type: ${type}`;
   if (hasHeaders) return 'has PEM block headers';
-  const parsed = parseCertificate(bytes);
+  const parsed = attempt(() => certificateDetails(bytes));
   if (parsed === undefined) return 'does not parse as X.509';
-  return parsed.details.isCa ? undefined : 'does not have the CA bit set';
+  return parsed.isCa ? undefined : 'does not have the CA bit set';
 }

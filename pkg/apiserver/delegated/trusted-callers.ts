@@ -1,4 +1,4 @@
-import { parseCertificates } from '../../base/crypto/pem.ts';
+import { parseCertificates } from '../../base/crypto/parse-certificates.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
 import { Informer } from '../../client/informer.ts';

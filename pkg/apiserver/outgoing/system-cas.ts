@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { certificateBlocks } from '../../base/x509/pem.ts';
 
 /** Locations of the system CA bundle on different distributions, in the order that Go's crypto/x509 tries them. */
 const bundles: readonly string[] = [
@@ -15,7 +16,7 @@ export function readCas(files: readonly string[]): string | undefined {
   for (const file of files) {
     try {
       const text = readFileSync(file, 'utf8');
-      if (text.includes('-----BEGIN CERTIFICATE-----')) return text;
+      if (certificateBlocks(text).length > 0) return text;
     } catch {
       // Try the next distribution's path.
     }

@@ -1,5 +1,6 @@
 import { createSecureContext, type SecureContext } from 'node:tls';
-import { X509Certificate } from 'node:crypto';
+import { parseIp } from '../../api/addresses.ts';
+import { firstCertificate } from '../../base/crypto/parse-certificates.ts';
 import type { TlsLimits } from '../../base/crypto/tls-limits.ts';
 
 export interface NamedCertificate {
@@ -40,11 +41,9 @@ export class NamedCertificates {
   }
 }
 
+/** As upstream, the common name counts too if it is a host name. */
 function namesIn(pem: string): readonly string[] {
-  const certificate = new X509Certificate(pem);
-  const alternatives = (certificate.subjectAltName ?? '')
-    .split(', ')
-    .flatMap((entry) => (entry.startsWith('DNS:') ? [entry.slice(4)] : []));
-  const common = /^CN=(.+)$/m.exec(certificate.subject)?.[1];
-  return alternatives.length > 0 ? alternatives : common === undefined ? [] : [common];
+  const { subject, names } = firstCertificate(pem);
+  const isHost = /^(?:\*|(?:\*\.)?[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?)$/.test(subject.commonName);
+  return [...(isHost && parseIp(subject.commonName) === undefined ? [subject.commonName] : []), ...names.dnsNames];
 }

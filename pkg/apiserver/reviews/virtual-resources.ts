@@ -2,7 +2,7 @@ import type { DocumentHandler, VirtualResource } from '../contracts/handlers.ts'
 import type { Authorizer } from '../contracts/authorizer.ts';
 import type { Authentication } from '../authentication/authentication.ts';
 import type { ServerDeps } from '../contracts/server-deps.ts';
-import { loadSigningKey } from '../tokens/key-set.ts';
+import { loadSigningKey } from '../../base/crypto/token-keys.ts';
 import { openIdDocuments } from '../tokens/open-id.ts';
 import { TokenIssuer } from '../tokens/token-issuer.ts';
 import { TokenRequestResource } from '../tokens/token-request.ts';

@@ -1,5 +1,5 @@
 import type { DocumentHandler } from '../contracts/handlers.ts';
-import { publicKeySet, type VerificationKey } from './key-set.ts';
+import { publicKeySet, type VerificationKey } from '../../base/crypto/token-keys.ts';
 
 const headers = { 'cache-control': 'public, max-age=3600' };
 

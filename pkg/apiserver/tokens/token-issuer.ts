@@ -1,6 +1,6 @@
-import { SignJWT } from 'jose';
+import { signToken } from '../../base/crypto/sign-token.ts';
 import type { JsonObject } from '../../base/json.ts';
-import type { SigningKey } from './key-set.ts';
+import type { SigningKey } from '../../base/crypto/token-keys.ts';
 
 /** Signs claims as a compact JWS with the service account key of the server. */
 export class TokenIssuer {
@@ -11,8 +11,6 @@ export class TokenIssuer {
     this.#key = key;
   }
   sign(claims: JsonObject): Promise<string> {
-    return new SignJWT({ ...claims })
-      .setProtectedHeader({ alg: this.#key.algorithm, kid: this.#key.id })
-      .sign(this.#key.privateKey);
+    return signToken(this.#key, claims);
   }
 }

@@ -1,7 +1,7 @@
 import { signRequest, type KeyPair } from '../../pki/certificates.ts';
-import { parseSigningRequest, tryParseSigningRequest, type ParsedSigningRequest } from '../../pki/signing-requests.ts';
-import { X509Certificate } from 'node:crypto';
-import { errorMessage } from '../../base/errors.ts';
+import { parseSigningRequest, type ParsedSigningRequest } from '../../pki/signing-requests.ts';
+import { firstCertificate } from '../../base/crypto/parse-certificates.ts';
+import { attempt, errorMessage } from '../../base/errors.ts';
 import { formatTime } from '../../api/meta/time.ts';
 import { sameJson } from '../../base/same-json.ts';
 import { hasCode } from '../../client/client-error.ts';
@@ -31,7 +31,7 @@ export const csrApprovingController: ControllerFactory = (context) => {
     reconcile: async (name, signal) => {
       const csr = requests.get(name);
       if (csr === undefined || isIssued(csr) || isDecided(csr) || requestCondition(csr, 'Failed') !== undefined) return;
-      const parsed = tryParseSigningRequest(pemOf(csr));
+      const parsed = attempt(() => parseSigningRequest(pemOf(csr)));
       if (parsed === undefined) return;
       const nodeName = requestingNode(csr.spec);
       if (servesOwnAddresses(csr.spec, parsed, nodeName === undefined ? undefined : nodeInformer.get(nodeName))) {
@@ -183,7 +183,7 @@ async function sign(
   }
   const fault = validateForSigner(csr.spec, parsed);
   if (fault !== undefined) return { fault };
-  const caExpiryMs = Date.parse(new X509Certificate(ca.certPem).validTo);
+  const caExpiryMs = firstCertificate(ca.certPem).notAfterMs;
   const grant = grantFor(csr.spec, { durationMs, caExpiryMs, nowMs: context.clock.nowMs() });
   return { certPem: signRequest(ca, pemOf(csr), grant) };
 }

@@ -74,3 +74,19 @@ test('an account no longer lists a deleted token', async () => {
     await rig.until('forgotten', () => rig.server.get(serviceAccounts, 'default/robot')?.secrets?.length === 1);
   });
 });
+
+test.each([
+  ['P-256', 'ES256'],
+  ['P-384', 'ES384'],
+  ['P-521', 'ES512'],
+])('a token of a %s key is signed with %s', async (namedCurve, alg) => {
+  const keys = generateKeyPairSync('ec', { namedCurve });
+  const signingKeyPem = keys.privateKey.export({ type: 'sec1', format: 'pem' }).toString();
+  await withRig([tokenController({ ...options, signingKeyPem })], async (rig) => {
+    rig.server.seed(serviceAccounts, account);
+    rig.server.seed(secrets, tokenSecret('robot-token', 'robot'));
+    const token = (): string => text(rig.server.get(secrets, 'default/robot-token')?.data?.['token']);
+    await rig.until('filled', () => token() !== '');
+    expect((await jwtVerify(token(), keys.publicKey)).protectedHeader.alg).toBe(alg);
+  });
+});

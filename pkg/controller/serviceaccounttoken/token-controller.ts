@@ -1,5 +1,4 @@
-import { createPrivateKey, createPublicKey, sign } from 'node:crypto';
-import { sha256 } from '../../base/digest.ts';
+import { loadSigningKey } from '../../base/crypto/token-keys.ts';
 import { readOrUndefined } from '../../client/client-error.ts';
 import { keyOf, type ObjectKey } from '../../client/resource.ts';
 import { secrets, serviceAccounts } from '../../client/resources.ts';
@@ -26,12 +25,11 @@ const base64 = (text: string): string => Buffer.from(text).toString('base64');
  * Signs a token without expiration for one Secret of one service account. It is valid as long as both exist. The claims
  * are those of upstream's legacy tokens.
  */
-export function signLegacyToken(signingKeyPem: string, secret: Secret, account: ServiceAccount): string {
-  const key = createPrivateKey(signingKeyPem);
-  const kid = sha256(createPublicKey(key).export({ type: 'spki', format: 'der' })).toString('base64url');
+async function signLegacyToken(signingKeyPem: string, secret: Secret, account: ServiceAccount): Promise<string> {
+  // Loaded on demand, because few clusters have such Secrets.
+  const { signToken } = await import('../../base/crypto/sign-token.ts');
   const { namespace = '', name = '', uid = '' } = account.metadata;
   const claim = 'kubernetes.io/serviceaccount';
-  const header = { alg: key.asymmetricKeyType === 'ec' ? 'ES256' : 'RS256', kid };
   const claims = {
     iss: 'kubernetes/serviceaccount',
     sub: `system:serviceaccount:${namespace}:${name}`,
@@ -40,9 +38,7 @@ export function signLegacyToken(signingKeyPem: string, secret: Secret, account: 
     [`${claim}/service-account.name`]: name,
     [`${claim}/service-account.uid`]: uid,
   };
-  const content = [header, claims].map((part) => Buffer.from(JSON.stringify(part)).toString('base64url')).join('.');
-  const signature = sign('sha256', Buffer.from(content), { key, dsaEncoding: 'ieee-p1363' });
-  return `${content}.${signature.toString('base64url')}`;
+  return signToken(loadSigningKey(signingKeyPem), claims);
 }
 
 /** Returns the service account named in the Secret's annotations. */
@@ -54,9 +50,10 @@ export function accountOf(secret: Secret): { readonly name: string; readonly uid
 }
 
 /** Returns the Secret with missing data filled in; the same object when it is complete. */
-function filled(secret: Secret, account: ServiceAccount, options: TokenControllerOptions): Secret {
+async function filled(secret: Secret, account: ServiceAccount, options: TokenControllerOptions): Promise<Secret> {
   const data: Record<string, string> = { ...secret.data };
-  if ((data['token'] ?? '') === '') data['token'] = base64(signLegacyToken(options.signingKeyPem, secret, account));
+  if ((data['token'] ?? '') === '')
+    data['token'] = base64(await signLegacyToken(options.signingKeyPem, secret, account));
   if (options.rootCaPem !== undefined && data['ca.crt'] !== base64(options.rootCaPem))
     data['ca.crt'] = base64(options.rootCaPem);
   if ((data['namespace'] ?? '') === '') data['namespace'] = base64(secret.metadata.namespace ?? '');
@@ -119,7 +116,7 @@ export const tokenController =
           await remove(secret, signal);
           return;
         }
-        const wanted = filled(secret, account, options);
+        const wanted = await filled(secret, account, options);
         if (wanted !== secret) await client.update(secrets, wanted, { signal });
       },
     });

@@ -1,7 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
 import { connect as dialPlain, createServer as createPlain, type Server as NetServer, type Socket } from 'node:net';
 import {
-  checkServerIdentity,
   createSecureContext,
   createServer as createTls,
   type SecureContext,
@@ -12,7 +11,8 @@ import {
 import { credentials, ServerCredentials, type ChannelCredentials, type Server } from '@grpc/grpc-js';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { relaxed } from '../../base/coalescing-clock.ts';
-import { errorMessage } from '../../base/errors.ts';
+import { certificateUser } from '../../base/crypto/certificate-user.ts';
+import { attempt, errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/log.ts';
 import type { PeerCertRule } from '../cluster-config.ts';
 import type { TlsFiles } from '../config.ts';
@@ -21,7 +21,13 @@ import { urlAddress } from '../url-address.ts';
 import { peerGreeting } from '../wire/definitions.ts';
 import type { PeerStreams } from './peer-stream.ts';
 import { verifyingCredentials } from '../../pki/grpc-credentials.ts';
-import { clientCertificateError, connectVerified, noResumption } from '../../pki/verify-peer.ts';
+import {
+  allowedHostError,
+  clientCertificateError,
+  connectVerified,
+  noResumption,
+  peerCertificate,
+} from '../../pki/verify-peer.ts';
 
 /**
  * How often the certificate files are checked for changes. New connections use renewed certificates; existing ones
@@ -114,16 +120,11 @@ export class PeerPort {
     const fault = tls.clientCertAuth && this.#ca !== undefined ? clientCertificateError(socket, this.#ca) : undefined;
     if (fault !== undefined) return fault.message;
     if (rule === undefined) return undefined;
-    const certificate = socket.getPeerCertificate();
-    const { CN: commonName } = certificate.subject ?? {};
+    const certificate = peerCertificate(socket);
+    const commonName = certificate && attempt(() => certificateUser(certificate).name);
     if (rule.commonNames.length > 0 && !rule.commonNames.some((name) => name === commonName))
       return `the certificate's common name "${commonName}" is not one of --peer-cert-allowed-cn`;
-    if (
-      rule.hostnames.length > 0 &&
-      !rule.hostnames.some((name) => checkServerIdentity(name, certificate) === undefined)
-    )
-      return `the certificate (${certificate.subjectaltname ?? 'without names'}) is not valid for any of --peer-cert-allowed-hostname`;
-    return undefined;
+    return allowedHostError(socket, rule.hostnames, '--peer-cert-allowed-hostname');
   }
   #reject(socket: Socket, reason: string): void {
     const once = `${socket.remoteAddress}/${reason}`;

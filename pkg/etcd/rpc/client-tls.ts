@@ -1,8 +1,8 @@
 import { readFileSync, statSync } from 'node:fs';
-import { checkServerIdentity, type SecureContextOptions, type TLSSocket, type TlsOptions } from 'node:tls';
+import { type SecureContextOptions, type TLSSocket, type TlsOptions } from 'node:tls';
 import type { ClientTlsRules } from '../client-config.ts';
 import type { TlsFiles } from '../config.ts';
-import { clientCertificateError, noResumption } from '../../pki/verify-peer.ts';
+import { allowedHostError, clientCertificateError, noResumption } from '../../pki/verify-peer.ts';
 
 function contextOf(files: TlsFiles, rules: ClientTlsRules): SecureContextOptions {
   return {
@@ -59,11 +59,7 @@ export class ClientTls {
     const fault =
       this.#files.clientCertAuth && this.#ca !== undefined ? clientCertificateError(socket, this.#ca) : undefined;
     if (fault !== undefined) return fault.message;
-    const { allowedHostnames } = this.#rules;
-    if (allowedHostnames.length === 0) return undefined;
-    const certificate = socket.getPeerCertificate();
-    if (allowedHostnames.some((name) => checkServerIdentity(name, certificate) === undefined)) return undefined;
-    return `the certificate (${certificate.subjectaltname ?? 'without names'}) is not valid for any of --client-cert-allowed-hostname`;
+    return allowedHostError(socket, this.#rules.allowedHostnames, '--client-cert-allowed-hostname');
   }
   #stampNow(): string {
     return [this.#files.certFile, this.#files.keyFile, this.#files.trustedCaFile, this.#rules.crlFile]

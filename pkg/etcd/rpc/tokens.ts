@@ -11,7 +11,7 @@ export interface Tokens {
    * Returns the token of a login. `announced` is the token that the log entry made from the prefix, if there was one.
    * Throws TokenError verifyOnly.
    */
-  issue(username: string, authRevision: number, announced: string): string;
+  issue(username: string, authRevision: number, announced: string): Promise<string>;
   /** Returns the caller, or undefined for a forged, expired or unknown token. `authRevision` is the present one. */
   verify(token: string, authRevision: number): Caller | undefined;
   /** Returns the index of the log entry that must be applied before `verify` can know the token; 0 for none. */

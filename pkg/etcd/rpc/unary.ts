@@ -1,7 +1,9 @@
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import { status, type handleUnaryCall, type ServiceError } from '@grpc/grpc-js';
+import { certificateUser } from '../../base/crypto/certificate-user.ts';
 import { errorMessage } from '../../base/errors.ts';
+import { peerCertificate } from '../../pki/verify-peer.ts';
 import type { CallHandler } from '../../transport/grpc/grpc-server.ts';
 import type { ServerCall } from '../../transport/grpc/server-call.ts';
 import { anonymous, type Caller } from '../server/access-rules.ts';
@@ -62,9 +64,9 @@ export function credentialsOf(call: ServerCall): CallerCredentials {
   return { token: tokenOf((name) => call.header(name)), commonName: commonNameOf(call.socket) };
 }
 
-function commonNameOf(socket: Duplex & Partial<Pick<TLSSocket, 'getPeerCertificate'>>): string | undefined {
-  const name: unknown = socket.getPeerCertificate?.().subject?.CN;
-  return Array.isArray(name) ? String(name[0]) : (name as string | undefined);
+function commonNameOf(socket: Duplex & Partial<Pick<TLSSocket, 'getPeerX509Certificate'>>): string | undefined {
+  const certificate = peerCertificate(socket);
+  return certificate && certificateUser(certificate).name;
 }
 
 /** Runs an RPC with the steps that all have in common: authentication, the check for learners, and counting. */

@@ -1,14 +1,6 @@
-import {
-  constants,
-  createHmac,
-  createPrivateKey,
-  createPublicKey,
-  sign,
-  timingSafeEqual,
-  verify,
-  type KeyObject,
-} from 'node:crypto';
+import { constants, createHmac, createPublicKey, timingSafeEqual, verify, type KeyObject } from 'node:crypto';
 import type { Clock } from '../../base/clock.ts';
+import { parsePrivateKey } from '../../base/crypto/parse-keys.ts';
 import type { Caller } from '../server/access-rules.ts';
 import type { Sessions } from '../server/access-rules.ts';
 import { TokenError } from './token-error.ts';
@@ -65,14 +57,20 @@ export class JwtTokens implements Tokens {
   newPrefix(): string {
     return '';
   }
-  issue(username: string, authRevision: number): string {
+  async issue(username: string, authRevision: number): Promise<string> {
+    const key = this.#algorithm.kind === 'hmac' ? this.#algorithm.secret : this.#algorithm.privateKey;
+    if (key === undefined)
+      throw new TokenError(
+        'verifyOnly',
+        'auth: token signing attempted with verify-only key (--auth-token has no priv-key)',
+      );
     const claims = {
       username,
       revision: authRevision,
       exp: Math.floor((this.#clock.nowMs() + this.#options.ttlMs) / 1000),
     };
-    const content = `${encodePart({ alg: this.#options.method, typ: 'JWT' })}.${encodePart(claims)}`;
-    return `${content}.${this.#sign(content).toString('base64url')}`;
+    const { SignJWT } = await import('jose');
+    return new SignJWT(claims).setProtectedHeader({ alg: this.#options.method, typ: 'JWT' }).sign(key);
   }
   verify(token: string): Caller | undefined {
     const [header, claims, signature, ...rest] = token.split('.');
@@ -96,16 +94,6 @@ export class JwtTokens implements Tokens {
   }
   indexOf(): number {
     return 0;
-  }
-  #sign(content: string): Buffer {
-    const algorithm = this.#algorithm;
-    if (algorithm.kind === 'hmac') return createHmac(algorithm.hash, algorithm.secret).update(content).digest();
-    if (algorithm.privateKey === undefined)
-      throw new TokenError(
-        'verifyOnly',
-        'auth: token signing attempted with verify-only key (--auth-token has no priv-key)',
-      );
-    return sign(algorithm.hash, Buffer.from(content), { key: algorithm.privateKey, ...paddingOf(algorithm) });
   }
   #isSigned(content: string, signature: Buffer): boolean {
     const algorithm = this.#algorithm;
@@ -145,9 +133,11 @@ function algorithmOf({ method, privateKey, publicKey }: JwtOptions): Algorithm {
   if (privateKey === undefined && publicKey === undefined)
     throw new TokenError('badOption', `--auth-token: ${method} needs priv-key (to sign) or pub-key (only to verify)`);
   try {
-    const signing = privateKey === undefined ? undefined : createPrivateKey(privateKey);
-    const verifying = createPublicKey(publicKey ?? (privateKey as Buffer));
+    const signing = privateKey === undefined ? undefined : parsePrivateKey(privateKey.toString());
+    const verifying = createPublicKey(publicKey ?? (signing as KeyObject));
     checkKeyType(method, verifying.asymmetricKeyType);
+    if ((signing?.asymmetricKeyDetails?.modulusLength ?? 2048) < 2048)
+      throw new TokenError('badOption', `--auth-token: ${method} needs a priv-key of at least 2048 bits`);
     return {
       kind: 'key',
       hash,
@@ -171,10 +161,6 @@ function checkKeyType(method: string, type: string | undefined): void {
       'badOption',
       `--auth-token: ${method} needs a key of type ${wanted}, the file holds ${type ?? 'none'}`,
     );
-}
-
-function encodePart(value: object): string {
-  return Buffer.from(JSON.stringify(value)).toString('base64url');
 }
 
 function decodePart(text: string): Record<string, unknown> | undefined {

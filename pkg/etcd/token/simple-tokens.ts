@@ -40,8 +40,8 @@ export class SimpleTokens implements Tokens, Sessions {
         .join('');
     return prefix.slice(0, prefixLength);
   }
-  issue(_username: string, _authRevision: number, announced: string): string {
-    return announced;
+  issue(_username: string, _authRevision: number, announced: string): Promise<string> {
+    return Promise.resolve(announced);
   }
   verify(token: string, authRevision: number): Caller | undefined {
     const session = this.#known.get(token);

@@ -66,7 +66,7 @@ describe('JWT', () => {
     ['RS256', rsa],
     ['PS384', rsa],
     ['ES256', ec],
-  ] as const)('%s: signed by one member and accepted by all until it expires', (method, keys) => {
+  ] as const)('%s: signed by one member and accepted by all until it expires', async (method, keys) => {
     const signing = new JwtTokens(
       { method, privateKey: pem(keys.privateKey), publicKey: undefined, ttlMs: 60_000 },
       clock,
@@ -75,16 +75,16 @@ describe('JWT', () => {
       { method, privateKey: undefined, publicKey: pem(keys.publicKey), ttlMs: 60_000 },
       clock,
     );
-    const token = signing.issue('u', 5);
+    const token = await signing.issue('u', 5);
     expect(verifying.verify(token)).toEqual({ username: 'u', revision: 5 });
-    expect(() => verifying.issue('u', 5)).toThrow('verify-only');
+    await expect(verifying.issue('u', 5)).rejects.toThrow('verify-only');
     const [header, , signature] = token.split('.');
     const forged = Buffer.from(JSON.stringify({ username: 'root', revision: 5, exp: 9e9 })).toString('base64url');
     expect(verifying.verify(`${header}.${forged}.${signature}`)).toBeUndefined();
     clock.advance(60_000);
     expect(verifying.verify(token)).toBeUndefined();
   });
-  test('rejects a token with another algorithm, or none', () => {
+  test('rejects a token with another algorithm, or none', async () => {
     const hmac = new JwtTokens(
       { method: 'HS256', privateKey: pem(rsa.publicKey), publicKey: undefined, ttlMs: 60_000 },
       clock,
@@ -93,7 +93,7 @@ describe('JWT', () => {
       { method: 'RS256', privateKey: undefined, publicKey: pem(rsa.publicKey), ttlMs: 60_000 },
       clock,
     );
-    expect(signed.verify(hmac.issue('root', 1))).toBeUndefined();
+    expect(signed.verify(await hmac.issue('root', 1))).toBeUndefined();
     const none = `${Buffer.from('{"alg":"none"}').toString('base64url')}.${Buffer.from('{"username":"root","revision":1,"exp":9e9}').toString('base64url')}.`;
     expect(signed.verify(none)).toBeUndefined();
   });

@@ -29,17 +29,11 @@ export async function authenticate(
     const prefix = tokens.newPrefix();
     const announced: AuthenticateResponse =
       prefix === '' ? {} : await server.propose({ authenticate: { name, simple_token: prefix } });
-    if (auth.revision === revision)
-      return { header: server.header(), token: issue(() => tokens.issue(name, revision, announced.token ?? '')) };
+    if (auth.revision !== revision) continue;
+    const token = await tokens.issue(name, revision, announced.token ?? '').catch((cause: unknown) => {
+      throw cause instanceof TokenError ? new EtcdError('tokenSigning', undefined, { cause }) : cause;
+    });
+    return { header: server.header(), token };
   }
   throw new EtcdError('authOldRevision');
-}
-
-function issue(token: () => string): string {
-  try {
-    return token();
-  } catch (cause) {
-    if (cause instanceof TokenError) throw new EtcdError('tokenSigning', undefined, { cause });
-    throw cause;
-  }
 }

@@ -1,15 +1,16 @@
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { defaultNodeTokenGroup, kubernetesVersion, kubeadmPaths } from './constants.ts';
-import type {
-  ApiEndpoint,
-  BootstrapToken,
-  ClusterConfiguration,
-  InitConfiguration,
-  JoinConfiguration,
-  NodeRegistration,
-  ResetConfiguration,
-  Timeouts,
-  UpgradeConfiguration,
+import {
+  algorithmIsGiven,
+  type ApiEndpoint,
+  type BootstrapToken,
+  type ClusterConfiguration,
+  type InitConfiguration,
+  type JoinConfiguration,
+  type NodeRegistration,
+  type ResetConfiguration,
+  type Timeouts,
+  type UpgradeConfiguration,
 } from './kinds.ts';
 
 /** Defaults that come from the host. */
@@ -132,6 +133,7 @@ export function completeCluster(given: JsonObject, bindPort = defaultBindPort): 
   const common = cluster.controlPlaneEndpoint;
   return {
     ...cluster,
+    ...(given['encryptionAlgorithm'] === cluster.encryptionAlgorithm && { [algorithmIsGiven]: true }),
     etcd:
       external === undefined
         ? { local: filled({ dataDir: kubeadmPaths.etcdData }, etcd['local']) }

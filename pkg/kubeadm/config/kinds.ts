@@ -66,6 +66,7 @@ export interface ClusterConfiguration {
   readonly featureGates?: Readonly<Record<string, boolean>>;
   readonly clusterName: string;
   readonly encryptionAlgorithm: EncryptionAlgorithm;
+  readonly [algorithmIsGiven]?: true;
   readonly certificateValidityPeriod: string;
   readonly caCertificateValidityPeriod: string;
 }
@@ -187,3 +188,6 @@ export const timeoutNames: readonly (keyof Timeouts)[] = [
   'tlsBootstrap',
   'upgradeManifests',
 ];
+
+/** Marks a ClusterConfiguration whose `encryptionAlgorithm` was not defaulted. A symbol is not written to YAML. */
+export const algorithmIsGiven = Symbol('algorithmIsGiven');

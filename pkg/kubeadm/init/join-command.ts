@@ -1,16 +1,14 @@
-import { createHash, X509Certificate } from 'node:crypto';
-import { certificatesIn } from '../pki/certificates.ts';
+import { firstCertificate, parseCertificates } from '../../base/crypto/parse-certificates.ts';
+import { sha256 } from '../../base/digest.ts';
 
 /** Returns sha256:<hex> of a CA's SubjectPublicKeyInfo, as `kubeadm token create --print-join-command` prints it. */
 export function publicKeyHash(caPem: string): string {
-  return `sha256:${createHash('sha256')
-    .update(new X509Certificate(caPem).publicKey.export({ type: 'spki', format: 'der' }))
-    .digest('hex')}`;
+  return `sha256:${sha256(firstCertificate(caPem).publicKey.bytes).toString('hex')}`;
 }
 
 /** The hashes of all CAs in a bundle, which has two while the CA is rotated. */
 export function publicKeyHashes(bundlePem: string): readonly string[] {
-  return [...new Set(certificatesIn(bundlePem).map((certificate) => publicKeyHash(certificate.toString())))];
+  return [...new Set(parseCertificates(bundlePem).map((certificate) => publicKeyHash(certificate.toString())))];
 }
 
 export interface JoinCommand {

@@ -1,10 +1,13 @@
-import { createPublicKey, type KeyObject, X509Certificate } from 'node:crypto';
+import { createPublicKey, type X509Certificate } from 'node:crypto';
 import { parseIp } from '../../api/addresses.ts';
 import { keyPairErrors } from '../../base/crypto/key-pair.ts';
+import { firstCertificate, parseCertificates } from '../../base/crypto/parse-certificates.ts';
+import { parsePrivateKey } from '../../base/crypto/parse-keys.ts';
 import { parseDurationMs } from '../../base/duration.ts';
 import { createCa, createCertificate, type CertificateRequest, type KeyPair } from '../../pki/certificates.ts';
-import { generateRsaKey } from '../../pki/keys.ts';
-import type { ClusterConfiguration } from '../config/kinds.ts';
+import { generateKeys, privateKeyPem, type KeyObjects } from '../../pki/keys.ts';
+import { hostMismatch } from '../../pki/server-checks.ts';
+import { algorithmIsGiven, type ClusterConfiguration } from '../config/kinds.ts';
 import { nthAddress, type ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { KubeadmError } from '../config/kubeadm-error.ts';
 import type { NodeFiles } from '../node/files.ts';
@@ -189,7 +192,9 @@ export async function ensureCa(
     const [problem] = pair === undefined ? [] : keyPairErrors(pair.certPem, pair.keyPem);
     if (problem !== undefined)
       throw new KubeadmError('bad-input', `${path}.crt and ${path}.key do not match: ${problem}; remove the wrong one`);
-    const certificate = new X509Certificate(await files.read(`${path}.crt`));
+    const [certificate] = parseCertificates(await files.read(`${path}.crt`));
+    if (certificate === undefined)
+      throw new KubeadmError('bad-input', `${path}.crt contains no certificate in PEM format`);
     if (nowMs > Date.parse(certificate.validTo))
       printLine(`[certs] WARNING: CA certificate ${path}.crt expired on ${certificate.validTo}`);
     if (!certificate.ca)
@@ -246,18 +251,12 @@ export async function ensureLeaf(
   );
 }
 
-/** Parses all certificates in a PEM bundle, in order. */
-export function certificatesIn(text: string): readonly X509Certificate[] {
-  const blocks = text.match(/-----BEGIN CERTIFICATE-----[\s\S]+?-----END CERTIFICATE-----/g) ?? [];
-  return blocks.map((pem) => new X509Certificate(pem));
-}
-
 /** Returns why a user-provided certificate is unusable. Intermediate CAs follow the certificate in its file. */
 function leafProblem(pair: KeyPair, caCertPem: string, nowMs: number): string | undefined {
   const [problem] = keyPairErrors(pair.certPem, pair.keyPem);
   if (problem !== undefined) return problem;
-  const caSpecs = certificatesIn(caCertPem);
-  const between = [...certificatesIn(pair.certPem)];
+  const caSpecs = parseCertificates(caCertPem);
+  const between = [...parseCertificates(pair.certPem)];
   const isIssuedBy = (certificate: X509Certificate, authority: X509Certificate): boolean =>
     certificate.checkIssued(authority) && certificate.verify(authority.publicKey);
   for (let next = between.shift(); next !== undefined; ) {
@@ -272,26 +271,28 @@ function leafProblem(pair: KeyPair, caCertPem: string, nowMs: number): string | 
 }
 
 function missingName({ certPem }: KeyPair, request: LeafRequest): string | undefined {
-  const certificate = new X509Certificate(certPem);
-  return (
-    request.dnsNames?.find((row) => !row.startsWith('*') && certificate.checkHost(row) === undefined) ??
-    request.ipAddresses?.find((row) => certificate.checkIP(row) === undefined)
-  );
+  const certificate = firstCertificate(certPem);
+  const hosts = [...(request.dnsNames ?? []), ...(request.ipAddresses ?? [])];
+  return hosts.find((host) => !host.startsWith('*') && hostMismatch(certificate, host) !== undefined);
 }
 
-const newTokenKey = (): Promise<KeyObject> => generateRsaKey(2048);
+/** Unlike the certificates' keys, this one is RSA by default, because some consumers of tokens accept only RS256. */
+const newTokenKeys = (cluster: ClusterConfiguration): Promise<KeyObjects> =>
+  generateKeys(cluster[algorithmIsGiven] === true ? cluster.encryptionAlgorithm : 'RSA-2048');
 
-let preparedTokenKey: Promise<KeyObject> | undefined;
+/** By the configuration that they were generated for. */
+const preparedTokenKeys = new WeakMap<ClusterConfiguration, Promise<KeyObjects>>();
 
 /**
  * Starts generating the service account key in the background. The search for primes takes longer than all the
  * certificates, which are generated in the meantime.
  */
 export function prepareServiceAccountKeys(cluster: ClusterConfiguration, files: CertificateContext['files']): void {
-  if (preparedTokenKey !== undefined || files.exists(`${cluster.certificatesDir}/sa.key`)) return;
-  preparedTokenKey = newTokenKey();
+  if (preparedTokenKeys.has(cluster) || files.exists(`${cluster.certificatesDir}/sa.key`)) return;
+  const keys = newTokenKeys(cluster);
+  preparedTokenKeys.set(cluster, keys);
   // The error is thrown where the key is awaited.
-  preparedTokenKey.catch(() => undefined);
+  keys.catch(() => undefined);
 }
 
 /** Generates the key pair that signs service account tokens, unless it exists. */
@@ -302,12 +303,12 @@ export async function ensureServiceAccountKeys(
   const path = `${cluster.certificatesDir}/sa`;
   if (!files.exists(`${path}.key`)) {
     printLine('[certs] Generating "sa" key and public key');
-    const privateKey = await (preparedTokenKey ?? newTokenKey());
-    preparedTokenKey = undefined;
-    await files.write(`${path}.key`, privateKey.export({ type: 'pkcs1', format: 'pem' }).toString());
+    const { privateKey } = await (preparedTokenKeys.get(cluster) ?? newTokenKeys(cluster));
+    preparedTokenKeys.delete(cluster);
+    await files.write(`${path}.key`, privateKeyPem(privateKey));
   } else printLine('[certs] Using the existing "sa" key');
   if (!files.exists(`${path}.pub`)) {
-    const publicKey = createPublicKey(await files.read(`${path}.key`));
+    const publicKey = createPublicKey(parsePrivateKey(await files.read(`${path}.key`)));
     await files.write(`${path}.pub`, publicKey.export({ type: 'spki', format: 'pem' }).toString());
   }
 }

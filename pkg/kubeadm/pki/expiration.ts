@@ -1,4 +1,4 @@
-import { X509Certificate } from 'node:crypto';
+import { firstCertificate } from '../../base/crypto/parse-certificates.ts';
 import type { ClusterConfiguration } from '../config/kinds.ts';
 import type { NodeFiles } from '../node/files.ts';
 import { shortDuration, tableText } from '../node/table-text.ts';
@@ -14,8 +14,6 @@ export interface Expiration {
   readonly external: boolean;
 }
 
-const ended = (certificate: X509Certificate): number => Date.parse(certificate.validTo);
-
 export async function certificateExpirations(
   cluster: ClusterConfiguration,
   files: NodeFiles,
@@ -25,7 +23,7 @@ export async function certificateExpirations(
     const certificate = await currentCertificate(row, cluster, files);
     found.push({
       name: row.name,
-      endMs: certificate === undefined ? undefined : ended(certificate),
+      endMs: certificate?.notAfterMs,
       authority: row.authority,
       external: isExternal(row.authority, cluster, files),
     });
@@ -39,7 +37,7 @@ export async function caExpirations(cluster: ClusterConfiguration, files: NodeFi
     const pem = await files.readIfExists(`${cluster.certificatesDir}/${base}.crt`);
     found.push({
       name,
-      endMs: pem === undefined ? undefined : ended(new X509Certificate(pem)),
+      endMs: pem === undefined ? undefined : firstCertificate(pem).notAfterMs,
       external: isExternal(name, cluster, files),
     });
   }

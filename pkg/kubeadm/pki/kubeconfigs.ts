@@ -1,10 +1,11 @@
 import { stringify } from 'yaml';
+import { parseCertificates } from '../../base/crypto/parse-certificates.ts';
 import { createCertificate, type KeyPair } from '../../pki/certificates.ts';
 import { commonEndpoint, localEndpoint, type ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { KubeadmError } from '../config/kubeadm-error.ts';
 import type { NodeFiles } from '../node/files.ts';
 import { adminGroup, kubeadmPaths } from '../config/constants.ts';
-import { certificatesIn, leafLifetime, readCa, type CertificateContext } from './certificates.ts';
+import { leafLifetime, readCa, type CertificateContext } from './certificates.ts';
 import { contextInUse, type CurrentContext } from './kubeconfig-file.ts';
 
 export type KubeconfigCredential =
@@ -166,7 +167,7 @@ async function trustsCa(cluster: CurrentContext['cluster'], caFile: string, file
       : file === undefined
         ? undefined
         : await files.readIfExists(file);
-  const [first] = certificatesIn(given ?? '');
-  const own = certificatesIn(await files.read(caFile));
+  const [first] = parseCertificates(given ?? '');
+  const own = parseCertificates(await files.read(caFile));
   return own.some(({ fingerprint256 }) => fingerprint256 === first?.fingerprint256);
 }

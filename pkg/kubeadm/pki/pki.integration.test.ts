@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { X509Certificate } from 'node:crypto';
+import { createPublicKey, X509Certificate } from 'node:crypto';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { keyPairErrors } from '../../base/crypto/key-pair.ts';
@@ -13,6 +13,7 @@ import {
   ensureCa,
   ensureCertificates,
   ensureLeaf,
+  ensureServiceAccountKeys,
   leafCertificates,
   type CaSpec,
   type CertificateContext,
@@ -44,6 +45,17 @@ const read = async (name: string): Promise<X509Certificate> =>
   new X509Certificate(await fixture.files.read(`${pki}/${name}.crt`));
 
 describe('certificates', () => {
+  test.each([
+    ['', { modulusLength: 2048 }],
+    ['encryptionAlgorithm: RSA-3072', { modulusLength: 3072 }],
+    ['encryptionAlgorithm: ECDSA-P256', { namedCurve: 'prime256v1' }],
+  ])('the service account key follows the configuration %j', async (fields, details) => {
+    fixture = createFixture();
+    const { files, context } = fixture;
+    await ensureServiceAccountKeys(configured(fields).cluster, { files, nowMs: startMs, printLine: context.printLine });
+    expect(createPublicKey(await files.read(`${pki}/sa.pub`)).asymmetricKeyDetails).toMatchObject(details);
+  });
+
   test("have upstream's names, verify against their CAs, and are kept if they exist", async () => {
     const context = await begin();
     const [apiserver, ca, etcdCa] = [await read('apiserver'), await read('ca'), await read('etcd/ca')];

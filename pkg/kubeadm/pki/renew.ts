@@ -1,12 +1,12 @@
-import { X509Certificate } from 'node:crypto';
-import { parseIp } from '../../api/addresses.ts';
+import { formatIp } from '../../api/addresses.ts';
 import { createCertificate, type KeyPair } from '../../pki/certificates.ts';
 import type { ClusterConfiguration } from '../config/kinds.ts';
 import type { NodeFiles } from '../node/files.ts';
 import { caSpecs, leafLifetime, leafCertificates, neededRows, readCa, writePair, type CaSpec } from './certificates.ts';
 import { contextInUse, withCurrentContext } from './kubeconfig-file.ts';
 import { kubeconfigRows } from './kubeconfigs.ts';
-import { certificateUser } from '../../base/crypto/certificate-user.ts';
+import { firstCertificate } from '../../base/crypto/parse-certificates.ts';
+import type { CertificateDetails } from '../../base/x509/certificate-details.ts';
 
 /** A renewable certificate, in its own file or embedded in a kubeconfig. */
 export interface RenewableRow {
@@ -57,22 +57,14 @@ export async function currentCertificate(
   { place }: RenewableRow,
   cluster: ClusterConfiguration,
   files: NodeFiles,
-): Promise<X509Certificate | undefined> {
+): Promise<CertificateDetails | undefined> {
   if (place.kind === 'pair') {
     const pem = await files.readIfExists(`${cluster.certificatesDir}/${place.base}.crt`);
-    return pem === undefined ? undefined : new X509Certificate(pem);
+    return pem === undefined ? undefined : firstCertificate(pem);
   }
   const text = await files.readIfExists(place.file);
   const data = text === undefined ? undefined : contextInUse(text, place.file).user['client-certificate-data'];
-  return data === undefined ? undefined : new X509Certificate(Buffer.from(data, 'base64'));
-}
-
-/** Parses SANs in the form `DNS:localhost, IP Address:127.0.0.1`. */
-function alternativeNames(certificate: X509Certificate): readonly string[] {
-  return (certificate.subjectAltName ?? '')
-    .split(', ')
-    .map((entry) => entry.replace(/^(DNS|IP Address):/, ''))
-    .filter((entry) => entry !== '');
+  return data === undefined ? undefined : firstCertificate(Buffer.from(data, 'base64').toString());
 }
 
 export type RenewalOutcome = 'renewed' | 'missing' | 'external';
@@ -86,15 +78,13 @@ export async function renewCertificate(
   const old = await currentCertificate(row, cluster, files);
   if (old === undefined) return 'missing';
   if (isExternal(row.authority, cluster, files)) return 'external';
-  const names = alternativeNames(old);
-  const { name, groups } = certificateUser(old);
   const authority = await readCa(row.authority, cluster, files);
   const pair = await createCertificate(authority, {
-    commonName: name,
-    organizations: groups.filter((group) => group !== withoutGroup),
+    commonName: old.subject.commonName,
+    organizations: old.subject.organizations.filter((group) => group !== withoutGroup),
     usages: row.usages,
-    dnsNames: names.filter((entry) => parseIp(entry) === undefined),
-    ipAddresses: names.filter((entry) => parseIp(entry) !== undefined),
+    dnsNames: old.names.dnsNames,
+    ipAddresses: old.names.ips.map((ip) => formatIp([...ip])),
     ...leafLifetime(cluster, nowMs),
   });
   if (row.place.kind === 'pair') await writePair(files, `${cluster.certificatesDir}/${row.place.base}`, pair);

@@ -1,21 +1,32 @@
+import { formatIp } from '../../api/addresses.ts';
 import { humanDuration } from '../../api/meta/time.ts';
 import { formatLabels } from '../../api/selectors/label-selector.ts';
+import { errorMessage } from '../../base/errors.ts';
+import { nameCount, unmapped } from '../../base/x509/alternative-names.ts';
+import { parseRequestPem, type RequestDetails } from '../../base/x509/request-details.ts';
 import type { CertificateSigningRequest } from '../../generated/types/certificates-v1.ts';
 import { fromBase64 } from '../base64.ts';
+import { Failure } from '../failure.ts';
 import { dateText } from './dates.ts';
 import { withEvents } from './describer.ts';
-import { requestedNames } from './requested-names.ts';
 
 const subjectParts = {
-  Organization: 10,
-  'Organizational Unit': 11,
-  Country: 6,
-  Locality: 7,
-  Province: 8,
-  StreetAddress: 9,
-  PostalCode: 17,
-};
-const alternativeParts = { 'DNS Names': 0x82, 'Email Addresses': 0x81, URIs: 0x86, 'IP Addresses': 0x87 };
+  Organization: 'organizations',
+  'Organizational Unit': 'organizationalUnits',
+  Country: 'countries',
+  Locality: 'localities',
+  Province: 'provinces',
+  StreetAddress: 'streetAddresses',
+  PostalCode: 'postalCodes',
+} as const;
+
+function parseRequest(request: string): RequestDetails {
+  try {
+    return parseRequestPem(new TextDecoder().decode(fromBase64(request)));
+  } catch (err) {
+    throw new Failure(`error: Error parsing CSR: ${errorMessage(err)}`);
+  }
+}
 
 function statusText({
   conditions = [],
@@ -27,7 +38,7 @@ function statusText({
 }
 
 export const signingRequest = withEvents<CertificateSigningRequest>((lines, { metadata, spec, status }) => {
-  const names = requestedNames(new TextDecoder().decode(fromBase64(spec.request ?? '')));
+  const { subject, names } = parseRequest(spec.request ?? '');
   const listLines = (title: string, values: readonly string[]): void => {
     for (const [index, value] of values.entries()) lines.add(0, '', index === 0 ? `${title}:` : '', value);
   };
@@ -41,10 +52,15 @@ export const signingRequest = withEvents<CertificateSigningRequest>((lines, { me
     lines.add(0, 'Requested Duration:', humanDuration(spec.expirationSeconds * 1000));
   lines.add(0, 'Status:', statusText(status));
   lines.add(0, 'Subject:');
-  lines.add(0, '', 'Common Name:', names.subject(3).at(-1));
-  lines.add(0, '', 'Serial Number:', names.subject(5).at(-1));
-  for (const [title, number] of Object.entries(subjectParts)) listLines(title, names.subject(number));
-  if (Object.values(alternativeParts).some((tag) => names.alternative(tag).length > 0))
-    lines.add(0, 'Subject Alternative Names:');
-  for (const [title, tag] of Object.entries(alternativeParts)) listLines(title, names.alternative(tag));
+  lines.add(0, '', 'Common Name:', subject.commonName);
+  lines.add(0, '', 'Serial Number:', subject.serialNumber);
+  for (const [title, field] of Object.entries(subjectParts)) listLines(title, subject[field]);
+  if (nameCount(names) > 0) lines.add(0, 'Subject Alternative Names:');
+  listLines('DNS Names', names.dnsNames);
+  listLines('Email Addresses', names.emailAddresses);
+  listLines('URIs', names.uris);
+  listLines(
+    'IP Addresses',
+    names.ips.map((ip) => formatIp([...unmapped(ip)])),
+  );
 });

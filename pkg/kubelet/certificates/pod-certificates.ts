@@ -2,6 +2,7 @@ import type { Features } from '../../api/features/features.ts';
 import { quoteAsGo } from '../../api/text.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { WorkQueue, type ReconcileResult } from '../../base/workqueue.ts';
+import { decodePem, pemText } from '../../base/x509/pem.ts';
 import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
 import {
   certificatesApiVersion,
@@ -12,9 +13,7 @@ import { keyOf } from '../../client/resource.ts';
 import { serviceAccounts } from '../../client/resources.ts';
 import type { Pod, PodCertificateProjection } from '../../generated/types/core-v1.ts';
 import type { KeyAlgorithm } from '../../pki/keys.ts';
-import { decodePem } from '../../pki/pem-blocks.ts';
 import { createStubRequest } from '../../pki/signing-requests.ts';
-import { pemText } from '../../pki/syntax.ts';
 import type { PodEvents } from '../contracts/events.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 import { formatPod, podName, podNamespace, podUid } from '../contracts/labels.ts';

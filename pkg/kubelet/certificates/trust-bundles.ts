@@ -1,11 +1,10 @@
 import type { Features } from '../../api/features/features.ts';
 import { selectorMatches } from '../../api/selectors/label-selector.ts';
 import { sleep } from '../../base/clock.ts';
+import { decodePem, pemText } from '../../base/x509/pem.ts';
 import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
 import { clusterTrustBundles, type ClusterTrustBundle } from '../../client/certificate-resources.ts';
 import type { ClusterTrustBundleProjection, Pod } from '../../generated/types/core-v1.ts';
-import { decodePem } from '../../pki/pem-blocks.ts';
-import { pemText } from '../../pki/syntax.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 import { podUid } from '../contracts/labels.ts';
 import { LazyInformer } from './lazy-informer.ts';

@@ -1,6 +1,6 @@
-import { X509Certificate } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
+import { firstCertificate } from '../../base/crypto/parse-certificates.ts';
 import { clientCertificateLeft, clientRenewalErrors } from '../contracts/instruments.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
@@ -135,7 +135,7 @@ export async function certifiedClientConfig(
 }
 
 function hasEnded({ cert }: ClientConfig, nowMs: number): boolean {
-  return cert !== undefined && Date.parse(new X509Certificate(textOf(cert)).validTo) < nowMs;
+  return cert !== undefined && firstCertificate(textOf(cert)).notAfterMs < nowMs;
 }
 
 /**
@@ -208,13 +208,13 @@ function withRotatedPair(config: ClientConfig, certDir: string, nowMs: number): 
   if (config.cert === undefined || config.key === undefined) return config;
   if (config.cert.kind === 'file' && config.cert.path === link) return config;
   const own = { certPem: textOf(config.cert), keyPem: textOf(config.key) };
-  const stored = existsSync(link) ? new X509Certificate(readFileSync(link)) : undefined;
-  const given = new X509Certificate(own.certPem);
+  const stored = existsSync(link) ? firstCertificate(readFileSync(link, 'utf8')) : undefined;
+  const given = firstCertificate(own.certPem);
   const later =
     stored !== undefined &&
-    stored.issuer === given.issuer &&
-    Date.parse(stored.validFrom) >= Date.parse(given.validFrom) &&
-    Date.parse(stored.validTo) > nowMs;
+    stored.rawIssuer.equals(given.rawIssuer) &&
+    stored.notBeforeMs >= given.notBeforeMs &&
+    stored.notAfterMs > nowMs;
   if (!later) storePair(certDir, clientStem, own, nowMs);
   return { ...config, cert: { kind: 'file', path: link }, key: { kind: 'file', path: link } };
 }
@@ -228,9 +228,8 @@ function textOf(source: TextSource): string {
  * together do not renew at the same time.
  */
 export function rotationTimeMs(certPem: string, random: Random): number {
-  const cert = new X509Certificate(certPem);
-  const fromMs = Date.parse(cert.validFrom);
-  return fromMs + (Date.parse(cert.validTo) - fromMs) * (0.7 + 0.2 * random.next());
+  const { notBeforeMs, notAfterMs } = firstCertificate(certPem);
+  return notBeforeMs + (notAfterMs - notBeforeMs) * (0.7 + 0.2 * random.next());
 }
 
 /** Replaces the client certificate before it expires. New connections use the new one. */
@@ -251,7 +250,7 @@ export class CertificateRotation implements Runnable {
     while (!signal.aborted) {
       try {
         const current = readFileSync(link, 'utf8');
-        clientCertificateLeft.until(Date.parse(new X509Certificate(current).validTo), clock);
+        clientCertificateLeft.until(firstCertificate(current).notAfterMs, clock);
         await sleep(clock, Math.max(0, rotationTimeMs(current, random) - clock.nowMs()), { signal });
         const pair = await requestCertificate(
           this.#client,

@@ -1,11 +1,13 @@
-import { X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { sleep } from '../../base/clock.ts';
+import { firstCertificate } from '../../base/crypto/parse-certificates.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
+import type { CertificateDetails } from '../../base/x509/certificate-details.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { servingRenewalErrors } from '../contracts/instruments.ts';
+import { hostMismatch } from '../../pki/server-checks.ts';
 import { requestCertificate, rotationTimeMs, storePair, type CertificateDeps } from './client-certificate.ts';
 
 const stem = 'kubelet-server';
@@ -20,13 +22,15 @@ export interface ServedNames {
 
 /** Whether a certificate is for these names and has not expired. */
 export function isValidFor(
-  cert: X509Certificate,
+  cert: CertificateDetails,
   { nodeName, addresses }: Omit<ServedNames, 'certDir'>,
   nowMs: number,
 ): boolean {
-  const fits =
-    cert.checkHost(nodeName) !== undefined && addresses.every((address) => cert.checkIP(address) !== undefined);
-  return fits && Date.parse(cert.validTo) > nowMs;
+  return (
+    [nodeName, ...addresses].every(
+      (host) => cert.names.dnsNames.includes(host) || hostMismatch(cert, host) === undefined,
+    ) && cert.notAfterMs > nowMs
+  );
 }
 
 /** Returns the cluster-signed certificate and key for these names as one PEM string, or undefined if there is none. */
@@ -34,7 +38,7 @@ export function signedPair(names: ServedNames, nowMs: number): string | undefine
   const file = path.join(names.certDir, `${stem}-current.pem`);
   if (!existsSync(file)) return undefined;
   const text = readFileSync(file, 'utf8');
-  return isValidFor(new X509Certificate(text), names, nowMs) ? text : undefined;
+  return isValidFor(firstCertificate(text), names, nowMs) ? text : undefined;
 }
 
 /**

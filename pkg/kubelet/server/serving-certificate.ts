@@ -1,7 +1,8 @@
-import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { mkdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import type { Clock } from '../../base/clock.ts';
+import { keyPairErrors } from '../../base/crypto/key-pair.ts';
+import { firstCertificate } from '../../base/crypto/parse-certificates.ts';
 import { replaceFileSync } from '../../base/files/replace-file.ts';
 import { isValidFor } from '../node/serving-rotation.ts';
 
@@ -13,7 +14,7 @@ export interface ServingPair {
 const lifetimeMs = 365 * 24 * 3600 * 1000;
 
 /** The issuer of self-signed kubelet certificates, both here and upstream. */
-const ownIssuer = /^CN=.*-ca@\d+$/;
+const ownIssuer = /-ca@\d+$/;
 
 /**
  * Returns kubelet.crt and kubelet.key from the certificate directory. Creates a self-signed pair if it is missing,
@@ -30,9 +31,11 @@ export async function selfSignedPair(
   // Earlier kubelets did not sync them, so a power loss could leave them empty.
   if ([certFile, keyFile].every((file) => (statSync(file, { throwIfNoEntry: false })?.size ?? 0) > 0)) {
     const found = { cert: readFileSync(certFile, 'utf8'), key: readFileSync(keyFile, 'utf8') };
-    const first = new X509Certificate(found.cert);
-    const isOwn = ownIssuer.test(first.issuer);
-    const isUsable = isValidFor(first, { nodeName, addresses }, clock.nowMs()) && isPair(first, found.key);
+    const first = firstCertificate(found.cert);
+    const isOwn = ownIssuer.test(first.issuer.commonName);
+    // A kubelet that was killed between the two writes leaves a new key with the old certificate.
+    const isPair = keyPairErrors(found.cert, found.key).length === 0;
+    const isUsable = isValidFor(first, { nodeName, addresses }, clock.nowMs()) && isPair;
     if (!isOwn || isUsable) return found;
   }
   // Loaded on demand, to save memory.
@@ -52,9 +55,4 @@ export async function selfSignedPair(
   replaceFileSync(keyFile, pair.keyPem, { mode: 0o600 });
   replaceFileSync(certFile, cert, { mode: 0o644 });
   return { cert, key: pair.keyPem };
-}
-
-/** A kubelet that was killed between the two writes leaves a new key with the old certificate. */
-function isPair(cert: X509Certificate, key: string): boolean {
-  return cert.checkPrivateKey(createPrivateKey(key));
 }

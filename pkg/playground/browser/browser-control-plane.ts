@@ -22,7 +22,7 @@ export async function startBrowserControlPlane(options: CoreOptions = {}): Promi
   const random = new SystemRandom();
   const simulator = new SimulatedCluster();
   const plane = await startCore(options, {
-    config: { ...localConfig({ cert: '', key: '' }), hostname: 'tab', port: 443 },
+    config: { ...localConfig({ cert: '', key: '' }), hostname: 'tab', port: 443, skipsRequestSignatures: true },
     random,
     registry: new Registry(),
     outgoing: functionOutgoing(({ host }) => {

@@ -1,5 +1,8 @@
 /** Validation of spec.conversion: the strategy Webhook requires a webhook, None forbids one. */
+import { attempt } from '../../../base/errors.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../../base/json.ts';
+import { certificateDetails } from '../../../base/x509/certificate-details.ts';
+import { certificateBlocks, decodePem } from '../../../base/x509/pem.ts';
 import { clientConfigErrors } from '../admissionregistration/webhooks.ts';
 import { at, type FieldError } from '../../behavior.ts';
 import { forbidden, invalid, oneOf, required } from '../../field-errors.ts';
@@ -58,11 +61,10 @@ export function hasInvalidBundle(definition: JsonObject): boolean {
 function bundleProblem(bundle: JsonValue | undefined): string | undefined {
   const bytes = Buffer.from(textOrEmpty(bundle), 'base64');
   if (bytes.length === 0) return undefined;
-  const kinds = [...bytes.toString('latin1').matchAll(/-----BEGIN ([^-]+)-----[^-]+-----END \1-----/g)].map(
-    (match) => match[1],
-  );
-  if (kinds.length === 0) return 'unable to parse bytes as PEM block';
-  return kinds.includes('CERTIFICATE') ? undefined : 'no valid certificate authority data seen';
+  const text = bytes.toString();
+  if (decodePem(text).length === 0) return 'unable to parse bytes as PEM block';
+  const hasCertificate = certificateBlocks(text).some((der) => attempt(() => certificateDetails(der)) !== undefined);
+  return hasCertificate ? undefined : 'no valid certificate authority data seen';
 }
 
 const reviewVersions = ['v1', 'v1beta1'];

@@ -1,4 +1,8 @@
+import { attempt, errorMessage } from '../../../base/errors.ts';
 import type { JsonObject } from '../../../base/json.ts';
+import { certificateDetails } from '../../../base/x509/certificate-details.ts';
+import { decodePem } from '../../../base/x509/pem.ts';
+import { parseRequestPem } from '../../../base/x509/request-details.ts';
 import type { CertificateSigningRequest } from '../../../generated/types/certificates-v1.ts';
 import { behaviorFor, type FieldError } from '../../behavior.ts';
 import { age, columnsOf, nameOf, stringAt } from '../../columns.ts';
@@ -36,18 +40,19 @@ const usages = [
 ];
 const expirationMin = 600;
 
-function isRequest(pem: string): boolean {
-  const match = /-----BEGIN CERTIFICATE REQUEST-----\s+([A-Za-z0-9+/=\s]+)-----END CERTIFICATE REQUEST-----/.exec(pem);
-  // The DER encoding of a request begins with a SEQUENCE tag.
-  return match !== null && Buffer.from(match[1] ?? '', 'base64')[0] === 0x30;
+/** The API server also checks the signature, which needs cryptography. */
+function requestErrors(request: string | undefined): readonly FieldError[] {
+  try {
+    parseRequestPem(Buffer.from(request ?? '', 'base64').toString());
+    return [];
+  } catch (err) {
+    return [invalid('spec.request', request ?? null, errorMessage(err))];
+  }
 }
 
 function validate(object: CertificateSigningRequest): readonly FieldError[] {
   const { spec } = object;
-  const request = spec.request;
-  const errors: FieldError[] = [];
-  if (!isRequest(Buffer.from(request ?? '', 'base64').toString('latin1')))
-    errors.push(invalid('spec.request', request ?? null, 'PEM block type must be CERTIFICATE REQUEST'));
+  const errors = [...requestErrors(spec.request)];
   const list: readonly string[] = spec.usages ?? [];
   if (list.length === 0) errors.push(required('spec.usages'));
   errors.push(
@@ -117,18 +122,19 @@ const decisions = ['Approved', 'Denied'] as const;
 const conditionsOf = (object: CertificateSigningRequest, type: string): readonly object[] =>
   (object.status?.conditions ?? []).filter((condition) => condition.type === type);
 
-function certificateErrors(object: CertificateSigningRequest): readonly FieldError[] {
+function certificateErrors(object: CertificateSigningRequest, old: CertificateSigningRequest): readonly FieldError[] {
   const encoded = (object.status?.certificate as string | undefined) ?? '';
-  if (encoded === '') return [];
+  if (encoded === '' || encoded === old.status?.certificate) return [];
   const wrong = (detail: string): readonly FieldError[] => [
     invalid('status.certificate', '<certificate data>', detail),
   ];
-  const pem = Buffer.from(encoded, 'base64').toString('latin1');
-  const blocks = [...pem.matchAll(/-----BEGIN ([A-Z0-9 ]+)-----\s*\n([\s\S]*?)-----END \1-----/g)];
+  const blocks = decodePem(Buffer.from(encoded, 'base64').toString());
   if (blocks.length === 0) return wrong('must contain at least one CERTIFICATE PEM block');
-  for (const [, type = '', body = ''] of blocks) {
+  for (const { type, hasHeaders, bytes } of blocks) {
     if (type !== 'CERTIFICATE') return wrong(`only CERTIFICATE PEM blocks are allowed, found ${JSON.stringify(type)}`);
-    if (body.includes(':')) return wrong('no PEM block headers are permitted');
+    if (hasHeaders) return wrong('no PEM block headers are permitted');
+    if (bytes.length === 0) return wrong('found CERTIFICATE PEM block containing 0 certificates');
+    if (attempt(() => certificateDetails(bytes)) === undefined) return wrong('x509: malformed certificate');
   }
   return [];
 }
@@ -139,7 +145,7 @@ function changeErrors(
   old: CertificateSigningRequest,
   through: 'object' | 'status' | 'approval',
 ): readonly FieldError[] {
-  const errors: FieldError[] = [...conditionErrors(object), ...certificateErrors(object)];
+  const errors: FieldError[] = [...conditionErrors(object), ...certificateErrors(object, old)];
   for (const type of [...decisions, 'Failed']) {
     const [now, before] = [conditionsOf(object, type), conditionsOf(old, type)];
     if (now.length < before.length)

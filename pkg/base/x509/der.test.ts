@@ -1,4 +1,4 @@
-import { bits, integer, numbered, octets, oid, sequence, text, time } from './der.ts';
+import { bits, derInteger, numbered, octets, oid, sequence, derText, time } from './der.ts';
 
 test.each([
   ['a short length', octets(Buffer.alloc(2)), '04020000'],
@@ -7,9 +7,9 @@ test.each([
   ['an identifier with large numbers', oid('1.2.840.113549'), '06062a864886f70d'],
   ['an identifier of the joint branch', oid('2.5.29.15'), '0603551d0f'],
   ['bits that do not fill a byte', bits(Buffer.of(0xa0), 5), '030205a0'],
-  ['a list', sequence(integer(Buffer.of(2)), numbered(2, Buffer.from('a'))), '3006020102820161'],
-  ['plain text', text('ab'), '13026162'],
-  ['other text', text('ü'), '0c02c3bc'],
+  ['a list', sequence(derInteger(Buffer.of(2)), numbered(2, Buffer.from('a'))), '3006020102820161'],
+  ['plain text', derText('ab'), '13026162'],
+  ['other text', derText('ü'), '0c02c3bc'],
   [
     'a year before 2050',
     time(Date.UTC(2049, 11, 31, 23, 59, 59, 999)),

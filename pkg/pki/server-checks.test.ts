@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { createServer, get } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { createCa, createCertificate } from '../../pki/certificates.ts';
+import { createCa, createCertificate } from './certificates.ts';
 import { checkServerName, serverChecks } from './server-checks.ts';
 
 const faultyRun = { notBeforeMs: Date.now() - 3_600_000, notAfterMs: Date.now() + 3_600_000 };

@@ -36,15 +36,15 @@ function lengthBytes(length: number): readonly number[] {
 }
 
 export const sequence = (...parts: readonly Uint8Array[]): Buffer => value(tags.sequence, ...parts);
-/** A SET of one value. Several values would have to be sorted. */
-export const setOf = (part: Uint8Array): Buffer => value(tags.set, part);
+/** DER sorts the values of a SET by their encoding. */
+export const setOf = (...parts: readonly Uint8Array[]): Buffer => value(tags.set, ...[...parts].sort(Buffer.compare));
 export const octets = (bytes: Uint8Array): Buffer => value(tags.octets, bytes);
 export const bits = (bytes: Uint8Array, unused = 0): Buffer => value(tags.bits, Buffer.of(unused), bytes);
 export const yes = value(tags.boolean, Buffer.of(0xff));
 export const nothing = value(tags.nothing);
 
 /** `bytes` must be positive (high bit clear) and minimally encoded. */
-export const integer = (bytes: Uint8Array): Buffer => value(tags.integer, bytes);
+export const derInteger = (bytes: Uint8Array): Buffer => value(tags.integer, bytes);
 
 /** A primitive or constructed value with a context-specific tag. */
 export const numbered = (number: number, bytes: Uint8Array): Buffer => value(tags.numbered | number, bytes);
@@ -52,7 +52,7 @@ export const numberedList = (number: number, ...parts: readonly Uint8Array[]): B
   value(tags.numberedList | number, ...parts);
 
 /** Encodes as PrintableString if possible, otherwise as UTF8String. */
-export const text = (characters: string): Buffer =>
+export const derText = (characters: string): Buffer =>
   value(/^[A-Za-z0-9 '()+,./:=?-]*$/.test(characters) ? tags.printable : tags.utf8, Buffer.from(characters));
 
 /** Dates from 2050 on have another type (RFC 5280, 4.1.2.5). */

@@ -1,7 +1,8 @@
-import { createPrivateKey, createPublicKey, type KeyObject } from 'node:crypto';
-import { sha256 } from '../../base/digest.ts';
-import type { JsonObject } from '../../base/json.ts';
-import { pemBlocks, memoizeLast } from '../../base/crypto/pem.ts';
+import { createPublicKey, type KeyObject } from 'node:crypto';
+import { sha256 } from '../digest.ts';
+import type { JsonObject } from '../json.ts';
+import { memoizeLast } from './parse-certificates.ts';
+import { parsePrivateKey, parsePublicKeys } from './parse-keys.ts';
 
 export interface VerificationKey {
   /** base64url of the SHA-256 of the key's SubjectPublicKeyInfo. */
@@ -35,21 +36,19 @@ function verificationKey(key: KeyObject): VerificationKey {
   return { id, algorithm: algorithmOf(key), key };
 }
 
-const readPublicKey = memoizeLast((block) => verificationKey(createPublicKey(block)));
+const readPublicKeys = memoizeLast((text) => {
+  const keys = parsePublicKeys(text);
+  if (keys.length === 0) throw new Error('data does not contain any valid RSA or ECDSA public keys');
+  return keys.map(verificationKey);
+});
 
 /** Returns every public key in PEM texts with public keys, private keys or certificates, without duplicates. */
 export function loadVerificationKeys(texts: readonly string[]): readonly VerificationKey[] {
-  const keys = new Map<string, VerificationKey>();
-  for (const block of texts.flatMap(pemBlocks)) {
-    if (block.startsWith('-----BEGIN EC PARAMETERS')) continue;
-    const key = readPublicKey(block);
-    keys.set(key.id, key);
-  }
-  return [...keys.values()];
+  return [...new Map(texts.flatMap(readPublicKeys).map((key) => [key.id, key])).values()];
 }
 
 export const loadSigningKey: (text: string) => SigningKey = memoizeLast((text) => {
-  const privateKey = createPrivateKey(pemBlocks(text).find((block) => block.includes('PRIVATE KEY-----')) ?? text);
+  const privateKey = parsePrivateKey(text);
   return { ...verificationKey(createPublicKey(privateKey)), privateKey };
 });
 
