@@ -1,0 +1,3 @@
+module coxswain.test/oracles/x509
+
+go 1.26
