@@ -1,3 +1,4 @@
+import { ByteCollector } from '../../base/memory/byte-collector.ts';
 import { ApiError } from '../contracts/api-error.ts';
 import type { HttpRequest } from '../contracts/http.ts';
 import type { Exchange } from '../responses/exchange.ts';
@@ -28,21 +29,19 @@ export async function readBody(request: BodySource, announcedLength: string | un
 
 /** Returns undefined for a body of more than `bytesMax`. */
 async function receiveBody(request: BodySource, bytesMax: number): Promise<Buffer | undefined> {
-  const chunks: Uint8Array[] = [];
+  const body = new ByteCollector();
   let length = 0;
   try {
     for await (const chunk of request) {
       length += chunk.length;
-      if (length <= bytesMax) chunks.push(chunk);
-      else chunks.length = 0;
+      if (length <= bytesMax) body.push(chunk);
+      else body.take();
       if (length > discardedBytesMax) break;
     }
   } catch (cause) {
     throw new ApiError(400, 'BadRequest', 'unexpected EOF', undefined, undefined, { cause });
   }
-  if (length > bytesMax) return undefined;
-  const [first] = chunks;
-  return chunks.length === 1 && Buffer.isBuffer(first) ? first : Buffer.concat(chunks);
+  return length > bytesMax ? undefined : body.take();
 }
 
 /**

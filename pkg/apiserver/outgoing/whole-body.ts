@@ -1,3 +1,4 @@
+import { readBounded } from '../../base/http/read-bounded.ts';
 import type { OutgoingResponse } from '../contracts/outgoing.ts';
 
 /** Reads a whole body. Throws the error from `tooLong` if it exceeds `bytesMax`. */
@@ -6,17 +7,11 @@ export async function wholeBody(
   bytesMax: number,
   tooLong: () => Error,
 ): Promise<string> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of body) {
-    bytes += chunk.length;
-    if (bytes > bytesMax) {
-      cancel();
-      throw tooLong();
-    }
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString();
+  const cancelling = (): Error => {
+    cancel();
+    return tooLong();
+  };
+  return (await readBounded(body, bytesMax, cancelling)).toString();
 }
 
 /** Drains an unwanted body so that the connection can be reused. Never rejects. */

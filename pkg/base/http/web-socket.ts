@@ -1,8 +1,13 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
+import { compacted } from '../memory/byte-collector.ts';
 
 const messageBytesMax = 32 * 1024 * 1024;
+/** The library keeps each part of an unfinished message as it arrived. A fragment can hold a network buffer of 64 KiB. */
+const partLimits = { maxFragments: messageBytesMax / (64 * 1024), maxBufferedChunks: 32 * 1024 };
+/** Pings are not answered while this many pongs are unsent. */
+const pongsMax = 100;
 
 /** Returns the subprotocols that the client offers, in its order of preference. */
 export function offeredProtocols(request: IncomingMessage): readonly string[] {
@@ -29,7 +34,7 @@ export async function acceptWebSocket(
 ): Promise<WebSocket> {
   // Loaded on first use: most processes never need it.
   const { WebSocketServer } = await import('ws');
-  const server = new WebSocketServer({ noServer: true, maxPayload: messageBytesMax });
+  const server = new WebSocketServer({ noServer: true, maxPayload: messageBytesMax, autoPong: false, ...partLimits });
   // The library rejects subprotocols such as SPDY/3.1+portforward.k8s.io, which are not valid HTTP tokens. So the
   // header is hidden from it, and the response header is added here.
   delete request.headers['sec-websocket-protocol'];
@@ -45,14 +50,21 @@ export async function acceptWebSocket(
         close(code, reason);
         socket.end();
       };
+      let pongs = 0;
+      client.on('ping', (data) => {
+        if (pongs >= pongsMax) return;
+        pongs++;
+        client.pong(compacted(data), false, () => pongs--);
+      });
       client.pause();
       resolve(client);
     });
   });
 }
 
+/** Returns a message in a buffer that can be queued without holding the network buffer. */
 export function messageBuffer(data: unknown): Buffer {
-  if (Buffer.isBuffer(data)) return data;
+  if (Buffer.isBuffer(data)) return compacted(data);
   if (Array.isArray(data)) return Buffer.concat(data as Buffer[]);
   return Buffer.from(data as ArrayBuffer);
 }

@@ -1,5 +1,7 @@
+import { ByteCollector } from '../../base/memory/byte-collector.ts';
+
 /** The prefix of each message: a compressed flag (one byte) and the length (four). */
-const messageHeaderBytes = 5;
+export const messageHeaderBytes = 5;
 
 /** Returns the message with its prefix. */
 export function frameMessage(message: Buffer): Buffer {
@@ -40,8 +42,7 @@ export type MessageError = { readonly kind: 'compressed' } | { readonly kind: 't
 /** Splits a request body into gRPC messages. Do not use it after a fault. */
 export class MessageReader {
   readonly #bytesMax: number;
-  readonly #parts: Buffer[] = [];
-  #bytes = 0;
+  readonly #begun = new ByteCollector();
   #wanted = messageHeaderBytes;
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax;
@@ -49,25 +50,22 @@ export class MessageReader {
 
   /** Calls `message` for each complete message. */
   push(chunk: Buffer, message: (bytes: Buffer) => void): MessageError | undefined {
-    this.#parts.push(chunk);
-    this.#bytes += chunk.length;
-    while (this.#bytes >= this.#wanted) {
-      // Concatenate only when enough bytes have arrived, because a long message comes in many chunks.
-      const all = this.#parts.length === 1 ? (this.#parts[0] as Buffer) : Buffer.concat(this.#parts);
-      const length = all.readUInt32BE(1);
-      if (all[0] !== 0) return { kind: 'compressed' };
-      if (length > this.#bytesMax) return { kind: 'tooLong', bytes: length };
-      const end = messageHeaderBytes + length;
-      const whole = all.length >= end;
-      if (whole) message(all.subarray(messageHeaderBytes, end));
-      this.#keep(whole ? all.subarray(end) : all, whole ? messageHeaderBytes : end);
+    let rest = chunk;
+    if (this.#begun.length > 0) {
+      this.#begun.push(chunk);
+      if (this.#begun.length < this.#wanted) return undefined;
+      rest = this.#begun.take();
     }
+    for (this.#wanted = messageHeaderBytes; rest.length >= messageHeaderBytes; this.#wanted = messageHeaderBytes) {
+      const length = rest.readUInt32BE(1);
+      if (rest[0] !== 0) return { kind: 'compressed' };
+      if (length > this.#bytesMax) return { kind: 'tooLong', bytes: length };
+      this.#wanted = messageHeaderBytes + length;
+      if (rest.length < this.#wanted) break;
+      message(rest.subarray(messageHeaderBytes, this.#wanted));
+      rest = rest.subarray(this.#wanted);
+    }
+    if (rest.length > 0) this.#begun.push(rest);
     return undefined;
-  }
-  #keep(rest: Buffer, wanted: number): void {
-    this.#parts.length = 0;
-    if (rest.length > 0) this.#parts.push(rest);
-    this.#bytes = rest.length;
-    this.#wanted = wanted;
   }
 }

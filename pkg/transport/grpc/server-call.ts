@@ -1,6 +1,14 @@
 import type { Duplex } from 'node:stream';
+import { compacted } from '../../base/memory/byte-collector.ts';
 import type { ServerStream } from '../http2/server-stream.ts';
-import { frameMessage, frameMessages, messageHeader, MessageReader, type WritableMessage } from './message-reader.ts';
+import {
+  frameMessage,
+  frameMessages,
+  messageHeader,
+  messageHeaderBytes,
+  MessageReader,
+  type WritableMessage,
+} from './message-reader.ts';
 import { responseHeaderBlock, statusBlock } from './status-block.ts';
 
 /** The status codes that this package sends itself. */
@@ -119,11 +127,13 @@ export class ServerCall {
       ? undefined
       : this.#reader.push(bytes, (message) => {
           if (this.#over) return;
-          const settled = listener.message(message);
+          const settled = listener.message(compacted(message));
           if (settled === undefined) return;
-          held += message.length;
+          // With the prefix, so that empty messages also fill the window.
+          const size = messageHeaderBytes + message.length;
+          held += size;
           settled.then(
-            () => this.#stream.consumed(message.length),
+            () => this.#stream.consumed(size),
             () => undefined,
           );
         });

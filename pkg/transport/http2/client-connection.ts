@@ -1,5 +1,6 @@
 import type { Duplex } from 'node:stream';
 import { TransientMap } from '../../base/collections/transient-map.ts';
+import { ByteCollector } from '../../base/memory/byte-collector.ts';
 import type { ClientStream } from './client-stream.ts';
 import { errorCodes, Http2Error, type ErrorCode } from './errors.ts';
 import { FrameReader } from './frame-reader.ts';
@@ -39,7 +40,9 @@ export class ClientConnection {
     return !this.#closed;
   });
   /** A header block that is waiting for CONTINUATION frames, if any. */
-  #block: { readonly stream: number; readonly endStream: boolean; readonly parts: Buffer[]; bytes: number } | undefined;
+  #block:
+    | { readonly stream: number; readonly endStream: boolean; readonly parts: ByteCollector; bytes: number }
+    | undefined;
   #nextStream = 1;
   /** The server's limit; undefined until its first SETTINGS, and if it has none. */
   #streamsMax: number | undefined;
@@ -215,7 +218,7 @@ export class ClientConnection {
         this.#data(flag, id, payload);
         break;
       case frameTypes.headers:
-        this.#block = { stream: id, endStream: (flag & flags.endStream) !== 0, parts: [], bytes: 0 };
+        this.#block = { stream: id, endStream: (flag & flags.endStream) !== 0, parts: new ByteCollector(), bytes: 0 };
         this.#continueHeaders(flag, withoutPadding(flag, payload, (flag & flags.priority) === 0 ? 0 : 5));
         break;
       case frameTypes.continuation:
@@ -264,11 +267,12 @@ export class ClientConnection {
     block.bytes += frameHeaderBytes + part.length;
     if (block.bytes > headerBytesMaxDefault)
       throw new Http2Error('enhanceYourCalm', `more than ${headerBytesMaxDefault} bytes of headers`);
-    block.parts.push(part);
-    if ((flag & flags.endHeaders) === 0) return;
+    const isLast = (flag & flags.endHeaders) !== 0;
+    if (!isLast || block.parts.length > 0) block.parts.push(part);
+    if (!isLast) return;
     this.#block = undefined;
     // Also for a cancelled call: the dynamic table carries over from block to block.
-    const fields = this.#headers.decode(block.parts.length === 1 ? part : Buffer.concat(block.parts));
+    const fields = this.#headers.decode(block.parts.length === 0 ? part : block.parts.take());
     const call = this.#calls.get(block.stream);
     if (call === undefined) return;
     call.takeHeaders(fields);

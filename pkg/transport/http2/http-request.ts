@@ -1,7 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http';
+import { ByteCollector } from '../../base/memory/byte-collector.ts';
 import type { ServerStream } from './server-stream.ts';
-
-const empty = Buffer.alloc(0);
 
 /**
  * A request with the members that handlers of Node's IncomingMessage use. Iterating it yields the body once. It is not
@@ -15,8 +14,8 @@ export class Http2Request implements AsyncIterable<Buffer> {
   readonly rawHeaders: readonly string[];
   readonly socket: { readonly remoteAddress?: string | undefined };
   readonly #stream: ServerStream;
-  /** The stream's window limits their size, and grows only when they are read. */
-  #unread: Buffer[] = [];
+  /** The stream's window limits its size, and grows only when it is read. */
+  readonly #unread = new ByteCollector();
   #receivedBytes = 0;
   #state: 'open' | 'complete' | 'closed' = 'open';
   #wake: (() => void) | undefined;
@@ -61,8 +60,7 @@ export class Http2Request implements AsyncIterable<Buffer> {
   }
 
   #take(): Buffer {
-    const bytes = this.#unread.length > 1 ? Buffer.concat(this.#unread) : (this.#unread[0] ?? empty);
-    this.#unread = [];
+    const bytes = this.#unread.take();
     this.#stream.consumed(bytes.length);
     return bytes;
   }
@@ -82,7 +80,7 @@ export class Http2Request implements AsyncIterable<Buffer> {
   }
   closed(): void {
     if (this.#state !== 'complete' || this.#unread.length > 0) this.#state = 'closed';
-    this.#unread = [];
+    this.#unread.take();
     this.#wake?.();
   }
   /**

@@ -1,6 +1,7 @@
 import type { Duplex } from 'node:stream';
 import { TransientMap } from '../../base/collections/transient-map.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
+import { ByteCollector, compacted } from '../../base/memory/byte-collector.ts';
 import { Cancellations } from './cancellations.ts';
 import { errorCodes, Http2Error, type ErrorCode } from './errors.ts';
 import { FrameReader } from './frame-reader.ts';
@@ -31,6 +32,8 @@ const controlRepliesMax = 1000;
 const socketBytesMax = 128 * 1024;
 /** Only bytes above this count toward the server's limit, because a list is always slightly ahead of its reader. */
 const uncountedBytesMax = 64 * 1024;
+/** Larger pieces of output are not worth a copy. */
+const smallBytes = 4096;
 /** How long a complete response is kept for a client that reads none of it. */
 const stalledMs = 60_000;
 
@@ -80,7 +83,7 @@ export class ServerConnection implements StreamOwner, Holder {
   /** How long the chunk that is being read has waited in a batch. */
   #waitedMs = 0;
   /** A header block that continues in the next frame. */
-  #block: { readonly stream: number; readonly endStream: boolean; readonly parts: Buffer[]; bytes: number } | undefined;
+  #block: { readonly stream: number; readonly endStream: boolean; readonly parts: ByteCollector; bytes: number } | undefined;
   #controls: ((out: FrameWriter) => void)[] = [];
   #controlsUnsent = 0;
   #unacknowledged = 0;
@@ -231,8 +234,10 @@ export class ServerConnection implements StreamOwner, Holder {
       if (this.socketCapacity <= 0) this.#awake.add(stream);
     }
     this.#controlsUnsent += controls.length;
+    // Small pieces are views of the slab that all connections share, which a slow reader must not hold.
+    const isBacklogged = this.#socket.writableLength > 0;
     this.#write(
-      writer.take(),
+      isBacklogged ? writer.take().map((piece) => (piece.length < smallBytes ? compacted(piece) : piece)) : writer.take(),
       controls.length === 0 && sent.length === 0
         ? undefined
         : () => {
@@ -364,13 +369,13 @@ export class ServerConnection implements StreamOwner, Holder {
     stream.receive(payload.length);
     const body = unpadded(flag, payload);
     if (payload.length > body.length) stream.consumed(payload.length - body.length);
-    if (body.length > 0) stream.take(body);
+    if (body.length > 0) stream.take(compacted(body));
     if ((flag & flags.endStream) !== 0) stream.takeEnd();
   }
 
   #beginHeaders(flag: number, id: number, payload: Buffer): void {
     const body = unpadded(flag, payload);
-    this.#block = { stream: id, endStream: (flag & flags.endStream) !== 0, parts: [], bytes: 0 };
+    this.#block = { stream: id, endStream: (flag & flags.endStream) !== 0, parts: new ByteCollector(), bytes: 0 };
     if ((flag & flags.endHeaders) === 0) this.#idleTimeouts.begin();
     const prioritized = (flag & flags.priority) !== 0;
     if (prioritized) assertPriority(id, body);
@@ -379,13 +384,14 @@ export class ServerConnection implements StreamOwner, Holder {
   #continueHeaders(flag: number, part: Buffer): void {
     const block = this.#block;
     if (block === undefined) throw new Http2Error('protocolError', 'CONTINUATION without HEADERS');
-    block.parts.push(part);
     // Add 1, so that empty CONTINUATION frames also reach the limit.
     block.bytes += part.length + 1;
     if (block.bytes > this.#headerBytesMax) throw new Http2Error('enhanceYourCalm', 'too many headers');
-    if ((flag & flags.endHeaders) === 0) return;
+    const isLast = (flag & flags.endHeaders) !== 0;
+    if (!isLast || block.parts.length > 0) block.parts.push(part);
+    if (!isLast) return;
     this.#block = undefined;
-    const fields = this.#headers.decode(block.parts.length === 1 ? part : Buffer.concat(block.parts));
+    const fields = this.#headers.decode(block.parts.length === 0 ? part : block.parts.take());
     if (block.stream <= this.#lastStream) {
       this.#trailers(block.stream, block.endStream, fields);
       return;

@@ -9,6 +9,7 @@ import {
   maxDataBytes,
   type SpdyFrame,
 } from './frames.ts';
+import { limitedReplies } from './reply-limit.ts';
 
 export interface StreamEvents {
   onData(payload: Buffer): void;
@@ -29,6 +30,7 @@ export interface SpdyStream {
  */
 export class SpdyClient {
   readonly #socket: Duplex;
+  readonly #reply: (frame: Buffer) => void;
   readonly #reader = new SpdyFrameReader();
   readonly #headers = new HeaderBlockWriter();
   readonly #streams = new Map<number, StreamEvents>();
@@ -36,6 +38,7 @@ export class SpdyClient {
 
   constructor(socket: Duplex, head: Buffer, onClose: (cause?: Error) => void) {
     this.#socket = socket;
+    this.#reply = limitedReplies(socket);
     let cause: Error | undefined;
     socket.on('data', (chunk: Buffer) => this.#read(chunk));
     socket.on('error', (err) => {
@@ -110,7 +113,7 @@ export class SpdyClient {
         return;
       case 'ping':
         // Pings with even numbers come from the server and must be returned.
-        if (frame.id % 2 === 0) this.#socket.write(encodePing(frame.id));
+        if (frame.id % 2 === 0) this.#reply(encodePing(frame.id));
         return;
       case 'syn-stream':
       case 'goaway':

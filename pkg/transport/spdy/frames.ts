@@ -1,3 +1,4 @@
+import { ByteCollector, compacted } from '../../base/memory/byte-collector.ts';
 import { SpdyError } from './spdy-error.ts';
 
 /**
@@ -103,16 +104,13 @@ function uint32(value: number): Buffer {
  * Splits a byte stream into frames and keeps an incomplete one, of at most 16 MiB, for the next call. Throws SpdyError.
  */
 export class SpdyFrameReader {
-  #parts: Buffer[] = [];
-  #bytes = 0;
-  /** The parts are joined only when this many bytes are there, so a long frame is copied once. */
+  readonly #begun = new ByteCollector();
   #wantedBytes = frameHeaderBytes;
 
   read(chunk: Buffer): readonly SpdyFrame[] {
-    this.#parts.push(chunk);
-    this.#bytes += chunk.length;
-    if (this.#bytes < this.#wantedBytes) return [];
-    let rest = this.#parts.length === 1 ? chunk : Buffer.concat(this.#parts);
+    this.#begun.push(chunk);
+    if (this.#begun.length < this.#wantedBytes) return [];
+    let rest = this.#begun.take();
     const frames: SpdyFrame[] = [];
     for (;;) {
       this.#wantedBytes = frameHeaderBytes + (rest.length < frameHeaderBytes ? 0 : rest.readUIntBE(5, 3));
@@ -120,8 +118,7 @@ export class SpdyFrameReader {
       frames.push(parse(rest.subarray(0, frameHeaderBytes), rest.subarray(frameHeaderBytes, this.#wantedBytes)));
       rest = rest.subarray(this.#wantedBytes);
     }
-    this.#parts = rest.length === 0 ? [] : [rest];
-    this.#bytes = rest.length;
+    if (rest.length > 0) this.#begun.push(rest);
     return frames;
   }
 }
@@ -129,7 +126,7 @@ export class SpdyFrameReader {
 function parse(head: Buffer, payload: Buffer): SpdyFrame {
   const first = head.readUInt32BE(0);
   const fin = ((head[4] as number) & finFlag) !== 0;
-  if (first < 0x80000000) return { type: 'data', stream: first, fin, payload: Buffer.from(payload) };
+  if (first < 0x80000000) return { type: 'data', stream: first, fin, payload: compacted(payload) };
   const control = first & 0xffff;
   if (payload.length < (controlBytesMin[control] ?? 0))
     throw new SpdyError(`a control frame of type ${control} has only ${payload.length} bytes`);
@@ -139,7 +136,7 @@ function parse(head: Buffer, payload: Buffer): SpdyFrame {
         type: 'syn-stream',
         stream: payload.readUInt32BE(0) & 0x7fffffff,
         fin,
-        headerBlock: Buffer.from(payload.subarray(10)),
+        headerBlock: compacted(payload.subarray(10)),
       };
     case 2:
       return { type: 'syn-reply', stream: payload.readUInt32BE(0) & 0x7fffffff, fin };

@@ -1,4 +1,5 @@
 import { Duplex } from 'node:stream';
+import { ByteCollector } from '../../base/memory/byte-collector.ts';
 import {
   encodeData,
   encodePing,
@@ -10,14 +11,21 @@ import {
   type SpdyFrame,
 } from './frames.ts';
 import { HeaderBlockReader } from './header-block-reader.ts';
+import { limitedReplies } from './reply-limit.ts';
 import { SpdyError } from './spdy-error.ts';
 
 const streamsMax = 1000;
+/** A stream with this much unread data blocks the connection. */
+const unreadBytesMax = 16 * 1024;
 const cancelled = 5;
 const rejected = 3;
 
 interface Incoming {
   readonly stream: Duplex;
+  /** Kept here, because the Duplex would keep a Buffer for each frame. */
+  readonly unread: ByteCollector;
+  /** Whether the Duplex has asked for more data. */
+  isWaiting: boolean;
   /** Whether the peer has ended its side, by a frame or with the connection. */
   ended: boolean;
 }
@@ -30,15 +38,19 @@ export class SpdyServer {
   readonly closed: Promise<void>;
   readonly #socket: Duplex;
   readonly #onStream: (stream: Duplex, headers: ReadonlyMap<string, string>) => void;
+  readonly #reply: (frame: Buffer) => void;
   readonly #reader = new SpdyFrameReader();
   readonly #headers = new HeaderBlockReader();
   readonly #replies = new HeaderBlockWriter();
   readonly #streams = new Map<number, Incoming>();
   /** Frames are processed in order, although header blocks are decompressed on another thread. */
   #work: Promise<void> = Promise.resolve();
+  /** The socket is paused while this has full streams, or frames that are not processed yet. */
+  readonly #blockers = new Set<Incoming | readonly SpdyFrame[]>();
 
   constructor(socket: Duplex, head: Buffer, onStream: (stream: Duplex, headers: ReadonlyMap<string, string>) => void) {
     this.#socket = socket;
+    this.#reply = limitedReplies(socket);
     this.#onStream = onStream;
     this.closed = new Promise((resolve) => {
       socket.on('close', () => {
@@ -67,9 +79,11 @@ export class SpdyServer {
       return;
     }
     if (frames.length === 0) return;
+    this.#block(frames);
     this.#work = this.#work
       .then(async () => {
         for (const frame of frames) if (!this.#socket.destroyed) await this.#take(frame);
+        this.#unblock(frames);
       })
       .catch((err: unknown) => {
         this.#socket.destroy(err as Error);
@@ -82,14 +96,16 @@ export class SpdyServer {
         const headers = await this.#headers.read(frame.headerBlock);
         if (this.#socket.destroyed) return;
         if (this.#streams.has(frame.stream)) throw new SpdyError(`stream ${frame.stream} is already open`);
-        if (this.#streams.size >= streamsMax) this.#socket.write(encodeRstStream(frame.stream, rejected));
+        if (this.#streams.size >= streamsMax) this.#reply(encodeRstStream(frame.stream, rejected));
         else this.#open(frame.stream, headers, frame.fin);
         return;
       }
       case 'data': {
         const incoming = this.#streams.get(frame.stream);
         if (incoming === undefined || incoming.ended) return;
-        if (frame.payload.length > 0 && !incoming.stream.push(frame.payload)) this.#socket.pause();
+        incoming.unread.push(frame.payload);
+        if (incoming.isWaiting) this.#deliver(incoming);
+        if (incoming.unread.length >= unreadBytesMax) this.#block(incoming);
         if (frame.fin) this.#end(incoming);
         return;
       }
@@ -97,7 +113,7 @@ export class SpdyServer {
         this.#streams.get(frame.stream)?.stream.destroy();
         return;
       case 'ping':
-        if (frame.id % 2 === 1) this.#socket.write(encodePing(frame.id));
+        if (frame.id % 2 === 1) this.#reply(encodePing(frame.id));
         return;
       case 'goaway':
       case 'syn-reply':
@@ -105,11 +121,27 @@ export class SpdyServer {
     }
   }
 
+  #block(blocker: Incoming | readonly SpdyFrame[]): void {
+    this.#blockers.add(blocker);
+    this.#socket.pause();
+  }
+
+  #unblock(blocker: Incoming | readonly SpdyFrame[]): void {
+    if (this.#blockers.delete(blocker) && this.#blockers.size === 0) this.#socket.resume();
+  }
+
+  #deliver(incoming: Incoming): void {
+    incoming.isWaiting = incoming.unread.length === 0;
+    if (!incoming.isWaiting) incoming.stream.push(incoming.unread.take());
+    this.#unblock(incoming);
+  }
+
   #end(incoming: Incoming): void {
-    if (!incoming.ended) incoming.stream.push(null);
+    if (incoming.ended) return;
     incoming.ended = true;
-    // Its reader will not read again and no more data can arrive, so it must not block the other streams.
-    this.#socket.resume();
+    // No more data can arrive, so the stream must not block the others.
+    this.#deliver(incoming);
+    incoming.stream.push(null);
   }
 
   #open(id: number, headers: ReadonlyMap<string, string>, fin: boolean): void {
@@ -119,9 +151,8 @@ export class SpdyServer {
     };
     const stream = new Duplex({
       allowHalfOpen: true,
-      read: () => {
-        this.#socket.resume();
-      },
+      readableHighWaterMark: 1,
+      read: () => this.#deliver(incoming),
       write: (chunk: Buffer, _encoding, done) => {
         const parts: Buffer[] = [];
         for (let i = 0; i < chunk.length; i += maxDataBytes)
@@ -132,18 +163,16 @@ export class SpdyServer {
         send(encodeData(id, Buffer.alloc(0), true), done);
       },
       destroy: (err, done) => {
-        const incoming = this.#streams.get(id);
         this.#streams.delete(id);
-        if (!(incoming?.ended === true && stream.writableFinished) && !this.#socket.writableEnded)
-          this.#socket.write(encodeRstStream(id, cancelled));
-        this.#socket.resume();
+        if (!(incoming.ended && stream.writableFinished)) this.#reply(encodeRstStream(id, cancelled));
+        this.#unblock(incoming);
         done(err);
       },
     });
     stream.on('error', () => undefined);
-    const incoming = { stream, ended: false };
+    const incoming: Incoming = { stream, unread: new ByteCollector(), isWaiting: false, ended: false };
     this.#streams.set(id, incoming);
-    this.#socket.write(encodeSynReply(id, this.#replies.write({})));
+    this.#reply(encodeSynReply(id, this.#replies.write({})));
     this.#onStream(stream, headers);
     if (fin) this.#end(incoming);
   }

@@ -21,6 +21,11 @@ import { chunksOf, rejection, type Target } from '../target.ts';
 const fromHex = (hex: string): Buffer => Buffer.from(hex, 'hex');
 const nextTurn = (): Promise<void> => new Promise(setImmediate);
 
+/** What a parser passes on may be kept, so it must not hold a much larger buffer. */
+function assertCompact(bytes: Buffer): void {
+  assert.ok(bytes.buffer.byteLength <= 2 * bytes.length + 512, 'a few bytes hold a large buffer');
+}
+
 /** A socket whose peer reads everything. */
 class Socket extends Duplex {
   lastWrite: Buffer = Buffer.alloc(0);
@@ -90,6 +95,11 @@ function http2Frames(block: Buffer): readonly Buffer[] {
     (out) => out.frame(frameTypes.headers, 0x2c, id, Buffer.concat([fromHex('010000000010'), block, fromHex('00')])),
     (out) => out.frame(frameTypes.data, flags.none, id, message),
     (out) => out.frame(frameTypes.data, flags.endStream | flags.padded, id, Buffer.concat([fromHex('00'), message])),
+    // One byte of a body, and a frame of an unknown type that fills the rest of the network buffer.
+    (out) => {
+      out.frame(frameTypes.data, flags.none, id, fromHex('00'));
+      out.frame(0xf0, flags.none, 0, Buffer.alloc(2000, 0xff));
+    },
     (out) => out.frame(frameTypes.priority, flags.none, id, fromHex('0000000010')),
     (out) => out.number(frameTypes.resetStream, id, 8),
     (out) => out.number(frameTypes.windowUpdate, id, 2 ** 30),
@@ -134,6 +144,7 @@ export function http2Server(): Target {
           const messages = new MessageReader(1024);
           stream.listen({
             data(bytes) {
+              assertCompact(bytes);
               stream.consumed(bytes.length);
               if (messages.push(bytes, () => undefined) !== undefined) stream.reset('cancel');
             },
@@ -201,6 +212,7 @@ export function spdy(): Target {
       spdyFrames.encodeData(3, Buffer.from('input'), false),
       spdyFrames.encodeData(1, Buffer.alloc(0), true),
       spdyFrames.encodeRstStream(3, 5),
+      Buffer.concat([1, 7].map((id) => spdyFrames.encodeData(id, Buffer.alloc(id === 1 ? 1 : 2000, 0xff), false))),
       spdyFrames.encodeSynStream(1, headers.write({ streamtype: 'stdout' })),
       spdyFrames.encodeSynStream(5, compressedZeros),
       spdyFrames.encodeSynReply(1, headers.write({})),
@@ -211,8 +223,9 @@ export function spdy(): Target {
     async run(input) {
       const clientSocket = new Socket();
       let clientEnds = 0;
+      const received: Buffer[] = [];
       const client = new SpdyClient(clientSocket, Buffer.alloc(0), () => undefined);
-      client.open({ streamtype: 'stdout' }, { onData: () => undefined, onEnd: () => clientEnds++ });
+      client.open({ streamtype: 'stdout' }, { onData: (bytes) => received.push(bytes), onEnd: () => clientEnds++ });
       await clientSocket.receive(input);
       clientSocket.destroy();
       await clientSocket.whenClosed;
@@ -220,7 +233,9 @@ export function spdy(): Target {
 
       const socket = new Socket();
       const streams: Duplex[] = [];
-      const server = new SpdyServer(socket, Buffer.alloc(0), (stream) => streams.push(stream.resume()));
+      const server = new SpdyServer(socket, Buffer.alloc(0), (stream) =>
+        streams.push(stream.on('data', (bytes: Buffer) => received.push(bytes))),
+      );
       await socket.receive(input);
       // Header blocks are decompressed in another thread.
       for (let turn = 0; turn < 20 && !socket.destroyed; turn++) await nextTurn();
@@ -228,6 +243,7 @@ export function spdy(): Target {
       socket.destroy();
       await server.closed;
       await nextTurn();
+      received.forEach(assertCompact);
       const isOver = (stream: Duplex): boolean => stream.readableEnded || stream.destroyed;
       assert.ok(streams.every(isOver), 'a stream of the server outlived its connection');
       return failure === null ? 'open' : rejection(failure, SpdyError);

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import { Duplex } from 'node:stream';
-import { acceptWebSocket } from '../../../base/http/web-socket.ts';
+import { acceptWebSocket, messageBuffer } from '../../../base/http/web-socket.ts';
 import type { RemoteStreams, Streams } from '../../../transport/spdy/remote-streams.ts';
 
 /** Version 5 adds a message that closes a stream. */
@@ -28,7 +28,7 @@ export async function acceptWebSocketCommand(
   const stdin = streams.stdin ? incoming() : undefined;
   const resize = streams.tty ? incoming() : undefined;
   client.on('message', (data) => {
-    const message = data as Buffer;
+    const message = messageBuffer(data);
     const target = message[0] === channels.stdin ? stdin : message[0] === channels.resize ? resize : undefined;
     if (message[0] === channels.close && message[1] === channels.stdin) stdin?.push(null);
     else if (message.length > 1 && target?.push(message.subarray(1)) === false) client.pause();

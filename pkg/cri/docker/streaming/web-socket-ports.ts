@@ -1,5 +1,6 @@
 import { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
+import { messageBuffer } from '../../../base/http/web-socket.ts';
 import type { NamespaceDialer } from './namespace-dialer.ts';
 import { forward } from './port-forward.ts';
 
@@ -24,7 +25,7 @@ export async function forwardWebSocketPorts(
     return { port, data, error };
   });
   client.on('message', (message) => {
-    const bytes = message as Buffer;
+    const bytes = messageBuffer(message);
     const data = pairs[(bytes[0] ?? 0) / 2]?.data;
     if (bytes.length > 1 && data !== undefined && !data.readableEnded && !data.push(bytes.subarray(1))) client.pause();
   });
