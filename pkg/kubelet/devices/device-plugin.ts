@@ -16,7 +16,7 @@ const optionsMs = 10_000;
 const allocateMs = 120_000;
 const preStartMs = 30_000;
 
-/** A client for one device plugin. Rejects with CriError, whose message includes the gRPC code, or on timeout. */
+/** A client for one device plugin. Rejects with CriError, whose message includes the gRPC code. */
 export class DevicePlugin {
   readonly #channel: PluginChannel;
   constructor(endpoint: string, clock: Clock) {

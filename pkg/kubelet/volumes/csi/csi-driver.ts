@@ -1,5 +1,5 @@
 import type { Clock } from '../../../base/clock.ts';
-import { type CallOptions, CriChannel } from '../../../cri/client/cri-channel.ts';
+import type { CallOptions } from '../../../cri/client/cri-channel.ts';
 import {
   csiDescriptor,
   type NodeExpandVolumeRequest,
@@ -10,6 +10,7 @@ import {
   type NodeServiceCapability_RPC_Type as Capability,
   type NodeStageVolumeRequest,
 } from '../../../generated/grpc/csi.ts';
+import { PluginChannel } from '../../plugins/plugin-channel.ts';
 
 /** Mounting can include a file system check. */
 const callMs = 120_000;
@@ -28,14 +29,14 @@ export interface CsiDriver {
 }
 
 export class SocketCsiDriver implements CsiDriver {
-  readonly #channel: CriChannel;
+  readonly #channel: PluginChannel;
   #capabilities: Promise<ReadonlySet<Capability>> | undefined;
   constructor(endpoint: string, clock: Clock) {
-    this.#channel = new CriChannel(endpoint, clock, { descriptor: csiDescriptor, package: 'csi.v1' });
+    this.#channel = new PluginChannel(endpoint, { descriptor: csiDescriptor, package: 'csi.v1', name: 'Node' }, clock);
   }
 
   #call<T>(method: string, request: object, options?: CallOptions): Promise<T> {
-    return this.#channel.call<T>('Node', method, request, callMs, options);
+    return this.#channel.call<T>(method, request, callMs, options);
   }
 
   async info(options?: CallOptions): Promise<NodeGetInfoResponse> {
