@@ -11,8 +11,6 @@ export interface Incoming {
   readonly upgrade?: { readonly socket: Duplex; readonly head: Buffer };
   /** The connection's client certificate, not yet verified. */
   readonly certificate?: X509Certificate | undefined;
-  /** The time since the request arrived. It counts toward the request's latency. */
-  readonly waitedMs?: number;
   /** Passed to an authenticator supplied by the embedding process; see `RequestCredentials`. */
   readonly caller?: object;
   /** Aborts when the client disconnects. */

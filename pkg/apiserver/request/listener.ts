@@ -18,7 +18,6 @@ import type { Random } from '../../base/random.ts';
 import { FrameWriter } from '../../transport/http2/frames.ts';
 import { exchangeOn } from '../../transport/http2/http-exchange.ts';
 import { ServerConnection } from '../../transport/http2/server-connection.ts';
-import { ReadBatches } from '../../transport/http2/read-batches.ts';
 import { ResponseBufferLimit } from '../../transport/http2/response-buffer-limit.ts';
 import type { HttpRequest, HttpResponse } from '../contracts/http.ts';
 import type { TlsLimits } from '../../base/crypto/tls-limits.ts';
@@ -116,7 +115,6 @@ export class Listener implements Runnable {
   readonly #writer = new FrameWriter();
   readonly #untaken = new ResponseBufferLimit();
   /** On the system's clock, because a virtual one may stand still. */
-  readonly #batches = new ReadBatches(clock);
   readonly #stopping = new AbortController();
   #server: Server | undefined;
   /** With `tlsAtFirstClient`, the certificates to load when the first client connects. */
@@ -270,11 +268,10 @@ export class Listener implements Runnable {
       untaken: this.#untaken,
       headerBytesMax,
       bodyWindowBytes,
-      batches: this.#batches,
-      open: (stream, waitedMs) => {
+      open: (stream) => {
         if (goawayChance > 0 && this.#deps.random.next() < goawayChance) connection.leave();
         const { request, response } = exchangeOn(stream, socket);
-        void this.#take(request, response, socket, waitedMs);
+        void this.#take(request, response, socket);
       },
       closed: () => this.#connections.delete(connection),
     });
@@ -299,14 +296,13 @@ export class Listener implements Runnable {
   }
 
   /** Resolves when the response has been written; the client may not have read it yet. */
-  #take(request: HttpRequest, response: HttpResponse, socket: object, waitedMs = 0): Promise<void> | undefined {
+  #take(request: HttpRequest, response: HttpResponse, socket: object): Promise<void> | undefined {
     if (rejectPath(request.url, response)) return undefined;
     const { cancellation, close } = this.#opened();
     response.on('close', close);
     return this.#run({
       request,
       response,
-      waitedMs,
       certificate: this.#certificates.get(socket),
       cancellation,
       stopping: this.#stopping.signal,

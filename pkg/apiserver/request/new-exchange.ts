@@ -21,7 +21,7 @@ export function newExchange(incoming: Incoming, clock: Clock): Exchange {
     cancellation,
     info,
     headers: request.headers,
-    receivedMs: clock.monotonicMs() - (incoming.waitedMs ?? 0),
+    receivedMs: clock.monotonicMs(),
     auditId: '',
     user: unauthenticatedUser,
     responseHeaders: {},

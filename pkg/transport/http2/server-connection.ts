@@ -13,7 +13,6 @@ import { KeepAlivePings, type KeepAlive } from './keep-alive.ts';
 import { IdleTimeouts, type Waiting } from './idle-timeouts.ts';
 import { ServerStream, type StreamOwner } from './server-stream.ts';
 import { areTrailers, isWellFormed } from './request-headers.ts';
-import { BatchedReader, type ReadBatches } from './read-batches.ts';
 import { RecentNumbers } from './recent-numbers.ts';
 import { readSettings, settingsPayload } from './settings.ts';
 import { ResponseBufferLimit, type Holder } from './response-buffer-limit.ts';
@@ -53,10 +52,8 @@ export interface Http2Options {
   readonly headerBytesMax?: number | undefined;
   /** The receive window of one stream. Default: 64 KiB. */
   readonly bodyWindowBytes?: number | undefined;
-  /** Shared by all connections of the server. Default: every request is read at once. */
-  readonly batches?: ReadBatches | undefined;
-  /** Called for each new request, with the time for which it waited in a batch. Must call `stream.listen`. */
-  readonly open: (stream: ServerStream, waitedMs: number) => void;
+  /** Called for each new request. Must call `stream.listen`. */
+  readonly open: (stream: ServerStream) => void;
   readonly closed: () => void;
 }
 
@@ -80,10 +77,10 @@ export class ServerConnection implements StreamOwner, Holder {
     return !this.#closed;
   }, clientPreface);
   #lastStream = 0;
-  /** How long the chunk that is being read has waited in a batch. */
-  #waitedMs = 0;
   /** A header block that continues in the next frame. */
-  #block: { readonly stream: number; readonly endStream: boolean; readonly parts: ByteCollector; bytes: number } | undefined;
+  #block:
+    | { readonly stream: number; readonly endStream: boolean; readonly parts: ByteCollector; bytes: number }
+    | undefined;
   #controls: ((out: FrameWriter) => void)[] = [];
   #controlsUnsent = 0;
   #unacknowledged = 0;
@@ -121,15 +118,11 @@ export class ServerConnection implements StreamOwner, Holder {
     this.#bodyWindowBytes = options.bodyWindowBytes ?? defaults.windowBytes;
     this.#headers = new HeaderDecoder(this.#headerBytesMax);
     this.#cancelled = new Cancellations(options.clock, options.streamsMax);
-    const batched = options.batches && new BatchedReader(options.batches, (chunk, ms) => this.#receive(chunk, ms));
-    socket.on('data', (chunk: Buffer) => (batched === undefined ? this.#receive(chunk, 0) : batched.push(chunk)));
+    socket.on('data', (chunk: Buffer) => this.#receive(chunk));
     socket.on('drain', () => {
       if (this.#awake.size > 0) this.#flushLater();
     });
-    socket.on('end', () => {
-      batched?.flush();
-      this.#end();
-    });
+    socket.on('end', () => this.#end());
     socket.on('error', () => {
       socket.destroy();
     });
@@ -237,7 +230,9 @@ export class ServerConnection implements StreamOwner, Holder {
     // Small pieces are views of the slab that all connections share, which a slow reader must not hold.
     const isBacklogged = this.#socket.writableLength > 0;
     this.#write(
-      isBacklogged ? writer.take().map((piece) => (piece.length < smallBytes ? compacted(piece) : piece)) : writer.take(),
+      isBacklogged
+        ? writer.take().map((piece) => (piece.length < smallBytes ? compacted(piece) : piece))
+        : writer.take(),
       controls.length === 0 && sent.length === 0
         ? undefined
         : () => {
@@ -279,9 +274,8 @@ export class ServerConnection implements StreamOwner, Holder {
 
   // --- receiving
 
-  #receive(chunk: Buffer, waitedMs: number): void {
+  #receive(chunk: Buffer): void {
     if (this.#closed) return;
-    this.#waitedMs = waitedMs;
     if (this.#pings !== undefined) this.#pings.received = true;
     try {
       this.#reader.push(chunk);
@@ -412,7 +406,7 @@ export class ServerConnection implements StreamOwner, Holder {
       return;
     }
     this.#streams.set(stream.id, stream);
-    this.#options.open(stream, this.#waitedMs);
+    this.#options.open(stream);
     if (block.endStream) stream.takeEnd();
   }
 
