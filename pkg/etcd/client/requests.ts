@@ -1,6 +1,4 @@
-// Encodes the requests of the KV and Watch services. Each request to the API server makes one, so they are written
-// directly, without the intermediate objects of a general codec. The tags follow etcd's rpc.proto.
-import { ReverseWriter } from '../../base/reverse-writer.ts';
+import { encodeEtcd } from './wire.ts';
 
 export interface RangeRequest {
   readonly key: string;
@@ -31,112 +29,50 @@ export interface Txn {
   readonly failure: readonly TxnOperation[];
 }
 
-// Encoding is synchronous and returns a copy, so all requests share one writer. It writes the last field first.
-const writer = new ReverseWriter();
-
-const descend = 2;
-const sortByModRevision = 3;
-const compareModRevision = 2;
-
-function writeNumber(field: number, value: number | bigint | undefined): void {
-  if (value === undefined) return;
-  writer.varint(value);
-  writer.varint(field * 8);
+function rangeMessage({ key, rangeEnd, limit, revision, countOnly, newestOnly }: RangeRequest): object {
+  const range = { key: Buffer.from(key), range_end: rangeEnd, limit, revision, count_only: countOnly };
+  return newestOnly === true
+    ? { ...range, limit: 1, sort_order: 'DESCEND', sort_target: 'MOD', keys_only: true }
+    : range;
 }
 
-/** Writes the tag and length of a field whose content was written since the writer had `lengthBefore`. */
-function enclose(field: number, lengthBefore: number): void {
-  writer.varint(writer.length - lengthBefore);
-  writer.varint(field * 8 + 2);
+function comparisonMessage({ key, target, equals }: Comparison): object {
+  return target === 'modRevision'
+    ? { key: Buffer.from(key), target: 'MOD', mod_revision: equals }
+    : { key: Buffer.from(key), target: 'VERSION', version: equals };
 }
 
-function writeBytes(field: number, value: string | Buffer | undefined): void {
-  if (value === undefined) return;
-  const before = writer.length;
-  if (typeof value === 'string') writer.text(value);
-  else writer.raw(value);
-  enclose(field, before);
+function operationMessage(operation: TxnOperation): object {
+  const key = Buffer.from(operation.key);
+  if (operation.kind === 'put') return { request_put: { key, value: operation.value, lease: operation.lease } };
+  return operation.kind === 'get' ? { request_range: { key } } : { request_delete_range: { key } };
 }
 
-function writeEach<T>(field: number, messages: readonly T[], write: (message: T) => void): void {
-  for (let index = messages.length - 1; index >= 0; index--) {
-    const before = writer.length;
-    write(messages[index] as T);
-    enclose(field, before);
-  }
-}
-
-function writeRange({ key, rangeEnd, limit, revision, countOnly, newestOnly = false }: RangeRequest): void {
-  if (countOnly === true) writeNumber(9, 1);
-  if (newestOnly) {
-    writeNumber(8, 1); // keys_only
-    writeNumber(6, sortByModRevision);
-    writeNumber(5, descend);
-  }
-  writeNumber(4, revision);
-  writeNumber(3, newestOnly ? 1 : limit);
-  writeBytes(2, rangeEnd);
-  writeBytes(1, key);
-}
-
-function writeComparison({ key, target, equals }: Comparison): void {
-  writeNumber(target === 'modRevision' ? 6 : 4, equals);
-  writeBytes(3, key);
-  if (target === 'modRevision') writeNumber(2, compareModRevision);
-}
-
-const operationFields = { get: 1, put: 2, delete: 3 } as const;
-
-function writeOperation(operation: TxnOperation): void {
-  const before = writer.length;
-  if (operation.kind === 'put') {
-    writeNumber(3, operation.lease);
-    writeBytes(2, operation.value);
-  }
-  writeBytes(1, operation.key);
-  enclose(operationFields[operation.kind], before);
-}
-
-export function rangeRequest(request: RangeRequest): Buffer {
-  writer.reset();
-  writeRange(request);
-  return writer.finish();
-}
+export const rangeRequest = (request: RangeRequest): Buffer => encodeEtcd('RangeRequest', rangeMessage(request));
 
 export function txnRequest({ compare, success, failure }: Txn): Buffer {
-  writer.reset();
-  writeEach(3, failure, writeOperation);
-  writeEach(2, success, writeOperation);
-  writeEach(1, compare, writeComparison);
-  return writer.finish();
+  return encodeEtcd('TxnRequest', {
+    compare: compare.map(comparisonMessage),
+    success: success.map(operationMessage),
+    failure: failure.map(operationMessage),
+  });
 }
 
 /** Returns a transaction that reads all the ranges at one revision. */
 export function rangesRequest(requests: readonly RangeRequest[]): Buffer {
-  writer.reset();
-  writeEach(2, requests, (request) => writeEach(operationFields.get, [request], writeRange));
-  return writer.finish();
+  return encodeEtcd('TxnRequest', { success: requests.map((request) => ({ request_range: rangeMessage(request) })) });
 }
 
 /** The watch gets progress notifications, and large revisions in fragments. */
 export function createWatchRequest(id: number, key: string, rangeEnd: Buffer | undefined, revision: number): Buffer {
-  writer.reset();
-  writeNumber(8, 1); // fragment
-  writeNumber(7, id);
-  writeNumber(4, 1); // progress_notify
-  writeNumber(3, revision);
-  writeBytes(2, rangeEnd);
-  writeBytes(1, key);
-  enclose(1, 0);
-  return writer.finish();
+  const range = { key: Buffer.from(key), range_end: rangeEnd, start_revision: revision };
+  return encodeEtcd('WatchRequest', {
+    create_request: { ...range, watch_id: id, progress_notify: true, fragment: true },
+  });
 }
 
-export function cancelWatchRequest(id: number): Buffer {
-  writer.reset();
-  writeNumber(1, id);
-  enclose(2, 0);
-  return writer.finish();
-}
+export const cancelWatchRequest = (id: number): Buffer =>
+  encodeEtcd('WatchRequest', { cancel_request: { watch_id: id } });
 
 /** Field 3, an empty message. */
 export const progressRequest = Buffer.from([0x1a, 0]);

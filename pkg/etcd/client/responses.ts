@@ -1,7 +1,8 @@
-// Decodes the responses of the KV and Watch services directly to what the client returns. Values are views of the
-// response's bytes. The tags follow etcd's rpc.proto and kv.proto.
-import { FieldReader } from '../../base/varints.ts';
+// Converts the responses of the KV and Watch services to what the client returns. Values are views of their bytes.
+import { attempt } from '../../base/errors.ts';
+import type * as wire from '../../generated/grpc/etcd.ts';
 import { EtcdError } from './errors.ts';
+import { decodeEtcd } from './wire.ts';
 
 export interface KeyValue {
   readonly key: string;
@@ -47,149 +48,56 @@ export interface WatchResponse {
   readonly events: readonly KeyEvent[];
 }
 
-type Mutable<T> = { -readonly [Name in keyof T]: T[Name] };
-
-/** Tags are named after their field number and wire type. */
-const number1 = 0x08;
-const bytes1 = 0x0a;
-const number2 = 0x10;
-const bytes2 = 0x12;
-const number3 = 0x18;
-const bytes3 = 0x1a;
-const number4 = 0x20;
-const number5 = 0x28;
-const bytes5 = 0x2a;
-const bytes6 = 0x32;
-const number7 = 0x38;
-const bytes11 = 0x5a;
-
 const empty = Buffer.alloc(0);
 
-/** Returns the next tag of the message that ends at `end`, or 0 after its last field. */
-function nextTag(reader: FieldReader, end: number): number {
-  if (reader.at > end) reader.failed = true;
-  if (reader.failed || reader.at === end) return 0;
-  const tag = reader.number();
-  if (tag === 0) reader.failed = true;
-  return tag;
+function keyValueOf({ key = empty, value = empty, mod_revision = 0, version = 0 }: wire.KeyValue): KeyValue {
+  // The codec returns Buffers.
+  return { key: key.toString(), value: value as Buffer, modRevision: Number(mod_revision), version: Number(version) };
 }
 
-function readText(reader: FieldReader): string {
-  const end = reader.enter();
-  const text = reader.bytes.toString('utf8', reader.at, end);
-  reader.at = end;
-  return text;
+function rangeOf({ header, kvs = [], more = false, count = 0 }: wire.RangeResponse): RangeResult {
+  return { items: kvs.map(keyValueOf), more, count: Number(count), revision: Number(header?.revision ?? 0) };
 }
 
-/** Reads a ResponseHeader. */
-function readRevision(reader: FieldReader): number {
-  let revision = 0;
-  for (let end = reader.enter(), tag = nextTag(reader, end); tag !== 0; tag = nextTag(reader, end))
-    if (tag === number3) revision = reader.signed();
-    else reader.skip(tag);
-  return revision;
-}
-
-function readKeyValue(reader: FieldReader): KeyValue {
-  const item: Mutable<KeyValue> = { key: '', value: empty, modRevision: 0, version: 0 };
-  for (let end = reader.enter(), tag = nextTag(reader, end); tag !== 0; tag = nextTag(reader, end))
-    if (tag === bytes1) item.key = readText(reader);
-    else if (tag === number3) item.modRevision = reader.signed();
-    else if (tag === number4) item.version = reader.signed();
-    else if (tag === bytes5) item.value = reader.slice();
-    else reader.skip(tag);
-  return item;
-}
-
-function readRange(reader: FieldReader, end: number): RangeResult {
-  const result = { items: [] as KeyValue[], more: false, count: 0, revision: 0 };
-  for (let tag = nextTag(reader, end); tag !== 0; tag = nextTag(reader, end))
-    if (tag === bytes1) result.revision = readRevision(reader);
-    else if (tag === bytes2) result.items.push(readKeyValue(reader));
-    else if (tag === number3) result.more = reader.number() !== 0;
-    else if (tag === number4) result.count = reader.signed();
-    else reader.skip(tag);
-  return result;
-}
-
-/** Reads a ResponseOp, and adds it to `ranges` if it is the result of a range. */
-function readOperation(reader: FieldReader, ranges: RangeResult[]): void {
-  for (let end = reader.enter(), tag = nextTag(reader, end); tag !== 0; tag = nextTag(reader, end))
-    if (tag === bytes1) ranges.push(readRange(reader, reader.enter()));
-    else reader.skip(tag);
-}
-
-function readTxn(bytes: Buffer, ranges: RangeResult[]): TxnResult {
-  const reader = new FieldReader(bytes, 0, bytes.length);
-  let succeeded = false;
-  let revision = 0;
-  for (let tag = nextTag(reader, bytes.length); tag !== 0; tag = nextTag(reader, bytes.length))
-    if (tag === bytes1) revision = readRevision(reader);
-    else if (tag === number2) succeeded = reader.number() !== 0;
-    else if (tag === bytes3) readOperation(reader, ranges);
-    else reader.skip(tag);
-  if (reader.failed) throw malformed();
-  return { succeeded, revision, found: ranges.map(({ items }) => items[0]) };
-}
-
-function readEvent(reader: FieldReader): KeyEvent {
-  let isDeletion = false;
-  let item: KeyValue | undefined;
-  for (let end = reader.enter(), tag = nextTag(reader, end); tag !== 0; tag = nextTag(reader, end))
-    if (tag === number1) isDeletion = reader.number() !== 0;
-    else if (tag === bytes2) item = readKeyValue(reader);
-    else reader.skip(tag);
-  if (item === undefined || item.key === '' || item.modRevision === 0) reader.failed = true;
-  return { key: item?.key ?? '', value: isDeletion ? undefined : item?.value, revision: item?.modRevision ?? 0 };
-}
-
-function malformed(): EtcdError {
-  return new EtcdError('other', 'the etcd member sent a malformed response', true);
-}
+const rangesOf = ({ responses = [] }: wire.TxnResponse): readonly RangeResult[] =>
+  responses.flatMap(({ response_range: range }) => (range === undefined ? [] : [rangeOf(range)]));
 
 /** Throws EtcdError if the bytes are malformed. */
-export function rangeResultOf(bytes: Buffer): RangeResult {
-  const reader = new FieldReader(bytes, 0, bytes.length);
-  const result = readRange(reader, bytes.length);
-  if (reader.failed) throw malformed();
-  return result;
+function decoded<Message>(type: string, bytes: Buffer): Message {
+  const message = attempt(() => decodeEtcd<Message>(type, bytes));
+  if (message === undefined) throw new EtcdError('other', 'the etcd member sent a malformed response', true);
+  return message;
 }
 
-/** Throws EtcdError if the bytes are malformed. */
+export const rangeResultOf = (bytes: Buffer): RangeResult => rangeOf(decoded('RangeResponse', bytes));
+
 export function txnResultOf(bytes: Buffer): TxnResult {
-  return readTxn(bytes, []);
+  const response = decoded<wire.TxnResponse>('TxnResponse', bytes);
+  const found = rangesOf(response).map(({ items }) => items[0]);
+  return { succeeded: response.succeeded ?? false, revision: Number(response.header?.revision ?? 0), found };
 }
 
-/** Returns the results of the ranges in a transaction. Throws EtcdError if the bytes are malformed. */
-export function rangeResultsOf(bytes: Buffer): readonly RangeResult[] {
-  const ranges: RangeResult[] = [];
-  readTxn(bytes, ranges);
-  return ranges;
+/** Returns the results of the ranges in a transaction. */
+export const rangeResultsOf = (bytes: Buffer): readonly RangeResult[] => rangesOf(decoded('TxnResponse', bytes));
+
+function eventOf({ type, kv = {} }: wire.Event): KeyEvent {
+  const { key, value, modRevision } = keyValueOf(kv);
+  return { key, value: type === undefined ? value : undefined, revision: modRevision };
 }
 
 /** Returns undefined if the bytes are malformed. */
 export function watchResponseOf(bytes: Buffer): WatchResponse | undefined {
-  const reader = new FieldReader(bytes, 0, bytes.length);
-  const events: KeyEvent[] = [];
-  const response: Mutable<WatchResponse> = {
-    watchId: 0,
-    revision: 0,
-    created: false,
-    canceled: false,
-    cancelReason: undefined,
-    compactRevision: 0,
-    fragment: false,
+  const response = attempt(() => decodeEtcd<wire.WatchResponse>('WatchResponse', bytes));
+  const events = response?.events?.map(eventOf) ?? [];
+  if (response === undefined || events.some(({ key, revision }) => key === '' || revision === 0)) return undefined;
+  return {
+    watchId: Number(response.watch_id ?? 0),
+    revision: Number(response.header?.revision ?? 0),
+    created: response.created ?? false,
+    canceled: response.canceled ?? false,
+    cancelReason: response.cancel_reason,
+    compactRevision: Number(response.compact_revision ?? 0),
+    fragment: response.fragment ?? false,
     events,
   };
-  for (let tag = nextTag(reader, bytes.length); tag !== 0; tag = nextTag(reader, bytes.length))
-    if (tag === bytes1) response.revision = readRevision(reader);
-    else if (tag === number2) response.watchId = reader.signed();
-    else if (tag === bytes11) events.push(readEvent(reader));
-    else if (tag === number3) response.created = reader.number() !== 0;
-    else if (tag === number4) response.canceled = reader.number() !== 0;
-    else if (tag === number5) response.compactRevision = reader.signed();
-    else if (tag === bytes6) response.cancelReason = readText(reader);
-    else if (tag === number7) response.fragment = reader.number() !== 0;
-    else reader.skip(tag);
-  return reader.failed ? undefined : response;
 }
