@@ -370,7 +370,7 @@ describe('--proxy-url', () => {
         client.write(Uint8Array.of(1, 0));
         client.once('data', (request: Buffer) => {
           const port = request.readUInt16BE(request.length - 2);
-          requests.push(`${request.toString('latin1', 5, request.length - 2)}:${String(port)}`);
+          requests.push(`${request.subarray(4, -2).join('.')}:${String(port)}`);
           relay(client, port, Uint8Array.of(5, 0, 0, 1, 127, 0, 0, 1, 0, 0));
         });
       });
@@ -385,7 +385,7 @@ describe('--proxy-url', () => {
 
   test.each([
     ['http', http, '407 Proxy Authentication Required'],
-    ['socks5', socks, 'username/password authentication failed'],
+    ['socks5', socks, 'Authentication failed'],
   ])('reaches the server through a proxy of type %s', async (scheme, server, rejection) => {
     requests.length = 0;
     const flag = `--proxy-url=${scheme}://me:p%40ss@${address(server)}`;
