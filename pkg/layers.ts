@@ -75,7 +75,7 @@ const apiserver: Readonly<Record<string, PackageRule>> = {
   'pkg/apiserver/resources': apiserverPart('contracts storage'),
   'pkg/apiserver/audit': apiserverPart('contracts outgoing'),
   'pkg/apiserver/contracts': apiserverPart('storage'),
-  'pkg/apiserver/outgoing': apiserverPart('contracts', 'pkg/pki'),
+  'pkg/apiserver/outgoing': apiserverPart('contracts', 'pkg/client', 'pkg/pki'),
   'pkg/apiserver/files': apiserverPart(''),
   'pkg/apiserver/storage': apiserverPart('', 'pkg/etcd/client'),
 };

@@ -1,6 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { shapeProblem, type FileShape } from '../api/file-shape.ts';
 import { readYaml } from '../api/yaml/read-yaml.ts';
+import { withoutSourceExcerpt } from '../base/errors.ts';
+import { isJsonObject } from '../base/json.ts';
 
 /** The source of a PEM text or a token. Files are read again when they change. */
 export type TextSource =
@@ -34,37 +37,119 @@ export class KubeconfigError extends Error {
   }
 }
 
-interface Named<K extends string, V> {
-  readonly entries: readonly ({ readonly name?: string } & { readonly [P in K]?: V })[];
+const texts = (names: string): Record<string, FileShape> =>
+  Object.fromEntries(names.split(' ').map((name) => [name, 'string']));
+const clusterShape: FileShape = {
+  ...texts('server tls-server-name certificate-authority certificate-authority-data proxy-url'),
+  'insecure-skip-tls-verify': 'boolean',
+};
+const userShape = texts(
+  'client-certificate client-certificate-data client-key client-key-data token tokenFile username password as',
+);
+const fileShape: FileShape = {
+  'current-context': 'string',
+  clusters: [{ name: 'string', cluster: clusterShape }],
+  users: [{ name: 'string', user: userShape }],
+  contexts: [{ name: 'string', context: texts('cluster user namespace') }],
+};
+
+type Fields = Readonly<Record<string, unknown>>;
+
+const textOf = (value: unknown): string | undefined => (typeof value === 'string' && value !== '' ? value : undefined);
+
+export interface KubeconfigUser {
+  readonly cert: TextSource | undefined;
+  readonly key: TextSource | undefined;
+  readonly token: TextSource | undefined;
+  /** For basic authentication: `username:password`. */
+  readonly login: string | undefined;
+  readonly impersonates: boolean;
 }
-interface Cluster {
-  readonly server?: string;
-  readonly 'certificate-authority'?: string;
-  readonly 'certificate-authority-data'?: string;
-  readonly 'tls-server-name'?: string;
-  readonly 'insecure-skip-tls-verify'?: boolean;
-  readonly 'proxy-url'?: string;
-}
-interface User {
-  readonly 'client-certificate'?: string;
-  readonly 'client-certificate-data'?: string;
-  readonly 'client-key'?: string;
-  readonly 'client-key-data'?: string;
-  readonly token?: string;
-  readonly tokenFile?: string;
-  readonly username?: string;
-  readonly exec?: unknown;
-  readonly 'auth-provider'?: unknown;
-  readonly as?: string;
-}
-interface Kubeconfig {
-  readonly 'current-context'?: string;
-  readonly clusters?: Named<'cluster', Cluster>['entries'];
-  readonly users?: Named<'user', User>['entries'];
-  readonly contexts?: Named<
-    'context',
-    { readonly cluster?: string; readonly user?: string; readonly namespace?: string }
-  >['entries'];
+
+/** The kubeconfig of a component or a webhook. The constructor and all methods throw KubeconfigError. */
+export class ComponentKubeconfig {
+  readonly #file: string;
+  readonly #fields: Fields;
+  readonly #contextName: string;
+
+  /** Uses the current context by default. Relative paths are relative to the file. */
+  constructor(content: Uint8Array | string, file: string, context?: string) {
+    this.#file = file;
+    let fields: unknown;
+    try {
+      fields = readYaml(content);
+    } catch (err) {
+      throw new KubeconfigError('malformed', `kubeconfig ${file} is not YAML`, { cause: withoutSourceExcerpt(err) });
+    }
+    if (!isJsonObject(fields)) throw new KubeconfigError('malformed', `kubeconfig ${file} is empty or not an object`);
+    const problem = shapeProblem(fields, fileShape, 'ignore');
+    if (problem !== undefined) throw this.#error('malformed', `${problem.path}: ${problem.message}`);
+    this.#fields = fields;
+    this.#contextName = context ?? textOf(fields['current-context']) ?? '';
+  }
+
+  get userNames(): readonly string[] {
+    return this.#entries('user').flatMap((entry) => textOf(entry?.['name']) ?? []);
+  }
+
+  /** Returns the server of the context. */
+  cluster(): Pick<ClientConfig, 'server' | 'ca' | 'serverName' | 'insecureSkipVerify' | 'namespace'> {
+    const context = this.#named('context', this.#contextName);
+    if (context === undefined) throw this.#error('malformed', `no context "${this.#contextName}"`);
+    const name = textOf(context['cluster']) ?? '';
+    const cluster = this.#named('cluster', name) ?? {};
+    const server = textOf(cluster['server']);
+    if (server === undefined) throw this.#error('malformed', `no cluster "${name}" with a server`);
+    if (textOf(cluster['proxy-url']) !== undefined) throw this.unsupported('proxy-url');
+    return withoutUndefined({
+      server,
+      ca: this.#source(cluster, 'certificate-authority'),
+      serverName: textOf(cluster['tls-server-name']),
+      insecureSkipVerify: (cluster['insecure-skip-tls-verify'] ?? undefined) as boolean | undefined,
+      namespace: textOf(context['namespace']),
+    });
+  }
+
+  /** Returns the user of the context by default, and undefined if there is no such user. */
+  user(name = textOf(this.#named('context', this.#contextName)?.['user']) ?? ''): KubeconfigUser | undefined {
+    const user = this.#named('user', name);
+    if (user === undefined) return undefined;
+    if (isJsonObject(user['exec'])) throw this.unsupported('exec credential plugins');
+    if (isJsonObject(user['auth-provider'])) throw this.unsupported('auth-provider');
+    const token = textOf(user['token']);
+    const username = textOf(user['username']);
+    return {
+      cert: this.#source(user, 'client-certificate'),
+      key: this.#source(user, 'client-key'),
+      token: this.#source(user, 'tokenFile') ?? (token === undefined ? undefined : { kind: 'inline', text: token }),
+      login: username && `${username}:${textOf(user['password']) ?? ''}`,
+      impersonates: textOf(user['as']) !== undefined,
+    };
+  }
+
+  unsupported(feature: string): KubeconfigError {
+    return this.#error('unsupported', `${feature} is not supported; use a client certificate or a token`);
+  }
+
+  #error(code: KubeconfigError['code'], problem: string): KubeconfigError {
+    return new KubeconfigError(code, `kubeconfig ${this.#file}: ${problem}`);
+  }
+
+  #entries(part: string): readonly (Fields | null)[] {
+    return (this.#fields[`${part}s`] ?? []) as readonly (Fields | null)[];
+  }
+
+  #named(part: 'cluster' | 'context' | 'user', name: string): Fields | undefined {
+    const entry = this.#entries(part).find((each) => each?.['name'] === name);
+    return entry === undefined ? undefined : ((entry?.[part] ?? {}) as Fields);
+  }
+
+  #source(fields: Fields, name: string): TextSource | undefined {
+    const data = textOf(fields[`${name}-data`]);
+    if (data !== undefined) return { kind: 'inline', text: Buffer.from(data, 'base64').toString() };
+    const file = textOf(fields[name]);
+    return file === undefined ? undefined : { kind: 'file', path: path.resolve(path.dirname(this.#file), file) };
+  }
 }
 
 /**
@@ -85,61 +170,12 @@ export function parseKubeconfig(
   content: Uint8Array | string,
   { file, context }: { readonly file: string; readonly context?: string },
 ): ClientConfig {
-  let config: Kubeconfig | null;
-  try {
-    config = readYaml(content) as Kubeconfig | null;
-  } catch (err) {
-    throw new KubeconfigError('malformed', `kubeconfig ${file} is not YAML`, { cause: err });
-  }
-  if (typeof config !== 'object' || config === null)
-    throw new KubeconfigError('malformed', `kubeconfig ${file} is empty`);
-  const wanted = context ?? config['current-context'] ?? '';
-  const chosen = config.contexts?.find((entry) => entry.name === wanted)?.context;
-  if (chosen === undefined) throw new KubeconfigError('malformed', `kubeconfig ${file}: no context "${wanted}"`);
-  const cluster = config.clusters?.find((entry) => entry.name === chosen.cluster)?.cluster;
-  if (cluster?.server === undefined)
-    throw new KubeconfigError('malformed', `kubeconfig ${file}: no cluster "${chosen.cluster ?? ''}" with a server`);
-  const user = config.users?.find((entry) => entry.name === chosen.user)?.user ?? {};
-  rejectUnsupported(file, cluster, user);
-  const base = path.dirname(path.resolve(file));
-  const source = (data: string | undefined, name: string | undefined): TextSource | undefined => {
-    if (data !== undefined && data !== '')
-      return { kind: 'inline', text: Buffer.from(data, 'base64').toString('utf8') };
-    return name === undefined || name === '' ? undefined : { kind: 'file', path: path.resolve(base, name) };
-  };
-  return withoutUndefined({
-    server: cluster.server.replace(/\/+$/, ''),
-    ca: source(cluster['certificate-authority-data'], cluster['certificate-authority']),
-    cert: source(user['client-certificate-data'], user['client-certificate']),
-    key: source(user['client-key-data'], user['client-key']),
-    token: tokenSource(user, base),
-    serverName: cluster['tls-server-name'],
-    insecureSkipVerify: cluster['insecure-skip-tls-verify'],
-    namespace: chosen.namespace,
-  });
-}
-
-function tokenSource(user: User, base: string): TextSource | undefined {
-  if (user.tokenFile !== undefined && user.tokenFile !== '')
-    return { kind: 'file', path: path.resolve(base, user.tokenFile) };
-  return user.token === undefined || user.token === '' ? undefined : { kind: 'inline', text: user.token };
-}
-
-function rejectUnsupported(file: string, cluster: Cluster, user: User): void {
-  const rejected = [
-    [user.exec, 'exec credential plugins'],
-    [user['auth-provider'], 'auth-provider'],
-    [user.username, 'basic authentication'],
-    [user.as, 'impersonation'],
-    [cluster['proxy-url'], 'proxy-url'],
-  ] as const;
-  for (const [value, name] of rejected) {
-    if (value !== undefined && value !== null)
-      throw new KubeconfigError(
-        'unsupported',
-        `kubeconfig ${file}: ${name} is not supported; use a client certificate or a token`,
-      );
-  }
+  const config = new ComponentKubeconfig(content, file, context);
+  const cluster = config.cluster();
+  const { cert, key, token, login, impersonates } = config.user() ?? {};
+  if (login !== undefined) throw config.unsupported('basic authentication');
+  if (impersonates === true) throw config.unsupported('impersonation');
+  return withoutUndefined({ ...cluster, server: cluster.server.replace(/\/+$/, ''), cert, key, token });
 }
 
 const serviceAccountDirectory = '/var/run/secrets/kubernetes.io/serviceaccount';

@@ -9,7 +9,6 @@ export const nodeOnlyFiles: readonly string[] = [
   'pkg/apiserver/audit/rotating-file.ts',
   'pkg/apiserver/authentication/bearer.ts',
   'pkg/apiserver/authentication/token-signature.ts',
-  'pkg/apiserver/outgoing/kubeconfig.ts',
   'pkg/apiserver/server.ts',
   'pkg/apiserver/streams/forward-response.ts',
   'pkg/apiserver/streams/link-target.ts',
@@ -19,6 +18,7 @@ export const nodeOnlyFiles: readonly string[] = [
   'pkg/base/crypto/token-keys.ts',
   'pkg/base/signals.ts',
   'pkg/base/http/web-socket.ts',
+  'pkg/client/kubeconfig.ts',
   'pkg/pki/certificates.ts',
   'pkg/pki/keys.ts',
 ];

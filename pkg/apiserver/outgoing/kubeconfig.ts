@@ -1,8 +1,6 @@
-import path from 'node:path';
-import { withoutSourceExcerpt } from '../../base/errors.ts';
-import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
+import { errorMessage } from '../../base/errors.ts';
+import type { ComponentKubeconfig, KubeconfigUser, TextSource } from '../../client/kubeconfig.ts';
 import type { TlsIdentity } from '../contracts/outgoing.ts';
-import { shapeProblem, type FileShape } from '../../api/file-shape.ts';
 
 /** The server of an outgoing call, and the credentials for it. PEM fields contain the text itself. */
 export interface Destination extends TlsIdentity {
@@ -33,78 +31,30 @@ export class OutgoingError extends Error {
   }
 }
 
-function named(list: JsonValue | undefined, name: string, part: string): JsonObject {
-  const entry = (Array.isArray(list) ? (list as readonly JsonValue[]) : []).find(
-    (candidate) => isJsonObject(candidate) && candidate['name'] === name,
-  );
-  const inner = isJsonObject(entry) ? entry[part] : undefined;
-  return isJsonObject(inner) ? inner : {};
-}
-
-function text(value: JsonValue | undefined): string | undefined {
-  return typeof value === 'string' && value !== '' ? value : undefined;
-}
-
-const texts = (...names: readonly string[]): Record<string, FileShape> =>
-  Object.fromEntries(names.map((name) => [name, 'string']));
-const clusterShape: FileShape = {
-  ...texts('server', 'tls-server-name', 'certificate-authority', 'certificate-authority-data'),
-  'insecure-skip-tls-verify': 'boolean',
-};
-const userShape: FileShape = texts(
-  'client-certificate',
-  'client-certificate-data',
-  'client-key',
-  'client-key-data',
-  'token',
-  'tokenFile',
-  'username',
-  'password',
-);
-const fileShape: FileShape = {
-  'current-context': 'string',
-  clusters: [{ name: 'string', cluster: clusterShape }],
-  users: [{ name: 'string', user: userShape }],
-  contexts: [{ name: 'string', context: texts('cluster', 'user') }],
-};
-
 type TextReader = (path: string) => Promise<string>;
 
-async function parseConfig(file: string, readText: TextReader): Promise<JsonObject> {
-  const { readYaml } = await import('../../api/yaml/read-yaml.ts');
-  let config: unknown;
+/** Throws OutgoingError badConfig if the file cannot be read, or `select` throws. */
+async function fromKubeconfig<T>(
+  file: string,
+  readText: TextReader,
+  select: (config: ComponentKubeconfig) => T,
+): Promise<T> {
+  const { ComponentKubeconfig } = await import('../../client/kubeconfig.ts');
   try {
-    config = readYaml(await readText(file));
+    return select(new ComponentKubeconfig(await readText(file), file));
   } catch (err) {
-    throw new OutgoingError('badConfig', `${file} cannot be read as a kubeconfig`, {
-      cause: withoutSourceExcerpt(err),
-    });
+    throw new OutgoingError('badConfig', `${file} cannot be read as a kubeconfig: ${errorMessage(err)}`);
   }
-  if (!isJsonObject(config)) throw new OutgoingError('badConfig', `${file} is not a kubeconfig`);
-  const problem = shapeProblem(config, fileShape, 'ignore');
-  if (problem !== undefined) throw new OutgoingError('badConfig', `${file}: ${problem.path}: ${problem.message}`);
-  return config;
 }
 
-function reject(file: string, part: JsonObject, ...fields: readonly string[]): void {
-  const found = fields.find((field) => part[field] !== undefined);
-  if (found !== undefined)
-    throw new OutgoingError(
-      'badConfig',
-      `${file}: ${found} is not supported; specify a server, a certificate or a token`,
-    );
+async function contentOf(source: TextSource | undefined, readText: TextReader): Promise<string | undefined> {
+  return source?.kind === 'file' ? readText(source.path) : source?.text;
 }
 
-async function pemOf(file: string, part: JsonObject, field: string, readText: TextReader): Promise<string | undefined> {
-  const inline = text(part[`${field}-data`]);
-  if (inline !== undefined) return Buffer.from(inline, 'base64').toString();
-  const name = text(part[field]);
-  return name === undefined ? undefined : readText(path.resolve(path.dirname(file), name));
-}
-
-async function credentialsOf(file: string, user: JsonObject, readText: TextReader): Promise<ClientCredentials> {
-  const first = await readCredentials(file, user, readText);
-  if (['tokenFile', 'client-certificate', 'client-key'].every((field) => text(user[field]) === undefined)) return first;
+async function credentialsOf(user: KubeconfigUser | undefined, readText: TextReader): Promise<ClientCredentials> {
+  if (user === undefined) return {};
+  const first = await readCredentials(user, readText);
+  if ([user.token, user.cert, user.key].every((source) => source?.kind !== 'file')) return first;
   let current = Promise.resolve(first);
   let readMs = -Infinity;
   const latest = (nowMs: number): Promise<ClientCredentials> => {
@@ -112,26 +62,16 @@ async function credentialsOf(file: string, user: JsonObject, readText: TextReade
     readMs = nowMs;
     // If a file is missing during a rotation, the previous credentials stay in use.
     const previous = current;
-    return (current = readCredentials(file, user, readText).catch(() => previous));
+    return (current = readCredentials(user, readText).catch(() => previous));
   };
   return { ...first, latest };
 }
 
-async function readCredentials(file: string, user: JsonObject, readText: TextReader): Promise<ClientCredentials> {
-  reject(file, user, 'exec', 'auth-provider');
-  const [clientCert, clientKey] = await Promise.all([
-    pemOf(file, user, 'client-certificate', readText),
-    pemOf(file, user, 'client-key', readText),
-  ]);
-  const tokenFile = text(user['tokenFile']);
-  const token =
-    tokenFile === undefined
-      ? text(user['token'])
-      : (await readText(path.resolve(path.dirname(file), tokenFile))).trim();
-  const basic =
-    text(user['username']) === undefined
-      ? undefined
-      : Buffer.from(`${text(user['username'])}:${text(user['password']) ?? ''}`).toString('base64');
+async function readCredentials(user: KubeconfigUser, readText: TextReader): Promise<ClientCredentials> {
+  const clientCert = await contentOf(user.cert, readText);
+  const clientKey = await contentOf(user.key, readText);
+  const token = (await contentOf(user.token, readText))?.trim();
+  const basic = user.login && Buffer.from(user.login).toString('base64');
   const authorization = token !== undefined ? `Bearer ${token}` : basic === undefined ? undefined : `Basic ${basic}`;
   return {
     ...(clientCert === undefined ? {} : { clientCert }),
@@ -146,35 +86,27 @@ async function readCredentials(file: string, user: JsonObject, readText: TextRea
  * exec plugins or proxies, which are not supported.
  */
 export async function readDestination(file: string, readText: TextReader): Promise<Destination> {
-  const config = await parseConfig(file, readText);
-  const context = named(config['contexts'], text(config['current-context']) ?? '', 'context');
-  const cluster = named(config['clusters'], text(context['cluster']) ?? '', 'cluster');
-  const url = text(cluster['server']);
-  if (url === undefined)
-    throw new OutgoingError('badConfig', `${file}: the current context names no cluster with a server`);
-  reject(file, cluster, 'proxy-url');
-  const credentials = await credentialsOf(file, named(config['users'], text(context['user']) ?? '', 'user'), readText);
-  const ca = await pemOf(file, cluster, 'certificate-authority', readText);
-  const serverName = text(cluster['tls-server-name']);
+  const { cluster, user } = await fromKubeconfig(file, readText, (config) => ({
+    cluster: config.cluster(),
+    user: config.user(),
+  }));
+  const ca = await contentOf(cluster.ca, readText);
   return {
-    url,
-    ...(ca === undefined ? {} : { ca }),
-    ...(serverName === undefined ? {} : { serverName }),
-    ...(cluster['insecure-skip-tls-verify'] === true ? { insecure: true } : {}),
-    ...credentials,
+    url: cluster.server,
+    ...(ca !== undefined && { ca }),
+    ...(cluster.serverName !== undefined && { serverName: cluster.serverName }),
+    ...(cluster.insecureSkipVerify === true && { insecure: true }),
+    ...(await credentialsOf(user, readText)),
   };
 }
 
 /** Returns all users of a kubeconfig by name, and that of the current context as ''. Throws like `readDestination`. */
 export async function readUsers(file: string, readText: TextReader): Promise<ReadonlyMap<string, ClientCredentials>> {
-  const config = await parseConfig(file, readText);
+  const named = await fromKubeconfig(file, readText, (config) => [
+    ...config.userNames.map((name) => ({ name, user: config.user(name) })),
+    { name: '', user: config.user() },
+  ]);
   const users = new Map<string, ClientCredentials>();
-  for (const entry of Array.isArray(config['users']) ? (config['users'] as readonly JsonValue[]) : []) {
-    const [name, user] = isJsonObject(entry) ? [text(entry['name']), entry['user']] : [];
-    if (name !== undefined) users.set(name, await credentialsOf(file, isJsonObject(user) ? user : {}, readText));
-  }
-  const current = users.get(
-    text(named(config['contexts'], text(config['current-context']) ?? '', 'context')['user']) ?? '',
-  );
-  return current === undefined ? users : users.set('', current);
+  for (const { name, user } of named) if (user !== undefined) users.set(name, await credentialsOf(user, readText));
+  return users;
 }
