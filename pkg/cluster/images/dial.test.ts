@@ -59,7 +59,8 @@ test('an HTTP proxy gets the credentials, and a rejection is reported', async ()
 
 test('a SOCKS5 proxy gets the credentials and the host name', async () => {
   const { port, received } = await scripted([5, 2], [1, 0], [5, 0, 0, 1, 0, 0, 0, 0, 0, 0, ...Buffer.from('hello')]);
-  expect(await text((await open('https://r.test', `socks5://u:p@127.0.0.1:${port}`)).socket)).toBe('hello');
+  const { socket } = await open('https://r.test', `socks5://u:p@127.0.0.1:${port}`);
+  expect(String(await once(socket, 'data'))).toBe('hello');
   expect(received.map((chunk) => chunk.toString('latin1'))).toEqual([
     '\x05\x02\x00\x02',
     '\x01\x01u\x01p',

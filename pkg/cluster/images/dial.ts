@@ -1,9 +1,9 @@
 import { lookup as lookUp, type LookupAddress } from 'node:dns';
 import { once } from 'node:events';
-import { request } from 'node:http';
 import { BlockList, connect, isIP, type LookupFunction, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { connect as connectTls, type ConnectionOptions } from 'node:tls';
+import { openTunnel, TunnelError } from '../../base/http/proxy-tunnel.ts';
 import { hostnameOf, isLoopback, portOf, proxyFor } from './host-proxy.ts';
 import type { Environment } from '../host/host-user.ts';
 
@@ -89,53 +89,6 @@ function connectTo(target: URL, signal: AbortSignal, lookup?: LookupFunction): P
   return ready(connect({ ...options, ...(lookup && { lookup }) }), 'connect', signal);
 }
 
-/** Returns the headers that log in to a proxy. */
-export function proxyLogin({ username, password }: URL): Readonly<Record<string, string>> {
-  const pair = Buffer.from(`${decodeURIComponent(username)}:${decodeURIComponent(password)}`).toString('base64');
-  return username === '' ? {} : { 'proxy-authorization': `Basic ${pair}` };
-}
-
-async function tunnelByHttp(socket: Socket, proxy: URL, target: URL, signal: AbortSignal): Promise<void> {
-  const authority = `${target.hostname}:${portOf(target)}`;
-  const headers = { host: authority, ...proxyLogin(proxy) };
-  const call = request({ createConnection: () => socket, method: 'CONNECT', path: authority, headers }).end();
-  call.on('error', () => undefined);
-  const [{ statusCode, statusMessage }, , head] = (await once(call, 'connect', { signal })) as [
-    { readonly statusCode: number; readonly statusMessage: string },
-    Socket,
-    Buffer,
-  ];
-  if (statusCode !== 200)
-    throw new DialError(
-      'proxy',
-      `the proxy ${proxy.host} responded with ${statusCode} ${statusMessage} for ${authority}`,
-    );
-  if (head.length > 0) socket.unshift(head);
-}
-
-/** RFC 1928 and RFC 1929. The proxy resolves the name. */
-async function tunnelBySocks(socket: Socket, proxy: URL, target: URL, signal: AbortSignal): Promise<void> {
-  const failed = (step: string): DialError => new DialError('proxy', `the proxy ${proxy.host} ${step}`);
-  const read = async (count: number): Promise<Buffer> => {
-    for (;;) {
-      const bytes = socket.read(count) as Buffer | null;
-      if (bytes?.length === count) return bytes;
-      if (bytes !== null || socket.readableEnded || socket.destroyed) throw failed('closed the connection');
-      await once(socket, 'readable', { signal });
-    }
-  };
-  const counted = (text: string): readonly number[] => [Buffer.byteLength(text), ...Buffer.from(text)];
-  socket.write(Buffer.from(proxy.username === '' ? [5, 1, 0] : [5, 2, 0, 2]));
-  const [, method] = await read(2);
-  if (method === 2)
-    socket.write(Buffer.from([1, ...[proxy.username, proxy.password].map(decodeURIComponent).flatMap(counted)]));
-  if (method !== 0 && (method !== 2 || (await read(2))[1] !== 0)) throw failed('rejected the login');
-  socket.write(Buffer.from([5, 1, 0, 3, ...counted(hostnameOf(target)), portOf(target) >> 8, portOf(target) & 255]));
-  const [, status, , kind, first = 0] = await read(5);
-  if (status !== 0) throw failed(`cannot connect to ${target.host} (SOCKS status ${status})`);
-  await read((kind === 1 ? 3 : kind === 4 ? 15 : first) + 2);
-}
-
 /**
  * Opens a TCP connection to a URL's host through the host's resolver and proxy. For an http: target, `via` names an
  * HTTP proxy at which the connection ends, and which expects absolute URLs.
@@ -152,13 +105,12 @@ export async function dial(
   const socket = proxy.protocol === 'https:' ? await secure(plain, proxy, signal, { ca }) : plain;
   const isSocks = proxy.protocol.startsWith('socks');
   if (!isSocks && target.protocol === 'http:') return { socket, via: proxy };
-  try {
-    await (isSocks ? tunnelBySocks : tunnelByHttp)(socket, proxy, target, signal);
-    return { socket };
-  } catch (err) {
-    socket.destroy();
-    throw err;
-  }
+  await openTunnel(socket, proxy, { host: hostnameOf(target), port: portOf(target) }, signal).catch((err: unknown) => {
+    if (!(err instanceof TunnelError)) throw err;
+    const authority = `${target.hostname}:${portOf(target)}`;
+    throw new DialError('proxy', `the proxy ${proxy.host} responded with ${err.message} for ${authority}`);
+  });
+  return { socket };
 }
 
 /** Copies data in both directions. When one side closes, the other is closed after its buffered data is sent. */

@@ -3,6 +3,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import tls from 'node:tls';
 import { errorMessage } from '../../base/errors.ts';
+import { certificateBlocks, pemText } from '../../base/x509/pem.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { invokingUser, type Environment } from '../host/host-user.ts';
 
@@ -16,8 +17,8 @@ const systemBundles = [
 
 /** Returns the certificates in a PEM text. Private keys and other blocks are left out. */
 function certificatesIn(text: string): readonly string[] {
-  const blocks = text.replaceAll('\r', '').match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g);
-  return blocks ?? [];
+  // Editors on Windows add a byte-order mark.
+  return certificateBlocks(text.replaceAll('\ufeff', '')).map((der) => pemText('CERTIFICATE', der).trim());
 }
 
 const namesIn = (directory: string): Promise<readonly string[]> =>

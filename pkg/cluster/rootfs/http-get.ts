@@ -3,7 +3,8 @@ import { lookup as lookUp } from 'node:dns/promises';
 import { request, type IncomingMessage } from 'node:http';
 import type { LookupFunction } from 'node:net';
 import { createSecureContext, type SecureContext } from 'node:tls';
-import { dial, proxyLogin, secure } from '../images/dial.ts';
+import { proxyHeaders } from '../../base/http/proxy-tunnel.ts';
+import { dial, secure } from '../images/dial.ts';
 import { proxyFor } from '../images/host-proxy.ts';
 import type { Environment } from '../host/host-user.ts';
 import { responseTo } from '../../base/http/client-response.ts';
@@ -66,7 +67,11 @@ async function getOnce(
   const { socket: plain, via } = await dial(url, { env, signal, isTrusted: true, lookup, ca });
   const socket = url.protocol === 'https:' ? await secure(plain, url, signal, { secureContext }) : plain;
   socket.setTimeout(timeoutMs, () => socket.destroy(new Error(`no response for ${timeoutMs / 1000} s`)));
-  const headers = { host: url.host, ...(fromByte > 0 && { range: `bytes=${fromByte}-` }), ...(via && proxyLogin(via)) };
+  const headers = {
+    host: url.host,
+    ...(fromByte > 0 && { range: `bytes=${fromByte}-` }),
+    ...(via && proxyHeaders(via)),
+  };
   const path = via === undefined ? url.pathname + url.search : url.href;
   return responseTo(request({ createConnection: () => socket, path, headers }));
 }

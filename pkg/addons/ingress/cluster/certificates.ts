@@ -1,6 +1,7 @@
-import { X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 import { keyPairErrors } from '../../../base/crypto/key-pair.ts';
+import { parseCertificates } from '../../../base/crypto/parse-certificates.ts';
+import { decodePem, pemText } from '../../../base/x509/pem.ts';
 import type { Secret } from '../../../generated/types/core-v1.ts';
 import type { ClusterView } from './cluster-view.ts';
 import type { ClientCa } from '../model.ts';
@@ -44,13 +45,10 @@ function openSslFault(cert: string, key: string): string | undefined {
   }
 }
 
-const blocksOf = (text: string, label: string): readonly string[] =>
-  text.match(new RegExp(`-----BEGIN ${label}-----[^-]+-----END ${label}-----`, 'g')) ?? [];
-
 /** Returns the CA certificates in the value of a key `ca.crt`, without other text that the proxy would reject. */
 export function authoritiesIn(text: string): Resolved<string> {
   try {
-    const certificates = blocksOf(text, 'CERTIFICATE').map((pem) => new X509Certificate(pem).toString());
+    const certificates = parseCertificates(text).map(String);
     if (certificates.length > 0) return { value: [...new Set(certificates)].join('') };
   } catch {
     return { fault: 'has a malformed certificate in ca.crt' };
@@ -64,7 +62,9 @@ export function clientCaOf({ data = {} }: Secret): Resolved<ClientCa> {
   const found = authoritiesIn(decoded('ca.crt'));
   if ('fault' in found) return { fault: `it ${found.fault}` };
   if (decoded('ca.crl') === '') return { value: { authorities: found.value } };
-  const crl = blocksOf(decoded('ca.crl'), 'X509 CRL').map((pem) => `${pem}\n`);
+  const crl = decodePem(decoded('ca.crl')).flatMap(({ type, bytes }) =>
+    type === 'X509 CRL' ? [pemText(type, bytes)] : [],
+  );
   const malformed = { fault: 'ca.crl is not a revocation list in PEM format' };
   try {
     createSecureContext({ crl, ca: [] });

@@ -3,8 +3,9 @@ import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { errorMessage } from '../../../base/errors.ts';
+import { proxyHeaders } from '../../../base/http/proxy-tunnel.ts';
 import type { NetworkSettings } from '../../config/cluster-settings.ts';
-import { dial, DialError, proxyLogin, secure, splice } from '../../images/dial.ts';
+import { dial, DialError, secure, splice } from '../../images/dial.ts';
 import { portOf } from '../../images/host-proxy.ts';
 import type { Environment } from '../../host/host-user.ts';
 import { mirrorApi } from '../../images/hosts-files.ts';
@@ -67,7 +68,7 @@ export class UplinkProxy {
       if (response.destroyed) socket.destroy();
       response.once('close', () => socket.destroy());
       const passed = Object.entries(request.headers).filter(([name]) => passedHeaders.test(name));
-      const headers = { ...Object.fromEntries(passed), host: target.host, ...(via && proxyLogin(via)) };
+      const headers = { ...Object.fromEntries(passed), host: target.host, ...(via && proxyHeaders(via)) };
       const path = via === undefined ? target.pathname + target.search : target.href;
       upstreamResponse = await new Promise((resolve, reject) => {
         const options = { createConnection: () => socket, method: request.method, path, headers };
