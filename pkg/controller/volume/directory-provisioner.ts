@@ -58,8 +58,9 @@ class DirectoryProvisioner {
     if (claim !== undefined) await this.#sources.release(claim, signal);
     if (claim === undefined || claim.metadata.deletionTimestamp !== undefined) return;
     if (claim.metadata.annotations?.[bindCompleted] !== undefined) await this.#expand(claim, signal);
-    else if ((claim.spec.volumeName ?? '') === '' && storageClass?.provisioner === directoryProvisioner)
-      await this.#provision(claim, storageClass, signal);
+    else if ((claim.spec.volumeName ?? '') === '' && storageClass?.provisioner === directoryProvisioner) {
+      if (this.#context.tuning.provisionsVolumes) await this.#provision(claim, storageClass, signal);
+    }
   }
 
   async #provision(claim: PersistentVolumeClaim, storageClass: StorageClass, signal: AbortSignal): Promise<void> {
