@@ -11,7 +11,7 @@ test('a volume that cannot be set up is desired, but not actual', async () => {
   await rig.start();
   const volumes = [
     { name: 'scratch', emptyDir: {} },
-    { name: 'settings', configMap: { name: 'absent' } },
+    { name: 'settings', configMap: { name: 'absent', items: [] } },
   ];
   const volumeMounts = volumes.map(({ name }) => ({ name, mountPath: `/${name}` }));
   rig.run('web', { volumes, containers: [{ name: 'web', image: 'busybox:1', volumeMounts }] });

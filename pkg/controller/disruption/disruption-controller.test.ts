@@ -138,7 +138,7 @@ test('with an unknown controller no disruption is allowed, and an event gives th
 });
 
 test('the reason SyncFailed goes with the pod that caused it, although no count changes', async () => {
-  await withRig([disruptionController(5)], async (rig) => {
+  await withRig([disruptionController], async (rig) => {
     const reason = () => rig.server.get(podDisruptionBudgets, 'ns/b')?.status?.conditions?.[0]?.reason;
     rig.server.seed(podDisruptionBudgets, budget({ maxUnavailable: 1 }));
     await rig.until('the first status', () => reason() === 'InsufficientPods');

@@ -26,6 +26,7 @@ function namesOf(cluster: ClusterState): ClusterNames {
     servicesAt: (address) => services.filter((row) => row.addresses.includes(address)),
     endpointsAt: (address) => endpoints.filter((row) => row.address === address),
     hasPod: () => false,
+    nodeAddresses: () => [],
     tokenOf: () => ({ valid: true }),
   };
 }

@@ -53,8 +53,8 @@ test('DNS: a response cached with the CD bit is not served to queries without it
   const keep = { entriesMax: 10, ttlMin: 5, ttlMax: 30, disabled: [] };
   const options = { zones: [''], success: keep, denial: keep, failureMs: 0, staleMs: 0, keepTtl: false };
   const plugin = cachePlugin({ ...options, staleMode: 'verify' }, new VirtualClock(), {
-    hit: () => undefined,
-    miss: () => undefined,
+    count: () => undefined,
+    followSize: () => undefined,
   });
   const resolve = plugin((query) => {
     requested.push(query.checkingDisabled);
