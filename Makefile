@@ -219,7 +219,7 @@ simulated-hosts: node_modules dist/coxswain.cjs ## Run a cluster on simulations 
 	@$(COXSWAIN) cluster images
 	@test/platforms/hosts/simulated.sh $(SIMULATE)
 
-kernel: node_modules dist/coxswain.cjs ## Create clusters as an ordinary user on Debian's kernel in QEMU (DRIVERS; needs root)
+kernel: node_modules dist/coxswain.cjs ## Create clusters on Debian's kernel in QEMU (DRIVERS, PROJECTS, IMAGES, MANIFESTS; needs root)
 	@$(COXSWAIN) cluster images
 	@test/platforms/kernel/run.sh $(DRIVERS)
 
