@@ -20,7 +20,7 @@ import type { Deployment } from '../../generated/types/apps-v1.ts';
 import type { ConfigMap, PersistentVolume, PersistentVolumeClaim } from '../../generated/types/core-v1.ts';
 import type { StorageClass } from '../../generated/types/storage-v1.ts';
 import { locationsOf, parseConfig, type LocalPathConfig } from './config.ts';
-import { configName, helperPod, runHelper, type HelperOptions, type HelperTask } from './helper-pod.ts';
+import { configName, helperPod, runHelper, type HelperOptions, type HelperTask } from './directory-pod.ts';
 import { nodeAnnotation, planVolume, provisionerName, type FillTemplate } from './plan-volume.ts';
 
 export interface ProvisionerDependencies extends ClientDependencies {
