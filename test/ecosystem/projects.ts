@@ -1,12 +1,12 @@
 import type { Project } from './project.ts';
 import { argoCd } from './projects/argo-cd.ts';
+import { calico, calicoIpip } from './projects/calico.ts';
 import { certManager } from './projects/cert-manager.ts';
 import { cloudNativePg } from './projects/cloudnative-pg.ts';
 import { flux } from './projects/flux.ts';
 import { kyverno } from './projects/kyverno.ts';
 import { metricsServer } from './projects/metrics-server.ts';
 import { tekton } from './projects/tekton.ts';
-import { calico, calicoIpip } from './projects/calico.ts';
 
 /** The projects of `make ecosystem`, in the order in which they run. */
 export const projects: readonly Project[] = [
