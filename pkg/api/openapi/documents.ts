@@ -176,7 +176,8 @@ function collectDefinitions(
       schemaOfType(type, { version, dialect, docs, onReference }),
       type.slice(type.lastIndexOf('.') + 1),
     );
-  for (const type of wanted) define(type);
+  // Only the references matter here. A custom kind has the same ones in v3, where its schema needs no conversion.
+  for (const type of wanted) if (custom.get(type)?.('v3', onReference) === undefined) define(type);
   return [...wanted].sort().map((type) => [type, () => define(type)]);
 }
 

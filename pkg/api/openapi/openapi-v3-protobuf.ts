@@ -1,4 +1,5 @@
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
+import type { Sliced } from '../../base/work.ts';
 import {
   doubleField,
   encodeDocument,
@@ -127,6 +128,6 @@ function nestedSchema(value: JsonValue): { readonly message: string; readonly wr
 }
 
 /** Encodes a document. Throws TypeError when it has parts that the table above does not describe. */
-export function encodeOpenApiV3(document: JsonObject): Buffer {
+export function encodeOpenApiV3(document: JsonObject): Sliced<Buffer> {
   return encodeDocument(messages, 'Document', document);
 }

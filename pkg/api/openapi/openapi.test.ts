@@ -2,6 +2,7 @@ import protobuf from 'protobufjs';
 import { rowsIn } from '../../generated/versioned-schema.ts';
 import { must } from '../../base/assert.ts';
 import type { JsonObject } from '../../base/json.ts';
+import { runSliced } from '../../base/work.ts';
 import { kinds as allKinds, types } from '../../generated/schema.ts';
 import {
   buildOpenApiV2,
@@ -260,7 +261,7 @@ describe('v2', () => {
   });
 
   test('protobuf and JSON have the same content', () => {
-    const decoded = gnostic.toObject(gnostic.decode(encodeOpenApiV2(document)), { arrays: false }) as {
+    const decoded = gnostic.toObject(gnostic.decode(runSliced(encodeOpenApiV2(document))), { arrays: false }) as {
       readonly swagger: string;
       readonly paths: {
         readonly path: readonly { readonly name: string; readonly value: Readonly<Record<string, unknown>> }[];
@@ -302,7 +303,7 @@ describe('v2', () => {
   });
 
   test('a field that the encoder does not know is rejected, not dropped', () => {
-    expect(() => encodeOpenApiV2({ swagger: '2.0', host: 'x' })).toThrow(TypeError);
+    expect(() => runSliced(encodeOpenApiV2({ swagger: '2.0', host: 'x' }))).toThrow(TypeError);
   });
 });
 
@@ -341,7 +342,7 @@ const gnosticV3 = protobuf
 
 test('v3 has the same content in protobuf and JSON', () => {
   const document = must(buildOpenApiV3Document('apis/apps/v1'), 'apps/v1 is served');
-  const decoded = gnosticV3.toObject(gnosticV3.decode(encodeOpenApiV3(document))) as {
+  const decoded = gnosticV3.toObject(gnosticV3.decode(runSliced(encodeOpenApiV3(document)))) as {
     readonly paths: { readonly path: readonly { readonly name: string; readonly value: object }[] };
     readonly components: {
       readonly schemas: {
@@ -395,7 +396,7 @@ test('v3 has the same content in protobuf and JSON', () => {
     openapi: '3.0.0',
     components: { schemas: { X: { additionalProperties: true, items: { $ref: '#/a' } } } },
   };
-  expect(gnosticV3.toObject(gnosticV3.decode(encodeOpenApiV3(custom)))).toMatchObject({
+  expect(gnosticV3.toObject(gnosticV3.decode(runSliced(encodeOpenApiV3(custom))))).toMatchObject({
     components: {
       schemas: {
         additional_properties: [

@@ -1,6 +1,7 @@
 import { isJsonNumber, isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { ReverseWriter } from '../../base/reverse-writer.ts';
+import type { Sliced } from '../../base/work.ts';
 
 /**
  * Encodes OpenAPI documents in the protobuf format of the gnostic project, driven by tables of its messages. A key that
@@ -42,11 +43,29 @@ export const messageField = (number: number, name: string, ...wrappers: readonly
   wrappers,
 });
 
-/** Encodes a document whose message is `name`. Throws TypeError when it has parts that `messages` does not describe. */
-export function encodeDocument(messages: Messages, name: string, document: JsonObject): Buffer {
+/**
+ * Encodes a document whose message is `name`, and yields after each path and each definition. Throws TypeError when it
+ * has parts that `messages` does not describe.
+ */
+export function* encodeDocument(messages: Messages, name: string, document: JsonObject): Sliced<Buffer> {
   const writer = new ReverseWriter();
-  writeMessage(messages, writer, name, document);
+  yield* writeSection(messages, writer, name, document);
   return writer.finish();
+}
+
+function* writeSection(messages: Messages, writer: ReverseWriter, name: string, section: JsonObject): Sliced<void> {
+  for (const key of Object.keys(section).reverse()) {
+    const field = messages[name]?.fields[key];
+    const value = section[key];
+    if (field?.kind === 'message' && isJsonObject(value)) {
+      const before = writer.length;
+      yield* writeSection(messages, writer, field.message, value);
+      close(writer, before, field.number);
+    } else {
+      writeMessage(messages, writer, name, { [key]: value });
+      yield;
+    }
+  }
 }
 
 /** Ends a length-delimited field whose body began at `before`. */

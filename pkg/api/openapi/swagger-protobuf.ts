@@ -1,4 +1,5 @@
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
+import type { Sliced } from '../../base/work.ts';
 import {
   doubleField,
   encodeDocument,
@@ -139,6 +140,6 @@ function parameterMessage(parameter: JsonValue): { readonly message: string; rea
 }
 
 /** Encodes a document. Throws TypeError when it has parts that the table above does not describe. */
-export function encodeOpenApiV2(document: JsonObject): Buffer {
+export function encodeOpenApiV2(document: JsonObject): Sliced<Buffer> {
   return encodeDocument(messages, 'Document', document);
 }

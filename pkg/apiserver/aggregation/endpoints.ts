@@ -2,7 +2,8 @@ import { withoutTrailingSlashes } from '../../api/text.ts';
 import { sha512Hex } from '../../base/digest.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
-import { jsonText } from '../../base/json-text.ts';
+import { documentBytes, encodeJson } from '../responses/document-bytes.ts';
+import { heavyLoad } from '../responses/slices.ts';
 import { negotiate } from '../responses/negotiate.ts';
 import type { ApiResponse, Exchange } from '../responses/exchange.ts';
 import type { Logger } from '../../base/log.ts';
@@ -135,9 +136,10 @@ class RemoteDocuments {
     if (response?.kind !== 'bytes' || own === undefined) return response;
     const merged = mergeSwagger(own, present);
     if (!(exchange.headers.accept ?? '').includes('proto-openapi'))
-      return withTag(exchange, response, jsonText(merged));
+      return withTag(exchange, response, await documentBytes(heavyLoad(), encodeJson, merged));
     const { encodeOpenApiV2 } = await import('../../api/openapi/swagger-protobuf.ts');
-    return withTag(exchange, { ...response, contentType: protobufType }, encodeOpenApiV2(merged));
+    const body = await documentBytes(heavyLoad(), encodeOpenApiV2, merged);
+    return withTag(exchange, { ...response, contentType: protobufType }, body);
   }
 
   async index(page: RouteHandler, exchange: Exchange): Promise<ApiResponse | undefined> {

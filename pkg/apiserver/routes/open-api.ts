@@ -2,13 +2,13 @@ import { sha512Hex } from '../../base/digest.ts';
 import { must } from '../../base/assert.ts';
 import { httpDateAfter } from '../../base/http/http-date.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { jsonText } from '../../base/json-text.ts';
 import { parseAccept } from '../../base/http/accept-header.ts';
 import type { ApiResponse, Exchange } from '../responses/exchange.ts';
 import { customDocument, customHashes, resourcesAt } from '../custom/open-api.ts';
 import type { ResourceTable } from '../resources/served-resource.ts';
 import { customBytesMax, dropOldest } from './document-limit.ts';
 import type { RouteHandler } from './routes.ts';
+import { documentBytes, encodeJson, type DocumentEncoder } from '../responses/document-bytes.ts';
 import { heavyLoad, pause } from '../responses/slices.ts';
 
 const protobufTypes: ReadonlySet<string> = new Set([
@@ -29,16 +29,6 @@ interface Document {
 }
 
 type Rest = () => Promise<void> | undefined;
-
-/** Encodes each field separately: only `paths` has numeric keys, which make `jsonText` much slower. */
-async function json(object: JsonObject, rest: Rest): Promise<Buffer> {
-  const members: string[] = [];
-  for (const [name, value] of Object.entries(object)) {
-    if (value !== undefined) members.push(`${jsonText(name)}:${jsonText(value)}`);
-    await rest();
-  }
-  return Buffer.from(`{${members.join(',')}}`);
-}
 
 function documentOf(body: Buffer): Document {
   return { body, etag: `"${sha512Hex(body)}"` };
@@ -76,7 +66,7 @@ function documentCache(table: ResourceTable) {
   const keep = async (
     key: string,
     build: (rest: Rest) => JsonObject | Promise<JsonObject>,
-    encode: (object: JsonObject, rest: Rest) => Buffer | Promise<Buffer>,
+    encode: DocumentEncoder,
   ): Promise<Document> => {
     const load = heavyLoad();
     const rest: Rest = () => pause(load);
@@ -87,8 +77,7 @@ function documentCache(table: ResourceTable) {
     if (known !== undefined) return known;
     const builtAt = revision;
     const object = await build(rest);
-    await rest();
-    const body = await encode(object, rest);
+    const body = await documentBytes(load, encode, object);
     await rest();
     const document = documentOf(body);
     if (builtAt === table.revision) made.set(key, document);
@@ -119,7 +108,7 @@ export function openApiEndpoints(table: ResourceTable): readonly RouteHandler[] 
           return buildOpenApiV2(custom, served);
         };
         if (!protobufTypes.has(wanted))
-          return serveDocument(exchange, await keep('v2', build, json), 'application/json');
+          return serveDocument(exchange, await keep('v2', build, encodeJson), 'application/json');
         const { encodeOpenApiV2 } = await import('../../api/openapi/swagger-protobuf.ts');
         return serveDocument(
           exchange,
@@ -163,7 +152,9 @@ export function openApiEndpoints(table: ResourceTable): readonly RouteHandler[] 
           return emptyBody(301, { 'content-type': 'application/json', location: current });
         refresh();
         const isBinary = protobufV3Types.has(wanted);
-        const encode = isBinary ? (await import('../../api/openapi/openapi-v3-protobuf.ts')).encodeOpenApiV3 : json;
+        const encode = isBinary
+          ? (await import('../../api/openapi/openapi-v3-protobuf.ts')).encodeOpenApiV3
+          : encodeJson;
         const response = async (key: string, build: Parameters<typeof keep>[1]): Promise<ApiResponse> =>
           serveDocument(
             exchange,
