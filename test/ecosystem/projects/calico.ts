@@ -33,7 +33,7 @@ spec:
 
 async function install(cluster: Cluster, manifest: string): Promise<void> {
   step('install Calico, which finds the pod CIDR in the configuration of kubeadm');
-  await cluster.kubectl('create', `--filename=${manifest}`);
+  await cluster.kubectl('apply', `--filename=${manifest}`);
   await cluster.rolledOut('kube-system');
   await cluster.waitFor('default', 'condition=Ready', 'nodes', '--all');
   assert.equal(await cluster.field('default', pool, '.spec.cidr'), '172.16.0.0/16');
