@@ -3,6 +3,7 @@ import { argoCd } from './projects/argo-cd.ts';
 import { calico, calicoIpip } from './projects/calico.ts';
 import { certManager } from './projects/cert-manager.ts';
 import { cloudNativePg } from './projects/cloudnative-pg.ts';
+import { keda } from './projects/keda.ts';
 import { flux } from './projects/flux.ts';
 import { istioCni } from './projects/istio-cni.ts';
 import { kyverno } from './projects/kyverno.ts';
@@ -18,6 +19,7 @@ export const projects: readonly Project[] = [
   kyverno,
   metricsServer,
   certManager,
+  keda,
   cloudNativePg,
   tekton,
   flux,
