@@ -166,11 +166,11 @@ export class ReviewedRequest {
     if (original['kind'] !== served.kind) return this.#decoded(this.kindOf(match), patched);
     if (this.attributes.subresource === 'scale')
       return withReplicas(original, this.#decoded(this.kindOf(match), patched), served);
+    const reviewed = match.served;
+    const { schema } = reviewed;
+    // As after an apply, validation sees the nulls that a webhook has added to a custom resource.
     const decoded = decode(() =>
-      withKind(
-        (match.served as ServedResource).schema.decode(parsedValue(patched)).object,
-        match.served as ServedResource,
-      ),
+      withKind(schema.decodeApplied?.(patched, patched) ?? schema.decode(parsedValue(patched)).object, reviewed),
     );
     const back = await convert(decoded, match.served, served);
     return setDefaults(served, served.custom === undefined ? toStored(served, back) : back);

@@ -638,3 +638,34 @@ test('the audit log records which webhook changed the object, and the patch wher
     ['mutation.webhook.admission.k8s.io/round_0_index_1', '{"configuration":"c","webhook":"d.e.f","mutated":false}'],
   ]);
 });
+
+// Tekton reports a failed resolution this way: decoding drops the null of a required field, and its webhook restores it.
+test('validation sees the nulls that a webhook adds to a custom resource, and a read does not', async () => {
+  const properties = { source: { 'x-kubernetes-preserve-unknown-fields': true }, size: { type: 'integer' } };
+  const openAPIV3Schema = { type: 'object', required: ['source'], properties };
+  await server.send('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {
+    body: {
+      metadata: { name: 'resolutions.nulls.example' },
+      spec: {
+        group: 'nulls.example',
+        scope: 'Namespaced',
+        names: { plural: 'resolutions', kind: 'Resolution' },
+        versions: [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema } }],
+      },
+    },
+  });
+  const resolutions = `/apis/nulls.example/v1/namespaces/${space}/resolutions`;
+  await server.until(async () => (await server.send('GET', resolutions)).status === 200);
+  hooks.set('/nulls', ({ name }) => patch({ op: 'add', path: `/${name}`, value: null }));
+  const rules = [{ ...rule, apiGroups: ['nulls.example'], resources: ['resolutions'] }];
+  const remove = await configure('Mutating', 'nulls', hook('nulls', { rules }));
+  const create = (name: string, source: object | null): Promise<Reply> =>
+    server.send('POST', resolutions, {
+      body: { apiVersion: 'nulls.example/v1', kind: 'Resolution', metadata: { name }, source },
+    });
+  const created = await create('source', null);
+  expect(created.status).toBe(201);
+  expect(created.body).not.toHaveProperty('source');
+  expect((await create('size', {})).status).toBe(422);
+  await remove();
+});
