@@ -51,6 +51,16 @@ spec:
       - {name: skip, image: 'busybox:1.37', script: exit 0}
 `;
 
+const unresolvableRun = `
+apiVersion: tekton.dev/v1
+kind: PipelineRun
+metadata: {name: unresolvable}
+spec:
+  pipelineRef:
+    resolver: cluster
+    params: [{name: kind, value: pipeline}, {name: name, value: absent}, {name: namespace, value: default}]
+`;
+
 export const tekton = defineProject({
   name: 'tekton',
   version,
@@ -79,5 +89,13 @@ export const tekton = defineProject({
     assert.match(await outcome('taskrun/failing'), /Failed$/);
     assert.equal(await cluster.field('default', 'taskrun/failing', '.status.steps[0].terminated.exitCode'), '3');
     assert.equal(await cluster.field('default', 'taskrun/failing', '.status.steps[1].terminationReason'), 'Skipped');
+
+    step('Run a pipeline that does not exist');
+    await cluster.apply(unresolvableRun);
+    assert.equal(await outcome('pipelinerun/unresolvable'), 'CouldntGetPipeline');
+    assert.match(
+      await cluster.field('default', 'pipelinerun/unresolvable', '.status.conditions[0].message'),
+      /not found/,
+    );
   },
 });
