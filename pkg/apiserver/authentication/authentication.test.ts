@@ -175,7 +175,7 @@ describe('tokens', () => {
     expect(await bearer('secret-a')).toEqual({
       name: 'alice',
       uid: 'alice-uid',
-      groups: ['qa', 'dev', 'system:authenticated'],
+      groups: ['dev', 'qa', 'system:authenticated'],
       extra: {},
     });
     expect(await bearer('secret-b')).toMatchObject({ name: 'bob, jr', groups: ['system:authenticated'] });
