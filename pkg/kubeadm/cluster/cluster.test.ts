@@ -103,7 +103,8 @@ describe('ClusterSession', () => {
     const objects = [...kubeadmConfigObjects(node.cluster), ...dnsAddonObjects(node.cluster)];
     await session.apply(objects);
     await session.apply(objects);
-    expect(await session.clusterConfiguration()).toEqual(node.cluster);
+    // The stored configuration names the default algorithm.
+    expect(await session.clusterConfiguration()).toEqual({ ...node.cluster, [algorithmIsGiven]: true });
   });
 
   test('updates an existing object even if the server rejects its creation as invalid', async () => {
