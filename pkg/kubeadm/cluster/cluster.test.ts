@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { algorithmIsGiven } from '../config/kinds.ts';
 import { sleep, SystemClock, VirtualClock } from '../../base/clock.ts';
 import { SeededRandom } from '../../base/random.ts';
 import type { Secret } from '../../generated/types/core-v1.ts';
