@@ -60,8 +60,8 @@ export function splice(client: Duplex, clientHead: Buffer, backend: Duplex, back
     const watch = (one: Duplex, other: Duplex): void => {
       one.on('error', () => other.destroy());
       one.on('close', () => {
-        // Without a reader, the socket would never emit `end`.
-        other.end().resume();
+        // Without a reader, the socket would never emit `end`. The pipe must go first, because its removal pauses it.
+        other.unpipe(one).end().resume();
         open--;
         if (open === 0) resolve();
       });
