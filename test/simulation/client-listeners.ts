@@ -8,6 +8,7 @@ import { gatewayRoutes } from '../../pkg/etcd/gateway/routes.ts';
 import { addClientServices } from '../../pkg/etcd/rpc/services.ts';
 import { clientMethods, createGateway } from '../../pkg/etcd/optional-services.ts';
 import { messageType, methodTypes } from '../../pkg/etcd/wire/codec.ts';
+import { certificateOf } from './client-certificates.ts';
 
 /** gRPC, or JSON through the gateway. */
 export type Way = 'grpc' | 'http';
@@ -86,7 +87,7 @@ export class ClientListeners {
     return new Promise((resolve, reject) => {
       const call = {
         header: (name: string) => (name === 'token' ? headers.token : undefined),
-        socket: { getPeerCertificate: () => ({ subject: { CN: headers.commonName } }) },
+        socket: { getPeerX509Certificate: () => certificateOf(headers.commonName) },
         finish: (message?: Buffer) => resolve({ code: 0, details: '', message }),
         send: (message: Buffer) => {
           resolve({ code: 0, details: '', message });
