@@ -14,8 +14,8 @@ import { startControlPlane, type ControlPlane } from '../pkg/embedded/control-pl
  * the VerticalPodAutoscaler.
  */
 const servers: Readonly<Record<string, 'asked' | 'everybody'>> = {
+  // The scheduler uses this file too.
   'cmd/kube-controller-manager/serving.ts': 'asked',
-  'cmd/kube-scheduler/main.ts': 'asked',
   'cmd/metrics-server/main.ts': 'asked',
   'cmd/ingress-controller/main.ts': 'everybody',
   'cmd/kube-proxy/main.ts': 'everybody',
