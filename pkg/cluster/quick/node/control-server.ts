@@ -4,11 +4,13 @@ import { createServer } from 'node:https';
 import { pipeline } from 'node:stream/promises';
 import type { TLSSocket } from 'node:tls';
 import { create } from 'tar';
-import { errorMessage } from '../../../base/errors.ts';
+import { certificateUser } from '../../../base/crypto/certificate-user.ts';
+import { attempt, errorMessage } from '../../../base/errors.ts';
 import { serveInOrder } from '../../../base/http/http-order.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
 import { aborted } from '../../../base/signals.ts';
 import type { Identity } from '../../../embedded/identity.ts';
+import { peerCertificate } from '../../../pki/verify-peer.ts';
 import type { ImageIndex } from '../../images/image-index.ts';
 import type { SnapshotStore } from './snapshot-store.ts';
 
@@ -42,7 +44,10 @@ const done: Reply = { status: 200, text: '' };
 const administrators = 'system:masters';
 
 function isAdministrator(request: IncomingMessage): boolean {
-  return [(request.socket as TLSSocket).getPeerCertificate().subject.O].flat().includes(administrators);
+  const certificate = peerCertificate(request.socket as TLSSocket);
+  return (
+    certificate !== undefined && attempt(() => certificateUser(certificate).groups.includes(administrators)) === true
+  );
 }
 
 /**
