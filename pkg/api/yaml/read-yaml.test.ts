@@ -36,6 +36,9 @@ test.each<[string, unknown]>([
   ['"one\ntwo"', 'one two'],
   ['"it\\\'s \\\\\'"', "it's \\'"],
   ['"a"# comment', 'a'],
+  ['[a:, {b:}]', ['a:', { 'b:': null }]],
+  ['"a\\\n\n  b"', 'a\nb'],
+  ['.5_0', 0.5],
   ['[a: 1]', [{ a: 1 }]],
   ['|\n  text', 'text'],
   ['|\n  "\\\'"\n', '"\\\'"\n'],
@@ -115,6 +118,8 @@ test.each([
   ['a: {{ .Values.a }}\n', 'invalid map key'],
   ['a: \x1b\n', 'yaml: control characters are not allowed'],
   ['{"a":1}{"b":2}{"c"', 'unexpected EOF'],
+  ['a: {}}\nb: 1\n', 'did not find expected'],
+  ['18446744073709551615: a', 'unsupported map key'],
   [']\n', 'yaml: did not find expected'],
 ])('rejects %j', (text, message) => {
   expect(() => documents(text)).toThrow(message);

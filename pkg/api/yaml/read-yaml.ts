@@ -12,7 +12,9 @@ import { parseJson, plainValue } from '../decode/json-text.ts';
 import { YamlError } from './errors.ts';
 import { defaultYamlLimits, type YamlLimits } from './limits.ts';
 import { syntaxTree } from './syntax-tree.ts';
-import { type Conversion, type ConversionOptions, notUtf8, TreeToJson } from './tree-to-json.ts';
+import { notUtf8, TreeReader } from './tree-reader.ts';
+import { type Conversion, type ConversionOptions, TreeToJson } from './tree-to-json.ts';
+import { decodeNode, type YamlType } from './tree-to-typed.ts';
 
 export interface YamlOptions extends ConversionOptions {
   readonly limits?: Partial<YamlLimits>;
@@ -78,6 +80,13 @@ export function* readYamlDocuments(input: Uint8Array | string, options: YamlOpti
   }
 }
 
+/** Returns the first document as go-yaml v3 decodes it into a type. Throws YamlError. */
+export function readTypedYaml(input: Uint8Array | string, type: YamlType): JsonValue {
+  const { text, conversion } = prepare(input, {});
+  const reader = new TreeReader(finish(syntaxTree(text, conversion.limits, 0)), conversion, 0);
+  return decodeNode(reader, reader.root, type, '');
+}
+
 function finish<T>(steps: Generator<void, T>): T {
   for (;;) {
     const step = steps.next();
@@ -87,7 +96,7 @@ function finish<T>(steps: Generator<void, T>): T {
 
 function* yamlDocument(text: string, conversion: Conversion, linesBefore: number): Generator<void, JsonValue> {
   const tree = yield* syntaxTree(text, conversion.limits, linesBefore);
-  return yield* new TreeToJson(tree, conversion, linesBefore).convert();
+  return yield* new TreeToJson(new TreeReader(tree, conversion, linesBefore), conversion).convert();
 }
 
 function prepare(input: Uint8Array | string, options: YamlOptions): { text: string; conversion: Conversion } {

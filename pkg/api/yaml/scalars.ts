@@ -1,3 +1,4 @@
+import type { Scalar } from 'yaml';
 import { YamlError } from './errors.ts';
 
 /** A scalar with the type that go-yaml gives it. Every integer is a bigint, so that a number is a float. */
@@ -40,7 +41,7 @@ export function plainScalar(text: string, strictBooleans = false): YamlScalar {
   if (strictBooleans && typeof word === 'boolean' && text.toLowerCase() !== String(word)) return text;
   if (word !== undefined) return word;
   if (!/^[-+.\d]/.test(text)) return text;
-  const digits = text.startsWith('.') ? text : text.replaceAll('_', '');
+  const digits = text.startsWith('.') ? text.replace(/(?<=\d)_(?=\d)/g, '') : text.replaceAll('_', '');
   return parseInteger(digits) ?? (float.test(digits) && Number.isFinite(Number(digits)) ? Number(digits) : text);
 }
 
@@ -51,14 +52,21 @@ function typeOf(value: YamlScalar): string {
 }
 
 /** Resolves a scalar with a tag. Tags that go-yaml does not know leave the text as it is. */
-export function taggedScalar(tag: string, text: string): YamlScalar {
+function taggedScalar(tag: string, text: string, strictBooleans: boolean): YamlScalar {
   const type = /^tag:yaml\.org,2002:(binary|bool|float|int|null|timestamp)$/.exec(tag)?.[1];
   if (type === undefined) return text;
   if (type === 'binary') return decodeBinary(text.replace(/[\r\n]/g, ''));
-  const value = plainScalar(text);
+  const value = plainScalar(text, strictBooleans);
   if (typeOf(value) === type) return value;
   if (type === 'float' && typeof value === 'bigint') return Number(value);
   throw new YamlError('syntax', `yaml: cannot decode !!${typeOf(value)} as a !!${type}`);
+}
+
+/** Resolves a scalar node that has this text. */
+export function scalarOf({ tag, type }: Scalar, text: string, strictBooleans = false): YamlScalar {
+  // Only go-yaml v3, which has strict booleans, ignores the tag "!".
+  if (tag !== undefined && !(strictBooleans && tag === '!')) return taggedScalar(tag, text, strictBooleans);
+  return type === 'PLAIN' ? plainScalar(text, strictBooleans) : text;
 }
 
 function decodeBinary(base64: string): string {
@@ -85,6 +93,7 @@ export function jsonScalar(value: YamlScalar): YamlScalar {
 
 /** Returns the JSON key of a scalar. Upstream writes floats with the precision of 32 bits. */
 export function jsonKey(key: Exclude<YamlScalar, null>): string {
+  if (typeof key === 'bigint' && key >= 2n ** 63n) throw new YamlError('syntax', 'unsupported map key of type: uint64');
   if (typeof key !== 'number') return String(key);
   const single = Math.fround(key);
   if (!Number.isFinite(single)) return Number.isNaN(single) ? '.nan' : single > 0 ? '.inf' : '-.inf';

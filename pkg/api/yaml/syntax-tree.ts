@@ -14,7 +14,11 @@ export interface SyntaxTree {
 type LexerState = (this: LexerInternals) => Generator<string, unknown>;
 /** Private members of the package's lexer. read-yaml.test.ts fails if a new version changes them. */
 interface LexerInternals {
+  readonly buffer: string;
+  readonly flowLevel: number;
+  pos: number;
   indentNext: number;
+  parsePlainScalar: LexerState;
   parseFlowCollection: LexerState;
   parseQuotedScalar: LexerState;
 }
@@ -30,6 +34,27 @@ for (const name of ['parseFlowCollection', 'parseQuotedScalar'] as const) {
     this.indentNext = indentNext;
     return next;
   };
+}
+
+/** For go-yaml, the colon in `[a:, b:]` is part of the scalar. */
+(LenientLexer.prototype as unknown as LexerInternals).parsePlainScalar = function* () {
+  const steps = (Lexer.prototype as unknown as LexerInternals).parsePlainScalar.call(this);
+  if (this.flowLevel === 0) return yield* steps;
+  const [marker = '', text = ''] = [...steps];
+  const colon = /^:[,\]}]$/.test(this.buffer.slice(this.pos, this.pos + 2)) ? ':' : '';
+  this.pos += colon.length;
+  yield marker;
+  yield text + colon;
+  return 'flow';
+};
+
+/** Rewrites what the package reads differently in double quotes: `\'`, and empty lines after an escaped line break. */
+function withStandardEscapes(quoted: string): string {
+  if (!/\\(?:'|\n[ \t]*\n)/.test(quoted)) return quoted;
+  return quoted.replace(/\\(?:\n[ \t\n]*|.)/g, (escape) => {
+    if (escape === "\\'") return "'";
+    return escape[1] === '\n' ? `\\\n${'\\n\\\n'.repeat(lineBreaks(escape) - 1)}` : escape;
+  });
 }
 
 const composerOptions = {
@@ -79,14 +104,13 @@ function* parseFirstDocument(
       throw new YamlError('limit', `yaml: document has more than ${String(limits.tokensMax)} tokens`);
     if (lexeme.length > limits.quotedLengthMax && !isPlain && lexeme.startsWith('"'))
       throw new YamlError('limit', `yaml: quoted text is longer than ${String(limits.quotedLengthMax)} characters`);
-    // go-yaml also knows the escape \'.
-    const hasQuoteEscape = !isPlain && lexeme.startsWith('"') && lexeme.includes("\\'");
+    const source = !isPlain && lexeme.startsWith('"') ? withStandardEscapes(lexeme) : lexeme;
     if (!isPlain) aliases.add(lexeme, parser.offset);
     isPlain = lexeme === CST.SCALAR;
-    for (const token of parser.next(hasQuoteEscape ? lexeme.replace(/\\(')|(\\\\)/g, '$1$2') : lexeme)) {
-      if (token.type === 'document' || token.type === 'error') return [...found, token];
-      if (token.type === 'directive') found.push(token);
-    }
+    // A stray bracket gives the document so far, and then an error.
+    for (const token of parser.next(source)) if (/^(document|error|directive)$/.test(token.type)) found.push(token);
+    if (found.length > 0 && found.at(-1)?.type !== 'directive') return found;
+    parser.offset += lexeme.length - source.length;
     // The stack also holds the document and the current scalar.
     if (parser.stack.length > limits.depthMax + 2) throw tooDeep(limits);
     if (count < pauseAt) continue;
