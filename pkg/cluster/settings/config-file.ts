@@ -6,7 +6,8 @@ import { errorMessage } from '../../base/errors.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { settingRows, specOf, type ClusterConfig, type ClusterSpec } from './cluster-spec.ts';
 import { Fields } from './config-fields.ts';
-import { kindApiVersion, kindConfig, type KindOptions } from './kind-config.ts';
+import { kindConfig, type KindOptions } from './kind-config.ts';
+import { decodeKindFile, isKindFile, kindApiVersion } from './kind-file.ts';
 import { choiceOf, hostPathOf, withSource } from './spec-values.ts';
 
 const apiVersion = 'coxswain.io/v1alpha1';
@@ -35,18 +36,19 @@ export function parseConfig(
   workingDirectory: string,
   options: ConfigOptions = {},
 ): ClusterConfig {
+  if (isKindFile(content)) return kindConfig(decodeKindFile(content), workingDirectory, options);
   const [document, ...others] = [...readYamlDocuments(content, rejectRepeatedKeys)].filter((row) => row !== null);
   // A failed command that writes to a pipe must not create the default cluster.
   if (document === undefined) throw new OptionError('is empty; omit --config for the default settings');
   if (others.length > 0) throw new OptionError('must contain only one YAML document');
   const heading = new Fields(document, 'any');
   const version = heading.string('apiVersion') ?? apiVersion;
-  if (version !== apiVersion && version !== kindApiVersion)
+  if (version === kindApiVersion)
+    throw new OptionError('kind reads only the first YAML document, which is empty or invalid');
+  if (version !== apiVersion)
     throw new OptionError(`apiVersion: must be ${apiVersion} or ${kindApiVersion}, not "${version}"`);
-  if (options.needsKind === true && version !== kindApiVersion)
-    throw new OptionError(`apiVersion: must be ${kindApiVersion}`);
+  if (options.needsKind === true) throw new OptionError(`apiVersion: must be ${kindApiVersion}`);
   heading.parsed('kind', (kind) => choiceOf(kind, ['Cluster']));
-  if (version === kindApiVersion) return kindConfig(document, workingDirectory, options);
   const fields = new Fields(document, ['apiVersion', 'kind', 'name', 'from', 'kubeconfig', ...specFields]);
   return {
     name: fields.string('name'),

@@ -27,6 +27,8 @@ test.each([
   [patches('{kind: ClusterConfiguration, etcd: {local: {dataDir: /tmp/etcd}}}'), 'etcd.local.dataDir is ignored'],
   [patches('{kind: KubeletConfiguration, cgroupDriver: systemd}'), '[0].cgroupDriver is ignored'],
   [patches('{kind: InitConfiguration, skipPhases: [certs]}'), 'only add-ons can be skipped'],
+  [patches('{maxPods: 9}'), 'it names no kind'],
+  [patches('{apiVersion: kubeadm.k8s.io/v1beta2, kind: InitConfiguration}'), 'its API version is not'],
   [patches('{kind: KubeSchedulerConfiguration}'), 'kubeadm has no KubeSchedulerConfiguration'],
   [`nodes: [{}, {role: worker, ${patches('{kind: KubeletConfiguration, maxPods: 9}')}}]`, 'this node does not use'],
   ['kubeadmConfigPatchesJSON6902: [{kind: ClusterConfiguration, patch: "[{op: remove, path: /a}]"}]', 'only additions'],
@@ -141,4 +143,38 @@ test('another address of the API server gets a port mapping and a place in the c
     ports: [{ listenAddress: '0.0.0.0', hostPort: 7443, containerPort: 6443 }],
     kubeadmPatches: [{ fields: { apiServer: { certSANs: ['0.0.0.0'] } } }],
   });
+});
+
+test('every document of a patch applies', () => {
+  const text =
+    '---\n# maxPods\n---\nkind: KubeletConfiguration\nmaxPods: 9\n--- # next\nkind: KubeProxyConfiguration\nmode: ipvs\n---';
+  const { spec, warnings } = kind(patches(text));
+  expect([spec.kubeadmPatches?.map(({ fields }) => fields), warnings]).toEqual([
+    [{ maxPods: 9 }, { mode: 'ipvs' }],
+    [],
+  ]);
+});
+
+test('a scalar has the type of its field, own keys override merged ones, and later documents are not read', () => {
+  const { name, spec } = kind(`
+name: 1234
+networking: {kubeProxyMode: "", disableDefaultCNI: "yes"}
+nodes:
+- &first {role: "", labels: {version: 1.10, on: no, empty: }}
+- {role: worker, <<: *first}
+- ~
+---
+kind: [`);
+  expect([name, spec.controlPlanes, spec.workers, spec.disable]).toEqual(['1234', 1, 1, ['node-network']]);
+  expect(spec.extraArgs?.map(({ value }) => value)).toEqual(Array(2).fill('version=1.10,on=no,empty='));
+});
+
+test.each([
+  ['nodes: [{rol: }]', 'nodes[0].rol: unknown field'],
+  ['nodes: [{role: worker, role: worker}]', 'line 3: mapping key "role" already defined'],
+  ['nodes: [&a {<<: *a}]', 'contains itself'],
+  ['networking: {apiServerPort: "6443"}', 'networking.apiServerPort: must be a number'],
+  ['nodes: [{extraMounts: [{hostPath: ., containerPath: /a, propagation: shared}]}]', 'must be one of None'],
+])('%s is rejected, as in kind', (text, message) => {
+  expect(() => kind(text)).toThrow(message);
 });

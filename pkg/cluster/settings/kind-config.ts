@@ -1,4 +1,4 @@
-/** Translates kind's v1alpha4 configuration. An unknown field is an error, as in kind; an unsupported one is a warning. */
+/** Translates kind's v1alpha4 configuration, as `kind-file.ts` has decoded it. An unsupported field is a warning. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { JsonValue } from '../../base/json.ts';
@@ -14,31 +14,13 @@ import { applyContainerdPatches } from './kind-registries.ts';
 import { Translation, type KindNode } from './kind-translation.ts';
 import { choiceOf, hostMount, hostPathOf, nodePathOf, portMapping, withSource } from './spec-values.ts';
 
-export const kindApiVersion = 'kind.x-k8s.io/v1alpha4';
-
-const patchFields = ['kubeadmConfigPatches', 'kubeadmConfigPatchesJSON6902'];
-const containerdFields = ['containerdConfigPatches', 'containerdConfigPatchesJSON6902'];
-const known = {
-  cluster: [
-    ...['apiVersion', 'kind', 'name', 'nodes', 'networking', 'featureGates', 'runtimeConfig'],
-    ...patchFields,
-    ...containerdFields,
-  ],
-  node: ['role', 'image', 'labels', 'extraMounts', 'extraPortMappings', 'gpus', ...patchFields],
-  networking: [
-    ...['ipFamily', 'apiServerPort', 'apiServerAddress', 'podSubnet', 'serviceSubnet', 'disableDefaultCNI'],
-    ...['kubeProxyMode', 'dnsSearch'],
-  ],
-  mount: ['containerPath', 'hostPath', 'readOnly', 'selinuxRelabel', 'propagation'],
-  port: ['containerPort', 'hostPort', 'listenAddress', 'protocol'],
-};
-
 /** Like Docker, Coxswain creates a missing directory. It does not create what looks like a file, or is the system's. */
 const isNewDirectory = (file: string): boolean =>
   !existsSync(file) && path.extname(file) === '' && !/^\/(dev|proc|sys|run|var\/run|lib|usr|etc|boot)(\/|$)/.test(file);
 
 function mountOf(mount: Fields, directory: string, result: Translation): HostMount {
-  result.ignore(mount, 'selinuxRelabel', 'mounts keep their SELinux labels', false);
+  result.ignore(mount, 'selinuxRelabel', 'mounts keep their SELinux labels');
+  mount.parsed('propagation', (text) => choiceOf(text, ['None', 'HostToContainer', 'Bidirectional']));
   result.ignore(mount, 'propagation', 'mount propagation cannot be chosen', 'None');
   const [given, nodePath] = [mount.required('hostPath'), mount.required('containerPath')];
   const [hostPath, readOnly] = [hostPathOf(given, directory), mount.boolean('readOnly') ?? false];
@@ -49,10 +31,7 @@ function mountOf(mount: Fields, directory: string, result: Translation): HostMou
 
 function applyMounts(nodes: readonly KindNode[], directory: string, result: Translation): void {
   const ofNodes = nodes.flatMap(({ name, fields }) => {
-    const listed = fields.list(
-      'extraMounts',
-      (item, source) => [new Fields(item, known.mount, source), source] as const,
-    );
+    const listed = fields.list('extraMounts', (item, source) => [new Fields(item, 'any', source), source] as const);
     return (listed ?? []).map(([mount, source]) => ({
       node: name,
       mount: withSource(source, () => mountOf(mount, directory, result)),
@@ -70,16 +49,14 @@ function applyNode(node: KindNode, result: Translation): void {
   const { fields, name } = node;
   result.ignore(fields, 'gpus', 'nodes have no GPUs');
   fields.list('extraPortMappings', (item, source) => {
-    const port = new Fields(item, known.port, source);
-    const protocol = port.string('protocol') || undefined;
+    const port = new Fields(item, 'any', source);
+    const protocol = port.string('protocol');
     if (protocol?.toUpperCase() === 'SCTP')
       return void result.warnings.push(`${source} is ignored: SCTP is not forwarded`);
     // For kind, 0 and -1 mean any free port.
     const hostPort = Math.max(port.number('hostPort') ?? 0, 0);
-    const [containerPort, listenAddress] = [
-      port.number('containerPort') ?? 0,
-      port.string('listenAddress') || undefined,
-    ];
+    const containerPort = port.number('containerPort') ?? 0;
+    const listenAddress = port.string('listenAddress');
     result.ports.push(
       withSource(source, () => portMapping({ hostPort, containerPort, listenAddress, protocol, node: name })),
     );
@@ -104,7 +81,7 @@ function networkingOf(fields: Fields, result: Translation): ClusterSpec {
 function apiPortOf(networking: Fields, result: Translation): number | undefined {
   // For kind, 0 and -1 mean any free port.
   const hostPort = Math.max(networking.number('apiServerPort') ?? 0, 0);
-  const listenAddress = networking.string('apiServerAddress') || '127.0.0.1';
+  const listenAddress = networking.string('apiServerAddress') ?? '127.0.0.1';
   if (listenAddress === '127.0.0.1' || listenAddress === 'localhost') return hostPort || undefined;
   const source = networking.pathOf('apiServerAddress');
   result.ports.push(withSource(source, () => portMapping({ listenAddress, hostPort, containerPort: apiPort })));
@@ -118,7 +95,7 @@ function apiPortOf(networking: Fields, result: Translation): number | undefined 
 
 /** Returns the file's nodes with their Coxswain names, control plane first. Like kind, it defaults to one node. */
 function nodesOf(cluster: Fields): readonly KindNode[] {
-  const listed = cluster.list('nodes', (item, source) => new Fields(item, known.node, source)) ?? [];
+  const listed = cluster.list('nodes', (item, source) => new Fields(item, 'any', source)) ?? [];
   const all = listed.length === 0 ? [new Fields({}, [], 'nodes[0]')] : listed;
   const isWorker = (node: Fields): boolean =>
     node.parsed('role', (role) => choiceOf(role, ['control-plane', 'worker'])) === 'worker';
@@ -149,7 +126,7 @@ function versionOfNodes(nodes: readonly KindNode[], result: Translation): Kubern
   const first = nodes.map(({ fields }) => fields).find((fields) => fields.string('image'));
   const image = first?.string('image');
   if (first === undefined || image === undefined) return undefined;
-  for (const { fields } of nodes) result.ignore(fields, 'image', 'all nodes run one Kubernetes version', image, '');
+  for (const { fields } of nodes) result.ignore(fields, 'image', 'all nodes run one Kubernetes version', image);
   return versionOfImage(image, first.pathOf('image'), result);
 }
 
@@ -174,9 +151,11 @@ export interface KindOptions {
 const unlessEmpty = <T>(list: readonly T[]): readonly T[] | undefined => (list.length === 0 ? undefined : list);
 
 export function kindConfig(document: JsonValue | undefined, directory: string, options: KindOptions): ClusterConfig {
-  const cluster = new Fields(document, known.cluster);
-  const [nodes, result] = [nodesOf(cluster), new Translation()];
-  const networking = networkingOf(cluster.mapping('networking', known.networking), result);
+  const cluster = new Fields(document, 'any');
+  cluster.parsed('kind', (kind) => choiceOf(kind, ['Cluster']));
+  const nodes = nodesOf(cluster);
+  const result = new Translation();
+  const networking = networkingOf(cluster.mapping('networking'), result);
   const apis = cluster.mapping('runtimeConfig');
   const value = apis.names.map((name) => `${name}=${apis.scalar(name)}`).join(',');
   if (value !== '') result.extraArgs.push({ component: 'kube-apiserver', name: 'runtime-config', value });
@@ -203,7 +182,7 @@ export function kindConfig(document: JsonValue | undefined, directory: string, o
     mirrors: unlessEmpty(result.mirrors),
   };
   return {
-    name: cluster.string('name') || undefined,
+    name: cluster.string('name'),
     spec: hasSnapshot ? besideSnapshot(spec, result) : spec,
     directories: unlessEmpty(result.directories),
     warnings: [...new Set(result.warnings)],

@@ -7,11 +7,12 @@ import { checkDns1123Label } from '../../api/names.ts';
 import { applyJsonPatch } from '../../api/patch/json-patch.ts';
 import { readYaml } from '../../api/yaml/read-yaml.ts';
 import { errorMessage } from '../../base/errors.ts';
-import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
+import type { JsonObject, JsonValue } from '../../base/json.ts';
 import { OptionError } from '../../base/option-error.ts';
 import type { ComponentName, ComponentVolume } from '../config/component-settings.ts';
 import { parseRangeList } from '../config/address-ranges.ts';
 import { Fields } from './config-fields.ts';
+import { patchDocuments } from './kind-file.ts';
 import type { KindNode, Translation } from './kind-translation.ts';
 import { choiceOf } from './spec-values.ts';
 
@@ -138,8 +139,6 @@ function componentRules(patch: Fields): Rules {
 function applyPatch(patch: Fields, source: string, nodes: readonly KindNode[], result: Translation): void {
   const kind = patch.required('kind');
   const targets = nodes.filter(({ name }) => (name === 'm-k8s') === (kind !== 'JoinConfiguration'));
-  if (!/^(Cluster|Init|Join|Kubelet|KubeProxy)Configuration$/.test(kind))
-    return void result.warnings.push(`${source} is ignored, as in kind: kubeadm has no ${kind}`);
   // A cluster without workers has no use for a JoinConfiguration, which is no fault of the file.
   if (targets.length === 0 && !source.startsWith('kubeadm'))
     result.warnings.push(`${source} is ignored, as in kind: this node does not use a ${kind}`);
@@ -155,17 +154,18 @@ function applyPatch(patch: Fields, source: string, nodes: readonly KindNode[], r
   }
 }
 
-function readPatch(text: string, source: string): JsonValue {
+function readPatch<T>(source: string, read: () => T): T {
   try {
-    return readYaml(text);
+    return read();
   } catch (cause) {
     throw new OptionError(`${source}: ${errorMessage(cause)}`, { cause });
   }
 }
 
 /** Returns the merge patch that has the effect of a JSON patch on the lists and mappings that kind's documents have. */
-function mergePatchOf(entry: Fields, source: string, result: Translation): JsonObject | undefined {
-  const [kind, operations] = [entry.required('kind'), readPatch(entry.required('patch'), source)];
+function mergePatchOf(entry: Fields, source: string, result: Translation): Fields | undefined {
+  const kind = entry.required('kind');
+  const operations = readPatch(source, () => readYaml(entry.string('patch') ?? '') ?? []);
   const extraArgs = (): JsonValue => (entry.string('version') === 'v1beta4' ? [] : {});
   const pod = (): JsonObject => ({ extraArgs: extraArgs(), extraVolumes: [] });
   const documents: Readonly<Record<string, JsonObject>> = {
@@ -184,27 +184,70 @@ function mergePatchOf(entry: Fields, source: string, result: Translation): JsonO
     const text = JSON.stringify(patched, (name, value: unknown) =>
       name === 'certSANs' && isEmptyList(value) ? undefined : value,
     );
-    return [JSON.parse(text) as JsonValue].find(isJsonObject);
+    return new Fields(JSON.parse(text) as JsonValue, 'any', source);
   } catch (err) {
     result.warnings.push(`${source} is ignored, because only additions can be translated: ${errorMessage(err)}`);
     return undefined;
   }
 }
 
+/** The document that a patch is for. */
+interface Target {
+  readonly source: string;
+  readonly kind: string;
+  /** Empty for any version. */
+  readonly apiVersion: string;
+  readonly patch: () => Fields | undefined;
+}
+
+const formerKubeadm = 'kubeadm.k8s.io/v1beta3';
+const currentKubeadm = 'kubeadm.k8s.io/v1beta4';
+const apiVersions: Readonly<Record<string, readonly string[]>> = {
+  ClusterConfiguration: [formerKubeadm, currentKubeadm],
+  InitConfiguration: [formerKubeadm, currentKubeadm],
+  JoinConfiguration: [formerKubeadm, currentKubeadm],
+  KubeletConfiguration: ['kubelet.config.k8s.io/v1beta1'],
+  KubeProxyConfiguration: ['kubeproxy.config.k8s.io/v1alpha1'],
+};
+
+function mismatchOf({ kind, apiVersion }: Target): string | undefined {
+  const versions = Object.hasOwn(apiVersions, kind) ? apiVersions[kind] : undefined;
+  if (versions === undefined) return kind === '' ? 'it names no kind' : `kubeadm has no ${kind}`;
+  return apiVersion === '' || versions.includes(apiVersion)
+    ? undefined
+    : `its API version is not ${versions.join(' or ')}`;
+}
+
+function mergeTargets(text: string, entry: string): readonly Target[] {
+  const documents = readPatch(entry, () => patchDocuments(text));
+  return documents.map((document, index) => {
+    const source = documents.length === 1 ? entry : `${entry}[${index}]`;
+    const patch = new Fields(document, 'any', source);
+    return { source, kind: patch.scalar('kind'), apiVersion: patch.scalar('apiVersion'), patch: () => patch };
+  });
+}
+
+function jsonTarget(item: JsonValue, source: string, result: Translation): Target {
+  const entry = new Fields(item, 'any', source);
+  const apiVersion = ['group', 'version'].flatMap((field) => entry.string(field) ?? []).join('/');
+  return { source, kind: entry.scalar('kind'), apiVersion, patch: () => mergePatchOf(entry, source, result) };
+}
+
 /** Applies the patches of the whole cluster, or those of one node. */
 export function applyKubeadmPatches(parent: Fields, nodes: readonly KindNode[], result: Translation): void {
   const texts = parent.strings('kubeadmConfigPatches', (...row) => row) ?? [];
-  const patches = texts.map(([text, source]) => [new Fields(readPatch(text, source), 'any', source), source] as const);
-  // kind applies only the patches of the API version that it uses, so some files have each patch twice.
-  const hasVersion = (patch: Fields, version: string): boolean =>
-    patch.string('apiVersion') === `kubeadm.k8s.io/${version}`;
-  const current = patches.filter(([patch]) => hasVersion(patch, 'v1beta4')).map(([patch]) => patch.string('kind'));
-  for (const [patch, source] of patches)
-    if (!hasVersion(patch, 'v1beta3') || !current.includes(patch.string('kind')))
-      applyPatch(patch, source, nodes, result);
-  parent.list('kubeadmConfigPatchesJSON6902', (item, source) => {
-    const entry = new Fields(item, ['group', 'version', 'kind', 'name', 'namespace', 'patch'], source);
-    const patch = mergePatchOf(entry, source, result);
-    if (patch !== undefined) applyPatch(new Fields(patch, 'any', source), source, nodes, result);
-  });
+  const merges = texts.flatMap(([text, source]) => mergeTargets(text, source));
+  const edits = parent.list('kubeadmConfigPatchesJSON6902', (item, source) => jsonTarget(item, source, result)) ?? [];
+  for (const targets of [merges, edits]) {
+    // kind applies only the patches of the API version that it uses, so some files have each patch twice.
+    const current = targets.filter(({ apiVersion }) => apiVersion === currentKubeadm).map(({ kind }) => kind);
+    for (const target of targets) {
+      const { source, kind, apiVersion } = target;
+      if (apiVersion === formerKubeadm && current.includes(kind)) continue;
+      const reason = mismatchOf(target);
+      if (reason !== undefined) result.warnings.push(`${source} is ignored, as in kind: ${reason}`);
+      const patch = reason === undefined ? target.patch() : undefined;
+      if (patch !== undefined) applyPatch(patch, source, nodes, result);
+    }
+  }
 }
