@@ -2,7 +2,7 @@
 import { cases } from '../../test/integration/diagnosis/cases.ts';
 import { readRecording, RecordedServer, type Authorizer } from '../../test/integration/diagnosis/recorded-server.ts';
 import { diagnoseCluster, NamespaceError } from './client/diagnose-cluster.ts';
-import { diagnosisJson, formatDiagnosis, type Diagnosis, type Finding } from './client/findings.ts';
+import { diagnosisJson, formatDiagnosis, type Diagnosis, type Finding, type RatedFinding } from './client/findings.ts';
 
 const recording = readRecording();
 const diagnose = (namespace?: string, allows?: Authorizer) =>
@@ -98,7 +98,7 @@ test('the suggested commands select the same cluster', async () => {
 
 test('escapes control characters from the cluster', () => {
   const hostile = 'a\u001b[2J\r\u009b\u202e\n  Fix:          rm';
-  const finding: Finding = {
+  const finding: RatedFinding = {
     severity: 'error',
     reason: 'X',
     object: 'pods/a',
@@ -113,4 +113,11 @@ test('escapes control characters from the cluster', () => {
   expect(`${text}${json}`.replaceAll('\n', '')).not.toMatch(/\p{C}/u);
   expect(text).not.toMatch(/^ {2}Fix:/m);
   expect(JSON.parse(json)).toEqual(diagnosis);
+});
+
+test('formats findings without a severity, as programs for 2.0.0 build them', () => {
+  const finding: Finding = { reason: 'X', object: 'pods/a', summary: 'X: it fails', explanation: 'It exits.' };
+  expect(formatDiagnosis({ findings: [finding], unchecked: [], pendingPods: 0 })).toBe(
+    'pods/a: X: it fails\n  Details:      It exits.\n\nFound 1 error in the cluster.\n',
+  );
 });

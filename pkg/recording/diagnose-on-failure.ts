@@ -1,5 +1,5 @@
 import { diagnoseCluster } from '../diagnosis/client/diagnose-cluster.ts';
-import { formatDiagnosis, type Diagnosis } from '../diagnosis/client/findings.ts';
+import { formatDiagnosis, type RatedDiagnosis } from '../diagnosis/client/findings.ts';
 import { appendToError, withTransport } from './record-on-failure.ts';
 
 /** A cluster, control plane or started container, or any object with the content of a kubeconfig. */
@@ -16,7 +16,7 @@ export interface DiagnoseOptions {
 }
 
 /** Returns the findings that `coxswain diagnose` prints for a cluster. */
-export function diagnose(cluster: Target, options: DiagnoseOptions = {}): Promise<Diagnosis> {
+export function diagnose(cluster: Target, options: DiagnoseOptions = {}): Promise<RatedDiagnosis> {
   const kubeconfig = 'kubeconfig' in cluster ? cluster.kubeconfig : cluster.kubeConfig;
   return withTransport({ kubeconfig }, (transport) => diagnoseCluster(transport, options));
 }
