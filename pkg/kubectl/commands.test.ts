@@ -221,3 +221,12 @@ test('completes commands, flags, resource types, names and namespaces', async ()
   expect(await words('get pods -n kube-p')).toEqual(['kube-public']);
   expect(await words('describe ns/kube-s')).toEqual(['ns/kube-system']);
 });
+
+test("flags that Coxswain 1.36.0 had in addition to upstream's still take effect", async () => {
+  await ok('create deployment former --image=nginx --replicas=0');
+  expect(await ok('set image deployments --field-selector=metadata.name=former nginx=nginx:2')).toBe(
+    'deployment.apps/former image updated\n',
+  );
+  await ok('rollout undo deployment/former --field-manager=mine --dry-run=client');
+  expect(await ok('set image --help')).not.toContain('--field-selector');
+});
