@@ -8,6 +8,7 @@ export const checkOperatorOptions: OptionTable = {
   name: 'coxswain check-operator',
   version: coxswainVersion,
   usage: '--steps DIRECTORY [options] -- COMMAND [ARG...]',
+  argumentsMax: Infinity,
   description:
     'Run an operator against in-memory clusters, first without faults and then with one fault per run, and report its bugs. COMMAND gets $KUBECONFIG; {kubeconfig}, {port}, {webhook-port} and {cert-dir} in its arguments are replaced for each run. Exits with 0 for no findings, 1 for findings, and 2 if the check could not run.',
   rows: [

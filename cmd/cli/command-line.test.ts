@@ -15,6 +15,14 @@ test('the CLI lists every add-on of kubeadm', () => {
   expect(addOnNames).toEqual(['coredns', 'kube-proxy', ...addOns.map(({ name }) => name)]);
 });
 
+test.each([
+  ['create', '--offline false'],
+  ['delete', '--all false'],
+  ['stop', '--force True'],
+] as const)('"%s %s" does not take the value for the name of a cluster', (name, text) => {
+  expect(() => parse(name, text)).toThrow(`write ${text.replace(' ', '=').toLowerCase()}`);
+});
+
 test('no line of any help is wider than 100 columns', () => {
   const texts = [overview(), ...Object.entries(commands).map(([name, command]) => commandHelp(name, command))];
   expect(texts.flatMap((text) => text.split('\n')).filter((line) => line.length > 100)).toEqual([]);

@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { OptionError } from '../../pkg/base/option-error.ts';
+import { OptionError, rejectSeparateBoolean } from '../../pkg/base/option-error.ts';
 import type { FlagSyntax } from '../../pkg/cluster/settings/setting.ts';
 
 /** The shell completions of a value: a fixed list, or a kind of name. */
@@ -87,6 +87,8 @@ export function parseCommandLine(command: CommandRow, words: readonly string[]):
     if (token.rawName === '--help' || token.rawName === '-h') return 'help';
     const flag = flagOf(command, token.rawName);
     if (flag === undefined) throw new OptionError(`unknown flag ${token.rawName}`);
+    if (flag.value === undefined && token.value === undefined)
+      rejectSeparateBoolean(`--${flag.name}`, words[token.index + 1]);
     const isNextFlag = token.inlineValue === false && token.value.startsWith('--');
     // In -n=dev, the "=" is not part of the value.
     const text = token.inlineValue === true && token.rawName.length === 2 ? token.value.replace(/^=/, '') : token.value;

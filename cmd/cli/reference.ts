@@ -51,7 +51,7 @@ function optionsSection({ name, description, usage = '[options]', rows }: Option
     ...table(
       'Flag',
       rows.map((row) => [
-        `${row.short === undefined ? '' : `-${row.short}, `}--${row.name} ${row.type.toUpperCase()}`,
+        `${row.short === undefined ? '' : `-${row.short}, `}--${row.name}${row.type === 'bool' ? '[=BOOL]' : ` ${row.type.toUpperCase()}`}`,
         `${row.description}${row.default === undefined ? '' : ` The default is \`${row.default}\`.`}`,
       ]),
     ),

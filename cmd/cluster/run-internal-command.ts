@@ -8,7 +8,10 @@ export async function runInternalCommand(
   argv: readonly string[],
 ): Promise<void> {
   const description = 'Runs a process that a cluster starts itself.';
-  const options = parseOptions({ name: 'coxswain cluster', version, description, rows: internalFlags }, argv);
+  const options = parseOptions(
+    { name: 'coxswain cluster', version, description, rows: internalFlags, argumentsMax: Infinity },
+    argv,
+  );
   process.umask(0o022);
   await reportingClusterErrors(() => command(options));
 }

@@ -18,7 +18,7 @@ import { dashboardUrl } from '../../pkg/dashboard/server/dashboard-url.ts';
 import { DashboardServer } from '../../pkg/dashboard/server/dashboard-server.ts';
 import { RecordingBackend } from '../../pkg/dashboard/server/recording-backend.ts';
 
-const rows: readonly OptionRow[] = [
+export const optionRows: readonly OptionRow[] = [
   {
     name: 'kubeconfig',
     type: 'string',
@@ -68,7 +68,8 @@ export async function main(argv: readonly string[]): Promise<void> {
       version: coxswainVersion,
       description: 'Serve the web dashboard for any Kubernetes cluster, or for the recording in FILE.',
       usage: '[FILE] [flags]',
-      rows,
+      argumentsMax: 1,
+      rows: optionRows,
     },
     argv,
   );

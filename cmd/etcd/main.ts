@@ -27,6 +27,8 @@ function settingsOf(argv: readonly string[]): Settings {
       description:
         'Run one etcd member: a Raft-replicated key-value store with history, watches and leases. Every flag can also be set as ETCD_NAME_OF_FLAG.',
       rows: etcdOptions,
+      // They are rejected below, in upstream's words.
+      argumentsMax: Infinity,
     },
     line.argv,
   );

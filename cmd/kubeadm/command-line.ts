@@ -115,6 +115,7 @@ export function findKubeadmCommand(commands: readonly KubeadmCommand[], argv: re
       version: kubernetesVersion,
       description: command.description,
       rows,
+      argumentsMax: command.argsMax,
       ...(command.usage !== undefined && { usage: `${command.usage} [flags]` }),
     },
     argv.filter((_, index) => !named.has(index)).map((word) => longForm(word, rows)),

@@ -150,7 +150,8 @@ describe('options', () => {
     { name: 'labels', type: 'map', description: 'x' },
     { name: 'v', type: 'int', default: '0', short: 'v', description: 'x' },
   ];
-  const parse = (...argv: string[]): Options => parseOptions({ name: 'x', version: '1', description: 'x', rows }, argv);
+  const parse = (...argv: string[]): Options =>
+    parseOptions({ name: 'x', version: '1', description: 'x', rows, argumentsMax: 1 }, argv);
 
   test('parses bare booleans, repeated and comma-separated lists, and Go durations', () => {
     const options = parse('--secure', '--servers=a,b', '--servers', 'c', '--labels=k=v,l=w', '-v', '4', 'rest');

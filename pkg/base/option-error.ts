@@ -2,3 +2,9 @@
 export class OptionError extends Error {
   readonly code = 'BAD_OPTION';
 }
+
+/** Rejects `--flag false`, which would turn the flag on and pass "false" to the command as an argument. */
+export function rejectSeparateBoolean(flag: string, next: string | undefined): void {
+  if (next !== undefined && /^(true|false)$/i.test(next))
+    throw new OptionError(`"${next}" is not a flag; write ${flag}=${next.toLowerCase()}`);
+}

@@ -1,6 +1,6 @@
 import { Command, Option } from 'commander';
 import { parseDurationMs } from './duration.ts';
-import { OptionError } from './option-error.ts';
+import { OptionError, rejectSeparateBoolean } from './option-error.ts';
 
 export { OptionError };
 
@@ -132,11 +132,14 @@ export interface OptionTable {
   readonly description: string;
   readonly rows: readonly OptionRow[];
   readonly usage?: string;
+  /** The number of arguments that are not flags. Default: 0. */
+  readonly argumentsMax?: number;
 }
 
 /**
  * Parses `argv` (without node and script). Exits with 0 after printing the help or the version, with 2 after printing
- * an error. Booleans may be bare (--secure) or have a value (--secure=false), as Go's flags do.
+ * an error. Booleans may be bare (--secure) or have a value (--secure=false), as Go's flags do. Throws OptionError for
+ * an argument that the command does not take.
  */
 export function parseOptions(table: OptionTable, argv: readonly string[]): Options {
   const command = new Command(table.name)
@@ -155,6 +158,8 @@ export function parseOptions(table: OptionTable, argv: readonly string[]): Optio
       );
   }
   command.parse(normalizeBooleans(table.rows, normalizeSpellings(table.rows, argv)), { from: 'user' });
+  const surplus = command.args.slice(table.argumentsMax ?? 0).find((word) => word !== '');
+  if (surplus !== undefined) throw new OptionError(`unexpected argument "${surplus}"; see "${table.name} --help"`);
   const values = new Map<string, string | readonly string[]>();
   const given = command.opts<Record<string, string | readonly string[] | boolean>>();
   for (const row of table.rows) {
@@ -173,6 +178,7 @@ function commanderOption(row: OptionRow, flag = row.name): Option {
   const fallback = row.default === undefined || row.default === '' ? '' : ` (default ${row.default})`;
   const note = row.ignored ? ' Accepted for compatibility; has no effect.' : '';
   const option = new Option(`${short}--${flag} <${row.type}>`, `${row.description}${note}${fallback}`);
+  if (row.type === 'bool') option.flags = `${short}--${flag}[=BOOL]`;
   option.attributeName = () => attributeName(row.name);
   // --no-trunc is a flag by that name, not the opposite of --trunc.
   option.negate = false;
@@ -204,7 +210,13 @@ function normalizeBooleans(rows: readonly OptionRow[], argv: readonly string[]):
       .filter((row) => row.type === 'bool')
       .flatMap((row) => [`--${row.name}`, ...(row.short === undefined ? [] : [`-${row.short}`])]),
   );
-  return argv.map((word) => (flags.has(word) ? `${word.startsWith('--') ? word : longName(rows, word)}=true` : word));
+  const end = argv.includes('--') ? argv.indexOf('--') : argv.length;
+  return argv.map((word, at) => {
+    if (at >= end || !flags.has(word)) return word;
+    const flag = word.startsWith('--') ? word : longName(rows, word);
+    rejectSeparateBoolean(flag, argv[at + 1]);
+    return `${flag}=true`;
+  });
 }
 
 function longName(rows: readonly OptionRow[], short: string): string {

@@ -23,12 +23,9 @@ test('flags belong to crictl, to its command, or to the command in the container
 
 test('arguments after the container are its command, even if they look like flags', () => {
   const { rest } = split('exec', 'abc', 'sh', '-c', 'ls --all');
-  expect(parseOptions({ name: '', version: '', description: '', rows: optionRows.exec }, rest).args).toEqual([
-    'abc',
-    'sh',
-    '-c',
-    'ls --all',
-  ]);
+  expect(
+    parseOptions({ name: '', version: '', description: '', rows: optionRows.exec, argumentsMax: Infinity }, rest).args,
+  ).toEqual(['abc', 'sh', '-c', 'ls --all']);
 });
 
 test('filters containers by name, namespace, state and label, newest first', () => {

@@ -25,7 +25,7 @@ interface Verb extends VerbFlags {
   readonly run: (options: Options, runtime: RuntimeConnection) => Promise<void>;
 }
 
-const verbs: Readonly<Record<string, Verb>> = {
+export const crictlVerbs: Readonly<Record<string, Verb>> = {
   ps: { description: 'List containers', rows: optionRows.ps, run: listContainers },
   pods: { description: 'List pods', rows: optionRows.pods, run: listPods },
   images: { description: 'List images', usage: '[IMAGE]', rows: optionRows.images, run: listImages },
@@ -73,7 +73,7 @@ const verbs: Readonly<Record<string, Verb>> = {
   version: { description: 'Show the version of the runtime', rows: [], run: showVersion },
 };
 
-const otherNames: Readonly<Record<string, string>> = { image: 'images', img: 'images', i: 'info', e: 'exec' };
+export const crictlAliases: Readonly<Record<string, string>> = { image: 'images', img: 'images', i: 'info', e: 'exec' };
 
 /** Unsupported upstream commands. Some create pods outside the kubelet, which would remove them immediately. */
 const rejected: Readonly<Record<string, string>> = {
@@ -94,14 +94,14 @@ const rejected: Readonly<Record<string, string>> = {
 };
 
 function usage(): string {
-  const lines = Object.entries(verbs).map(([name, { description }]) => `  ${name.padEnd(12)}${description}`);
+  const lines = Object.entries(crictlVerbs).map(([name, { description }]) => `  ${name.padEnd(12)}${description}`);
   return `usage: crictl [--runtime-endpoint SOCKET] COMMAND [flags]\n\nInspect and debug the container runtime of this node directly.\n\n${lines.join('\n')}\n\nRun "crictl COMMAND --help" to list a command's flags. IDs may be abbreviated.\n`;
 }
 
 export async function runCrictl(argv: readonly string[]): Promise<void> {
-  const line = splitCrictlArguments(argv, globalRows, (name) => verbs[otherNames[name] ?? name]);
-  const name = otherNames[line.name] ?? line.name;
-  const verb = Object.hasOwn(verbs, name) ? verbs[name] : undefined;
+  const line = splitCrictlArguments(argv, globalRows, (name) => crictlVerbs[crictlAliases[name] ?? name]);
+  const name = crictlAliases[line.name] ?? line.name;
+  const verb = Object.hasOwn(crictlVerbs, name) ? crictlVerbs[name] : undefined;
   if (verb === undefined) {
     if (line.global.includes('--version')) process.stdout.write(`crictl version v${version}\n`);
     else if (name === '' || name === 'help' || name === 'h') process.stdout.write(usage());
@@ -118,6 +118,7 @@ export async function runCrictl(argv: readonly string[]): Promise<void> {
       description: `${verb.description}.`,
       rows: verb.rows,
       usage: verb.usage ?? '[flags]',
+      argumentsMax: verb.usage === undefined ? 0 : Infinity,
     },
     line.rest,
   );

@@ -29,11 +29,9 @@ function isDefault({ name, type, default: fallback = '' }: OptionRow, text: stri
 
 /**
  * Checks the flags of a component, and returns warnings about those that have no effect. Throws OptionError for an
- * invalid value, an unsupported flag that users rely on, and an argument that is not a flag.
+ * invalid value, and for an unsupported flag that users rely on.
  */
 export function checkFlags(options: Options): readonly string[] {
-  const stray = options.args.find((word) => word !== '');
-  if (stray !== undefined) throw new OptionError(`"${stray}" is not a flag; write a value as --name=${stray}`);
   return options.given().flatMap((row) => {
     const { name, accepted } = row;
     const text = options.string(name);

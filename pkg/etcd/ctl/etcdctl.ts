@@ -9,7 +9,7 @@ import { Printer } from './printer.ts';
 import { snapshotCommands } from './snapshot-commands.ts';
 import { watchCommand } from './watch-command.ts';
 
-const commands: CommandTable = {
+export const etcdctlCommands: CommandTable = {
   ...keyCommands,
   watch: watchCommand,
   ...memberCommands,
@@ -25,7 +25,9 @@ const commands: CommandTable = {
 const unsupportedCommands = 'auth check completion downgrade elect lease lock make-mirror role txn user'.split(' ');
 
 const allFlags: FlagTable = Object.fromEntries(
-  [globalFlags, ...Object.values(commands).map(({ flags }) => flags ?? {})].flatMap((table) => Object.entries(table)),
+  [globalFlags, ...Object.values(etcdctlCommands).map(({ flags }) => flags ?? {})].flatMap((table) =>
+    Object.entries(table),
+  ),
 );
 
 function flagHelp(title: string, table: FlagTable): string {
@@ -37,11 +39,11 @@ function flagHelp(title: string, table: FlagTable): string {
 }
 
 function help(name: string): string {
-  const command = commands[name];
+  const command = etcdctlCommands[name];
   const global = flagHelp('Global flags (or ETCDCTL_* variables)', globalFlags);
   if (command !== undefined)
     return `${command.help}\n\nUsage: etcdctl ${name} [flags] ${command.usage}\n${flagHelp('Flags', command.flags ?? {})}${global}`;
-  const lines = Object.entries(commands)
+  const lines = Object.entries(etcdctlCommands)
     .filter(([other]) => other.startsWith(name))
     .map(([other, { help: text }]) => `  ${other.padEnd(20)}${text}\n`);
   return `Usage: etcdctl COMMAND [flags]\n\nCommands:\n${lines.join('')}${global}`;
@@ -49,11 +51,11 @@ function help(name: string): string {
 
 /** Returns the name of a command or of a command group such as "member", or '' if there are no arguments. */
 function commandName([first = '', second]: readonly string[]): string {
-  if (first === '' || Object.hasOwn(commands, first)) return first;
+  if (first === '' || Object.hasOwn(etcdctlCommands, first)) return first;
   if (unsupportedCommands.includes(first))
     throw new EtcdctlError('badFeature', `the command "${first}" is not supported; use upstream's etcdctl for it`);
   const name = second === undefined ? first : `${first} ${second}`;
-  if (Object.keys(commands).some((other) => other === name || other.startsWith(`${name} `))) return name;
+  if (Object.keys(etcdctlCommands).some((other) => other === name || other.startsWith(`${name} `))) return name;
   throw new EtcdctlError('error', `unknown command "${name}" for "etcdctl"; run "etcdctl --help" for a list`);
 }
 
@@ -63,7 +65,7 @@ async function dispatch(argv: readonly string[], host: EtcdctlHost): Promise<num
   const line = splitCommandLine(argv, allFlags);
   const isHelp = line.words[0] === 'help';
   const name = commandName(line.words.slice(isHelp ? 1 : 0));
-  const command = commands[name];
+  const command = etcdctlCommands[name];
   const flags = new Flags(command?.flags ?? {}, line, host.env);
   if (command === undefined || isHelp || flags.bool('help')) {
     host.stdout(help(name));

@@ -20,7 +20,7 @@ interface UtilityCommand {
 }
 
 /** The commands by name. Upstream commands for files that do not exist here are rejected with an alternative. */
-const commands: Readonly<Record<string, UtilityCommand>> = {
+export const etcdutlCommands: Readonly<Record<string, UtilityCommand>> = {
   'snapshot restore': {
     usage: 'FILE --data-dir DIR [flags]',
     description: 'Create the data directory for a member of a new cluster from a snapshot of any etcd 3.x.',
@@ -79,7 +79,7 @@ function rejectCommand(message: string): never {
 
 export async function runEtcdutl(argv: readonly string[]): Promise<void> {
   const { name, rest } = findCommand(argv);
-  const command = commands[name];
+  const command = etcdutlCommands[name];
   if (command === undefined) {
     const requested =
       argv.includes('--help') || argv.includes('-h') || name === 'help' || (name === '' && argv.length === 0);
@@ -90,7 +90,14 @@ export async function runEtcdutl(argv: readonly string[]): Promise<void> {
   }
   const rejected = command.rows.length === 0 && name !== 'version';
   const options = parseOptions(
-    { name: `etcdutl ${name}`, version, description: command.description, usage: command.usage, rows: command.rows },
+    {
+      name: `etcdutl ${name}`,
+      version,
+      description: command.description,
+      usage: command.usage,
+      rows: command.rows,
+      argumentsMax: Infinity,
+    },
     rejected ? rest.filter((word) => word === '--help' || word === '-h') : rest,
   );
   try {
@@ -111,8 +118,8 @@ function findCommand(argv: readonly string[]): { readonly name: string; readonly
     if (word === '-w' || word === '--write-out') rest.push(word, argv[++i] ?? '');
     else if (
       !word.startsWith('-') &&
-      !Object.hasOwn(commands, words.join(' ')) &&
-      (words.length === 0 || Object.keys(commands).some((one) => one.startsWith(name)))
+      !Object.hasOwn(etcdutlCommands, words.join(' ')) &&
+      (words.length === 0 || Object.keys(etcdutlCommands).some((one) => one.startsWith(name)))
     )
       words.push(word);
     else rest.push(word);
@@ -121,7 +128,7 @@ function findCommand(argv: readonly string[]): { readonly name: string; readonly
 }
 
 function usage(): string {
-  const lines = Object.entries(commands).map(([name, { description }]) => `  ${name.padEnd(18)}${description}`);
+  const lines = Object.entries(etcdutlCommands).map(([name, { description }]) => `  ${name.padEnd(18)}${description}`);
   return `usage: etcdutl COMMAND [flags]\n\nOperates on etcd data files while no member is using them.\n\n${lines.join('\n')}\n\nRun "etcdutl COMMAND --help" to list a command's flags.\n`;
 }
 
