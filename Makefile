@@ -117,9 +117,12 @@ package: build playground-site ## Build the Debian packages and the npm archive 
 	@archive=$$(node deploy/package/pack-archive.mjs dist/package); echo "$$archive"; \
 	  ln -f "$$archive" dist/package/coxswain-1.36.0.tgz # the name that scripts for earlier releases use
 
-release: node_modules ## Record the cost baseline, commit and tag VERSION, and build its packages
-	@[ -n '$(VERSION)' ] || { echo 'usage: make release VERSION=2.1.0' >&2; exit 2; }
+release: node_modules ## Record the cost baseline and the public interface, commit and tag VERSION, and build its packages
+	@[ -n '$(VERSION)' ] || { echo 'usage: make release VERSION=2.2.0' >&2; exit 2; }
 	@git diff --quiet HEAD || { echo 'error: commit your changes first' >&2; exit 1; }
+	@npx tsx test/releases/main.ts --release '$(VERSION)'
+	@git add test/releases/recorded
+	@git diff --quiet HEAD || git commit --quiet --message 'release: record what $(VERSION) offers'
 	@$(COSTS) --release
 	@git diff --quiet test/bench/cost || git commit --quiet --message 'release: record the cost baseline' test/bench/cost
 	@npm version '$(VERSION)' --message 'release: %s'

@@ -56,8 +56,10 @@ export const aliases: Readonly<Record<string, Alias>> = {
   'node-image': { summary: 'Write the node image to an archive for "docker load"', run: writeNodeImage },
 };
 
+export const formerAliases: Readonly<Record<string, string>> = { cut: 'disconnect' };
+
 /** Every alias takes every flag, because the Makefile passes the same ones to each. */
-const syntax: CommandRow = { group: '', summary: '', flags: [...clusterFlags, ...requestFlags] };
+export const syntax: CommandRow = { group: '', summary: '', flags: [...clusterFlags, ...requestFlags] };
 
 const listing = Object.entries(aliases)
   .map(([name, { summary }]) => `  ${name.padEnd(12)}${summary}`)
@@ -84,8 +86,7 @@ export async function runClusterAlias(argv: readonly string[]): Promise<void> {
   const line = parse(argv);
   if (line === 'help') return session.write(help());
   const [name = '', ...args] = line.args;
-  // "cut" is the former name of "disconnect".
-  const alias = Object.hasOwn(aliases, name) ? aliases[name] : name === 'cut' ? aliases['disconnect'] : undefined;
+  const alias = Object.hasOwn(aliases, name) ? aliases[name] : aliases[formerAliases[name] ?? ''];
   if (alias === undefined) throw new OptionError(`unknown command "${name}"; available commands:\n${listing}`);
   if (alias.argument !== undefined && args.length === 0)
     throw new OptionError(`${name}: specify ${alias.argument[0]}, for example "${name} ${alias.argument[1]}"`);

@@ -13,7 +13,7 @@ import { DnsServer } from '../../pkg/addons/dns/dns-server.ts';
 import { systemExchange } from '../../pkg/addons/dns/server/exchange.ts';
 
 /** CoreDNS's flags, which start with a single dash. */
-const rows: readonly OptionRow[] = [
+export const optionRows: readonly OptionRow[] = [
   { name: 'conf', type: 'string', default: 'Corefile', description: 'Path of the Corefile.' },
   {
     name: 'dns.port',
@@ -37,7 +37,7 @@ export async function main(argv: readonly string[]): Promise<void> {
       name: 'cluster-dns',
       version: defaultGitVersion,
       description: 'Serve DNS for Services and pods. A replacement for CoreDNS that reads the same Corefile.',
-      rows,
+      rows: optionRows,
     },
     argv.map((word) => (/^-[a-z]{2,}/.test(word) ? `-${word}` : word)),
   );

@@ -10,7 +10,7 @@ import { CriServer } from '../../pkg/cri/docker/cri-server.ts';
 import { Runtime } from '../../pkg/cri/docker/runtime.ts';
 import { readHostEnvironment } from '../../pkg/cri/docker/host-environment.ts';
 
-const rows: readonly OptionRow[] = [
+export const optionRows: readonly OptionRow[] = [
   {
     name: 'container-runtime-endpoint',
     type: 'string',
@@ -73,7 +73,7 @@ export async function main(argv: readonly string[]): Promise<void> {
       name: 'cri-docker',
       version: defaultGitVersion,
       description: 'Serve the Container Runtime Interface (CRI) on top of Docker Engine.',
-      rows,
+      rows: optionRows,
     },
     argv,
   );

@@ -5,7 +5,7 @@ import { connectionFlags } from '../../pkg/kubectl/flags/flag-sets.ts';
 import { on, text } from '../../pkg/kubectl/flags/flag.ts';
 import { parseFlags, type Flags } from '../../pkg/kubectl/flags/flags.ts';
 
-const table = {
+export const diagnoseFlagTable = {
   ...connectionFlags,
   namespace: text('n'),
   'all-namespaces': on('A'),
@@ -26,7 +26,7 @@ export function failingSeverity(flags: Flags): Severity {
 export function parseArguments(argv: readonly string[]): Flags {
   let flags: Flags;
   try {
-    flags = parseFlags(argv, table, 'diagnose');
+    flags = parseFlags(argv, diagnoseFlagTable, 'diagnose');
   } catch (err) {
     if (!(err instanceof Failure)) throw err;
     throw new OptionError(`${err.message.replace(/^error: /, '').split('\n')[0]}; see "coxswain diagnose --help"`);

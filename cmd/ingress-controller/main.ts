@@ -21,7 +21,7 @@ import type { Certificate } from '../../pkg/addons/ingress/model.ts';
 import { findOptionalKinds } from '../../pkg/addons/ingress/gateway/optional-kinds.ts';
 import { sameJson } from '../../pkg/base/same-json.ts';
 
-const rows: readonly OptionRow[] = [
+export const optionRows: readonly OptionRow[] = [
   { name: 'kubeconfig', type: 'string', description: 'Kubeconfig for the API server; not needed in a pod.' },
   {
     name: 'proxy-dir',
@@ -88,7 +88,7 @@ export async function main(argv: readonly string[]): Promise<void> {
       name: 'ingress-controller',
       version: defaultGitVersion,
       description: 'Serve Ingresses and Gateways through an HAProxy that shares a directory with this process.',
-      rows,
+      rows: optionRows,
     },
     argv,
   );

@@ -12,7 +12,7 @@ import { GoTemplate } from '../../pkg/kubectl/output/go-template/go-template.ts'
 
 const name = 'local-path-provisioner';
 
-const rows: readonly OptionRow[] = [
+export const optionRows: readonly OptionRow[] = [
   {
     name: 'namespace',
     type: 'string',
@@ -27,7 +27,7 @@ export const fillTemplate: FillTemplate = (text, data, allowsMissing) =>
 
 export async function main(argv: readonly string[]): Promise<void> {
   const description = 'Provision the volumes of rancher.io/local-path, as kind does.';
-  const options = parseOptions({ name, version: defaultGitVersion, description, rows }, argv);
+  const options = parseOptions({ name, version: defaultGitVersion, description, rows: optionRows }, argv);
   const logger = createLogger(name);
   await runMain(logger, (signal) => {
     const deps = { clock: new SystemClock(), random: new SystemRandom(), logger };

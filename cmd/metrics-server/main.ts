@@ -21,7 +21,7 @@ import { UsageStore } from '../../pkg/addons/metrics-server/usage-store.ts';
 import { accessRows, delegatedAccess } from '../kube-controller-manager/access.ts';
 
 const addressTypes = 'Hostname,InternalDNS,InternalIP,ExternalDNS,ExternalIP';
-const rows: readonly OptionRow[] = [
+export const optionRows: readonly OptionRow[] = [
   {
     name: 'kubeconfig',
     type: 'string',
@@ -146,7 +146,7 @@ export async function main(argv: readonly string[]): Promise<void> {
       name: 'metrics-server',
       version: 'v0.8.0',
       description: 'Serve node and pod resource metrics at metrics.k8s.io.',
-      rows,
+      rows: optionRows,
     },
     argv,
   );

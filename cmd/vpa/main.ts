@@ -13,7 +13,7 @@ import { webhookCertificate } from '../../pkg/addons/vpa/admission/serving-certi
 import { admissionWebhook } from '../../pkg/addons/vpa/admission/webhook.ts';
 import { vpaRoles } from '../../pkg/addons/vpa/roles.ts';
 
-const rows: readonly OptionRow[] = [
+export const optionRows: readonly OptionRow[] = [
   { name: 'kubeconfig', type: 'string', description: 'Kubeconfig for the API server; not needed in a pod.' },
   { name: 'interval', type: 'duration', default: '1m0s', description: 'Interval between usage samples; at least 10s.' },
   { name: 'bind-address', type: 'string', default: '0.0.0.0', description: 'Address of the HTTPS port.' },
@@ -58,7 +58,7 @@ export async function main(argv: readonly string[]): Promise<void> {
       name: 'vpa',
       version: defaultGitVersion,
       description: 'Recommend and apply pod resource requests for VerticalPodAutoscalers.',
-      rows,
+      rows: optionRows,
     },
     argv,
   );

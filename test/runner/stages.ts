@@ -65,6 +65,7 @@ export const stages: readonly Stage[] = [
   check('format', 'static', [node, 'node_modules/@biomejs/biome/bin/biome', 'format', '.']),
   check('shellcheck', 'static', script('test/runner/shellcheck.ts')),
   check('generated', 'static', script('proto/generator/main.ts', '--check')),
+  check('releases', 'static', script('test/releases/main.ts')),
   jestStage('structure', 'static'),
 
   inBackground(jestStage('smoke', 'test')),

@@ -13,9 +13,15 @@ import { stateRoutes } from './state-routes.ts';
 import { timeRoutes } from './time-routes.ts';
 import { readBounded } from '../../base/http/read-bounded.ts';
 
-const base = `${programPath}v1`;
-const routes: readonly ApiRoute[] = [...stateRoutes, ...timeRoutes, ...nodeRoutes, ...faultRoutes, ...requestLogRoutes];
-const document = JSON.stringify(openApiDocument(base, routes));
+export const controlPath = `${programPath}v1`;
+export const controlRoutes: readonly ApiRoute[] = [
+  ...stateRoutes,
+  ...timeRoutes,
+  ...nodeRoutes,
+  ...faultRoutes,
+  ...requestLogRoutes,
+];
+const document = JSON.stringify(openApiDocument(controlPath, controlRoutes));
 
 /** Large enough for a saved state. One with thousands of objects takes a few megabytes. */
 const bodyBytesMax = 512 * 1024 * 1024;
@@ -43,9 +49,9 @@ async function handle(
   { info, request, cancellation }: Exchange,
   server: ControlActions | undefined,
 ): Promise<ApiResponse | undefined> {
-  const path = info.path.slice(base.length).replace(/\/+$/, '');
+  const path = info.path.slice(controlPath.length).replace(/\/+$/, '');
   if (path === '/openapi.json' && info.method === 'GET') return json(200, document);
-  const found = routes.flatMap((route) => {
+  const found = controlRoutes.flatMap((route) => {
     const name = matchPath(route.path, path);
     return name === undefined ? [] : [{ route, name }];
   });
@@ -71,8 +77,8 @@ async function handle(
 /** Serves the control API under /coxswain/v1. It is authorized like any non-resource URL, so only admins can use it. */
 export function controlHandler(server: () => ControlActions | undefined): RouteHandler {
   return {
-    path: `${base}/*`,
-    also: () => [`${base}/openapi.json`],
+    path: `${controlPath}/*`,
+    also: () => [`${controlPath}/openapi.json`],
     handle: (exchange) => handle(exchange, server()),
   };
 }

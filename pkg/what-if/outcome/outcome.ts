@@ -86,9 +86,14 @@ export interface UpgradedNode {
   readonly services: ServiceOutcome;
 }
 
-/** Serializes an outcome. `heldUp` and `cutOff` are the original names of `blocked` and `noEndpoints`. */
+/** The names that `blocked` and `noEndpoints` had in 1.36.0. */
+interface FormerFields {
+  readonly heldUp: readonly BlockedPod[];
+  readonly services: { readonly cutOff: readonly string[] };
+}
+
 export function outcomeJson(outcome: Outcome): string {
-  const withAliases = <T extends Pick<Outcome, 'blocked' | 'services'>>(value: T): object => ({
+  const withAliases = <T extends Pick<Outcome, 'blocked' | 'services'>>(value: T): T & FormerFields => ({
     ...value,
     heldUp: value.blocked,
     services: { ...value.services, cutOff: value.services.noEndpoints },
