@@ -171,33 +171,37 @@ const kubeadm: Readonly<Record<string, PackageRule>> = {
 };
 
 /** Each subpackage of pkg/cluster may use the contracts, and the subpackages that it lists. */
-const clusterPart = (siblings: string): PackageRule => ({
+const clusterBase = (siblings: string): PackageRule => ({
   layer: 5,
   uses: ['*', ...['contracts', ...siblings.split(' ')].filter(Boolean).map((name) => `pkg/cluster/${name}`)],
 });
+/** Those above the host may also use it, the stored files and the settings. */
+const clusterPart = (siblings: string): PackageRule => clusterBase(`${siblings} host state settings config`);
 
-/** Ordered from the user's named clusters down to the host. */
+/** Ordered from the user's named clusters down to the configuration. */
 const cluster: Readonly<Record<string, PackageRule>> = {
-  'pkg/cluster/named': clusterPart('lifecycle settings bootstrap host'),
-  'pkg/cluster/operations': clusterPart('lifecycle bootstrap images host'),
-  'pkg/cluster/testcontainers': clusterPart('quick drivers/docker config host'),
-  'pkg/cluster/lifecycle': clusterPart(
-    'upgrade shutdown snapshot quick bootstrap drivers/namespaces drivers/docker drivers/vagrant rootfs images settings config host',
+  'pkg/cluster/named': clusterPart('lifecycle backends bootstrap'),
+  'pkg/cluster/operations': clusterPart('lifecycle backends bootstrap'),
+  'pkg/cluster/testcontainers': clusterPart('quick drivers/docker'),
+  'pkg/cluster/lifecycle': clusterPart('backends shutdown snapshot bootstrap drivers/docker images'),
+  'pkg/cluster/backends': clusterPart(
+    'upgrade shutdown snapshot quick bootstrap drivers/namespaces drivers/docker drivers/vagrant images',
   ),
-  'pkg/cluster/upgrade': clusterPart('quick bootstrap config'),
-  'pkg/cluster/shutdown': clusterPart('quick bootstrap images config host'),
-  'pkg/cluster/quick': clusterPart('bootstrap drivers/namespaces images config host'),
-  'pkg/cluster/snapshot': clusterPart('drivers/namespaces images config host'),
-  'pkg/cluster/bootstrap': clusterPart('rootfs config host'),
-  'pkg/cluster/drivers/namespaces': clusterPart('forwarding rootfs images config host'),
-  'pkg/cluster/drivers/docker': clusterPart('forwarding rootfs images config host'),
-  'pkg/cluster/drivers/vagrant': clusterPart('rootfs images config host'),
-  'pkg/cluster/forwarding': clusterPart('config host'),
-  'pkg/cluster/rootfs': clusterPart('images config host'),
-  'pkg/cluster/images': clusterPart('config host'),
-  'pkg/cluster/settings': clusterPart('config host'),
-  'pkg/cluster/config': clusterPart('host'),
-  'pkg/cluster/host': clusterPart(''),
+  'pkg/cluster/upgrade': clusterPart('quick bootstrap'),
+  'pkg/cluster/shutdown': clusterPart('quick bootstrap images'),
+  'pkg/cluster/quick': clusterPart('bootstrap drivers/namespaces images'),
+  'pkg/cluster/snapshot': clusterPart('drivers/namespaces images'),
+  'pkg/cluster/bootstrap': clusterPart('rootfs'),
+  'pkg/cluster/drivers/namespaces': clusterPart('forwarding rootfs images'),
+  'pkg/cluster/drivers/docker': clusterPart('forwarding rootfs images'),
+  'pkg/cluster/drivers/vagrant': clusterPart('rootfs images'),
+  'pkg/cluster/forwarding': clusterPart(''),
+  'pkg/cluster/rootfs': clusterPart('images'),
+  'pkg/cluster/images': clusterPart(''),
+  'pkg/cluster/host': clusterBase('state settings config'),
+  'pkg/cluster/state': clusterBase('settings config'),
+  'pkg/cluster/settings': clusterBase('config'),
+  'pkg/cluster/config': clusterBase(''),
   'pkg/cluster/contracts': { layer: 5, uses: ['pkg/base'] },
 };
 

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { version as coxswainVersion } from '../../package.json';
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { LocalCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
-import { defaultStateDirectory, nearestStateDirectory } from '../../pkg/cluster/named/home-directories.ts';
+import { nearestStateDirectory } from '../../pkg/cluster/named/home-directories.ts';
 import { runDemo } from '../../pkg/cluster/operations/demo.ts';
 import { clusterFlags, currentFlags } from './cluster-flags.ts';
 import { parseCommandLine, type CommandLine, type CommandRow } from './command-line.ts';
@@ -23,6 +23,7 @@ import {
 } from './lifecycle.ts';
 import { directoryReports } from './reports.ts';
 import { Session, type Action } from './session.ts';
+import { defaultStateDirectory } from '../../pkg/cluster/state/layout.ts';
 
 interface Alias {
   readonly summary: string;
@@ -32,7 +33,7 @@ interface Alias {
 }
 
 const demo: Action = (line, session) =>
-  createOrStart(line, session, ({ options }) => runDemo({ ...options, write: session.write }));
+  createOrStart(line, session, (running) => runDemo({ ...session.host(), ...running, write: session.write }));
 const node = ['a node', 'm-k8s'] as const;
 
 export const aliases: Readonly<Record<string, Alias>> = {

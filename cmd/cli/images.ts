@@ -1,21 +1,30 @@
 /** Commands that build images without starting a cluster. */
-import path from 'node:path';
 import { buildNodeArchive } from '../../pkg/cluster/drivers/docker/node-image.ts';
-import { buildImages } from '../../pkg/cluster/rootfs/build-images.ts';
+import { buildImages, unpackImages, type ImageBuild } from '../../pkg/cluster/rootfs/build-images.ts';
 import type { CommandLine } from './command-line.ts';
 import { selectCluster } from './select-cluster.ts';
 import type { Session } from './session.ts';
+import { cacheOf } from '../../pkg/cluster/state/layout.ts';
+import { withoutGoneCas } from '../../pkg/cluster/host/host-paths.ts';
+
+function imageBuildOf(line: CommandLine, session: Session): ImageBuild {
+  const { cluster, host } = selectCluster(line, session);
+  const caFiles = session.directory?.request.spec.caFiles ?? withoutGoneCas(cluster.spec).spec.caFiles;
+  return { ...host, stateDirectory: cluster.stateDirectory, caFiles };
+}
 
 export async function buildAllImages(line: CommandLine, session: Session): Promise<void> {
-  const target = selectCluster(line, session).cluster.open();
+  const target = imageBuildOf(line, session);
   const layout = await buildImages({ ...target, keepsPackages: true });
-  await target.progress.phase('images unpacked', async (detail) => target.driver.prepare?.(layout, detail));
+  await target.progress.phase('images unpacked', (detail) =>
+    unpackImages(cacheOf(target.stateDirectory), layout, detail),
+  );
 }
 
 export async function writeNodeImage(line: CommandLine, session: Session): Promise<void> {
-  const target = selectCluster(line, session).cluster.open();
+  const target = imageBuildOf(line, session);
   const layout = await buildImages(target);
-  const parts = { ...target, cacheDirectory: path.join(target.stateDirectory, 'cache'), layout: async () => layout };
+  const parts = { ...target, cacheDirectory: cacheOf(target.stateDirectory), layout: async () => layout };
   const file = await target.progress.phase('node image built', (detail) => buildNodeArchive(parts, detail));
   session.print(`for "docker load": ${file}`);
 }

@@ -8,18 +8,18 @@ import { createInterface } from 'node:readline';
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { builtInCommand, builtInKubectl } from '../../pkg/cluster/host/built-in-kubectl.ts';
 import { exportLogs } from '../../pkg/cluster/operations/export-logs.ts';
-import { loadClusterImages } from '../../pkg/cluster/operations/load-images.ts';
 import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
 import { isNodeName, runningNode, setNodeLink } from '../../pkg/cluster/operations/running-node.ts';
 import { withSource, hostPathOf, choiceOf } from '../../pkg/cluster/settings/spec-values.ts';
 import { describeLoaded } from '../../pkg/cluster/images/load-images.ts';
-import type { ClusterNode, NodeDriver } from '../../pkg/cluster/contracts/node.ts';
+import type { ClusterNode } from '../../pkg/cluster/contracts/node.ts';
 import { ClusterError } from '../../pkg/cluster/contracts/cluster-error.ts';
 import { printStatus } from '../../pkg/cluster/operations/print-status.ts';
 import type { CommandLine } from './command-line.ts';
 import { selectCluster } from './select-cluster.ts';
 import type { Action, Session } from './session.ts';
 import { kindNameOf } from '../../pkg/cluster/contracts/topology.ts';
+import { LocalCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
 
 export function outputFormat<T extends string>(line: CommandLine, formats: readonly T[]): T | undefined {
   const text = line.text('output');
@@ -51,9 +51,9 @@ export async function list(line: CommandLine, session: Session): Promise<void> {
 }
 
 export async function status(line: CommandLine, session: Session): Promise<void> {
-  const cluster = selectCluster(line, session, line.args[0]).cluster.open();
+  const { cluster, host } = selectCluster(line, session, line.args[0]);
   const write = (text: string): void => session.print(text.replace(/\n$/, ''));
-  if (!(await printStatus(cluster, write))) process.exitCode = 1;
+  if (!(await printStatus(cluster, host.bundle, write))) process.exitCode = 1;
 }
 
 export async function kubeconfig(line: CommandLine, session: Session): Promise<void> {
@@ -68,13 +68,13 @@ export async function load(line: CommandLine, session: Session): Promise<void> {
   // Accept kind's syntax: "load docker-image app:1".
   const sources = line.args.slice(/^(docker-image|image-archive)$/.test(line.args[0] ?? '') ? 1 : 0);
   if (sources.length === 0) throw new OptionError('specify an image, for example "coxswain load app:1"');
-  session.write(describeLoaded(await loadClusterImages(selectCluster(line, session).cluster, sources)));
+  session.write(describeLoaded(await selectCluster(line, session).cluster.load(sources)));
 }
 
 /** As for "docker exec", the name of a node of a kind cluster selects that cluster. */
-function driverOfNode(line: CommandLine, session: Session, node: string): NodeDriver {
+function clusterOfNode(line: CommandLine, session: Session, node: string): LocalCluster {
   const name = (line.text('name') ?? line.text('state-dir')) === undefined ? kindNameOf(node) : undefined;
-  return selectCluster(line, session, name).cluster.open().driver;
+  return selectCluster(line, session, name).cluster;
 }
 
 export async function shell(line: CommandLine, session: Session): Promise<void> {
@@ -83,7 +83,7 @@ export async function shell(line: CommandLine, session: Session): Promise<void> 
     throw new OptionError(
       `"${name}" is not a node name such as w1-k8s; use --name to select a cluster, and -- before a command`,
     );
-  const node = await runningNode(driverOfNode(line, session, name), name);
+  const node = runningNode(await clusterOfNode(line, session, name).status(), name);
   if (node.shell !== undefined) process.exitCode = await node.shell(line.passed);
   else if (line.passed.length > 0) await runWithoutInput(node, line.passed, session);
   else throw new OptionError('this driver has no interactive shell; specify a command');
@@ -92,7 +92,7 @@ export async function shell(line: CommandLine, session: Session): Promise<void> 
 /** Unlike `shell`, it never reads the standard input. */
 export async function execOnNode(line: CommandLine, session: Session): Promise<void> {
   const [name = 'm-k8s', ...command] = line.args;
-  const node = await runningNode(selectCluster(line, session).cluster.open().driver, name);
+  const node = runningNode(await selectCluster(line, session).cluster.status(), name);
   await runWithoutInput(node, command.length === 0 ? ['true'] : command, session);
 }
 
@@ -107,12 +107,13 @@ export async function logs(line: CommandLine, session: Session): Promise<void> {
   const [first, second] = line.args;
   const isName = second !== undefined || new NamedClusters(session.host()).names().includes(first ?? '');
   const [name, target] = isName ? [first, second] : [undefined, first];
-  const cluster = selectCluster(line, session, name).cluster.open();
-  const nodes = await cluster.driver.nodes();
+  const { cluster, host } = selectCluster(line, session, name);
+  const { stateDirectory } = cluster;
+  const { nodes } = await cluster.status();
   if (!nodes.some(({ isUp }) => isUp)) throw new ClusterError('not-up', 'no node is running', 'run "coxswain start"');
   const directory = path.resolve(target ?? mkdtempSync(path.join(tmpdir(), 'coxswain-logs-')));
-  const problems = await cluster.progress.phase('logs exported', () =>
-    exportLogs({ stateDirectory: cluster.stateDirectory, nodes, kubectl: builtInKubectl(cluster) }, directory),
+  const problems = await host.progress.phase('logs exported', () =>
+    exportLogs({ stateDirectory, nodes, kubectl: builtInKubectl({ ...host, stateDirectory }) }, directory),
   );
   for (const problem of problems) session.warn(problem);
   session.print(`Exported logs to ${directory}`);
@@ -122,7 +123,7 @@ export function setLink(isUp: boolean): Action {
   return async (line, session) => {
     const [node] = line.args;
     if (node === undefined) throw new OptionError('specify a node, such as w1-k8s');
-    session.print(await setNodeLink(driverOfNode(line, session, node), node, isUp));
+    session.print(await setNodeLink(await clusterOfNode(line, session, node).open(), node, isUp));
   };
 }
 
@@ -150,9 +151,9 @@ export async function dashboard(line: CommandLine, session: Session): Promise<vo
   if (isRecording) flags.push(argument);
   else if (line.text('kubeconfig') === undefined && line.text('context') === undefined) {
     const { cluster } = selectCluster(line, session, argument);
-    const { driver } = cluster.open();
-    await runningNode(driver);
-    if (driver.dashboardUrl !== undefined && flags.length === 0) return show(driver.dashboardUrl);
+    const found = await cluster.status();
+    runningNode(found);
+    if (found.dashboardUrl !== undefined && flags.length === 0) return show(found.dashboardUrl);
     flags.push(`--kubeconfig=${cluster.kubeconfigFile}`);
   }
   const [program, ...args] = builtInCommand(host.bundle, ['page', ...flags]);

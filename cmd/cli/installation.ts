@@ -1,7 +1,6 @@
 /** Commands that report on the host and the installation. */
 import { version as coxswainVersion } from '../../package.json';
 import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
-import { automaticDrivers, checkDriver } from '../../pkg/cluster/lifecycle/drivers.ts';
 import { clustersDirectory } from '../../pkg/cluster/named/home-directories.ts';
 import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
 import { pruneCache } from '../../pkg/cluster/host/removal.ts';
@@ -13,6 +12,7 @@ import { outputFormat } from './inspection.ts';
 import { driverTitle } from './reports.ts';
 import type { Session } from './session.ts';
 import { parseDriver } from '../../pkg/cluster/contracts/driver-features.ts';
+import { automaticDrivers, checkDriver } from '../../pkg/cluster/backends/drivers.ts';
 
 export function version(line: CommandLine, session: Session): void {
   const platform = `${process.platform}/${process.arch}`;

@@ -5,19 +5,17 @@ import { must } from '../../pkg/base/assert.ts';
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { shellArgument } from '../../pkg/base/shell/quote.ts';
 import { WorkloadsNotReadyError } from '../../pkg/cluster/bootstrap/wait-for-pods.ts';
-import { nodeNetworkCidr } from '../../pkg/cluster/contracts/topology.ts';
 import { ClusterError } from '../../pkg/cluster/contracts/cluster-error.ts';
 import { findExecutable } from '../../pkg/cluster/host/find-executable.ts';
 import { freePort } from '../../pkg/cluster/host/free-port.ts';
-import { chooseDriver } from '../../pkg/cluster/lifecycle/drivers.ts';
 import { LocalCluster, type RunningCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
-import { discardSave } from '../../pkg/cluster/lifecycle/snapshots.ts';
 import { defaultName, NamedClusters, type CreateOptions } from '../../pkg/cluster/named/named-clusters.ts';
 import {
   checkRestorable,
   checkSpec,
   withChanges,
   type ClusterConfig,
+  ignoredSettings,
 } from '../../pkg/cluster/settings/cluster-spec.ts';
 import { readConfigFile } from '../../pkg/cluster/settings/config-file.ts';
 import { hostPathOf } from '../../pkg/cluster/settings/spec-values.ts';
@@ -28,7 +26,11 @@ import { giveToUser, reportDriver } from './reports.ts';
 import { environmentName, givenName, selectCluster } from './select-cluster.ts';
 import type { Session } from './session.ts';
 import { specOfFlags } from './spec-of-flags.ts';
-import { withMountedDirectories } from '../../pkg/cluster/lifecycle/host-paths.ts';
+import { chooseDriver } from '../../pkg/cluster/backends/drivers.ts';
+import { discardSave } from '../../pkg/cluster/backends/snapshots.ts';
+import { withMountedDirectories } from '../../pkg/cluster/host/host-paths.ts';
+import { sandboxOf } from '../../pkg/cluster/state/layout.ts';
+import { profiles, type Profile } from '../../pkg/cluster/settings/profiles.ts';
 
 const pathFlag = (line: CommandLine, flag: string): string | undefined => {
   const text = line.text(flag);
@@ -56,7 +58,7 @@ async function starting(
   });
   session.reports.running(session, running, name);
   await whenRunning?.(running);
-  const dashboard = session.reports.dashboard(running.options.driver.dashboardUrl);
+  const dashboard = session.reports.dashboard(running.dashboardUrl);
   if (dashboard !== undefined) session.print(`Dashboard: ${dashboard}`);
 }
 
@@ -89,7 +91,7 @@ export function readRequest(line: CommandLine, session: Session): Promise<Cluste
 /** Prints the warnings about a request, and throws for settings that cannot work. */
 export async function checkRequest(request: ClusterConfig, session: Session): Promise<ClusterConfig> {
   const { spec } = request;
-  for (const warning of request.warnings) session.warn(warning);
+  for (const warning of [...request.warnings, ...ignoredSettings(spec)]) session.warn(warning);
   checkSpec(spec);
   if ((spec.featureGates ?? spec.extraArgs ?? spec.kubeadmPatches) === undefined) return request;
   // Loaded on demand: it imports the option tables of all components.
@@ -102,25 +104,27 @@ export async function create(line: CommandLine, session: Session): Promise<void>
   const request = await readRequest(line, session);
   const name = givenName(line, line.args[0]) ?? request.name ?? environmentName() ?? defaultName;
   rejectReserved(name);
-  await createNamed(line, session, name, request);
+  await createNamed(line, session, { ...request, name }, profiles.create);
 }
 
 export async function createNamed(
   line: CommandLine,
   session: Session,
-  name: string,
-  request: ClusterConfig,
+  request: ClusterConfig & { readonly name: string },
+  profile: Profile,
 ): Promise<void> {
-  const { spec, from } = request;
+  const { name, spec, from } = request;
   if (from !== undefined) checkRestorable(spec);
   const clusters = new NamedClusters(session.host());
   clusters.checkFree(name);
   if (from !== undefined) await readManifest(from);
   const choice = await chooseDriver({ ...spec, from }, clusters.directoryOf(name));
   session.print(`Creating the cluster "${name}"`);
-  reportDriver(session, choice);
-  await creating(line, session, { ...request, name }, (options) =>
-    withMountedDirectories(request, () => clusters.create(name, { ...spec, driver: choice.driver }, options)),
+  reportDriver(session, choice, spec);
+  await creating(line, session, request, (options) =>
+    withMountedDirectories(request, () =>
+      clusters.create(name, { ...spec, driver: choice.driver }, { ...options, profile }),
+    ),
   );
 }
 
@@ -134,9 +138,8 @@ export async function createOrStart(
   const { spec, from } = request;
   const choice =
     cluster.record?.isComplete === true ? undefined : await chooseDriver({ ...spec, from }, cluster.stateDirectory);
-  if (choice !== undefined) reportDriver(session, choice);
-  // The course's exercises name the nodes' addresses.
-  const options = { from, hasImages: line.boolean('has-images'), defaultNodeNetwork: nodeNetworkCidr };
+  if (choice !== undefined) reportDriver(session, choice, spec);
+  const options = { from, hasImages: line.boolean('has-images'), profile: profiles.make };
   await starting(
     session,
     undefined,
@@ -157,7 +160,7 @@ export async function fork(line: CommandLine, session: Session): Promise<void> {
 export async function forkToDirectory(line: CommandLine, session: Session): Promise<void> {
   const { cluster, request } = must(session.directory, 'an alias selects its directory');
   const [stateDirectory = ''] = line.args;
-  if (existsSync(path.join(stateDirectory, 'lab')))
+  if (existsSync(sandboxOf(stateDirectory)))
     throw new ClusterError(
       'boot-failed',
       `a cluster already exists in ${stateDirectory}`,
@@ -205,7 +208,8 @@ export async function upgrade(line: CommandLine, session: Session): Promise<void
 export async function save(line: CommandLine, session: Session): Promise<void> {
   const name = line.args.at(-1);
   if (name === undefined) throw new OptionError('specify a file, for example "coxswain save cluster.tar"');
-  const [{ cluster }, file] = [selectCluster(line, session, line.args.at(-2)), path.resolve(name)];
+  const { cluster } = selectCluster(line, session, line.args.at(-2));
+  const file = path.resolve(name);
   const { bytes, pausedMs } = await cluster.locked(() => {
     const release = onInterruption((exitCode) => {
       discardSave(cluster.stateDirectory, file);

@@ -31,7 +31,7 @@ const actions: Readonly<Record<CommandName, Action>> = {
 async function printCompletions(words: readonly string[], session: Session): Promise<void> {
   const clusters = new NamedClusters(session.host());
   const nodes = async (name = environmentName() ?? clusters.impliedName()): Promise<readonly string[]> =>
-    (await clusters.get(name).open().driver.nodes()).map((node) => node.name);
+    (await clusters.get(name).status()).nodes.map((node) => node.name);
   const found = await complete(words, { clusters: () => clusters.names(), nodes }).catch(() => []);
   for (const word of found) session.write(`${word}\n`);
 }

@@ -1,13 +1,13 @@
 import path from 'node:path';
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { nearestStateDirectory } from '../../pkg/cluster/named/home-directories.ts';
-import type { ClusterHost } from '../../pkg/cluster/lifecycle/cluster-host.ts';
 import { LocalCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
 import { defaultName, NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
 import { withSource } from '../../pkg/cluster/settings/spec-values.ts';
 import type { CommandLine } from './command-line.ts';
 import type { Session } from './session.ts';
 import { parseDriver } from '../../pkg/cluster/contracts/driver-features.ts';
+import type { ClusterHost } from '../../pkg/cluster/backends/backend.ts';
 
 export interface Selected {
   /** Undefined for a cluster that was selected by its state directory. */

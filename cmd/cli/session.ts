@@ -1,8 +1,6 @@
 import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { withClusterSelector, type ClusterSelector } from '../../pkg/cluster/named/fix-commands.ts';
-import { driverOfSpec } from '../../pkg/cluster/lifecycle/drivers.ts';
-import type { ClusterHost } from '../../pkg/cluster/lifecycle/cluster-host.ts';
 import { ClusterError } from '../../pkg/cluster/contracts/cluster-error.ts';
 import { Progress } from '../../pkg/cluster/contracts/progress.ts';
 import type { LocalCluster, RunningCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
@@ -10,6 +8,8 @@ import type { ClusterConfig } from '../../pkg/cluster/settings/cluster-spec.ts';
 import { reportingClusterErrors } from './cluster-errors.ts';
 import type { CommandLine } from './command-line.ts';
 import { interruptibly, onInterruption } from './interruption.ts';
+import type { ClusterHost } from '../../pkg/cluster/backends/backend.ts';
+import { openBackend } from '../../pkg/cluster/backends/drivers.ts';
 
 export interface Installation {
   readonly bundle?: string | undefined;
@@ -71,7 +71,7 @@ export class Session {
     return {
       bundle,
       deployDirectory,
-      driverOf: driverOfSpec,
+      backendOf: openBackend,
       env: process.env,
       progress: this.#progress,
       print: this.print,

@@ -3,11 +3,14 @@ import { SystemClock } from '../../pkg/base/clock.ts';
 import { createLogger } from '../../pkg/base/create-logger.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
-import { DockerDriver } from '../../pkg/cluster/drivers/docker/docker-driver.ts';
 import { loopbackLabel } from '../../pkg/cluster/drivers/docker/container-config.ts';
 import { openCommand } from '../../pkg/cluster/drivers/docker/container-exec.ts';
 import { listenForHost, serveLoopback } from '../../pkg/cluster/drivers/docker/loopback-relay.ts';
 import { serveRelay } from '../../pkg/cluster/drivers/docker/relay.ts';
+import { EngineObjects, nodeLabel } from '../../pkg/cluster/drivers/docker/engine-objects.ts';
+import { isControlPlane } from '../../pkg/cluster/contracts/topology.ts';
+import { ClusterContainer } from '../../pkg/cluster/drivers/docker/cluster-container.ts';
+import { remoteHostOf } from '../../pkg/cluster/drivers/docker/engine-address.ts';
 
 /**
  * Runs in a cluster's container, started by `forward`. Without `ports`, it connects the host to the nodes. With them,
@@ -24,10 +27,11 @@ export async function relay(ports: readonly string[]): Promise<void> {
 export function forward(stateDirectory: string): Promise<void> {
   const logger = createLogger('docker-forward');
   return runMain(logger, async (stop) => {
-    const driver = new DockerDriver({ stateDirectory, deployDirectory: '', bundle: '' });
-    const cluster = await driver.runningContainer();
-    const container = cluster?.container ?? (await driver.nodes())[0]?.container;
-    if (container === undefined) return;
+    const { engine, rows, isLegacy, apiPort, forwarder } = await EngineObjects.connect(stateDirectory);
+    const row = rows.find(({ Labels }) => isControlPlane({ name: Labels[nodeLabel] ?? '' })) ?? rows[0];
+    if (row?.State !== 'running') return;
+    const container = engine.docker.getContainer(row.Id);
+    const cluster = isLegacy ? undefined : new ClusterContainer(container, engine.label);
     const stopped = new AbortController();
     const signal = AbortSignal.any([stop, stopped.signal]);
     const abort = (): void => stopped.abort();
@@ -36,9 +40,10 @@ export function forward(stateDirectory: string): Promise<void> {
     const startRelay = (): Promise<Duplex> =>
       cluster?.open('relay-to-nodes') ?? openCommand(container, ['coxswain', 'cluster', 'relay']);
     await Promise.all([
-      driver.forwarder.run(
+      forwarder.run(
         startRelay,
-        driver.remoteApiPort,
+        // An engine on another computer publishes the API server there.
+        remoteHostOf(engine.address) === undefined ? undefined : apiPort,
         { clock: new SystemClock(), random: new SystemRandom(), logger },
         signal,
       ),

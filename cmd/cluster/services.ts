@@ -8,15 +8,12 @@ import type { Logger } from '../../pkg/base/log.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import type { Options } from '../../pkg/base/options.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
-import { portMappingsFile } from '../../pkg/cluster/config/port-mappings.ts';
 import { LocalRegistry } from '../../pkg/cluster/images/local-registry.ts';
 import { hostNetworkFd, openHostPorts } from '../../pkg/cluster/forwarding/forward-listen.ts';
 import { ServiceForwarder } from '../../pkg/cluster/forwarding/forward-services.ts';
 import { uplinkForwarder } from '../../pkg/cluster/drivers/namespaces/forward-uplink.ts';
 import { SocketForwarder } from '../../pkg/cluster/forwarding/forward.ts';
-import type { DashboardState } from '../../pkg/cluster/drivers/namespaces/dashboard-port.ts';
 import {
-  localRegistryDirectory,
   nodeImagesOptions,
   pullsFromOutside,
   readRegistryConfig,
@@ -28,6 +25,8 @@ import { Uplink } from '../../pkg/cluster/drivers/namespaces/uplink.ts';
 import { findDashboardBundle, StaticFiles } from '../../pkg/dashboard/server/static-files.ts';
 import { KubeconfigBackend } from '../../pkg/dashboard/server/kubeconfig-backend.ts';
 import { DashboardServer } from '../../pkg/dashboard/server/dashboard-server.ts';
+import type { DashboardState } from '../../pkg/cluster/state/formats.ts';
+import { sandboxFiles } from '../../pkg/cluster/state/layout.ts';
 
 /** Runs one of the long-lived processes of a cluster. */
 export function serve(options: Options): Promise<void> {
@@ -41,10 +40,10 @@ function serviceForwarders(options: Options, logger: Logger): readonly ServiceFo
   if (kubeconfig === undefined) return [];
   const [stateFile, nodes] = [options.required('state-file'), options.list('machines')];
   const root = options.optional('lab-dir');
-  const mappingsFile = root === undefined ? undefined : portMappingsFile(path.dirname(root));
+  const stateDirectory = root && path.dirname(root);
   return [
     new ServiceForwarder(
-      { kubeconfig, stateFile, mappingsFile, nodes, open: openHostPorts },
+      { kubeconfig, stateFile, stateDirectory, nodes, open: openHostPorts },
       { clock: new SystemClock(), random: new SystemRandom(), logger },
     ),
   ];
@@ -68,7 +67,9 @@ function forwardedRegistries(root: string): readonly Runnable[] {
     pullsFromOutside(network)
       ? uplinkForwarder(gateway)
       : new LayoutRegistry(layout, gateway, gatewayRegistryPort, nodeImagesOptions(root, config)),
-    ...(network.localRegistryPort === undefined ? [] : [new LocalRegistry(localRegistryDirectory(root), pushes)]),
+    ...(network.localRegistryPort === undefined
+      ? []
+      : [new LocalRegistry(sandboxFiles.localRegistry.pathIn(root), pushes)]),
   ];
 }
 

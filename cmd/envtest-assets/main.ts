@@ -1,8 +1,9 @@
 import { existsSync } from 'node:fs';
+import { cacheDirectory } from '../../pkg/cluster/host/host-user.ts';
 import path from 'node:path';
 import { parseOptions } from '../../pkg/base/options.ts';
 import { parseKubernetesVersion } from '../../pkg/base/parse-kubernetes-version.ts';
-import { cacheDirectory, writeScripts } from '../../pkg/embedded/envtest/asset-directory.ts';
+import { assetDirectory, writeScripts } from '../../pkg/embedded/envtest/asset-directory.ts';
 import { assetScripts } from '../../pkg/embedded/envtest/asset-scripts.ts';
 import { envtestAssetsOptions } from './options.ts';
 
@@ -22,7 +23,7 @@ export async function main(argv: readonly string[]): Promise<void> {
   const controllers = options.bool('controllers') ? '*' : '';
   const kubernetesVersion = parseKubernetesVersion('--kubernetes-version', options.optional('kubernetes-version'));
   const scripts = assetScripts({ node: process.execPath, start: startFile(), controllers, kubernetesVersion });
-  const directory = path.resolve(options.optional('directory') ?? cacheDirectory(scripts));
+  const directory = path.resolve(options.optional('directory') ?? assetDirectory(cacheDirectory(process.env), scripts));
   writeScripts(directory, scripts);
   process.stdout.write(`${directory}\n`);
 }

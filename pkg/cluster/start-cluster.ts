@@ -4,14 +4,16 @@ import type { JsonObject } from '../base/json.ts';
 import { OptionError } from '../base/option-error.ts';
 import { builtInCommand } from './host/built-in-kubectl.ts';
 import { mustRun } from './host/run-command.ts';
-import type { ClusterSpec, SettingFields } from './settings/cluster-spec.ts';
+import { type ClusterSpec, type SettingFields, ignoredSettings } from './settings/cluster-spec.ts';
 import { Fields } from './settings/config-fields.ts';
 import { specOfFields } from './settings/config-file.ts';
 import { LocalCluster } from './lifecycle/local-cluster.ts';
 import type { Cluster } from './contracts/node.ts';
 import { packageDirectory } from './host/package-directory.ts';
 import { Progress } from './contracts/progress.ts';
-import { driverOfSpec, platformDriver } from './lifecycle/drivers.ts';
+import { defaultStateDirectory } from './state/layout.ts';
+import { completeSpec } from './settings/resolve.ts';
+import { openBackend } from './backends/drivers.ts';
 
 /**
  * Options for `startCluster()`: the fields of a config file, as described in docs/reference/configuration.md, and those
@@ -45,22 +47,22 @@ async function checkComponents(spec: ClusterSpec, bundle: string): Promise<reado
  * recover, it rejects and leaves the cluster running; call it again to get the cluster.
  */
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
-  const { stateDirectory = '.coxswain', from, onProgress = (): void => undefined, ...fields } = options;
+  const { stateDirectory = defaultStateDirectory, from, onProgress = (): void => undefined, ...fields } = options;
   const spec = specOfFields(new Fields(fields as JsonObject, 'any'), process.cwd());
   const root = packageDirectory();
   const host = {
     deployDirectory: path.join(root, 'deploy'),
     bundle: path.join(root, 'dist', 'coxswain.cjs'),
-    driverOf: driverOfSpec,
+    backendOf: openBackend,
     env: process.env,
     progress: new Progress(onProgress, () => performance.now(), false),
     print: (line: string) => onProgress(`${line}\n`),
   };
-  for (const warning of await checkComponents(spec, host.bundle)) host.print(`Warning: ${warning}`);
-  const cluster = new LocalCluster(path.resolve(stateDirectory), host, {
-    ...spec,
-    driver: spec.driver ?? platformDriver,
-  });
+  // The directory may have the cluster of another driver too.
+  const requested = { ...spec, driver: completeSpec(spec).driver };
+  for (const warning of [...ignoredSettings(requested), ...(await checkComponents(spec, host.bundle))])
+    host.print(`Warning: ${warning}`);
+  const cluster = new LocalCluster(path.resolve(stateDirectory), host, requested);
   const { nodes } = await cluster.start({ from: from === undefined ? undefined : path.resolve(from) });
   const stop: Cluster['stop'] = (stopOptions) => cluster.delete(stopOptions);
   const { kubeconfigFile } = cluster;

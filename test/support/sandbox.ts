@@ -11,15 +11,18 @@ import { whilePaused } from '../../pkg/cluster/drivers/namespaces/copy-disks.ts'
 import { NamespaceNode } from '../../pkg/cluster/drivers/namespaces/namespace-node.ts';
 import { startOutboundAccess } from '../../pkg/cluster/drivers/namespaces/outbound-access.ts';
 import { packageDirectory } from '../../pkg/cluster/host/package-directory.ts';
+import { sandboxPathsOf } from '../../pkg/cluster/host/sandbox-process.ts';
+import { installScripts } from '../../pkg/cluster/drivers/namespaces/node-programs.ts';
 
 const [verb = '', directory = '', name = '', ip = ''] = process.argv.slice(2);
 const root = path.resolve(directory);
-const paths = { root, scripts: path.join(packageDirectory(), 'deploy/node'), bin: path.join(root, '../bin') };
+const paths = { ...sandboxPathsOf(path.dirname(root)), root };
 
 const commands: Readonly<Record<string, () => Promise<void>>> = {
-  start() {
+  async start() {
     mkdirSync(root, { recursive: true });
-    return bootSandbox(paths);
+    await installScripts(paths, path.join(packageDirectory(), 'deploy'));
+    await bootSandbox(paths);
   },
   stop: () => killSandbox(root).then(() => cleanUpSandbox(root)),
   sweep: () => sweepCgroups(),

@@ -8,22 +8,18 @@ import { OptionError } from '../../../pkg/base/option-error.ts';
 import { ClusterError } from '../../../pkg/cluster/contracts/cluster-error.ts';
 import { apiPort, kindHostname } from '../../../pkg/cluster/contracts/topology.ts';
 import { NamedClusters } from '../../../pkg/cluster/named/named-clusters.ts';
-import { withChanges } from '../../../pkg/cluster/settings/cluster-spec.ts';
 import { readConfigFile } from '../../../pkg/cluster/settings/config-file.ts';
 import { kindConfig } from '../../../pkg/cluster/settings/kind-config.ts';
-import { plannedNodes } from '../../../pkg/cluster/settings/setting-conflicts.ts';
 import { CommandLine } from '../command-line.ts';
 import { load, logs } from '../inspection.ts';
 import { checkRequest, createNamed } from '../lifecycle.ts';
 import type { Action, Session } from '../session.ts';
 import type { KindCommand } from './commands.ts';
+import { plannedNodes } from '../../../pkg/cluster/settings/resolve.ts';
+import { profiles } from '../../../pkg/cluster/settings/profiles.ts';
 
 /** The release of kind whose command line and config file are accepted. */
 export const kindVersion = '0.32.0';
-
-/** kind's address ranges, and the add-ons that it lacks. */
-const likeKind = { podNetworkCidr: '10.244.0.0/16', serviceCidr: '10.96.0.0/16' };
-const extraAddOns = ['address-announcer', 'metrics-server', 'volume-snapshots', 'ingress'];
 
 const output = (line: string): void => void process.stdout.write(`${line}\n`);
 const givenName = (line: CommandLine): string | undefined =>
@@ -51,7 +47,7 @@ function existing(line: CommandLine, session: Session): { readonly clusters: Nam
 
 /** Includes stopped nodes, as kind does. */
 function nodesOf(clusters: NamedClusters, name: string): readonly string[] {
-  return plannedNodes(clusters.get(name).record?.spec ?? {}).map((node) => kindHostname(name, node.name));
+  return plannedNodes(clusters.get(name).spec).map((node) => kindHostname(name, node.name));
 }
 
 async function createCluster(line: CommandLine, session: Session): Promise<void> {
@@ -61,8 +57,7 @@ async function createCluster(line: CommandLine, session: Session): Promise<void>
   const config =
     file === undefined ? kindConfig({}, '.', options) : readConfigFile(file, { ...options, needsKind: true });
   const name = givenName(line) ?? config.name ?? 'kind';
-  const disable = [...(config.spec.disable ?? []), ...extraAddOns];
-  const spec = withChanges(likeKind, { ...config.spec, disable, kindName: name });
+  const spec = { ...config.spec, kindName: name };
   const { clusters } = kindClusters(session);
   if (clusters.isKindCluster(name) && clusters.get(name).record?.isComplete === true)
     throw new ClusterError(
@@ -70,7 +65,8 @@ async function createCluster(line: CommandLine, session: Session): Promise<void>
       `node(s) already exist for a cluster with the name "${name}"`,
       `run "kind delete cluster --name ${name}", or "coxswain start ${name}" if it is stopped`,
     );
-  await createNamed(line, session, name, await checkRequest({ ...config, spec, kubeconfig: fileOf(line) }, session));
+  const request = await checkRequest({ ...config, spec, kubeconfig: fileOf(line) }, session);
+  await createNamed(line, session, { ...request, name }, profiles.kind);
 }
 
 async function deleteNamed(wanted: readonly string[], line: CommandLine, session: Session): Promise<void> {

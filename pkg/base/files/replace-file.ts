@@ -12,7 +12,7 @@ export interface ReplaceOptions {
 let temporaries = 0;
 
 /** Hidden, so that readers of the directory (static pods, CNI configuration) skip it. */
-function temporaryName(file: string): string {
+export function temporaryName(file: string): string {
   const name = `.${path.basename(file).slice(0, 48)}.${process.pid}-${threadId}-${temporaries++}.tmp`;
   return path.join(path.dirname(file), name);
 }

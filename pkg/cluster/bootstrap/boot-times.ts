@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
-import type { ClusterNode, NodeDriver } from '../contracts/node.ts';
+import type { ClusterNode } from '../contracts/node.ts';
 import { hostnameOfNode } from '../contracts/topology.ts';
 
 /**
@@ -12,13 +12,12 @@ export type BootTimes = ReadonlyMap<string, number>;
 export const isBefore = (time: string | undefined, ms: number): boolean =>
   time !== undefined && Date.parse(time) < Math.floor(ms / 1000) * 1000;
 
-/** Call this before `driver.up`. The returned function reports the boot times of the nodes that `up` started. */
-export async function trackBoots(
-  driver: Pick<NodeDriver, 'nodes' | 'isHalted'>,
+/** Call this with the nodes `before` a start. The returned function reports the boot times of those that it started. */
+export function trackBoots(
+  before: readonly ClusterNode[],
   clock: Clock,
-): Promise<(nodes: readonly ClusterNode[]) => Promise<BootTimes>> {
+): (nodes: readonly ClusterNode[]) => Promise<BootTimes> {
   const startedMs = clock.nowMs();
-  const before = driver.isHalted === true ? [] : await driver.nodes();
   const running = new Set(before.filter(({ isUp }) => isUp).map(({ name }) => name));
   const bootMsOf = async (node: ClusterNode): Promise<number> => {
     if (node.sharesDisk === true) return startedMs;

@@ -10,8 +10,9 @@ import { Progress } from '../contracts/progress.ts';
 import { createApiPoller, type BringUpOptions, type BringUpDependencies } from './bring-up.ts';
 import { KubeadmBootstrap } from './kubeadm-bootstrap.ts';
 import { joinTokenFields, kubeadmConfigFile } from './join-token.ts';
-import { defaultNodeSpecs } from '../contracts/topology.ts';
+import { nodeSpecsOf } from '../contracts/topology.ts';
 import { FakeNode, taintedNodes, type CommandHandler } from '../testing/fake-node.ts';
+import { completeSpec } from '../settings/resolve.ts';
 
 /** Ends at once, so the nodes are listed again. */
 const watch = async function* (): AsyncGenerator<never> {
@@ -48,23 +49,23 @@ function rig(response: CommandHandler = () => undefined): Rig {
   // The directory does not exist yet if the nodes come with their images.
   const stateDirectory = path.join(folder, '.coxswain');
   // A driver may list the workers first.
-  const nodes = [...defaultNodeSpecs].reverse().map(({ name, ip }) => new FakeNode(name, response, ip));
+  const nodes = [...nodeSpecsOf(1, 2)].reverse().map(({ name, ip }) => new FakeNode(name, response, ip));
   const lines: string[] = [];
   const clock = new VirtualClock();
   const driver: NodeDriver = {
-    name: 'docker',
+    sharedAddress: undefined,
     apiServer: 'https://127.0.0.1:7443',
     up: () => Promise.resolve(nodes),
     nodes: () => nodes,
     halt: () => Promise.resolve(),
-    down: () => Promise.resolve(),
   };
   const progress = new Progress(
     (text) => lines.push(text),
     () => clock.monotonicMs(),
     false,
   );
-  const options = { stateDirectory, deployDirectory: 'deploy', bundle: 'bundle', driver, progress, clock };
+  const paths = { stateDirectory, deployDirectory: 'deploy', bundle: 'bundle' };
+  const options = { ...paths, spec: completeSpec({}), driver, progress, clock, shutDown: () => Promise.resolve() };
   return { options, nodes, clock, lines };
 }
 
@@ -86,7 +87,7 @@ test('the request timeout grows until a slow API server responds', async () => {
   expect(responses).toEqual([undefined, undefined, 'ok']);
 });
 
-const all = parts(...defaultNodeSpecs.map(({ name }) => name));
+const all = parts(...nodeSpecsOf(1, 2).map(({ name }) => name));
 
 afterAll(() => {
   for (const folder of folders) rmSync(folder, { recursive: true });
@@ -194,10 +195,10 @@ test('the load balancer address pool is created once, and not recreated after th
 
 test('nodes need not be Ready if the pod network add-on is skipped', async () => {
   const { options, nodes, lines } = rig();
-  const items = defaultNodeSpecs.map(({ name }) => ({ metadata: { name }, status: {} }));
+  const items = nodeSpecsOf(1, 2).map(({ name }) => ({ metadata: { name }, status: {} }));
   const raw = <T>(): Promise<T> => Promise.resolve({ items } as T);
   await startOn(
-    { ...options, skipPhases: ['addon/node-network', 'addon/ingress'], podNetworkCidr: '10.244.0.0/16' },
+    { ...options, spec: completeSpec({ disable: ['node-network', 'ingress'], podNetworkCidr: '10.244.0.0/16' }) },
     { ...all, api: () => ({ raw, watch, close: () => undefined }) },
   );
   expect(nodes[2]?.commands[0]?.split(' ')).toContain('--skip-phases=addon/node-network,addon/ingress');
@@ -306,7 +307,7 @@ test('after a boot, a stale Ready status and unrelated Nodes are ignored', async
   });
   let outcome: unknown;
   const settle = (result: unknown): void => void (outcome = result);
-  startOn({ ...options, driver: { ...options.driver, isHalted: true } }, { ...all, api }).then(settle, settle);
+  startOn({ ...options, driver: { ...options.driver, nodes: () => [] } }, { ...all, api }).then(settle, settle);
   while (outcome === undefined) {
     await new Promise(setImmediate);
     await clock.advanceAsync(1_000);

@@ -1,24 +1,21 @@
-import { mkdir, readFile } from 'node:fs/promises';
-import path from 'node:path';
 import { pollDelayMs } from '../../base/backoff.ts';
 import { sleep, type Clock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
 import { SystemRandom } from '../../base/random.ts';
-import { replaceFile } from '../../base/files/replace-file.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { connectClient } from '../../client/connect-client.ts';
 import { loadKubeconfig } from '../../client/kubeconfig.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
-import type { ClusterNode } from '../contracts/node.ts';
+import type { ClusterNode, NodeDriver } from '../contracts/node.ts';
 import type { Progress } from '../contracts/progress.ts';
 import { isControlPlane } from '../contracts/topology.ts';
 import { refreshedKubeconfig, withServer } from '../host/admin-kubeconfig.ts';
-import { pathExists } from '../host/path-exists.ts';
 import { isOwnKubeconfig } from '../host/state-directory.ts';
 import { buildImages } from '../rootfs/build-images.ts';
 import { trackBoots, type BootTimes } from './boot-times.ts';
 import type { KubeadmOptions } from './run-kubeadm.ts';
 import { waitForNodes, type ApiPoller, type NodeWait } from './wait-for-nodes.ts';
+import { stateFiles, layoutOf, kubeconfigOf } from '../state/layout.ts';
 
 export interface BringUpOptions extends KubeadmOptions {
   /** Holds the kubeconfig, and the caches of packages and images. */
@@ -30,13 +27,12 @@ export interface BringUpOptions extends KubeadmOptions {
   /** Uses the existing images without checking that they are up to date. */
   readonly hasImages?: boolean;
   /** Stops the cluster gracefully. The driver calls it if running nodes must restart. */
-  readonly shutDown?: () => Promise<void>;
-  readonly caFiles?: readonly string[] | undefined;
+  readonly shutDown: () => Promise<void>;
 }
 
-/** Reports whether kubeadm installs the pod network add-on. */
-export function installsPodNetwork({ skipPhases = [] }: Pick<BringUpOptions, 'skipPhases'>): boolean {
-  return !skipPhases.includes('addon') && !skipPhases.includes('addon/node-network');
+/** Without the pod network add-on, nodes stay NotReady until the user installs a CNI plugin. */
+export function installsPodNetwork({ spec }: Pick<BringUpOptions, 'spec'>): boolean {
+  return !spec.disable.includes('node-network');
 }
 
 export type AdminClient = Pick<ApiClient, 'raw' | 'watch' | 'close'>;
@@ -50,17 +46,15 @@ export interface BringUpDependencies {
 }
 
 const defaultDependencies: BringUpDependencies = {
-  images: buildImages,
+  images: (options) => buildImages({ ...options, caFiles: options.spec.caFiles }),
   // An in-process client: each run of kubectl would take 100 ms of CPU time away from the starting nodes.
   api: (file, clock) =>
     connectClient(loadKubeconfig(file), { clock, random: new SystemRandom(), logger: silentLogger }),
 };
 
-/** Returns the OCI layout with this build's images, and builds it unless the caller or the driver has them. */
+/** Returns the OCI layout with this build's images, and builds it unless the caller has them. */
 export async function ensureImages(options: BringUpOptions, parts = defaultDependencies): Promise<string> {
-  return options.hasImages === true || (await options.driver.hasImages?.()) === true
-    ? path.join(options.stateDirectory, 'cache', 'layout')
-    : parts.images(options);
+  return options.hasImages === true ? layoutOf(options.stateDirectory) : parts.images(options);
 }
 
 const requestTimeoutMs = { first: 2_000, most: 60_000 };
@@ -88,7 +82,7 @@ export function createApiPoller(
 
 /** Connects to a running cluster as its administrator. */
 export function connectAdmin({ stateDirectory, clock }: BringUpOptions): AdminClient {
-  return defaultDependencies.api(path.join(stateDirectory, 'kubeconfig'), clock);
+  return defaultDependencies.api(kubeconfigOf(stateDirectory), clock);
 }
 
 /** Waits for the nodes of a running cluster, as its administrator. */
@@ -139,9 +133,13 @@ export abstract class Bootstrap<Options extends BringUpOptions = BringUpOptions>
 
   async bootNodes(): Promise<void> {
     const { driver, progress, clock, shutDown, signal } = this.options;
-    this.haltedMs = driver.isHalted === true ? clock.nowMs() : undefined;
-    const bootTimesOf = await trackBoots(driver, clock);
+    const startedMs = clock.nowMs();
+    const before = await driver.nodes();
+    const bootTimesOf = trackBoots(before, clock);
     this.nodes = await progress.phase('nodes started', (detail) => driver.up(this.#images, detail, shutDown, signal));
+    // A virtual machine has its own clock.
+    const wasHalted = !before.some(({ isUp }) => isUp) && this.control.sharesDisk === true;
+    this.haltedMs = wasHalted ? startedMs : undefined;
     this.bootTimes = () => bootTimesOf(this.nodes);
   }
 
@@ -152,11 +150,13 @@ export abstract class Bootstrap<Options extends BringUpOptions = BringUpOptions>
 
   close(): void {}
 
-  /** Runs all steps, to repair a cluster during an upgrade. */
+  /** Runs all steps. One that can take long watches the signal too. */
   async run(): Promise<readonly ClusterNode[]> {
     try {
-      for (const step of ['buildImages', 'bootNodes', 'startControlPlane', 'joinNodes', 'waitUntilReady'] as const)
+      for (const step of ['buildImages', 'bootNodes', 'startControlPlane', 'joinNodes', 'waitUntilReady'] as const) {
+        this.options.signal?.throwIfAborted();
         await this[step]();
+      }
       return this.nodes;
     } finally {
       this.close();
@@ -167,21 +167,20 @@ export abstract class Bootstrap<Options extends BringUpOptions = BringUpOptions>
 /** Writes the administrator's kubeconfig for clients on the host, and returns its path. */
 export async function writeKubeconfig(
   control: Pick<ClusterNode, 'readFile'>,
-  { stateDirectory, driver }: Pick<BringUpOptions, 'stateDirectory' | 'driver'>,
+  { stateDirectory, driver }: { readonly stateDirectory: string; readonly driver: Pick<NodeDriver, 'apiServer'> },
 ): Promise<string> {
   const inside = await control.readFile('/etc/kubernetes/admin.conf');
-  const file = path.join(stateDirectory, 'kubeconfig');
+  const file = kubeconfigOf(stateDirectory);
   const server = driver.apiServer;
   const text = server === undefined ? inside : withServer(inside, server);
-  const present = pathExists(file) ? await readFile(file, 'utf8') : undefined;
+  const present = stateFiles.kubeconfig.read(stateDirectory);
   if (present !== undefined && !isOwnKubeconfig(present, /server: *(\S+)/.exec(text)?.[1]))
     throw new ClusterError(
       'boot-failed',
       `${file} is the kubeconfig of another cluster`,
       'move that file, or use another state directory (--state-dir=DIR)',
     );
-  await mkdir(stateDirectory, { recursive: true });
   const whole = present === undefined ? text : refreshedKubeconfig(present, text);
-  await replaceFile(file, whole, { mode: 0o600 });
+  await stateFiles.kubeconfig.write(stateDirectory, whole);
   return file;
 }

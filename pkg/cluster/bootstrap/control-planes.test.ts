@@ -3,6 +3,7 @@ import { joinControlPlanes, quorumWarning, untaintControlPlanes } from './contro
 import { JoinToken, kubeadmConfigFile } from './join-token.ts';
 import { nodeSpecsOf } from '../contracts/topology.ts';
 import { FakeNode, listResult, taintedNodes } from '../testing/fake-node.ts';
+import { completeSpec } from '../settings/resolve.ts';
 
 const node = (name: string, isUp = true): FakeNode => Object.assign(new FakeNode(name), { isUp });
 
@@ -23,7 +24,12 @@ test("nodes that have not joined yet join one at a time, with the first node's c
       ? `[upload-certs] Using certificate key:\n${key}\n`
       : 'abcdef.0123456789abcdef\n',
   }));
-  await joinControlPlanes([whole, missing], first, { endpoint: '192.168.1.100:6443', token: new JoinToken(first) }, {});
+  await joinControlPlanes(
+    [whole, missing],
+    first,
+    { endpoint: '192.168.1.100:6443', token: new JoinToken(first) },
+    { spec: completeSpec({}) },
+  );
   expect(first.commands[0]).toBe('kubeadm init phase upload-certs --upload-certs');
   expect(whole.commands).toEqual([]);
   expect(missing.commands).toEqual([`kubeadm join --config=${kubeadmConfigFile} --node-name=m3-k8s`]);

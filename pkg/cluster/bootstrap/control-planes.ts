@@ -15,7 +15,7 @@ export async function joinControlPlanes(
   nodes: readonly ClusterNode[],
   first: ClusterNode,
   { endpoint, token }: { readonly endpoint: string; readonly token: JoinToken },
-  settings: Omit<KubeadmOptions, 'driver'>,
+  { spec, signal }: Omit<KubeadmOptions, 'driver'>,
   onLine?: (line: string) => void,
 ): Promise<void> {
   const missing: ClusterNode[] = [];
@@ -24,8 +24,7 @@ export async function joinControlPlanes(
   const uploaded = await kubeadm(first, ['init', 'phase', 'upload-certs', '--upload-certs']);
   const certificateKey = must(/^[0-9a-f]{64}$/m.exec(uploaded)?.[0], 'kubeadm prints the certificate key');
   const credentials = { endpoint, token: await token.forJoin(), certificateKey };
-  for (const node of missing)
-    await kubeadm(node, await joinArguments(node, credentials, settings), { onLine, signal: settings.signal });
+  for (const node of missing) await kubeadm(node, await joinArguments(node, credentials, spec), { onLine, signal });
 }
 
 /**

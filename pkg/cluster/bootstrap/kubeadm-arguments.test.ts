@@ -1,6 +1,7 @@
 import { readDocuments } from '../../kubeadm/config/read-documents.ts';
-import { initArguments, joinArguments, type KubeadmSettings } from './kubeadm-arguments.ts';
+import { initArguments, joinArguments } from './kubeadm-arguments.ts';
 import type { ClusterNode } from '../contracts/node.ts';
+import { completeSpec } from '../settings/resolve.ts';
 
 function fakeNode(name: string): { readonly node: ClusterNode; readonly fieldsOf: (kind: string) => unknown } {
   let config = '';
@@ -12,7 +13,7 @@ function fakeNode(name: string): { readonly node: ClusterNode; readonly fieldsOf
 }
 
 const token = 'abcdef.0123456789abcdef';
-const settings: KubeadmSettings = {
+const settings = completeSpec({
   featureGates: { DRADeviceTaintRules: true, MemoryQoS: false },
   extraArgs: [
     { component: 'kube-apiserver', name: 'audit-policy-file', value: '/audit/policy.yaml' },
@@ -20,7 +21,7 @@ const settings: KubeadmSettings = {
     { component: 'kubelet', name: 'node-labels', value: 'tier=web', node: 'w1-k8s' },
   ],
   mounts: ['/audit', '/aud'].map((nodePath) => ({ hostPath: '/home', nodePath, readOnly: true })),
-};
+});
 
 test('init gets feature gates, their API versions, extra flags, and the mounts that the flags refer to', async () => {
   const { node, fieldsOf } = fakeNode('m-k8s');

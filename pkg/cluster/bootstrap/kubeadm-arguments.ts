@@ -1,36 +1,21 @@
 import { yamlText } from '../../api/yaml/yaml-text.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { defaultKubernetesVersion, gitVersionOf } from '../../base/kubernetes-version.ts';
-import { rangesOf, type RangeSettings } from '../config/address-ranges.ts';
-import { isAtOrBelow, mountsOfNode, type HostMount } from '../config/cluster-settings.ts';
+import { rangesOf } from '../config/address-ranges.ts';
+import { isAtOrBelow, mountsOfNode } from '../config/cluster-settings.ts';
 import { argsOf, mountsNamedBy, type ComponentName } from '../config/component-settings.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import { sharedDiskFlags } from '../config/shared-disk.ts';
 import { apiPort, hostnameOfNode } from '../contracts/topology.ts';
 import { joinTokenFields, kubeadmConfigFile } from './join-token.ts';
 import { withKubeadmPatches } from '../config/kubeadm-patches.ts';
-
-/** The settings that `kubeadm init` and `kubeadm join` need for a new cluster. */
-export interface KubeadmSettings extends RangeSettings {
-  /**
-   * Runs the control plane in two processes. This uses less memory and starts faster, but its components fail together.
-   */
-  readonly allInOne?: boolean | undefined;
-  /** The members on a single control-plane node. Default: 3. */
-  readonly etcdMembers?: number | undefined;
-  /** The name of a cluster from `coxswain kind`. */
-  readonly kindName?: string | undefined;
-  /** Phases that `kubeadm init` skips. Without addon/node-network, nodes stay NotReady until the user installs a CNI. */
-  readonly skipPhases?: readonly string[];
-  /** Host mounts. A control-plane pod gets those that its extra flags refer to. */
-  readonly mounts?: readonly HostMount[] | undefined;
-}
+import type { CompleteSpec } from '../settings/cluster-spec.ts';
 
 const apiVersion = 'kubeadm.k8s.io/v1beta4';
 const extraSans = ['127.0.0.1', 'localhost'];
 
 /** A file keeps tokens and keys off the command line, which every user of the host can read. */
-async function configFlag(node: ClusterNode, settings: KubeadmSettings, documents: readonly object[]): Promise<string> {
+async function configFlag(node: ClusterNode, settings: CompleteSpec, documents: readonly object[]): Promise<string> {
   // The round trip through JSON drops undefined fields and empty lists.
   const used = (_: string, value: unknown): unknown => (Array.isArray(value) && value.length === 0 ? undefined : value);
   const plain = (document: object): JsonObject =>
@@ -51,19 +36,19 @@ async function nodeFlags(node: ClusterNode): Promise<readonly string[]> {
 }
 
 /** Without --node-ip, a kubelet reports only one address. */
-function kubeletArgs({ name, ip, ipv6 }: ClusterNode, settings: KubeadmSettings): ReturnType<typeof argsOf> {
+function kubeletArgs({ name, ip, ipv6 }: ClusterNode, settings: CompleteSpec): ReturnType<typeof argsOf> {
   const given = argsOf(settings, 'kubelet', name);
   const hasAddresses = ipv6 === undefined || given.some((arg) => arg.name === 'node-ip');
   return hasAddresses ? given : [{ name: 'node-ip', value: `${ip},${ipv6}` }, ...given];
 }
 
-function staticPod(settings: KubeadmSettings, component: ComponentName): object {
+function staticPod(settings: CompleteSpec, component: ComponentName): object {
   const extraArgs = argsOf(settings, component);
-  const given = (settings.extraVolumes ?? []).flatMap(({ component: owner, ...volume }) =>
+  const given = settings.extraVolumes.flatMap(({ component: owner, ...volume }) =>
     owner === component ? [volume] : [],
   );
   const uncovered = extraArgs.filter(({ value }) => !given.some(({ mountPath }) => isAtOrBelow(value, mountPath)));
-  const automatic = mountsNamedBy(uncovered, mountsOfNode(settings.mounts ?? [], 'm-k8s')).map(
+  const automatic = mountsNamedBy(uncovered, mountsOfNode(settings.mounts, 'm-k8s')).map(
     ({ nodePath, readOnly }, index) => ({
       name: `${component}-mount-${index}`,
       hostPath: nodePath,
@@ -78,11 +63,11 @@ function staticPod(settings: KubeadmSettings, component: ComponentName): object 
 export async function initArguments(
   control: ClusterNode,
   sharedAddress: string | undefined,
-  settings: KubeadmSettings,
+  settings: CompleteSpec,
   token: string,
 ): Promise<readonly string[]> {
-  const { allInOne = false, skipPhases = [] } = settings;
-  const { kubernetesVersion: version = defaultKubernetesVersion } = settings;
+  const { allInOne, kubernetesVersion: version } = settings;
+  const skipPhases = settings.disable.map((name) => `addon/${name}`);
   const kubernetesVersion = version === defaultKubernetesVersion ? undefined : gitVersionOf(version);
   const { pods, services } = rangesOf(settings);
   const controlPlaneEndpoint = sharedAddress === undefined ? undefined : `${sharedAddress}:${apiPort}`;
@@ -129,7 +114,7 @@ export interface JoinCredentials {
 export async function joinArguments(
   node: ClusterNode,
   { endpoint, token, certificateKey }: JoinCredentials,
-  settings: KubeadmSettings,
+  settings: CompleteSpec,
 ): Promise<readonly string[]> {
   const config = await configFlag(node, settings, [
     {

@@ -128,7 +128,7 @@ export class KubeadmBootstrap extends Bootstrap {
     const metadata = { name: 'load-balancer-addresses', namespace: 'kube-system' };
     const pool = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { addresses } };
     // kind has no load balancer, and projects install their own.
-    if (this.options.kindName === undefined)
+    if (this.options.spec.kindName === undefined)
       await this.#client.raw('POST', '/api/v1/namespaces/kube-system/configmaps', pool).catch((err: unknown) => {
         if (!hasCode(err, 'alreadyExists')) throw err;
       });

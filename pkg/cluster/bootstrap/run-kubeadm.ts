@@ -1,11 +1,13 @@
 import { argsOf } from '../config/component-settings.ts';
 import type { JoinToken } from './join-token.ts';
-import { initArguments, joinArguments, type KubeadmSettings } from './kubeadm-arguments.ts';
+import { initArguments, joinArguments } from './kubeadm-arguments.ts';
 import type { ClusterNode, NodeDriver } from '../contracts/node.ts';
 import { renewIfExpiring } from './renew-certificates.ts';
 import { hasFile, mustExec, type NodeCommandOptions } from './node-commands.ts';
+import type { CompleteSpec } from '../settings/cluster-spec.ts';
 
-export interface KubeadmOptions extends KubeadmSettings {
+export interface KubeadmOptions {
+  readonly spec: CompleteSpec;
   readonly driver: NodeDriver;
   readonly signal?: AbortSignal | undefined;
 }
@@ -32,7 +34,7 @@ export async function hasJoined(node: ClusterNode): Promise<boolean> {
 }
 
 /** kubeadm has no setting for the flags of kube-proxy. */
-async function addProxyFlags(control: ClusterNode, settings: KubeadmSettings): Promise<void> {
+async function addProxyFlags(control: ClusterNode, settings: CompleteSpec): Promise<void> {
   const patch = argsOf(settings, 'kube-proxy').map(({ name, value }) => ({
     op: 'add',
     path: '/spec/template/spec/containers/0/command/-',
@@ -54,9 +56,9 @@ export async function initControlPlane(
     await renewIfExpiring(control);
     return true;
   }
-  const args = await initArguments(control, options.driver.sharedAddress, options, token.forInit());
+  const args = await initArguments(control, options.driver.sharedAddress, options.spec, token.forInit());
   await kubeadm(control, args, { onLine: detail, signal: options.signal });
-  await addProxyFlags(control, options);
+  await addProxyFlags(control, options.spec);
   return false;
 }
 
@@ -68,6 +70,6 @@ export async function join(
   options: KubeadmOptions,
 ): Promise<void> {
   if (await hasJoined(worker)) return;
-  const args = await joinArguments(worker, { endpoint, token: await token.forJoin() }, options);
+  const args = await joinArguments(worker, { endpoint, token: await token.forJoin() }, options.spec);
   await kubeadm(worker, args, { signal: options.signal });
 }

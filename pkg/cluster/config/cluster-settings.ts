@@ -45,14 +45,20 @@ export interface NetworkSettings {
   readonly hostLoopbackPorts?: readonly number[];
 }
 
-/** The settings of a cluster that its driver implements. A driver rejects a setting that it cannot honor. */
+/** The settings that connect a cluster to its host. */
 export interface ClusterSettings {
   readonly network: NetworkSettings;
   readonly mounts: readonly HostMount[];
 }
 
-/** Returns the settings that apply if the user specifies none. */
-export function defaultSettings(env: Readonly<Record<string, string | undefined>>): ClusterSettings {
-  const offline = !['', '0', 'false'].includes(env['COXSWAIN_OFFLINE'] ?? '');
-  return { network: { offline, mirrors: [], caFiles: [] }, mounts: [] };
+/** The host, as seen from the container of a Docker cluster. */
+export interface EngineHost {
+  /** Absent if the engine has no name for the host. */
+  readonly address?: string | undefined;
+  /** Whether the address leads to the host's loopback interface, as it does for an engine in a virtual machine. */
+  readonly isLoopback: boolean;
+}
+
+export function isOfflineEnvironment(env: Readonly<Record<string, string | undefined>>): boolean {
+  return !['', '0', 'false'].includes(env['COXSWAIN_OFFLINE'] ?? '');
 }

@@ -1,14 +1,10 @@
-import { readFileSync } from 'node:fs';
-import path from 'node:path';
 import {
   defaultKubernetesVersion,
   findKubernetesVersion,
   type KubernetesVersion,
 } from '../../base/kubernetes-version.ts';
-import { replaceFile } from '../../base/files/replace-file.ts';
 import { balancerPool, isControlPlane, type NodeService } from '../contracts/topology.ts';
 import type { ClusterNode } from '../contracts/node.ts';
-import { pathExists } from '../host/path-exists.ts';
 
 /** The file on the node that persists objects and keys between starts. */
 const stateFile = '/var/lib/coxswain/state.tar';
@@ -18,18 +14,6 @@ export const externalAdminFile = '/etc/kubernetes/lab-admin.conf';
 export const controlSocket = '/run/coxswain.sock';
 export const logFile = '/var/log/single-node.log';
 
-/** Holds the flags of `coxswain single-node`. It exists only for a quick cluster. */
-const quickFile = 'quick.json';
-
-export function quickFlags(root: string): readonly string[] | undefined {
-  const file = path.join(root, quickFile);
-  return pathExists(file) ? (JSON.parse(readFileSync(file, 'utf8')) as readonly string[]) : undefined;
-}
-
-export async function saveQuickFlags(root: string, flags: readonly string[]): Promise<void> {
-  await replaceFile(path.join(root, quickFile), JSON.stringify(flags));
-}
-
 const versionFlag = '--kubernetes-version=';
 
 export function versionOfQuickFlags(flags: readonly string[]): KubernetesVersion {
@@ -37,7 +21,7 @@ export function versionOfQuickFlags(flags: readonly string[]): KubernetesVersion
   return findKubernetesVersion(value ?? '') ?? defaultKubernetesVersion;
 }
 
-/** The default version has no flag, so that earlier releases can run the cluster. */
+/** The default version has no flag, so that release 2.0.0 can run the cluster. */
 export function withQuickVersion(flags: readonly string[], version: KubernetesVersion): readonly string[] {
   const others = flags.filter((flag) => !flag.startsWith(versionFlag));
   return version === defaultKubernetesVersion ? others : [...others, `${versionFlag}${version}`];

@@ -24,24 +24,25 @@ interface DriverTraits {
   readonly features: readonly DriverFeature[];
   /** Nodes, disks and images are all in the state directory. Other drivers keep them in Docker or a hypervisor. */
   readonly isSelfContained: boolean;
-  /** The API server is published at a port of 127.0.0.1. */
-  readonly publishesApi: boolean;
-  /** Alternatives to missing features, where one is better than changing the driver. */
-  readonly alternatives?: Readonly<Partial<Record<DriverFeature, string>>>;
+  /** Address ranges that the driver itself uses. */
+  readonly ownRanges?: readonly { readonly cidr: string; readonly use: string }[];
+  /** Alternatives to missing commands and flags, where one is better than changing the driver. */
+  readonly alternatives?: Readonly<Record<string, string>>;
 }
 
 const upgradeByHand =
   'install the new package on each node, then run "kubeadm upgrade apply" on m-k8s and "kubeadm upgrade node" on the others';
 
 export const driverTraits: Readonly<Record<DriverName, DriverTraits>> = {
-  namespaces: { nodeKind: 'Linux namespaces', features, isSelfContained: true, publishesApi: true },
-  docker: { nodeKind: 'in a container', features, isSelfContained: false, publishesApi: true },
+  namespaces: { nodeKind: 'Linux namespaces', features, isSelfContained: true },
+  docker: { nodeKind: 'in a container', features, isSelfContained: false },
   vagrant: {
     nodeKind: 'virtual machines',
     features: [],
     isSelfContained: false,
-    publishesApi: false,
+    ownRanges: [{ cidr: '10.0.2.0/24', use: "VirtualBox's NAT network" }],
     alternatives: {
+      '--offline': 'omit the flag and unset COXSWAIN_OFFLINE, or use another driver',
       load: 'push the image to a registry that the nodes can reach',
       upgrade: upgradeByHand,
       'upgrade --kubernetes-version':
@@ -68,21 +69,25 @@ export function supports(driver: DriverName, feature: DriverFeature): boolean {
 /** `others` are the drivers that support the flag or command. */
 export function unsupportedError(what: string, driver: DriverName, others: readonly DriverName[]): OptionError {
   const flags = others.map((other) => `--driver=${other}`).join(' or ');
-  const fix = driverTraits[driver].alternatives?.[what as DriverFeature] ?? `create the cluster with ${flags}`;
+  const fix = driverTraits[driver].alternatives?.[what] ?? `create the cluster with ${flags}`;
   return new OptionError(`${what}: not supported by the ${driver} driver; ${fix}`);
 }
 
-/** Earlier releases of the docker driver created a container for each node. */
+/** The docker driver of releases 1.36.0 and 2.0.0 created a container for each node. */
 export function legacyClusterError(what: string): ClusterError {
   return new ClusterError(
     'command-failed',
-    `${what}: not supported by this cluster, which an earlier release created with a container for each node`,
+    `${what}: not supported by this cluster, which release 2.0.0 or older created with a container for each node`,
     'create a new cluster',
   );
 }
 
+export function missingFeatureError(driver: DriverName, feature: DriverFeature): OptionError {
+  const others = driverNames.filter((other) => supports(other, feature));
+  return unsupportedError(feature, driver, others);
+}
+
 /** Throws an OptionError if the driver lacks the feature. */
 export function requireFeatures(driver: DriverName, feature: DriverFeature): void {
-  const others = driverNames.filter((other) => supports(other, feature));
-  if (!others.includes(driver)) throw unsupportedError(feature, driver, others);
+  if (!supports(driver, feature)) throw missingFeatureError(driver, feature);
 }

@@ -1,5 +1,3 @@
-import type { DriverName } from './driver-features.ts';
-
 /** The result of a command. `code` is the exit code, or 128 + n if signal n terminated it. */
 export interface CommandResult {
   readonly code: number;
@@ -78,50 +76,31 @@ export interface ForwardedPort {
   readonly usedBy?: Readonly<Record<string, string>>;
 }
 
-/**
- * Creates and runs nodes as Linux namespaces, Docker containers or Vagrant machines. Bootstrapping is the same for all.
- */
+/** Runs the nodes on which a back end bootstraps Kubernetes. */
 export interface NodeDriver {
-  readonly name: DriverName;
   /** The API server's URL on the host, if it differs from the URL that the nodes use. */
-  readonly apiServer?: string;
-  /** The Service ports that are published on 127.0.0.1, for drivers whose nodes the host cannot reach directly. */
-  hostPorts?(): readonly ForwardedPort[];
-  /** The dashboard's URL, including its token. Undefined if the current user cannot read the token. */
-  readonly dashboardUrl?: string | undefined;
-  /** The virtual IP of a highly available control plane. Absent with a single control-plane node. */
-  readonly sharedAddress?: string | undefined;
-  /** Reports whether the nodes already include this build's images, so that none need to be built. */
-  hasImages?(): Promise<boolean>;
-  /** Unpacks the images in advance, which `up` would otherwise do first. */
-  prepare?(images: string, progress: (detail: string) => void): Promise<void>;
+  readonly apiServer: string | undefined;
+  /** The virtual IP of a highly available control plane. */
+  readonly sharedAddress: string | undefined;
+  /** Returns the current nodes. A driver whose nodes exist only while they run returns none for a stopped cluster. */
+  nodes(): readonly ClusterNode[] | Promise<readonly ClusterNode[]>;
   /**
    * Creates missing nodes and boots stopped ones. It is idempotent. `images` is an OCI layout for every node's runtime.
    * Workers may still be booting when it resolves; commands on them wait until they are up. If running nodes must
-   * restart to get new settings, it stops them with `shutDown`, which defaults to `halt`. A driver that can take
-   * minutes gives up when the signal aborts.
+   * restart to get new settings, it stops them with `shutDown`. A driver that can take minutes gives up when the signal
+   * aborts.
    */
   up(
     images: string,
     progress: (detail: string) => void,
-    shutDown?: () => Promise<void>,
+    shutDown: () => Promise<void>,
     signal?: AbortSignal,
   ): Promise<readonly ClusterNode[]>;
-  /** The workers that exist but are no longer wanted. Absent if the driver cannot remove nodes. */
-  readonly surplus?: readonly ClusterNode[];
-  /** Powers a node off and deletes its disk. */
-  remove?(node: ClusterNode): Promise<void>;
-  /** Whether nodes exist and all of them are stopped. */
-  readonly isHalted?: boolean;
-  /** Returns the current nodes, or none if the cluster is down. */
-  nodes(): readonly ClusterNode[] | Promise<readonly ClusterNode[]>;
   /**
    * Powers all nodes off without stopping their pods. Their disks are kept, and `up` boots them again. A virtual
    * machine's operating system shuts down first, unless `force` is set.
    */
   halt(options?: { readonly force: boolean }): Promise<void>;
-  /** Removes the nodes that this cluster has created, with their processes, mounts, interfaces and cgroups. */
-  down(options: DownOptions): Promise<void>;
 }
 
 export interface DownOptions {

@@ -17,12 +17,6 @@ export interface NodeService {
   readonly command: readonly string[];
 }
 
-export const defaultNodeSpecs: readonly NodeSpec[] = [
-  { name: 'm-k8s', ip: '192.168.1.10', role: 'control-plane' },
-  { name: 'w1-k8s', ip: '192.168.1.101', role: 'worker' },
-  { name: 'w2-k8s', ip: '192.168.1.102', role: 'worker' },
-];
-
 /** Control-plane nodes are named m-k8s, m2-k8s, m3-k8s and so on. */
 export function isControlPlane({ name }: { readonly name: string }): boolean {
   return /^m\d*-/.test(name);
@@ -93,7 +87,7 @@ export const ipv6NetworkOf = (neighbor: string): string => ipv6AddressOf(gateway
 /** The names by which nodes and pods reach the host: Coxswain's, Docker's and minikube's. */
 export const hostNames = ['host.coxswain.internal', 'host.docker.internal', 'host.minikube.internal'] as const;
 
-/** The node network of `make up`, of Vagrant, and of all clusters that earlier releases created. */
+/** The node network of `make up`, of Vagrant, and of all clusters that release 2.0.0 or older created. */
 export const nodeNetworkCidr = '192.168.1.0/24';
 export const podNetworkCidr = '172.16.0.0/16';
 export const apiPort = 6443;

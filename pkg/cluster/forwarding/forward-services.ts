@@ -11,7 +11,7 @@ import { Informer, keepLabels } from '../../client/informer.ts';
 import { loadKubeconfig, type ClientConfig } from '../../client/kubeconfig.ts';
 import { endpointSlices, ingressClasses, services } from '../../client/resources.ts';
 import type { EndpointSlice } from '../../generated/types/discovery-v1.ts';
-import { readPortMappings, type PortMapping } from '../config/port-mappings.ts';
+import type { PortMapping } from '../config/port-mappings.ts';
 import type { ForwardedPort } from '../contracts/node.ts';
 import { forwardConnections } from './forward.ts';
 import { forwardDatagrams } from './forward-datagrams.ts';
@@ -25,14 +25,15 @@ import {
   type PlannedPort,
   type ServiceFields,
 } from './forward-plan.ts';
+import { stateFiles } from '../state/layout.ts';
 
 export interface ServiceForwarderOptions {
   /** The administrator's kubeconfig on the control plane node. It may not exist yet. */
   readonly kubeconfig: string;
   /** The file to which the published ports are written, for `coxswain status`. */
   readonly stateFile: string;
-  /** The file with the user's port mappings. It may appear, change and disappear. */
-  readonly mappingsFile?: string | undefined;
+  /** The directory with the user's port mappings, which may appear, change and disappear. */
+  readonly stateDirectory?: string | undefined;
   readonly nodes: readonly string[];
   readonly open: (requests: readonly PortRequest[]) => Promise<readonly (HostListener | undefined)[]>;
   /** Overrides how traffic is forwarded, for a process that cannot reach the targets directly. */
@@ -93,11 +94,12 @@ export class ServiceForwarder implements Runnable {
     slices.onChange(({ object, previous }) => {
       if (previous === undefined || servedBy(object).length !== servedBy(previous).length) queue.add('ports');
     });
-    const { mappingsFile: file } = this.#options;
+    const { stateDirectory } = this.#options;
+    const file = stateDirectory && stateFiles.portMappings.pathIn(stateDirectory);
     const onMappings = (): void => queue.add('ports');
     if (file !== undefined) watchFile(file, { interval: lookAgainMs, persistent: false }, onMappings);
     const sync = (): Promise<void> => {
-      const mappings = file === undefined ? [] : readPortMappings(file);
+      const mappings = stateDirectory === undefined ? [] : (stateFiles.portMappings.read(stateDirectory) ?? []);
       return this.sync(informer.list(), classes.list(), mappings, new Set(slices.list().flatMap(servedBy)));
     };
     const follow = { name: 'ports', run: (stop: AbortSignal) => queue.run(sync, stop) };

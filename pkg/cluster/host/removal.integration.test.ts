@@ -8,18 +8,19 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { SeededRandom } from '../../base/random.ts';
-import type { BringUpOptions } from '../bootstrap/bring-up.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { connectClusterEngine, recordEngine } from '../drivers/docker/cluster-engine.ts';
-import { DockerDriver } from '../drivers/docker/docker-driver.ts';
-import { driverOfSpec } from '../lifecycle/drivers.ts';
 import { withContext } from '../named/kubeconfig-text.ts';
 import { LocalCluster } from '../lifecycle/local-cluster.ts';
 import { NamedClusters } from '../named/named-clusters.ts';
-import { Progress } from '../contracts/progress.ts';
 import { startFakeEngine, writeFakeVagrant, type FakeEngine } from '../testing/fake-providers.ts';
 import { pruneCache } from './removal.ts';
-import { fakeBootstrap } from '../testing/fake-bootstrap.ts';
+import { quietHost, startedCluster } from '../testing/fake-backend.ts';
+import { plannedNodes } from '../settings/resolve.ts';
+import type { ClusterBackend, BackendContext } from '../backends/backend.ts';
+import { VagrantBackend } from '../backends/vagrant-backend.ts';
+import { openBackend } from '../backends/drivers.ts';
+import { resetDisks } from '../snapshot/open-cluster.ts';
 
 const canMount = process.getuid?.() === 0 && spawnSync('unshare', ['-m', 'true']).status === 0;
 const [firstSeed, seeds] = [Number(process.env['SEED'] ?? 1), Number(process.env['SEEDS'] ?? 60)];
@@ -31,7 +32,14 @@ const clusterFiles = [
   'bin/coxswain.cjs',
   'cache/debs/a',
 ];
-const cacheFiles = ['images/layout/index.json', 'layers/a', 'downloads/a', 'clients/kubectl', '0123456789ab/dist/a'];
+const cacheFiles = [
+  'images/layout/index.json',
+  'layers/a',
+  'downloads/a',
+  'clients/kubectl',
+  '0123456789ab/dist/a',
+  'envtest-0123456789ab/etcd',
+];
 
 let root: string;
 let engines: readonly FakeEngine[];
@@ -50,8 +58,6 @@ beforeEach(async () => {
   }
   Object.assign(env, { DOCKER_CONFIG: `${root}/docker`, PATH: `${root}/package/bin:${original['PATH']}` });
   useEngine(0);
-  // The fake engine runs no commands in containers, so its clusters have a container for each node.
-  jest.spyOn(DockerDriver.prototype, 'isLegacy').mockResolvedValue(true);
 });
 afterEach(async () => {
   for (const mount of mounts) execFileSync('umount', [mount]);
@@ -74,9 +80,9 @@ const vmId = (name: string): string => path.join(root, 'package/vagrant/.vagrant
 const vms = (): string[] => ['m-k8s', 'w1-k8s', 'w2-k8s'].filter((name) => fs.existsSync(vmId(name)));
 
 /** Does what the real bring-up does to the host, without booting anything. */
-async function bringUp({ driver, stateDirectory }: BringUpOptions, failure?: Error): Promise<[]> {
-  if (driver.name === 'vagrant') await driver.up('', () => undefined);
-  else if (driver.name === 'docker') {
+async function bringUp(backend: ClusterBackend, { spec, stateDirectory }: BackendContext): Promise<void> {
+  if (backend instanceof VagrantBackend) await backend.driver.up('', () => undefined);
+  else if (spec.driver === 'docker') {
     const engine = await connectClusterEngine(stateDirectory, env);
     await recordEngine(stateDirectory, engine);
     engines
@@ -84,26 +90,30 @@ async function bringUp({ driver, stateDirectory }: BringUpOptions, failure?: Err
       ?.containers.set(`node-${stateDirectory.at(-1)}`, engine.label);
   } else {
     for (const name of clusterFiles) write(path.join(stateDirectory, name), ours);
-    write(path.join(stateDirectory, 'lab/machines.json'), '[]');
+    write(path.join(stateDirectory, 'lab/machines.json'), JSON.stringify(plannedNodes(spec)));
   }
   const names = { context: 'admin', cluster: 'kubernetes', user: 'kubernetes-admin' };
-  const cluster = { server: driver.apiServer ?? 'https://192.168.1.10:6443' };
+  const cluster = {
+    server: spec.driver === 'vagrant' ? 'https://192.168.1.10:6443' : `https://127.0.0.1:${spec.apiPort}`,
+  };
   write(path.join(stateDirectory, 'kubeconfig'), withContext('', { names, cluster, user: { token: ours } }, true));
-  if (failure !== undefined) throw failure;
-  return [];
 }
 
-function hostWith(start: (options: BringUpOptions) => Promise<[]> = bringUp) {
-  const quiet = (): void => undefined;
-  return {
-    deployDirectory: path.join(root, 'package/deploy'),
-    bundle: '',
-    driverOf: driverOfSpec,
-    bootstrapOf: fakeBootstrap(start),
-    env: { HOME: path.join(root, 'home'), XDG_STATE_HOME: path.join(root, 'state') },
-    progress: new Progress(quiet, () => 0, false),
-    print: quiet,
+/** The clusters have their real back ends, except for `start`. */
+function hostWith(afterStart = (): void => undefined) {
+  const backendOf = async (context: BackendContext): Promise<ClusterBackend> => {
+    const backend = await openBackend(context);
+    backend.start = async ({ plan }) => {
+      if (plan === 'reset')
+        await resetDisks(path.join(context.stateDirectory, 'lab'), async () => {}, context.host.progress);
+      await bringUp(backend, context);
+      afterStart();
+      return startedCluster(context);
+    };
+    return backend;
   };
+  const env = { HOME: path.join(root, 'home'), XDG_STATE_HOME: path.join(root, 'state') };
+  return quietHost(backendOf, { deployDirectory: path.join(root, 'package/deploy'), env });
 }
 
 function filesBelow(directory: string): string[] {
@@ -195,7 +205,10 @@ test.each(Array.from({ length: seeds }, (_, index) => firstSeed + index))('layou
   };
   if (command === 'failed create') {
     const failure = new ClusterError('bad-file', 'no such luck', '');
-    const failing = hostWith((options) => bringUp(options, failure).finally(disturb));
+    const failing = hostWith(() => {
+      disturb();
+      throw failure;
+    });
     await expect(new NamedClusters(failing).create('a', { driver })).rejects.toBe(failure);
     if (mounts.length > 0) await run(remove);
   } else {
@@ -229,7 +242,7 @@ describe('a Docker cluster', () => {
     useEngine(1);
   });
 
-  test('of an earlier release is found in another context', async () => {
+  test('of release 2.0.0 is found in another context', async () => {
     fs.rmSync(engineFileOf(clusters));
     await clusters.delete('a');
     expect(engines[0]?.containers.size).toBe(0);
@@ -292,7 +305,7 @@ describe('a Vagrant cluster', () => {
     expect(vms()).toHaveLength(3);
   });
 
-  test('of an earlier release is deleted with its VMs', async () => {
+  test('of release 2.0.0 is deleted with its VMs', async () => {
     await create('a');
     fs.rmSync(path.join(root, 'state/coxswain/clusters/a/coxswain-vms.json'));
     await remove('a');

@@ -1,7 +1,7 @@
 /**
  * Every removal of a cluster's files goes through this module, which guarantees:
  *
- * - Only entries that have a name of owned-files.ts are removed. A subdirectory must also have a cluster's markers.
+ * - Only entries that have a name of state/layout.ts are removed. A subdirectory must also have a cluster's markers.
  * - A symbolic link among those entries is removed, but never what it points to.
  * - Nothing is removed while a file system is mounted on or below an entry. `rm --one-file-system` is not enough,
  *   because it does not recognize a bind mount of the same file system.
@@ -16,20 +16,19 @@ import { shellQuote } from '../../base/shell/quote.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { toolboxFor, type Command } from './toolbox.ts';
 import { isWithin, mountPoints } from './mount-points.ts';
-import {
-  flagFilesDirectory,
-  portsFile,
-  targetOfTemporary,
-  kubectlCacheDirectory,
-  ownedDirectories,
-  recordFile,
-  replacedFiles,
-  stoppingFile,
-  userCacheNames,
-  type DirectoryName,
-} from './owned-files.ts';
 import { runCommand } from './run-command.ts';
 import { isOwnKubeconfig, namesIn } from './state-directory.ts';
+import {
+  targetOfTemporary,
+  ownedDirectories,
+  userCacheNames,
+  type DirectoryName,
+  stateFiles,
+  kubeconfigOf,
+  isDeclared,
+  isTransient,
+} from '../state/layout.ts';
+import { hasRecord } from '../state/cluster-record.ts';
 
 /** Resolves the symbolic links of a path, except for its last component. Returns undefined if nothing is there. */
 function resolveEntry(target: string): string | undefined {
@@ -83,7 +82,8 @@ export async function removePath(target: string): Promise<void> {
   if (process.platform !== 'linux') await requireOneDevice(entry);
   else if (lstatSync(entry).isDirectory() && toolboxFor(target).hasTools) {
     const [program, ...args] = rmCommand(target);
-    await runCommand(program, args);
+    // The root filesystem may be damaged.
+    await runCommand(program, args).catch(() => undefined);
   }
   // Without the toolbox, or without user namespaces, the user's own files are still there and can be removed.
   await removeTree(entry).catch((cause: unknown) => {
@@ -115,34 +115,33 @@ export async function removeEmpty(directory: string): Promise<void> {
 
 /** Whether a subdirectory is a symbolic link into the state directory of another cluster. */
 function isBorrowed(stateDirectory: string, name: DirectoryName): boolean {
-  const parent = path.dirname(realpathSync(path.join(stateDirectory, name)));
-  return parent !== realpathSync(stateDirectory) && existsSync(path.join(parent, recordFile));
+  const parent = path.dirname(realpathSync(ownedDirectories[name].path.pathIn(stateDirectory)));
+  return parent !== realpathSync(stateDirectory) && hasRecord(parent);
 }
 
 /** Returns the cluster's entries in a subdirectory, in the order in which they must be removed. */
 async function ownedEntries(stateDirectory: string, name: DirectoryName): Promise<readonly string[]> {
   const { names, markers } = ownedDirectories[name];
-  const present = await namesIn(path.join(stateDirectory, name));
-  if (!present.some((entry) => markers.test(entry)) || isBorrowed(stateDirectory, name)) return [];
+  const directory = ownedDirectories[name].path.pathIn(stateDirectory);
+  const present = await namesIn(directory);
+  if (!present.some((entry) => isDeclared(markers, entry)) || isBorrowed(stateDirectory, name)) return [];
   // The root filesystem has the tools that remove the other entries. With the markers, a removal can be resumed.
   const rank = (entry: string): number =>
     markers.test(entry) ? 3 : Number(entry.startsWith('rootfs')) + Number(entry === 'rootfs');
   return present
-    .filter((entry) => names.test(targetOfTemporary(entry) ?? entry))
+    .filter((entry) => isDeclared(names, entry))
     .sort((a, b) => rank(a) - rank(b))
-    .map((entry) => path.join(stateDirectory, name, entry));
+    .map((entry) => path.join(directory, entry));
 }
 
 /** What to remove from a state directory: the nodes and their data, or also the images and the kubeconfig. */
 export type RemovalScope = 'nodes' | 'everything';
 
 const subdirectoriesOf = (scope: RemovalScope): readonly DirectoryName[] =>
-  scope === 'nodes' ? ['lab'] : ['lab', 'bin', 'cache'];
+  scope === 'nodes' ? ['sandbox'] : ['sandbox', 'bin', 'cache'];
 
 async function clusterEntries(stateDirectory: string, scope: RemovalScope): Promise<readonly string[]> {
-  const isOwn = (entry: string): boolean =>
-    [stoppingFile, kubectlCacheDirectory].includes(entry) || replacedFiles.includes(targetOfTemporary(entry) ?? '');
-  const entries = (await namesIn(stateDirectory)).filter(isOwn).map((entry) => path.join(stateDirectory, entry));
+  const entries = (await namesIn(stateDirectory)).filter(isTransient).map((entry) => path.join(stateDirectory, entry));
   for (const name of subdirectoriesOf(scope)) entries.push(...(await ownedEntries(stateDirectory, name)));
   return entries;
 }
@@ -157,13 +156,13 @@ export async function removeClusterFiles(stateDirectory: string, scope: RemovalS
   const entries = await clusterEntries(stateDirectory, scope);
   requireUnmounted(...entries);
   for (const entry of entries) await removePath(entry);
-  for (const name of subdirectoriesOf(scope)) await removeEmpty(path.join(stateDirectory, name));
+  for (const name of subdirectoriesOf(scope)) await removeEmpty(ownedDirectories[name].path.pathIn(stateDirectory));
   if (scope === 'everything') await removeKubeconfig(stateDirectory);
 }
 
 /** Removes the kubeconfig of a state directory, unless it is another cluster's. `server` is this cluster's URL. */
 export async function removeKubeconfig(stateDirectory: string, server?: string): Promise<void> {
-  const file = path.join(stateDirectory, 'kubeconfig');
+  const file = kubeconfigOf(stateDirectory);
   const text = await readFile(file, 'utf8').catch(() => undefined);
   if (text !== undefined && isOwnKubeconfig(text, server)) await removePath(file);
 }
@@ -178,7 +177,7 @@ export async function pruneCache(cache: string, bundle: string, withInstallation
   const directory = realpathSync(cache);
   const isKept = (name: string): boolean =>
     !withInstallation && (name === 'lock' || bundle.startsWith(path.join(directory, name, path.sep)));
-  const names = (await readdir(directory)).filter((name) => userCacheNames.test(name) && !isKept(name));
+  const names = (await readdir(directory)).filter((name) => isDeclared(userCacheNames, name) && !isKept(name));
   const entries = names.map((name) => path.join(directory, name));
   requireUnmounted(...entries);
   for (const entry of entries) await removePath(entry);
@@ -186,11 +185,12 @@ export async function pruneCache(cache: string, bundle: string, withInstallation
   return names.filter((name) => name !== 'lock').sort();
 }
 
-/** Removes the port mappings, and the copies of the files that component flags name. */
-export async function removeSettingFiles(stateDirectory: string): Promise<void> {
-  const copies = path.join(stateDirectory, flagFilesDirectory);
+/** Removes the record, and the files that belong to its settings. */
+export async function removeRecord(stateDirectory: string): Promise<void> {
+  const copies = stateFiles.flagFiles.pathIn(stateDirectory);
   for (const entry of await namesIn(copies))
     if ((targetOfTemporary(entry) ?? entry).startsWith('%2F')) await removePath(path.join(copies, entry));
   await removeEmpty(copies);
-  await removePath(path.join(stateDirectory, portsFile));
+  await stateFiles.portMappings.remove(stateDirectory);
+  await stateFiles.record.remove(stateDirectory);
 }

@@ -1,12 +1,13 @@
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { readdir, readlink, rename, rm, symlink } from 'node:fs/promises';
 import path from 'node:path';
 import { hostArchitecture } from './architecture.ts';
-import { portableBuildNames, unpackedBuildNames } from './owned-files.ts';
+import { portableBuildNames, unpackedBuildNames, cacheFiles } from '../state/layout.ts';
+import { isIntact, checkContents, recordContents } from '../state/tree-contents.ts';
 
 /** In a cache: a symbolic link to the directory `rootfs-ID` that nodes boot from. */
 export function currentRootfs(cache: string): string {
-  return path.join(cache, 'rootfs');
+  return cacheFiles.rootfs.pathIn(cache);
 }
 
 /** Returns the command that runs one of a root filesystem's programs on the host, with that filesystem's libraries. */
@@ -28,12 +29,19 @@ export async function buildEntries(cache: string, scope: 'portable' | 'all'): Pr
   );
 }
 
-export function hasRootfs(cache: string, id: string): boolean {
-  return existsSync(path.join(cache, `rootfs-${id}`));
+export function hasRootfs(cache: string, id: string): Promise<boolean> {
+  return isIntact(path.join(cache, `rootfs-${id}`));
+}
+
+/** Whether the current root filesystem exists, and is not known to be damaged. */
+export async function hasUsableRootfs(cache: string): Promise<boolean> {
+  const state = await checkContents(currentRootfs(cache));
+  const [loader] = withOwnLibraries(currentRootfs(cache), '');
+  return state === 'unknown' ? (statSync(loader, { throwIfNoEntry: false })?.size ?? 0) > 0 : state === 'intact';
 }
 
 /**
- * Makes the root filesystem `id` the current one. `fill` is called with a new directory unless it exists already.
+ * Makes the root filesystem `id` the current one. `fill` is called with a new directory unless an intact one exists.
  * Earlier ones stay, because nodes may be running on them.
  */
 export async function installRootfs(
@@ -41,11 +49,14 @@ export async function installRootfs(
   id: string,
   fill: (directory: string) => Promise<void>,
 ): Promise<void> {
-  const [link, name] = [currentRootfs(cache), `rootfs-${id}`];
+  const link = currentRootfs(cache);
+  const name = `rootfs-${id}`;
   const directory = path.join(cache, name);
-  if (!hasRootfs(cache, id)) {
+  if (!(await hasRootfs(cache, id))) {
     await rm(`${directory}.new`, { recursive: true, force: true });
     await fill(`${directory}.new`);
+    await recordContents(`${directory}.new`);
+    if (existsSync(directory)) await rename(directory, `${directory}.former-${process.pid}`);
     await rename(`${directory}.new`, directory);
   }
   if ((await readlink(link).catch(() => undefined)) === name) return;

@@ -5,6 +5,7 @@ import path from 'node:path';
 import { bootSandbox } from '../drivers/namespaces/boot.ts';
 import { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
 import { sandboxPid, nodePids, uplinkPid } from './sandbox-process.ts';
+import { completeSpec } from '../settings/resolve.ts';
 
 const deployDirectory = path.resolve(__dirname, '../../../deploy');
 const scripts = path.join(deployDirectory, 'node');
@@ -41,7 +42,7 @@ test('processes that reuse the PIDs in the state files after a reboot are left a
   writeFileSync(path.join(root, 'nodes/m-k8s/pid'), '1\n');
   writeFileSync(path.join(root, 'uplink.pid'), `${uplink}\n`);
   expect([sandboxPid(root), nodePids(root, 'm-k8s'), uplinkPid(root)]).toEqual([undefined, undefined, undefined]);
-  const driver = new NamespaceDriver({ stateDirectory, deployDirectory, bundle: '' });
+  const driver = new NamespaceDriver({ stateDirectory, deployDirectory, bundle: '', spec: completeSpec({}) });
   expect(driver.nodes()).toEqual([]);
   writeFileSync(path.join(root, 'host-port'), '7443');
   expect(driver.apiServer).toBe('https://127.0.0.1:7443'); // The previous port is kept.
@@ -58,7 +59,9 @@ test('processes that reuse the PIDs in the state files after a reboot are left a
     expect(readFileSync(`/proc/${pid}/comm`, 'utf8')).toBe('tini-static\n');
     rmSync(path.join(root, 'pid'));
     expect(sandboxPid(root)).toBeUndefined();
-    await new NamespaceDriver({ stateDirectory, deployDirectory, bundle: '' }).down({ purge: false });
+    await new NamespaceDriver({ stateDirectory, deployDirectory, bundle: '', spec: completeSpec({}) }).down({
+      purge: false,
+    });
     expect(isAlive(pid)).toBe(false);
   },
   30_000,

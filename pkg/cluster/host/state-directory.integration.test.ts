@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
 import { claimDirectories, isOwnKubeconfig } from './state-directory.ts';
+import { completeSpec } from '../settings/resolve.ts';
 
 const deployDirectory = path.resolve(__dirname, '../../../deploy');
 let home = '';
@@ -11,7 +12,9 @@ const write = (file: string, text = 'text'): void => {
   writeFileSync(path.join(home, file), text);
 };
 const purge = (): Promise<void> =>
-  new NamespaceDriver({ stateDirectory: home, deployDirectory, bundle: '' }).down({ purge: true });
+  new NamespaceDriver({ stateDirectory: home, deployDirectory, bundle: '', spec: completeSpec({}) }).down({
+    purge: true,
+  });
 
 beforeEach(() => {
   home = mkdtempSync(path.join(tmpdir(), 'home '));
@@ -54,7 +57,7 @@ test("the user's directories are neither written to nor removed, whatever they c
   write('bin/docker', 'my own');
   write('lab/nodes/1', 'a measurement');
   for (const folder of ['bin', 'lab'] as const)
-    await expect(claimDirectories(home, 'cache', folder)).rejects.toMatchObject({
+    await expect(claimDirectories(home, 'cache', folder === 'lab' ? 'sandbox' : folder)).rejects.toMatchObject({
       message: expect.stringContaining(`${home}/${folder} contains files that do not belong to the cluster`) as string,
     });
   await purge();

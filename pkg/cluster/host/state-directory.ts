@@ -1,9 +1,15 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
-import path from 'node:path';
 import { errorCode } from '../../base/errors.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
-import { kubectlCacheDirectory, ownedDirectories, type DirectoryName, type OwnedDirectory } from './owned-files.ts';
+import {
+  ownedDirectories,
+  type DirectoryName,
+  type OwnedDirectory,
+  transientFiles,
+  kubeconfigOf,
+  isDeclared,
+} from '../state/layout.ts';
 
 /** Lists a directory, or returns nothing if there is none. */
 export async function namesIn(directory: string): Promise<readonly string[]> {
@@ -26,12 +32,13 @@ export function isCopyOf(stateDirectory: string, original: string): boolean {
 /** Throws if a directory that the cluster would write to contains the user's files. */
 export async function claimDirectories(stateDirectory: string, ...wanted: readonly DirectoryName[]): Promise<void> {
   for (const name of wanted) {
-    const present = await namesIn(path.join(stateDirectory, name));
-    const { markers, leftBehind }: OwnedDirectory = ownedDirectories[name];
-    if (present.some((entry) => markers.test(entry)) || present.every((entry) => leftBehind?.test(entry))) continue;
+    const { path: directory, markers, leftBehind }: OwnedDirectory = ownedDirectories[name];
+    const present = await namesIn(directory.pathIn(stateDirectory));
+    if (present.some((entry) => isDeclared(markers, entry)) || present.every((entry) => leftBehind?.test(entry)))
+      continue;
     throw new ClusterError(
       'boot-failed',
-      `${path.join(stateDirectory, name)} contains files that do not belong to the cluster, such as ${present[0]}`,
+      `${directory.pathIn(stateDirectory)} contains files that do not belong to the cluster, such as ${present[0]}`,
       'use a dedicated state directory (--state-dir=DIR)',
     );
   }
@@ -49,7 +56,7 @@ export function isOwnKubeconfig(text: string, server?: string): boolean {
 /** Returns the environment for kubectl on the host: the cluster's kubeconfig, and a discovery cache outside ~/.kube. */
 export function kubectlEnvironment(stateDirectory: string): Readonly<Record<string, string>> {
   return {
-    KUBECONFIG: path.join(stateDirectory, 'kubeconfig'),
-    KUBECACHEDIR: path.join(stateDirectory, kubectlCacheDirectory),
+    KUBECONFIG: kubeconfigOf(stateDirectory),
+    KUBECACHEDIR: transientFiles.kubectlCache.pathIn(stateDirectory),
   };
 }

@@ -4,9 +4,10 @@ import type { CommandOptions, CommandResult } from '../contracts/node.ts';
 import { hostFailure } from './namespace-checks.ts';
 import { packageDirectory } from './package-directory.ts';
 import { currentRootfs, withOwnLibraries } from './rootfs.ts';
-import { checkResult, runCommand } from './run-command.ts';
+import { checkResult, runCommand, mustRun } from './run-command.ts';
 import { sandboxPid } from './sandbox-process.ts';
 import { isRoot, joinUserNamespaceFlags, newUserNamespaceFlags } from './user-namespace.ts';
+import { sandboxOf, cacheOf } from '../state/layout.ts';
 
 /** A program and its arguments. */
 export type Command = readonly [string, ...string[]];
@@ -15,7 +16,7 @@ export const standardPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/
 
 /**
  * Runs the tools of the nodes' root filesystem on the host, which therefore needs none of its own. Without a root
- * filesystem, as in the state directory of an earlier release, it runs the host's tools.
+ * filesystem, as in the state directory of release 1.36.0, it runs the host's tools.
  */
 export class Toolbox {
   readonly #stateDirectory: string;
@@ -24,7 +25,7 @@ export class Toolbox {
   }
 
   get #rootfs(): string | undefined {
-    const link = currentRootfs(path.join(this.#stateDirectory, 'cache'));
+    const link = currentRootfs(cacheOf(this.#stateDirectory));
     return existsSync(link) ? realpathSync(link) : undefined;
   }
 
@@ -54,7 +55,7 @@ export class Toolbox {
       ...[...flags, '--mount', '--propagation=slave', '--', ...script, ...command],
     ];
     if (isRoot()) return unshare([]);
-    const pid = sandboxPid(path.join(this.#stateDirectory, 'lab'));
+    const pid = sandboxPid(sandboxOf(this.#stateDirectory));
     if (pid === undefined) return unshare(newUserNamespaceFlags());
     return this.nsenter([...joinUserNamespaceFlags(pid), '--', ...unshare([])]);
   }
@@ -69,6 +70,13 @@ export class Toolbox {
     // If even `true` fails, the toolbox itself does not work.
     if (result.code !== 0 && (await start(['true'])).code !== 0) throw await this.failure(result.stderr);
     return result;
+  }
+
+  /** Resolves when everything that was written to the file system of the state directory is on the disk. */
+  async sync(): Promise<void> {
+    const rootfs = this.#rootfs;
+    const [program, ...args] = rootfs === undefined ? ['sync'] : withOwnLibraries(rootfs, 'usr/bin/sync');
+    await mustRun(program, [...args, '-f', this.#stateDirectory], { fix: 'check the disk with "dmesg"' });
   }
 
   /** Returns the error for a command that could not create its namespaces. */
@@ -91,7 +99,7 @@ export interface ToolOptions extends CommandOptions {
 export function toolboxFor(file: string): Toolbox {
   for (let directory = path.resolve(file); ; directory = path.dirname(directory)) {
     // Its executables are run, so a root filesystem that another user left in a parent directory is ignored.
-    const link = currentRootfs(path.join(directory, 'cache'));
+    const link = currentRootfs(cacheOf(directory));
     if (existsSync(link) && lstatSync(link).uid === process.getuid?.()) return new Toolbox(directory);
     if (directory === path.dirname(directory)) return new Toolbox('/nonexistent');
   }

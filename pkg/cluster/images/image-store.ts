@@ -1,14 +1,15 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { readdir, rename, rm, writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { readdir, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { layoutHash } from './layout-index.ts';
 import { importImages } from './import-images.ts';
 import { linkDuplicates } from './link-duplicates.ts';
 import { isSeeded, seedImages } from './seed-images.ts';
 import { removePath } from '../host/removal.ts';
+import { isIntact, recordContents } from '../state/tree-contents.ts';
+import { hasText } from '../state/stored-file.ts';
+import { replaceFile } from '../../base/files/replace-file.ts';
 
-/** containerd's metadata database, relative to its root. It is created with the first image. */
-const database = 'io.containerd.metadata.v1.bolt/meta.db';
 const snapshots = 'io.containerd.snapshotter.v1.overlayfs/snapshots';
 
 /**
@@ -30,8 +31,7 @@ export class ImageStore {
   async prepare(layout: string, progress: (detail: string) => void): Promise<string> {
     const digest = layoutHash(layout);
     const stamp = path.join(this.#directory, 'digest');
-    if (existsSync(path.join(this.template, database)) && existsSync(stamp) && readFileSync(stamp, 'utf8') === digest)
-      return digest;
+    if (hasText(stamp, digest) && (await isIntact(this.#directory))) return digest;
     progress('unpacking images');
     const fresh = path.join(this.#directory, 'fresh');
     await removePath(fresh);
@@ -44,7 +44,8 @@ export class ImageStore {
     await removePath(this.template);
     await rename(path.join(fresh, 'root'), this.template);
     await removePath(fresh);
-    await writeFile(stamp, digest);
+    await recordContents(this.#directory);
+    await replaceFile(stamp, digest);
     return digest;
   }
 

@@ -6,7 +6,7 @@ import { pipeline, type Readable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { createGunzip, createGzip } from 'node:zlib';
 import { errorCode } from '../../base/errors.ts';
-import { replaceFile } from '../../base/files/replace-file.ts';
+import { replaceFile, temporaryName } from '../../base/files/replace-file.ts';
 import { writeBlob } from './blob-writer.ts';
 import { encodeIndex, imageName, nameAnnotation, type LayoutImage } from './layout-index.ts';
 import type { Layer } from './layer.ts';
@@ -241,7 +241,7 @@ export class OciLayout {
 
 /** Atomically replaces `target` with a hard link to `source`, or with a copy if they are on different file systems. */
 export async function linkOrCopy(source: string, target: string): Promise<void> {
-  const temporary = path.join(path.dirname(target), `.${path.basename(target)}.${process.pid}.part`);
+  const temporary = temporaryName(target);
   await rm(temporary, { force: true });
   await link(source, temporary).catch(() => copyFile(source, temporary));
   await rename(temporary, target);

@@ -1,8 +1,9 @@
 import { existsSync } from 'node:fs';
-import { copyFile, mkdir, readdir, rename, rm, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, readdir, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { toolboxFor } from '../host/toolbox.ts';
 import { removePath } from '../host/removal.ts';
+import { replaceFile } from '../../base/files/replace-file.ts';
 
 /** These directories hold thousands of image files, and none of the runtime's databases. */
 const contents = new Set(['snapshots', 'overlay2', 'io.containerd.content.v1.content']);
@@ -42,6 +43,6 @@ export async function seedImages(
     await copyFile(file, `${file}.own`);
     await rename(`${file}.own`, file);
   }
-  await writeFile(stamp, digest);
+  await replaceFile(stamp, digest);
   return true;
 }

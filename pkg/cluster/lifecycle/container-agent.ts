@@ -6,50 +6,41 @@ import { createInterface } from 'node:readline';
 import { must } from '../../base/assert.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { untilAborted } from '../../base/signals.ts';
-import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { Progress } from '../contracts/progress.ts';
 import type { AgentEvent, AgentRequest, NodeAction, NodeState } from '../drivers/docker/agent-protocol.ts';
 import { hostName } from '../drivers/docker/node-container.ts';
-import { networkNotice } from '../drivers/namespaces/sandbox-network.ts';
-import type { EngineHost } from '../drivers/namespaces/uplink-firewall.ts';
 import { packageDirectory } from '../host/package-directory.ts';
-import { loadImages } from '../images/load-images.ts';
-import { isQuick } from '../quick/quick-cluster.ts';
 import type { ClusterSpec } from '../settings/cluster-spec.ts';
-import type { ClusterHost } from './cluster-host.ts';
-import type { AgentEngine, AgentMethods, StartedState } from './in-container.ts';
 import { LocalCluster } from './local-cluster.ts';
-import { namespaceDriverOf } from './namespaces-options.ts';
+import type { EngineHost } from '../config/cluster-settings.ts';
+import type { ClusterHost, Versions } from '../backends/backend.ts';
+import type { AgentEngine, AgentMethods, StartedState } from '../backends/docker-backend.ts';
+import { sandboxFiles, sandboxOf } from '../state/layout.ts';
+import { NamespacesBackend } from '../backends/namespaces-backend.ts';
+import { workloadsNotReady } from '../backends/start-nodes.ts';
+import type { ClusterNode } from '../contracts/node.ts';
 
 const lookupMs = 5_000;
 
-async function nodeStates(cluster: LocalCluster): Promise<readonly NodeState[]> {
-  const nodes = await cluster.open().driver.nodes();
-  return nodes.map(({ name, hostname, ip, ipv6, isUp, notice }) => ({ name, hostname, ip, ipv6, isUp, notice }));
-}
+const nodeStates = (nodes: readonly ClusterNode[]): readonly NodeState[] =>
+  nodes.map(({ name, hostname, ip, ipv6, isUp, notice }) => ({ name, hostname, ip, ipv6, isUp, notice }));
 
-function versionsOf({ record }: LocalCluster): Pick<StartedState, 'kubernetesVersion' | 'upgradingTo'> {
+function versionsOf({ record }: LocalCluster): Versions {
   return { kubernetesVersion: record?.spec.kubernetesVersion, upgradingTo: record?.upgradingTo };
 }
 
-/** Runs `work`, and describes the cluster. A cluster whose workloads do not recover is still running. */
-async function stateAfter(cluster: LocalCluster, work: () => Promise<unknown>): Promise<StartedState> {
-  const notReady = await work().then(
-    () => undefined,
-    (err: unknown) => {
-      if (err instanceof WorkloadsNotReadyError) return err.missing;
-      throw err;
-    },
-  );
-  const [nodes, kubeconfig] = await Promise.all([nodeStates(cluster), readFile(cluster.kubeconfigFile, 'utf8')]);
+/** Waits for a start, and describes the cluster. A cluster whose workloads do not recover is still running. */
+async function stateAfter(cluster: LocalCluster, start: Promise<unknown>): Promise<StartedState> {
+  const notReady = await workloadsNotReady(start);
+  const { nodes, installed } = await cluster.status();
   return {
     ...versionsOf(cluster),
-    nodes,
-    kubeconfig,
+    nodes: nodeStates(nodes),
+    kubeconfig: await readFile(cluster.kubeconfigFile, 'utf8'),
     notReady,
-    isQuick: isQuick(cluster.open()),
-    notice: networkNotice(cluster.stateDirectory),
+    isQuick: installed.quick === true,
+    notice: sandboxFiles.networkNotice.read(sandboxOf(cluster.stateDirectory)),
   };
 }
 
@@ -62,40 +53,38 @@ async function findHost({ offline }: ClusterSpec, engine: AgentEngine): Promise<
 
 function methodsOf(
   stateDirectory: string,
-  host: Omit<ClusterHost, 'driverOf'>,
+  host: Omit<ClusterHost, 'backendOf'>,
 ): AgentMethods & Readonly<Record<string, unknown>> {
   const open = (engineHost?: EngineHost, requested?: ClusterSpec): LocalCluster => {
     // The engine publishes ports of the container's own address.
-    const driverOf: ClusterHost['driverOf'] = (spec, paths, env) =>
-      namespaceDriverOf(spec, { ...paths, listenAddress: '0.0.0.0', engineHost }, env);
-    return new LocalCluster(stateDirectory, { ...host, driverOf }, requested);
+    const backendOf: ClusterHost['backendOf'] = (context) =>
+      NamespacesBackend.open(context, { listenAddress: '0.0.0.0', engineHost });
+    return new LocalCluster(stateDirectory, { ...host, backendOf }, requested);
   };
   const cluster = open();
   return {
-    start: async ({ action, spec, changes, from, force, ...engine }) => {
+    start: async ({ isReset, spec, changes, from, force, ...engine }) => {
       const engineHost = await findHost(spec, engine);
       // The engine may have lost its volume, in which case the cluster is created again.
       const given = cluster.record?.isComplete === true ? changes : spec;
-      const start = (): Promise<unknown> =>
-        action === 'reset' ? open(engineHost, given).reset({ force }) : open(engineHost).start({ from }, given);
+      const start = isReset ? open(engineHost, given).reset({ force }) : open(engineHost).start({ from }, given);
       return stateAfter(cluster, start).finally(() => from !== undefined && rm(from, { force: true }));
     },
     upgrade: async ({ kubernetesVersion, ...engine }) => {
       const engineHost = await findHost(cluster.record?.spec ?? {}, engine);
-      return stateAfter(cluster, () => open(engineHost).upgrade(kubernetesVersion));
+      await open(engineHost).upgrade(kubernetesVersion);
     },
     version: () => Promise.resolve(versionsOf(cluster)),
     stop: (options) => cluster.stop(options),
     save: ({ file }) => cluster.save(file),
     remove: ({ file }) => rm(file, { force: true }),
     load: async ({ file }: { readonly file: string }) => {
-      const delivery = { layout: path.join(cluster.stateDirectory, 'cache', 'layout') };
-      const nodes = await cluster.open().driver.nodes();
-      return loadImages({ sources: [file], nodes, delivery }).finally(() => rm(file, { force: true }));
+      const backend = await cluster.open();
+      return backend.load([file], () => undefined).finally(() => rm(file, { force: true }));
     },
-    nodes: () => nodeStates(cluster),
+    nodes: async () => nodeStates((await cluster.status()).nodes),
     node: async ({ name, action }: { readonly name: string; readonly action: NodeAction }) => {
-      const node = (await cluster.open().driver.nodes()).find((each) => each.name === name);
+      const node = (await cluster.status()).nodes.find((each) => each.name === name);
       if (node === undefined) throw new ClusterError('not-up', `${name} is not running`, 'run "coxswain start"');
       await (action === 'powerOn' || action === 'powerOff' ? node[action]() : node.setLink?.(action === 'connect'));
     },
@@ -116,7 +105,7 @@ export async function runAgent(): Promise<void> {
     lines.on('line', (line) => (line === '' ? listeners.at(-1)?.() : resolve(JSON.parse(line) as AgentRequest)));
   });
   const root = packageDirectory();
-  const host: Omit<ClusterHost, 'driverOf'> = {
+  const host: Omit<ClusterHost, 'backendOf'> = {
     deployDirectory: path.join(root, 'deploy'),
     bundle: path.join(root, 'dist', 'coxswain.cjs'),
     env: process.env,

@@ -1,4 +1,5 @@
 /** Checks that the host can provide the ports of a cluster, and waits until its port mappings are published. */
+import { utimes } from 'node:fs/promises';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
@@ -8,8 +9,10 @@ import { errorCode } from '../../base/errors.ts';
 import { isFreePort } from '../../base/http/free-port.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { hostEndOf, type PortMapping } from '../config/port-mappings.ts';
-import type { ForwardedPort, NodeDriver } from '../contracts/node.ts';
+import type { ForwardedPort } from '../contracts/node.ts';
 import type { ClusterSpec } from '../settings/cluster-spec.ts';
+import { stateFiles } from '../state/layout.ts';
+import type { ClusterBackend } from '../backends/backend.ts';
 
 /** Returns the error code with which listening fails, if it does. */
 async function listenError({ listenAddress, hostPort, protocol }: PortMapping): Promise<string | undefined> {
@@ -62,14 +65,22 @@ export async function checkHostPorts(
   }
 }
 
+/** Hands the mappings to the port forwarder. A new modification time makes it try again the ports that were taken. */
+export async function writePortMappings(stateDirectory: string, mappings: readonly PortMapping[]): Promise<void> {
+  const file = stateFiles.portMappings;
+  if (mappings.length === 0) return file.remove(stateDirectory);
+  await file.write(stateDirectory, mappings);
+  await utimes(file.pathIn(stateDirectory), new Date(), new Date());
+}
+
 const publishMsMax = 30_000;
 
 /** Waits until the port forwarder has exactly these mappings. Returns a warning for each that is not published. */
 export async function waitForMappings(
-  driver: NodeDriver,
+  backend: ClusterBackend,
   mappings: readonly PortMapping[],
 ): Promise<readonly string[]> {
-  const rows = (): readonly ForwardedPort[] => driver.hostPorts?.().filter(({ kind }) => kind === 'Mapping') ?? [];
+  const rows = (): readonly ForwardedPort[] => backend.publishedPorts().filter(({ kind }) => kind === 'Mapping');
   const rowOf = (mapping: PortMapping): ForwardedPort | undefined =>
     rows().find(({ address, wanted, service, servicePort, protocol }) =>
       isDeepStrictEqual(mapping, {
@@ -87,7 +98,7 @@ export async function waitForMappings(
   const warnings: string[] = [];
   for (const mapping of mappings.filter((each) => rowOf(each)?.port === undefined)) {
     const code = await listenError(mapping);
-    // The forwarder tries again, because the start has rewritten its file.
+    // The forwarder tries again, because the start has touched its file.
     if (code === undefined || rowOf(mapping)?.port !== undefined) continue;
     const cause =
       code === 'EACCES'

@@ -1,41 +1,60 @@
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { SystemClock } from '../../base/clock.ts';
-import type { BringUpOptions } from '../bootstrap/bring-up.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
-import { legacyClusterError, requireFeatures, supports } from '../contracts/driver-features.ts';
-import type { ClusterNode, DownOptions, StopOptions } from '../contracts/node.ts';
+import type { DriverFeature } from '../contracts/driver-features.ts';
+import type { DownOptions, StopOptions } from '../contracts/node.ts';
 import { freePort } from '../host/free-port.ts';
-import { engineFile, vmsFile } from '../host/owned-files.ts';
-import { checkRemovable, removeClusterFiles, removeEmpty, removeKubeconfig } from '../host/removal.ts';
-import { isQuick } from '../quick/quick-cluster.ts';
-import { settingsWith, withChanges, type ClusterSpec } from '../settings/cluster-spec.ts';
-import { shutDown, shutDownFirst, type ShutdownResult } from '../shutdown/shut-down.ts';
-import { requireRunning, runsOtherRelease, upgradeCluster } from '../upgrade/upgrade.ts';
-import type { ClusterHost } from './cluster-host.ts';
-import { withClusterLock } from './cluster-lock.ts';
-import { readRecord, recordOfEarlierRelease, removeRecord, type ClusterRecord } from './cluster-record.ts';
-import { withoutGonePaths } from './host-paths.ts';
-import { ContainerCluster } from './in-container.ts';
+import { checkRemovable, removeClusterFiles, removeEmpty, removeKubeconfig, removeRecord } from '../host/removal.ts';
+import { settingsWith, withChanges, type ClusterSpec, type CompleteSpec } from '../settings/cluster-spec.ts';
+import { type ShutdownResult, throwIfInterrupted } from '../shutdown/shut-down.ts';
 import { observeCluster } from './observe.ts';
-import { planCluster, specOfExisting, type ClusterRequest } from './plan.ts';
+import { planCluster, type ClusterRequest } from './plan.ts';
 import { runPlan } from './run-plan.ts';
-import { nodesToCopy, saveCluster, type SaveResult } from './snapshots.ts';
+import {
+  type ClusterHost,
+  type SaveResult,
+  type ClusterBackend,
+  type ClusterStatus,
+  type StartedCluster,
+  type Versions,
+  writesToHost,
+} from '../backends/backend.ts';
+import { withClusterLock } from '../state/cluster-lock.ts';
+import type { ClusterRecord } from '../state/formats.ts';
+import { withoutGonePaths } from '../host/host-paths.ts';
+import { stateFiles, kubeconfigOf } from '../state/layout.ts';
+import { hasRecord, migratedRecord, driverOfFiles, writeRecord } from '../state/cluster-record.ts';
+import { reportFullDisk } from '../state/disk-full.ts';
+import { resolveSpec } from '../settings/resolve.ts';
+import { profiles } from '../settings/profiles.ts';
+import { isOfflineEnvironment } from '../config/cluster-settings.ts';
+import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
+import type { LoadedImage } from '../images/load-images.ts';
 import { ClusterSteps } from './steps.ts';
 
-export interface StartOptions extends Pick<ClusterRequest, 'from' | 'hasAnyPort' | 'cleansUp' | 'defaultNodeNetwork'> {
-  /** Uses the images in the state directory without checking that they are up to date. */
-  readonly hasImages?: boolean | undefined;
-  /** The running cluster to copy, from `fork`. */
-  readonly source?: BringUpOptions;
-}
+export type StartOptions = Partial<
+  Pick<ClusterRequest, 'profile' | 'from' | 'source' | 'hasImages' | 'reservedPorts' | 'cleansUp'>
+>;
 
 export type DeleteOptions = StopOptions & Pick<DownOptions, 'keepsSharedImages'>;
 
-export interface RunningCluster {
-  readonly options: BringUpOptions;
-  readonly nodes: readonly ClusterNode[];
-  readonly spec: ClusterSpec;
+export interface RunningCluster extends Pick<StartedCluster, 'nodes' | 'dashboardUrl' | 'notice'> {
+  readonly stateDirectory: string;
+  readonly backend: ClusterBackend;
+  readonly spec: CompleteSpec;
+}
+
+/** Fails before the cluster is copied, which can take minutes. */
+function requireWritable(file: string): void {
+  const directory = path.dirname(file);
+  if (!existsSync(directory))
+    throw new ClusterError(
+      'bad-file',
+      `${directory} does not exist`,
+      `create it with "mkdir -p ${directory}", or choose another path`,
+    );
+  if (existsSync(file) && !statSync(file).isFile())
+    throw new ClusterError('bad-file', `${file} is not a file`, 'specify the path of a regular file');
 }
 
 /**
@@ -56,43 +75,49 @@ export class LocalCluster {
   }
 
   get kubeconfigFile(): string {
-    return path.join(this.stateDirectory, 'kubeconfig');
+    return kubeconfigOf(this.stateDirectory);
   }
 
   /** The stored record, unless it belongs to another driver: each driver can have a cluster in the same directory. */
   get record(): ClusterRecord | undefined {
     const { driver } = this.#requested;
     const isRequested = (record?: ClusterRecord): boolean => driver === undefined || record?.spec.driver === driver;
-    const own = readRecord(this.stateDirectory);
+    const own = stateFiles.record.read(this.stateDirectory);
     if (own !== undefined && isRequested(own)) return own;
-    const earlier = recordOfEarlierRelease(this.stateDirectory);
-    return isRequested(earlier) ? earlier : undefined;
+    const migrated = migratedRecord(this.stateDirectory);
+    return isRequested(migrated) ? migrated : undefined;
   }
 
-  /** Returns the driver and the settings for a command that does not add or remove nodes. */
-  open(): BringUpOptions {
-    const { record } = this;
-    const stored = record?.isComplete === true ? specOfExisting(record, this.#requested) : (record?.spec ?? {});
-    // The requested version applies only once the cluster has been changed to it.
-    return this.#options({ ...withChanges(stored, this.#requested), kubernetesVersion: stored.kubernetesVersion });
+  /** The settings of the cluster as it is recorded. */
+  get spec(): CompleteSpec {
+    return this.#resolve(this.record?.spec ?? { driver: this.#requested.driver });
   }
 
-  #options(stored: ClusterSpec, hasImages = false): BringUpOptions {
-    const { spec } = withoutGonePaths(stored, this.stateDirectory);
-    const { deployDirectory, bundle, driverOf, env, progress, signal } = this.#host;
-    const paths = { stateDirectory: this.stateDirectory, deployDirectory, bundle };
-    const options: BringUpOptions = {
-      ...spec,
-      ...paths,
-      progress,
-      signal,
-      hasImages,
-      driver: driverOf(spec, paths, env),
-      clock: new SystemClock(),
-      skipPhases: (spec.disable ?? []).map((name) => `addon/${name}`),
-      shutDown: () => shutDownFirst(options, this.#host),
+  #resolve(stored: ClusterSpec, installed: ClusterSpec = {}): CompleteSpec {
+    const host = { isOffline: isOfflineEnvironment(this.#host.env) };
+    const record = { spec: stored, isComplete: true };
+    return resolveSpec({ request: {}, profile: profiles.library, record, installed, host }).spec;
+  }
+
+  /** Returns the cluster's back end, for an operation that does not start it. */
+  open(spec = this.spec): Promise<ClusterBackend> {
+    const versions = {
+      read: (): Versions => {
+        const { spec: stored, upgradingTo } = this.record ?? {};
+        return { kubernetesVersion: stored?.kubernetesVersion, upgradingTo };
+      },
+      write: async ({ kubernetesVersion, upgradingTo }: Versions): Promise<void> => {
+        const { record } = this;
+        if (record?.isComplete !== true) return;
+        const changed = withChanges(record.spec, { kubernetesVersion });
+        await writeRecord(this.stateDirectory, { ...record, spec: changed, upgradingTo });
+      },
     };
-    return options;
+    return this.#host.backendOf({ stateDirectory: this.stateDirectory, spec, host: this.#host, versions });
+  }
+
+  async status(): Promise<ClusterStatus> {
+    return (await this.open()).status();
   }
 
   /** Runs `work` while no other command changes the cluster. Calls can be nested. */
@@ -105,7 +130,10 @@ export class LocalCluster {
       return work().finally(() => (this.#isLocked = false));
     };
     try {
-      return await withClusterLock(this.stateDirectory, onWait, holding, this.#host.signal);
+      return await reportFullDisk(
+        this.stateDirectory,
+        withClusterLock(this.stateDirectory, onWait, holding, this.#host.signal),
+      );
     } finally {
       if (!existed) await removeEmpty(this.stateDirectory);
     }
@@ -123,127 +151,117 @@ export class LocalCluster {
 
   async #run(
     action: ClusterRequest['action'],
-    changes: ClusterSpec,
-    { source, hasImages = false, force = false, ...rest }: StartOptions & { readonly force?: boolean },
+    given: ClusterSpec,
+    options: StartOptions & Pick<ClusterRequest, 'force'>,
   ): Promise<RunningCluster> {
-    const { record } = this;
+    const { record, stateDirectory } = this;
     const host = this.#host;
-    const request = { ...rest, action, force, changes: withChanges(this.#requested, changes) };
-    const { driver } = request.changes;
-    const isInContainer =
-      (await ContainerCluster.of(driver ? this.#options({ driver }) : this.open(), host)) !== undefined;
-    const observed = await observeCluster(this.open(), record, request, host.env, { source, isInContainer });
+    const changes = withChanges(this.#requested, given);
+    const request = { profile: profiles.library, ...options, action, changes };
+    const present = await this.open(this.#resolve(withChanges(record?.spec ?? {}, { driver: changes.driver })));
+    if (action === 'reset') present.require('reset');
+    const observed = await observeCluster(stateDirectory, await present.status(), record, request, host.env);
     const plan = planCluster(record, request, observed);
-    // A fork gets the images of its source, and a restored cluster keeps those that its disks refer to.
-    const options = this.#options(plan.spec, hasImages || (action !== 'start' && observed.saved !== undefined));
-    const halt = (): Promise<void> =>
-      this.#writesToHost && !force
-        ? shutDownFirst(options, host)
-        : host.progress.phase('nodes stopped', () => options.driver.halt());
+    const backend = await this.open(plan.spec);
     const remove = (): Promise<void> => this.remove();
-    const container = isInContainer ? await ContainerCluster.of(options, host) : undefined;
-    const executor = new ClusterSteps({ plan, request, observed, options, host, source, container, halt, remove });
+    const executor = new ClusterSteps({ stateDirectory, plan, request, observed, backend, host, remove });
     await runPlan(plan, executor, host.signal);
-    if (executor.notReady !== undefined) throw executor.notReady;
-    return { options, nodes: executor.nodes, spec: executor.record.spec };
+    const { nodes, dashboardUrl, notice, notReady } = executor.started;
+    if (notReady !== undefined) throw new WorkloadsNotReadyError(notReady);
+    return { stateDirectory, backend, spec: plan.spec, nodes, dashboardUrl, notice };
   }
 
   /** Stops the pods gracefully, unless `force` is set, and powers the nodes off. */
   stop({ force = false } = {}): Promise<ShutdownResult> {
-    return this.locked(async () => {
-      const options = this.open();
-      return (await ContainerCluster.of(options, this.#host))?.stop(force) ?? shutDown(options, this.#host, force);
-    });
-  }
-
-  /** Whether pods can write to the host. That data outlives the nodes' disks, so they must be stopped gracefully. */
-  get #writesToHost(): boolean {
-    const { isComplete = false, spec } = this.record ?? {};
-    return isComplete && (spec?.mounts ?? []).some(({ readOnly }) => !readOnly);
+    return this.locked(async () => (await this.open()).stop(force));
   }
 
   /** Removes the nodes and their data. With `purge`, it also removes the built images and the kubeconfig file. */
   async delete({ purge = false, force = false, keepsSharedImages }: DeleteOptions = {}): Promise<void> {
+    const { stateDirectory } = this;
     await this.locked(async () => {
-      const options = this.open();
-      const { driver, progress } = options;
-      await checkRemovable(this.stateDirectory, purge ? 'everything' : 'nodes');
-      if (this.#writesToHost && !force)
-        await ((await ContainerCluster.of(options, this.#host))?.stopFirst() ?? shutDownFirst(options, this.#host));
-      await progress.phase('nodes deleted', () => driver.down({ purge, keepsSharedImages }));
-      if (purge) await removeKubeconfig(this.stateDirectory, driver.apiServer);
-      if (readRecord(this.stateDirectory)?.spec.driver === driver.name) await removeRecord(this.stateDirectory);
+      await checkRemovable(stateDirectory, purge ? 'everything' : 'nodes');
+      const own = stateFiles.record.readUnlessDamaged(stateDirectory);
+      // Without a record, the files of a driver show which one it was.
+      const driver = this.#requested.driver ?? own?.spec.driver ?? driverOfFiles(stateDirectory);
+      const record = own?.spec.driver === driver ? own : undefined;
+      const backend = await this.open(this.#resolve(record?.spec ?? { driver }));
+      if (record?.isComplete === true && writesToHost(record.spec) && !force)
+        throwIfInterrupted(await backend.stop(false));
+      await this.#host.progress.phase('nodes deleted', () => backend.delete({ purge, keepsSharedImages }));
+      if (purge) await removeKubeconfig(stateDirectory);
+      if (own === record) await removeRecord(stateDirectory);
     });
-    if (purge) await removeEmpty(this.stateDirectory);
+    if (purge) await removeEmpty(stateDirectory);
   }
 
   /** Removes the nodes and all of the cluster's files. Images in the user's cache and in Docker are kept. */
   async remove(force = false): Promise<void> {
-    const { stateDirectory, record } = this;
-    // The record may have been damaged, but each driver also leaves a file of its own.
-    const driver = (['docker', 'vagrant'] as const).find((name) =>
-      existsSync(path.join(stateDirectory, name === 'docker' ? engineFile : vmsFile)),
-    );
-    const options = { purge: true, keepsSharedImages: true, force };
-    if (record !== undefined) await this.delete(options);
-    else if (driver !== undefined) await this.#options({ driver }).driver.down(options);
+    const { stateDirectory } = this;
+    if (hasRecord(stateDirectory) || driverOfFiles(stateDirectory) !== undefined)
+      await this.delete({ purge: true, keepsSharedImages: true, force });
     await removeClusterFiles(stateDirectory, 'everything');
+  }
+
+  /** Returns the back end of a running cluster that has a feature, with the settings that its nodes have. */
+  async #running(feature: DriverFeature): Promise<ClusterStatus & { readonly backend: ClusterBackend }> {
+    const present = await this.open();
+    present.require(feature);
+    const status = await present.status();
+    if (status.state === 'none') throw new ClusterError('not-up', 'no cluster is up', 'run "coxswain create"');
+    if (status.state === 'stopped')
+      throw new ClusterError('not-up', 'the cluster is not running', 'run "coxswain start" first');
+    const stored = withChanges(this.record?.spec ?? {}, { driver: this.#requested.driver });
+    return { ...status, backend: await this.open(this.#resolve(stored, status.installed)) };
   }
 
   /** Upgrades a running cluster to this release, and to a Kubernetes version if one is given or a change is unfinished. */
   upgrade(kubernetesVersion = this.#requested.kubernetesVersion): Promise<void> {
     return this.locked(async () => {
-      const options = this.open();
-      const container = await ContainerCluster.of(options, this.#host);
-      if (container !== undefined) return container.upgrade(kubernetesVersion);
       const wanted = kubernetesVersion ?? this.record?.upgradingTo;
-      if (wanted !== undefined) {
-        requireFeatures(options.driver.name, 'upgrade --kubernetes-version');
-        await requireRunning(options.driver);
-        const { nodes } = await this.start({}, { kubernetesVersion: wanted });
-        // A cluster that already had this version may still run an earlier release.
-        if (isQuick(options) || !supports(options.driver.name, 'upgrade') || !(await runsOtherRelease(nodes))) return;
-      }
-      if (isQuick(options))
-        throw new ClusterError(
-          'command-failed',
-          'a quick cluster cannot be upgraded while it is running',
-          'run "coxswain stop" and "coxswain start": the cluster then runs this release, and its pods restart',
-        );
-      if (options.driver.name === 'docker') throw legacyClusterError('upgrade');
-      this.#usableSpec();
-      return upgradeCluster(options);
+      const { backend } = await this.#running(wanted === undefined ? 'upgrade' : 'upgrade --kubernetes-version');
+      for (const warning of await backend.check()) this.#host.print(`Warning: ${warning}`);
+      await backend.upgrade(wanted);
     });
   }
 
-  /** Returns the stored settings without the paths that have gone, and warns about those. */
-  #usableSpec(): ClusterSpec {
-    const { spec, warnings } = withoutGonePaths(this.record?.spec ?? {}, this.stateDirectory);
-    for (const warning of warnings) this.#host.print(`Warning: ${warning}`);
-    return spec;
+  /** Copies images to every node, and to nodes that are added later. Stopped nodes would keep their old images. */
+  load(sources: readonly string[]): Promise<readonly LoadedImage[]> {
+    return this.locked(async () => {
+      const { backend } = await this.#running('load');
+      return this.#host.progress.phase('images loaded', (detail) => backend.load(sources, detail));
+    });
   }
 
   save(file: string): Promise<SaveResult> {
     return this.locked(async () => {
-      const options = this.#openForCopy();
-      return (await ContainerCluster.of(options, this.#host))?.save(file) ?? saveCluster(options, file);
+      const backend = await this.#openForCopy('save');
+      requireWritable(file);
+      return backend.save(file);
     });
   }
 
-  /** A snapshot has one Kubernetes version. */
-  #openForCopy(): BringUpOptions {
+  /** A snapshot has all nodes, and one Kubernetes version. */
+  async #openForCopy(feature: DriverFeature): Promise<ClusterBackend> {
     const upgradingTo = this.record?.upgradingTo;
-    if (upgradingTo === undefined) return this.open();
-    const problem = `the change to Kubernetes ${upgradingTo} is unfinished`;
-    throw new ClusterError('command-failed', problem, 'run "coxswain upgrade" to resume it');
+    if (upgradingTo !== undefined) {
+      const problem = `the change to Kubernetes ${upgradingTo} is unfinished`;
+      throw new ClusterError('command-failed', problem, 'run "coxswain upgrade" to resume it');
+    }
+    const { backend, nodes } = await this.#running(feature);
+    const off = nodes.filter(({ isUp }) => !isUp).map(({ name }) => name);
+    if (off.length === 0) return backend;
+    const problem = `not all nodes are running: ${off.join(', ')}`;
+    throw new ClusterError('not-up', problem, 'run "coxswain start", then save the cluster');
   }
 
   /** Locks this running cluster while `create` starts a copy of it with the given settings and options. */
   fork<T>(create: (spec: ClusterSpec, options: StartOptions) => Promise<T>): Promise<T> {
     return this.locked(async () => {
-      const [spec, source] = [settingsWith(this.#usableSpec(), 'isForked'), this.#openForCopy()];
-      if ((await ContainerCluster.of(source, this.#host)) === undefined) nodesToCopy(source, 'fork');
-      else await requireRunning(source.driver);
+      const source = await this.#openForCopy('fork');
+      const usable = withoutGonePaths(this.record?.spec ?? {}, this.stateDirectory);
+      for (const warning of usable.warnings) this.#host.print(`Warning: ${warning}`);
+      const spec = settingsWith(usable.spec, 'isForked');
       return create({ ...spec, registryPort: spec.registryPort && (await freePort()) }, { source });
     });
   }

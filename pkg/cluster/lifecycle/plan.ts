@@ -1,91 +1,48 @@
 /** Decides what a command does to a cluster. It is pure: `observe.ts` looks at the host, and `steps.ts` changes it. */
 import { isAtLeast, unrecordedVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
-import { driverTraits, requireFeatures, type DriverName } from '../contracts/driver-features.ts';
-import { isControlPlane, networkOf } from '../contracts/topology.ts';
-import { checkSpec, settingsWith, withChanges, type ClusterSpec } from '../settings/cluster-spec.ts';
-import { freeNodeNetwork } from '../settings/range-conflicts.ts';
-import type { ClusterRecord } from './cluster-record.ts';
+import { driverTraits } from '../contracts/driver-features.ts';
+import { checkSpec, withChanges, type ClusterSpec, type CompleteSpec, specOf } from '../settings/cluster-spec.ts';
+import type { ClusterRecord } from '../state/formats.ts';
+import { completeSpec, resolveSpec, type HostConditions } from '../settings/resolve.ts';
+import type { Profile } from '../settings/profiles.ts';
+import type { ClusterStatus, StartRequest } from '../backends/backend.ts';
 
-const bringUp = [
-  'write setting files',
-  'build images',
-  'boot nodes',
-  'start control plane',
-  'join nodes',
-  'wait until ready',
-  'publish ports',
-  'remove workers',
-  'complete record',
-] as const;
-
-const sequences = {
-  create: ['check settings', 'write record', ...bringUp],
-  restore: ['check settings', 'write record', 'restore snapshot', ...bringUp],
-  fork: ['check settings', 'copy source', 'write record', 'restore snapshot', ...bringUp],
-  start: ['check settings', ...bringUp],
-  reset: ['check settings', 'reset disks', ...bringUp],
-} as const;
-
-/** The cluster in the container of the docker driver makes a plan of its own. */
-const inContainer = [
+/** The steps of every plan. The back end gets the plan's name, which says where the nodes' disks come from. */
+export const stepNames = [
   'check settings',
   'write record',
-  'write setting files',
-  'run in container',
+  'start cluster',
   'publish ports',
+  'complete record',
+  'change version',
 ] as const;
+export type StepName = (typeof stepNames)[number];
 
-export type PlanName = keyof typeof sequences;
-export type StepName =
-  (typeof sequences)[PlanName][number] | (typeof inContainer)[number] | 'finish shutdown' | 'change version';
-
-export interface ClusterRequest {
+export interface ClusterRequest extends Pick<StartRequest, 'changes' | 'from' | 'source' | 'hasImages' | 'force'> {
   /** `start` creates the cluster unless it exists. */
   readonly action: 'start' | 'fork' | 'reset';
-  readonly changes: ClusterSpec;
-  /** A snapshot to restore. */
-  readonly from?: string | undefined;
-  /** Whether the API port in `changes` was chosen automatically. */
-  readonly hasAnyPort?: boolean | undefined;
-  /** The node network of a new namespaces cluster whose settings name none. By default, a free one is chosen. */
-  readonly defaultNodeNetwork?: string | undefined;
+  readonly profile: Profile;
+  /** The API ports of the user's other clusters, which may be stopped. */
+  readonly reservedPorts?: readonly number[] | undefined;
   /** Deletes a new cluster if a step fails. Otherwise the next start resumes its creation. */
   readonly cleansUp?: boolean | undefined;
-  /** A reset does not wait for pods to exit. */
-  readonly force?: boolean | undefined;
 }
 
-/** What a snapshot, or the source of a fork, contains. */
-export interface SavedCluster {
-  readonly nodes: readonly { readonly name: string; readonly ip?: string }[];
-  readonly kubernetesVersion?: KubernetesVersion | undefined;
-}
-
-export interface ObservedState {
-  readonly driver: DriverName;
-  /** Whether the cluster runs, or will run, in one container. */
-  readonly isInContainer?: boolean;
-  readonly nodes: 'none' | 'stopped' | 'running';
-  /** Whether a command was killed during a shutdown. */
-  readonly isHalfStopped: boolean;
-  /** Whether the environment makes new clusters offline. */
-  readonly isOffline: boolean;
-  /** A free port, if another process has taken the API port that was chosen automatically. */
-  readonly freePort?: number | undefined;
-  /** The IPv4 networks that the host has routes to. */
-  readonly hostRoutes?: readonly string[];
-  /** What the request restores. For a reset, it is the snapshot that the cluster was created from, if any. */
-  readonly saved?: SavedCluster | undefined;
-  /** Whether an earlier release created the cluster without recording how. */
+export interface ObservedState extends Pick<ClusterStatus, 'state' | 'installed'> {
+  readonly host: HostConditions;
+  /** The settings that the request restores. For a reset, those of the snapshot that the cluster was created from. */
+  readonly saved?: ClusterSpec | undefined;
+  /** Whether release 1.36.0 created the cluster without recording how. */
   readonly isUnrecorded?: boolean;
 }
 
 export interface Plan {
-  readonly name: PlanName;
-  readonly steps: readonly StepName[];
+  readonly name: StartRequest['plan'];
   /** The settings that the nodes get. */
-  readonly spec: ClusterSpec;
+  readonly spec: CompleteSpec;
+  /** The settings that the nodes' disks were made with, unless they are new. */
+  readonly before: CompleteSpec | undefined;
   /** The record to keep. That of an existing cluster is written only after it has started. */
   readonly record: ClusterRecord;
   /** The record of the cluster, if its creation has finished. */
@@ -96,74 +53,59 @@ export interface Plan {
 }
 
 export function planCluster(stored: ClusterRecord | undefined, request: ClusterRequest, observed: ObservedState): Plan {
+  const { profile, changes } = request;
+  const { host, saved } = observed;
   // A record without nodes is ignored: the start failed early, perhaps because of its settings, or the node files were
   // removed. Only containers and virtual machines that were removed are recreated with the same settings.
-  const outlivesNodes = stored?.isComplete === true && !driverTraits[observed.driver].isSelfContained;
-  const kept = observed.nodes !== 'none' || outlivesNodes ? stored : undefined;
+  const outlivesNodes = stored?.isComplete === true && !driverTraits[completeSpec(stored.spec).driver].isSelfContained;
+  const kept = observed.state !== 'none' || outlivesNodes ? stored : undefined;
   const existing = kept?.isComplete === true ? kept : undefined;
   const name = planName(request, existing);
-  const version = name === 'reset' ? versionAfterReset(kept, request, observed) : request.changes.kubernetesVersion;
-  const record = existing ? changedRecord(existing, request, observed) : newRecord(kept, request, observed);
-  const spec = existing ? specOfExisting(record, request.changes) : record.spec;
-  checkSpec(withChanges(spec, request.changes));
-  const steps: readonly StepName[] =
-    observed.isInContainer === true
-      ? inContainer
-      : [
-          ...(observed.isHalfStopped ? (['finish shutdown'] as const) : []),
-          ...sequences[name],
-          ...(version === undefined ? [] : (['change version'] as const)),
-        ];
+  const version = name === 'reset' ? versionAfterReset(kept, request, observed) : changes.kubernetesVersion;
+  // A snapshot that has been restored already is not restored again.
+  const installed = name === 'reset' ? { ...observed.installed, ...saved } : { ...saved, ...observed.installed };
+  const sources = { profile, record: kept, installed, isRestored: saved !== undefined, host };
+  const { recorded, spec } = resolveSpec({ ...sources, request: { ...changes, kubernetesVersion: version } });
+  const checked = existing === undefined ? recorded : { ...changes, offline: spec.offline };
+  checkSpec(withChanges(recorded, changes), checked);
+  rejectOtherNodes(changes, observed.installed);
+  const { isComplete = false, hasAnyPort = profile.hasAnyPort } = kept ?? {};
+  const record: ClusterRecord = {
+    ...kept,
+    ...{ version: 1, spec: recorded, isComplete },
+    ...(hasAnyPort !== undefined && { hasAnyPort: hasAnyPort && changes.apiPort === undefined }),
+  };
+  // A fork inherits the flags of its source, but every setting of the host is new to it.
+  const inherited = specOf((row) => (row.isChangeable ? undefined : recorded[row.name]));
+  const origin = existing?.spec ?? (saved && inherited);
+  const unchanged = { ...sources, host: { isOffline: host.isOffline }, request: {} };
+  const before = origin && resolveSpec({ ...unchanged, record: { spec: origin, isComplete: true } }).spec;
   const onFailure = request.cleansUp === true && existing === undefined ? 'delete' : 'keep';
-  return { name, steps, spec: withChanges(spec, { kubernetesVersion: version }), record, existing, version, onFailure };
+  return { name, spec, before, record, existing, version, onFailure };
 }
 
-function planName({ action, from }: ClusterRequest, existing: ClusterRecord | undefined): PlanName {
+function planName({ action, from }: ClusterRequest, existing: ClusterRecord | undefined): Plan['name'] {
   if (action !== 'start') return action;
   if (from !== undefined) return 'restore';
   return existing === undefined ? 'create' : 'start';
 }
 
-function newRecord(kept: ClusterRecord | undefined, request: ClusterRequest, observed: ObservedState): ClusterRecord {
-  const given = withChanges(kept?.spec ?? {}, request.changes);
-  const spec = withChanges(given, {
-    driver: given.driver ?? observed.driver,
-    apiPort: request.changes.apiPort ?? observed.freePort,
-    // A cluster that was created offline stays offline in a shell without COXSWAIN_OFFLINE.
-    offline: given.offline ?? (observed.isOffline || undefined),
-    controlPlanes: observed.saved?.nodes.filter(isControlPlane).length,
-    nodeNetwork: newNodeNetwork(given, request, observed),
-  });
-  return { ...kept, version: 1, spec, isComplete: false, ...(request.hasAnyPort === true && { hasAnyPort: true }) };
-}
-
-/** Vagrant chooses its own. A snapshot's certificates and etcd members have its nodes' addresses. */
-function newNodeNetwork(spec: ClusterSpec, request: ClusterRequest, observed: ObservedState): string | undefined {
-  if ((spec.driver ?? observed.driver) === 'vagrant') return undefined;
-  const saved = observed.saved?.nodes[0]?.ip;
-  if (saved !== undefined) return networkOf(saved);
-  return spec.nodeNetwork ?? request.defaultNodeNetwork ?? freeNodeNetwork(spec, observed.hostRoutes ?? []);
-}
-
-function changedRecord(record: ClusterRecord, request: ClusterRequest, observed: ObservedState): ClusterRecord {
-  const { action, changes } = request;
-  // The version is recorded by the step that changes it.
-  const changeable = { ...settingsWith(changes, 'isChangeable'), kubernetesVersion: undefined };
-  return {
-    ...record,
-    spec: withChanges(record.spec, { ...changeable, apiPort: changes.apiPort ?? observed.freePort }),
-    ...(changes.apiPort !== undefined && { hasAnyPort: false }),
-    ...(action === 'reset' && { upgradingTo: undefined }),
-  };
-}
-
-/** The driver rejects a request for other control-plane nodes, or for a quick cluster, so it gets both. */
-export function specOfExisting({ spec }: ClusterRecord, { workers, controlPlanes, quick }: ClusterSpec): ClusterSpec {
-  // The driver's own node list is authoritative: a reset or an earlier release may have changed it.
-  const isSelfContained = spec.driver !== undefined && driverTraits[spec.driver].isSelfContained;
-  const keepsNodes = isSelfContained && workers === undefined && controlPlanes === undefined;
-  const own = keepsNodes ? { ...spec, workers: undefined, controlPlanes: undefined } : spec;
-  return withChanges(own, { controlPlanes, quick });
+/** Workers can be added and removed, but the control plane is fixed when the cluster is created. */
+function rejectOtherNodes({ quick, controlPlanes }: ClusterSpec, installed: ClusterSpec): void {
+  const orDelete = 'or delete it with "coxswain delete"';
+  if (quick === true && installed.quick === false)
+    throw new ClusterError(
+      'boot-failed',
+      'the existing cluster is not a quick cluster',
+      `omit --quick to keep using it, ${orDelete}`,
+    );
+  const present = installed.controlPlanes ?? controlPlanes;
+  if (controlPlanes !== undefined && controlPlanes !== present)
+    throw new ClusterError(
+      'boot-failed',
+      `the existing cluster has ${present} control-plane ${present === 1 ? 'node' : 'nodes'}, not ${controlPlanes}`,
+      `omit --control-planes to keep using it, ${orDelete}`,
+    );
 }
 
 /** The cluster keeps its version, unless the snapshot may have data that needs a later one. */
@@ -175,11 +117,10 @@ function versionAfterReset(
   if (observed.isUnrecorded === true)
     throw new ClusterError(
       'command-failed',
-      'an earlier release created this cluster, and did not record its settings',
+      'release 1.36.0 created this cluster, and did not record its settings',
       'run "coxswain delete" and "coxswain create" for a new cluster',
     );
-  requireFeatures(observed.driver, 'reset');
-  if (observed.nodes === 'none')
+  if (observed.state === 'none')
     throw new ClusterError('not-up', 'there is no cluster to reset', 'run "coxswain create"');
   const own = record?.spec.kubernetesVersion ?? unrecordedVersion;
   const saved = observed.saved?.kubernetesVersion ?? unrecordedVersion;

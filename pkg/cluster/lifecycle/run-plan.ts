@@ -1,10 +1,8 @@
-import type { Plan, StepName } from './plan.ts';
+import { stepNames, type Plan, type StepName } from './plan.ts';
 
 /** Does the work of a plan. */
 export interface PlanExecutor {
   readonly steps: Readonly<Record<StepName, () => Promise<void>>>;
-  /** Closes connections and removes temporary files, whatever the outcome. */
-  close(): Promise<void>;
   /** Deletes the cluster that the plan was creating, and returns the error to report. */
   deleteCluster(cause: unknown): Promise<unknown>;
 }
@@ -13,15 +11,15 @@ export interface PlanExecutor {
  * Runs the steps in order. A step that can take long watches the signal too, and has ended before the cleanup begins.
  * There is one cleanup rule: after a failure or an interruption, the cluster is deleted if the plan says so.
  */
-export async function runPlan(plan: Plan, executor: PlanExecutor, signal?: AbortSignal): Promise<void> {
+export async function runPlan(
+  plan: Pick<Plan, 'onFailure'>,
+  executor: PlanExecutor,
+  signal?: AbortSignal,
+): Promise<void> {
   try {
-    try {
-      for (const name of plan.steps) {
-        signal?.throwIfAborted();
-        await executor.steps[name]();
-      }
-    } finally {
-      await executor.close();
+    for (const name of stepNames) {
+      signal?.throwIfAborted();
+      await executor.steps[name]();
     }
   } catch (err) {
     // Ctrl+C also reaches child processes, whose failure is then not the cause.

@@ -2,6 +2,7 @@ import { existsSync, statSync } from 'node:fs';
 import { homedir, userInfo } from 'node:os';
 import path from 'node:path';
 import { invokingUser, type Environment, type HostUser } from '../host/host-user.ts';
+import { defaultStateDirectory } from '../state/layout.ts';
 
 /** Returns the user who ran `sudo coxswain`. A shell or script that sudo started counts as root's own session. */
 export function sudoUser(env: Environment): HostUser | undefined {
@@ -23,10 +24,7 @@ export function clustersDirectory(env: Environment): string {
   return path.join(path.isAbsolute(base) ? base : path.join(ownHome(env), '.local', 'state'), 'coxswain', 'clusters');
 }
 
-/** Where the Makefile, `coxswain cluster` and `startCluster()` keep their cluster. */
-export const defaultStateDirectory = '.coxswain';
-
-/** The relative path of that directory in the working directory, or in the nearest parent that has one. */
+/** The relative path of the default state directory in the working directory, or in the nearest parent that has one. */
 export function nearestStateDirectory(): string | undefined {
   for (let directory = process.cwd(); ; directory = path.dirname(directory)) {
     const candidate = path.join(directory, defaultStateDirectory);

@@ -1,19 +1,16 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { BringUpOptions } from '../bootstrap/bring-up.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
-import type { ClusterNode, NodeDriver } from '../contracts/node.ts';
-import { Progress } from '../contracts/progress.ts';
-import { FakeNode } from '../testing/fake-node.ts';
 import { withClusterSelector } from './fix-commands.ts';
 import type { ClusterSpec } from '../settings/cluster-spec.ts';
-import { chooseDriver } from '../lifecycle/drivers.ts';
 import { withContext } from './kubeconfig-text.ts';
 import { NamedClusters } from './named-clusters.ts';
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
 import { MachineError, startCluster } from '../library.ts';
-import { fakeBootstrap } from '../testing/fake-bootstrap.ts';
+import { chooseDriver } from '../backends/drivers.ts';
+import { fakeBackend, quietHost } from '../testing/fake-backend.ts';
+import type { ClusterBackend, BackendContext } from '../backends/backend.ts';
 
 let home = '';
 beforeEach(() => void (home = mkdtempSync(path.join(tmpdir(), 'named-clusters-'))));
@@ -22,45 +19,26 @@ afterEach(() => rmSync(home, { recursive: true }));
 const docker: ClusterSpec = { driver: 'docker' };
 const userFile = (): string => path.join(home, '.kube', 'config');
 
-/** A fake driver that keeps its nodes in a map, and a bring-up that only writes the kubeconfig. */
+/** A fake back end whose start writes the kubeconfig. */
 function rig(env: Readonly<Record<string, string>> = {}) {
-  const isUp = new Map<string, boolean>();
+  const isUp = new Map<string, 'running' | 'stopped'>();
   const state = { boots: [] as ClusterSpec[], failure: undefined as Error | undefined };
-  const driverOf = (spec: ClusterSpec, { stateDirectory }: { readonly stateDirectory: string }): NodeDriver => {
-    const nodes = (): ClusterNode[] =>
-      isUp.has(stateDirectory) ? [Object.assign(new FakeNode('m-k8s'), { isUp: isUp.get(stateDirectory) })] : [];
-    return {
-      name: 'docker',
-      apiServer: `https://127.0.0.1:${spec.apiPort}`,
-      nodes,
-      up: () => {
-        state.boots.push(spec);
-        isUp.set(stateDirectory, true);
-        return Promise.resolve(nodes());
-      },
-      halt: () => Promise.resolve(void isUp.set(stateDirectory, false)),
-      down: () => Promise.resolve(void isUp.delete(stateDirectory)),
+  const backendOf = (context: BackendContext): ClusterBackend => {
+    const { spec, stateDirectory } = context;
+    const fake = fakeBackend(context, isUp);
+    const start: ClusterBackend['start'] = async (request) => {
+      state.boots.push(spec);
+      const started = await fake.start(request);
+      const names = { context: 'admin', cluster: 'kubernetes', user: 'kubernetes-admin' };
+      const entries = { names, cluster: { server: `https://127.0.0.1:${spec.apiPort}` }, user: { token: 't' } };
+      writeFileSync(path.join(stateDirectory, 'kubeconfig'), withContext('', entries, true));
+      if (state.failure instanceof WorkloadsNotReadyError) return { ...started, notReady: state.failure.missing };
+      if (state.failure !== undefined) throw state.failure;
+      return started;
     };
+    return { ...fake, start };
   };
-  const bringUp = async ({ driver, stateDirectory }: BringUpOptions): Promise<readonly ClusterNode[]> => {
-    const nodes = await driver.up('', () => undefined);
-    const names = { context: 'admin', cluster: 'kubernetes', user: 'kubernetes-admin' };
-    const entries = { names, cluster: { server: driver.apiServer ?? '' }, user: { token: 't' } };
-    writeFileSync(path.join(stateDirectory, 'kubeconfig'), withContext('', entries, true));
-    return nodes;
-  };
-  const quiet = (): void => undefined;
-  const progress = new Progress(quiet, () => 0, false);
-  const host = {
-    deployDirectory: '',
-    bundle: '',
-    driverOf,
-    bootstrapOf: fakeBootstrap(bringUp, () => (state.failure ? Promise.reject(state.failure) : Promise.resolve())),
-    env: { HOME: home, ...env },
-    progress,
-    print: quiet,
-  };
-  return { clusters: new NamedClusters(host), isUp, state };
+  return { clusters: new NamedClusters(quietHost(backendOf, { env: { HOME: home, ...env } })), isUp, state };
 }
 
 test('clusters get their own ports and contexts, and deleting them leaves nothing behind', async () => {
@@ -99,18 +77,18 @@ test('a failed creation is removed, or kept until the next one with retain', asy
   expect(await clusters.list()).toMatchObject([{ name: 'a', status: 'Incomplete' }]);
   state.failure = undefined;
   await clusters.create('a', docker);
-  expect(state.boots.at(-1)?.workers).toBeUndefined();
+  expect(state.boots.at(-1)?.workers).toBe(2);
   expect(await clusters.deleteIfIncomplete('a')).toBe(false);
 });
 
 test('when workloads do not recover, create and start fail but keep the cluster and its context', async () => {
   const { clusters, state } = rig();
   state.failure = new WorkloadsNotReadyError(['pod default/web (CrashLoopBackOff)']);
-  await expect(clusters.create('a', docker)).rejects.toBe(state.failure);
+  await expect(clusters.create('a', docker)).rejects.toEqual(state.failure);
   expect(await clusters.list()).toMatchObject([{ name: 'a', status: 'Running' }]);
   expect(readFileSync(userFile(), 'utf8')).toContain('current-context: coxswain-a');
   writeFileSync(userFile(), '');
-  await expect(clusters.start('a')).rejects.toBe(state.failure);
+  await expect(clusters.start('a')).rejects.toEqual(state.failure);
   expect(readFileSync(userFile(), 'utf8')).toContain('coxswain-a');
 });
 
@@ -124,12 +102,7 @@ test('a cluster whose record cannot be read is not deleted as if the record were
   expect([isUp.size, existsSync(clusters.get('a').kubeconfigFile)]).toEqual([1, true]);
 });
 
-test('a command that the driver or a cluster of an earlier release lacks is rejected before it changes anything', async () => {
-  const { clusters } = rig();
-  await clusters.create('a', docker);
-  const cluster = clusters.get('a');
-  for (const command of [() => cluster.upgrade(), () => cluster.reset(), () => cluster.save('a.tar')])
-    await expect(command()).rejects.toThrow('not supported by this cluster, which an earlier release created');
+test('a driver that cannot restore a snapshot is not chosen for one', async () => {
   await expect(chooseDriver({ driver: 'vagrant', from: 'a.tar' }, '/state')).rejects.toThrow(
     '--from: not supported by the vagrant driver',
   );
@@ -154,7 +127,7 @@ test('a cluster whose containers were removed is started with its own driver and
   await clusters.create('a', { ...docker, workers: 1 });
   isUp.clear();
   await clusters.start('a');
-  expect(state.boots[1]).toEqual({ ...state.boots[0], kubernetesVersion: '1.36' });
+  expect(state.boots[1]).toEqual(state.boots[0]);
 });
 
 test('a new cluster has one etcd member, and a cluster that recorded none keeps three', async () => {
@@ -164,7 +137,7 @@ test('a new cluster has one etcd member, and a cluster that recorded none keeps 
   const file = path.join(clusters.directoryOf('a'), 'coxswain-cluster.json');
   writeFileSync(file, readFileSync(file, 'utf8').replace('"etcdMembers"', '"unused"'));
   await clusters.start('a');
-  expect(state.boots.map(({ etcdMembers }) => etcdMembers)).toEqual([1, 3, undefined]);
+  expect(state.boots.map(({ etcdMembers }) => etcdMembers)).toEqual([1, 3, 3]);
 });
 
 test('a context in a separate kubeconfig is removed from that file', async () => {

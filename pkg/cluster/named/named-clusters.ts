@@ -1,24 +1,24 @@
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { errorCode, errorMessage } from '../../base/errors.ts';
-import { unrecordedVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
+import { errorMessage } from '../../base/errors.ts';
+import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { removeEmpty } from '../host/removal.ts';
 import { namesIn } from '../host/state-directory.ts';
-import { lockHolder } from '../lifecycle/cluster-lock.ts';
-import { hasRecord, readRecord, removeRecord, writeRecord, type ClusterRecord } from '../lifecycle/cluster-record.ts';
-import { checkSpec, type ClusterSpec } from '../settings/cluster-spec.ts';
+import { checkSpec, type ClusterSpec, hasSetting } from '../settings/cluster-spec.ts';
 import { currentContext } from './current-context.ts';
-import { freePort } from '../host/free-port.ts';
 import { clustersDirectory } from './home-directories.ts';
 import { entriesOf, entryNames, withContext, withoutContext, type EntryNames } from './kubeconfig-text.ts';
-import type { ClusterHost } from '../lifecycle/cluster-host.ts';
 import { LocalCluster, type RunningCluster, type StartOptions } from '../lifecycle/local-cluster.ts';
 import { checkUpdatable, kubeconfigFiles, kubeconfigTargets, updateKubeconfig } from './user-kubeconfig.ts';
-import { driverTraits } from '../contracts/driver-features.ts';
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
-import { platformDriver } from '../lifecycle/drivers.ts';
+import { lockHolder } from '../state/cluster-lock.ts';
+import { hasRecord, writeRecord } from '../state/cluster-record.ts';
+import type { ClusterRecord } from '../state/formats.ts';
+import type { ClusterHost } from '../backends/backend.ts';
+import { stateFiles } from '../state/layout.ts';
+import { profiles } from '../settings/profiles.ts';
 import { requireFreePorts } from '../lifecycle/host-ports.ts';
 
 export const defaultName = 'default';
@@ -49,7 +49,7 @@ export interface ClusterSummary {
 }
 
 const serverOf = (record?: ClusterRecord): string | undefined =>
-  record?.spec.apiPort === undefined || !driverTraits[record.spec.driver ?? platformDriver].publishesApi
+  record?.spec.apiPort === undefined || !hasSetting(record.spec, 'apiPort')
     ? undefined
     : `https://127.0.0.1:${record.spec.apiPort}`;
 
@@ -113,20 +113,13 @@ export class NamedClusters {
 
   /** A damaged record must not keep the user from listing, creating or deleting clusters. */
   #readableRecord(name: string): ClusterRecord | undefined {
-    try {
-      return readRecord(this.directoryOf(name));
-    } catch (err) {
-      // After an I/O error, the record may be intact and its cluster running.
-      if (!(err instanceof ClusterError) || errorCode(err.cause) !== undefined) throw err;
-      return undefined;
-    }
+    return stateFiles.record.readUnlessDamaged(this.directoryOf(name));
   }
 
   async #summary(name: string): Promise<ClusterSummary> {
     const cluster = this.get(name);
-    const { record } = cluster;
-    const { driver } = cluster.open();
-    const nodes = await driver.nodes();
+    const { record, spec } = cluster;
+    const { nodes } = await cluster.status();
     const nodesUp = nodes.filter(({ isUp }) => isUp).length;
     const unfinished = lockHolder(cluster.stateDirectory) === undefined ? 'Incomplete' : 'Creating';
     const finished = nodesUp === 0 ? 'Stopped' : nodesUp < nodes.length ? 'Degraded' : 'Running';
@@ -134,8 +127,8 @@ export class NamedClusters {
     return {
       name,
       status: record?.isComplete === true ? finished : unfinished,
-      driver: driver.name,
-      kubernetesVersion: record?.spec.kubernetesVersion ?? unrecordedVersion,
+      driver: spec.driver,
+      kubernetesVersion: spec.kubernetesVersion,
       ...(record?.upgradingTo !== undefined && { upgradingTo: record.upgradingTo }),
       ...(nodes.length > 0 && { nodesUp, nodes: nodes.length }),
       ...(server !== undefined && { server }),
@@ -152,7 +145,7 @@ export class NamedClusters {
 
   /** Throws if a cluster has this name. An incomplete cluster does not count. */
   checkFree(name: string): void {
-    if (readRecord(this.directoryOf(name))?.isComplete === true)
+    if (stateFiles.record.read(this.directoryOf(name))?.isComplete === true)
       throw new ClusterError(
         'boot-failed',
         `a cluster named "${name}" already exists`,
@@ -177,13 +170,9 @@ export class NamedClusters {
       options.onBegin?.();
       if (hasRecord(cluster.stateDirectory)) await cluster.delete();
       await requireFreePorts(spec);
-      const reserved = this.names().flatMap((other) => this.#readableRecord(other)?.spec.apiPort ?? []);
-      const apiPort = spec.apiPort ?? (await freePort(reserved));
-      const start = { ...options, hasAnyPort: spec.apiPort === undefined, cleansUp: options.retain !== true };
-      // A record without the setting stands for three members, so the default of a new cluster is stored.
-      const isNew = options.from === undefined && options.source === undefined && spec.quick !== true;
-      const etcdMembers = spec.etcdMembers ?? (isNew ? 1 : undefined);
-      return withContextUpdate(cluster.start(start, { ...spec, apiPort, etcdMembers }), addContext);
+      const reservedPorts = this.names().flatMap((other) => this.#readableRecord(other)?.spec.apiPort ?? []);
+      const start = { profile: profiles.create, ...options, reservedPorts, cleansUp: options.retain !== true };
+      return withContextUpdate(cluster.start(start, spec), addContext);
     });
     return creation.finally(() => removeEmpty(cluster.stateDirectory));
   }
@@ -191,7 +180,7 @@ export class NamedClusters {
   /** Starts or repairs a cluster, and updates its context: the port or the credentials may have changed. */
   start(name: string, changes: ClusterSpec = {}): Promise<RunningCluster> {
     return this.#restart(name, async (cluster) => {
-      if (cluster.record?.isComplete === true || (await cluster.open().driver.nodes()).length > 0)
+      if (cluster.record?.isComplete === true || (await cluster.status()).nodes.length > 0)
         return cluster.start({}, changes);
       throw new ClusterError(
         'not-up',
@@ -275,8 +264,8 @@ export class NamedClusters {
     if (!existsSync(cluster.stateDirectory)) return false;
     const existed = await cluster.locked(async () => {
       if (!isDue()) return false;
-      const [had, record] = [hasRecord(cluster.stateDirectory), this.#readableRecord(name)];
-      if (had && record === undefined) await removeRecord(cluster.stateDirectory);
+      const had = hasRecord(cluster.stateDirectory);
+      const record = this.#readableRecord(name);
       await cluster.remove(force);
       if (had) await this.#removeContext(name, record, extra);
       return had;
@@ -317,7 +306,8 @@ async function withContextUpdate(start: Promise<RunningCluster>, update: () => P
   return running;
 }
 
-function readOwnKubeconfig({ kubeconfigFile }: LocalCluster): string {
-  if (existsSync(kubeconfigFile)) return readFileSync(kubeconfigFile, 'utf8');
+function readOwnKubeconfig({ stateDirectory }: LocalCluster): string {
+  const text = stateFiles.kubeconfig.read(stateDirectory);
+  if (text !== undefined) return text;
   throw new ClusterError('not-up', 'the cluster has no kubeconfig yet', 'run "coxswain start"');
 }

@@ -2,11 +2,15 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { builtInKubectl } from '../host/built-in-kubectl.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
-import type { NodeDriver } from '../contracts/node.ts';
+import type { ClusterNode } from '../contracts/node.ts';
 import type { Progress } from '../contracts/progress.ts';
+import { type ClusterSpec, hasSetting } from '../settings/cluster-spec.ts';
+import type { ClusterBackend } from '../backends/backend.ts';
 
 export interface DemoOptions {
-  readonly driver: NodeDriver;
+  readonly backend: ClusterBackend;
+  readonly nodes: readonly ClusterNode[];
+  readonly spec: ClusterSpec;
   readonly stateDirectory: string;
   readonly deployDirectory: string;
   readonly bundle: string;
@@ -16,7 +20,7 @@ export interface DemoOptions {
 
 /** Deploys nginx, exposes it, and requests its welcome page from a worker through the Service. */
 export async function runDemo(options: DemoOptions): Promise<void> {
-  const { driver, deployDirectory, progress, write } = options;
+  const { backend, nodes, deployDirectory, progress, write } = options;
   const run = builtInKubectl(options);
   const mustRun = async (args: readonly string[], input?: string): Promise<string> => {
     const { code, stdout, stderr } = await run(args, input === undefined ? {} : { input });
@@ -38,20 +42,20 @@ export async function runDemo(options: DemoOptions): Promise<void> {
     kubectl('rollout', 'status', 'deployment/nginx-deployment', '--timeout=120s'),
   );
   const ip = await kubectl('get', 'service', 'nginx-deployment', '-o', 'jsonpath={.spec.clusterIP}');
-  const title = await progress.phase(`page title through the Service (${ip})`, () => fetchTitle(driver, ip));
+  const title = await progress.phase(`page title through the Service (${ip})`, () => fetchTitle(nodes, ip));
   write(`\n$ kubectl get nodes -o wide\n${await kubectl('get', 'nodes', '-o', 'wide')}`);
   write(`\n$ kubectl get pods -A -o wide\n${await kubectl('get', 'pods', '-A', '-o', 'wide')}`);
+  const publishes = hasSetting(options.spec, 'ports');
   write(
-    `\nResponse from ${(await publishedUrl(driver, title)) ?? `http://${ip}/ (reachable from the nodes)`}: ${title}\n`,
+    `\nResponse from ${(publishes ? await publishedUrl(backend, title) : undefined) ?? `http://${ip}/ (reachable from the nodes)`}: ${title}\n`,
   );
 }
 
 /** Returns the URL of the Service on the host, or undefined if it is not published. */
-async function publishedUrl(driver: NodeDriver, title: string): Promise<string | undefined> {
-  if (driver.hostPorts === undefined) return undefined;
+async function publishedUrl(backend: ClusterBackend, title: string): Promise<string | undefined> {
   // The port is published shortly after the Service is created.
   for (let tries = 0; tries < 25; tries++) {
-    const port = driver.hostPorts().find(({ service }) => service === 'default/nginx-deployment')?.port;
+    const port = backend.publishedPorts().find(({ service }) => service === 'default/nginx-deployment')?.port;
     const url = `http://localhost:${port}/`;
     const page =
       port === undefined
@@ -68,8 +72,8 @@ async function publishedUrl(driver: NodeDriver, title: string): Promise<string |
   return undefined;
 }
 
-async function fetchTitle(driver: NodeDriver, ip: string): Promise<string> {
-  const worker = (await driver.nodes()).at(-1);
+async function fetchTitle(nodes: readonly ClusterNode[], ip: string): Promise<string> {
+  const worker = nodes.at(-1);
   if (worker === undefined) throw new ClusterError('not-up', 'no node is running', 'run "coxswain start"');
   const deadline = Date.now() + 20_000;
   for (;;) {

@@ -1,9 +1,10 @@
 import { existsSync } from 'node:fs';
-import { cp, mkdir, readdir, writeFile } from 'node:fs/promises';
+import { cp, mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
 import type { CommandResult, ClusterNode } from '../contracts/node.ts';
 import { hostnameOfNode } from '../contracts/topology.ts';
+import { sandboxOf, sandboxLog, sandboxLogs } from '../state/layout.ts';
 
 /** Longer logs are truncated at the start. Only one file is in memory at a time. */
 const logBytesMax = 32 * 2 ** 20;
@@ -53,9 +54,8 @@ export async function exportLogs(
   };
   await mkdir(directory, { recursive: true, mode: 0o700 });
   // The logs of the namespaces driver's own processes: the port forwarder, the registry and outbound networking.
-  const sandboxRoot = path.join(stateDirectory, 'lab');
-  for (const name of existsSync(sandboxRoot) ? await readdir(sandboxRoot) : [])
-    if (name.endsWith('.log')) await cp(path.join(sandboxRoot, name), path.join(directory, 'host', name));
+  for (const file of sandboxLogs.map((name) => sandboxLog(sandboxOf(stateDirectory), name)))
+    if (existsSync(file)) await cp(file, path.join(directory, 'host', path.basename(file)));
   for (const node of nodes)
     await ofNode(node).catch((err: unknown) => problems.push(`${node.name}: ${errorMessage(err)}`));
   for (const [name, args] of Object.entries(reports)) {

@@ -1,9 +1,9 @@
-import { gitVersionOf, unrecordedVersion } from '../../base/kubernetes-version.ts';
-import type { BringUpOptions } from '../bootstrap/bring-up.ts';
+import { gitVersionOf } from '../../base/kubernetes-version.ts';
 import { builtInKubectl } from '../host/built-in-kubectl.ts';
 import { quorumWarning } from '../bootstrap/control-planes.ts';
 import type { ForwardedPort, ClusterNode } from '../contracts/node.ts';
 import { hostnameOfNode } from '../contracts/topology.ts';
+import { LocalCluster } from '../lifecycle/local-cluster.ts';
 
 function portLine({ service, servicePort, protocol, kind, port, wanted, address, usedBy = {} }: ForwardedPort): string {
   const reasons = [
@@ -24,20 +24,21 @@ export function notices(nodes: readonly ClusterNode[]): string {
 
 /** Prints the nodes, the published ports and the pods. Returns false unless the API server responds. */
 export async function printStatus(
-  cluster: Pick<BringUpOptions, 'driver' | 'stateDirectory' | 'bundle' | 'kubernetesVersion'>,
+  cluster: LocalCluster,
+  bundle: string,
   write: (text: string) => void,
 ): Promise<boolean> {
-  const { driver } = cluster;
-  const nodes = await driver.nodes();
-  if (!nodes.some(({ isUp }) => isUp)) {
+  const backend = await cluster.open();
+  const { state, nodes, dashboardUrl } = await backend.status();
+  if (state !== 'running') {
     write(
-      nodes.length > 0 || driver.isHalted === true
+      state === 'stopped'
         ? 'the cluster is stopped; run "coxswain start" to start it with its data\n'
         : 'no cluster is up; run "coxswain create" to create one\n',
     );
     return false;
   }
-  const ports = driver.hostPorts?.() ?? [];
+  const ports = backend.publishedPorts();
   const addresses = new Set(ports.map(({ address = '127.0.0.1' }) => address));
   const width = Math.max(8, ...nodes.map((node) => hostnameOfNode(node).length));
   write(
@@ -46,8 +47,8 @@ export async function printStatus(
         (node) => `${hostnameOfNode(node).padEnd(width)} ${node.ip.padEnd(15)} ${node.isUp ? 'on' : 'off'}\n`,
       ),
       notices(nodes),
-      `\nKubernetes: ${gitVersionOf(cluster.kubernetesVersion ?? unrecordedVersion)}\n`,
-      driver.dashboardUrl === undefined ? '' : `Dashboard: ${driver.dashboardUrl}\n`,
+      `\nKubernetes: ${gitVersionOf(cluster.spec.kubernetesVersion)}\n`,
+      dashboardUrl === undefined ? '' : `Dashboard: ${dashboardUrl}\n`,
       ports.length === 0 ? '' : `\nPublished at ${[...addresses].join(', ')}:\n`,
       ...ports.map(portLine),
       quorumWarning(nodes),
@@ -57,7 +58,10 @@ export async function printStatus(
     ['get', 'nodes', '-o', 'wide'],
     ['get', 'pods', '-A', '-o', 'wide'],
   ]) {
-    const result = await builtInKubectl(cluster)([...args, '--request-timeout=10s']);
+    const result = await builtInKubectl({ bundle, stateDirectory: cluster.stateDirectory })([
+      ...args,
+      '--request-timeout=10s',
+    ]);
     write(`\n$ kubectl ${args.join(' ')}\n${result.stdout}${result.stderr}`);
     if (result.code !== 0) return false;
   }

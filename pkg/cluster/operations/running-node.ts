@@ -1,6 +1,6 @@
 import { ClusterError } from '../contracts/cluster-error.ts';
-import type { ClusterNode, NodeDriver } from '../contracts/node.ts';
-import { legacyClusterError, requireFeatures } from '../contracts/driver-features.ts';
+import type { ClusterNode } from '../contracts/node.ts';
+import type { ClusterBackend, ClusterStatus } from '../backends/backend.ts';
 import { hostnameOfNode, kindNameOf } from '../contracts/topology.ts';
 
 export function isNodeName(word: string): boolean {
@@ -8,8 +8,7 @@ export function isNodeName(word: string): boolean {
 }
 
 /** Returns the named node, or any node if no name is given. Throws unless it is running. */
-export async function runningNode(driver: NodeDriver, name?: string): Promise<ClusterNode> {
-  const nodes = await driver.nodes();
+export function runningNode({ state, nodes }: ClusterStatus, name?: string): ClusterNode {
   const found = nodes.find((node) => (name === undefined ? node.isUp : node.name === name || node.hostname === name));
   if (found?.isUp === true) return found;
   if (name !== undefined && found === undefined && nodes.length > 0)
@@ -21,15 +20,13 @@ export async function runningNode(driver: NodeDriver, name?: string): Promise<Cl
   throw new ClusterError(
     'not-up',
     `${name === undefined ? 'the cluster' : `the node ${name}`} is not running`,
-    nodes.length > 0 || driver.isHalted === true ? 'run "coxswain start"' : 'run "coxswain create"',
+    state === 'none' ? 'run "coxswain create"' : 'run "coxswain start"',
   );
 }
 
 /** Disconnects a node from the network, or reconnects it. Returns a line for the user. */
-export async function setNodeLink(driver: NodeDriver, name: string, isUp: boolean): Promise<string> {
-  requireFeatures(driver.name, 'disconnect');
-  const node = await runningNode(driver, name);
-  if (node.setLink === undefined) throw legacyClusterError('disconnect');
-  await node.setLink(isUp);
+export async function setNodeLink(backend: ClusterBackend, name: string, isUp: boolean): Promise<string> {
+  backend.require('disconnect');
+  await runningNode(await backend.status(), name).setLink?.(isUp);
   return isUp ? `Reconnected ${name}.` : `Disconnected ${name}. Run "coxswain connect ${name}" to reconnect it.`;
 }

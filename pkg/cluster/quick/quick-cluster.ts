@@ -16,10 +16,10 @@ import { ControlClient } from './control-client.ts';
 import { exitReasonFromLog } from './exit-reason.ts';
 import { adminFile, controlSocket, joinFile, externalAdminFile, logFile } from '../config/quick-node.ts';
 
-export type QuickOptions = Omit<BringUpOptions, 'driver'> & { readonly driver: NamespaceDriver };
+export type NamespacesOptions = Omit<BringUpOptions, 'driver'> & { readonly driver: NamespaceDriver };
 
 /** Reports whether a cluster is, or will be, a quick cluster. */
-export function isQuick(options: BringUpOptions): options is BringUpOptions & QuickOptions {
+export function isQuick(options: BringUpOptions): options is BringUpOptions & NamespacesOptions {
   return options.driver instanceof NamespaceDriver && options.driver.quick !== undefined;
 }
 
@@ -53,7 +53,7 @@ async function waitForControl(startedMs: number, node: NamespaceNode, signal?: A
 }
 
 /** Starts a cluster that has one process on each node. */
-export class QuickBootstrap extends Bootstrap<QuickOptions> {
+export class QuickBootstrap extends Bootstrap<NamespacesOptions> {
   #notReady: readonly string[] = [];
 
   /** The process waits for the pods, including those on workers, so this step also admits the workers. */
@@ -105,13 +105,13 @@ async function callControlApi<T>(node: NamespaceNode, poll: (client: ControlClie
 }
 
 /** Whether the cluster's process is running. Otherwise its objects are only on disk. */
-export async function hasStateInMemory({ driver }: Pick<QuickOptions, 'driver'>): Promise<boolean> {
+export async function hasStateInMemory({ driver }: Pick<NamespacesOptions, 'driver'>): Promise<boolean> {
   const [node] = driver.nodes();
   return node?.isUp === true && (await canConnect({ path: node.pathFromHere(controlSocket) }));
 }
 
 /** Writes the cluster's in-memory state to the node's disk. Does nothing if the cluster is stopped. */
-export async function flushState({ driver }: Pick<QuickOptions, 'driver'>): Promise<void> {
+export async function flushState({ driver }: Pick<NamespacesOptions, 'driver'>): Promise<void> {
   const [node] = driver.nodes();
   if (node === undefined) return;
   await callControlApi(node, (client) => client.call('POST', '/kept')).catch((cause: unknown) => {

@@ -1,7 +1,6 @@
-import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, readlink, rm } from 'node:fs/promises';
 import path from 'node:path';
-import { errorCode } from '../../base/errors.ts';
 import { replaceFile } from '../../base/files/replace-file.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { requireBuildHost } from '../host/namespace-checks.ts';
@@ -18,8 +17,12 @@ import { finishAll } from '../host/in-parallel.ts';
 import { findNodePackage, unpackNodePackage } from './node-package.ts';
 import { packageSources } from './package-sources.ts';
 import { currentRootfs } from '../host/rootfs.ts';
-import { takeSharedCache } from './shared-cache.ts';
+import { takeSharedCache, keepSharedCache } from './shared-cache.ts';
 import { buildBusyboxImages, buildNginxImages } from './workload-images.ts';
+import { cacheFiles, cacheOf, layoutOf, defaultStateDirectory } from '../state/layout.ts';
+import { hasText } from '../state/stored-file.ts';
+import { reportFullDisk } from '../state/disk-full.ts';
+import { ImageStore } from '../images/image-store.ts';
 
 export interface ImageBuild {
   readonly stateDirectory: string;
@@ -52,10 +55,11 @@ async function updateImages(cache: string, build: ImageBuild, progress: (detail:
     throw new ClusterError('missing-program', `${bundle} does not exist`, 'install Coxswain again');
   // Taken before the build, so that an input that changes meanwhile causes another build.
   const inputs = inputFingerprint(cache, build);
-  const [stateFile, state] = [path.join(cache, 'state'), (): string => `${inputs}\n${outputFingerprint(cache)}\n`];
-  if (existsSync(stateFile) && readFileSync(stateFile, 'utf8') === state()) return;
+  const stateFile = cacheFiles.state.pathIn(cache);
+  const state = (): string => `${inputs}\n${outputFingerprint(cache)}\n`;
+  if (hasText(stateFile, state())) return;
 
-  const layout = new OciLayout(path.join(cache, 'layout'));
+  const layout = new OciLayout(cacheFiles.layout.pathIn(cache));
   const isIntact = (await layout.removeDamagedRefs()) && (await layout.refs()).length > 0;
   for (const name of await readdir(cache))
     if (/^(state|package\.inputs|\.build-\w+)$/.test(name) || (!isIntact && name.endsWith('.inputs')))
@@ -81,25 +85,20 @@ async function updateImages(cache: string, build: ImageBuild, progress: (detail:
   await replaceFile(stateFile, state(), { mode: 0o644 });
 }
 
-function explainFullDisk(cache: string, cause: unknown): never {
-  if (errorCode(cause) !== 'ENOSPC' && errorCode(cause) !== 'EDQUOT') throw cause;
-  throw new ClusterError('disk-full', `no space left in ${cache}`, 'check that the disk has 2 GB free', { cause });
-}
-
 /**
  * Provides the nodes' root filesystem and the built-in images in the state directory's cache, and returns the images'
  * OCI layout. They come from the node package if it is installed. Otherwise whatever is out of date is built.
  */
 export async function buildImages(build: ImageBuild): Promise<string> {
   const { stateDirectory, deployDirectory, bundle, progress, keepsPackages = false } = build;
-  const cache = path.join(stateDirectory, 'cache');
-  const [debs, layout] = [path.join(cache, 'debs'), path.join(cache, 'layout')];
+  const cache = cacheOf(stateDirectory);
+  const layout = layoutOf(stateDirectory);
   await claimDirectories(stateDirectory, 'cache');
   await mkdir(stateDirectory, { recursive: true });
   await takeSharedCache(cache);
   // Checked before anything is downloaded.
   if (!existsSync(currentRootfs(cache))) await requireBuildHost(stateDirectory);
-  await mkdir(debs, { recursive: true });
+  await mkdir(cacheFiles.debs.pathIn(cache), { recursive: true });
   const nodePackage = await findNodePackage(deployDirectory, bundle);
   if (nodePackage !== undefined) {
     await progress.phase('root filesystem and images', async () => {
@@ -119,12 +118,16 @@ export async function buildImages(build: ImageBuild): Promise<string> {
   });
   for (const warning of warnings) progress.note(`Warning: ${warning}`);
   build.signal?.throwIfAborted();
-  await progress.phase('images', (detail) =>
-    updateImages(path.resolve(cache), build, detail).catch((err: unknown) => explainFullDisk(cache, err)),
-  );
+  await progress.phase('images', (detail) => reportFullDisk(cache, updateImages(path.resolve(cache), build, detail)));
   // A clone keeps its packages, because a change to the sources can require another root filesystem.
-  const isClone = path.basename(stateDirectory) === '.coxswain';
+  const isClone = path.basename(stateDirectory) === defaultStateDirectory;
   if (!keepsPackages && !isClone && earlierRootfs !== (await readlink(currentRootfs(cache))))
     await discardBuildPackages(cache, sources);
   return layout;
+}
+
+/** Unpacks the images for the nodes' containerd, which their first boot would otherwise do. */
+export async function unpackImages(cache: string, layout: string, progress: (detail: string) => void): Promise<void> {
+  await new ImageStore(cacheFiles.containerd.pathIn(cache)).prepare(layout, progress);
+  await keepSharedCache(cache);
 }

@@ -1,15 +1,15 @@
 import { createHash } from 'node:crypto';
-import { existsSync } from 'node:fs';
 import { chmod, lstat, mkdir, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { fetchPackages, missingRelease } from './fetch-packages.ts';
-import { pinnedGroup, type PackageGroup } from './package-list.ts';
+import { pinnedGroup, type PackageGroup, packageName } from './package-list.ts';
 import { packageSources, withoutRetries, type PackageSources } from './package-sources.ts';
 import { nodejsRecipe, prepareNodejs } from './nodejs.ts';
-import { currentRootfs, hasRootfs, installRootfs } from '../host/rootfs.ts';
+import { hasRootfs, installRootfs, hasUsableRootfs } from '../host/rootfs.ts';
 import { singleIdFilter } from './single-id-filter.ts';
 import { excludedFiles, missingUnpackTools, unpackPackages } from './unpack-packages.ts';
+import { cacheFiles } from '../state/layout.ts';
 
 export interface RootfsBuild {
   readonly cache: string;
@@ -59,8 +59,8 @@ const links: Readonly<Record<string, string>> = {
 const directories = `dev proc sys run mnt srv opt/cni/bin home usr/local/bin usr/local/sbin
   usr/local/share/ca-certificates usr/lib/coxswain etc/ssl/certs`.split(/\s+/);
 
-/** Downloads a group of packages into the cache, and returns their directory. */
-async function fetchGroup(group: PackageGroup, build: RootfsBuild): Promise<string> {
+/** Downloads a group of packages into the cache, or `only` one of them, and returns their directory. */
+async function fetchGroup(group: PackageGroup, build: RootfsBuild, only?: string): Promise<string> {
   const missing = missingUnpackTools();
   if (missing.length > 0)
     throw new ClusterError(
@@ -68,8 +68,9 @@ async function fetchGroup(group: PackageGroup, build: RootfsBuild): Promise<stri
       `unpacking Debian packages for the nodes needs ${missing.join(' and ')}`,
       `install ${missing.join(' and ')}, or install the package coxswain-node-linux-${process.arch} next to coxswain`,
     );
-  const debs = path.join(build.cache, 'debs', group);
-  const wanted = pinnedGroup(build.deployDirectory, group);
+  const debs = path.join(cacheFiles.debs.pathIn(build.cache), only ?? group);
+  const all = pinnedGroup(build.deployDirectory, group);
+  const wanted = { ...all, pinned: all.pinned.filter((file) => only === undefined || packageName(file) === only) };
   const sources = build.sources ?? packageSources(process.env, build);
   if (!(await fetchPackages(debs, wanted, sources, build.progress))) throw missingRelease(wanted.suite, sources);
   return debs;
@@ -80,6 +81,13 @@ export async function addPackages(group: PackageGroup, target: string, build: Ro
   const debs = await fetchGroup(group, build);
   await mkdir(target, { recursive: true });
   await unpackPackages(debs, target, build.progress);
+}
+
+/** Extracts a package of the root filesystem into `target`, with the files that nodes usually lack. */
+export async function addPackage(name: string, target: string, build: RootfsBuild): Promise<void> {
+  const debs = await fetchGroup('rootfs', build, name);
+  await mkdir(target, { recursive: true });
+  await unpackPackages(debs, target, build.progress, []);
 }
 
 async function configure(rootfs: string): Promise<void> {
@@ -119,7 +127,8 @@ export async function buildRootfs(build: RootfsBuild): Promise<string | undefine
     .update(singleIdFilter(process.arch))
     .digest('hex')
     .slice(0, 12);
-  if (existsSync(currentRootfs(build.cache)) && (build.keepsPackages === true || !hasRootfs(build.cache, id)))
+  const isBuilt = await hasRootfs(build.cache, id);
+  if (isBuilt ? build.keepsPackages === true : await hasUsableRootfs(build.cache))
     try {
       await fetchGroup('rootfs', {
         ...build,
@@ -127,7 +136,7 @@ export async function buildRootfs(build: RootfsBuild): Promise<string | undefine
       });
     } catch (err) {
       if (!(err instanceof ClusterError)) throw err;
-      if (!hasRootfs(build.cache, id)) return `the nodes keep their earlier packages and Node.js: ${err.message}`;
+      if (!isBuilt) return `the nodes keep their earlier packages and Node.js: ${err.message}`;
     }
   await installRootfs(build.cache, id, async (rootfs) => {
     await addPackages('rootfs', rootfs, build);

@@ -8,6 +8,7 @@ import { toolboxFor } from '../host/toolbox.ts';
 import type { Layer } from '../images/layer.ts';
 import { inParallel } from '../host/in-parallel.ts';
 import { snapshotFlags } from './nodejs.ts';
+import { isIntact, recordContents } from '../state/tree-contents.ts';
 
 /** These commands run on the host, or rarely. On nodes and in pods, the combined bundle starts them, more slowly. */
 const omittedCommands = new Set([
@@ -82,10 +83,11 @@ export async function provideNodeCommands(cacheDirectory: string, bundle: string
     )
     .digest('hex');
   const directory = path.join(cache, `commands-${id.slice(0, 12)}`);
-  if (!existsSync(directory)) {
+  if (!(await isIntact(directory))) {
     for (const name of await readdir(cache))
       if (name.startsWith('commands-')) await rm(path.join(cache, name), { recursive: true });
     await compileCommands(cache, bundle, `${directory}.new`);
+    await recordContents(`${directory}.new`);
     await rename(`${directory}.new`, directory);
   }
   const copy = path.join(directory, 'coxswain.cjs');

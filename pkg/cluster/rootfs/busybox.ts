@@ -6,6 +6,7 @@ import { toolboxFor } from '../host/toolbox.ts';
 import { findExecutable } from '../host/find-executable.ts';
 import { mustRun } from '../host/run-command.ts';
 import { currentRootfs } from '../host/rootfs.ts';
+import { cacheFiles } from '../state/layout.ts';
 
 export const busyboxSource = {
   path: 'pool/main/b/busybox/busybox_1.35.0.orig.tar.bz2',
@@ -27,7 +28,7 @@ function outputOf(script: string, prefix: string): string {
 
 async function chooseExecutable(cache: string, scripts: string, progress: (detail: string) => void): Promise<string> {
   const choice = process.env['COXSWAIN_BUSYBOX'];
-  const source = path.join(cache, 'debs', path.basename(busyboxSource.path));
+  const source = path.join(cacheFiles.debs.pathIn(cache), path.basename(busyboxSource.path));
   const [gccScript, tccScript] = [path.join(scripts, 'build-busybox.sh'), path.join(scripts, 'build-busybox-tcc.sh')];
   const optimized = outputOf(gccScript, path.join(cache, 'busybox'));
   const hasCompiler = (): boolean =>

@@ -21,6 +21,7 @@ import { hostArchitecture } from '../host/architecture.ts';
 import { copyFromRoot, librariesOf, libraryDirectory } from './rootfs-files.ts';
 import { nodejsDataFiles } from './nodejs.ts';
 import { finishAll } from '../host/in-parallel.ts';
+import { cacheFiles } from '../state/layout.ts';
 
 const node = 'usr/local/bin/node';
 const networkTools = [
@@ -34,7 +35,7 @@ const nodeOnlyCommands = new Set('cluster cri-docker crictl etcdctl kubeadm kube
 
 /** Returns the file with the first layer of the component images, which the Docker node image and the .deb reuse. */
 export function baseLayerFile(cache: string): string {
-  return path.join(cache, 'coxswain-base.tar.gz');
+  return cacheFiles.baseLayer.pathIn(cache);
 }
 
 export function componentVersion(): string {

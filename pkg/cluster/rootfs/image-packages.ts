@@ -8,6 +8,7 @@ import { discardPackages, fetchPackages, missingRelease, wasDiscarded } from './
 import { finishAll } from '../host/in-parallel.ts';
 import { pinnedGroup } from './package-list.ts';
 import { withoutRetries, type PackageSources } from './package-sources.ts';
+import { cacheFiles } from '../state/layout.ts';
 
 const [requiredSuite, optionalSuites] = ['trixie', ['bookworm', 'bullseye']] as const;
 
@@ -15,13 +16,13 @@ const suites = [requiredSuite, ...optionalSuites];
 
 /** The files that identify the inputs of the nginx and busybox images, relative to a cache. */
 export const imagePackages: readonly string[] = [
-  ...suites.map((suite) => path.join('debs', suite, '.complete')),
-  path.join('debs', path.basename(busyboxSource.path)),
+  ...suites.map((suite) => path.join(cacheFiles.debs.name, suite, '.complete')),
+  path.join(cacheFiles.debs.name, path.basename(busyboxSource.path)),
 ];
 
 /** Removes the packages from which the root filesystem and the nginx images were built. */
 export async function discardBuildPackages(cache: string, { store }: PackageSources): Promise<void> {
-  for (const group of ['rootfs', ...suites]) await discardPackages(path.join(cache, 'debs', group));
+  for (const group of ['rootfs', ...suites]) await discardPackages(path.join(cacheFiles.debs.pathIn(cache), group));
   await store.discardAdded();
 }
 
@@ -33,7 +34,7 @@ export async function requireSuite(
   sources: PackageSources,
 ): Promise<void> {
   const suite = suites.find((each) => each === name) ?? requiredSuite;
-  const [directory, group] = [path.join(cache, 'debs', suite), pinnedGroup(deployDirectory, suite)];
+  const [directory, group] = [path.join(cacheFiles.debs.pathIn(cache), suite), pinnedGroup(deployDirectory, suite)];
   if (!(await fetchPackages(directory, group, sources, () => undefined))) throw missingRelease(suite, sources);
 }
 
@@ -48,7 +49,7 @@ export async function fetchImagePackages(
   sources: PackageSources,
   keepsPackages = false,
 ): Promise<readonly string[]> {
-  const debs = path.join(cache, 'debs');
+  const debs = cacheFiles.debs.pathIn(cache);
   const fetchSuite = async (suite: (typeof suites)[number], from: PackageSources): Promise<boolean> => {
     const [directory, group] = [path.join(debs, suite), pinnedGroup(deployDirectory, suite)];
     return (

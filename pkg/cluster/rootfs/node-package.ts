@@ -1,5 +1,5 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
-import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { mustRun } from '../host/run-command.ts';
@@ -9,6 +9,9 @@ import { blobFile } from '../images/oci.ts';
 import { bundleRelease } from './bundle-files.ts';
 import { baseLayerFile } from './component-images.ts';
 import { installRootfs } from '../host/rootfs.ts';
+import { cacheFiles } from '../state/layout.ts';
+import { hasText } from '../state/stored-file.ts';
+import { replaceFile } from '../../base/files/replace-file.ts';
 
 /** The release artifact with the nodes' root filesystem and the built-in images: an npm package without code. */
 export interface NodePackage {
@@ -55,22 +58,23 @@ export async function unpackNodePackage({ directory, release, rootfs }: NodePack
     });
   };
   const extractImages = async (): Promise<void> => {
-    const [stamp, fresh] = [path.join(cache, 'package.inputs'), path.join(cache, 'images.new')];
-    if (existsSync(stamp) && readFileSync(stamp, 'utf8') === release) return;
+    const stamp = path.join(cache, 'package.inputs');
+    const fresh = cacheFiles.packagedImages.pathIn(cache);
+    const layout = new OciLayout(cacheFiles.layout.pathIn(cache));
+    if ((await layout.removeDamagedRefs()) && hasText(stamp, release)) return;
     // Without their stamps, a later local build replaces these images.
     for (const name of await readdir(cache)) if (/^state$|\.inputs$/.test(name)) await rm(path.join(cache, name));
     await rm(fresh, { recursive: true, force: true });
     await extract('images.tar', fresh);
-    await mergeLayout(path.join(fresh, 'layout'), cache);
+    await mergeLayout(new OciLayout(path.join(fresh, 'layout')), layout, cache);
     await rm(fresh, { recursive: true });
-    await writeFile(stamp, release);
+    await replaceFile(stamp, release);
   };
   await Promise.all([installRootfs(cache, rootfs, (target) => extract('rootfs.tar', target)), extractImages()]);
 }
 
 /** Adds the package's images to the cache's layout, which keeps its other images, such as loaded ones. */
-async function mergeLayout(directory: string, cache: string): Promise<void> {
-  const [source, layout] = [new OciLayout(directory), new OciLayout(path.join(cache, 'layout'))];
+async function mergeLayout(source: OciLayout, layout: OciLayout, cache: string): Promise<void> {
   const images = await source.refs();
   await layout.copyImages(source, images);
   await layout.withLock(() => layout.writeIndex());

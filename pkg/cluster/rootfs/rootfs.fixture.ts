@@ -4,6 +4,7 @@ import { mkdirSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import { buildRootfs } from './build-rootfs.ts';
 import { currentRootfs } from '../host/rootfs.ts';
+import { cacheOf } from '../state/layout.ts';
 
 /** Gives a test's state directory a root filesystem. It is built once for all tests, which may run in parallel. */
 export async function linkTestRootfs(stateDirectory: string): Promise<void> {
@@ -17,6 +18,6 @@ export async function linkTestRootfs(stateDirectory: string): Promise<void> {
   } finally {
     lock.stdin.end();
   }
-  mkdirSync(path.join(stateDirectory, 'cache'), { recursive: true });
-  symlinkSync(currentRootfs(cache), currentRootfs(path.join(stateDirectory, 'cache')));
+  mkdirSync(cacheOf(stateDirectory), { recursive: true });
+  symlinkSync(currentRootfs(cache), currentRootfs(cacheOf(stateDirectory)));
 }

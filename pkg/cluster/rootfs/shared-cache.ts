@@ -1,13 +1,16 @@
-import { chmodSync, existsSync, linkSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { chmodSync, existsSync, linkSync, mkdirSync, readdirSync, statSync } from 'node:fs';
 import { copyFile, mkdir, readlink, rename, rm, stat, symlink } from 'node:fs/promises';
 import path from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { errorCode } from '../../base/errors.ts';
 import { cacheDirectory, type Environment } from '../host/host-user.ts';
-import { buildEntries } from '../host/rootfs.ts';
+import { buildEntries, hasUsableRootfs, currentRootfs } from '../host/rootfs.ts';
 import { DownloadStore } from './download-store.ts';
+import { cacheFiles, userCacheFiles } from '../state/layout.ts';
+import { fingerprint } from './fingerprint.ts';
+import { contentsFile } from '../state/tree-contents.ts';
 
-const sharedImages = (): string => path.join(cacheDirectory(process.env), 'images');
+const sharedImages = (): string => userCacheFiles.images.pathIn(cacheDirectory(process.env));
 
 /**
  * Copies a tree as hard links, or as files where it crosses file systems. Both sides replace files and never write.
@@ -66,13 +69,26 @@ function isPrivate(directory: string): boolean {
 
 export function sharedDownloads(env: Environment): DownloadStore {
   const cache = cacheDirectory(env);
-  return new DownloadStore(path.join(cache, 'downloads'), () => !existsSync(cache) || isPrivate(cache));
+  return new DownloadStore(userCacheFiles.downloads.pathIn(cache), () => !existsSync(cache) || isPrivate(cache));
 }
 
-/** Seeds a new cluster's cache with this user's last build. */
+/** Seeds a new cluster's cache with this user's last build. Each builder then checks its own entries. */
 export async function takeSharedCache(cache: string): Promise<void> {
   const shared = sharedImages();
-  if (!existsSync(cache) && isPrivate(path.dirname(shared))) await replaceWithLinks(shared, cache);
+  if (existsSync(cache) || !isPrivate(path.dirname(shared))) return;
+  await replaceWithLinks(shared, cache);
+  if (!existsSync(cache)) return;
+  // Marks the directory as the cluster's, whatever the shared cache has lost.
+  await mkdir(cacheFiles.debs.pathIn(cache), { recursive: true });
+  if (!(await hasUsableRootfs(cache))) await rm(currentRootfs(cache), { force: true });
+}
+
+/** Identifies the build outputs of a cache. An output that was built again has a new list of contents. */
+async function buildVersion(cache: string): Promise<string> {
+  const names = await buildEntries(cache, 'all').catch(() => []);
+  const trees = names.filter((name) => /^(rootfs|commands)-|^containerd$/.test(name)).sort();
+  const index = path.join(cacheFiles.layout.pathIn(cache), 'index.json');
+  return [...trees, fingerprint([index, ...trees.map((name) => contentsFile.pathIn(path.join(cache, name)))])].join();
 }
 
 /** Stores a cluster's build outputs for this user's later clusters. */
@@ -80,10 +96,5 @@ export async function keepSharedCache(cache: string): Promise<void> {
   const shared = sharedImages();
   if (existsSync(path.join(cache, 'layout/loaded'))) return;
   if (existsSync(path.dirname(shared)) && !isPrivate(path.dirname(shared))) return;
-  const version = async (directory: string): Promise<string> => {
-    const digest = path.join(directory, 'containerd/digest');
-    const rootfs = await readlink(path.join(directory, 'rootfs')).catch(() => '');
-    return `${rootfs} ${existsSync(digest) ? readFileSync(digest, 'utf8') : ''}`;
-  };
-  if ((await version(cache)) !== (await version(shared))) await replaceWithLinks(cache, shared);
+  if ((await buildVersion(cache)) !== (await buildVersion(shared))) await replaceWithLinks(cache, shared);
 }

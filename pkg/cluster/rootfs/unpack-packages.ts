@@ -13,6 +13,9 @@ import { ClusterError } from '../contracts/cluster-error.ts';
 import { checkResult, runCommand } from '../host/run-command.ts';
 import { inParallel } from '../host/in-parallel.ts';
 
+/** The nodes of kind lack these CNI plugins too. */
+export const extraCniPlugins = 'dhcp firewall host-device ipvlan macvlan sbr static tuning vlan vrf'.split(' ');
+
 /** Nodes need none of these. The copyright files in /usr/share/doc stay, because the result is redistributed. */
 export const excludedFiles = [
   ...['doc/*/*.gz', 'doc/*/examples', 'man', 'info', 'locale', 'lintian', 'zsh'].map((name) => `share/${name}`),
@@ -25,8 +28,7 @@ export const excludedFiles = [
     .split(' ')
     .map((name) => `sbin/${name}`),
   ...['libexec/nfsrahead', 'lib/systemd/system-generators'],
-  // The nodes of kind lack these CNI plugins too.
-  ...'dhcp firewall host-device ipvlan macvlan sbr static tuning vlan vrf'.split(' ').map((name) => `lib/cni/${name}`),
+  ...extraCniPlugins.map((name) => `lib/cni/${name}`),
   // BusyBox is compiled with the other kernel headers.
   ...['drm', 'rdma', 'sound', 'video', 'xen'].map((name) => `include/${name}`),
   ...'alpha hppa loongarch64 m68k mips* powerpc* riscv64 s390x sh4 sparc64'
@@ -80,7 +82,7 @@ async function* compressedData(files: readonly string[]): AsyncGenerator<Buffer>
   }
 }
 
-async function unpackBatch(files: readonly string[], target: string): Promise<void> {
+async function unpackBatch(files: readonly string[], target: string, excluded: readonly string[]): Promise<void> {
   // Either one writes the packages' archives, one after the other. Minimal Debian systems lack xz.
   const [decompressor, input] =
     findExecutable('xz') === undefined
@@ -90,7 +92,7 @@ async function unpackBatch(files: readonly string[], target: string): Promise<vo
   const flags = [
     ...['-xf', '-', '-C', target, '--no-same-owner', '--no-same-permissions'],
     ...(files.length > 1 ? [readsPastEnd] : []),
-    ...excludedFiles.map((pattern) => `--exclude=./usr/${pattern}`),
+    ...excluded.map((pattern) => `--exclude=./usr/${pattern}`),
   ];
   const tar = withStandardUmask(() => spawn('tar', flags, { stdio: [decompressor.stdout, 'ignore', 'pipe'] }));
   // tar has its own descriptor. With this one closed, the decompressor stops if tar fails.
@@ -128,6 +130,7 @@ export async function unpackPackages(
   directory: string,
   target: string,
   progress: (detail: string) => void,
+  excluded = excludedFiles,
 ): Promise<void> {
   const names = (await readdir(directory)).filter((name) => name.endsWith('.deb'));
   const files = names.map((name) => path.join(directory, name));
@@ -135,7 +138,7 @@ export async function unpackPackages(
   const canBatch = (await runCommand('tar', [readsPastEnd, '--version'])).code === 0;
   let count = 0;
   await inParallel(await batchesOf(files, canBatch ? batchBytes : 0), availableParallelism(), async (batch) => {
-    await unpackBatch(batch, target);
+    await unpackBatch(batch, target, excluded);
     count += batch.length;
     progress(`unpacked ${count} of ${files.length} packages`);
   });

@@ -16,6 +16,7 @@ import { fetchedNames } from './fetch-packages.ts';
 import { hostArchitecture } from '../host/architecture.ts';
 import { libraryDirectory, resolveInRoot } from './rootfs-files.ts';
 import { unpackPackages } from './unpack-packages.ts';
+import { cacheFiles } from '../state/layout.ts';
 
 /**
  * The Debian releases whose nginx is packaged, oldest first, with additional tags. Debian no longer publishes the
@@ -85,7 +86,7 @@ function nginxLayer(packages: string, config: Readonly<Record<string, Buffer>>, 
 
 async function buildNginxImage(context: ImageBuildContext, suite: string, aliases: readonly string[]): Promise<void> {
   const { cache, deployDirectory, layout, work } = context;
-  const debs = path.join(cache, 'debs', suite);
+  const debs = path.join(cacheFiles.debs.pathIn(cache), suite);
   const files = fetchedNames(debs);
   const version = files.map((name) => /^nginx(?:-light)?_([\d.]+)-/.exec(name)?.[1]).find(Boolean);
   const fix = `delete ${debs} and run the command again`;
@@ -116,6 +117,6 @@ async function buildNginxImage(context: ImageBuildContext, suite: string, aliase
 }
 
 export async function buildNginxImages(context: ImageBuildContext): Promise<void> {
-  const tags = nginxTags((suite) => existsSync(path.join(context.cache, 'debs', suite, '.complete')));
+  const tags = nginxTags((suite) => existsSync(path.join(cacheFiles.debs.pathIn(context.cache), suite, '.complete')));
   for (const [suite, aliases] of tags) await buildNginxImage(context, suite, aliases);
 }

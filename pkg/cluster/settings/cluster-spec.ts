@@ -1,9 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { OptionError } from '../../base/option-error.ts';
-import { defaultSettings, type ClusterSettings } from '../config/cluster-settings.ts';
+import type { ClusterSettings } from '../config/cluster-settings.ts';
 import { unsupportedError, type DriverName } from '../contracts/driver-features.ts';
-import { kindHostname, nodeSpecsOf, type NodeSpec } from '../contracts/topology.ts';
-import type { Environment } from '../host/host-user.ts';
+import { networkOf, isControlPlane } from '../contracts/topology.ts';
 import type { Setting } from './setting.ts';
 import { settings } from './settings.ts';
 import { withSource } from './spec-values.ts';
@@ -14,6 +13,14 @@ export type SettingName = keyof Table;
 /** The user's settings for a cluster, from flags, a config file or the library. Paths are absolute. */
 export type ClusterSpec = {
   readonly [Name in SettingName]?: ReturnType<Table[Name]['type']['fromFlag']> | undefined;
+};
+
+/** The settings for which no value is a choice too. */
+type OptionalName = 'registryPort' | 'kindName' | 'build';
+
+/** The settings that a back end gets. Only resolve.ts makes one. */
+export type CompleteSpec = Pick<ClusterSpec, OptionalName> & {
+  readonly [Name in Exclude<SettingName, OptionalName>]: NonNullable<ClusterSpec[Name]>;
 };
 
 /** The settings as the fields of a config file. */
@@ -69,33 +76,62 @@ export function differingSettings(spec: ClusterSpec, other: ClusterSpec = {}): r
   );
 }
 
-export function settingsOf(spec: ClusterSpec, env: Environment): ClusterSettings {
-  const { offline = defaultSettings(env).network.offline, mirrors = [], caFiles = [], mounts = [] } = spec;
-  const registry = spec.registryPort === undefined ? {} : { localRegistryPort: spec.registryPort };
-  const loopback = spec.hostLoopbackPorts === undefined ? {} : { hostLoopbackPorts: spec.hostLoopbackPorts };
-  return { network: { offline, mirrors, caFiles, ...registry, ...loopback }, mounts };
+export function clusterSettingsOf(spec: CompleteSpec): ClusterSettings {
+  const { offline, mirrors, caFiles, registryPort, hostLoopbackPorts, mounts } = spec;
+  const ports = [...new Set(hostLoopbackPorts)].sort((a, b) => a - b);
+  const network = {
+    ...{ offline, mirrors, caFiles },
+    ...(registryPort !== undefined && { localRegistryPort: registryPort }),
+    ...(ports.length > 0 && { hostLoopbackPorts: ports }),
+  };
+  return { network, mounts };
 }
 
-/** Returns undefined if the driver decides: an existing cluster keeps its nodes, and a new one gets the default. */
-export function nodesOf({ controlPlanes = 1, workers, kindName }: ClusterSpec): readonly NodeSpec[] | undefined {
-  if (controlPlanes === 1 && workers === undefined) return undefined;
-  const nodes = nodeSpecsOf(controlPlanes, workers ?? 0);
-  return kindName === undefined
-    ? nodes
-    : nodes.map((node) => ({ ...node, hostname: kindHostname(kindName, node.name) }));
+/** Returns the settings that describe these nodes. */
+export function specOfNodes(nodes: readonly { readonly name: string; readonly ip?: string }[]): ClusterSpec {
+  const address = nodes[0]?.ip;
+  return {
+    controlPlanes: nodes.filter(isControlPlane).length,
+    workers: nodes.filter((node) => !isControlPlane(node)).length,
+    nodeNetwork: address ? networkOf(address) : undefined,
+  };
+}
+
+/** The settings that `spec` turns on or changes, and that a driver lacks. */
+function lackingSettings(driver: DriverName, spec: ClusterSpec): readonly SettingRow[] {
+  return differingSettings(spec).filter(({ name, drivers }) => spec[name] !== false && !drivers.includes(driver));
 }
 
 export function supportsSettings(driver: DriverName, spec: ClusterSpec): boolean {
-  return differingSettings(spec).every(({ drivers }) => drivers.includes(driver));
+  return lackingSettings(driver, spec).every(({ isIgnorable }) => isIgnorable);
 }
 
-/** Throws an OptionError for a value out of range, or one that the kind of cluster lacks. See also `checkConflicts`. */
-export function checkSpec(spec: ClusterSpec): void {
-  for (const { name, label, type, withQuick, drivers } of differingSettings(spec)) {
-    withSource(label, () => type.check?.(spec[name]));
+/** Returns a warning for each setting that has no effect with the driver of `spec`. */
+export function ignoredSettings(spec: ClusterSpec): readonly string[] {
+  const rows = spec.driver === undefined ? [] : lackingSettings(spec.driver, spec);
+  return rows.flatMap(({ label, isIgnorable }) =>
+    isIgnorable ? `${label}: the ${spec.driver} driver ignores it` : [],
+  );
+}
+
+/** Whether the driver of `spec` implements a setting. */
+export function hasSetting({ driver }: ClusterSpec, name: SettingName): boolean {
+  return driver !== undefined && (settings[name] as Setting).drivers.includes(driver);
+}
+
+/**
+ * Throws an OptionError for a value out of range, or one that the kind of cluster lacks. For an existing cluster, it
+ * checks only the values in `changes`, because its record may be from a release that accepted more. See also
+ * `checkConflicts`.
+ */
+export function checkSpec(spec: ClusterSpec, changes = spec): void {
+  const lacking = spec.driver === undefined ? [] : lackingSettings(spec.driver, changes);
+  for (const row of differingSettings(changes)) {
+    const { name, label, type, withQuick, drivers, isIgnorable } = row;
+    withSource(label, () => type.check?.(changes[name]));
     if (spec.quick === true && !withQuick)
       throw new OptionError(`${label}: a quick cluster does not support this; omit this flag or --quick`);
-    if (spec.driver !== undefined && !drivers.includes(spec.driver))
+    if (spec.driver !== undefined && lacking.includes(row) && isIgnorable !== true)
       throw unsupportedError(label, spec.driver, drivers);
   }
   if (spec.etcdMembers === 3 && ((spec.controlPlanes ?? 1) > 1 || spec.allInOne === true))

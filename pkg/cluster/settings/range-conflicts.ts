@@ -11,11 +11,12 @@ import {
 import { lastArg } from '../config/component-settings.ts';
 import { chooseNodeNetwork } from '../config/node-network.ts';
 import { ipv6NetworkOf } from '../contracts/topology.ts';
-import type { ClusterSpec } from './cluster-spec.ts';
+import { type ClusterSpec, hasSetting } from './cluster-spec.ts';
+import { driverTraits } from '../contracts/driver-features.ts';
 
 function driverRanges({ driver, runtime }: ClusterSpec): readonly NamedRange[] {
-  if (driver === 'vagrant') return [{ cidr: '10.0.2.0/24', use: "VirtualBox's NAT network" }];
-  return runtime === 'docker' ? [{ cidr: '172.17.0.0/16', use: "the bridge of the nodes' Docker" }] : [];
+  if (runtime === 'docker') return [{ cidr: '172.17.0.0/16', use: "the bridge of the nodes' Docker" }];
+  return (driver && driverTraits[driver].ownRanges) ?? [];
 }
 
 const named = (cidrs: readonly string[], use: string): readonly NamedRange[] => cidrs.map((cidr) => ({ cidr, use }));
@@ -117,7 +118,7 @@ export function podRangeSize(spec: ClusterSpec, nodes: number): string | undefin
 }
 
 export function vagrantNetworkConflict(spec: ClusterSpec): string | undefined {
-  if (spec.driver !== 'vagrant' || spec.vagrantNetwork === undefined) return undefined;
+  if (!hasSetting(spec, 'vagrantNetwork') || spec.vagrantNetwork === undefined) return undefined;
   const cidr = `${spec.vagrantNetwork}.0/24`;
   const problem =
     parseCidr(cidr)?.family === 'IPv4'

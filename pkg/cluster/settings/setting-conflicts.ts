@@ -4,7 +4,7 @@ import { OptionError } from '../../base/option-error.ts';
 import { isAtOrBelow, shareNode } from '../config/cluster-settings.ts';
 import { lastArg, type ComponentName } from '../config/component-settings.ts';
 import { hostEndOf, type PortMapping } from '../config/port-mappings.ts';
-import { apiPort, nodeSpecsOf, type NodeSpec } from '../contracts/topology.ts';
+import { apiPort } from '../contracts/topology.ts';
 import type { ClusterSpec } from './cluster-spec.ts';
 import {
   ipFamilyConflict,
@@ -14,11 +14,7 @@ import {
   serviceRangeConflict,
   vagrantNetworkConflict,
 } from './range-conflicts.ts';
-
-/** Returns the nodes of a cluster that is created with `spec`. */
-export function plannedNodes({ controlPlanes, workers, quick }: ClusterSpec): readonly NodeSpec[] {
-  return nodeSpecsOf(controlPlanes ?? 1, workers ?? (quick === true || (controlPlanes ?? 1) > 1 ? 0 : 2));
-}
+import { plannedNodes } from './resolve.ts';
 
 /** Flags, with the values that keep nodes from joining. */
 const joinBlockers: readonly (readonly [ComponentName, string, (value: string) => boolean])[] = [
@@ -144,7 +140,7 @@ const rules: readonly (readonly [Rule, ...(keyof ClusterSpec | 'nodes')[]])[] = 
 
 /**
  * Throws an OptionError for the first conflict. With the settings that a cluster had `before`, only the changes are
- * checked, so that a cluster that an earlier release accepted still starts.
+ * checked, so that a cluster that release 2.0.0 accepted still starts.
  */
 export function checkConflicts(spec: ClusterSpec, before?: ClusterSpec): void {
   const isChanged = (field: keyof ClusterSpec | 'nodes'): boolean =>

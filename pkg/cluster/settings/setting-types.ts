@@ -109,6 +109,11 @@ export const addOnNames: readonly string[] = [
   ...['metrics-server', 'local-storage', 'volume-snapshots', 'ingress'],
 ];
 
+/** The add-ons that these phases of `kubeadm init` install. */
+export function addOnsOfPhases(phases: readonly string[]): readonly string[] {
+  return phases.flatMap((phase) => (['addon', 'addon/all'].includes(phase) ? addOnNames : phase.replace('addon/', '')));
+}
+
 export const addOnList: SettingType<readonly string[]> = {
   ...listOf({ value: 'ADD-ONS', completes: addOnNames }, 'List of add-ons', (name) => name),
   fromFlag: (texts, _, ofFile = []) => [...new Set([...ofFile, ...atCommas(texts)])],

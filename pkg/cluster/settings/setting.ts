@@ -40,13 +40,15 @@ export interface Setting<Value = unknown, Field = unknown, Name extends string |
   /** The field of a config file, and the option of `startCluster()`. */
   readonly field: Name;
   readonly type: SettingType<Value, Field>;
-  /** A value, or a description of a default that depends on the host or on other settings. */
+  /** A value, or a description of the one that resolve.ts computes from the host or from other settings. */
   readonly default: NoInfer<Value> | { readonly computed: string };
   readonly description: string;
   /** Replaces the description in the help of `coxswain start`. */
   readonly changeDescription?: string;
   /** The drivers that accept another value than the default. */
   readonly drivers: readonly DriverName[];
+  /** The other drivers warn instead, because scripts pass the setting to all of them and it changes no cluster. */
+  readonly isIgnorable?: true;
   /** Whether a quick cluster accepts another value than the default. */
   readonly withQuick: boolean;
   /** Whether a snapshot determines it, so that it cannot be combined with --from. */

@@ -59,7 +59,7 @@ export const settings = {
     type: types.etcdMemberCount,
     default: { computed: '1, or 3 for an unnamed cluster' },
     description: 'Run 1 or 3 etcd members on the only control-plane node. Three show Raft replication.',
-    drivers: driverNames,
+    drivers: containerDrivers,
     withQuick: false,
   }),
   quick: setting({
@@ -108,7 +108,7 @@ export const settings = {
     type: boolean,
     default: { computed: '$COXSWAIN_OFFLINE' },
     description: 'Block outbound network access from nodes and pods.',
-    drivers: driverNames,
+    drivers: containerDrivers,
   }),
   registryPort: setting({
     ...ofHost,
@@ -135,6 +135,15 @@ export const settings = {
     type: listOf({ value: 'FILE', completes: 'file' }, 'List of PEM or DER files', caFile),
     default: [],
     description: "Trust this CA in addition to the host's.",
+    drivers: containerDrivers,
+  }),
+  extraCniPlugins: setting({
+    ...ofHost,
+    flag: 'extra-cni-plugins',
+    field: 'extraCniPlugins',
+    type: boolean,
+    default: false,
+    description: 'Give the nodes ten more CNI plugins, such as macvlan, ipvlan, static and tuning.',
     drivers: containerDrivers,
   }),
   disable: setting({
@@ -215,7 +224,8 @@ export const settings = {
     default: { computed: 'a free port, or 6443 for an unnamed cluster' },
     description: 'Publish the API server on this port of 127.0.0.1.',
     changeDescription: 'Move the API server of a stopped cluster to this port of 127.0.0.1.',
-    drivers: driverNames,
+    drivers: containerDrivers,
+    isIgnorable: true,
   }),
   podNetworkCidr: setting({
     ...ofCluster,
@@ -265,7 +275,7 @@ export const settings = {
     type: boolean,
     default: false,
     description: 'Run the control plane in two processes, to save memory. Prefer --quick.',
-    drivers: driverNames,
+    drivers: containerDrivers,
     withQuick: false,
   }),
   runtime: setting({
@@ -285,7 +295,8 @@ export const settings = {
     type: oneOf(['host', 'container']),
     default: { computed: 'the host, for root on Debian or Ubuntu' },
     description: 'Build the images of the docker driver on the "host" or in a "container".',
-    drivers: driverNames,
+    drivers: ['docker'],
+    isIgnorable: true,
   }),
   vagrantNetwork: setting({
     ...ofHost,
@@ -294,7 +305,8 @@ export const settings = {
     type: scalar({ value: 'OCTETS' }, '', (text) => text),
     default: '192.168.1',
     description: "Set the first three octets of the Vagrant nodes' addresses.",
-    drivers: driverNames,
+    drivers: ['vagrant'],
+    isIgnorable: true,
     isChangeable: false,
   }),
 };

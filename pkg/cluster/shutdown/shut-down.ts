@@ -1,15 +1,13 @@
-import { existsSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
-import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
 import type { BringUpOptions } from '../bootstrap/bring-up.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
-import { stoppingFile } from '../host/owned-files.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import { flushState, hasStateInMemory, isQuick } from '../quick/quick-cluster.ts';
 import { isControlPlane } from '../contracts/topology.ts';
 import { stopWorkloads } from './stop-workloads.ts';
 import { withinTime } from './within-time.ts';
+import { transientFiles } from '../state/layout.ts';
 
 export interface ShutdownHost {
   /** Prints a line for the user. */
@@ -32,7 +30,7 @@ export const repeatedSignalMs = 100;
 
 /** Whether a command was killed during a shutdown, which leaves nodes that run without a kubelet. */
 export function isHalfStopped(stateDirectory: string): boolean {
-  return existsSync(path.join(stateDirectory, stoppingFile));
+  return transientFiles.stopping.existsIn(stateDirectory);
 }
 
 /**
@@ -41,7 +39,7 @@ export function isHalfStopped(stateDirectory: string): boolean {
  */
 export async function shutDown(options: BringUpOptions, host: ShutdownHost, force = false): Promise<ShutdownResult> {
   const { driver, progress, clock, stateDirectory } = options;
-  const marker = path.join(stateDirectory, stoppingFile);
+  const marker = transientFiles.stopping.pathIn(stateDirectory);
   const powerCut = new AbortController();
   let interruptedMs: number | undefined;
   const release = host.onInterrupt?.(() => {

@@ -7,11 +7,11 @@ import { FaultyRun } from '../../base/testing/faulty-run.ts';
 import { latin1File, makeDeepTree } from '../../base/testing/odd-files.ts';
 import { copyDirectory } from '../../kubelet/volumes/copy-directory.ts';
 import { Progress } from '../contracts/progress.ts';
-import { reportFullDisk } from './disk-full.ts';
 import { rejectHostLinks } from '../drivers/namespaces/disk-paths.ts';
 import type { ClusterManifest } from '../../snapshot/cluster-file.ts';
 import { openCluster, readManifest } from './open-cluster.ts';
 import { packCopy } from './save-cluster.ts';
+import { reportFullDisk } from '../state/disk-full.ts';
 
 jest.setTimeout(120_000);
 

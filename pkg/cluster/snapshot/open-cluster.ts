@@ -1,17 +1,15 @@
 import { createReadStream } from 'node:fs';
-import { mkdir, readFile, rename, stat, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, rename, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { savedAtFile } from '../../kubelet/contracts/restored-node.ts';
 import { errorCode, errorMessage, isNotFound } from '../../base/errors.ts';
 import { extractTar, outputOf } from '../../base/archive/extract-tar.ts';
 import { replaceFile } from '../../base/files/replace-file.ts';
 import { TarError } from '../../base/archive/tar-header.ts';
-import { toolboxFor } from '../host/toolbox.ts';
+import { toolboxFor, Toolbox } from '../host/toolbox.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { claimDirectories } from '../host/state-directory.ts';
 import type { Progress } from '../contracts/progress.ts';
-import { saveQuickFlags } from '../config/quick-node.ts';
-import { reportFullDisk, requireSpace } from './disk-full.ts';
 import { isUsedByHost } from '../drivers/namespaces/disk-paths.ts';
 import { clusterSchema, type ClusterManifest } from '../../snapshot/cluster-file.ts';
 import { parseManifest, requireArchitecture } from '../../snapshot/manifest.ts';
@@ -19,7 +17,8 @@ import { openSavedFile } from '../../snapshot/open-saved-file.ts';
 import { damaged, SavedFileError } from '../../snapshot/saved-file-error.ts';
 import { pathExists } from '../host/path-exists.ts';
 import { removeInBackground, removePath, requireUnmounted } from '../host/removal.ts';
-import { savedDirectory } from '../host/owned-files.ts';
+import { reportFullDisk, requireSpace } from '../state/disk-full.ts';
+import { sandboxFiles, sandboxOf } from '../state/layout.ts';
 import { extractClusterFile } from '../../snapshot/cluster-directory.ts';
 
 /** Reports the SavedFileError of `work` as a ClusterError, which is what the CLI and the library's callers handle. */
@@ -42,7 +41,7 @@ export function readManifest(file: string): Promise<ClusterManifest> {
 
 /** Returns the manifest of the snapshot that a cluster was restored from, if it was. */
 export async function openedManifest(root: string): Promise<ClusterManifest | undefined> {
-  const file = path.join(root, savedDirectory, 'manifest.json');
+  const file = path.join(sandboxFiles.saved.pathIn(root), 'manifest.json');
   if (!pathExists(file)) return undefined;
   return withClusterErrors(async () => parseManifest(await readFile(file, 'utf8'), file, clusterSchema));
 }
@@ -58,9 +57,9 @@ export async function openCluster(
   progress: Progress,
 ): Promise<boolean> {
   const manifest = await readManifest(file);
-  const root = path.join(stateDirectory, 'lab');
-  await claimDirectories(stateDirectory, 'lab');
-  if (pathExists(path.join(root, 'machines.json'))) {
+  const root = sandboxOf(stateDirectory);
+  await claimDirectories(stateDirectory, 'sandbox');
+  if (sandboxFiles.nodeList.existsIn(root)) {
     if ((await openedManifest(root))?.id === manifest.id) return false;
     throw new ClusterError(
       'boot-failed',
@@ -68,9 +67,8 @@ export async function openCluster(
       'delete it with "coxswain delete", or restore the file under another name or --state-dir',
     );
   }
-  await mkdir(root, { recursive: true });
   // Written first, because it marks the directory as the cluster's.
-  await writeFile(path.join(root, 'host-port'), String(hostPort));
+  await sandboxFiles.hostPort.write(root, hostPort);
   await progress.phase('snapshot extracted', () =>
     withClusterErrors(() => reportFullDisk(root, unpack(file, root, manifest))),
   );
@@ -79,36 +77,36 @@ export async function openCluster(
 
 /**
  * Stops the nodes and restores their initial disks. The cluster keeps running until the disks are extracted. The nodes
- * of a cluster that was not restored from a snapshot get empty disks.
+ * of a cluster that was not restored from a snapshot get empty disks, and the result is false.
  */
-export async function resetDisks(root: string, halt: () => Promise<void>, progress: Progress): Promise<void> {
+export async function resetDisks(root: string, halt: () => Promise<void>, progress: Progress): Promise<boolean> {
   const manifest = await openedManifest(root);
-  const [nodes, fresh, former] = ['nodes', 'nodes.new', 'nodes.former'].map((name) => path.join(root, name)) as [
-    string,
-    string,
-    string,
-  ];
+  const nodes = sandboxFiles.nodes.pathIn(root);
+  const fresh = `${nodes}.new`;
+  const former = `${nodes}.former`;
   requireUnmounted(nodes, fresh, former);
   if (manifest !== undefined)
     await progress.phase('initial disks extracted', () =>
-      withClusterErrors(() => unpackDisks(root, manifest, path.join(root, savedDirectory))),
+      withClusterErrors(() => unpackDisks(root, manifest, sandboxFiles.saved.pathIn(root))),
     );
   await halt();
   // Swap the directories by renaming: after an interruption, a cluster without disks would start as a new one.
   await removePath(former);
   if (pathExists(nodes)) await rename(nodes, former);
   if (manifest !== undefined) {
-    if (manifest.quick !== undefined) await saveQuickFlags(root, manifest.quick);
+    if (manifest.quick !== undefined) await sandboxFiles.quickFlags.write(root, manifest.quick);
     await rename(fresh, nodes);
-    await replaceFile(path.join(root, 'machines.json'), JSON.stringify(manifest.machines));
+    await sandboxFiles.nodeList.write(root, manifest.machines);
   }
   // Each node has thousands of image files, so they are deleted in the background. The next reset removes any
   // leftovers.
   removeInBackground(former);
+  return manifest !== undefined;
 }
 
 async function unpack(file: string, root: string, manifest: ClusterManifest): Promise<void> {
-  const [saved, nodes] = [path.join(root, savedDirectory), path.join(root, 'nodes')];
+  const saved = sandboxFiles.saved.pathIn(root);
+  const nodes = sandboxFiles.nodes.pathIn(root);
   for (const left of [saved, nodes, `${nodes}.new`]) await removePath(left);
   await requireSpace(root, (await stat(file)).size + manifest.diskBytes);
   try {
@@ -121,10 +119,10 @@ async function unpack(file: string, root: string, manifest: ClusterManifest): Pr
     await removePath(saved);
     throw err;
   }
-  await writeFile(path.join(root, 'runtime'), 'containerd');
-  if (manifest.quick !== undefined) await saveQuickFlags(root, manifest.quick);
+  await sandboxFiles.runtime.write(root, 'containerd');
+  if (manifest.quick !== undefined) await sandboxFiles.quickFlags.write(root, manifest.quick);
   // Written last, because it marks the cluster as existing.
-  await replaceFile(path.join(root, 'machines.json'), JSON.stringify(manifest.machines));
+  await sandboxFiles.nodeList.write(root, manifest.machines);
 }
 
 /**
@@ -137,7 +135,8 @@ const unpackedBytesMax = (diskBytes: number, packedBytes: number): number =>
 /** Extracts the disks of the cluster's snapshot to `nodes.new`. `origin` is the name to use in errors. */
 async function unpackDisks(root: string, manifest: ClusterManifest, origin: string): Promise<void> {
   const { compression, diskBytes, machines: nodes, savedAt } = manifest;
-  const [fresh, disks] = [path.join(root, 'nodes.new'), path.join(root, savedDirectory, 'disks')];
+  const fresh = `${sandboxFiles.nodes.pathIn(root)}.new`;
+  const disks = path.join(sandboxFiles.saved.pathIn(root), 'disks');
   await removePath(fresh);
   await requireSpace(root, diskBytes);
   await mkdir(fresh);
@@ -166,6 +165,8 @@ async function unpackDisks(root: string, manifest: ClusterManifest, origin: stri
       await mkdir(kubelet, { recursive: true });
       await replaceFile(path.join(kubelet, savedAtFile), `${savedAt}\n`);
     }
+    // The disks must be complete before they get the name that nodes boot from.
+    await new Toolbox(path.dirname(root)).sync();
   } catch (err) {
     await removePath(fresh);
     throw err instanceof TarError ? damaged(origin, err.message) : err;

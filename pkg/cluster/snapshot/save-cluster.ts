@@ -9,27 +9,18 @@ import { copyDisks } from '../drivers/namespaces/copy-disks.ts';
 import { toolboxFor } from '../host/toolbox.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import type { Progress } from '../contracts/progress.ts';
-import { quickFlags } from '../config/quick-node.ts';
 import { currentRootfs } from '../host/rootfs.ts';
 import { rangesOf } from '../config/address-ranges.ts';
 import { installedRanges } from '../drivers/namespaces/installed-ranges.ts';
 import { isControlPlane, networkOf, nodeNetworkCidr, type NodeSpec } from '../contracts/topology.ts';
-import { reportFullDisk } from './disk-full.ts';
 import { hasOnlyHostLines, writtenAtBoot } from './host-files.ts';
 import { userImages, imagesOf, isBuiltImage, writeLayout, type ImageName } from './node-images.ts';
-import { savedDirectory } from '../host/owned-files.ts';
 import { formatVersionFor, type Compression, type ClusterManifest } from '../../snapshot/cluster-file.ts';
 import { removePath } from '../host/removal.ts';
 import { partialName, writeClusterFile } from '../../snapshot/cluster-directory.ts';
-
-export interface SnapshotPaths {
-  /** The driver's directory, such as .coxswain/lab. */
-  readonly root: string;
-  /** The directory of the node scripts, deploy/node. */
-  readonly scripts: string;
-  /** The OCI layout with the images that this installation has built. */
-  readonly layout: string;
-}
+import { reportFullDisk } from '../state/disk-full.ts';
+import { sandboxFiles, cacheOf, layoutOf, nodeDirectory } from '../state/layout.ts';
+import { sandboxPathsOf } from '../host/sandbox-process.ts';
 
 /** A point-in-time copy of a cluster: a directory with `manifest.json`, `nodes` and `images`. */
 export interface ClusterCopy {
@@ -38,9 +29,6 @@ export interface ClusterCopy {
   /** How long the cluster was paused. */
   readonly pausedMs: number;
 }
-
-/** The subdirectory for a copy. The next copy removes what an interrupted one left there. */
-export const copyDirectory = 'saving';
 
 const contentStore = 'var-lib/containerd/io.containerd.content.v1.content/blobs/sha256';
 
@@ -58,36 +46,38 @@ async function dropHostFiles(nodes: string, rootfs: string): Promise<void> {
   }
 }
 
-/** Copies a running cluster. It is paused only while its disks are copied. */
+/** Copies a running cluster. It is paused only while its disks are copied. The caller removes the copy. */
 export async function copyCluster(
-  { root, scripts, layout }: SnapshotPaths,
+  stateDirectory: string,
   nodes: readonly ClusterNode[],
   progress: Progress,
   kubernetesVersion: KubernetesVersion,
 ): Promise<ClusterCopy> {
-  const folder = path.join(root, copyDirectory);
+  const { root, scripts } = sandboxPathsOf(stateDirectory);
+  const layout = layoutOf(stateDirectory);
+  const folder = sandboxFiles.saving.pathIn(root);
   const disks = path.join(folder, 'nodes');
   await removePath(folder);
   await mkdir(folder, { mode: 0o700 });
   const pausedMs = await progress.phase('disks copied (cluster paused)', async () =>
     reportFullDisk(root, copyDisks({ root, scripts }, disks)),
   );
-  const rootfs = currentRootfs(path.join(root, '../cache'));
-  // Nodes that an earlier release booted are overlays on the host's root directory.
+  const rootfs = currentRootfs(cacheOf(stateDirectory));
+  // Nodes that release 1.36.0 booted are overlays on the host's root directory.
   await dropHostFiles(disks, existsSync(rootfs) ? rootfs : '/');
   return progress.phase('images collected', async () => {
     // List the images after the disks are copied, so that every image that a pod used is included.
     const lists = await Promise.all(nodes.map(imagesOf));
     const isBuilt = isBuiltImage(layout);
     const onNodes = lists.flat();
-    const opened = path.join(root, savedDirectory, 'images');
+    const opened = path.join(sandboxFiles.saved.pathIn(root), 'images');
     // Later entries win, because pods run with the images that the nodes have.
     const all = [...userImages(layout, opened), ...onNodes.filter((image) => !isBuilt(image))];
     const own = new Map(all.map((image): [string, ImageName] => [image.name, image]));
-    const stores = nodes.map(({ name }) => path.join(root, 'nodes', name, contentStore));
+    const stores = nodes.map(({ name }) => path.join(nodeDirectory(root, name), contentStore));
     const layouts = [layout, opened].map((name) => path.join(name, 'blobs/sha256'));
     await reportFullDisk(root, writeLayout(path.join(folder, 'images'), [...own.values()], [...stores, ...layouts]));
-    const quick = quickFlags(root);
+    const quick = sandboxFiles.quickFlags.read(root);
     const manifest: ClusterManifest = {
       format: 'coxswain-cluster',
       version: formatVersionFor(kubernetesVersion, quick !== undefined, hasOwnAddresses(root, nodes)),

@@ -13,7 +13,7 @@ import { parseKubernetesVersion } from '../../base/parse-kubernetes-version.ts';
 import { parseKubeconfig } from '../../client/kubeconfig.ts';
 import { ensurePackagedNodeImage } from '../drivers/docker/packaged-node-image.ts';
 import { rangesOf } from '../config/address-ranges.ts';
-import { defaultSettings } from '../config/cluster-settings.ts';
+import { isOfflineEnvironment } from '../config/cluster-settings.ts';
 import { engineFacts, type EngineFacts } from '../drivers/docker/engine.ts';
 import { engineSettings, nodeContainer } from '../drivers/docker/node-container.ts';
 import { nodeSetup } from '../drivers/docker/node-files.ts';
@@ -24,6 +24,8 @@ import { ControlClient } from '../quick/control-client.ts';
 import { fileOfArchive, startFailure } from './container-output.ts';
 import { openSavedFile } from '../../snapshot/open-saved-file.ts';
 import { describeFailure } from '../../snapshot/saved-file-error.ts';
+import { clusterSettingsOf } from '../settings/cluster-spec.ts';
+import { completeSpec } from '../settings/resolve.ts';
 
 const apiPort = 6443;
 const controlPort = 6444;
@@ -122,7 +124,7 @@ export class CoxswainContainer extends GenericContainer {
     const env = { ...process.env, ...this.environment };
     const flag = (name: string): string | undefined =>
       new RegExp(`--${name}[= ](\\S+)`).exec(this.#flags.join(' '))?.[1];
-    const { network } = defaultSettings(env);
+    const { network } = clusterSettingsOf(completeSpec({ offline: isOfflineEnvironment(env) }));
     const { files, warnings } = await nodeSetup({
       network,
       engine,

@@ -1,4 +1,3 @@
-import type { NodeDriver } from '../contracts/node.ts';
 import { Progress } from '../contracts/progress.ts';
 import { FakeNode } from '../testing/fake-node.ts';
 import { changeKubeadmVersion, type VersionChange, remainingSteps } from './change-version.ts';
@@ -13,7 +12,7 @@ async function commandsOf(change: VersionChange): Promise<readonly string[]> {
     () => 0,
     false,
   );
-  await changeKubeadmVersion({ progress, driver: { name: 'docker' } as NodeDriver }, nodes, change);
+  await changeKubeadmVersion({ progress }, nodes, change);
   return commands;
 }
 
@@ -22,7 +21,10 @@ const controlPlanes = (version: string): readonly string[] => [
   'm2-k8s: kubeadm upgrade node --skip-phases=kubelet-config',
 ];
 const kubelets = (version: string): readonly string[] =>
-  ['m-k8s', 'm2-k8s', 'w1-k8s'].map((name) => `${name}: kubeadm upgrade node phase kubelet-config ${version}`);
+  ['m-k8s', 'm2-k8s', 'w1-k8s'].flatMap((name) => [
+    `${name}: kubeadm upgrade node phase kubelet-config ${version}`,
+    `${name}: systemctl restart kubelet`,
+  ]);
 
 test('no kubelet is ever newer than an API server', async () => {
   expect(await commandsOf({ from: '1.36', to: '1.37' })).toEqual([...controlPlanes('v1.37.0'), ...kubelets('v1.37.0')]);

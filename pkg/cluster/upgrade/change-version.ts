@@ -2,21 +2,14 @@
 import { checkFeatureGateFlags } from '../../api/features/check-gate-flags.ts';
 import { DowngradeError } from '../../api/downgrade-error.ts';
 import { emulatedVersionIn } from '../../base/flags/emulated-version-flag.ts';
-import {
-  defaultKubernetesVersion,
-  gitVersionOf,
-  isAtLeast,
-  versionSteps,
-  type KubernetesVersion,
-} from '../../base/kubernetes-version.ts';
+import { gitVersionOf, isAtLeast, versionSteps, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { checkDowngrade } from '../../client/check-downgrade.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { argsOf, componentNames } from '../config/component-settings.ts';
-import { driverTraits } from '../contracts/driver-features.ts';
 import { sharedDiskFlags } from '../config/shared-disk.ts';
 import type { ClusterNode } from '../contracts/node.ts';
-import { isQuick, QuickBootstrap, type QuickOptions } from '../quick/quick-cluster.ts';
+import { isQuick, QuickBootstrap, type NamespacesOptions } from '../quick/quick-cluster.ts';
 import { versionOfQuickFlags, withQuickVersion } from '../config/quick-node.ts';
 import { isControlPlane } from '../contracts/topology.ts';
 import { connectAdmin, installsPodNetwork, waitForClusterNodes, type BringUpOptions } from '../bootstrap/bring-up.ts';
@@ -37,7 +30,7 @@ export async function runningVersion(
   if (isQuick(options)) return versionOfQuickFlags(options.driver.quick ?? []);
   const control = nodes.find(isControlPlane);
   const manifest = control && (await readFileIfExists(control, apiServerManifest));
-  return manifest === undefined ? (options.kubernetesVersion ?? defaultKubernetesVersion) : emulatedVersionIn(manifest);
+  return manifest === undefined ? options.spec.kubernetesVersion : emulatedVersionIn(manifest);
 }
 
 /** Throws if the cluster would lose data or would not start with this version. It changes nothing. */
@@ -46,7 +39,7 @@ export async function checkVersionChange(
   to: KubernetesVersion,
   client: Pick<ApiClient, 'raw'>,
 ): Promise<void> {
-  const args = componentNames.flatMap((component) => (component === 'etcd' ? [] : argsOf(options, component)));
+  const args = componentNames.flatMap((component) => (component === 'etcd' ? [] : argsOf(options.spec, component)));
   checkFeatureGateFlags(args, to, 'create a new cluster without it');
   await checkDowngrade(client, to).catch((cause: unknown) => {
     throw cause instanceof DowngradeError
@@ -60,11 +53,12 @@ export async function checkVersionChange(
  * changes the kubelets first.
  */
 export async function changeKubeadmVersion(
-  { progress, driver }: Pick<BringUpOptions, 'progress' | 'driver'>,
+  { progress }: Pick<BringUpOptions, 'progress'>,
   nodes: readonly ClusterNode[],
   { from, to }: VersionChange,
 ): Promise<void> {
-  const [controls, version] = [nodes.filter(isControlPlane), gitVersionOf(to)];
+  const controls = nodes.filter(isControlPlane);
+  const version = gitVersionOf(to);
   const changeControlPlane = async (): Promise<void> => {
     for (const [index, node] of controls.entries())
       await progress.phase(`control plane on ${node.name} (${version})`, async (onLine) => {
@@ -78,8 +72,7 @@ export async function changeKubeadmVersion(
         const args = ['node', 'phase', 'kubelet-config', version, ...(await sharedDiskFlags(node))];
         await mustExec(node, ['kubeadm', 'upgrade', ...args], { fix, onLine });
         // These nodes may have a newer release than their kubelet, which kubeadm restarts only for new settings.
-        if (driverTraits[driver.name].isSelfContained)
-          await mustExec(node, ['systemctl', 'restart', 'kubelet'], { fix, onLine });
+        await mustExec(node, ['systemctl', 'restart', 'kubelet'], { fix, onLine });
       });
   };
   const steps = [changeControlPlane, changeKubelets];
@@ -88,7 +81,7 @@ export async function changeKubeadmVersion(
 
 /** Restarts the process of each node. The API server is unavailable meanwhile, and pods are briefly not Ready. */
 async function restartQuickNodes(
-  options: QuickOptions,
+  options: NamespacesOptions,
   nodes: readonly ClusterNode[],
   { from, to }: VersionChange,
 ): Promise<void> {
@@ -100,7 +93,7 @@ async function restartQuickNodes(
 }
 
 async function changeQuickVersion(
-  options: QuickOptions,
+  options: NamespacesOptions,
   nodes: readonly ClusterNode[],
   { from, to }: VersionChange,
 ): Promise<void> {

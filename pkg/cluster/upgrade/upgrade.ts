@@ -1,11 +1,7 @@
-import { ClusterError } from '../contracts/cluster-error.ts';
-import { requireFeatures } from '../contracts/driver-features.ts';
 import { sharedDiskFlags } from '../config/shared-disk.ts';
-import { type ClusterNode, type NodeDriver } from '../contracts/node.ts';
+import type { ClusterNode } from '../contracts/node.ts';
 import { isControlPlane } from '../contracts/topology.ts';
-import { waitForClusterNodes, type BringUpOptions } from '../bootstrap/bring-up.ts';
-import { KubeadmBootstrap } from '../bootstrap/kubeadm-bootstrap.ts';
-import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
+import { waitForClusterNodes, type BringUpOptions, installsPodNetwork } from '../bootstrap/bring-up.ts';
 import { mustExec, readFileIfExists } from '../bootstrap/node-commands.ts';
 
 export const apiServerManifest = '/etc/kubernetes/manifests/kube-apiserver.yaml';
@@ -21,27 +17,13 @@ export async function upgradeNode(node: ClusterNode, isFirst: boolean, onLine: (
   await mustExec(node, ['systemctl', 'restart', 'kubelet'], { fix: resumeUpgrade, onLine });
 }
 
-export async function requireRunning(driver: NodeDriver): Promise<void> {
-  if (!(await driver.nodes()).some(({ isUp }) => isUp))
-    throw new ClusterError('not-up', 'the cluster is not running', 'run "coxswain start" first');
-}
-
-/** Upgrades a running cluster to this release, one node at a time and the control plane first. It is idempotent. */
-export async function upgradeCluster(options: BringUpOptions): Promise<void> {
-  const { driver, progress } = options;
-  requireFeatures(driver.name, 'upgrade');
-  await requireRunning(driver);
-  const bootstrap = new KubeadmBootstrap(options);
-  await bootstrap.run().catch((err: unknown) => {
-    // The upgrade may be what repairs these pods.
-    if (!(err instanceof WorkloadsNotReadyError)) throw err;
-  });
-  const { nodes } = bootstrap;
+/** Upgrades running nodes to this release, one at a time and the control plane first. It is idempotent. */
+export async function upgradeNodes(options: BringUpOptions, nodes: readonly ClusterNode[]): Promise<void> {
   const ordered = [...nodes.filter(isControlPlane), ...nodes.filter((node) => !isControlPlane(node))];
   for (const [index, node] of ordered.entries())
-    await progress.phase(`${node.name} (kubeadm upgrade ${index === 0 ? 'apply' : 'node'})`, async (detail) => {
+    await options.progress.phase(`${node.name} (kubeadm upgrade ${index === 0 ? 'apply' : 'node'})`, async (detail) => {
       await upgradeNode(node, index === 0, detail);
-      await waitForClusterNodes(options, nodes, { detail });
+      await waitForClusterNodes(options, nodes, { detail, needsReady: installsPodNetwork(options) });
     });
 }
 

@@ -1,15 +1,14 @@
 import { createHash } from 'node:crypto';
 import { chmodSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
-import { homedir } from 'node:os';
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
 import { OptionError } from '../../base/options.ts';
 
-export function cacheDirectory(scripts: Readonly<Record<string, string>>): string {
-  const cache = process.env['XDG_CACHE_HOME'] ?? path.join(homedir(), '.cache');
+/** Returns the directory for these scripts in Coxswain's cache. */
+export function assetDirectory(cache: string, scripts: Readonly<Record<string, string>>): string {
   // The digest gives each installation its own directory.
   const digest = createHash('sha256').update(JSON.stringify(scripts)).digest('hex').slice(0, 12);
-  return path.join(cache, 'coxswain', `envtest-${digest}`);
+  return path.join(cache, `envtest-${digest}`);
 }
 
 /** Writes each file atomically, because tests of several packages may start at the same time. */

@@ -7,6 +7,7 @@ import type { CommandResult } from '../../../pkg/cluster/contracts/node.ts';
 import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import { variable } from '../../runner/former-names.cjs';
 import { until } from '../../../pkg/base/testing/until.ts';
+import { completeSpec } from '../../../pkg/cluster/settings/resolve.ts';
 
 export const repository = path.resolve(__dirname, '../../..');
 /** The soak test and the startup benchmark set TEST_CLUSTER_DIR to use this module with another cluster. */
@@ -17,7 +18,7 @@ export const driver = new NamespaceDriver({
   stateDirectory,
   deployDirectory: path.join(repository, 'deploy'),
   bundle: path.join(repository, 'dist/coxswain.cjs'),
-  hostPort: Number(variable('TEST_CLUSTER_PORT') ?? 6443),
+  spec: completeSpec({ apiPort: Number(variable('TEST_CLUSTER_PORT') ?? 6443) }),
 });
 
 /** Runs `coxswain cluster`. Throws with its full error output if it fails. */

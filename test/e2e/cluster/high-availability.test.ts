@@ -14,6 +14,9 @@ import {
 } from './cluster.ts';
 import { Writer } from './writer.ts';
 import { useCluster } from './use-cluster.ts';
+import { openBackend } from '../../../pkg/cluster/backends/drivers.ts';
+import { LocalCluster } from '../../../pkg/cluster/lifecycle/local-cluster.ts';
+import { quietHost } from '../../../pkg/cluster/testing/fake-backend.ts';
 
 useCluster('custom');
 
@@ -105,7 +108,8 @@ test('with two nodes lost, pods and cached reads keep working, writes fail with 
   expect(write.code).not.toBe(0);
   expect(write.stderr).toMatch(/etcdserver: (request timed out|no leader)|timed? ?out/i);
   let output = '';
-  await printStatus({ driver, stateDirectory, bundle: path.resolve('dist/coxswain.cjs') }, (text) => (output += text));
+  const cluster = new LocalCluster(stateDirectory, quietHost(openBackend));
+  await printStatus(cluster, path.resolve('dist/coxswain.cjs'), (text) => (output += text));
   expect(output).toContain('it needs 2 of its 3 members, and m-k8s, m2-k8s are down');
 
   for (const name of names) await clusterNode(name).powerOn();

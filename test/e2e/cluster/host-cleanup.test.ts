@@ -7,10 +7,16 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { NamespaceDriver } from '../../../pkg/cluster/drivers/namespaces/namespace-driver.ts';
 import { sandboxPid, nodePids } from '../../../pkg/cluster/host/sandbox-process.ts';
 import { eventually, repository } from './cluster.ts';
+import { completeSpec } from '../../../pkg/cluster/settings/resolve.ts';
 
 // A separate cluster, which reuses the shared cluster's images.
 const stateDirectory = mkdtempSync(path.join(tmpdir(), "host's "));
-const driver = new NamespaceDriver({ stateDirectory, deployDirectory: path.join(repository, 'deploy'), bundle: '' });
+const driver = new NamespaceDriver({
+  stateDirectory,
+  deployDirectory: path.join(repository, 'deploy'),
+  bundle: '',
+  spec: completeSpec({}),
+});
 const root = path.join(stateDirectory, 'lab');
 const port = 7643;
 const options = { encoding: 'utf8' } as const;

@@ -1,5 +1,5 @@
 import { rangesOf } from '../../config/address-ranges.ts';
-import { defaultSettings, type ClusterSettings } from '../../config/cluster-settings.ts';
+import type { ClusterSettings } from '../../config/cluster-settings.ts';
 import {
   configLabel,
   containerConfig,
@@ -10,8 +10,10 @@ import {
 } from './container-config.ts';
 import type { EngineFacts } from './engine.ts';
 import { bootSettingsFile, nodeSetup } from './node-files.ts';
+import { clusterSettingsOf } from '../../settings/cluster-spec.ts';
+import { completeSpec } from '../../settings/resolve.ts';
 
-const plain = defaultSettings({});
+const plain = clusterSettingsOf(completeSpec({}));
 const mirrors = [{ registry: 'docker.io', url: 'http://localhost:5002' }];
 const withNetwork = (network: Partial<ClusterSettings['network']>): ClusterSettings => ({
   ...plain,

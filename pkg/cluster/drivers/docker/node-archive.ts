@@ -17,6 +17,7 @@ import { nodeImage } from '../../contracts/topology.ts';
 import { ImageStore } from '../../images/image-store.ts';
 import { toolboxFor } from '../../host/toolbox.ts';
 import { removePath } from '../../host/removal.ts';
+import { cacheFiles } from '../../state/layout.ts';
 
 export interface NodeArchiveBuild {
   readonly cacheDirectory: string;
@@ -109,11 +110,12 @@ async function containerdLayer(target: OciLayout, root: string, work: string): P
 /** Builds the node image from the root filesystem, and returns the path of its archive for `docker load`. */
 export async function writeNodeArchive(build: NodeArchiveBuild, progress: (detail: string) => void): Promise<string> {
   const cache = path.resolve(build.cacheDirectory);
-  const [work, archive] = [path.join(cache, '.build-node'), path.join(cache, 'node.tar')];
+  const work = path.join(cache, '.build-node');
+  const archive = cacheFiles.nodeImage.pathIn(cache);
   await removePath(work);
   try {
     const images = await withoutUserImages(build.layout, path.join(work, 'images'));
-    const store = new ImageStore(path.join(cache, 'containerd'));
+    const store = new ImageStore(cacheFiles.containerd.pathIn(cache));
     await store.prepare(images, progress);
     progress('building the node image');
     const target = new OciLayout(path.join(work, 'layout'));

@@ -1,16 +1,13 @@
 import { spawn } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
-import path from 'node:path';
 import type { Duplex } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
-import { replaceFile } from '../../../base/files/replace-file.ts';
 import { linkSignal } from '../../../base/signals.ts';
 import type { ClientDependencies } from '../../../client/api-client.ts';
-import { portMappingsFile } from '../../config/port-mappings.ts';
 import type { ForwardedPort } from '../../contracts/node.ts';
 import { apiPort } from '../../contracts/topology.ts';
 import type { HostListener, PortRequest } from '../../forwarding/forward-listen.ts';
@@ -18,10 +15,10 @@ import { ServiceForwarder } from '../../forwarding/forward-services.ts';
 import { builtInCommand } from '../../host/built-in-kubectl.ts';
 import { readValue } from '../../host/proc.ts';
 import { RelayClient } from './relay.ts';
+import { forwarderFiles } from '../../state/layout.ts';
 
 const exitWaitMs = 5_000;
 const pollMs = 200;
-const files = ['ports.json', 'pid', 'log', 'kubeconfig', 'nodes'] as const;
 
 async function listenOn(
   { protocol, address = '127.0.0.1' }: PortRequest,
@@ -58,13 +55,9 @@ export class PortForwarder {
     this.#stateDirectory = stateDirectory;
   }
 
-  #file(name: (typeof files)[number]): string {
-    return path.join(this.#stateDirectory, `docker-forward.${name}`);
-  }
-
   get #isRunning(): boolean {
     try {
-      const pid = Number(readFileSync(this.#file('pid'), 'utf8'));
+      const pid = Number(readFileSync(forwarderFiles.pid.pathIn(this.#stateDirectory), 'utf8'));
       return pid > 0 && process.kill(pid, 0);
     } catch {
       return false;
@@ -72,16 +65,15 @@ export class PortForwarder {
   }
 
   ports(): readonly ForwardedPort[] {
-    const file = this.#file('ports.json');
-    return this.#isRunning && existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as ForwardedPort[]) : [];
+    return this.#isRunning ? (forwarderFiles.ports.read(this.#stateDirectory) ?? []) : [];
   }
 
   /** Starts the process unless it is running. */
   start(bundle: string): void {
     if (this.#isRunning) return;
     mkdirSync(this.#stateDirectory, { recursive: true });
-    rmSync(this.#file('ports.json'), { force: true });
-    const log = openSync(this.#file('log'), 'w');
+    rmSync(forwarderFiles.ports.pathIn(this.#stateDirectory), { force: true });
+    const log = openSync(forwarderFiles.log.pathIn(this.#stateDirectory), 'w');
     const [program, ...args] = builtInCommand(bundle, [
       'cluster',
       'docker-forward',
@@ -96,19 +88,19 @@ export class PortForwarder {
     });
     closeSync(log);
     child.unref();
-    writeFileSync(this.#file('pid'), String(child.pid ?? ''));
+    writeFileSync(forwarderFiles.pid.pathIn(this.#stateDirectory), String(child.pid ?? ''));
   }
 
   /** Tells the process the administrator's credentials and the nodes, which change with a reset or a new worker. */
   async publish(kubeconfig: string, nodes: readonly { readonly ip: string }[]): Promise<void> {
-    await replaceFile(this.#file('kubeconfig'), kubeconfig, { mode: 0o600 });
-    await replaceFile(this.#file('nodes'), nodes.map(({ ip }) => ip).join());
+    await forwarderFiles.kubeconfig.write(this.#stateDirectory, kubeconfig);
+    await forwarderFiles.addresses.write(this.#stateDirectory, nodes.map(({ ip }) => ip).join());
   }
 
   /** Call this once the container has stopped. Waits until the ports are free, and removes the process's files. */
   async cleanUp(): Promise<void> {
     for (const deadline = Date.now() + exitWaitMs; this.#isRunning && Date.now() < deadline; ) await delay(50);
-    for (const name of files) rmSync(this.#file(name), { force: true });
+    for (const file of Object.values(forwarderFiles)) rmSync(file.pathIn(this.#stateDirectory), { force: true });
   }
 
   /**
@@ -122,14 +114,15 @@ export class PortForwarder {
     stop: AbortSignal,
   ): Promise<void> {
     const relay = new RelayClient(startRelay);
-    const nodes = (): readonly string[] => readValue(this.#file('nodes')).split(',');
-    const published = (): string => `${nodes().join()} ${readValue(this.#file('kubeconfig'))}`;
+    const nodes = (): readonly string[] => readValue(forwarderFiles.addresses.pathIn(this.#stateDirectory)).split(',');
+    const published = (): string =>
+      `${nodes().join()} ${readValue(forwarderFiles.kubeconfig.pathIn(this.#stateDirectory))}`;
     const [api] = await openPorts(hostApiPort === undefined ? [] : [{ protocol: 'TCP', candidates: [hostApiPort] }]);
     if (api !== undefined) relay.pass(api.server, () => nodes().map((host) => ({ host, port: apiPort })));
     const options = {
-      kubeconfig: this.#file('kubeconfig'),
-      stateFile: this.#file('ports.json'),
-      mappingsFile: portMappingsFile(this.#stateDirectory),
+      kubeconfig: forwarderFiles.kubeconfig.pathIn(this.#stateDirectory),
+      stateFile: forwarderFiles.ports.pathIn(this.#stateDirectory),
+      stateDirectory: this.#stateDirectory,
       open: openPorts,
       pass: relay.pass.bind(relay),
     };
@@ -145,7 +138,7 @@ export class PortForwarder {
     } finally {
       relay.close();
       api?.server.close();
-      rmSync(this.#file('pid'), { force: true });
+      rmSync(forwarderFiles.pid.pathIn(this.#stateDirectory), { force: true });
     }
   }
 }

@@ -44,6 +44,9 @@ import { isInUserNamespace, isRoot } from '../../host/user-namespace.ts';
 import { releaseHostMounts, sandboxNeeds } from './release-mounts.ts';
 import { mountsOfNode } from '../../config/cluster-settings.ts';
 import { shellQuote } from '../../../base/shell/quote.ts';
+import { sandboxFiles, cacheFiles, cacheOf, nodeDirectory, sandboxLog } from '../../state/layout.ts';
+import { packageDirectory } from '../../host/package-directory.ts';
+import { isWithin } from '../../host/mount-points.ts';
 
 // This file prepares and supervises a boot. The steps between unshare and the first service are in deploy/node.
 
@@ -113,33 +116,34 @@ export async function bootSandbox(
   { gateway, ranges }: SandboxAddresses = { gateway: gatewayOf(nodeNetworkCidr), ranges: rangesOf({}) },
 ): Promise<void> {
   const toolbox = new Toolbox(path.dirname(root));
-  const file = (name: string): string => path.join(root, name);
+  const log = sandboxLog(root, 'lab');
   // This also kills an earlier sandbox of this directory whose start was interrupted.
   await sweepCgroups(sandboxCgroup(root));
   const cgroup = newSandboxCgroup();
-  await writeStateFile(file('cgroup'), `${cgroup}\n`);
+  await writeStateFile(sandboxFiles.cgroup.pathIn(root), `${cgroup}\n`);
   if (isRoot() && !isInUserNamespace('self')) await loadBridgeFilter(bridgeFilterHost(toolbox));
-  const nodePidFiles = listDirectory(file('nodes')).map((name) => `nodes/${name}/pid`);
-  for (const name of ['pid', 'ready', 'uplink.pid', 'ports.json', ...nodePidFiles])
-    await rm(file(name), { force: true });
+  for (const name of ['pid', 'ready', 'uplinkPid', 'ports'] as const)
+    await rm(sandboxFiles[name].pathIn(root), { force: true });
+  for (const name of listDirectory(sandboxFiles.nodes.pathIn(root)))
+    await rm(path.join(nodeDirectory(root, name), 'pid'), { force: true });
 
   const isDelegated = !isRoot() && delegationProblem() === undefined;
   const cgroups: CgroupLayout = isDelegated || canCreateCgroups() ? readCgroupLayout(cgroupRoot) : { version: 'none' };
-  await writeStateFile(file('fstab'), encodeFstab(systemMounts('lab', cgroups)));
+  await writeStateFile(sandboxFiles.fstab.pathIn(root), encodeFstab(systemMounts('lab', cgroups)));
   // One busy process per CPU. With a higher weight, the cluster would slow down the kubectl that waits for it.
   const weight = processWeight * availableParallelism();
   const addresses = [...interfaceAddresses(gateway, ranges), `${hostAddressOf(gateway)}/32`];
   const command = [
-    ...[path.join(scripts, 'launch.sh'), ...(isDelegated ? ['--delegated'] : []), file('lab.log'), cgroup, `${weight}`],
+    ...[path.join(scripts, 'launch.sh'), ...(isDelegated ? ['--delegated'] : []), log, cgroup, `${weight}`],
     ...[path.join(scripts, 'init-sandbox.sh'), root, addresses.join(' '), ...cgroupLinks(cgroups)],
   ];
   const options = { prefix: isDelegated ? delegatedScope() : [], fix: 'check that /sys/fs/cgroup is writable' };
   const launcher = Number(await toolbox.mustRun(command, options));
-  const boot = { subject: "the cluster's sandbox", launcher, proc: '/proc', log: file('lab.log') };
+  const boot = { subject: "the cluster's sandbox", launcher, proc: '/proc', log };
   const pid = await waitForInit(boot);
-  await waitDuringBoot(boot, () => existsSync(file('ready')));
-  await releaseHostMounts(root, pid, sandboxNeeds({ root, scripts }));
-  await writeStateFile(file('pid'), `${pid}\n`);
+  await waitDuringBoot(boot, () => sandboxFiles.ready.existsIn(root));
+  await releaseHostMounts(root, pid, sandboxNeeds(root));
+  await writeStateFile(sandboxFiles.pid.pathIn(root), `${pid}\n`);
 }
 
 /** Kills all processes of a sandbox and its nodes. Their disks remain. */
@@ -184,13 +188,16 @@ async function writeBootFiles(
   { paths, name, hostname, ip, ranges, sandbox }: NodeBoot,
   cgroups: CgroupLayout,
 ): Promise<void> {
-  const [directory, cache] = [path.join(paths.root, 'nodes', name), path.join(paths.root, '../cache')];
+  const directory = nodeDirectory(paths.root, name);
+  const cache = cacheOf(path.dirname(paths.root));
   const disk = { name, directory, rootfs: currentRootfs(cache), cgroups, inUserNamespace: isInUserNamespace(sandbox) };
   const shared = [
     ...legacyDiskPaths(directory),
     ...hostMountPaths([...moduleMounts(), ...mountsOfNode(savedMounts(paths.root), name)]),
+    // The nodes of `make up` can read the clone, although they run nothing from it.
+    ...readOnlyPaths([packageDirectory()].filter((clone) => isWithin(paths.root, clone))),
     // Coxswain's own files come last, so that no other mount hides them.
-    ...readOnlyPaths([path.join(paths.scripts, '../..'), paths.bin, path.join(cache, 'node-docker')]),
+    ...readOnlyPaths([paths.bin, cacheFiles.dockerPrograms.pathIn(cache)]),
   ];
   const arrays = {
     host_name: [hostname],
@@ -212,7 +219,8 @@ async function writeBootFiles(
 /** Boots a node in the sandbox, with its own namespaces and cgroup, and eth0 attached to the sandbox's bridge. */
 export async function bootNode(node: NodeBoot): Promise<void> {
   const { paths, name, sandbox, runInSandbox } = node;
-  const [directory, sandboxRoot] = [path.join(paths.root, 'nodes', name), `/proc/${sandbox}/root`];
+  const directory = nodeDirectory(paths.root, name);
+  const sandboxRoot = `/proc/${sandbox}/root`;
   await mkdir(directory, { recursive: true });
   await rm(path.join(directory, 'pid'), { force: true });
   const cgroups: CgroupLayout = sandboxHasCgroups(paths.root)
@@ -224,7 +232,8 @@ export async function bootNode(node: NodeBoot): Promise<void> {
 
   // All nodes share the host's CPUs and depend on the control plane, so it gets a higher weight than the workers.
   const weight = name.startsWith('m') ? 8 * processWeight : processWeight;
-  const [log, init] = [path.join(directory, 'boot.log'), path.join(paths.scripts, 'init-node.sh')];
+  const log = path.join(directory, 'boot.log');
+  const init = path.join(paths.scripts, 'init-node.sh');
   const command = [path.join(paths.scripts, 'launch.sh'), log, name, `${weight}`, init, paths.root, name];
   const boot = { subject: name, launcher: Number(await runInSandbox(command)), proc: `${sandboxRoot}/proc`, log };
   const pid = await waitForInit(boot);

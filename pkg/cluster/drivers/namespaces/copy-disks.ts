@@ -11,6 +11,7 @@ import { childPids, processState, signalProcess } from '../../host/proc.ts';
 import { enclosingCgroup, sandboxCgroup, sandboxPid, type SandboxPaths } from '../../host/sandbox-process.ts';
 import { toolboxFor } from '../../host/toolbox.ts';
 import { removePath } from '../../host/removal.ts';
+import { sandboxFiles } from '../../state/layout.ts';
 
 type Paths = Pick<SandboxPaths, 'root' | 'scripts'>;
 
@@ -89,7 +90,9 @@ export function persistentPaths(nodes: string): readonly string[] {
  */
 export async function copyDisks(paths: Paths, target: string): Promise<number> {
   const toolbox = toolboxFor(paths.root);
-  const [nodes, listFile, archive] = [path.join(paths.root, 'nodes'), `${target}.list`, `${target}.tar`];
+  const nodes = sandboxFiles.nodes.pathIn(paths.root);
+  const listFile = `${target}.list`;
+  const archive = `${target}.tar`;
   await mkdir(target);
   const start = performance.now();
   const isCopied = await whilePaused(paths, async () => {

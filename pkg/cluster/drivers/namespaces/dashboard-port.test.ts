@@ -10,7 +10,7 @@ let dashboard: DashboardPort;
 const open: Server[] = [];
 beforeEach(() => {
   directory = mkdtempSync(path.join(tmpdir(), 'page-port-'));
-  dashboard = new DashboardPort(path.join(directory, 'page.json'));
+  dashboard = new DashboardPort(directory);
 });
 afterEach(() => {
   for (const server of open.splice(0)) server.close();
@@ -28,7 +28,7 @@ test('the dashboard keeps its address when the cluster restarts', async () => {
   const server = await listen();
   const { address } = dashboard;
   expect(address).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/dashboard\/#token=[-\w]{32}$/);
-  expect(statSync(dashboard.file).mode & 0o777).toBe(0o600);
+  expect(statSync(path.join(directory, 'page.json')).mode & 0o777).toBe(0o600);
   await new Promise((resolve) => server.close(resolve));
   await listen();
   expect(dashboard.address).toBe(address);
@@ -43,8 +43,8 @@ test('the dashboard moves to another port if its port is taken, and keeps its to
 });
 
 test('there is no address if the state file is unreadable', () => {
-  writeFileSync(dashboard.file, '{');
-  chmodSync(dashboard.file, 0o600);
+  writeFileSync(path.join(directory, 'page.json'), '{');
+  chmodSync(path.join(directory, 'page.json'), 0o600);
   expect(dashboard.address).toBeUndefined();
 });
 

@@ -1,14 +1,8 @@
 import { randomBytes } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
 import { createServer, type AddressInfo, type Server } from 'node:net';
 import { ClusterError } from '../../contracts/cluster-error.ts';
-
-export interface DashboardState {
-  readonly port: number;
-  /** Grants cluster administrator access. */
-  readonly token: string;
-}
+import { sandboxFiles } from '../../state/layout.ts';
+import type { DashboardState } from '../../state/formats.ts';
 
 function listenAt(port: number): Promise<Server | undefined> {
   return new Promise((resolve) => {
@@ -24,18 +18,14 @@ function listenAt(port: number): Promise<Server | undefined> {
  * browser tab reconnects after the cluster restarts.
  */
 export class DashboardPort {
-  readonly file: string;
-  constructor(file: string) {
-    this.file = file;
+  readonly #root: string;
+  constructor(root: string) {
+    this.#root = root;
   }
 
   /** Undefined if this user may not read the file, or if the cluster never had a dashboard. */
   get #state(): DashboardState | undefined {
-    try {
-      return existsSync(this.file) ? (JSON.parse(readFileSync(this.file, 'utf8')) as DashboardState) : undefined;
-    } catch {
-      return undefined;
-    }
+    return sandboxFiles.dashboard.read(this.#root);
   }
 
   get port(): number | undefined {
@@ -58,7 +48,7 @@ export class DashboardPort {
         'check that the loopback interface is up',
       );
     const state: DashboardState = { port: (server.address() as AddressInfo).port, token };
-    await writeFile(this.file, JSON.stringify(state), { mode: 0o600 });
+    await sandboxFiles.dashboard.write(this.#root, state);
     return server;
   }
 }

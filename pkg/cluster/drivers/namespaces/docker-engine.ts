@@ -1,5 +1,5 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { mkdir, rename, rm, symlink, writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { mkdir, rename, rm, symlink } from 'node:fs/promises';
 import path from 'node:path';
 import { dockerArchive } from '../../images/image-archives.ts';
 import { layoutHash, layoutImages } from '../../images/layout-index.ts';
@@ -10,6 +10,10 @@ import { seedImages } from '../../images/seed-images.ts';
 import { withTemporaryDaemon } from '../../images/temporary-daemon.ts';
 import { standardPath, toolboxFor } from '../../host/toolbox.ts';
 import { removePath } from '../../host/removal.ts';
+import { cacheFiles } from '../../state/layout.ts';
+import { isIntact, recordContents } from '../../state/tree-contents.ts';
+import { hasText } from '../../state/stored-file.ts';
+import { replaceFile } from '../../../base/files/replace-file.ts';
 
 export const dockerCriSocket = 'unix:///run/cri-dockerd.sock';
 
@@ -36,16 +40,19 @@ export class DockerEngine {
   }
 
   get #store(): string {
-    return path.join(this.#options.cache, 'docker-images');
+    return cacheFiles.dockerImages.pathIn(this.#options.cache);
   }
 
   /** Unpacks Debian's Docker Engine, which most clusters do not need and the root filesystem therefore lacks. */
   async installPrograms(progress: (detail: string) => void): Promise<void> {
     const { cache, deployDirectory, bin, caFiles } = this.#options;
-    const programs = path.join(cache, 'node-docker');
-    if (!existsSync(programs)) {
+    const programs = cacheFiles.dockerPrograms.pathIn(cache);
+    if (!(await isIntact(programs))) {
       await removePath(`${programs}.new`);
       await addPackages('docker', `${programs}.new`, { cache, deployDirectory, progress, caFiles });
+      await recordContents(`${programs}.new`);
+      // Running nodes have a mount of a tree that release 2.1.0 or older unpacked.
+      if (existsSync(programs)) await rename(programs, `${programs}.former-${process.pid}`);
       await rename(`${programs}.new`, programs);
     }
     for (const [name, target] of Object.entries({
@@ -63,7 +70,7 @@ export class DockerEngine {
   async prepare(layout: string, progress: (detail: string) => void): Promise<string> {
     const digest = layoutHash(layout);
     const stamp = path.join(this.#store, 'digest');
-    if (existsSync(stamp) && readFileSync(stamp, 'utf8') === digest) return digest;
+    if (hasText(stamp, digest) && (await isIntact(this.#store))) return digest;
     progress('loading images into Docker');
     await removePath(this.#store);
     const fresh = path.join(this.#store, 'fresh');
@@ -81,7 +88,8 @@ export class DockerEngine {
       await run([...docker, 'load', '--quiet'], dockerArchive(new OciLayout(layout), layoutImages(layout)));
     });
     await rename(fresh, path.join(this.#store, 'root'));
-    await writeFile(stamp, digest);
+    await recordContents(this.#store);
+    await replaceFile(stamp, digest);
     return digest;
   }
 

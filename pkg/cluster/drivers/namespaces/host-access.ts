@@ -8,8 +8,9 @@ import { openPortsThrough } from '../../forwarding/forward-listen.ts';
 import { forwardToLoopback, loopbackRequests } from '../../forwarding/forward-loopback.ts';
 import { sandboxPid } from '../../host/sandbox-process.ts';
 import { toolboxFor } from '../../host/toolbox.ts';
-import { uplinkFirewallOf, type RegistryConfig } from './registry-config.ts';
+import { uplinkFirewallOf } from './registry-config.ts';
 import { applyFirewall, firewallRules, type UplinkFirewall } from './uplink-firewall.ts';
+import type { RegistryConfig } from '../../state/formats.ts';
 
 const checkIntervalMs = 2_000;
 

@@ -2,7 +2,7 @@ import { realpathSync } from 'node:fs';
 import { checkedMounts } from './host-mounts.ts';
 
 const hostPath = realpathSync(__dirname);
-const own = { bin: `${hostPath}/state/bin`, scripts: '/opt/coxswain/deploy/node' };
+const own = `${hostPath}/state/bin`;
 const check = (...nodePaths: readonly string[]): readonly string[] =>
   checkedMounts(
     nodePaths.map((nodePath) => ({ hostPath, nodePath, readOnly: false })),
@@ -13,7 +13,7 @@ test('a parent directory is mounted before its children', () => {
   expect(check('/src/app/', '/src', '/var/lib/data')).toEqual(['/src', '/src/app', '/var/lib/data']);
 });
 
-test.each(['/', '/usr', '/etc', '/var/lib', '/src/../proc', '/opt/coxswain'])(
+test.each(['/', '/usr', '/etc', '/var/lib', '/src/../proc'])(
   'a mount at %s is rejected because it would hide files that nodes need',
   (at) => {
     expect(() => check(at)).toThrow('which nodes need');

@@ -1,11 +1,8 @@
-import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
-import { replaceFile } from '../../../base/files/replace-file.ts';
 import { shareNode, type HostMount } from '../../config/cluster-settings.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
-
-/** Stored in the sandbox's directory, and read whenever a node boots. */
-const mountsFile = 'mounts.json';
+import { sandboxFiles } from '../../state/layout.ts';
 
 /** A mount at or above one of these would hide what the node needs, or have all nodes write to the same files. */
 const reserved = [
@@ -15,16 +12,13 @@ const reserved = [
 ];
 
 /** Resolves symbolic links, and orders the mounts so that none hides another. Throws for one that cannot work. */
-export function checkedMounts(
-  mounts: readonly HostMount[],
-  own: { readonly bin: string; readonly scripts: string },
-): readonly HostMount[] {
+export function checkedMounts(mounts: readonly HostMount[], bin: string): readonly HostMount[] {
   const checked = mounts.map(({ hostPath, nodePath, readOnly, node }): HostMount => {
     if (!existsSync(hostPath))
       throw new ClusterError('bad-file', `cannot mount ${hostPath}: it does not exist`, 'create it first');
     const target = path.resolve('/', nodePath);
     // Nodes have Coxswain's programs at the same paths as the host, which a mount at its own path preserves.
-    const programs = target === path.resolve(hostPath) ? [] : [own.bin, own.scripts];
+    const programs = target === path.resolve(hostPath) ? [] : [bin];
     const hidden = [...reserved, ...programs].find((needed) => target === '/' || `${needed}/`.startsWith(`${target}/`));
     if (hidden !== undefined)
       throw new ClusterError(
@@ -45,18 +39,11 @@ export function checkedMounts(
 
 /** A mount whose source has gone is left out, so that it neither restarts running nodes nor keeps one from booting. */
 export function savedMounts(root: string): readonly HostMount[] {
-  const file = path.join(root, mountsFile);
-  const mounts = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as readonly HostMount[]) : [];
-  return mounts.filter(({ hostPath }) => existsSync(hostPath));
+  return (sandboxFiles.mounts.read(root) ?? []).filter(({ hostPath }) => existsSync(hostPath));
 }
 
 /** As with kind, nodes can read the kernel's modules. A user's mount at the same path goes on top. */
 export function moduleMounts(): readonly HostMount[] {
   const nodePath = '/lib/modules';
   return existsSync(nodePath) ? [{ hostPath: realpathSync(nodePath), nodePath, readOnly: true }] : [];
-}
-
-export async function saveMounts(root: string, mounts: readonly HostMount[]): Promise<void> {
-  const isKnown = existsSync(path.join(root, mountsFile));
-  if (isKnown || mounts.length > 0) await replaceFile(path.join(root, mountsFile), JSON.stringify(mounts));
 }

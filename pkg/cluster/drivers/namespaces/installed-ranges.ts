@@ -2,7 +2,7 @@ import { lstatSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { parseCidr } from '../../../api/addresses.ts';
 import { rangesOf, type ClusterRanges } from '../../config/address-ranges.ts';
-import { quickFlags } from '../../config/quick-node.ts';
+import { sandboxFiles, nodeDirectory } from '../../state/layout.ts';
 
 const manifestFile = 'etc/upper/kubernetes/manifests/kube-controller-manager.yaml';
 const manifestBytesMax = 2 ** 20;
@@ -27,7 +27,8 @@ function readManifest(file: string): string | undefined {
  * are authoritative: a restored cluster has those of its snapshot, and a user can run kubeadm again with others.
  */
 export function installedRanges(root: string, node: string): ClusterRanges | undefined {
-  const flags = quickFlags(root)?.join(' ') ?? readManifest(path.join(root, 'nodes', node, manifestFile));
+  const flags =
+    sandboxFiles.quickFlags.read(root)?.join(' ') ?? readManifest(path.join(nodeDirectory(root, node), manifestFile));
   if (flags === undefined) return undefined;
   return rangesOf({
     podNetworkCidr: rangeFlag(flags, 'pod-network-cidr|cluster-cidr'),

@@ -22,9 +22,11 @@ import {
   sandboxHasCgroups,
   sandboxPid,
   type SandboxPaths,
+  scriptsOfInit,
 } from '../../host/sandbox-process.ts';
 import { standardPath, Toolbox, type Command } from '../../host/toolbox.ts';
 import { hasSingleId, isRoot, joinUserNamespaceFlags } from '../../host/user-namespace.ts';
+import { nodeDirectory } from '../../state/layout.ts';
 
 const home = '/var/lib/root';
 const adminKubeconfig = '/etc/kubernetes/admin.conf';
@@ -108,7 +110,7 @@ export class NamespaceNode implements ClusterNode {
   }
 
   get #disk(): string {
-    return path.join(this.#paths.root, 'nodes', this.name);
+    return nodeDirectory(this.#paths.root, this.name);
   }
 
   get #pids(): readonly [sandbox: number, node: number] | undefined {
@@ -195,7 +197,7 @@ export class NamespaceNode implements ClusterNode {
     const seen = await this.#hostPathOf(file);
     if (seen !== undefined) {
       await mkdir(path.dirname(seen), { recursive: true, mode: 0o700 });
-      await writeFile(seen, content, { mode: 0o600 });
+      await writeFile(seen, content, { mode: 0o600, flush: true });
       await chmod(seen, mode);
       return;
     }
@@ -221,6 +223,7 @@ export class NamespaceNode implements ClusterNode {
   async repair(hosts: string): Promise<void> {
     // `exec` and `readFile` would deadlock here, because the driver passes this call to `waitFor`.
     const pids = this.#runningPids;
+    await this.relinkScripts();
     const present = (await this.#run(pids, ['cat', '/etc/hosts'])).stdout.split('\n');
     const missing = hosts.split('\n').filter((line) => line !== '' && !present.includes(line));
     if (missing.length > 0)
@@ -228,6 +231,24 @@ export class NamespaceNode implements ClusterNode {
     const services = this.pathFromHere('/run/services');
     const wanted = listDirectory(services).filter((name) => !existsSync(path.join(services, name, 'stopped')));
     if (wanted.length > 0) await this.#run(pids, ['systemctl', 'start', ...wanted]);
+  }
+
+  /**
+   * A node that release 2.1.0 or older booted has a mount of that installation, and its services name scripts in it. If
+   * a package manager has emptied that mount, those names get to lead to the cluster's own copy.
+   */
+  async relinkScripts(): Promise<void> {
+    const pids = this.#pids;
+    const former = pids && scriptsOfInit(`/proc/${pids.join('/root/proc/')}`);
+    if (pids === undefined || former === undefined || former === this.#paths.scripts) return;
+    const script =
+      '[ -e "$1/supervise.sh" ] || { umount --lazy "${1%/*/*}"; mkdir -p "${1%/*}" && ln -sfT "$2" "$1"; }';
+    await this.#run(pids, ['sh', '-c', script, 'sh', former, this.#paths.scripts]);
+  }
+
+  /** Copies these files to the directory of CNI plugins, unless it has files of the same names. */
+  async addCniPlugins(files: readonly string[]): Promise<void> {
+    if (files.length > 0) await this.#mustRun(this.#runningPids, ['cp', '--update=none', ...files, '/opt/cni/bin']);
   }
 
   async powerOff(): Promise<void> {

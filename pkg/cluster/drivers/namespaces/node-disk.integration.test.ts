@@ -4,14 +4,17 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { linkTestRootfs } from '../../rootfs/rootfs.fixture.ts';
 import { bootSandbox } from './boot.ts';
-import { saveMounts } from './host-mounts.ts';
 import { NamespaceDriver } from './namespace-driver.ts';
 import { NamespaceNode } from './namespace-node.ts';
+import { sandboxPathsOf } from '../../host/sandbox-process.ts';
+import { completeSpec } from '../../settings/resolve.ts';
+import { installScripts } from './node-programs.ts';
+import { sandboxFiles } from '../../state/layout.ts';
 
 const deployDirectory = path.resolve(__dirname, '../../../../deploy');
 const stateDirectory = mkdtempSync(path.join(tmpdir(), "it's [a], state:"));
 const inState = (name: string): string => path.join(stateDirectory, name);
-const paths = { root: inState('lab'), scripts: path.join(deployDirectory, 'node'), bin: inState('bin') };
+const paths = sandboxPathsOf(stateDirectory);
 // Without services: no container runtime starts.
 const [one, two] = [1, 2].map(
   (n) =>
@@ -34,17 +37,20 @@ beforeAll(async () => {
   // As release 1.36.0 left them on a host with a separate /tmp, and with outbound access.
   write('lab/nodes/w1-k8s/disk/%tmp/upper/earlier', 'tmp');
   write('lab/nodes/w1-k8s/home/earlier', 'home');
-  await saveMounts(paths.root, [
+  await sandboxFiles.mounts.write(paths.root, [
     { hostPath: inState('source'), nodePath: '/src', readOnly: false },
     { hostPath: inState('fixed'), nodePath: '/mnt/read only', readOnly: true },
     { hostPath: inState('single'), nodePath: '/etc/new/single', readOnly: true },
   ]);
+  await installScripts(paths, deployDirectory);
   await bootSandbox(paths);
   await Promise.all([one.powerOn(), two.powerOn()]);
 }, 300_000);
 
 afterAll(async () => {
-  await new NamespaceDriver({ stateDirectory, deployDirectory, bundle: '' }).down({ purge: false });
+  await new NamespaceDriver({ stateDirectory, deployDirectory, bundle: '', spec: completeSpec({}) }).down({
+    purge: false,
+  });
   execFileSync('rm', ['-rf', stateDirectory]);
 });
 

@@ -5,10 +5,11 @@ import path from 'node:path';
 import { bootSandbox } from './boot.ts';
 import { NamespaceDriver } from './namespace-driver.ts';
 import { enter, NamespaceNode } from './namespace-node.ts';
-import { sandboxPid } from '../../host/sandbox-process.ts';
+import { sandboxPid, sandboxPathsOf } from '../../host/sandbox-process.ts';
+import { completeSpec } from '../../settings/resolve.ts';
+import { installScripts } from './node-programs.ts';
 
 const deployDirectory = path.resolve(__dirname, '../../../../deploy');
-const scripts = path.join(deployDirectory, 'node');
 const isRoot = process.getuid?.() === 0;
 const canBoot = isRoot && spawnSync('sh', ['-c', 'command -v tini-static && unshare -n true']).status === 0;
 
@@ -18,16 +19,19 @@ const canBoot = isRoot && spawnSync('sh', ['-c', 'command -v tini-static && unsh
     const stateDirectory = mkdtempSync(path.join(tmpdir(), 'lab-link-'));
     const root = path.join(stateDirectory, 'lab');
     mkdirSync(path.join(root, 'nodes/m-k8s'), { recursive: true });
-    const node = new NamespaceNode(
-      { name: 'm-k8s', ip: '192.168.1.10', role: 'control-plane' },
-      { root, scripts, bin: '' },
-      () => Promise.resolve(),
+    const paths = sandboxPathsOf(stateDirectory);
+    const node = new NamespaceNode({ name: 'm-k8s', ip: '192.168.1.10', role: 'control-plane' }, paths, () =>
+      Promise.resolve(),
     );
     try {
       await expect(node.setLink(false)).rejects.toThrow('the cluster is not running');
-      await bootSandbox({ root, scripts });
+      await installScripts(paths, deployDirectory);
+      await bootSandbox(paths);
       const inSandbox = (command: string): string => {
-        const { stdout, stderr } = spawnSync('nsenter', enter(scripts, [sandboxPid(root) ?? 0], ['sh', '-c', command]));
+        const { stdout, stderr } = spawnSync(
+          'nsenter',
+          enter(paths.scripts, [sandboxPid(root) ?? 0], ['sh', '-c', command]),
+        );
         expect(stderr.toString()).toBe('');
         return stdout.toString();
       };
@@ -40,7 +44,9 @@ const canBoot = isRoot && spawnSync('sh', ['-c', 'command -v tini-static && unsh
       await node.setLink(true);
       expect(isUp()).toBe(true);
     } finally {
-      await new NamespaceDriver({ stateDirectory, deployDirectory, bundle: '' }).down({ purge: false });
+      await new NamespaceDriver({ stateDirectory, deployDirectory, bundle: '', spec: completeSpec({}) }).down({
+        purge: false,
+      });
       rmSync(stateDirectory, { recursive: true, force: true });
     }
   },

@@ -1,6 +1,5 @@
 import { spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
-import path from 'node:path';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { writeStateFile } from './boot.ts';
 import { addToSandboxCgroup } from '../../host/cgroups.ts';
@@ -15,6 +14,7 @@ import {
   uplinkNetwork,
   type UplinkFirewall,
 } from './uplink-firewall.ts';
+import { sandboxFiles, sandboxLog } from '../../state/layout.ts';
 
 const startTimeoutMs = 20_000;
 
@@ -42,7 +42,7 @@ export async function startOutboundAccess(root: string, sandbox: number, firewal
     '--ready-fd=3',
   ];
   const [program, ...args] = toolbox.command(['slirp4netns', ...flags, `${sandbox}`, 'uplink0']);
-  const logFile = path.join(root, 'uplink.log');
+  const logFile = sandboxLog(root, 'uplink');
   const log = openSync(logFile, 'w');
   const child = spawn(program, args, { detached: true, stdio: ['ignore', log, log, 'pipe'] });
   closeSync(log);
@@ -56,7 +56,7 @@ export async function startOutboundAccess(root: string, sandbox: number, firewal
   try {
     if (child.pid !== undefined) {
       addToSandboxCgroup(sandboxCgroup(root) ?? '', child.pid);
-      await writeStateFile(path.join(root, 'uplink.pid'), `${child.pid}\n`);
+      await writeStateFile(sandboxFiles.uplinkPid.pathIn(root), `${child.pid}\n`);
     }
     if (!(await isReady))
       throw new ClusterError(

@@ -2,7 +2,7 @@ import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { replaceFile } from '../../../base/files/replace-file.ts';
 import { allRanges } from '../../config/address-ranges.ts';
-import { hostNames, networkOf } from '../../contracts/topology.ts';
+import { hostNames, networkOf, type NodeService } from '../../contracts/topology.ts';
 import { uplinkNetwork } from './uplink-firewall.ts';
 import type { NetworkSettings } from '../../config/cluster-settings.ts';
 import { nodeImageSettings, nodeImageSettingsFile } from '../../images/built-in-images.ts';
@@ -10,9 +10,9 @@ import { hostCaBundle } from '../../images/host-cas.ts';
 import { hostnameOf, isLoopback, proxyVariables, serviceDomains } from '../../images/host-proxy.ts';
 import { hostsFiles, mirrorApi } from '../../images/hosts-files.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
-import { nodeHeader, pullsFromOutside, gatewayRegistryPort, type RegistryConfig } from './registry-config.ts';
+import { nodeHeader, pullsFromOutside, gatewayRegistryPort } from './registry-config.ts';
 import { keyHeader } from '../../images/layout-registry.ts';
-import type { NodeService } from '../../contracts/topology.ts';
+import type { RegistryConfig } from '../../state/formats.ts';
 
 /** Below a node's /etc. It holds the node's key, so it is not part of a command line. */
 const proxyFile = 'coxswain/proxy.env';

@@ -3,9 +3,9 @@ import path from 'node:path';
 import { isWithin, mountPoints, type MountPoint } from '../../host/mount-points.ts';
 import { runCommand } from '../../host/run-command.ts';
 import { moduleMounts, savedMounts } from './host-mounts.ts';
-import type { SandboxPaths } from '../../host/sandbox-process.ts';
 import { Toolbox } from '../../host/toolbox.ts';
 import { joinNamespaceFlags } from '../../host/user-namespace.ts';
+import { cacheOf, binOf } from '../../state/layout.ts';
 
 const systemDirectories = ['/dev', '/etc', '/proc', '/run', '/sys', '/tmp', '/usr'];
 /** Where the toolbox has the host's root directory. */
@@ -45,9 +45,9 @@ export async function releaseHostMounts(root: string, pid: number, needed: reado
 }
 
 /** The host's paths that the sandbox needs, to boot nodes and to run the port forwarder. */
-export function sandboxNeeds({ root, scripts }: Pick<SandboxPaths, 'root' | 'scripts'>): readonly string[] {
+export function sandboxNeeds(root: string): readonly string[] {
   const withTargets = (file: string): readonly string[] => (existsSync(file) ? [file, realpathSync(file)] : [file]);
-  const own = [root, path.join(root, '../bin'), path.join(root, '../cache'), path.join(scripts, '../..')];
+  const own = [root, binOf(path.dirname(root)), cacheOf(path.dirname(root))];
   const shared = [...moduleMounts(), ...savedMounts(root)].flatMap(({ hostPath }) => withTargets(hostPath));
   return [...own.flatMap(withTargets), process.execPath, ...shared, ...shared.map((file) => path.join(hostRoot, file))];
 }

@@ -1,13 +1,11 @@
 import { randomBytes } from 'node:crypto';
-import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
-import { rm, writeFile } from 'node:fs/promises';
+import { closeSync, openSync } from 'node:fs';
 import { connect, createServer, type Server } from 'node:net';
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { errorMessage } from '../../../base/errors.ts';
-import { replaceFile } from '../../../base/files/replace-file.ts';
 import type { ClusterRanges } from '../../config/address-ranges.ts';
-import { defaultSettings, type NetworkSettings } from '../../config/cluster-settings.ts';
+import type { NetworkSettings, EngineHost } from '../../config/cluster-settings.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import type { ForwardedPort } from '../../contracts/node.ts';
 import { apiPort, isControlPlane, type NodeSpec, type NodeService } from '../../contracts/topology.ts';
@@ -16,17 +14,11 @@ import { isListening } from './is-listening.ts';
 import { startOutboundAccess } from './outbound-access.ts';
 import { sandboxPid, uplinkPid, type SandboxPaths } from '../../host/sandbox-process.ts';
 import { DashboardPort } from './dashboard-port.ts';
-import {
-  needsUplink,
-  readRegistryConfig,
-  registryConfigFile,
-  uplinkFirewallOf,
-  uplinkSocket,
-  type RegistryConfig,
-} from './registry-config.ts';
+import { needsUplink, readRegistryConfig, uplinkFirewallOf, uplinkSocket } from './registry-config.ts';
 import { checkNetworkSettings, withUplink, writeRegistryFiles } from './registry-node-files.ts';
 import { spawnInSandbox, spawnOnHost } from './spawn-service.ts';
-import type { EngineHost } from './uplink-firewall.ts';
+import type { RegistryConfig } from '../../state/formats.ts';
+import { sandboxFiles } from '../../state/layout.ts';
 
 /** The properties of a cluster that its network depends on. */
 export interface NetworkedCluster {
@@ -46,10 +38,7 @@ export interface SandboxNetworkOptions {
   readonly paths: SandboxPaths;
   /** A function, because the result changes while a cluster is being created. */
   readonly cluster: () => NetworkedCluster;
-  /** Absent: an existing cluster keeps its settings, and a new one gets the defaults. */
-  readonly settings?: NetworkSettings | undefined;
-  /** Turns outbound access on, whatever the settings say. */
-  readonly uplink?: boolean | undefined;
+  readonly settings: NetworkSettings;
   readonly listenAddress?: string | undefined;
   readonly engineHost?: EngineHost | undefined;
 }
@@ -59,27 +48,6 @@ interface Listeners {
   readonly api: Server;
   readonly dashboard: Server;
   readonly registry: Server | undefined;
-}
-
-/** Normalizes settings so that they can be compared. It drops the fields that only earlier releases stored. */
-function canonical({
-  offline,
-  mirrors,
-  caFiles,
-  localRegistryPort,
-  hostLoopbackPorts = [],
-}: NetworkSettings): NetworkSettings {
-  return {
-    ...{ offline, mirrors, caFiles },
-    ...(localRegistryPort !== undefined && { localRegistryPort }),
-    ...(hostLoopbackPorts.length > 0 && { hostLoopbackPorts: [...new Set(hostLoopbackPorts)].sort((a, b) => a - b) }),
-  };
-}
-
-/** Returns why a cluster's pods have no outbound access although it is not offline. */
-export function networkNotice(stateDirectory: string): string | undefined {
-  const file = path.join(stateDirectory, 'lab', 'network-notice');
-  return existsSync(file) ? readFileSync(file, 'utf8') : undefined;
 }
 
 /** Connects a cluster to its host: forwarded ports, the dashboard, the registry and outbound access. */
@@ -95,24 +63,25 @@ export class SandboxNetwork {
     return sandboxPid(this.#paths.root);
   }
 
-  #file(name: string): string {
-    return path.join(this.#paths.root, name);
-  }
-
   /** The settings of the last boot. Release 1.36.0 did not store them. */
   get #present(): NetworkSettings | undefined {
-    const written = readRegistryConfig(this.#paths.root)?.network;
-    if (written !== undefined || !existsSync(this.#file('cgroup'))) return written && canonical(written);
-    return { offline: uplinkPid(this.#paths.root) === undefined, mirrors: [], caFiles: [] };
+    const { root } = this.#paths;
+    const written = readRegistryConfig(root)?.network;
+    if (written !== undefined || !sandboxFiles.cgroup.existsIn(root)) return written;
+    return { offline: uplinkPid(root) === undefined, mirrors: [], caFiles: [] };
   }
 
   get #wanted(): NetworkSettings {
-    const { settings = this.#present ?? defaultSettings(process.env).network, uplink } = this.#options;
-    return canonical(uplink === true ? { ...settings, offline: false } : settings);
+    return this.#options.settings;
   }
 
   get #dashboard(): DashboardPort {
-    return new DashboardPort(this.#file('page.json'));
+    return new DashboardPort(this.#paths.root);
+  }
+
+  /** Says why pods have no outbound access although the cluster is not offline. */
+  get notice(): string | undefined {
+    return sandboxFiles.networkNotice.read(this.#paths.root);
   }
 
   get dashboardUrl(): string | undefined {
@@ -120,15 +89,13 @@ export class SandboxNetwork {
   }
 
   hostPorts(): readonly ForwardedPort[] {
-    const file = this.#file('ports.json');
-    if (this.#sandboxPid === undefined || !existsSync(file)) return [];
-    return JSON.parse(readFileSync(file, 'utf8')) as readonly ForwardedPort[];
+    return this.#sandboxPid === undefined ? [] : (sandboxFiles.ports.read(this.#paths.root) ?? []);
   }
 
   /** Whether running nodes must restart to get the requested settings. */
   get needsRestart(): boolean {
     if (this.#sandboxPid === undefined) return false;
-    // The nodes of an earlier release pull through a process that no longer exists in this form.
+    // The nodes of release 1.36.0 pull through a process that no longer exists in this form.
     if (readRegistryConfig(this.#paths.root) === undefined && needsUplink(this.#wanted)) return true;
     return !isDeepStrictEqual(this.#wanted, this.#present);
   }
@@ -144,9 +111,9 @@ export class SandboxNetwork {
   /** Writes a stopped node's resolver and registry configuration. `etc` is the directory that becomes its /etc. */
   async configureNode(etc: string): Promise<void> {
     const config = readRegistryConfig(this.#paths.root);
-    // A node of a cluster that an earlier release started keeps its files.
+    // A node of a cluster that release 1.36.0 started keeps its files.
     if (config === undefined) return;
-    const [node = ''] = path.relative(this.#file('nodes'), etc).split(path.sep);
+    const [node = ''] = path.relative(sandboxFiles.nodes.pathIn(this.#paths.root), etc).split(path.sep);
     await writeRegistryFiles(etc, config, { node, nodes: this.#options.cluster().specs.map(({ name }) => name) });
   }
 
@@ -169,7 +136,7 @@ export class SandboxNetwork {
         encryptionKey: randomBytes(32).toString('hex'),
       });
       await createNamespaces();
-      await rm(this.#file('network-notice'), { force: true });
+      await sandboxFiles.networkNotice.remove(this.#paths.root);
       if (needsUplink(network)) this.#startUplink();
       if (!network.offline) await this.#startOutboundAccess(config);
       this.#startForwarder(listeners);
@@ -178,8 +145,8 @@ export class SandboxNetwork {
 
   /** Restarts the helper processes of a running cluster that have exited. */
   async repair(images: string, progress: (detail: string) => void): Promise<void> {
-    const [network, legacyKeyFile] = [this.#wanted, this.#file('registry.key')];
-    const key = existsSync(legacyKeyFile) ? readFileSync(legacyKeyFile, 'utf8') : undefined;
+    const network = this.#wanted;
+    const key = sandboxFiles.registryKey.read(this.#paths.root);
     const config = readRegistryConfig(this.#paths.root) ?? (await this.#writeConfig(network, images, { key }));
     if (needsUplink(network) && !(await isServed(`/proc/${this.#sandboxPid}/root${uplinkSocket}`))) this.#startUplink();
     if (!network.offline && uplinkPid(this.#paths.root) === undefined) await this.#startOutboundAccess(config);
@@ -196,19 +163,21 @@ export class SandboxNetwork {
     const { gateway, ranges, runtime } = this.#options.cluster();
     const { engineHost } = this.#options;
     const config: RegistryConfig = { network, gateway, ranges, layout, runtime, engineHost, ...keys };
-    await replaceFile(registryConfigFile(this.#paths.root), JSON.stringify(config), { mode: 0o600 });
+    await sandboxFiles.registry.write(this.#paths.root, config);
     return config;
   }
 
   /** Gives nodes and pods outbound access. Pulls do not depend on it, so a cluster starts without it, with a notice. */
   async #startOutboundAccess(config: RegistryConfig): Promise<void> {
-    const notice = this.#file('network-notice');
     const report = (cause: string): Promise<void> =>
-      writeFile(notice, `nodes pull images, but pods have no outbound access: ${cause}`);
+      sandboxFiles.networkNotice.write(
+        this.#paths.root,
+        `nodes pull images, but pods have no outbound access: ${cause}`,
+      );
     const problem = tunProblem();
     if (problem !== undefined) return report(`${problem}; ${tunFix}`);
     await startOutboundAccess(this.#paths.root, sandboxPid(this.#paths.root) ?? 0, uplinkFirewallOf(config)).then(
-      () => rm(notice, { force: true }),
+      () => sandboxFiles.networkNotice.remove(this.#paths.root),
       (err: unknown) => report(errorMessage(err)),
     );
   }
@@ -234,9 +203,10 @@ export class SandboxNetwork {
     }
   }
 
-  /** The forwarder of an earlier release does not serve the dashboard. */
+  /** The forwarder of release 1.36.0 does not serve the dashboard. */
   async #repairDashboard(): Promise<void> {
-    const { port, file } = this.#dashboard;
+    const { port } = this.#dashboard;
+    const file = sandboxFiles.dashboard.pathIn(this.#paths.root);
     if (port !== undefined && (await isListening(port))) return;
     const dashboard = await this.#dashboard.listen();
     const flags = ['--kubeconfig', this.#options.cluster().adminFile, '--page-file', file];
@@ -254,7 +224,8 @@ export class SandboxNetwork {
       'forward',
       [
         ...['cluster', 'forward', '--target', `${sharedAddress ?? control?.ip}:${apiPort}`],
-        ...['--kubeconfig', adminFile, '--state-file', this.#file('ports.json'), '--page-file', this.#dashboard.file],
+        ...['--kubeconfig', adminFile, '--state-file', sandboxFiles.ports.pathIn(this.#paths.root)],
+        ...['--page-file', sandboxFiles.dashboard.pathIn(this.#paths.root)],
         ...['--machines', specs.map(({ ip }) => ip).join(','), '--lab-dir', this.#paths.root],
       ],
       [fileDescriptor(api), hostNetwork, fileDescriptor(dashboard), ...(registry ? [fileDescriptor(registry)] : [])],

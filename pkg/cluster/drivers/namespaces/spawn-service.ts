@@ -5,14 +5,15 @@ import { enterCommand } from './namespace-node.ts';
 import { sandboxPid, type SandboxPaths } from '../../host/sandbox-process.ts';
 import { standardPath, Toolbox, type Command } from '../../host/toolbox.ts';
 import { isRoot, joinNamespaceFlags } from '../../host/user-namespace.ts';
+import { binFiles, sandboxLog, type SandboxLog } from '../../state/layout.ts';
 
 function spawnDetached(
   paths: SandboxPaths,
-  name: string,
+  name: SandboxLog,
   [program, ...args]: Command,
   { fds = [], env = {} }: { readonly fds?: readonly number[]; readonly env?: NodeJS.ProcessEnv } = {},
 ): void {
-  const log = openSync(path.join(paths.root, `${name}.log`), 'a');
+  const log = openSync(sandboxLog(paths.root, name), 'a');
   const stdio = ['ignore' as const, log, log, ...fds];
   spawn(program, args, { detached: true, stdio, env: { ...process.env, ...env } }).unref();
   closeSync(log);
@@ -24,12 +25,17 @@ function spawnDetached(
  */
 export function spawnInSandbox(
   paths: SandboxPaths,
-  name: string,
+  name: SandboxLog,
   args: readonly string[],
   fds: readonly number[] = [],
 ): void {
   const command = enterCommand(paths, [sandboxPid(paths.root) ?? 0], [path.join(paths.bin, 'coxswain'), ...args]);
-  const parent: Command = [process.execPath, path.join(paths.bin, 'programs/listen.cjs'), '--parent', `${fds.length}`];
+  const parent: Command = [
+    process.execPath,
+    path.join(binFiles.programs.pathIn(paths.bin), 'listen.cjs'),
+    '--parent',
+    `${fds.length}`,
+  ];
   // These processes verify no server outside the cluster, and extra CAs take a tenth of a second to load.
   const env = { PATH: standardPath, LC_ALL: 'C.UTF-8', NODE_EXTRA_CA_CERTS: undefined };
   spawnDetached(paths, name, isRoot() ? command : [...parent, ...command], { fds, env });
@@ -39,10 +45,10 @@ export function spawnInSandbox(
  * Starts `coxswain ARGS` with the host's network, files and Node.js and the user's environment, but in the sandbox's
  * PID namespace, so that it exits with the cluster.
  */
-export function spawnOnHost(paths: SandboxPaths, name: string, args: readonly string[]): void {
+export function spawnOnHost(paths: SandboxPaths, name: SandboxLog, args: readonly string[]): void {
   const pid = sandboxPid(paths.root) ?? 0;
-  const start = path.join(paths.bin, 'programs/start.cjs');
-  const program = [process.execPath, existsSync(start) ? start : path.join(paths.bin, 'coxswain.cjs'), ...args];
+  const start = path.join(binFiles.programs.pathIn(paths.bin), 'start.cjs');
+  const program = [process.execPath, existsSync(start) ? start : binFiles.bundle.pathIn(paths.bin), ...args];
   const flags = joinNamespaceFlags(pid, ['pid']);
   spawnDetached(paths, name, new Toolbox(path.dirname(paths.root)).nsenter([...flags, '--', ...program]));
 }

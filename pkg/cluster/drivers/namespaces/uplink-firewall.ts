@@ -5,6 +5,7 @@ import { checkResult, runCommand } from '../../host/run-command.ts';
 import { standardPath, toolboxFor } from '../../host/toolbox.ts';
 import { joinNamespaceFlags } from '../../host/user-namespace.ts';
 import { isHostOnly } from '../../images/dial.ts';
+import type { EngineHost } from '../../config/cluster-settings.ts';
 
 /** The network between the sandbox and slirp4netns. It is link-local, so it hides no network of the host or cluster. */
 export const uplinkNetwork = { cidr: '169.254.53.0/24', gateway: '169.254.53.2', resolver: '169.254.53.3' } as const;
@@ -13,14 +14,6 @@ const formerResolver = '10.0.2.3';
 const loopbackRanges = ['127.0.0.0/8', '0.0.0.0/8'];
 /** Cloud metadata services, which hand out the host's credentials. The first range also covers `uplinkNetwork`. */
 const metadataRanges = ['169.254.0.0/16', '100.100.100.200/32', '168.63.129.16/32'];
-
-/** The host, as seen from the container of a Docker cluster. */
-export interface EngineHost {
-  /** Absent if the engine has no name for the host. */
-  readonly address?: string | undefined;
-  /** Whether the address leads to the host's loopback interface, as it does for an engine in a virtual machine. */
-  readonly isLoopback: boolean;
-}
 
 export interface UplinkFirewall {
   /** Any address on the node network. */

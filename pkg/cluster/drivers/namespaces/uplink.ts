@@ -22,9 +22,11 @@ import {
   serveUntil,
   type ContentRequest,
 } from '../../images/registry-api.ts';
-import { nodeHeader, nodeImagesOptions, type RegistryConfig } from './registry-config.ts';
+import { nodeHeader, nodeImagesOptions } from './registry-config.ts';
 import { keyHeader, NodeImages } from '../../images/layout-registry.ts';
 import { UplinkProxy } from './uplink-proxy.ts';
+import type { RegistryConfig } from '../../state/formats.ts';
+import { userCacheFiles } from '../../state/layout.ts';
 
 export interface UplinkOptions {
   /** The directory of the cluster's namespaces and nodes. */
@@ -51,7 +53,7 @@ class UplinkRoutes {
     this.#options = options;
     this.#images = new NodeImages(config.layout, { ...nodeImagesOptions(root, config), isReachable });
     this.#proxy = new UplinkProxy(config.network, env, ca);
-    this.#cache = new LayerCache(path.join(cacheDirectory(env), 'layers'), logger);
+    this.#cache = new LayerCache(userCacheFiles.layers.pathIn(cacheDirectory(env)), logger);
   }
 
   #mayUseProxy({ headers }: IncomingMessage): boolean {

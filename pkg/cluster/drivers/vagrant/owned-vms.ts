@@ -1,18 +1,7 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
-import { errorMessage } from '../../../base/errors.ts';
-import { replaceFile } from '../../../base/files/replace-file.ts';
-import { ClusterError } from '../../contracts/cluster-error.ts';
-import { sshConfigFile, vmsFile } from '../../host/owned-files.ts';
 import { listDirectory, readValue } from '../../host/proc.ts';
 import { isCopyOf } from '../../host/state-directory.ts';
-
-interface VmRecord {
-  readonly stateDirectory: string;
-  /** The provider's ID of each VM, by name. It is empty while `vagrant up` may be creating the VM. */
-  readonly ids: Readonly<Record<string, string>>;
-}
+import { stateFiles } from '../../state/layout.ts';
 
 /**
  * The VMs that belong to a cluster. All clusters and the user's own `vagrant up` share one Vagrant directory, so a VM's
@@ -27,13 +16,9 @@ export class OwnedVms {
     this.#machines = path.join(data, 'machines');
   }
 
-  get #file(): string {
-    return path.join(this.#stateDirectory, vmsFile);
-  }
-
   /** Whether the cluster has got as far as running `vagrant up`. */
   get mayExist(): boolean {
-    return existsSync(this.#file) || existsSync(path.join(this.#stateDirectory, sshConfigFile));
+    return [stateFiles.vms, stateFiles.sshConfig].some((file) => file.existsIn(this.#stateDirectory));
   }
 
   /** The names of all VMs that the Vagrant directory has an ID for, including those that the Vagrantfile omits now. */
@@ -48,20 +33,12 @@ export class OwnedVms {
       .join('');
   }
 
-  #read(): VmRecord {
-    try {
-      return JSON.parse(readFileSync(this.#file, 'utf8')) as VmRecord;
-    } catch (cause) {
-      const fix = 'remove the file, and destroy the VMs with "vagrant destroy"';
-      throw new ClusterError('bad-file', `cannot read ${this.#file}: ${errorMessage(cause)}`, fix, { cause });
-    }
-  }
-
   /** Returns those of the existing VMs that this cluster has created. */
   select(existing: readonly string[]): readonly string[] {
-    // Earlier releases wrote only the SSH settings, after "vagrant up" had succeeded.
-    if (!existsSync(this.#file)) return this.mayExist ? existing : [];
-    const { stateDirectory, ids } = this.#read();
+    const record = stateFiles.vms.read(this.#stateDirectory);
+    // Release 2.0.0 wrote only the SSH settings, after "vagrant up" had succeeded.
+    if (record === undefined) return this.mayExist ? existing : [];
+    const { stateDirectory, ids } = record;
     if (isCopyOf(this.#stateDirectory, stateDirectory)) return [];
     return existing.filter((name) => ids[name] === '' || ids[name] === this.#idOf(name));
   }
@@ -70,8 +47,6 @@ export class OwnedVms {
   async record(existing: readonly string[], planned: readonly string[] = []): Promise<void> {
     const ids: Record<string, string> = {};
     for (const name of [...planned, ...existing]) ids[name] = existing.includes(name) ? this.#idOf(name) : '';
-    const record: VmRecord = { stateDirectory: this.#stateDirectory, ids };
-    await mkdir(this.#stateDirectory, { recursive: true });
-    await replaceFile(this.#file, `${JSON.stringify(record, undefined, 2)}\n`);
+    await stateFiles.vms.write(this.#stateDirectory, { stateDirectory: this.#stateDirectory, ids });
   }
 }

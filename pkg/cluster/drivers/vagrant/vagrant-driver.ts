@@ -1,18 +1,17 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import type { KubernetesVersion } from '../../../base/kubernetes-version.ts';
-import type { ClusterSettings } from '../../config/cluster-settings.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import type { ClusterNode, DownOptions, NodeDriver } from '../../contracts/node.ts';
 import { mustRun, runCommand } from '../../host/run-command.ts';
 import { VagrantNode } from './vagrant-node.ts';
-import { sshConfigFile, vmsFile } from '../../host/owned-files.ts';
-import { removeKubeconfig, removePath } from '../../host/removal.ts';
-import { apiPort, nodeSpecsOf } from '../../contracts/topology.ts';
+import { removeKubeconfig } from '../../host/removal.ts';
+import { apiPort } from '../../contracts/topology.ts';
 import { vagrantInstallFix } from './host-checks.ts';
 import { OwnedVms } from './owned-vms.ts';
+import { stateFiles, cacheOf } from '../../state/layout.ts';
+import type { CompleteSpec } from '../../settings/cluster-spec.ts';
+import { plannedNodes } from '../../settings/resolve.ts';
 
 export interface VagrantDriverOptions {
   /** Where the SSH settings are kept. */
@@ -23,29 +22,16 @@ export interface VagrantDriverOptions {
   readonly bundle: string;
   /** The directory of the Vagrantfile. */
   readonly directory: string;
-  readonly workers: number;
-  readonly kubernetesVersion?: KubernetesVersion | undefined;
-  /** The first three octets of the nodes' addresses. */
-  readonly network: string;
-  readonly settings?: ClusterSettings | undefined;
+  readonly spec: CompleteSpec;
 }
 
-/** The Vagrantfile configures the virtual machines, so none of these settings would have an effect. */
-function rejectSettings({ network, mounts }: ClusterSettings): void {
-  const flags = {
-    '--offline (COXSWAIN_OFFLINE)': network.offline,
-    '--mirror': network.mirrors.length > 0,
-    '--ca': network.caFiles.length > 0,
-    '--registry': network.localRegistryPort !== undefined,
-    '--mount': mounts.length > 0,
+/** Returns the input of the Vagrantfile. It must define each of the `known` VMs, even if fewer are wanted now. */
+export function vagrantVariables(spec: CompleteSpec, known: readonly string[]): Readonly<Record<string, string>> {
+  return {
+    WORKERS: String(Math.max(spec.workers, ...known.map((name) => workerNumber(name) ?? 0))),
+    NETWORK: spec.vagrantNetwork,
+    COXSWAIN_KUBERNETES_VERSION: spec.kubernetesVersion,
   };
-  const given = Object.entries(flags).flatMap(([flag, isGiven]) => (isGiven ? [flag] : []));
-  if (given.length > 0)
-    throw new ClusterError(
-      'boot-failed',
-      `the vagrant driver does not support ${given.join(', ')}`,
-      'omit those flags, or use another driver',
-    );
 }
 
 /**
@@ -53,7 +39,8 @@ function rejectSettings({ network, mounts }: ClusterSettings): void {
  * Vagrant.
  */
 export class VagrantDriver implements NodeDriver {
-  readonly name = 'vagrant';
+  readonly apiServer = undefined;
+  readonly sharedAddress = undefined;
   readonly #options: VagrantDriverOptions;
   readonly #vms: OwnedVms;
   constructor(options: VagrantDriverOptions) {
@@ -62,18 +49,12 @@ export class VagrantDriver implements NodeDriver {
   }
 
   get #env(): Readonly<Record<string, string>> {
-    const { directory, workers, network, kubernetesVersion = '' } = this.#options;
-    return {
-      VAGRANT_CWD: directory,
-      // The Vagrantfile must define every VM that exists, even if fewer are wanted now.
-      WORKERS: String(Math.max(workers, ...this.#vms.known.map((name) => workerNumber(name) ?? 0))),
-      NETWORK: network,
-      COXSWAIN_KUBERNETES_VERSION: kubernetesVersion,
-    };
+    const { directory, spec } = this.#options;
+    return { VAGRANT_CWD: directory, ...vagrantVariables(spec, this.#vms.known) };
   }
 
   get #sshConfig(): string {
-    return path.join(this.#options.stateDirectory, sshConfigFile);
+    return stateFiles.sshConfig.pathIn(this.#options.stateDirectory);
   }
 
   async up(
@@ -82,20 +63,19 @@ export class VagrantDriver implements NodeDriver {
     _shutDown?: unknown,
     signal?: AbortSignal,
   ): Promise<readonly ClusterNode[]> {
-    const { deployDirectory, stateDirectory, bundle, settings } = this.#options;
-    if (settings !== undefined) rejectSettings(settings);
+    const { deployDirectory, stateDirectory, bundle, spec } = this.#options;
     const existing = this.#existing();
     this.#rejectForeign(existing);
     progress('building the Debian package');
-    const cache = path.join(stateDirectory, 'cache');
+    const cache = cacheOf(stateDirectory);
     const packages = path.join(path.dirname(bundle), 'package');
     await mustRun(path.join(deployDirectory, 'package', 'build-package.sh'), [cache, bundle, packages]);
     await this.#vms.record(
       existing,
-      nodeSpecsOf(1, this.#options.workers).map(({ name }) => name),
+      plannedNodes(spec).map(({ name }) => name),
     );
     await this.#vagrant(['up'], progress, signal).finally(() => this.#vms.record(this.#existing()));
-    await writeFile(this.#sshConfig, await this.#vagrant(['ssh-config']), { mode: 0o600 });
+    await stateFiles.sshConfig.write(stateDirectory, await this.#vagrant(['ssh-config']));
     return this.nodes();
   }
 
@@ -133,7 +113,7 @@ export class VagrantDriver implements NodeDriver {
         const worker = workerNumber(name);
         return new VagrantNode({
           name,
-          ip: `${this.#options.network}.${worker === undefined ? 10 : 100 + worker}`,
+          ip: `${this.#options.spec.vagrantNetwork}.${worker === undefined ? 10 : 100 + worker}`,
           isUp: state === 'running',
           sshConfig: this.#sshConfig,
           vagrant: (args) => this.#vagrant(args),
@@ -162,9 +142,10 @@ export class VagrantDriver implements NodeDriver {
 
   async down({ purge }: DownOptions): Promise<void> {
     await this.#runForOwnVms('destroy', '--force');
-    const { stateDirectory, network } = this.#options;
-    if (purge && this.#vms.mayExist) await removeKubeconfig(stateDirectory, `https://${network}.10:${apiPort}`);
-    for (const name of [sshConfigFile, vmsFile]) await removePath(path.join(stateDirectory, name));
+    const { stateDirectory, spec } = this.#options;
+    if (purge && this.#vms.mayExist)
+      await removeKubeconfig(stateDirectory, `https://${spec.vagrantNetwork}.10:${apiPort}`);
+    for (const file of [stateFiles.sshConfig, stateFiles.vms]) await file.remove(stateDirectory);
   }
 }
 

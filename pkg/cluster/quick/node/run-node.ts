@@ -18,7 +18,7 @@ import { completeCluster } from '../../../kubeadm/config/defaults.ts';
 import { nthAddress } from '../../../kubeadm/plan/control-plane-node.ts';
 import { NodeFiles } from '../../../kubeadm/node/files.ts';
 import { kubeadmPaths } from '../../../kubeadm/config/constants.ts';
-import { defaultSettings } from '../../config/cluster-settings.ts';
+import { isOfflineEnvironment } from '../../config/cluster-settings.ts';
 import { Reachability } from '../../images/reachability.ts';
 import { LayoutRegistry } from '../../images/layout-registry.ts';
 import { ControlServer, type ControlHandlers } from './control-server.ts';
@@ -139,7 +139,8 @@ export async function runFirstNode(
   const writer = stateFile === undefined ? undefined : new StateWriter(stateFile, parts, { clock, logger });
   // A pod that starts before its image is imported would back off. With --state, the images are already on disk.
   if (from !== stateFile) await disks;
-  const reachability = new Reachability(defaultSettings(process.env).network, process.env);
+  const network = { offline: isOfflineEnvironment(process.env), mirrors: [], caFiles: [] };
+  const reachability = new Reachability(network, process.env);
   const kubelet = new AbortController();
   const stopKubelet = (): void => kubelet.abort(new Error('the node is shutting down'));
   const keep = writer === undefined ? undefined : () => writer.write();

@@ -1,46 +1,30 @@
-import path from 'node:path';
-import { rangesOf } from '../config/address-ranges.ts';
-import { DockerDriver } from '../drivers/docker/docker-driver.ts';
+/** Maps the names of drivers to their code. No other module chooses by a driver's name. */
 import { dockerChecks } from '../drivers/docker/host-checks.ts';
 import { isUsable, type HostCheck } from '../host/host-check.ts';
-import type { Environment } from '../host/host-user.ts';
 import { namespaceHostChecks } from '../host/namespace-checks.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
-import type { NodeDriver } from '../contracts/node.ts';
 import { vagrantChecks } from '../drivers/vagrant/host-checks.ts';
-import { VagrantDriver } from '../drivers/vagrant/vagrant-driver.ts';
-import { checkSpec, nodesOf, settingsOf, supportsSettings, type ClusterSpec } from '../settings/cluster-spec.ts';
-import { namespaceDriverOf, type ClusterPaths } from './namespaces-options.ts';
+import { checkSpec, supportsSettings, type ClusterSpec } from '../settings/cluster-spec.ts';
+import { EngineObjects } from '../drivers/docker/engine-objects.ts';
+import type { ClusterBackend, BackendContext } from './backend.ts';
+import { NamespacesBackend } from './namespaces-backend.ts';
+import { DockerBackend } from './docker-backend.ts';
+import { LegacyDockerBackend } from './legacy-docker-backend.ts';
+import { VagrantBackend } from './vagrant-backend.ts';
 import { requireFeatures, supports, type DriverName } from '../contracts/driver-features.ts';
 
-export function driverOfSpec(spec: ClusterSpec, paths: ClusterPaths, env: Environment): NodeDriver {
-  switch (spec.driver ?? platformDriver) {
+export async function openBackend(context: BackendContext): Promise<ClusterBackend> {
+  switch (context.spec.driver) {
     case 'namespaces':
-      return namespaceDriverOf(spec, paths, env);
-    case 'docker':
-      return new DockerDriver({
-        ...paths,
-        hostPort: spec.apiPort,
-        nodes: nodesOf(spec),
-        buildIn: spec.build,
-        ranges: rangesOf(spec),
-        nodeNetwork: spec.nodeNetwork,
-        settings: settingsOf(spec, env),
-      });
+      return NamespacesBackend.open(context);
+    case 'docker': {
+      const objects = await EngineObjects.connect(context.stateDirectory);
+      return objects.isLegacy ? new LegacyDockerBackend(context, objects) : new DockerBackend(context, objects);
+    }
     case 'vagrant':
-      return new VagrantDriver({
-        ...paths,
-        directory: path.join(paths.deployDirectory, '..', 'vagrant'),
-        workers: spec.workers ?? 2,
-        kubernetesVersion: spec.kubernetesVersion,
-        network: spec.vagrantNetwork ?? '192.168.1',
-        settings: settingsOf(spec, env),
-      });
+      return new VagrantBackend(context);
   }
 }
-
-/** The driver for a cluster that names none, without checking the host. */
-export const platformDriver: DriverName = process.platform === 'linux' ? 'namespaces' : 'docker';
 
 /** The drivers that `coxswain create` tries, in order. Vagrant is slow, so it is used only on request. */
 export const automaticDrivers = ['namespaces', 'docker'] as const;
@@ -71,7 +55,8 @@ export async function chooseDriver(
   const fits = (driver: DriverName): boolean =>
     supportsSettings(driver, spec) && (spec.from === undefined || supports(driver, '--from'));
   const candidates = spec.driver === undefined ? automaticDrivers.filter(fits) : [spec.driver];
-  const [skipped, fixes]: [string[], string[]] = [[], []];
+  const skipped: string[] = [];
+  const fixes: string[] = [];
   for (const driver of candidates) {
     const checks = await check(driver, stateDirectory);
     if (isUsable(checks)) return { driver, checks, skipped };

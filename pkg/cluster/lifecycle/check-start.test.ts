@@ -5,13 +5,15 @@ import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createCa } from '../../pki/certificates.ts';
-import type { NodeDriver } from '../contracts/node.ts';
-import { Progress } from '../contracts/progress.ts';
-import { FakeNode } from '../testing/fake-node.ts';
-import type { ClusterSpec } from '../settings/cluster-spec.ts';
+import type { ClusterSpec, CompleteSpec } from '../settings/cluster-spec.ts';
 import { parseConfig } from '../settings/config-file.ts';
 import { LocalCluster } from './local-cluster.ts';
-import { fakeBootstrap } from '../testing/fake-bootstrap.ts';
+import { fakeBackend, quietHost } from '../testing/fake-backend.ts';
+import type { ClusterBackend, BackendContext } from '../backends/backend.ts';
+import { NamespacesBackend } from '../backends/namespaces-backend.ts';
+import { checkContainerSettings } from '../backends/docker-backend.ts';
+import { copyFlagFiles, withoutGonePaths } from '../host/host-paths.ts';
+import type { DriverName } from '../contracts/driver-features.ts';
 
 let root = '';
 const at = (file: string): string => path.join(root, file);
@@ -25,32 +27,27 @@ beforeEach(async () => {
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
-/** A cluster whose driver records the settings of each boot. */
-function rig(name: NodeDriver['name'] = 'namespaces') {
-  const [boots, lines]: [ClusterSpec[], string[]] = [[], []];
-  const nodes = (): readonly FakeNode[] =>
-    boots.length === 0 ? [] : [Object.assign(new FakeNode('m-k8s'), { isUp: false })];
-  const driverOf = (spec: ClusterSpec): NodeDriver => ({
-    name,
-    nodes,
-    up: () => Promise.resolve(boots.push(spec)).then(nodes),
-    halt: () => Promise.resolve(),
-    down: () => Promise.resolve(),
+/** A cluster whose real back end checks the settings, and only records those of each boot. */
+function rig(driver: DriverName = 'namespaces') {
+  const boots: CompleteSpec[] = [];
+  const lines: string[] = [];
+  const states = new Map<string, 'running' | 'stopped'>();
+  const backendOf = (context: BackendContext): ClusterBackend => {
+    const { spec, stateDirectory } = context;
+    const fake = fakeBackend(context, states);
+    return {
+      ...fake,
+      check: () => (driver === 'docker' ? checkContainerSettings(spec) : new NamespacesBackend(context).check()),
+      start: async (request) => {
+        await copyFlagFiles(request.recorded, stateDirectory);
+        boots.push(withoutGonePaths(spec, stateDirectory).spec);
+        return fake.start(request);
+      },
+    };
+  };
+  const cluster = new LocalCluster(at('state'), quietHost(backendOf, { print: (line) => void lines.push(line) }), {
+    driver,
   });
-  const cluster = new LocalCluster(
-    at('state'),
-    {
-      ...{ deployDirectory: '/opt/coxswain/deploy', bundle: '', driverOf, env: {} },
-      bootstrapOf: fakeBootstrap(({ driver }) => driver.up('', () => undefined)),
-      progress: new Progress(
-        () => undefined,
-        () => 0,
-        false,
-      ),
-      print: (line) => void lines.push(line),
-    },
-    { driver: name },
-  );
   return { cluster, boots, lines, start: (text = '{}') => cluster.start({}, specOf(text)) };
 }
 

@@ -7,10 +7,10 @@ import { replaceFile } from '../../base/files/replace-file.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { isAtOrBelow, mountsOfNode, shareNode, type HostMount } from '../config/cluster-settings.ts';
 import type { ComponentArg } from '../config/component-settings.ts';
-import { flagFilesDirectory } from '../host/owned-files.ts';
 import type { ClusterConfig, ClusterSpec } from '../settings/cluster-spec.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { removeEmpty } from '../host/removal.ts';
+import { stateFiles } from '../state/layout.ts';
 
 /** A file that a component reads when it starts, such as an audit policy. */
 interface FlagFile {
@@ -93,29 +93,34 @@ export function checkMountPoints(mounts: readonly HostMount[]): void {
   }
 }
 
-export interface UsableSettings {
-  readonly spec: ClusterSpec;
+export interface UsableSettings<Spec> {
+  readonly spec: Spec;
   readonly warnings: readonly string[];
   /** Says which file a flag needs, if it has gone and has no copy. */
   readonly lost?: string;
 }
 
 const copyOf = (stateDirectory: string, { nodePath }: FlagFile): string =>
-  path.join(stateDirectory, flagFilesDirectory, encodeURIComponent(nodePath));
+  path.join(stateFiles.flagFiles.pathIn(stateDirectory), encodeURIComponent(nodePath));
+
+/** Returns the settings without the CAs that have gone. */
+export function withoutGoneCas<Spec extends ClusterSpec>(spec: Spec): UsableSettings<Spec> {
+  const gone = spec.caFiles?.filter((file) => !existsSync(file)) ?? [];
+  return {
+    spec: { ...spec, caFiles: spec.caFiles?.filter((file) => !gone.includes(file)) },
+    warnings: gone.map(
+      (file) => `${file} no longer exists, so nodes do not trust it; "coxswain start --ca=none" clears the list`,
+    ),
+  };
+}
 
 /**
  * Returns the settings without the mounts and CAs that have gone. A component keeps a file that its flags name, from a
  * copy if necessary: without its encryption or authorization settings, it would lose data or expose it.
  */
-export function withoutGonePaths(spec: ClusterSpec, stateDirectory: string): UsableSettings {
-  const warnings: string[] = [];
-  const caFiles = spec.caFiles?.filter((file) => {
-    if (!existsSync(file))
-      warnings.push(`${file} no longer exists, so nodes do not trust it; "coxswain start --ca=none" clears the list`);
-    return existsSync(file);
-  });
-  // See `recreateMountSources`.
-  if (spec.driver === 'docker') return { spec: { ...spec, caFiles }, warnings };
+export function withoutGonePaths<Spec extends ClusterSpec>(stored: Spec, stateDirectory: string): UsableSettings<Spec> {
+  const { spec, warnings: ofCas } = withoutGoneCas(stored);
+  const warnings = [...ofCas];
   const files = flagFiles(spec);
   const kept = (spec.mounts ?? []).filter((mount) => {
     const needed = [mount.hostPath, ...files.flatMap((file) => (file.mount === mount ? (file.hostPath ?? []) : []))];
@@ -137,7 +142,7 @@ export function withoutGonePaths(spec: ClusterSpec, stateDirectory: string): Usa
       warnings.push(`${flagOf(arg)} uses a copy of the file from an earlier start`);
   }
   const mounts = spec.mounts && [...kept, ...single.values()];
-  return { spec: { ...spec, caFiles, mounts }, warnings, ...(lost !== undefined && { lost }) };
+  return { spec: { ...spec, mounts }, warnings, ...(lost !== undefined && { lost }) };
 }
 
 /** A configuration file is far smaller. */
@@ -145,11 +150,10 @@ const copyBytesMax = 4 * 2 ** 20;
 
 /** Copies the files that flags name, for `withoutGonePaths`. */
 export async function copyFlagFiles(spec: ClusterSpec, stateDirectory: string): Promise<void> {
-  if (spec.driver === 'docker') return;
   for (const file of flagFiles(spec)) {
     const stats = isThere(file.hostPath) ? statSync(file.hostPath) : undefined;
     if (file.hostPath === undefined || stats?.isFile() !== true || stats.size > copyBytesMax) continue;
-    await mkdir(path.join(stateDirectory, flagFilesDirectory), { recursive: true, mode: 0o700 });
+    await mkdir(stateFiles.flagFiles.pathIn(stateDirectory), { recursive: true, mode: 0o700 });
     await replaceFile(copyOf(stateDirectory, file), await readFile(file.hostPath), { mode: 0o600 });
   }
 }
@@ -164,7 +168,6 @@ export function lostFileError(lost: string): ClusterError {
 
 /** A container does not start without the sources of its mounts, so those that have gone are created again, empty. */
 export async function recreateMountSources(spec: ClusterSpec): Promise<readonly string[]> {
-  if (spec.driver !== 'docker') return [];
   const lost = flagFiles(spec).find(({ hostPath }) => hostPath !== undefined && !existsSync(hostPath));
   if (lost !== undefined)
     throw new ClusterError(

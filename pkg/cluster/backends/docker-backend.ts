@@ -1,0 +1,238 @@
+/** The host's side of each command on a Docker cluster. lifecycle/container-agent.ts does the work. */
+import path from 'node:path';
+import { createWriteStream } from 'node:fs';
+import { rename, rm } from 'node:fs/promises';
+import { pipeline } from 'node:stream/promises';
+import { errorMessage } from '../../base/errors.ts';
+import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
+import { onAbort } from '../../base/signals.ts';
+import { partialName } from '../../snapshot/cluster-directory.ts';
+import { writeKubeconfig } from '../bootstrap/bring-up.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
+import type { ForwardedPort, DownOptions } from '../contracts/node.ts';
+import type { AgentCaller, NodeState } from '../drivers/docker/agent-protocol.ts';
+import type { ClusterContainer } from '../drivers/docker/cluster-container.ts';
+import { mountsInContainer } from '../drivers/docker/container-config.ts';
+import { downloadFile, uploadFile } from '../drivers/docker/container-files.ts';
+import { DockerDriver } from '../drivers/docker/docker-driver.ts';
+import type { EngineFacts } from '../drivers/docker/engine.ts';
+import { withServer } from '../host/admin-kubeconfig.ts';
+import {
+  settingsWith,
+  withChanges,
+  type ClusterSpec,
+  type CompleteSpec,
+  clusterSettingsOf,
+  specOfNodes,
+} from '../settings/cluster-spec.ts';
+import { throwIfInterrupted, type ShutdownResult } from '../shutdown/shut-down.ts';
+import { reportFullDisk } from '../state/disk-full.ts';
+import type {
+  SaveResult,
+  ClusterBackend,
+  BackendContext,
+  ClusterStatus,
+  StartRequest,
+  StartedCluster,
+  Versions,
+} from './backend.ts';
+import { EngineObjects } from '../drivers/docker/engine-objects.ts';
+import { type DriverFeature, requireFeatures } from '../contracts/driver-features.ts';
+import { type LoadedImage, loadImages } from '../images/load-images.ts';
+import { withoutGoneCas, recreateMountSources } from '../host/host-paths.ts';
+import { checkNetworkSettings } from '../drivers/namespaces/registry-node-files.ts';
+import { syncDirectory } from '../../base/files/replace-file.ts';
+
+/** A cluster that has started. */
+export interface StartedState extends Versions, Pick<StartedCluster, 'notReady' | 'notice'> {
+  readonly nodes: readonly NodeState[];
+  readonly kubeconfig: string;
+  readonly isQuick: boolean;
+}
+
+/** What a method that boots nodes must know about the engine. */
+export type AgentEngine = Pick<EngineFacts, 'reachesHostLoopback'>;
+
+interface AgentStart extends Pick<StartRequest, 'from'>, AgentEngine {
+  readonly isReset: boolean;
+  /** The settings for a new cluster. */
+  readonly spec: ClusterSpec;
+  /** The settings for an existing one. */
+  readonly changes: ClusterSpec;
+  readonly force: boolean;
+}
+
+/** Paths are those in the container. `ClusterContainer` calls `load`, `nodes` and `node`. */
+export interface AgentMethods {
+  start(params: AgentStart): Promise<StartedState>;
+  upgrade(params: Pick<Versions, 'kubernetesVersion'> & AgentEngine): Promise<void>;
+  version(params: object): Promise<Versions>;
+  stop(params: { readonly force: boolean }): Promise<ShutdownResult>;
+  save(params: { readonly file: string }): Promise<SaveResult>;
+  remove(params: { readonly file: string }): Promise<void>;
+}
+
+/** The settings that the host and the container's configuration implement. */
+const ofHost: ClusterSpec = { apiPort: undefined, ports: undefined, caFiles: undefined, build: undefined };
+
+/** Returns the settings for the cluster in the container: all of them, and those that an existing cluster gets. */
+export function specsInContainer(
+  { offline, mounts }: CompleteSpec,
+  { recorded, changes }: Pick<StartRequest, 'recorded' | 'changes'>,
+): Pick<AgentStart, 'spec' | 'changes'> {
+  const { workers, controlPlanes, kubernetesVersion } = changes;
+  const all: ClusterSpec = {
+    ...withChanges(recorded, { kubernetesVersion }),
+    ...ofHost,
+    driver: 'namespaces',
+    offline,
+    mounts: mountsInContainer(mounts),
+  };
+  return { spec: all, changes: { ...settingsWith(all, 'isChangeable'), workers, controlPlanes, kubernetesVersion } };
+}
+
+/** Runs a cluster in one container, and passes each operation to the namespaces back end there. */
+export class DockerBackend implements ClusterBackend {
+  readonly #context: BackendContext;
+  readonly #objects: EngineObjects;
+  readonly #driver: DockerDriver;
+  constructor(context: BackendContext, objects: EngineObjects) {
+    this.#context = context;
+    this.#objects = objects;
+    const { spec } = withoutGoneCas(context.spec);
+    this.#driver = new DockerDriver({ ...context.host, stateDirectory: context.stateDirectory, spec }, objects);
+  }
+
+  /** By default, the host's signal interrupts the call. */
+  #call<Name extends keyof AgentMethods>(
+    container: ClusterContainer,
+    name: Name,
+    params: Parameters<AgentMethods[Name]>[0],
+    onInterrupt?: AgentCaller['onInterrupt'],
+  ): ReturnType<AgentMethods[Name]> {
+    const { progress, print, signal } = this.#context.host;
+    onInterrupt ??= signal && ((listener) => onAbort(signal, listener));
+    return container.call(name, params, { progress, print, onInterrupt }) as ReturnType<AgentMethods[Name]>;
+  }
+
+  async #running(): Promise<ClusterContainer> {
+    const container = await this.#driver.runningContainer();
+    if (container !== undefined) return container;
+    throw new ClusterError('not-up', 'the cluster is not running', 'run "coxswain start"');
+  }
+
+  async status(): Promise<ClusterStatus> {
+    const nodes = (await (await this.#driver.runningContainer())?.nodes()) ?? [];
+    const { rows, engine, apiPort } = this.#objects;
+    const exists = rows.length > 0 || engine.image !== undefined;
+    const state = nodes.some(({ isUp }) => isUp) ? 'running' : exists ? 'stopped' : 'none';
+    return { state, nodes, installed: { ...(nodes.length > 0 && specOfNodes(nodes)), apiPort } };
+  }
+
+  publishedPorts(): readonly ForwardedPort[] {
+    return this.#objects.forwarder.ports();
+  }
+
+  require(feature: DriverFeature): void {
+    requireFeatures(this.#context.spec.driver, feature);
+  }
+
+  check(): Promise<readonly string[]> {
+    return checkContainerSettings(this.#context.spec);
+  }
+
+  async start(request: StartRequest): Promise<StartedCluster> {
+    const { from, source, force = false } = request;
+    const { stateDirectory, spec, host } = this.#context;
+    const shutDown = async (): Promise<void> => throwIfInterrupted(await this.stop(false));
+    const container = await this.#driver.startContainer({ ...host, shutDown });
+    const { transferFile } = container;
+    if (from !== undefined)
+      await host.progress.phase('snapshot copied', () => uploadFile(container.container, from, transferFile));
+    if (source instanceof DockerBackend) await source.#call(await source.#running(), 'save', { file: transferFile });
+    const params = {
+      ...specsInContainer(spec, request),
+      isReset: request.plan === 'reset',
+      from: (from ?? source) === undefined ? undefined : transferFile,
+      force,
+      reachesHostLoopback: (await this.#objects.facts()).reachesHostLoopback,
+    };
+    const state = await this.#call(container, 'start', params).catch(async (err: unknown) => {
+      await this.#recordVersions(container).catch(() => undefined);
+      throw err;
+    });
+    const { kubeconfig, nodes, kubernetesVersion, upgradingTo, notReady, notice } = state;
+    const apiPort = this.#driver.hostPort;
+    const apiServer = `https://127.0.0.1:${apiPort}`;
+    await writeKubeconfig({ readFile: () => Promise.resolve(kubeconfig) }, { stateDirectory, driver: { apiServer } });
+    await this.#objects.forwarder.publish(withServer(kubeconfig, apiServer), nodes);
+    // A snapshot determines these. Later commands check their settings against them.
+    const actual = { ...specOfNodes(nodes), quick: state.isQuick || undefined, apiPort };
+    return { nodes: container.nodesOf(nodes), actual, versions: { kubernetesVersion, upgradingTo }, notReady, notice };
+  }
+
+  /** A change of the version may have begun or finished, even if the command failed. */
+  async #recordVersions(container: ClusterContainer): Promise<void> {
+    await this.#context.versions.write(await this.#call(container, 'version', {}));
+  }
+
+  async stop(force: boolean): Promise<ShutdownResult> {
+    const { onInterrupt, print } = this.#context.host;
+    const container = await this.#driver.runningContainer();
+    const result =
+      container &&
+      (await this.#call(container, 'stop', { force }, onInterrupt).catch((err: unknown) => {
+        if (!force) throw err;
+        print(`Warning: ${errorMessage(err)}`);
+      }));
+    await this.#objects.halt();
+    return result ?? { isInterrupted: false, isForced: force };
+  }
+
+  delete(options: DownOptions): Promise<void> {
+    return this.#objects.remove(options);
+  }
+
+  async save(file: string): Promise<SaveResult> {
+    const container = await this.#running();
+    const partial = partialName(file);
+    const result = await this.#call(container, 'save', { file: container.transferFile });
+    try {
+      await rm(partial, { force: true });
+      await this.#context.host.progress.phase('file copied to the host', async () => {
+        const content = await downloadFile(container.container, container.transferFile);
+        const copy = createWriteStream(partial, { flags: 'wx', mode: 0o600, flush: true });
+        await reportFullDisk(file, pipeline(content, copy));
+      });
+      await rename(partial, file);
+      await syncDirectory(path.dirname(file));
+      return result;
+    } finally {
+      await rm(partial, { force: true });
+      await this.#call(container, 'remove', { file: container.transferFile });
+    }
+  }
+
+  async upgrade(kubernetesVersion: KubernetesVersion | undefined): Promise<void> {
+    const container = await this.#running();
+    await container.install(this.#context.host);
+    const { reachesHostLoopback } = await this.#objects.facts();
+    await this.#call(container, 'upgrade', { kubernetesVersion, reachesHostLoopback }).finally(() =>
+      this.#recordVersions(container),
+    );
+  }
+
+  async load(sources: readonly string[], progress: (detail: string) => void): Promise<readonly LoadedImage[]> {
+    const container = await this.#running();
+    const { architecture } = await this.#objects.facts();
+    const delivery = { loadArchive: (file: string) => container.loadArchive(file) };
+    return loadImages({ sources, progress, architecture, nodes: [], delivery });
+  }
+}
+
+/** Checks the settings that name the host's files, for a cluster in containers. Returns warnings. */
+export async function checkContainerSettings(given: CompleteSpec): Promise<readonly string[]> {
+  const { spec, warnings } = withoutGoneCas(given);
+  await checkNetworkSettings(clusterSettingsOf(spec).network, spec.runtime);
+  return [...warnings, ...(await recreateMountSources(spec))];
+}

@@ -1,0 +1,214 @@
+import { must } from '../../base/assert.ts';
+import { type KubernetesVersion, unrecordedVersion } from '../../base/kubernetes-version.ts';
+import { removeWorkers } from '../bootstrap/remove-workers.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
+import type { DriverFeature } from '../contracts/driver-features.ts';
+import type { ClusterNode, DownOptions, ForwardedPort } from '../contracts/node.ts';
+import { isControlPlane } from '../contracts/topology.ts';
+import { checkedMounts } from '../drivers/namespaces/host-mounts.ts';
+import { NamespaceDriver, type NamespaceDriverOptions } from '../drivers/namespaces/namespace-driver.ts';
+import { checkNetworkSettings } from '../drivers/namespaces/registry-node-files.ts';
+import { copyFlagFiles, lostFileError, withoutGonePaths, type UsableSettings } from '../host/host-paths.ts';
+import { Toolbox } from '../host/toolbox.ts';
+import { loadImages, type LoadedImage } from '../images/load-images.ts';
+import type { NamespacesOptions } from '../quick/quick-cluster.ts';
+import { clusterSettingsOf, withChanges, type CompleteSpec } from '../settings/cluster-spec.ts';
+import { checkConflicts } from '../settings/setting-conflicts.ts';
+import { shutDown, type ShutdownResult } from '../shutdown/shut-down.ts';
+import { stopWorkloads } from '../shutdown/stop-workloads.ts';
+import { checkSavedVersion } from '../snapshot/check-saved-version.ts';
+import { resetDisks } from '../snapshot/open-cluster.ts';
+import { binOf, layoutOf, sandboxOf } from '../state/layout.ts';
+import { changeVersion } from '../upgrade/change-version.ts';
+import { runsOtherRelease, upgradeNodes } from '../upgrade/upgrade.ts';
+import {
+  writesToHost,
+  type BackendContext,
+  type ClusterBackend,
+  type ClusterStatus,
+  type SaveResult,
+  type StartedCluster,
+  type StartRequest,
+  type Versions,
+} from './backend.ts';
+import { forkCluster, restoreCluster, saveCluster } from './snapshots.ts';
+import { bringUpOptions, startNodes } from './start-nodes.ts';
+
+type ContainerOptions = Pick<NamespaceDriverOptions, 'listenAddress' | 'engineHost'>;
+
+const snapshotFeatures: readonly DriverFeature[] = ['--from', 'save', 'fork', 'reset'];
+
+/** Runs a cluster in Linux namespaces, with all of its files in the state directory. */
+export class NamespacesBackend implements ClusterBackend {
+  readonly driver: NamespaceDriver;
+  readonly #context: BackendContext;
+  readonly #usable: UsableSettings<CompleteSpec>;
+  readonly #options: NamespacesOptions;
+  /** Set once this command has started the cluster. */
+  #started: Omit<StartedCluster, 'actual'> | undefined;
+
+  /** `container` is set for the cluster in the container of the docker back end. */
+  static async open(context: BackendContext, container: ContainerOptions = {}): Promise<NamespacesBackend> {
+    const backend = new NamespacesBackend(context, container);
+    // Another user may look at the cluster, and a full disk must not keep it from being deleted.
+    await backend.driver.replaceFormerScripts().catch(() => undefined);
+    return backend;
+  }
+
+  constructor(context: BackendContext, container: ContainerOptions = {}) {
+    const { stateDirectory, host } = context;
+    this.#usable = withoutGonePaths(context.spec, stateDirectory);
+    const { spec } = this.#usable;
+    this.#context = { ...context, spec };
+    this.driver = new NamespaceDriver({ ...host, ...container, stateDirectory, spec });
+    this.#options = bringUpOptions(this.#context, this.driver);
+  }
+
+  async status(): Promise<ClusterStatus> {
+    const { driver } = this;
+    const nodes = driver.nodes();
+    const state = nodes.some(({ isUp }) => isUp) ? 'running' : driver.exists ? 'stopped' : 'none';
+    return { state, nodes, installed: driver.installed, dashboardUrl: driver.network.dashboardUrl };
+  }
+
+  publishedPorts(): readonly ForwardedPort[] {
+    return this.driver.network.hostPorts();
+  }
+
+  require(feature: DriverFeature): void {
+    if (this.driver.runtime === 'docker' && snapshotFeatures.includes(feature))
+      throw new ClusterError(
+        'command-failed',
+        `${feature}: not supported with --runtime=docker, because Docker's images cannot be saved`,
+        'create a cluster without --runtime=docker',
+      );
+  }
+
+  async check(): Promise<readonly string[]> {
+    const { spec, warnings, lost } = this.#usable;
+    if (lost !== undefined) throw lostFileError(lost);
+    await checkNetworkSettings(clusterSettingsOf(spec).network, spec.runtime);
+    checkedMounts(spec.mounts, binOf(this.#context.stateDirectory));
+    return warnings;
+  }
+
+  async start(request: StartRequest): Promise<StartedCluster> {
+    const { driver } = this;
+    const { stateDirectory, host } = this.#context;
+    const wasRunning = request.plan === 'start' && driver.nodes().length > 0;
+    await copyFlagFiles(request.recorded, stateDirectory);
+    const hasImages = (await this.#provideDisks(request)) || request.hasImages === true;
+    const started = (this.#started = await startNodes({ ...this.#options, hasImages }, this.#context));
+    await this.#removeWorkers(started.nodes);
+    const mayBeOlder = wasRunning && driver.quick === undefined && request.changes.kubernetesVersion === undefined;
+    if (mayBeOlder && (await runsOtherRelease(started.nodes)))
+      host.print('The cluster runs another release of Coxswain. Run "coxswain upgrade" to upgrade it.');
+    await this.#sync();
+    const { apiPort, nodeNetwork, extraCniPlugins } = driver.installed;
+    const { dashboardUrl, notice } = driver.network;
+    return {
+      ...started,
+      nodes: driver.nodes(),
+      actual: { apiPort, nodeNetwork, extraCniPlugins },
+      dashboardUrl,
+      notice,
+    };
+  }
+
+  /** Returns whether the disks refer to images that the state directory has, which must then stay as they are. */
+  async #provideDisks({ plan, from, source, changes, force = false }: StartRequest): Promise<boolean> {
+    const { stateDirectory, spec, host, versions } = this.#context;
+    switch (plan) {
+      case 'create':
+      case 'start':
+        return false;
+      case 'restore': {
+        const file = must(from, 'a restore has a file');
+        if (!this.driver.exists && changes.kubernetesVersion !== undefined)
+          await checkSavedVersion(file, changes.kubernetesVersion, host.bundle);
+        if (!(await restoreCluster(this.#options, file)))
+          host.print(`The cluster was already restored from ${file}; keeping its changes`);
+        // The snapshot's pod range, which its manifest lacks, may be too small for more workers.
+        const restored = withChanges(this.driver.installed, { driver: spec.driver });
+        checkConflicts(withChanges(restored, { workers: spec.workers }), restored);
+        return false;
+      }
+      case 'fork':
+        await forkCluster((source as NamespacesBackend).#options, this.#options);
+        return true;
+      case 'reset': {
+        const halt = (): Promise<void> => host.progress.phase('nodes stopped', () => this.driver.halt());
+        const stop = writesToHost(spec) && !force ? this.#options.shutDown : halt;
+        const isRestored = await resetDisks(sandboxOf(stateDirectory), stop, host.progress);
+        await versions.write({ ...versions.read(), upgradingTo: undefined });
+        return isRestored;
+      }
+    }
+  }
+
+  /** Drains and removes the workers that the user no longer wants. */
+  async #removeWorkers(nodes: readonly ClusterNode[]): Promise<void> {
+    const { progress, print } = this.#context.host;
+    const workers = this.driver.surplus;
+    const control = must(nodes.find(isControlPlane), 'a cluster that has started has a control plane');
+    const remove = async (node: ClusterNode): Promise<void> => {
+      // A drain leaves the pods of DaemonSets and static pods.
+      if (node.isUp) await stopWorkloads([node], { ...this.#options, print });
+      await this.driver.remove(node);
+    };
+    await removeWorkers({ control, workers, left: this.#context.spec.workers, remove, progress });
+  }
+
+  /** Runtimes and tools write the nodes' files without syncing them. */
+  #sync(): Promise<void> {
+    return new Toolbox(this.#context.stateDirectory).sync();
+  }
+
+  async stop(force: boolean): Promise<ShutdownResult> {
+    const result = await shutDown(this.#options, this.#context.host, force);
+    if (!result.isForced) await this.#sync();
+    return result;
+  }
+
+  delete(options: DownOptions): Promise<void> {
+    return this.driver.down(options);
+  }
+
+  save(file: string): Promise<SaveResult> {
+    return saveCluster(this.#options, file);
+  }
+
+  async upgrade(version: KubernetesVersion | undefined): Promise<void> {
+    const options = this.#options;
+    if (version === undefined && this.driver.quick !== undefined)
+      throw new ClusterError(
+        'command-failed',
+        'a quick cluster cannot be upgraded while it is running',
+        'run "coxswain stop" and "coxswain start": the cluster then runs this release, and its pods restart',
+      );
+    // The upgrade may be what repairs the workloads that are not ready.
+    const { nodes, versions } = this.#started ?? (await startNodes(options, this.#context));
+    if (version !== undefined) await this.#changeVersion(nodes, versions, version);
+    // A cluster that already had the version may still run another release.
+    if (version === undefined || (this.driver.quick === undefined && (await runsOtherRelease(nodes))))
+      await upgradeNodes(options, nodes);
+    await this.#sync();
+  }
+
+  async #changeVersion(nodes: readonly ClusterNode[], present: Versions, to: KubernetesVersion): Promise<void> {
+    const { kubernetesVersion: current = unrecordedVersion, upgradingTo } = present;
+    const { versions } = this.#context;
+    // Going back from an unfinished change starts at that change's target.
+    const from = to === current ? (upgradingTo ?? current) : current;
+    const onBegin = (): Promise<void> => versions.write({ kubernetesVersion: from, upgradingTo: to });
+    if (to !== current || upgradingTo !== undefined) await changeVersion(this.#options, nodes, { from, to }, onBegin);
+    await versions.write({ kubernetesVersion: to });
+  }
+
+  async load(sources: readonly string[], progress: (detail: string) => void): Promise<readonly LoadedImage[]> {
+    const delivery = { layout: layoutOf(this.#context.stateDirectory) };
+    const loaded = await loadImages({ sources, nodes: this.driver.nodes(), delivery, progress });
+    await this.#sync();
+    return loaded;
+  }
+}

@@ -1,0 +1,68 @@
+import { existsSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import { ensureImages } from '../bootstrap/bring-up.ts';
+import { runningVersion } from '../upgrade/change-version.ts';
+import { findExecutable } from '../host/find-executable.ts';
+import { toolboxFor } from '../host/toolbox.ts';
+import { isRoot } from '../host/user-namespace.ts';
+import { flushState, type NamespacesOptions } from '../quick/quick-cluster.ts';
+import { currentRootfs } from '../host/rootfs.ts';
+import { openCluster } from '../snapshot/open-cluster.ts';
+import { partialName } from '../../snapshot/cluster-directory.ts';
+import { copyCluster, packCopy, type ClusterCopy } from '../snapshot/save-cluster.ts';
+import { sandboxFiles, sandboxOf, cacheOf } from '../state/layout.ts';
+import type { SaveResult } from './backend.ts';
+import { removePath, removePathSync } from '../host/removal.ts';
+
+/** Copies a running cluster, and removes the copy after `use`, whatever the outcome. */
+async function withCopy<T>(cluster: NamespacesOptions, use: (copy: ClusterCopy) => Promise<T>): Promise<T> {
+  const { stateDirectory, driver, progress } = cluster;
+  const nodes = driver.nodes();
+  if (driver.quick !== undefined) await flushState(cluster);
+  try {
+    return await use(await copyCluster(stateDirectory, nodes, progress, await runningVersion(cluster, nodes)));
+  } finally {
+    await removePath(sandboxFiles.saving.pathIn(sandboxOf(stateDirectory)));
+  }
+}
+
+export function saveCluster(cluster: NamespacesOptions, file: string): Promise<SaveResult> {
+  return withCopy(cluster, async (copy) => ({
+    bytes: await packCopy(copy, file, cluster.progress),
+    pausedMs: copy.pausedMs,
+  }));
+}
+
+/** Removes what an unfinished `saveCluster` has written. Synchronous, for signal handlers. */
+export function discardSave(stateDirectory: string, file: string): void {
+  rmSync(partialName(file), { force: true });
+  removePathSync(sandboxFiles.saving.pathIn(sandboxOf(stateDirectory)));
+}
+
+/** Copies the image cache with hard links, which take no space, or in full if the target is on another file system. */
+async function cloneCache(stateDirectory: string, target: string): Promise<void> {
+  const toolbox = toolboxFor(stateDirectory);
+  const source = cacheOf(stateDirectory);
+  if ((await toolbox.run(['cp', '-al', source, target])).code === 0) return;
+  await removePath(target);
+  await toolbox.mustRun(['cp', '-a', source, target]);
+}
+
+/** Gives `target` stopped nodes that are a copy of those of `source`, and the same images. */
+export function forkCluster(source: NamespacesOptions, target: NamespacesOptions): Promise<void> {
+  return withCopy(source, async (copy) => {
+    const file = path.join(copy.folder, 'fork.tar');
+    const cache = cacheOf(target.stateDirectory);
+    await packCopy(copy, file, source.progress);
+    if (!existsSync(cache)) await cloneCache(source.stateDirectory, cache);
+    await restoreCluster({ ...target, hasImages: true }, file);
+  });
+}
+
+/** Creates stopped nodes from a snapshot. Returns false if the cluster was already restored from that snapshot. */
+export async function restoreCluster(cluster: NamespacesOptions, file: string): Promise<boolean> {
+  // Otherwise the disks are extracted with the root filesystem's tools, in a user namespace.
+  const canUseHost = isRoot() && ['tar', 'zstd', 'gzip'].every((name) => findExecutable(name) !== undefined);
+  if (!canUseHost && !existsSync(currentRootfs(cacheOf(cluster.stateDirectory)))) await ensureImages(cluster);
+  return openCluster(file, cluster.stateDirectory, cluster.driver.hostPort, cluster.progress);
+}

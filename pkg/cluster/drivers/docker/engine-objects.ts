@@ -1,0 +1,84 @@
+import type Docker from 'dockerode';
+import type { DownOptions } from '../../contracts/node.ts';
+import { nodeImage } from '../../contracts/topology.ts';
+import { cacheOf, stateFiles } from '../../state/layout.ts';
+import { connectClusterEngine, labelFilter, recordEngine, type ClusterEngine } from './cluster-engine.ts';
+import { removeBuild } from './container-build.ts';
+import { portLabel } from './container-config.ts';
+import { killContainer } from './container-exec.ts';
+import { engineFacts, type EngineFacts } from './engine.ts';
+import { PortForwarder } from './port-forwarder.ts';
+import { removeClusterData } from './remove-data.ts';
+
+/** Only the container of a node has this label. Its value is the node's name. */
+export const nodeLabel = 'io.coxswain.machine';
+
+/** A cluster's containers and network in its engine, and the process that forwards their ports. */
+export class EngineObjects {
+  readonly forwarder: PortForwarder;
+  /** The containers at the last listing. */
+  rows: readonly Docker.ContainerInfo[] = [];
+  engine: ClusterEngine;
+  readonly #stateDirectory: string;
+  #facts: EngineFacts | undefined;
+  private constructor(stateDirectory: string, engine: ClusterEngine) {
+    this.#stateDirectory = stateDirectory;
+    this.engine = engine;
+    this.forwarder = new PortForwarder(stateDirectory);
+  }
+
+  static async connect(stateDirectory: string): Promise<EngineObjects> {
+    const objects = new EngineObjects(stateDirectory, await connectClusterEngine(stateDirectory, process.env));
+    await objects.list();
+    return objects;
+  }
+
+  async list(): Promise<readonly Docker.ContainerInfo[]> {
+    const { docker, label } = this.engine;
+    return (this.rows = await docker.listContainers({ all: true, filters: labelFilter(label) }));
+  }
+
+  /** Whether release 2.0.0 or older created the cluster, with a container for each node. */
+  get isLegacy(): boolean {
+    return this.rows.some(({ Labels }) => nodeLabel in Labels);
+  }
+
+  /** The port of the engine's host at which the containers publish the API server. */
+  get apiPort(): number | undefined {
+    return Number(this.rows[0]?.Labels[portLabel]) || undefined;
+  }
+
+  async facts(): Promise<EngineFacts> {
+    return (this.#facts ??= await engineFacts(this.engine.docker));
+  }
+
+  /** Call this before a container is created. */
+  async record(image?: string): Promise<void> {
+    this.engine = { ...this.engine, image };
+    await recordEngine(this.#stateDirectory, this.engine);
+  }
+
+  async halt(): Promise<void> {
+    await Promise.all((await this.list()).map(({ Id }) => killContainer(this.engine.docker.getContainer(Id))));
+    await this.forwarder.cleanUp();
+  }
+
+  async remove({ purge, keepsSharedImages = false }: DownOptions): Promise<void> {
+    const { docker, label, image } = this.engine;
+    const rows = await this.list();
+    await Promise.all(rows.map(({ Id }) => docker.getContainer(Id).remove({ force: true, v: true })));
+    for (const { Id } of await docker.listNetworks({ filters: labelFilter(label) }))
+      await docker.getNetwork(Id).remove();
+    await this.forwarder.cleanUp();
+    const used = this.isLegacy ? undefined : (rows[0]?.ImageID ?? image);
+    if (used !== undefined) await removeClusterData(docker, label, used, purge && !keepsSharedImages);
+    // Release 2.0.0 and the Testcontainers module build the node image.
+    if (purge) await removeBuild(docker, cacheOf(this.#stateDirectory));
+    if (purge && !keepsSharedImages)
+      await docker
+        .getImage(nodeImage)
+        .remove({ force: true })
+        .catch(() => undefined);
+    await stateFiles.engine.remove(this.#stateDirectory);
+  }
+}

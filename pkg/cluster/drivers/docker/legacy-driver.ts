@@ -1,0 +1,146 @@
+/** Clusters of releases 1.36.0 and 2.0.0 have a container for each node. They keep working, but no new ones are created. */
+import { rangesOf } from '../../config/address-ranges.ts';
+import type { ClusterSettings } from '../../config/cluster-settings.ts';
+import { ClusterError } from '../../contracts/cluster-error.ts';
+import { legacyClusterError } from '../../contracts/driver-features.ts';
+import { isControlPlane, addressOfNode } from '../../contracts/topology.ts';
+import { subnetOf } from './cluster-network.ts';
+import { engineRefusalFix } from './engine.ts';
+import { LegacyNode } from './legacy-node.ts';
+import { nodeSetup } from './node-files.ts';
+import { clusterSettingsOf } from '../../settings/cluster-spec.ts';
+import { plannedNodes } from '../../settings/resolve.ts';
+import { EngineObjects, nodeLabel } from './engine-objects.ts';
+import type { NodeDriver } from '../../contracts/node.ts';
+import type { DockerDriverOptions } from './docker-driver.ts';
+import { withServer } from '../../host/admin-kubeconfig.ts';
+import { must } from '../../../base/assert.ts';
+import { errorMessage } from '../../../base/errors.ts';
+
+const addressLabel = 'io.coxswain.ip';
+/** The cluster's settings as JSON. The containers of release 1.36.0 lack it. */
+const settingsLabel = 'io.coxswain.settings';
+const noSettings: ClusterSettings = { network: { offline: false, mirrors: [], caFiles: [] }, mounts: [] };
+
+/** Rejects the settings that the existing containers, which were created with `created`, cannot honor. */
+function checkLegacySettings(settings: ClusterSettings, created: ClusterSettings): void {
+  const mountsOf = ({ mounts }: ClusterSettings): string =>
+    JSON.stringify(mounts.map(({ hostPath, nodePath, readOnly }) => [hostPath, nodePath, readOnly]));
+  const { localRegistryPort, hostLoopbackPorts = [], offline, mirrors } = settings.network;
+  if (mountsOf(settings) !== mountsOf(created)) throw legacyClusterError('changing --mount');
+  if (localRegistryPort !== created.network.localRegistryPort) throw legacyClusterError('changing --registry');
+  if (hostLoopbackPorts.length > 0) throw legacyClusterError('--host-loopback-port');
+  if (offline && mirrors.length > 0)
+    throw new ClusterError('boot-failed', 'offline nodes cannot reach a mirror', 'leave out --mirror or --offline');
+}
+
+export class LegacyDriver implements NodeDriver {
+  readonly sharedAddress = undefined;
+  readonly #options: DockerDriverOptions;
+  readonly #objects: EngineObjects;
+  constructor(options: DockerDriverOptions, objects: EngineObjects) {
+    this.#options = options;
+    this.#objects = objects;
+  }
+
+  get hostPort(): number {
+    return this.#objects.apiPort ?? this.#options.spec.apiPort;
+  }
+
+  get apiServer(): string {
+    return `https://127.0.0.1:${this.hostPort}`;
+  }
+
+  /** Undefined for the containers of release 1.36.0. */
+  get createdSettings(): ClusterSettings | undefined {
+    const label = this.#objects.rows[0]?.Labels[settingsLabel];
+    return label === undefined ? undefined : (JSON.parse(label) as ClusterSettings);
+  }
+
+  /** Throws for settings that only new containers could have. */
+  check(): void {
+    checkLegacySettings(clusterSettingsOf(this.#options.spec), this.createdSettings ?? noSettings);
+  }
+
+  async nodes(): Promise<readonly LegacyNode[]> {
+    const nodes = (await this.#objects.list()).map(({ Id, State, Labels }) => {
+      const state = { name: Labels[nodeLabel] ?? '', ip: Labels[addressLabel] ?? '', isUp: State === 'running' };
+      return new LegacyNode(state, this.#objects.engine.docker.getContainer(Id));
+    });
+    return nodes.sort((a, b) => a.name.localeCompare(b.name));
+  }
+
+  /** Creates the missing workers, gives all nodes the host's settings, and boots them. */
+  async up(
+    _: string,
+    progress: (detail: string) => void,
+    shutDown: () => Promise<void>,
+  ): Promise<readonly LegacyNode[]> {
+    const { forwarder } = this.#objects;
+    await this.#objects.record();
+    await this.#addWorkers();
+    const nodes = await this.nodes();
+    const control = nodes.find(isControlPlane);
+    progress('booting');
+    if (control?.isUp !== true) await forwarder.cleanUp();
+    await this.#configure(nodes, shutDown);
+    await Promise.all(nodes.map((node) => node.powerOn()));
+    const kubeconfig = await control?.exec(['cat', '/etc/kubernetes/admin.conf']);
+    if (kubeconfig?.code !== 0) return nodes;
+    forwarder.start(this.#options.bundle);
+    await forwarder.publish(withServer(kubeconfig.stdout, this.apiServer), nodes);
+    return nodes;
+  }
+
+  /** A new worker gets the image and the configuration of the control plane's container, but none of its ports. */
+  async #addWorkers(): Promise<void> {
+    const nodes = await this.nodes();
+    const control = must(nodes.find(isControlPlane) ?? nodes[0], 'a cluster with this driver has a container');
+    const missing = plannedNodes(this.#options.spec).filter(({ name }) => !nodes.some((node) => node.name === name));
+    if (missing.length === 0) return;
+    const { Image, Config, HostConfig } = await control.container.inspect();
+    const network = HostConfig.NetworkMode ?? '';
+    for (const { name } of missing.filter((node) => !isControlPlane(node))) {
+      const ip = addressOfNode(name, control.ip);
+      await this.#objects.engine.docker
+        .createContainer({
+          name: `${network}-${name}`,
+          Image,
+          Cmd: Config.Cmd,
+          Hostname: name,
+          Labels: { ...Config.Labels, [nodeLabel]: name, [addressLabel]: ip },
+          HostConfig: { ...HostConfig, PortBindings: {} },
+          NetworkingConfig: { EndpointsConfig: { [network]: { Aliases: [name], IPAMConfig: { IPv4Address: ip } } } },
+        })
+        .catch((cause: unknown) => {
+          const message = `cannot create the container of ${name}: ${errorMessage(cause)}`;
+          throw new ClusterError('boot-failed', message, engineRefusalFix, { cause });
+        });
+    }
+  }
+
+  async #configure(nodes: readonly LegacyNode[], shutDown: () => Promise<void>): Promise<void> {
+    const control = nodes.find(isControlPlane);
+    if (this.createdSettings === undefined)
+      return control?.warn(
+        'release 1.36.0 created these nodes: create the cluster again for registry settings, --offline and ports at localhost',
+      );
+    const { spec } = this.#options;
+    const { engine, rows } = this.#objects;
+    const { files, warnings } = await nodeSetup({
+      network: clusterSettingsOf(spec).network,
+      engine: await this.#objects.facts(),
+      env: process.env,
+      registryAddress: control?.ip ?? '',
+      noProxy: [await subnetOf(engine.docker, rows[0]?.HostConfig.NetworkMode ?? '')],
+      ranges: rangesOf(spec),
+    });
+    control?.warn(...warnings);
+    if ((await Promise.all(nodes.map((node) => node.needsRestart(files)))).includes(true)) await shutDown();
+    await Promise.all(nodes.map((node) => node.configure(files)));
+  }
+
+  halt(): Promise<void> {
+    return this.#objects.halt();
+  }
+}

@@ -1,0 +1,56 @@
+/** Copies what nodes run into the state directory. A package manager may replace the installation at any time. */
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { mkdir, rename, rm, symlink } from 'node:fs/promises';
+import path from 'node:path';
+import { replaceFile } from '../../../base/files/replace-file.ts';
+import { ClusterError } from '../../contracts/cluster-error.ts';
+import { removePath } from '../../host/removal.ts';
+import type { SandboxPaths } from '../../host/sandbox-process.ts';
+import { linkOrCopy } from '../../images/oci-layout.ts';
+import { provideNodeCommands } from '../../rootfs/bundle-files.ts';
+import { binFiles, bundleCommands, toolCommands } from '../../state/layout.ts';
+import { hasText } from '../../state/stored-file.ts';
+import { startScript } from './start-script.ts';
+
+/** A running shell keeps the file that it has opened. */
+async function writeScript(file: string, text: string): Promise<void> {
+  if (hasText(file, text)) return;
+  await mkdir(path.dirname(file), { recursive: true });
+  await replaceFile(file, text, { mode: 0o755 });
+}
+
+/** Copies deploy/node, and links its tools into the nodes' PATH. */
+export async function installScripts({ bin, scripts }: SandboxPaths, deployDirectory: string): Promise<void> {
+  const source = path.join(deployDirectory, 'node');
+  const names = readdirSync(source, { recursive: true, encoding: 'utf8' }).filter(
+    (name) => !name.endsWith('.test.ts') && statSync(path.join(source, name)).isFile(),
+  );
+  await Promise.all(
+    names.map((name) => writeScript(path.join(scripts, name), readFileSync(path.join(source, name), 'utf8'))),
+  );
+  for (const name of toolCommands) {
+    const tool = path.join(bin, name);
+    await rm(`${tool}.new`, { force: true });
+    await symlink(path.relative(bin, path.join(scripts, 'tools', name)), `${tool}.new`);
+    await rename(`${tool}.new`, tool);
+  }
+}
+
+/** Gives the nodes the commands of a build. */
+export async function installCommands({ bin }: SandboxPaths, cache: string, bundle: string): Promise<void> {
+  if (!existsSync(bundle))
+    throw new ClusterError('missing-program', `${bundle} does not exist`, 'install Coxswain again');
+  await mkdir(bin, { recursive: true });
+  const commands = await provideNodeCommands(cache, bundle);
+  // A build writes new files, so a hard link keeps what the nodes are running.
+  await linkOrCopy(commands.bundle, binFiles.bundle.pathIn(bin));
+  const programs = binFiles.programs.pathIn(bin);
+  await removePath(`${programs}.new`);
+  await mkdir(`${programs}.new`);
+  for (const file of commands.files) await linkOrCopy(file, path.join(`${programs}.new`, path.basename(file)));
+  await removePath(programs);
+  await rename(`${programs}.new`, programs);
+  for (const name of bundleCommands) await writeScript(path.join(bin, name), startScript(bin, name));
+  // Release 1.36.0 linked the host's Node.js here.
+  await rm(path.join(bin, 'node'), { force: true });
+}

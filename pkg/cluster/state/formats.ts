@@ -1,0 +1,116 @@
+/** The formats of a cluster's files. Each reads what every release since 1.36.0 has written. */
+import { isJsonObject } from '../../base/json.ts';
+import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
+import { rangesOf, type ClusterRanges } from '../config/address-ranges.ts';
+import type { EngineHost, NetworkSettings } from '../config/cluster-settings.ts';
+import { findDriver } from '../contracts/driver-features.ts';
+import { gatewayOf, nodeNetworkCidr } from '../contracts/topology.ts';
+import type { ClusterSpec } from '../settings/cluster-spec.ts';
+import type { FileFormat } from './stored-file.ts';
+
+/** `convert` gets unchecked JSON, and returns undefined or throws if that is damaged. */
+function json<Value>(convert: (stored: Value) => Value | undefined): FileFormat<Value> {
+  return {
+    decode: (text) => convert(JSON.parse(text) as Value),
+    encode: (value) => `${JSON.stringify(value, undefined, 2)}\n`,
+  };
+}
+
+/** A list of strings, or of objects that have the string field `key`. */
+export function listFormat<Item>(key?: keyof Item): FileFormat<readonly Item[]> {
+  const isItem = (item: Item): boolean => typeof (key === undefined ? item : item[key]) === 'string';
+  return json((items) => (items.every(isItem) ? items : undefined));
+}
+
+export const textFormat: FileFormat<string> = { decode: (text) => text || undefined, encode: (text) => text };
+
+export const portFormat: FileFormat<number> = { decode: (text) => Number(text) || undefined, encode: String };
+
+export const runtimeFormat: FileFormat<'containerd' | 'docker'> = {
+  decode: (text) => (text === 'containerd' || text === 'docker' ? text : undefined),
+  encode: String,
+};
+
+export interface ClusterRecord {
+  /** Increment this when release 2.0.0 could no longer use the record. */
+  readonly version: 1;
+  readonly spec: ClusterSpec;
+  /** False until the first start has succeeded. */
+  readonly isComplete: boolean;
+  /** The Kubernetes version that an unfinished upgrade or downgrade leads to. */
+  readonly upgradingTo?: KubernetesVersion | undefined;
+  /** Whether the API port was chosen automatically, in which case it may change if it is in use. */
+  readonly hasAnyPort?: boolean;
+  /** The user's kubeconfig files to which the cluster's context was added. */
+  readonly kubeconfigs?: readonly string[];
+}
+
+export const recordFormat = json<ClusterRecord>((record) => {
+  const driver = findDriver(record.spec.driver);
+  const isKnown = (record.version as unknown) === 1 && driver !== undefined;
+  return isKnown ? { ...record, spec: { ...record.spec, driver } } : undefined;
+});
+
+/** The container engine of a Docker cluster. Release 2.0.0 did not record it. */
+export interface EngineRecord {
+  readonly url: string;
+  readonly tlsDirectory?: string | undefined;
+  /** The label of the cluster's containers and network: the path that its state directory had at first. */
+  readonly label: string;
+  /** The image of the cluster's container. It is set while the engine's volume may have files of the cluster. */
+  readonly image?: string | undefined;
+}
+
+export const engineFormat = json<EngineRecord>((record) =>
+  typeof record.url === 'string' && typeof record.label === 'string' ? record : undefined,
+);
+
+/** The virtual machines of a Vagrant cluster. Release 2.0.0 did not record them. */
+export interface VmRecord {
+  readonly stateDirectory: string;
+  /** The provider's ID of each VM, by name. It is empty while `vagrant up` may be creating the VM. */
+  readonly ids: Readonly<Record<string, string>>;
+}
+
+export const vmsFormat = json<VmRecord>((record) => (isJsonObject(record.ids) ? record : undefined));
+
+export interface DashboardState {
+  readonly port: number;
+  /** Grants cluster administrator access. */
+  readonly token: string;
+}
+
+export const dashboardFormat = json<DashboardState>((state) => (typeof state.token === 'string' ? state : undefined));
+
+/** How a running cluster gets its images. The driver writes it at each boot, and the cluster's processes read it. */
+export interface RegistryConfig {
+  readonly network: NetworkSettings;
+  /** The sandbox's address on the node network. */
+  readonly gateway: string;
+  readonly ranges: ClusterRanges;
+  /** The OCI layout of the built-in and loaded images. */
+  readonly layout: string;
+  readonly runtime: 'containerd' | 'docker';
+  readonly engineHost?: EngineHost | undefined;
+  /** Authenticates nodes, as opposed to pods. Offline nodes that release 1.36.0 started may have none. */
+  readonly key?: string | undefined;
+  /**
+   * Encrypts registry logins. Unlike `key`, it never crosses the network, where a pod with `hostNetwork` can capture
+   * packets. Nodes that release 2.0.0 started have none.
+   */
+  readonly encryptionKey?: string | undefined;
+}
+
+/** Release 2.0.0 did not store these, because all of its clusters had the same. */
+const formerAddresses = { gateway: gatewayOf(nodeNetworkCidr), ranges: rangesOf({}) };
+
+export const registryFormat = json<RegistryConfig>((config) => {
+  // Release 2.0.0 stored other fields too, which would look like changed settings.
+  const { offline, mirrors, caFiles, localRegistryPort, hostLoopbackPorts } = config.network;
+  const network = {
+    ...{ offline, mirrors: [...mirrors], caFiles: [...caFiles] },
+    ...(localRegistryPort !== undefined && { localRegistryPort }),
+    ...(hostLoopbackPorts !== undefined && { hostLoopbackPorts }),
+  };
+  return { ...formerAddresses, ...config, network };
+});
