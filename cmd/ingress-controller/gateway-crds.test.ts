@@ -85,6 +85,27 @@ test('a release in which TCPRoute is alpha can replace its CRD, and its version 
   expect(await versions()).toEqual(['TLSRoute v1', 'TCPRoute v1alpha2']);
 });
 
+test("invalid objects are rejected with upstream's messages", async () => {
+  await installGatewayApi(client, deps);
+  const create = (kind: string, spec: object): Promise<unknown> =>
+    client.raw('POST', `/apis/gateway.networking.k8s.io/v1/namespaces/default/${kind.toLowerCase()}s`, {
+      apiVersion: 'gateway.networking.k8s.io/v1',
+      kind,
+      metadata: { generateName: 'a-' },
+      spec,
+    });
+  const listeners = [{ name: 'a', port: 53, protocol: 'UDP', hostname: 'example.com' }];
+  const cases: readonly (readonly [kind: string, spec: object, message: string])[] = [
+    ['ListenerSet', { parentRef: { name: 'a' }, listeners }, "hostname must not be specified for protocols ['TCP', "],
+    ['UDPRoute', { rules: [{ backendRefs: [{ name: 'a' }] }] }, 'Must have port for Service reference'],
+    ['HTTPRoute', { rules: [{ matches: [{ path: { value: '/a/..' } }] }] }, "must not end with '/..' when type"],
+    ['HTTPRoute', { rules: [{ filters: [{ type: 'CORS' }] }] }, 'filter.cors must be specified for CORS filter.type'],
+    ['GRPCRoute', { parentRefs: [{ name: 'a' }, { name: 'a' }] }, 'sectionName must be unique when parentRefs'],
+  ];
+  for (const [kind, spec, message] of cases) await expect(create(kind, spec)).rejects.toThrow(message);
+  await create('UDPRoute', { rules: [{ backendRefs: [{ name: 'a', port: 53 }] }] });
+});
+
 test('the built-in IngressClass is the default only while there is no other controller', async () => {
   const annotations = { 'ingressclass.kubernetes.io/is-default-class': 'true' };
   const createClass = (metadata: object, controller: string): Promise<unknown> =>

@@ -13,6 +13,8 @@ const healthPort = 10254;
 const reads = ['get', 'list', 'watch'];
 const optionalKinds = ['grpcroutes', 'tlsroutes', 'tcproutes', 'backendtlspolicies'];
 const gatewayKinds = ['gatewayclasses', 'gateways', 'httproutes', ...optionalKinds];
+/** The controller writes no status for these. */
+const kindsWithoutStatus = ['referencegrants', 'udproutes', 'listenersets'];
 
 const clusterRules: readonly JsonObject[] = [
   { apiGroups: [''], resources: ['services', 'secrets', 'configmaps', 'namespaces'], verbs: reads },
@@ -21,7 +23,7 @@ const clusterRules: readonly JsonObject[] = [
   { apiGroups: ['networking.k8s.io'], resources: ['ingresses/status'], verbs: ['patch'] },
   { apiGroups: ['networking.k8s.io'], resources: ['ingressclasses'], resourceNames: ['coxswain'], verbs: ['patch'] },
   { apiGroups: [''], resources: ['events'], verbs: ['create', 'patch'] },
-  { apiGroups: ['gateway.networking.k8s.io'], resources: [...gatewayKinds, 'referencegrants'], verbs: reads },
+  { apiGroups: ['gateway.networking.k8s.io'], resources: [...gatewayKinds, ...kindsWithoutStatus], verbs: reads },
   { apiGroups: ['gateway.networking.k8s.io'], resources: ['gatewayclasses'], verbs: ['create'] },
   {
     apiGroups: ['gateway.networking.k8s.io'],
@@ -38,7 +40,7 @@ const clusterRules: readonly JsonObject[] = [
   {
     apiGroups: ['apiextensions.k8s.io'],
     resources: ['customresourcedefinitions'],
-    resourceNames: [...optionalKinds, 'referencegrants'].map((kind) => `${kind}.gateway.networking.k8s.io`),
+    resourceNames: [...optionalKinds, ...kindsWithoutStatus].map((kind) => `${kind}.gateway.networking.k8s.io`),
     verbs: ['delete'],
   },
 ];

@@ -36,6 +36,12 @@ test('CRDs are created, and upgraded if they are older and from the same channel
   };
   const deps = { clock: new VirtualClock(), logger: silentLogger, signal: new AbortController().signal };
   await installGatewayApi(client as unknown as ApiClient, deps);
-  expect(gatewayDefinitions()).toHaveLength(8);
-  expect(written).toEqual(['PATCH gatewayclasses', 'POST tcproutes', 'POST referencegrants']);
+  expect(gatewayDefinitions()).toHaveLength(10);
+  expect(written).toEqual([
+    'PATCH gatewayclasses',
+    'POST tcproutes',
+    'POST udproutes',
+    'POST listenersets',
+    'POST referencegrants',
+  ]);
 });

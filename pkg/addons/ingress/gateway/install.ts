@@ -19,12 +19,15 @@ import {
   versionAnnotation,
 } from './crds/definitions.ts';
 import { optionalKinds } from './optional-kinds.ts';
-import { gatewayClasses } from './types.ts';
+import { gatewayClasses, listenerSets, udpRoutes } from './types.ts';
 
 const collection = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 const className = 'coxswain';
 const againMs = 1_000;
 const reinstallCheckMs = 30_000;
+
+/** The kinds that some releases lack. The last two are installed only for other controllers. */
+const laterKinds: readonly Resource[] = [...optionalKinds.map(([kind]) => kind), udpRoutes, listenerSets];
 
 type Definition = JsonObject & ApiObject;
 
@@ -49,7 +52,7 @@ export async function installGatewayApi(client: ApiClient, deps: InstallDependen
         logger.error({}, 'the installed Gateway API is older than v1.0, so Gateways are not served');
         return false;
       }
-      const skipped = other === undefined ? [] : optionalKinds.map(([kind]) => nameOf(kind));
+      const skipped = other === undefined ? [] : laterKinds.map(nameOf);
       for (const definition of gatewayDefinitions() as readonly Definition[])
         if (!skipped.includes(definition.metadata.name ?? '')) await ensureDefinition(client, definition, signal);
       await ensureClass(client, signal);
@@ -137,7 +140,7 @@ async function findOtherRelease(client: ApiClient, signal: AbortSignal): Promise
  */
 async function removeLeftovers(client: ApiClient, signal: AbortSignal): Promise<void> {
   if ((await findOtherRelease(client, signal)) === undefined) return;
-  for (const [kind] of optionalKinds) {
+  for (const kind of laterKinds) {
     const name = nameOf(kind);
     const found = await findDefinition(client, name, signal);
     if (found === undefined || !isPlaceholder(found)) continue;

@@ -251,5 +251,7 @@ export const httpRoutes = row<HttpRoute>('httproutes', 'HTTPRoute');
 export const grpcRoutes = row<GrpcRoute>('grpcroutes', 'GRPCRoute');
 export const tlsRoutes = row<StreamRoute>('tlsroutes', 'TLSRoute');
 export const tcpRoutes = row<StreamRoute>('tcproutes', 'TCPRoute');
+export const udpRoutes = row<StreamRoute>('udproutes', 'UDPRoute');
+export const listenerSets = row<ApiObject>('listenersets', 'ListenerSet');
 export const backendTlsPolicies = row<BackendTlsPolicy>('backendtlspolicies', 'BackendTLSPolicy');
 export const referenceGrants = row<ReferenceGrant>('referencegrants', 'ReferenceGrant', true, 'v1beta1');

@@ -1,7 +1,7 @@
 import type { JsonObject } from '../../../../base/json.ts';
 import { backendTlsPolicySchema } from './policy-schemas.ts';
-import { gatewayClassSchema, gatewaySchema, referenceGrantSchema } from './gateway-schemas.ts';
-import { grpcRouteSchema, httpRouteSchema, tcpRouteSchema, tlsRouteSchema } from './route-schemas.ts';
+import { gatewayClassSchema, gatewaySchema, listenerSetSchema, referenceGrantSchema } from './gateway-schemas.ts';
+import { grpcRouteSchema, httpRouteSchema, portRouteSchema, tlsRouteSchema } from './route-schemas.ts';
 import { gatewayGroupName, object, type Schema } from './schema-parts.ts';
 
 /** The release of the Gateway API whose standard channel these definitions follow. */
@@ -92,7 +92,24 @@ const rows: readonly Definition[] = [
     formerVersion: 'v1alpha2',
     storesFormer: true,
     columns: [age],
-    schema: tcpRouteSchema,
+    schema: portRouteSchema,
+  },
+  {
+    kind: 'UDPRoute',
+    plural: 'udproutes',
+    versions: ['v1'],
+    formerVersion: 'v1alpha2',
+    storesFormer: true,
+    columns: [age],
+    schema: portRouteSchema,
+  },
+  {
+    kind: 'ListenerSet',
+    plural: 'listenersets',
+    shortNames: ['lset'],
+    versions: ['v1'],
+    columns: [conditionColumn('Accepted'), conditionColumn('Programmed'), age],
+    schema: listenerSetSchema,
   },
   {
     kind: 'BackendTLSPolicy',
@@ -157,7 +174,7 @@ function definition({ kind, plural, shortNames, clusterScoped, columns, schema, 
   };
 }
 
-/** Returns the CRDs that this controller supports, in dependency order. */
+/** Returns the CRDs of the standard channel, in dependency order. */
 export function gatewayDefinitions(): readonly JsonObject[] {
   return rows.map(definition);
 }

@@ -2,9 +2,10 @@ import {
   conditions,
   controllerName,
   domainPath,
+  gatewayFields,
   group,
   hostname,
-  isHostname,
+  hostPattern,
   kind,
   list,
   listBy,
@@ -20,13 +21,14 @@ import {
   subdomain,
   text,
   withRules,
+  type Rule,
   type Schema,
 } from './schema-parts.ts';
 
 export const gatewayClassSchema = {
   spec: object(
     {
-      controllerName: withRules(controllerName, ['self == oldSelf', 'controllerName is immutable']),
+      controllerName: withRules(controllerName, ['self == oldSelf', 'Value is immutable']),
       description: text(64),
       parametersRef: object({ group, kind, name, namespace }, ['group', 'kind', 'name']),
     },
@@ -43,6 +45,7 @@ export const gatewayClassSchema = {
 
 /** An address of type IPAddress must be a valid IP address. */
 function address(value: Schema, required: readonly string[]): Schema {
+  const must = required.length === 0 ? 'be empty or contain only' : 'only contain';
   const type = text(253, {
     minLength: 1,
     default: 'IPAddress',
@@ -61,24 +64,31 @@ function address(value: Schema, required: readonly string[]): Schema {
         { properties: { type: { not: { enum: ['IPAddress'] } } } },
       ],
     },
-    [`self.type != 'Hostname' || !has(self.value) || self.value.${isHostname}`, 'value is not a host name'],
+    [
+      `self.type != 'Hostname' || !has(self.value) || self.value.matches(r"""${hostPattern}""")`,
+      `Hostname value must ${must} valid characters (matching ${hostPattern})`,
+    ],
   );
 }
 
-const addresses = withRules(list(address(text(253), []), 16), [
-  "self.all(a, a.type in ['IPAddress', 'Hostname'] && has(a.value) ? self.exists_one(b, b.type == a.type && has(b.value) && b.value == a.value) : true)",
-  'addresses must be unique',
-]);
+const uniqueAddresses = (type: string): Rule => [
+  `self.all(a, a.type != '${type}' || !has(a.value) || self.exists_one(b, b.type == a.type && has(b.value) && b.value == a.value))`,
+  `${type} values must be unique`,
+];
+const addresses = withRules(list(address(text(253), []), 16), ...['IPAddress', 'Hostname'].map(uniqueAddresses));
 
 /** Labels or annotations for the resources created for the Gateway. */
-function keyed(values: Schema, maxProperties: number): Schema {
+function keyed(noun: string, values: Schema, maxProperties: number): Schema {
   return withRules(
     { type: 'object', additionalProperties: values, maxProperties },
     [
       `self.all(key, key.matches(r"""^(${subdomain}/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$"""))`,
-      'keys must have the form NAME or DOMAIN/NAME, with a NAME of at most 63 characters',
+      `${noun} keys must be in the form of an optional DNS subdomain prefix followed by a required name segment of up to 63 characters.`,
     ],
-    ["self.all(key, key.split('/')[0].size() < 253)", 'the domain of a key must have at most 252 characters'],
+    [
+      "self.all(key, key.split('/')[0].size() < 253)",
+      `If specified, the ${noun.toLowerCase()} key's prefix must be a DNS subdomain not longer than 253 characters in total.`,
+    ],
   );
 }
 
@@ -128,7 +138,7 @@ const tls = withRules(
   }),
   [
     "self.mode != 'Terminate' || (has(self.certificateRefs) && self.certificateRefs.size() > 0) || (has(self.options) && self.options.size() > 0)",
-    'mode Terminate requires certificateRefs or options',
+    'certificateRefs or options must be specified when mode is Terminate',
   ],
 );
 
@@ -151,20 +161,21 @@ const listeners = withRules(
   listBy('name', listener, 64, { minItems: 1 }),
   [
     "self.all(l, !(l.protocol in ['HTTP', 'TCP', 'UDP']) || !has(l.tls))",
-    'tls must not be set for protocols HTTP, TCP and UDP',
+    "tls must not be specified for protocols ['HTTP', 'TCP', 'UDP']",
   ],
   [
     "self.all(l, l.protocol != 'HTTPS' || !has(l.tls) || l.tls.mode == 'Terminate')",
     'tls mode must be Terminate for protocol HTTPS',
   ],
-  ["self.all(l, l.protocol != 'TLS' || has(l.tls))", 'tls must be set for protocol TLS'],
+  ["self.all(l, l.protocol != 'TLS' || has(l.tls))", 'tls mode must be set for protocol TLS'],
   [
     "self.all(l, !(l.protocol in ['TCP', 'UDP']) || !has(l.hostname))",
-    'hostname must not be set for protocols TCP and UDP',
+    "hostname must not be specified for protocols ['TCP', 'UDP']",
   ],
+  ['self.all(l, self.exists_one(m, l.name == m.name))', 'Listener name must be unique within the Gateway'],
   [
     "self.all(l, self.exists_one(m, l.port == m.port && l.protocol == m.protocol && (has(l.hostname) ? l.hostname : '') == (has(m.hostname) ? m.hostname : '')))",
-    'listeners must differ in port, protocol or hostname',
+    'Combination of port, protocol and hostname must be unique for each listener',
   ],
 );
 
@@ -188,13 +199,27 @@ const frontendTls = object({
   ),
 });
 
+const perPort = withRules(listBy('port', object({ port, tls: frontendTls }, ['port', 'tls']), 64), [
+  'self.all(a, self.exists_one(b, a.port == b.port))',
+  'Port for TLS configuration must be unique within the Gateway',
+]);
+
 const gatewayTls = object({
   backend: object({ clientCertificateRef: secretReference }),
-  frontend: object(
-    { default: frontendTls, perPort: listBy('port', object({ port, tls: frontendTls }, ['port', 'tls']), 64) },
-    ['default'],
-  ),
+  frontend: object({ default: frontendTls, perPort }, ['default']),
 });
+
+function statusWithListeners(fields: Readonly<Record<string, Schema>> = {}): Schema {
+  const initial = pending('Accepted', 'Programmed');
+  return {
+    ...object({
+      ...fields,
+      conditions: conditions({ default: initial }),
+      listeners: listBy('name', listenerStatus, 64),
+    }),
+    default: { conditions: initial },
+  };
+}
 
 const allowedListeners = object({
   namespaces: {
@@ -210,8 +235,8 @@ export const gatewaySchema = {
       allowedListeners,
       gatewayClassName: name,
       infrastructure: object({
-        annotations: keyed(text(4096, { minLength: 0 }), 16),
-        labels: keyed(text(63, { minLength: 0, pattern: '^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$' }), 8),
+        annotations: keyed('Annotation', text(4096, { minLength: 0 }), 16),
+        labels: keyed('Label', text(63, { minLength: 0, pattern: '^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$' }), 8),
         parametersRef: localReference,
       }),
       listeners,
@@ -219,15 +244,15 @@ export const gatewaySchema = {
     },
     ['gatewayClassName', 'listeners'],
   ),
-  status: {
-    ...object({
-      addresses: list(address(text(253, { minLength: 1 }), ['value']), 16),
-      attachedListenerSets: { type: 'integer', format: 'int32' },
-      conditions: conditions({ default: pending('Accepted', 'Programmed') }),
-      listeners: listBy('name', listenerStatus, 64),
-    }),
-    default: { conditions: pending('Accepted', 'Programmed') },
-  },
+  status: statusWithListeners({
+    addresses: list(address(text(253, { minLength: 1 }), ['value']), 16),
+    attachedListenerSets: { type: 'integer', format: 'int32' },
+  }),
+};
+
+export const listenerSetSchema = {
+  spec: object({ listeners, parentRef: object(gatewayFields, ['name']) }, ['listeners', 'parentRef']),
+  status: statusWithListeners(),
 };
 
 const grantFrom = object({ group, kind, namespace }, ['group', 'kind', 'namespace']);

@@ -1,6 +1,7 @@
 import {
   conditions,
   controllerName,
+  distinctSections,
   hostname,
   group,
   kind,
@@ -14,22 +15,13 @@ import {
   sectionName,
   subdomain,
   text,
+  unionMember,
   withRules,
 } from './schema-parts.ts';
 
-const section = (of: string): string => `(has(${of}.sectionName) ? ${of}.sectionName : '')`;
-const sameTarget = 'p.group == q.group && p.kind == q.kind && p.name == q.name';
-
-const targetRefs = withRules(
+const targetRefs = distinctSections(
   list(object({ group, kind, name, sectionName }, ['group', 'kind', 'name']), 16, { minItems: 1 }),
-  [
-    `self.all(p, self.all(q, ${sameTarget} ? (${section('p')} == '') == (${section('q')} == '') : true))`,
-    'several references to one target must all have a sectionName',
-  ],
-  [
-    `self.all(p, self.exists_one(q, ${sameTarget} && ${section('p')} == ${section('q')}))`,
-    'several references to one target must differ in sectionName',
-  ],
+  'target',
 );
 
 const subjectAltName = withRules(
@@ -41,9 +33,17 @@ const subjectAltName = withRules(
     },
     ['type'],
   ),
-  ["has(self.hostname) == (self.type == 'Hostname')", 'hostname must be set if and only if type is Hostname'],
-  ["has(self.uri) == (self.type == 'URI')", 'uri must be set if and only if type is URI'],
+  ...['Hostname', 'URI'].flatMap((type) =>
+    unionMember(
+      type.toLowerCase(),
+      type,
+      `SubjectAltName element must contain ${type}, if Type is set to ${type}`,
+      `SubjectAltName element must not contain ${type}, if Type is not set to ${type}`,
+    ),
+  ),
 );
+
+const hasCas = '(has(self.caCertificateRefs) && self.caCertificateRefs.size() > 0)';
 
 const validation = withRules(
   object(
@@ -59,8 +59,12 @@ const validation = withRules(
     ['hostname'],
   ),
   [
-    '(has(self.caCertificateRefs) && self.caCertificateRefs.size() > 0) != has(self.wellKnownCACertificates)',
-    'either caCertificateRefs or wellKnownCACertificates is required',
+    `!${hasCas} || !has(self.wellKnownCACertificates)`,
+    'must not contain both CACertificateRefs and WellKnownCACertificates',
+  ],
+  [
+    `${hasCas} || has(self.wellKnownCACertificates)`,
+    'must specify either CACertificateRefs or WellKnownCACertificates',
   ],
 );
 

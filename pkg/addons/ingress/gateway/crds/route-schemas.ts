@@ -16,8 +16,11 @@ import {
   preciseHostname,
   routeStatus,
   sectionName,
+  subdomain,
   text,
+  unionMember,
   withRules,
+  type Rule,
   type Schema,
 } from './schema-parts.ts';
 
@@ -35,10 +38,18 @@ const backend = {
   namespace,
   port,
 };
-const needsPort = [
+const needsPort: Rule = [
   "self.group != '' || self.kind != 'Service' || has(self.port)",
-  'a reference to a Service requires a port',
-] as const;
+  'Must have port for Service reference',
+];
+
+const pathMember = (field: string, type: string): readonly Rule[] =>
+  unionMember(
+    field,
+    type,
+    `${field} must be specified when type is set to '${type}'`,
+    `type must be '${type}' when ${field} is set`,
+  );
 
 const pathChange = withRules(
   object(
@@ -49,14 +60,8 @@ const pathChange = withRules(
     },
     ['type'],
   ),
-  [
-    "has(self.replaceFullPath) == (self.type == 'ReplaceFullPath')",
-    'replaceFullPath must be set if and only if type is ReplaceFullPath',
-  ],
-  [
-    "has(self.replacePrefixMatch) == (self.type == 'ReplacePrefixMatch')",
-    'replacePrefixMatch must be set if and only if type is ReplacePrefixMatch',
-  ],
+  ...pathMember('replaceFullPath', 'ReplaceFullPath'),
+  ...pathMember('replacePrefixMatch', 'ReplacePrefixMatch'),
 );
 
 const mirror = withRules(
@@ -65,27 +70,33 @@ const mirror = withRules(
       backendRef: withRules(object(backend, ['name']), needsPort),
       fraction: withRules(
         object({ denominator: integer(1, undefined, { default: 100 }), numerator: integer(0) }, ['numerator']),
-        ['self.numerator <= self.denominator', 'a fraction must be at most 1'],
+        ['self.numerator <= self.denominator', 'numerator must be less than or equal to denominator'],
       ),
       percent: integer(0, 100),
     },
     ['backendRef'],
   ),
-  ['!has(self.percent) || !has(self.fraction)', 'percent and fraction are mutually exclusive'],
+  [
+    '!has(self.percent) || !has(self.fraction)',
+    'Only one of percent or fraction may be specified in HTTPRequestMirrorFilter',
+  ],
 );
 
 const methods = ['GET', 'HEAD', 'POST', 'PUT', 'DELETE', 'CONNECT', 'OPTIONS', 'TRACE', 'PATCH'];
 
 const setOf = (items: Schema, maxItems: number): Schema => list(items, maxItems, { 'x-kubernetes-list-type': 'set' });
-const allOr = (items: Schema, maxItems: number): Schema =>
-  withRules(setOf(items, maxItems), ["self.size() <= 1 || !('*' in self)", '* must be the only entry']);
+const allOr = (items: Schema, maxItems: number, field: string, others: string): Schema =>
+  withRules(setOf(items, maxItems), [
+    "self.size() <= 1 || !('*' in self)",
+    `${field} cannot contain '*' alongside other ${others}`,
+  ]);
 const origin = '(^\\*$)|(^(http(s)?):\\/\\/(((\\*\\.)?([a-zA-Z0-9\\-]+\\.)*[a-zA-Z0-9-]+|\\*)(:([0-9]{1,5}))?)$)';
 
 const cors = object({
   allowCredentials: { type: 'boolean' },
-  allowHeaders: allOr(headerName, 64),
-  allowMethods: allOr(oneOf([...methods, '*']), 9),
-  allowOrigins: allOr(text(253, { minLength: 1, pattern: origin }), 64),
+  allowHeaders: allOr(headerName, 64, 'AllowHeaders', 'methods'),
+  allowMethods: allOr(oneOf([...methods, '*']), 9, 'AllowMethods', 'methods'),
+  allowOrigins: allOr(text(253, { minLength: 1, pattern: origin }), 64, 'AllowOrigins', 'origins'),
   exposeHeaders: setOf(headerName, 64),
   maxAge: integer(1, undefined, { default: 5 }),
 });
@@ -109,30 +120,25 @@ const httpFilters: Readonly<Record<string, readonly [field: string, schema: Sche
   CORS: ['cors', cors],
 };
 
-function filters(types: readonly string[], once: readonly string[]): Schema {
+function filters(types: readonly string[], ...rules: readonly Rule[]): Schema {
   const rows = types.map((type) => [type, ...(httpFilters[type] as readonly [string, Schema])] as const);
   const filter = withRules(
     object({ ...Object.fromEntries(rows.map(([, field, schema]) => [field, schema])), type: oneOf(types) }, ['type']),
-    ...rows.map(
-      ([type, field]) =>
-        [
-          `has(self.${field}) == (self.type == '${type}')`,
-          `${field} must be set if and only if type is ${type}`,
-        ] as const,
+    ...rows.flatMap(([type, field]) =>
+      unionMember(
+        field,
+        type,
+        `filter.${field} must be specified for ${type} filter.type`,
+        `filter.${field} must be nil if the filter.type is not ${type}`,
+      ),
     ),
   );
-  return withRules(
-    list(filter, 16),
-    ...once.map((type) => [`self.filter(f, f.type == '${type}').size() <= 1`, `${type} must not be repeated`] as const),
-    ...(once.includes('URLRewrite')
-      ? [
-          [
-            "!self.exists(f, f.type == 'RequestRedirect') || !self.exists(f, f.type == 'URLRewrite')",
-            'RequestRedirect and URLRewrite are mutually exclusive',
-          ] as const,
-        ]
-      : []),
-  );
+  const once = (type: string): Rule => [
+    `self.filter(f, f.type == '${type}').size() <= 1`,
+    `${type} filter cannot be repeated`,
+  ];
+  const single = types.filter((type) => type !== 'RequestMirror' && type !== 'ExtensionRef');
+  return withRules(list(filter, 16), ...rules, ...single.map(once));
 }
 
 const weight = integer(0, 1_000_000, { default: 1 });
@@ -147,7 +153,13 @@ function typedValues(valueMax: number): Schema {
   return listBy('name', object({ name: headerName, type, value }, ['name', 'value']), 16);
 }
 
-const isPlainPath = "self.type == 'RegularExpression'";
+const validCharacters = (pattern: string): string => `must only contain valid characters (matching ${pattern})`;
+const plainTypes = "['Exact', 'PathPrefix']";
+const pathCharacters = "^(?:[-A-Za-z0-9/._~!$&'()*+,;=:@]|[%][0-9a-fA-F]{2})+$";
+const ifPlain = (rule: string, message: string, types = 'when type one of'): Rule => [
+  `!(self.type in ${plainTypes}) || ${rule}`,
+  `${message} ${types} ${plainTypes}`,
+];
 const everyPath = { type: 'PathPrefix', value: '/' };
 const pathMatch = withRules(
   {
@@ -157,19 +169,16 @@ const pathMatch = withRules(
     }),
     default: everyPath,
   },
-  [`${isPlainPath} || self.value.startsWith('/')`, 'a path must start with /'],
+  ifPlain("self.value.startsWith('/')", "value must be an absolute path and start with '/'"),
+  ...['//', '/./', '/../', '%2f', '%2F', '#'].map((part) =>
+    ifPlain(`!self.value.contains('${part}')`, `must not contain '${part}'`),
+  ),
+  ...['/..', '/.'].map((end) => ifPlain(`!self.value.endsWith('${end}')`, `must not end with '${end}'`)),
   [
-    `${isPlainPath} || !['//', '/./', '/../', '%2f', '%2F', '#'].exists(part, self.value.contains(part))`,
-    'a path must not contain //, /./, /../, %2f or #',
+    `self.type in ${plainTypes} || self.type == 'RegularExpression'`,
+    "type must be one of ['Exact', 'PathPrefix', 'RegularExpression']",
   ],
-  [
-    `${isPlainPath} || !(self.value.endsWith('/.') || self.value.endsWith('/..'))`,
-    'a path must not end with /. or /..',
-  ],
-  [
-    `${isPlainPath} || self.value.matches(r"""^(?:[-A-Za-z0-9/._~!$&'()*+,;=:@]|[%][0-9a-fA-F]{2})+$""")`,
-    'a path must contain only valid URL path characters',
-  ],
+  ifPlain(`self.value.matches(r"""${pathCharacters}""")`, validCharacters(pathCharacters), 'for types'),
 );
 
 const httpMatch = object({
@@ -182,20 +191,28 @@ const httpMatch = object({
 const duration = { type: 'string', pattern: '^([0-9]{1,5}(h|m|s|ms)){1,4}$' };
 const timeouts = withRules(object({ backendRequest: duration, request: duration }), [
   "!has(self.request) || !has(self.backendRequest) || duration(self.request) == duration('0s') || duration(self.backendRequest) <= duration(self.request)",
-  'backendRequest must not exceed request',
+  'backendRequest timeout cannot be longer than request timeout',
 ]);
 
 /** A prefix can be replaced only if the rule has exactly one prefix match. */
-const onePrefix = "self.matches.size() == 1 && has(self.matches[0].path) && self.matches[0].path.type == 'PathPrefix'";
-const replacesPrefix = (of: string): string =>
-  `${of}.exists(f, (has(f.requestRedirect) && has(f.requestRedirect.path) && f.requestRedirect.path.type == 'ReplacePrefixMatch') || (has(f.urlRewrite) && has(f.urlRewrite.path) && f.urlRewrite.path.type == 'ReplacePrefixMatch'))`;
+function prefixRules(field: string, type: string, when: string): readonly Rule[] {
+  const onePrefix =
+    "(self.matches.size() == 1 && has(self.matches[0].path) && self.matches[0].path.type == 'PathPrefix')";
+  const replaces = (of: string): string =>
+    `(has(${of}.filters) && ${of}.filters.exists_one(f, has(f.${field}) && has(f.${field}.path) && has(f.${field}.path.replacePrefixMatch)))`;
+  const message = `using ${type} filter with path.replacePrefixMatch, exactly one PathPrefix match must be specified`;
+  return [
+    [`!${replaces('self')} || ${onePrefix}`, `When ${message}`],
+    [
+      `!has(self.backendRefs) || !self.backendRefs.exists_one(b, ${replaces('b')}) || ${onePrefix}`,
+      `Within backendRefs, ${when} ${message}`,
+    ],
+  ];
+}
 
 const httpFilterList = filters(Object.keys(httpFilters), [
-  'RequestHeaderModifier',
-  'ResponseHeaderModifier',
-  'RequestRedirect',
-  'URLRewrite',
-  'CORS',
+  "!self.exists(f, f.type == 'RequestRedirect') || !self.exists(f, f.type == 'URLRewrite')",
+  'May specify either httpRouteFilterRequestRedirect or httpRouteFilterRequestRewrite, but not both',
 ]);
 
 const httpRule = withRules(
@@ -208,28 +225,25 @@ const httpRule = withRules(
   }),
   [
     '!has(self.backendRefs) || self.backendRefs.size() == 0 || !has(self.filters) || !self.filters.exists(f, has(f.requestRedirect))',
-    'a rule with RequestRedirect must not have backendRefs',
+    'RequestRedirect filter must not be used together with backendRefs',
   ],
-  [
-    `!has(self.filters) || !${replacesPrefix('self.filters')} || (${onePrefix})`,
-    'ReplacePrefixMatch needs exactly one match, of type PathPrefix',
-  ],
-  [
-    `!has(self.backendRefs) || !self.backendRefs.exists(b, has(b.filters) && ${replacesPrefix('b.filters')}) || (${onePrefix})`,
-    'ReplacePrefixMatch in backendRefs needs exactly one match, of type PathPrefix',
-  ],
+  ...prefixRules('requestRedirect', 'RequestRedirect', 'when'),
+  ...prefixRules('urlRewrite', 'URLRewrite', 'When'),
 );
 
 const matchesMax = 128;
 const rulesMax = 16;
 
 /** Adds up the matches of all rules explicitly, because CEL has no sum function. */
-function matchesBelowMax(): readonly [string, string] {
+function matchesBelowMax(): Rule {
   const terms = Array.from(
     { length: rulesMax },
     (_, at) => `(self.size() > ${at} && has(self[${at}].matches) ? self[${at}].matches.size() : 0)`,
   );
-  return [`${terms.join(' + ')} <= ${matchesMax}`, `all rules together must have at most ${matchesMax} matches`];
+  return [
+    `${terms.join(' + ')} <= ${matchesMax}`,
+    `While ${rulesMax} rules and 64 matches per rule are allowed, the total number of matches across all rules in a route must be less than ${matchesMax}`,
+  ];
 }
 
 const routeFields = { hostnames: list(hostname, 16), parentRefs };
@@ -245,10 +259,12 @@ export const httpRouteSchema = {
   status: routeStatus,
 };
 
-const grpcFilterList = filters(
-  ['ResponseHeaderModifier', 'RequestHeaderModifier', 'RequestMirror', 'ExtensionRef'],
-  ['RequestHeaderModifier', 'ResponseHeaderModifier'],
-);
+const grpcFilterList = filters(['ResponseHeaderModifier', 'RequestHeaderModifier', 'RequestMirror', 'ExtensionRef']);
+
+const exactName = (field: string, pattern: string): Rule => [
+  `self.type != 'Exact' || !has(self.${field}) || self.${field}.matches(r"""${pattern}""")`,
+  `${field} ${validCharacters(pattern)}`,
+];
 
 const grpcMethod = withRules(
   object({
@@ -256,15 +272,9 @@ const grpcMethod = withRules(
     service: text(1024),
     type: oneOf(['Exact', 'RegularExpression'], { default: 'Exact' }),
   }),
-  ['has(self.service) || has(self.method)', 'a service, a method or both are required'],
-  [
-    `self.type != 'Exact' || !has(self.service) || self.service.matches(r"""^(?i)\\.?[a-z_][a-z_0-9]*(\\.[a-z_][a-z_0-9]*)*$""")`,
-    'service is not the name of a gRPC service',
-  ],
-  [
-    `self.type != 'Exact' || !has(self.method) || self.method.matches(r"""^[A-Za-z_][A-Za-z_0-9]*$""")`,
-    'method is not the name of a gRPC method',
-  ],
+  ['has(self.service) || has(self.method)', "One or both of 'service' or 'method' must be specified"],
+  exactName('service', '^(?i)\\.?[a-z_][a-z_0-9]*(\\.[a-z_][a-z_0-9]*)*$'),
+  exactName('method', '^[A-Za-z_][A-Za-z_0-9]*$'),
 );
 
 const grpcRule = object({
@@ -283,14 +293,21 @@ const streamBackends = list(withRules(object({ ...backend, weight }, ['name']), 
 const streamRules = list(object({ backendRefs: streamBackends, name: sectionName }, ['backendRefs']), 1, {
   minItems: 1,
 });
-const serverNames = withRules(list(hostname, 1024, { minItems: 1 }), [
-  '!self.exists(name, isIP(name))',
-  'a hostname must not be an IP address',
-]);
+const isSubdomain = `matches(r"""^${subdomain}$""")`;
+const serverNames = withRules(
+  list(hostname, 1024, { minItems: 1 }),
+  ['!self.exists(name, isIP(name))', 'Hostnames cannot contain an IP'],
+  [`self.all(name, name.contains('*') || name.${isSubdomain})`, 'Hostnames must be valid based on RFC-1123'],
+  [
+    `self.all(name, !name.contains('*') || (name.startsWith('*.') && name.substring(2).${isSubdomain}))`,
+    'Wildcards on hostnames must be the first label, and the rest of hostname must be valid based on RFC-1123',
+  ],
+);
 
 export const tlsRouteSchema = {
   spec: object({ hostnames: serverNames, parentRefs, rules: streamRules }, ['hostnames', 'rules']),
   status: routeStatus,
 };
 
-export const tcpRouteSchema = { spec: object({ parentRefs, rules: streamRules }, ['rules']), status: routeStatus };
+/** The schema of TCPRoute and UDPRoute. */
+export const portRouteSchema = { spec: object({ parentRefs, rules: streamRules }, ['rules']), status: routeStatus };

@@ -2,19 +2,27 @@ import type { JsonObject, JsonValue } from '../../../../base/json.ts';
 
 /** A part of an OpenAPI schema. */
 export type Schema = JsonObject;
-type Rule = readonly [rule: string, message: string];
+export type Rule = readonly [rule: string, message: string];
 
 const label = '[a-z0-9]([-a-z0-9]*[a-z0-9])?';
 export const subdomain = `${label}(\\.${label})*`;
-const hostPattern = `^(\\*\\.)?${subdomain}$`;
+export const hostPattern = `^(\\*\\.)?${subdomain}$`;
 const headerToken = "^[A-Za-z0-9!#$%&'*+\\-.^_\\x60|~]+$";
 /** A controller name, in the form DOMAIN/PATH. */
 export const domainPath = `${subdomain}\\/[A-Za-z0-9\\/\\-._~%!$&'()*+,;=:]+$`;
 export const gatewayGroupName = 'gateway.networking.k8s.io';
 
-/** `rules` are CEL validations: an expression, and the message for when it is false. */
+/** `rules` are CEL validations: an expression, and the message for when it is false. The messages are upstream's. */
 export function withRules(schema: Schema, ...rules: readonly Rule[]): Schema {
   return { ...schema, 'x-kubernetes-validations': rules.map(([rule, message]) => ({ message, rule })) };
+}
+
+/** Returns the two rules by which `field` is set if and only if the object has this type. */
+export function unionMember(field: string, type: string, ifMissing: string, ifExtra: string): readonly Rule[] {
+  return [
+    [`self.type != '${type}' || has(self.${field})`, ifMissing],
+    [`self.type == '${type}' || !has(self.${field})`, ifExtra],
+  ];
 }
 
 export function object(properties: Readonly<Record<string, Schema>>, required: readonly string[] = []): Schema {
@@ -55,7 +63,6 @@ export const headerName = text(256, { ...nonEmpty, pattern: headerToken });
 export const controllerName = text(253, { ...nonEmpty, pattern: `^${domainPath}` });
 export const ownGroup = { ...group, default: gatewayGroupName };
 export const localReference = object({ group, kind, name }, ['group', 'kind', 'name']);
-export const isHostname = `matches(r"""${hostPattern}""")`;
 
 const condition = object(
   {
@@ -84,32 +91,31 @@ export function pending(...types: readonly string[]): JsonValue {
   }));
 }
 
-const parent = {
-  group: ownGroup,
-  kind: { ...kind, default: 'Gateway' },
-  name,
-  namespace,
-  port,
-  sectionName,
-};
+export const gatewayFields = { group: ownGroup, kind: { ...kind, default: 'Gateway' }, name, namespace };
+export const parentReference = object({ ...gatewayFields, port, sectionName }, ['name']);
 
-export const parentReference = object(parent, ['name']);
+const sameField = (field: string): string =>
+  `(has(p.${field}) ? p.${field} : '') == (has(q.${field}) ? q.${field} : '')`;
 
-const sameParent = `p.group == q.group && p.kind == q.kind && p.name == q.name &&
-(has(p.__namespace__) ? p.__namespace__ : '') == (has(q.__namespace__) ? q.__namespace__ : '')`;
-const section = (of: string): string => `(has(${of}.sectionName) ? ${of}.sectionName : '')`;
+/** References to the same object must name different sections of it. */
+export function distinctSections(references: Schema, noun: 'parent' | 'target'): Schema {
+  const sameName = 'p.group == q.group && p.kind == q.kind && p.name == q.name';
+  const sameObject = noun === 'parent' ? `${sameName} && ${sameField('__namespace__')}` : sameName;
+  const when = `when ${noun}Refs includes 2 or more references to the same ${noun}`;
+  return withRules(
+    references,
+    [
+      `self.all(p, self.all(q, ${sameObject} ? has(p.sectionName) == has(q.sectionName) : true))`,
+      `sectionName must be specified ${when}`,
+    ],
+    [
+      `self.all(p, self.exists_one(q, ${sameObject} && ${sameField('sectionName')}))`,
+      `sectionName must be unique ${when}`,
+    ],
+  );
+}
 
-export const parentRefs = withRules(
-  list(parentReference, 32),
-  [
-    `self.all(p, self.all(q, ${sameParent} ? (${section('p')} == '') == (${section('q')} == '') : true))`,
-    'several references to one parent must all have a sectionName',
-  ],
-  [
-    `self.all(p, self.exists_one(q, ${sameParent} && ${section('p')} == ${section('q')}))`,
-    'several references to one parent must differ in sectionName',
-  ],
-);
+export const parentRefs = distinctSections(list(parentReference, 32), 'parent');
 
 export const routeStatus = object(
   {
