@@ -27,9 +27,14 @@ export function protocolOf({ appProtocol }: ServicePort): HttpProtocol {
   return protocols[appProtocol?.toLowerCase() ?? ''] ?? 'http';
 }
 
+/** A Service can have the same port for UDP, with another name and target. */
+export function tcpPortOf({ spec }: Service, port: number | undefined): ServicePort | undefined {
+  return spec.ports?.find((row) => row.port === port && (row.protocol ?? 'TCP') === 'TCP');
+}
+
 /** Returns the ready endpoints of one Service port, in a stable order. */
 export function serversOf(service: Service, port: number, slices: readonly EndpointSlice[]): readonly Server[] {
-  const wanted = service.spec.ports?.find((row) => row.port === port);
+  const wanted = tcpPortOf(service, port);
   if (wanted === undefined) return [];
   const rows = slices.flatMap((slice) => {
     const found = slice.ports?.find((row) => (row.name ?? '') === (wanted.name ?? ''))?.port;

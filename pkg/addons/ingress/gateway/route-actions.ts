@@ -1,4 +1,4 @@
-import { protocolOf, type ClusterView } from '../cluster/cluster-view.ts';
+import { protocolOf, tcpPortOf, type ClusterView } from '../cluster/cluster-view.ts';
 import { keyOfServicePort, type Action, type Match, type ServicePortKey } from '../model.ts';
 import type { CheckedPolicy, TlsPolicies } from './backend-tls.ts';
 import { isPermitted } from './reference-grants.ts';
@@ -147,9 +147,11 @@ export function findService(
       finding: fault('RefNotPermitted', `no ReferenceGrant in ${namespace} permits the use of Service ${name}`),
     };
   const service = view.service(namespace, name);
-  const found = service?.spec.ports?.find((row) => row.port === port);
+  const found = service && tcpPortOf(service, port);
   if (service === undefined || service.spec.type === 'ExternalName' || found === undefined)
-    return { finding: fault('BackendNotFound', `Service ${namespace}/${name} with port ${port ?? ''} does not exist`) };
+    return {
+      finding: fault('BackendNotFound', `Service ${namespace}/${name} with TCP port ${port ?? ''} does not exist`),
+    };
   const key = { namespace, name, port: found.port };
   const policy = policies.byPort.get(keyOfServicePort(key));
   return { service, port: found, key, ...(policy !== undefined && { policy }) };

@@ -2,7 +2,7 @@ import { formatTime } from '../../../api/meta/time.ts';
 import type { HTTPIngressPath, Ingress, IngressBackend } from '../../../generated/types/networking-v1.ts';
 import { certificateOf } from '../cluster/certificates.ts';
 import { isPattern, toPcre } from '../haproxy/patterns.ts';
-import { protocolOf, type ClusterView } from '../cluster/cluster-view.ts';
+import { protocolOf, tcpPortOf, type ClusterView } from '../cluster/cluster-view.ts';
 import type { Action, Backend, Certificate, FrontendPort, Match, Route, Stream, Target } from '../model.ts';
 import { readAnnotations, type IngressSettings } from './annotations.ts';
 import { compareRoutes, coversHost } from '../haproxy/route-table.ts';
@@ -206,9 +206,8 @@ class OneIngress {
     if (found.spec.type === 'ExternalName')
       return unavailable('UnsupportedBackend', `Service ${namespace}/${service.name} is an ExternalName`);
     const { name, number } = service.port ?? {};
-    const port = found.spec.ports?.find((row) =>
-      name === undefined || name === '' ? row.port === number : row.name === name,
-    );
+    const port =
+      name === undefined || name === '' ? tcpPortOf(found, number) : found.spec.ports?.find((row) => row.name === name);
     if (port === undefined)
       return unavailable('PortNotFound', `Service ${namespace}/${service.name} has no port ${name ?? number ?? ''}`);
     const backend: Backend = {
