@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { connect } from 'node:tls';
@@ -157,6 +158,11 @@ import { IngressCases, shop } from './testing/ingress-cases.ts';
       'rejected',
       'web',
     ]);
+    // The fallback still asks for a certificate, and accepts any.
+    const address = `127.0.0.1:${rig.gatewayPort(infra, 'edge', 444)}`;
+    const handshake = spawnSync('openssl', ['s_client', '-connect', address], { input: '', encoding: 'utf8' });
+    expect(handshake.stdout).toContain('Acceptable client certificate CA names');
+    expect(await send(444, other.alice)).toBe('web');
     expect(rig.gatewayPort(infra, 'edge', 445)).toBe(0);
   });
 });

@@ -26,8 +26,8 @@ export interface FrontendPort {
   readonly certificates?: readonly Certificate[];
   /** The server names for which clients are asked for a certificate. A `client-certificate` action checks it. */
   readonly clientCas?: readonly { readonly hostname: string; readonly ca: ClientCa }[];
-  /** The TLS handshake fails unless the client has a certificate of this CA. */
-  readonly requiredCa?: ClientCa;
+  /** All clients of the port are asked for a certificate of this CA. */
+  readonly portCa?: PortCa;
   /** If set, these decide about each connection first. One that matches none is closed. */
   readonly streams?: readonly Stream[];
 }
@@ -36,6 +36,11 @@ export interface ClientCa {
   readonly authorities: string;
   /** Certificate revocation lists. */
   readonly revocations?: string;
+}
+
+export interface PortCa extends ClientCa {
+  /** Whether the TLS handshake fails without a valid certificate. */
+  readonly isRequired: boolean;
 }
 
 /** TCP connections that are forwarded without reading requests. */

@@ -1,12 +1,11 @@
-import type { ClientCa } from '../model.ts';
+import type { PortCa } from '../model.ts';
 import { caBundleOf, type GatewayView } from './ca-bundles.ts';
 import type { Finding } from './conditions.ts';
 import { isPermitted } from './reference-grants.ts';
 import type { Gateway, Listener, ReferenceGrant } from './types.ts';
 
 export interface ClientValidation {
-  /** Clients must have a certificate of this CA. */
-  readonly ca?: ClientCa;
+  readonly ca?: PortCa;
   /** No reference is valid, so the listener must not be served. */
   readonly lacksCa?: boolean;
   readonly fault?: Finding | undefined;
@@ -39,5 +38,5 @@ export function readClientValidation(
   const authorities = results.filter((result) => typeof result === 'string').join('');
   const fault = results.find((result) => typeof result !== 'string');
   if (authorities === '') return { lacksCa: true, fault };
-  return validation.mode === 'AllowInsecureFallback' ? { fault } : { ca: { authorities }, fault };
+  return { ca: { authorities, isRequired: validation.mode !== 'AllowInsecureFallback' }, fault };
 }

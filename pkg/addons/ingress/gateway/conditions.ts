@@ -1,21 +1,22 @@
 import type { Condition } from './types.ts';
 
-export interface Finding {
-  readonly type: string;
-  readonly status: boolean;
-  readonly reason: string;
-  readonly message?: string;
-}
-
 /** The condition types that this controller writes. Others belong to other controllers. */
-const ownTypes = new Set([
+const ownTypes = [
   'Accepted',
   'Programmed',
   'ResolvedRefs',
   'Conflicted',
   'PartiallyInvalid',
   'OverlappingTLSConfig',
-]);
+  'InsecureFrontendValidationMode',
+] as const;
+
+export interface Finding {
+  readonly type: (typeof ownTypes)[number];
+  readonly status: boolean;
+  readonly reason: string;
+  readonly message?: string;
+}
 
 /**
  * Converts findings to conditions, keeping those of other controllers. A condition with an unchanged status keeps its
@@ -33,5 +34,5 @@ export function conditionsOf(
     const lastTransitionTime = former?.status === status ? former.lastTransitionTime : now;
     return { type, status, reason, message, observedGeneration, lastTransitionTime } as const;
   });
-  return [...written, ...(previous ?? []).filter(({ type }) => !ownTypes.has(type))];
+  return [...written, ...(previous ?? []).filter(({ type }) => !ownTypes.some((own) => own === type))];
 }

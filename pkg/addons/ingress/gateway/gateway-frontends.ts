@@ -33,14 +33,14 @@ export function frontendsOf(
     const own = listeners.filter((row) => row.usable && row.listener.port === port);
     const http = own.filter(({ listener }) => isHttp(listener));
     const certificates = http.flatMap((row) => row.certificates);
-    const requiredCa = http[0]?.requiredCa;
+    const portCa = http[0]?.portCa;
     return {
       name: `${prefix}_${port}`,
       ports: [
         {
           port: proxyPort,
           ...(certificates.length > 0 && { certificates }),
-          ...(requiredCa !== undefined && { requiredCa }),
+          ...(portCa !== undefined && { portCa }),
           ...(http.length < own.length && { streams: streamsOf(own, routesOf) }),
         },
       ],

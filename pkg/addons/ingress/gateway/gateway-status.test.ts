@@ -6,9 +6,13 @@ import { checkListeners } from './listeners.ts';
 import type { Gateway } from './types.ts';
 
 /** Returns the conditions, as "Type=Status Reason", of a Gateway whose Service has this address. */
-function conditionsFor(spec: object, assigned: string): readonly string[] {
+function conditionsFor(spec: object, assigned: string, status: object = {}): readonly string[] {
   const listeners = [{ name: 'http', port: 80, protocol: 'HTTP' }];
-  const gateway = { metadata: { namespace: 'a', name: 'b' }, spec: { listeners, ...spec } } as unknown as Gateway;
+  const gateway = {
+    metadata: { namespace: 'a', name: 'b' },
+    spec: { listeners, ...spec },
+    status,
+  } as unknown as Gateway;
   const checked = { gateway, listeners: checkListeners(gateway, {} as GatewayView, []) };
   const planned = planServices([checked], [], { namespace: 'x', selector: {}, firstPort: 10_000 });
   const services = planned.map(({ service }) => ({
@@ -36,4 +40,12 @@ test('unsupported parameters make a Gateway invalid', () => {
   expect(conditionsFor({ infrastructure: { parametersRef } }, '192.168.1.9')).toContain(
     'Accepted=False InvalidParameters',
   );
+});
+
+test('the warning about insecure validation is written once, and removed with its cause', () => {
+  const tls = { frontend: { default: { validation: { mode: 'AllowInsecureFallback', caCertificateRefs: [] } } } };
+  const status = { conditions: [{ type: 'InsecureFrontendValidationMode', status: 'True', reason: 'Former' }] };
+  const warnings = (spec: object): unknown => conditionsFor(spec, '192.168.1.9', status).slice(2);
+  expect(warnings({ tls })).toEqual(['InsecureFrontendValidationMode=True ConfigurationChanged']);
+  expect(warnings({})).toEqual([]);
 });

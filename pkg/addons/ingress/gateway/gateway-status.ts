@@ -49,12 +49,12 @@ function tlsFindings({ tls: { backend, frontend } = {} }: Gateway['spec']): read
   const settings = [frontend?.default, ...(frontend?.perPort ?? []).map(({ tls }) => tls)];
   const isInsecure = settings.some((row) => row?.validation?.mode === 'AllowInsecureFallback');
   const message = 'tls.backend.clientCertificateRef is not supported';
-  return [
-    ...(isInsecure ? [{ type: 'InsecureFrontendValidationMode', status: true, reason: 'ConfigurationChanged' }] : []),
-    ...(backend?.clientCertificateRef === undefined
-      ? []
-      : [{ type: 'ResolvedRefs', status: false, reason: 'InvalidClientCertificateRef', message }]),
-  ];
+  const findings: Finding[] = [];
+  if (isInsecure)
+    findings.push({ type: 'InsecureFrontendValidationMode', status: true, reason: 'ConfigurationChanged' });
+  if (backend?.clientCertificateRef !== undefined)
+    findings.push({ type: 'ResolvedRefs', status: false, reason: 'InvalidClientCertificateRef', message });
+  return findings;
 }
 
 function acceptedFinding(listeners: readonly CheckedListener[]): Finding {

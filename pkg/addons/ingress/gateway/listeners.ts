@@ -2,7 +2,7 @@ import { selectorMatches } from '../../../api/selectors/label-selector.ts';
 import { certificateOf } from '../cluster/certificates.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { coversHost } from '../haproxy/route-table.ts';
-import type { Certificate, ClientCa } from '../model.ts';
+import type { Certificate, PortCa } from '../model.ts';
 import type { GatewayView } from './ca-bundles.ts';
 import { readClientValidation } from './client-validation.ts';
 import type { Finding } from './conditions.ts';
@@ -21,7 +21,7 @@ export interface CheckedListener {
   readonly listener: Listener;
   readonly supportedKinds: readonly RouteKind[];
   readonly certificates: readonly Certificate[];
-  readonly requiredCa: ClientCa | undefined;
+  readonly portCa: PortCa | undefined;
   readonly findings: readonly Finding[];
   /** Whether the proxy serves this listener. */
   readonly usable: boolean;
@@ -74,7 +74,7 @@ export function checkListeners(
       listener,
       supportedKinds: supported ? kinds : [],
       certificates,
-      requiredCa: ca,
+      portCa: ca,
       usable,
       findings: [
         supported

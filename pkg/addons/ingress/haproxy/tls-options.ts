@@ -40,19 +40,21 @@ function certificateLines(
   ];
 }
 
-export const verifiesClients = ({ clientCas = [], requiredCa }: Omit<FrontendPort, 'port'>): boolean =>
-  clientCas.length > 0 || requiredCa !== undefined;
+export const verifiesClients = ({ clientCas = [], portCa }: Omit<FrontendPort, 'port'>): boolean =>
+  clientCas.length > 0 || portCa !== undefined;
 
 /** Returns the options of a `bind` line that terminates TLS. */
 export function tlsOptions(port: Omit<FrontendPort, 'port'>, config: ConfigFiles): string {
-  const { certificates = [], clientCas = [], requiredCa } = port;
+  const { certificates = [], clientCas = [], portCa } = port;
   return [
     `ssl crt-list ${config.addContents('crt-list', certificateLines(certificates, clientCas, config).join(''))}`,
     // A resumed session would keep the result of another host's verification.
     ...(verifiesClients(port) ? ['no-tls-tickets'] : []),
-    // The backend's rules reject the request instead, with an HTTP status.
-    ...(clientCas.length > 0 ? ['ca-ignore-err all crt-ignore-err all'] : []),
-    ...(requiredCa === undefined ? [] : [`verify required ${caOptions(requiredCa, config)}`]),
+    // The backend's rules reject the request instead, if at all, with an HTTP status.
+    ...(clientCas.length > 0 || portCa?.isRequired === false ? ['ca-ignore-err all crt-ignore-err all'] : []),
+    ...(portCa === undefined
+      ? []
+      : [`verify ${portCa.isRequired ? 'required' : 'optional'} ${caOptions(portCa, config)}`]),
   ].join(' ');
 }
 
