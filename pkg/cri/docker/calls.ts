@@ -180,7 +180,13 @@ export function runtimeCalls(runtime: Runtime) {
 }
 
 /** Returns the unary ImageService handlers. */
-export function imageCalls({ images, imageMounts }: Runtime) {
+export function imageCalls({ images, imageMounts }: Pick<Runtime, 'images' | 'imageMounts'>) {
+  /** By image ID. Docker rejects a removal that overlaps with another, so such calls share one. */
+  const removals = new Map<string, Promise<void>>();
+  const remove = async (id: string): Promise<void> => {
+    await imageMounts.release(id);
+    await images.remove(id);
+  };
   return {
     ListImages: async ({ filter }: ListImagesRequest): Promise<ListImagesResponse> => ({
       images: await images.list(filter?.image?.image ?? ''),
@@ -192,10 +198,10 @@ export function imageCalls({ images, imageMounts }: Runtime) {
     }),
     RemoveImage: async ({ image }: RemoveImageRequest) => {
       const found = await images.find(image?.image ?? '');
-      if (found !== undefined) {
-        await imageMounts.release(found.Id);
-        await images.remove(found.Id);
-      }
+      if (found === undefined) return nothing;
+      const removal = removals.get(found.Id) ?? remove(found.Id).finally(() => removals.delete(found.Id));
+      removals.set(found.Id, removal);
+      await removal;
       return nothing;
     },
     ImageFsInfo: (): Promise<ImageFsInfoResponse> => images.filesystem(),

@@ -12,7 +12,7 @@ import type {
 } from '../../generated/grpc/cri.ts';
 import { createContainer } from './create-container.ts';
 import { containerOptions } from './create-options.ts';
-import { bindMount, resourceConfig, type DockerMount } from './host-config.ts';
+import { bindMount, mountStatus, resourceConfig, type DockerMount } from './host-config.ts';
 import type { ImageMounts } from './image-mounts.ts';
 import type { Images } from './images.ts';
 import type { Listed, Listing, RunState } from './listing.ts';
@@ -117,7 +117,7 @@ export class Containers {
       throw new RuntimeError('precondition', `container "${row.id}" is in ${this.#state(row)} state`);
     try {
       await docker.getContainer(row.id).start();
-      logs.follow(row);
+      await logs.follow(row);
     } catch (err) {
       this.#failedStarts.add(row.id);
       throw runtimeError(err);
@@ -227,11 +227,7 @@ export class Containers {
       image_id: found.Image,
       labels: record.labels,
       annotations: record.annotations,
-      mounts: (found.Mounts ?? []).map((mount) => ({
-        container_path: mount.Destination,
-        host_path: mount.Source,
-        readonly: !mount.RW,
-      })),
+      mounts: (found.Mounts ?? []).map(mountStatus),
       log_path: record.logPath,
       resources: { linux: limits(found.HostConfig, this.#deps.environment) },
       stop_signal: (found.Config as { readonly StopSignal?: string }).StopSignal as ContainerStatus['stop_signal'],

@@ -102,6 +102,16 @@ describe('Docker create options', () => {
     expect(seccomp({ profile_type: 'Localhost', localhost_ref: '/p.json' })).toEqual(['seccomp={"a":1}']);
   });
 
+  test('a profile can be in a directory named localhost', () => {
+    const seccomp = { profile_type: 'Localhost', localhost_ref: '/seccomp/localhost/p.json' } as const;
+    const readProfile = (file: string): string => JSON.stringify(file);
+    const options = containerOptions({ linux: { security_context: { seccomp } } }, parts, {
+      ...environment,
+      readProfile,
+    });
+    expect(options.HostConfig?.SecurityOpt).toEqual(['seccomp="/seccomp/localhost/p.json"']);
+  });
+
   test("applies the kubelet's swap limit, even without a memory limit", () => {
     const swap = (linux: object): unknown => {
       const { Memory, MemorySwap } =

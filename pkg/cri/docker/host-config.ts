@@ -1,4 +1,4 @@
-import type { HostConfig } from 'dockerode';
+import type { ContainerInspectInfo, HostConfig } from 'dockerode';
 import type {
   Int64Value,
   LinuxContainerResources,
@@ -9,8 +9,6 @@ import type {
 } from '../../generated/grpc/cri.ts';
 import { RuntimeError } from './runtime-error.ts';
 import { otherCapabilities, type HostEnvironment } from './host-environment.ts';
-
-const localhostPrefix = 'localhost/';
 
 /** Docker 20.10 ignores zero values. */
 export function resourceConfig(
@@ -115,7 +113,7 @@ function profileOfPath(path: string | undefined): SecurityProfile | undefined {
 }
 
 function localReference(profile: SecurityProfile): string {
-  return (profile.localhost_ref ?? '').replace(localhostPrefix, '');
+  return (profile.localhost_ref ?? '').replace(/^localhost\//, '');
 }
 
 function seccompOption(profile: SecurityProfile | undefined, environment: HostEnvironment): readonly string[] {
@@ -152,10 +150,10 @@ export function userOf(
   return `${user}:${String(gid.value ?? 0)}`;
 }
 
-const propagations: Readonly<Record<string, 'rprivate' | 'rslave' | 'rshared'>> = {
-  PROPAGATION_HOST_TO_CONTAINER: 'rslave',
-  PROPAGATION_BIDIRECTIONAL: 'rshared',
-};
+const propagations = new Map<Mount['propagation'], 'rslave' | 'rshared'>([
+  ['PROPAGATION_HOST_TO_CONTAINER', 'rslave'],
+  ['PROPAGATION_BIDIRECTIONAL', 'rshared'],
+]);
 
 export type DockerMount = NonNullable<HostConfig['Mounts']>[number];
 
@@ -169,9 +167,15 @@ export function bindMount(mount: Mount): DockerMount {
     Target: mount.container_path ?? '',
     ReadOnly: mount.readonly === true,
     BindOptions: {
-      Propagation: propagations[mount.propagation ?? ''] ?? 'rprivate',
+      Propagation: propagations.get(mount.propagation) ?? 'rprivate',
       // Since API version 1.44, Docker makes read-only mounts recursive by default.
       ...(mount.readonly === true ? { ReadOnlyNonRecursive: true } : {}),
     },
   };
+}
+
+/** The reverse of `bindMount`, for a container's status. */
+export function mountStatus(mount: ContainerInspectInfo['Mounts'][number]): Mount {
+  const [propagation = 'PROPAGATION_PRIVATE'] = [...propagations].find(([, name]) => name === mount.Propagation) ?? [];
+  return { container_path: mount.Destination, host_path: mount.Source, readonly: !mount.RW, propagation };
 }

@@ -1,7 +1,8 @@
 import { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import { VirtualClock } from '../../base/clock.ts';
-import { bindMount } from './host-config.ts';
+import { imageCalls } from './calls.ts';
+import { bindMount, mountStatus } from './host-config.ts';
 import { ImageMounts } from './image-mounts.ts';
 import { Images } from './images.ts';
 import { recordLabel } from './record.ts';
@@ -30,6 +31,14 @@ test("removes an image that only terminated pods use, but not one that a user's 
     message: 'image "postgres" is used by the container /db',
   });
   expect(kept).toEqual([]);
+});
+
+test('simultaneous calls remove an image once', async () => {
+  const [docker, removed] = engine();
+  const images = new Images(docker, new VirtualClock(), undefined);
+  const calls = imageCalls({ images, imageMounts: new ImageMounts('/run/none', images) });
+  await Promise.all(['postgres', 'sha256:1'].map((image) => calls.RemoveImage({ image: { image } })));
+  expect(removed).toEqual(['sha256:1']);
 });
 
 /** Docker 29's responses: its images are stored in containerd, and older fields are gone. */
@@ -67,6 +76,14 @@ test('the sandbox image is reported as pinned', async () => {
   expect(images.map(({ pinned }) => pinned)).toEqual([true, undefined]);
 });
 
+test('an image that was pulled from the mirror by digest has its own name', async () => {
+  const digest = `@sha256:${'1'.repeat(64)}`;
+  const RepoDigests = [`mirror.test/gcr.io/app${digest}`, `mirror.test/localhost__5001/app${digest}`];
+  const docker = { listImages: () => Promise.resolve([{ Id: 'a', RepoDigests }]) } as unknown as Docker;
+  const [image] = await new Images(docker, new VirtualClock(), 'mirror.test').list('');
+  expect(image?.repo_digests).toEqual([`gcr.io/app${digest}`, `localhost:5001/app${digest}`]);
+});
+
 test('a read-only mount is not recursive', () => {
   const mount = { host_path: '/var/lib/kubelet', container_path: '/kubelet' };
   expect(bindMount({ ...mount, readonly: true }).BindOptions).toEqual({
@@ -75,6 +92,16 @@ test('a read-only mount is not recursive', () => {
   });
   expect(bindMount(mount).BindOptions).toEqual({ Propagation: 'rprivate' });
 });
+
+test.each(['PROPAGATION_PRIVATE', 'PROPAGATION_HOST_TO_CONTAINER', 'PROPAGATION_BIDIRECTIONAL'] as const)(
+  "a mount's status has %s",
+  (propagation) => {
+    const mount = { host_path: '/a', container_path: '/b', readonly: false, propagation };
+    const { Source, Target, BindOptions } = bindMount(mount);
+    const inspected = { Type: 'bind', Source, Destination: Target, Mode: '', RW: true } as const;
+    expect(mountStatus({ ...inspected, Propagation: BindOptions?.Propagation ?? '' })).toEqual(mount);
+  },
+);
 
 test('an image that an optional mirror lacks is pulled from its registry, with the credentials', async () => {
   const pulls: unknown[] = [];

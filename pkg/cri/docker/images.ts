@@ -80,28 +80,52 @@ export class Images {
   async names(id: string): Promise<{ readonly tag: string | undefined; readonly digest: string | undefined }> {
     const image = await this.find(id);
     return {
-      tag: fullNames(image?.RepoTags).at(0),
-      digest: fullNames(image?.RepoDigests).at(0),
+      tag: this.#fullNames(image?.RepoTags).at(0),
+      digest: this.#fullNames(image?.RepoDigests).at(0),
     };
   }
 
   async list(reference: string): Promise<readonly Image[]> {
     if (reference !== '') {
       const found = await this.find(reference);
-      return found === undefined ? [] : [this.#withPin(describe(found))];
+      return found === undefined ? [] : [this.#describe(found)];
     }
     try {
       return (await this.#docker.listImages()).map((row) =>
         this.#withPin({
           id: row.Id,
-          repo_tags: fullNames(row.RepoTags),
-          repo_digests: fullNames(row.RepoDigests),
+          repo_tags: this.#fullNames(row.RepoTags),
+          repo_digests: this.#fullNames(row.RepoDigests),
           size: row.Size,
         }),
       );
     } catch (err) {
       throw runtimeError(err);
     }
+  }
+
+  /** Docker abbreviates Docker Hub's names, and has an image that it pulled by digest under the mirror's name. */
+  #fullNames(names: readonly string[] | null | undefined): readonly string[] {
+    const prefix = this.#mirror === undefined ? undefined : `${this.#mirror}/`;
+    const original = (name: string): string =>
+      prefix !== undefined && name.startsWith(prefix) && name.includes('@')
+        ? name.slice(prefix.length).replace(/^([^/]+)__(\d+)\//, '$1:$2/')
+        : name;
+    return (names ?? [])
+      .filter((name) => !name.includes(noTag))
+      .flatMap((name) => normalizeImage(original(name)) ?? []);
+  }
+
+  #describe(image: ImageInspectInfo): Image {
+    const [user = ''] = (image.Config.User ?? '').split(':');
+    const byNumber = /^\d+$/.test(user);
+    return this.#withPin({
+      id: image.Id,
+      repo_tags: this.#fullNames(image.RepoTags),
+      repo_digests: this.#fullNames(image.RepoDigests),
+      size: image.Size,
+      ...(byNumber ? { uid: { value: Number(user) } } : { username: user }),
+    });
   }
 
   #withPin(image: Image): Image {
@@ -114,7 +138,7 @@ export class Images {
     const found = await this.find(reference);
     const pull = verbose ? this.#pulls.get(normalizeImage(reference) ?? reference) : undefined;
     return {
-      ...(found === undefined ? {} : { image: this.#withPin(describe(found)) }),
+      ...(found === undefined ? {} : { image: this.#describe(found) }),
       info: {
         ...(pull === undefined ? {} : { pull: JSON.stringify(pull) }),
         ...(verbose && found !== undefined ? { info: JSON.stringify({ imageSpec: { config: found.Config } }) } : {}),
@@ -214,26 +238,6 @@ export class Images {
       throw runtimeError(err);
     }
   }
-}
-
-/** Docker abbreviates Docker Hub image names. */
-function fullNames(names: readonly string[] | null | undefined): readonly string[] {
-  return (names ?? [])
-    .filter((name) => !name.includes(noTag))
-    .map((name) => normalizeImage(name))
-    .filter((name) => name !== undefined);
-}
-
-function describe(image: ImageInspectInfo): Image {
-  const [user = ''] = (image.Config.User ?? '').split(':');
-  const byNumber = /^\d+$/.test(user);
-  return {
-    id: image.Id,
-    repo_tags: fullNames(image.RepoTags),
-    repo_digests: fullNames(image.RepoDigests),
-    size: image.Size,
-    ...(byNumber ? { uid: { value: Number(user) } } : { username: user }),
-  };
 }
 
 function credentials(auth: AuthConfig): object {

@@ -71,6 +71,6 @@ export class Runtime {
   async #resume(): Promise<void> {
     await this.containers.load();
     // Exited containers may have output that is not in their logs yet.
-    for (const row of await this.listing.containers()) if (row.state !== 'created') this.logs.follow(row);
+    for (const row of await this.listing.containers()) if (row.state !== 'created') await this.logs.follow(row);
   }
 }

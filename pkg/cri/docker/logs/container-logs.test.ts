@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { Readable } from 'node:stream';
@@ -11,6 +11,16 @@ import { ContainerLogs } from './container-logs.ts';
 
 const directory = mkdtempSync(path.join(tmpdir(), 'container-logs-'));
 afterAll(() => rmSync(directory, { recursive: true }));
+
+test('the file exists before the container has printed anything', async () => {
+  const docker = { getContainer: () => ({ logs: () => Promise.reject({ statusCode: 404 }) }) } as unknown as Docker;
+  const deps = { clock: new VirtualClock(), logger: silentLogger, signal: new AbortController().signal };
+  const logs = new ContainerLogs(docker, deps);
+  const record = { logPath: path.join(directory, 'new/0.log') } as ContainerRecord;
+  await logs.follow({ id: 'c', record } as Listed<ContainerRecord>);
+  expect(existsSync(record.logPath)).toBe(true);
+  await logs.complete('c');
+});
 
 test('logs a full disk once, and retries every ten seconds', async () => {
   const logPath = path.join(directory, '0.log');
@@ -30,7 +40,7 @@ test('logs a full disk once, and retries every ten seconds', async () => {
   const logger = { warn: ({ cause }: { cause: string }) => warnings.push(cause) } as unknown as Logger;
   const [clock, stop] = [new VirtualClock(), new AbortController()];
   const logs = new ContainerLogs(docker, { clock, logger, signal: stop.signal });
-  logs.follow({ id: 'c', record: { logPath, tty: true } as ContainerRecord } as Listed<ContainerRecord>);
+  await logs.follow({ id: 'c', record: { logPath, tty: true } as ContainerRecord } as Listed<ContainerRecord>);
   for (const times of [1, 2, 3]) {
     while (requested < times || clock.pendingTimers === 0) await new Promise(setImmediate);
     clock.advance(9_999);
@@ -53,7 +63,7 @@ test('logs an error from Docker once while it retries', async () => {
   const [clock, stop] = [new VirtualClock(), new AbortController()];
   const logs = new ContainerLogs(docker, { clock, logger, signal: stop.signal });
   const record = { logPath: path.join(directory, '1.log'), tty: true } as ContainerRecord;
-  logs.follow({ id: 'c', record } as Listed<ContainerRecord>);
+  await logs.follow({ id: 'c', record } as Listed<ContainerRecord>);
   for (const times of [1, 2, 3]) {
     while (attempts < times || clock.pendingTimers === 0) await new Promise(setImmediate);
     clock.advance(250);

@@ -43,12 +43,17 @@ export class ContainerLogs {
     this.#signal = deps.signal;
   }
 
-  /** Writes until the container has exited and all of its output is in the file. */
-  follow(row: Listed<ContainerRecord>): void {
+  /**
+   * Writes until the container has exited and all of its output is in the file. Resolves as soon as the file exists,
+   * because clients open it right after a container has started.
+   */
+  async follow(row: Listed<ContainerRecord>): Promise<void> {
     const { logPath } = row.record;
     if (logPath === '' || this.#followed.has(row.id)) return;
     const file = new LogFile(logPath);
-    const ended = this.#write(row, file)
+    const opened = file.open();
+    const ended = opened
+      .then(() => this.#write(row, file))
       .catch((err: unknown) => {
         this.#logger.warn(
           { container: row.id, file: logPath, cause: errorMessage(err) },
@@ -61,6 +66,7 @@ export class ContainerLogs {
         return file.close();
       });
     this.#followed.set(row.id, { file, ended });
+    await opened.catch(() => undefined);
   }
 
   /** Resolves when the log of an exited container is complete, or after two seconds. */
@@ -84,12 +90,9 @@ export class ContainerLogs {
   }
 
   async #write(row: Listed<ContainerRecord>, file: LogFile): Promise<void> {
-    let first = true;
     let lastFailure: string | undefined;
     while (!this.#signal.aborted) {
       const end = await findLogEnd(row.record.logPath);
-      if (first) await file.open();
-      first = false;
       try {
         await this.#copy(row, file, end);
         if (!(await this.#docker.getContainer(row.id).inspect()).State.Running) return;
