@@ -1,6 +1,8 @@
 // The objects were recorded on a cluster with the real kubelet and containerd.
 import { cases } from '../../test/integration/diagnosis/cases.ts';
 import { readRecording, RecordedServer, type Authorizer } from '../../test/integration/diagnosis/recorded-server.ts';
+import type { Transport } from '../client/transport.ts';
+import { jsonResponse } from '../what-if/simulation/responses.ts';
 import { diagnoseCluster, NamespaceError } from './client/diagnose-cluster.ts';
 import { diagnosisJson, formatDiagnosis, type Diagnosis, type Finding, type RatedFinding } from './client/findings.ts';
 
@@ -120,4 +122,21 @@ test('formats findings without a severity, as programs for 2.0.0 build them', ()
   expect(formatDiagnosis({ findings: [finding], unchecked: [], pendingPods: 0 })).toBe(
     'pods/a: X: it fails\n  Details:      It exits.\n\nFound 1 error in the cluster.\n',
   );
+});
+
+test("reports etcd's alarm, which keeps every object from showing a problem", async () => {
+  const server = new RecordedServer(recording);
+  const full = { status: { alarms: ['NOSPACE'] } };
+  const transport: Transport = {
+    send: async (request) =>
+      request.path === '/debug/raft'
+        ? jsonResponse(200, JSON.stringify({ members: [full, full, {}] }))
+        : server.send(request),
+    close: () => undefined,
+  };
+  const { findings } = await diagnoseCluster(transport, { namespace: 'default' });
+  expect(findings).toEqual([
+    expect.objectContaining({ severity: 'error', reason: 'NOSPACE', object: 'etcd' }),
+    ...findingsIn('default'),
+  ]);
 });

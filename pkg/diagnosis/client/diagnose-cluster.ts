@@ -65,7 +65,7 @@ async function diagnoseScope(
 ): Promise<RatedDiagnosis> {
   if (namespace !== undefined && checkDns1123Label(namespace).length > 0)
     throw new NamespaceError(`"${namespace}" is not a valid namespace name`);
-  const snapshot = await reader.snapshot(namespace);
+  const [snapshot, alarms] = await Promise.all([reader.snapshot(namespace), reader.alarms()]);
   const { cluster } = snapshot;
   if (namespace !== undefined && !snapshot.unlisted.has('namespaces') && !cluster.has(`namespaces//${namespace}`))
     throw new NamespaceError(`namespace "${namespace}" not found`);
@@ -102,7 +102,7 @@ async function diagnoseScope(
     );
   return {
     namespace,
-    findings,
+    findings: [...alarms, ...findings],
     unchecked: [...unlisted],
     pendingPods: pending.length,
     silenced: all.length - findings.length,

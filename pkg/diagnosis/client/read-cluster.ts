@@ -10,7 +10,9 @@ import { ClusterState } from '../../history/cluster-state.ts';
 import { watchedResources } from '../../history/watched-resources.ts';
 import { objectsOf } from '../model/model.ts';
 import { policyResource } from '../model/network-policy.ts';
+import type { RatedFinding } from './findings.ts';
 import { isOtherResource, trimmed } from './other-resources.ts';
+import { alarmFindings, type StoreStatus } from './store-alarms.ts';
 
 const listTimeoutMs = 30_000;
 const objectTimeoutMs = 5000;
@@ -133,6 +135,15 @@ export class ClusterReader {
     } catch (err) {
       if (hasCode(err, 'notFound')) return 'missing';
       throw err;
+    }
+  }
+
+  /** Returns no findings if the user cannot read etcd's status, or the cluster is not Coxswain's. */
+  async alarms(): Promise<readonly RatedFinding[]> {
+    try {
+      return alarmFindings(JSON.parse(await this.#get('/debug/raft', objectTimeoutMs)) as StoreStatus);
+    } catch {
+      return [];
     }
   }
 

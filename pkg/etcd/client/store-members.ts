@@ -104,6 +104,7 @@ export class StoreMembers {
       raftStateOf(calls).catch(() => undefined),
     ]);
     if (status === undefined) return { id, name, isLearner };
+    const alarms = (status.errors ?? []).flatMap((text) => /alarm:(\w+)/.exec(text)?.[1] ?? []);
     return {
       id,
       name,
@@ -114,6 +115,7 @@ export class StoreMembers {
         term: Number(status.raftTerm ?? 0),
         commit: Number(status.raftIndex ?? 0),
         applied: Number(status.raftAppliedIndex ?? 0),
+        ...(alarms.length > 0 && { alarms }),
       },
       ...(raft !== undefined && { raft }),
     };

@@ -23,6 +23,8 @@ export interface MemberStatus {
   readonly term: number;
   readonly commit: number;
   readonly applied: number;
+  /** The active alarms of all members, such as NOSPACE. Absent if there are none. */
+  readonly alarms?: readonly string[];
 }
 
 export interface StoreMember {
