@@ -563,6 +563,34 @@ describe('a server that starts on demand', () => {
     await server.until(async () => !JSON.stringify(await deployment('lazy')).includes(`"${onDemandAnnotation}"`));
   });
 
+  const failed = (type: string): JsonObject => ({
+    status: { conditions: [{ type, status: 'False', lastTransitionTime: '1960-01-01T00:00:00Z' }] },
+  });
+  const headers = { 'content-type': 'application/merge-patch+json' };
+
+  test('is unavailable while its pod cannot be scheduled, and available once it runs', async () => {
+    peer.handle = (request) => remote({ ...request, url: request.url.replace('cordoned', 'metrics') });
+    await install('cordoned');
+    const pods = '/api/v1/namespaces/kube-system/pods';
+    await server.send('POST', '/api/v1/namespaces/kube-system/serviceaccounts', {
+      body: { metadata: { name: 'default' } },
+    });
+    const metadata = { name: 'cordoned', labels: { app: 'cordoned' } };
+    await server.send('POST', pods, { body: { metadata, spec: { containers: [{ name: 'c', image: 'i' }] } } });
+    await server.send('PATCH', `${pods}/cordoned/status`, { body: failed('PodScheduled'), headers });
+    expect((await server.send('GET', '/apis/cordoned.example.com/v1/things')).status).toBe(503);
+    expect(await condition('v1.cordoned.example.com')).toMatchObject({ status: 'False' });
+    await putEndpoints('cordoned', portOfPeer());
+    await server.until(async () => (await condition('v1.cordoned.example.com'))['reason'] === 'Passed');
+  });
+
+  test('is unavailable if its pod does not become ready', async () => {
+    await install('crashing');
+    await server.send('PATCH', `${deployments}/crashing/status`, { body: failed('Available'), headers });
+    expect((await server.send('GET', '/apis/crashing.example.com/v1/things')).status).toBe(503);
+    expect(await condition('v1.crashing.example.com')).toMatchObject({ status: 'False' });
+  });
+
   test('is unavailable once its Deployment is gone', async () => {
     await install('removed');
     await server.send('DELETE', `${deployments}/removed`);

@@ -6,6 +6,7 @@ import { backoffMs } from '../../base/backoff.ts';
 import { sameJson } from '../../base/same-json.ts';
 import { aborted, linkSignal } from '../../base/signals.ts';
 import { type ServerDeps } from '../contracts/server-deps.ts';
+import type { ServiceReference } from '../contracts/service-reference.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import { withOwnedStatus, type WriterTarget } from '../objects/managed-fields.ts';
 import { wholeBody } from '../outgoing/whole-body.ts';
@@ -216,7 +217,7 @@ export class Aggregator implements Runnable {
       const { service } = registration;
       const checked = await checkAvailability(registration, this.servers, this.#deps, link.signal);
       const isUp = checked.status === 'True';
-      const announced = isUp || service === undefined ? undefined : await this.#onDemand.resourcesOf(service);
+      const announced = isUp || service === undefined ? undefined : await this.#announcedBy(service);
       const found = announced === undefined ? checked : onDemandAvailability;
       recordAvailability(registration, found);
       if (announced !== undefined) this.#announce(registration, watched, announced);
@@ -236,6 +237,13 @@ export class Aggregator implements Runnable {
       timer.cancel();
       link.unlink();
     }
+  }
+
+  /** Returns the resources of a server that has not responded yet, as long as it can still be expected to start. */
+  async #announcedBy(service: ServiceReference): Promise<readonly JsonValue[] | undefined> {
+    const resources = await this.#onDemand.resourcesOf(service);
+    const isStuck = resources !== undefined && (await this.#onDemand.isStuck(service, this.#deps.clock.nowMs()));
+    return isStuck ? undefined : resources;
   }
 
   async #record(checked: Registration, found: Availability): Promise<void> {

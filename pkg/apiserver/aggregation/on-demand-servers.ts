@@ -6,6 +6,10 @@ import type { ServiceReference } from '../contracts/service-reference.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import { type Storage, StorageError } from '../storage/storage.ts';
 
+/** How long a started server may take for each step. A new node loses its taints within the first limit. */
+const scheduledMs = 5000;
+const readyMs = 50_000;
+
 /**
  * Aggregated servers that start on their first request. Such a server is a Deployment with the name of its Service and
  * with `onDemandAnnotation`, which it keeps until it has responded once.
@@ -20,6 +24,18 @@ export class OnDemandServers {
   async resourcesOf({ namespace, name }: ServiceReference): Promise<readonly JsonValue[] | undefined> {
     const found = await this.#storage.get(storedAt('apps', 'deployments'), { namespace, name }, { match: 'any' });
     return found === undefined ? undefined : announcedBy(found.object);
+  }
+
+  /** Reports whether the server was started, but its pod is unschedulable or has not become ready in time. */
+  async isStuck({ namespace, name }: ServiceReference, nowMs: number): Promise<boolean> {
+    const found = await this.#storage.get(storedAt('apps', 'deployments'), { namespace, name }, { match: 'any' });
+    if (found === undefined || at(found.object, 'spec', 'replicas') === 0) return false;
+    if (falseForMs(found.object, 'Available', nowMs) > readyMs) return true;
+    const labels = Object.entries((at(found.object, 'spec', 'selector', 'matchLabels') ?? {}) as JsonObject);
+    const filter = (pod: JsonObject): boolean =>
+      labels.every(([key, value]) => at(pod, 'metadata', 'labels', key) === value) &&
+      falseForMs(pod, 'PodScheduled', nowMs) > scheduledMs;
+    return (await this.#storage.list(storedAt('', 'pods'), { namespace, match: 'any', filter })).items.length > 0;
   }
 
   /** Scales the Deployment up, unless it has replicas already. */
@@ -53,6 +69,14 @@ export class OnDemandServers {
       if (!(err instanceof StorageError && err.code === 'notFound')) throw err;
     }
   }
+}
+
+/** Returns for how long a condition has been false, or 0. */
+function falseForMs(object: JsonObject, type: string, nowMs: number): number {
+  const conditions = (at(object, 'status', 'conditions') ?? []) as readonly JsonObject[];
+  const found = conditions.find((condition) => condition['type'] === type && condition['status'] === 'False');
+  const since = found?.['lastTransitionTime'];
+  return typeof since === 'string' ? nowMs - Date.parse(since) : 0;
 }
 
 function announcedBy(deployment: JsonObject): readonly JsonValue[] | undefined {
