@@ -73,7 +73,10 @@ class Generator {
 function decision(cache: ClusterCache, pod: Pod): unknown {
   const snapshot = cache.snapshot();
   const { kind, explanation } = scheduleOne(pod, snapshot, defaultPlugins, new SeededRandom(1));
-  const refusals = [...explanation.refusals].map(([place, rejection]) => [snapshot.nodes[place]?.name, rejection]);
+  const refusals = [...explanation.refusals].map(([nodeIndex, rejection]) => [
+    snapshot.nodes[nodeIndex]?.name,
+    rejection,
+  ]);
   const scores = [...explanation.scores.points].map(([plugin, points]) => [plugin, [...points]]);
   return { kind, refusals, scores: scores.filter(([, points]) => (points as readonly number[]).some(Boolean)) };
 }

@@ -34,7 +34,7 @@ export class ClusterCache {
   readonly #others: Pick<Snapshot, 'namespaceLabels' | 'serviceSelectors' | 'volumes'>;
   /** The nodes of the last snapshot, and which of them are outdated. */
   #states: NodeState[] = [];
-  readonly #paths = new Map<string, number>();
+  readonly #nodeIndexes = new Map<string, number>();
   readonly #stale = new Set<string>();
   #reordered = true;
   readonly #index = new PodIndex();
@@ -143,22 +143,27 @@ export class ClusterCache {
     const reordered = this.#reordered;
     if (reordered) this.#reorder();
     for (const name of this.#stale) {
-      const [place, node] = [this.#paths.get(name), this.#nodes.get(name)];
-      if (place !== undefined && node !== undefined)
-        this.#states[place] = new NodeState(node, [...(this.#byNode.get(name)?.values() ?? [])], place, this.#features);
+      const [nodeIndex, node] = [this.#nodeIndexes.get(name), this.#nodes.get(name)];
+      if (nodeIndex !== undefined && node !== undefined)
+        this.#states[nodeIndex] = new NodeState(
+          node,
+          [...(this.#byNode.get(name)?.values() ?? [])],
+          nodeIndex,
+          this.#features,
+        );
     }
     this.#stale.clear();
     if (reordered) this.#index.reset(this.#states);
     else
       for (const { pod, nodeName, by } of this.#moves) {
-        const place = this.#paths.get(nodeName);
-        if (place !== undefined) this.#index.change(pod, place, by);
+        const nodeIndex = this.#nodeIndexes.get(nodeName);
+        if (nodeIndex !== undefined) this.#index.change(pod, nodeIndex, by);
       }
     if (this.#moves.length > 0) this.#moves = [];
-    const [states, paths] = [this.#states, this.#paths];
+    const [states, nodeIndexes] = [this.#states, this.#nodeIndexes];
     const get = (name: string): NodeState | undefined => {
-      const place = paths.get(name);
-      return place === undefined ? undefined : states[place];
+      const nodeIndex = nodeIndexes.get(name);
+      return nodeIndex === undefined ? undefined : states[nodeIndex];
     };
     return {
       nodes: states,
@@ -199,15 +204,15 @@ export class ClusterCache {
       columns.flatMap((column) => column[row] ?? []),
     ).flat();
     const known = this.#states;
-    const paths = new Map(this.#paths);
-    this.#paths.clear();
+    const nodeIndexes = new Map(this.#nodeIndexes);
+    this.#nodeIndexes.clear();
     this.#domains.clear();
     this.#imageCounts.clear();
-    this.#states = names.map((name, place) => {
-      this.#paths.set(name, place);
-      const state = paths.get(name) === place ? known[place] : undefined;
+    this.#states = names.map((name, nodeIndex) => {
+      this.#nodeIndexes.set(name, nodeIndex);
+      const state = nodeIndexes.get(name) === nodeIndex ? known[nodeIndex] : undefined;
       if (state === undefined) this.#stale.add(name);
-      return state ?? new NodeState(this.#nodes.get(name) as Node, [], place, this.#features);
+      return state ?? new NodeState(this.#nodes.get(name) as Node, [], nodeIndex, this.#features);
     });
     this.#reordered = false;
   }

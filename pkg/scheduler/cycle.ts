@@ -87,7 +87,7 @@ export function scheduleOne(
   const nodeCount = snapshot.nodes.length;
   if ('verdict' in prepared) {
     ended?.('PreFilter', prepared.verdict.kind === 'unschedulable' ? 'Unschedulable' : 'UnschedulableAndUnresolvable');
-    const refusals = new Map(snapshot.nodes.map(({ place }) => [place, prepared.verdict]));
+    const refusals = new Map(snapshot.nodes.map(({ nodeIndex }) => [nodeIndex, prepared.verdict]));
     return {
       kind: 'none',
       nodeCount,
@@ -151,11 +151,11 @@ function search(
     const node = nodes[(from + checkedCount) % nodes.length] as NodeState;
     const rejection = nodeRejectionOf(prepared, node);
     if (rejection?.isForAll === true) {
-      const all = new Map(nodes.map(({ place }) => [place, rejection]));
+      const all = new Map(nodes.map(({ nodeIndex }) => [nodeIndex, rejection]));
       return { fitting: [], refusals: all, checkedCount, everywhere: rejection };
     }
     if (rejection === undefined) fitting.push(node);
-    else refusals.set(node.place, rejection);
+    else refusals.set(node.nodeIndex, rejection);
   }
   return { fitting, refusals, checkedCount };
 }

@@ -11,7 +11,7 @@ interface Kept {
   readonly message: string;
   /** The names of all nodes by index. Many pods share one list. */
   readonly names: readonly string[];
-  readonly rejected: readonly { readonly rejection: NodeRejection; readonly places: Uint32Array }[];
+  readonly rejected: readonly { readonly rejection: NodeRejection; readonly nodeIndexes: Uint32Array }[];
   readonly scored: Uint32Array;
   readonly points: ReadonlyMap<string, Int16Array>;
 }
@@ -28,7 +28,7 @@ export interface PodExplanation {
 
 interface RejectedNodes {
   readonly rejection: NodeRejection;
-  readonly places: number[];
+  readonly nodeIndexes: number[];
 }
 
 /** Groups nodes with the same rejection. Most share the same object, so few strings are built and compared. */
@@ -37,13 +37,17 @@ function grouped(refusals: ReadonlyMap<number, NodeRejection>): Kept['rejected']
   const known = new Map<NodeRejection, RejectedNodes>();
   const groupOf = (rejection: NodeRejection): RejectedNodes => {
     const text = `${rejection.kind} ${rejection.plugin} ${rejection.reasons.join()}`;
-    const group = byText.get(text) ?? { rejection, places: [] };
+    const group = byText.get(text) ?? { rejection, nodeIndexes: [] };
     byText.set(text, group);
     known.set(rejection, group);
     return group;
   };
-  for (const [place, rejection] of refusals) (known.get(rejection) ?? groupOf(rejection)).places.push(place);
-  return [...byText.values()].map(({ rejection, places }) => ({ rejection, places: Uint32Array.from(places) }));
+  for (const [nodeIndex, rejection] of refusals)
+    (known.get(rejection) ?? groupOf(rejection)).nodeIndexes.push(nodeIndex);
+  return [...byText.values()].map(({ rejection, nodeIndexes }) => ({
+    rejection,
+    nodeIndexes: Uint32Array.from(nodeIndexes),
+  }));
 }
 
 /** Stores the scheduling decisions for recent pods. */
@@ -70,7 +74,7 @@ export class Explanations {
       message,
       names: this.#names,
       rejected: grouped(refusals),
-      scored: Uint32Array.from(scores.nodes, ({ place }) => place),
+      scored: Uint32Array.from(scores.nodes, ({ nodeIndex }) => nodeIndex),
       points: scores.points,
     });
     const oldest = this.#kept.keys().next();
@@ -90,15 +94,15 @@ export class Explanations {
     const kept = this.#kept.get(key);
     if (kept === undefined) return undefined;
     const { atMs, message, names, rejected, scored, points } = kept;
-    const nameOf = (place: number): string => names[place] ?? '';
-    const refusals = rejected.flatMap(({ rejection, places }) =>
-      Array.from(places, (place) => [nameOf(place), rejection] as const),
+    const nameOf = (nodeIndex: number): string => names[nodeIndex] ?? '';
+    const refusals = rejected.flatMap(({ rejection, nodeIndexes }) =>
+      Array.from(nodeIndexes, (nodeIndex) => [nameOf(nodeIndex), rejection] as const),
     );
     const scores = Array.from(
       scored,
-      (place, i) =>
+      (nodeIndex, i) =>
         [
-          nameOf(place),
+          nameOf(nodeIndex),
           Object.fromEntries([...points].map(([plugin, values]) => [plugin, values[i] as number])),
         ] as const,
     );

@@ -64,7 +64,7 @@ export function preemptionCandidates(input: PreemptionInput): {
     from = 0,
     candidates: { share, min } = usualCandidates,
   } = input;
-  const helpful = snapshot.nodes.filter(({ place }) => refusals.get(place)?.kind === 'unschedulable');
+  const helpful = snapshot.nodes.filter(({ nodeIndex }) => refusals.get(nodeIndex)?.kind === 'unschedulable');
   const enough = Math.min(helpful.length, Math.max(min, Math.floor(helpful.length * share)));
   const failed = Array.from(
     { length: snapshot.nodes.length - helpful.length },
@@ -86,7 +86,7 @@ const noVictims = { reasons: ['No preemption victims found for incoming pod'] };
 /** Whether earlier victims of the pod are still terminating: no others are needed then. */
 function waitsForVictims({ prepared: { pod, snapshot }, refusals, leaving }: PreemptionInput): boolean {
   const nominated = snapshot.get(snapshot.nominations.nodeOf(pod) ?? '');
-  if (nominated === undefined || refusals.get(nominated.place)?.kind === 'unresolvable') return false;
+  if (nominated === undefined || refusals.get(nominated.nodeIndex)?.kind === 'unresolvable') return false;
   return nominated.pods.some((other) => priorityOf(other) < priorityOf(pod) && (leaving(other) || isPreempted(other)));
 }
 

@@ -19,21 +19,21 @@ export class InFlight {
   }
   /** Returns the function that ends the count, or undefined when the limit is reached, unless `always`. */
   enter(verb: string, always: boolean, nowMs: number): (() => void) | undefined {
-    const [{ now }, max] = writes.has(verb)
+    const [{ count }, max] = writes.has(verb)
       ? [this.#writes, this.#limits.writesMax]
       : [this.#reads, this.#limits.readsMax];
-    return max > 0 && now >= max && !always ? undefined : this.count(verb, nowMs);
+    return max > 0 && count >= max && !always ? undefined : this.count(verb, nowMs);
   }
   /** Counts without checking the limit, for requests that priority and fairness has admitted. */
   count(verb: string, nowMs: number): () => void {
     const counted = writes.has(verb) ? this.#writes : this.#reads;
     counted.enter(nowMs);
     return () => {
-      counted.now--;
+      counted.count--;
     };
   }
   get counts(): { readonly reads: number; readonly writes: number } {
-    return { reads: this.#reads.now, writes: this.#writes.now };
+    return { reads: this.#reads.count, writes: this.#writes.count };
   }
   /** The highest counts of the last second. */
   peaks(nowMs: number): { readonly reads: number; readonly writes: number } {

@@ -1,5 +1,5 @@
 import { KubeadmError } from '../config/kubeadm-error.ts';
-import { sendRequest } from './http-get.ts';
+import { sendRequest } from './send-request.ts';
 
 /** PEM-encoded credentials of an etcd client. */
 export interface EtcdCredentials {

@@ -1,6 +1,6 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { readYaml } from '../../api/yaml/read-yaml.ts';
-import { sendRequest } from '../connections/http-get.ts';
+import { sendRequest } from '../connections/send-request.ts';
 import type { ConfigMap } from '../../generated/types/core-v1.ts';
 import type { TokenDiscovery } from '../config/kinds.ts';
 import { parseToken } from '../plan/control-plane-node.ts';

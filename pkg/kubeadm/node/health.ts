@@ -1,6 +1,6 @@
 import { insecureTlsOptions } from '../../base/crypto/insecure-tls.ts';
 import { kubeadmPaths } from '../config/constants.ts';
-import { sendRequest } from '../connections/http-get.ts';
+import { sendRequest } from '../connections/send-request.ts';
 import type { NodeFiles } from './files.ts';
 
 /** On a slow host, a starting process accepts the connection and responds later. Retrying would only slow it down. */

@@ -74,26 +74,34 @@ export async function upgradePlan(context: UpgradeContext, clusterVersion: strin
       changed ? 'yes' : 'no',
     ]);
   }
-  const kubelets =
-    late.length === 0
-      ? ''
-      : `Components that must be upgraded manually after you have upgraded the control plane with 'kubeadm upgrade apply':\n${tableText(
-          [
-            ['COMPONENT', 'NODE', 'CURRENT', 'TARGET'],
-            ...late.map(({ metadata, status }) => [
-              'kubelet',
-              metadata.name ?? '',
-              status?.nodeInfo?.kubeletVersion ?? '',
-              target,
-            ]),
-          ],
-        )}\n`;
-  const text = `${head}${kubelets}Upgrade to ${target}:\n\n${tableText([
+  const kubeletTable = tableText([
+    ['COMPONENT', 'NODE', 'CURRENT', 'TARGET'],
+    ...late.map(({ metadata, status }) => [
+      'kubelet',
+      metadata.name ?? '',
+      status?.nodeInfo?.kubeletVersion ?? '',
+      target,
+    ]),
+  ]);
+  const kubelets = [
+    "Components that must be upgraded manually after you have upgraded the control plane with 'kubeadm upgrade apply':",
+    kubeletTable,
+  ];
+  const componentTable = tableText([
     ['COMPONENT', 'NODE', 'CURRENT', 'TARGET', 'MANIFEST CHANGES'],
     ...rows,
     ['kube-proxy', '', clusterVersion, target, ''],
     ['CoreDNS', '', '', tagOf(dnsImage), ''],
-  ])}\nYou can now apply the upgrade by executing the following command:\n\n\tkubeadm upgrade apply ${target}\n\n"kubeadm upgrade diff" shows what changes in the static pods.\n`;
+  ]);
+  const lines = [
+    ...(late.length === 0 ? [] : kubelets),
+    `Upgrade to ${target}:\n`,
+    componentTable,
+    'You can now apply the upgrade by executing the following command:\n',
+    `\tkubeadm upgrade apply ${target}\n`,
+    '"kubeadm upgrade diff" shows what changes in the static pods.\n',
+  ];
+  const text = head + lines.join('\n');
   const versions = [
     ...late.map(({ metadata, status }) => ({
       name: 'kubelet',

@@ -19,7 +19,7 @@ export interface Term {
 
 export interface AffinityTerms {
   readonly required: readonly Term[];
-  readonly requiredApart: readonly Term[];
+  readonly requiredAnti: readonly Term[];
   readonly preferred: readonly Term[];
 }
 
@@ -54,7 +54,7 @@ function parsedTerm(term: PodAffinityTerm, pod: Pod, weight: number): Term {
   return { topologyKey, namespace, namespaces, namespaceSelector, selector, weight, selects };
 }
 
-const none: AffinityTerms = { required: [], requiredApart: [], preferred: [] };
+const none: AffinityTerms = { required: [], requiredAnti: [], preferred: [] };
 /** The inputs of a parsed term, other than the affinity itself. */
 interface Parsed {
   readonly namespace: string | undefined;
@@ -77,7 +77,7 @@ export function affinityTerms(pod: Pod): AffinityTerms {
     required: (podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []).map((term) =>
       parsedTerm(term, pod, 0),
     ),
-    requiredApart: (podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []).map((term) =>
+    requiredAnti: (podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []).map((term) =>
       parsedTerm(term, pod, 0),
     ),
     preferred: [

@@ -52,7 +52,7 @@ export interface VolumeView {
  * cycle, which is synchronous.
  */
 export interface Snapshot {
-  /** Interleaved by zone, so that every section of the list covers all zones. A node's `place` is its index here. */
+  /** Interleaved by zone, so that every section of the list covers all zones. `nodeIndex` refers to this list. */
   readonly nodes: readonly NodeState[];
   readonly get: (name: string) => NodeState | undefined;
   /** Unscheduled pods that preemption has nominated to a node. */
@@ -68,7 +68,7 @@ export interface Snapshot {
   /** The domains of a node label. */
   readonly topology: Topology;
   /** Scheduled pods, indexed for affinity and topology spread. */
-  readonly pods: Pick<PodIndex, 'matching' | 'repelling' | 'scoring'>;
+  readonly pods: Pick<PodIndex, 'matching' | 'antiAffinity' | 'scoring'>;
   readonly countWithImage: (image: string) => number;
 }
 

@@ -118,19 +118,19 @@ export class NodeState {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
   /** The index of the node in its snapshot. */
-  readonly place: number;
+  readonly nodeIndex: number;
   readonly pods: readonly Pod[];
   readonly allocatable: Amounts;
   readonly requested: Amounts;
   readonly scored: { readonly cpu: number; readonly memory: number };
   readonly ports: readonly HostPort[];
   readonly #features: Features;
-  constructor(node: Node, pods: readonly Pod[], place: number, features: Features) {
+  constructor(node: Node, pods: readonly Pod[], nodeIndex: number, features: Features) {
     this.#features = features;
     this.node = node;
     this.name = node.metadata.name ?? '';
     this.labels = node.metadata.labels ?? {};
-    this.place = place;
+    this.nodeIndex = nodeIndex;
     this.pods = pods;
     this.allocatable = allocatableOf(node);
     const requested: Record<string, number> = { cpu: 0, memory: 0 };
@@ -150,6 +150,6 @@ export class NodeState {
   }
 
   withPods(pods: readonly Pod[]): NodeState {
-    return new NodeState(this.node, pods, this.place, this.#features);
+    return new NodeState(this.node, pods, this.nodeIndex, this.#features);
   }
 }

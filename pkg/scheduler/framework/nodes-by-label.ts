@@ -19,48 +19,48 @@ export function requiredLabels(selector: readonly Requirement[] = []): readonly 
   );
 }
 
-export function addCount(counts: Counts, place: number, by: number): void {
-  const sum = (counts.get(place) ?? 0) + by;
-  if (sum === 0) counts.delete(place);
-  else counts.set(place, sum);
+export function addCount(counts: Counts, nodeIndex: number, by: number): void {
+  const sum = (counts.get(nodeIndex) ?? 0) + by;
+  if (sum === 0) counts.delete(nodeIndex);
+  else counts.set(nodeIndex, sum);
 }
 
 /** The nodes on which pods have a label. A label key is indexed from the first time that it is asked for. */
-export class LabelPlaces {
+export class NodesByLabel {
   readonly #nodes: NodesWithPods;
   readonly #byKey = new Map<string, Map<string, Counts>>();
   constructor(nodes: NodesWithPods) {
     this.#nodes = nodes;
   }
 
-  change(pod: Pod, place: number, by: 1 | -1): void {
-    for (const [key, byValue] of this.#byKey) count(byValue, pod.metadata.labels?.[key], place, by);
+  change(pod: Pod, nodeIndex: number, by: 1 | -1): void {
+    for (const [key, byValue] of this.#byKey) count(byValue, pod.metadata.labels?.[key], nodeIndex, by);
   }
 
   /** Returns the label that is on the fewest nodes, and those nodes. Undefined if none of the labels can be indexed. */
-  rarest(labels: readonly Label[]): { readonly label: Label; readonly places: Counts } | undefined {
+  rarest(labels: readonly Label[]): { readonly label: Label; readonly nodeIndexes: Counts } | undefined {
     const found = labels.flatMap((label) => {
       const byValue = this.#indexOf(label[0]);
-      return byValue === undefined ? [] : [{ label, places: byValue.get(label[1]) ?? nowhere }];
+      return byValue === undefined ? [] : [{ label, nodeIndexes: byValue.get(label[1]) ?? nowhere }];
     });
-    return found.sort((a, b) => a.places.size - b.places.size)[0];
+    return found.sort((a, b) => a.nodeIndexes.size - b.nodeIndexes.size)[0];
   }
 
   #indexOf(key: string): ReadonlyMap<string, Counts> | undefined {
     const known = this.#byKey.get(key);
     if (known !== undefined || this.#byKey.size >= keysMax) return known;
     const byValue = new Map<string, Counts>();
-    for (const [place, { pods }] of this.#nodes.entries())
-      for (const { metadata } of pods) count(byValue, metadata.labels?.[key], place, 1);
+    for (const [nodeIndex, { pods }] of this.#nodes.entries())
+      for (const { metadata } of pods) count(byValue, metadata.labels?.[key], nodeIndex, 1);
     this.#byKey.set(key, byValue);
     return byValue;
   }
 }
 
-function count(byValue: Map<string, Counts>, value: string | undefined, place: number, by: 1 | -1): void {
+function count(byValue: Map<string, Counts>, value: string | undefined, nodeIndex: number, by: 1 | -1): void {
   if (value === undefined) return;
   const counts = byValue.get(value) ?? new Map<number, number>();
-  addCount(counts, place, by);
+  addCount(counts, nodeIndex, by);
   if (counts.size === 0) byValue.delete(value);
   else byValue.set(value, counts);
 }

@@ -15,16 +15,16 @@ const selecting = (labels: Record<string, string>) => ({
 test('counts by label equal those from all pods, whenever a selection is first used', () => {
   const value = fc.constantFrom('x', 'y');
   const labels = fc.record({ app: value, tier: value }, { requiredKeys: [] });
-  const step = fc.record({ action: fc.constantFrom('add', 'add', 'remove', 'count'), place: fc.nat(2), labels });
+  const step = fc.record({ action: fc.constantFrom('add', 'add', 'remove', 'count'), nodeIndex: fc.nat(2), labels });
   fc.assert(
     fc.property(fc.array(step, { maxLength: 40, size: 'max' }), (steps) => {
       const nodes = [0, 1, 2].map(() => ({ pods: [] as Pod[] }));
       const index = new PodIndex();
       index.reset(nodes);
-      for (const { action, place, labels } of steps) {
-        const { pods } = nodes[place] as (typeof nodes)[0];
-        if (action === 'add') index.change(pods[pods.push(podWith(labels)) - 1] as Pod, place, 1);
-        else if (action === 'remove' && pods.length > 0) index.change(pods.shift() as Pod, place, -1);
+      for (const { action, nodeIndex, labels } of steps) {
+        const { pods } = nodes[nodeIndex] as (typeof nodes)[0];
+        if (action === 'add') index.change(pods[pods.push(podWith(labels)) - 1] as Pod, nodeIndex, 1);
+        else if (action === 'remove' && pods.length > 0) index.change(pods.shift() as Pod, nodeIndex, -1);
         else {
           const selection = selecting(labels);
           const expected = nodes.map((node, at) => [at, node.pods.filter(selection.matches).length] as const);
@@ -49,6 +49,6 @@ test('selections with more label keys than are indexed are still counted', () =>
   const keys = Array.from({ length: 50 }, (_, n) => `key-${n}`);
   const index = new PodIndex();
   index.reset(keys.map((key) => ({ pods: [podWith({ [key]: 'x' })] })));
-  for (const [place, key] of keys.entries())
-    expect(index.matching(selecting({ [key]: 'x' }))).toEqual(new Map([[place, 1]]));
+  for (const [nodeIndex, key] of keys.entries())
+    expect(index.matching(selecting({ [key]: 'x' }))).toEqual(new Map([[nodeIndex, 1]]));
 });

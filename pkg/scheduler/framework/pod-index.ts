@@ -1,9 +1,9 @@
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { affinityTerms, type Term } from './affinity-terms.ts';
-import { addCount, LabelPlaces, type Label, type NodesWithPods } from './label-places.ts';
+import { addCount, NodesByLabel, type Label, type NodesWithPods } from './nodes-by-label.ts';
 
 /** Pod counts by node index. Nodes without matching pods are absent. */
-export type PodsByPlace = ReadonlyMap<number, number>;
+export type PodsByNode = ReadonlyMap<number, number>;
 
 /** Selects pods by properties that are immutable while they are on a node, or whose changes the cache reports. */
 export interface PodSelection {
@@ -19,7 +19,7 @@ export interface TermOwners {
   readonly term: Term;
   /** The weight of a preferred term in a score. The profile sets the weight of required terms. */
   readonly weight: number | 'required';
-  readonly pods: PodsByPlace;
+  readonly pods: PodsByNode;
 }
 
 /** The maximum number of selections whose counts are maintained. The least recently used are evicted first. */
@@ -44,19 +44,19 @@ interface Owners extends TermOwners {
  */
 export class PodIndex {
   readonly #selections = new Map<string, Counted>();
-  readonly #repelling = new Map<string, Owners>();
+  readonly #antiAffinity = new Map<string, Owners>();
   readonly #scoring = new Map<string, Owners>();
   #nodes: NodesWithPods = [];
-  #labels = new LabelPlaces([]);
+  #labels = new NodesByLabel([]);
 
   /** Recounts after node indexes have changed. The array must stay current until the next reset. */
   reset(nodes: NodesWithPods): void {
     this.#nodes = nodes;
-    this.#labels = new LabelPlaces(nodes);
+    this.#labels = new NodesByLabel(nodes);
     this.#selections.clear();
-    this.#repelling.clear();
+    this.#antiAffinity.clear();
     this.#scoring.clear();
-    for (const [place, { pods }] of nodes.entries()) for (const pod of pods) this.#changeOwners(pod, place, 1);
+    for (const [nodeIndex, { pods }] of nodes.entries()) for (const pod of pods) this.#changeOwners(pod, nodeIndex, 1);
   }
 
   /** Selections may depend on the labels of namespaces. */
@@ -65,15 +65,15 @@ export class PodIndex {
   }
 
   /** `by` is 1 for a pod that was added to the node and -1 for one that was removed. */
-  change(pod: Pod, place: number, by: 1 | -1): void {
+  change(pod: Pod, nodeIndex: number, by: 1 | -1): void {
     const { labels } = pod.metadata;
     for (const { matches, label, pods } of this.#selections.values())
-      if ((label === undefined || labels?.[label[0]] === label[1]) && matches(pod)) addCount(pods, place, by);
-    this.#labels.change(pod, place, by);
-    this.#changeOwners(pod, place, by);
+      if ((label === undefined || labels?.[label[0]] === label[1]) && matches(pod)) addCount(pods, nodeIndex, by);
+    this.#labels.change(pod, nodeIndex, by);
+    this.#changeOwners(pod, nodeIndex, by);
   }
 
-  matching(selection: PodSelection): PodsByPlace {
+  matching(selection: PodSelection): PodsByNode {
     const known = this.#selections.get(selection.key);
     if (known !== undefined) {
       this.#selections.delete(selection.key);
@@ -82,9 +82,9 @@ export class PodIndex {
     }
     const counted = new Map<number, number>();
     const { key, matches, labels = [] } = selection;
-    const { label, places = this.#nodes } = this.#labels.rarest(labels) ?? {};
-    for (const place of places.keys())
-      for (const pod of this.#nodes[place]?.pods ?? []) if (matches(pod)) addCount(counted, place, 1);
+    const { label, nodeIndexes = this.#nodes } = this.#labels.rarest(labels) ?? {};
+    for (const nodeIndex of nodeIndexes.keys())
+      for (const pod of this.#nodes[nodeIndex]?.pods ?? []) if (matches(pod)) addCount(counted, nodeIndex, 1);
     this.#selections.set(key, { matches, label, pods: counted });
     const oldest = this.#selections.keys().next();
     if (this.#selections.size > selectionsMax && oldest.done !== true) this.#selections.delete(oldest.value);
@@ -92,8 +92,8 @@ export class PodIndex {
   }
 
   /** Returns the required anti-affinity terms of scheduled pods. */
-  repelling(): Iterable<TermOwners> {
-    return this.#repelling.values();
+  antiAffinity(): Iterable<TermOwners> {
+    return this.#antiAffinity.values();
   }
 
   /** Returns the terms of scheduled pods that affect the scores of matching pods. */
@@ -101,21 +101,26 @@ export class PodIndex {
     return this.#scoring.values();
   }
 
-  #changeOwners(pod: Pod, place: number, by: 1 | -1): void {
-    const { required, requiredApart, preferred } = affinityTerms(pod);
-    for (const term of requiredApart) changeOwner(this.#repelling, { term, weight: 'required', place, by });
-    for (const term of required) changeOwner(this.#scoring, { term, weight: 'required', place, by });
-    for (const term of preferred) changeOwner(this.#scoring, { term, weight: term.weight, place, by });
+  #changeOwners(pod: Pod, nodeIndex: number, by: 1 | -1): void {
+    const { required, requiredAnti, preferred } = affinityTerms(pod);
+    for (const term of requiredAnti) changeOwner(this.#antiAffinity, { term, weight: 'required', nodeIndex, by });
+    for (const term of required) changeOwner(this.#scoring, { term, weight: 'required', nodeIndex, by });
+    for (const term of preferred) changeOwner(this.#scoring, { term, weight: term.weight, nodeIndex, by });
   }
 }
 
 function changeOwner(
   owners: Map<string, Owners>,
-  { term, weight, place, by }: Pick<TermOwners, 'term' | 'weight'> & { readonly place: number; readonly by: 1 | -1 },
+  {
+    term,
+    weight,
+    nodeIndex,
+    by,
+  }: Pick<TermOwners, 'term' | 'weight'> & { readonly nodeIndex: number; readonly by: 1 | -1 },
 ): void {
   const key = `${weight} ${term.topologyKey} ${term.selects}`;
   const known = owners.get(key) ?? { term, weight, pods: new Map<number, number>() };
-  addCount(known.pods, place, by);
+  addCount(known.pods, nodeIndex, by);
   if (known.pods.size === 0) owners.delete(key);
   else owners.set(key, known);
 }

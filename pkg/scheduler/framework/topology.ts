@@ -1,10 +1,10 @@
 import type { NodeState } from './node-state.ts';
-import type { PodsByPlace } from './pod-index.ts';
+import type { PodsByNode } from './pod-index.ts';
 
 /** The topology domains of one label. Nodes with the same value form one domain. */
 export interface Domains {
   /** The domain of each node, by node index, or -1 if the node lacks the label. */
-  readonly ofPlace: Int32Array;
+  readonly ofNode: Int32Array;
   readonly count: number;
   /** Whether every node has the label. */
   readonly isComplete: boolean;
@@ -14,9 +14,9 @@ export type Topology = (topologyKey: string) => Domains;
 
 export function domainsOf(nodes: readonly NodeState[], topologyKey: string): Domains {
   const numbers = new Map<string, number>();
-  const ofPlace = new Int32Array(nodes.length).fill(-1);
+  const ofNode = new Int32Array(nodes.length).fill(-1);
   let isComplete = true;
-  for (const [place, { labels }] of nodes.entries()) {
+  for (const [nodeIndex, { labels }] of nodes.entries()) {
     const value = Object.hasOwn(labels, topologyKey) ? labels[topologyKey] : undefined;
     if (value === undefined) {
       isComplete = false;
@@ -24,9 +24,9 @@ export function domainsOf(nodes: readonly NodeState[], topologyKey: string): Dom
     }
     const number = numbers.get(value) ?? numbers.size;
     numbers.set(value, number);
-    ofPlace[place] = number;
+    ofNode[nodeIndex] = number;
   }
-  return { ofPlace, count: numbers.size, isComplete };
+  return { ofNode, count: numbers.size, isComplete };
 }
 
 /** Pods by domain of one topology key, for the domains that have at least one eligible node. */
@@ -54,8 +54,8 @@ export class DomainCounts {
   }
 
   /** Adding 0 registers the domain of the node at this index, which must have the label. */
-  add(place: number, amount: number): void {
-    const domain = this.domains.ofPlace[place] as number;
+  add(nodeIndex: number, amount: number): void {
+    const domain = this.domains.ofNode[nodeIndex] as number;
     const before = this.#counts[domain] as number;
     if (before < 0) this.#size++;
     this.#counts[domain] = Math.max(0, before) + amount;
@@ -63,8 +63,8 @@ export class DomainCounts {
   }
 
   /** Returns undefined if the node at this index lacks the label. */
-  at(place: number): number | undefined {
-    const domain = this.domains.ofPlace[place] as number;
+  at(nodeIndex: number): number | undefined {
+    const domain = this.domains.ofNode[nodeIndex] as number;
     return domain < 0 ? undefined : Math.max(0, this.#counts[domain] as number);
   }
 
@@ -105,30 +105,30 @@ export class TopologyCounts {
   }
 
   /** A node without the label is ignored. */
-  add(place: number, topologyKey: string, amount: number): void {
+  add(nodeIndex: number, topologyKey: string, amount: number): void {
     const { domains, sums } = this.#sumsOf(topologyKey);
-    const domain = domains.ofPlace[place] as number;
+    const domain = domains.ofNode[nodeIndex] as number;
     if (domain < 0) return;
     sums[domain] = (sums[domain] as number) + amount;
     this.#total += amount;
   }
 
-  addAll(pods: PodsByPlace, topologyKey: string, weight = 1): void {
-    for (const [place, count] of pods) this.add(place, topologyKey, count * weight);
+  addAll(pods: PodsByNode, topologyKey: string, weight = 1): void {
+    for (const [nodeIndex, count] of pods) this.add(nodeIndex, topologyKey, count * weight);
   }
 
   /** Returns undefined if the node at this index lacks the label. */
-  at(place: number, topologyKey: string): number | undefined {
+  at(nodeIndex: number, topologyKey: string): number | undefined {
     const { domains, sums } = this.#sumsOf(topologyKey);
-    const domain = domains.ofPlace[place] as number;
+    const domain = domains.ofNode[nodeIndex] as number;
     return domain < 0 ? undefined : (sums[domain] as number);
   }
 
   /** The sum over all keys. */
-  sumAt(place: number): number {
+  sumAt(nodeIndex: number): number {
     let sum = 0;
     for (const { domains, sums } of this.#byKey.values()) {
-      const domain = domains.ofPlace[place] as number;
+      const domain = domains.ofNode[nodeIndex] as number;
       if (domain >= 0) sum += sums[domain] as number;
     }
     return sum;

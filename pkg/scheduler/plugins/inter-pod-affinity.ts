@@ -1,6 +1,6 @@
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { fits, type Plugin, rejectNode, type Snapshot } from '../framework/framework.ts';
-import { requiredLabels } from '../framework/label-places.ts';
+import { requiredLabels } from '../framework/nodes-by-label.ts';
 import type { PodSelection } from '../framework/pod-index.ts';
 import { affinityTerms, termMatches, type Term } from '../framework/affinity-terms.ts';
 import { TopologyCounts } from '../framework/topology.ts';
@@ -9,7 +9,7 @@ const name = 'InterPodAffinity';
 
 interface State {
   readonly required: readonly Term[];
-  readonly requiredApart: readonly Term[];
+  readonly requiredAnti: readonly Term[];
   /** Per domain: pods that match all of the incoming pod's required affinity terms. */
   readonly affinity: TopologyCounts;
   /** Per domain: pods that match one of its required anti-affinity terms. */
@@ -29,9 +29,13 @@ function selectionOf(terms: readonly Term[], snapshot: Snapshot): PodSelection {
   };
 }
 
-const farFromFriends = rejectNode('unresolvable', name, "node(s) didn't match pod affinity rules");
-const nearFoes = rejectNode('unschedulable', name, "node(s) didn't match pod anti-affinity rules");
-const unwelcome = rejectNode('unschedulable', name, "node(s) didn't satisfy existing pods anti-affinity rules");
+const affinityMismatch = rejectNode('unresolvable', name, "node(s) didn't match pod affinity rules");
+const antiAffinityMismatch = rejectNode('unschedulable', name, "node(s) didn't match pod anti-affinity rules");
+const existingAntiAffinityMismatch = rejectNode(
+  'unschedulable',
+  name,
+  "node(s) didn't satisfy existing pods anti-affinity rules",
+);
 
 /** Arguments of the plugin. */
 export interface AffinityScoring {
@@ -68,20 +72,20 @@ export const interPodAffinity: Plugin = {
   name,
   retryOn: ['node-added', 'node-updated', 'pod-added', 'pod-deleted', 'pod-updated', 'namespace-changed'],
   preFilter: (pod, snapshot) => {
-    const { required, requiredApart } = affinityTerms(pod);
+    const { required, requiredAnti } = affinityTerms(pod);
     const counts = (): TopologyCounts => new TopologyCounts(snapshot.topology);
     const [affinity, antiAffinity, existingAntiAffinity] = [counts(), counts(), counts()];
     if (required.length > 0) {
       const friends = snapshot.pods.matching(selectionOf(required, snapshot));
       for (const { topologyKey } of required) affinity.addAll(friends, topologyKey);
     }
-    for (const term of requiredApart)
+    for (const term of requiredAnti)
       antiAffinity.addAll(snapshot.pods.matching(selectionOf([term], snapshot)), term.topologyKey);
-    for (const { term, pods } of snapshot.pods.repelling())
+    for (const { term, pods } of snapshot.pods.antiAffinity())
       if (termMatches(term, pod, snapshot)) existingAntiAffinity.addAll(pods, term.topologyKey);
-    if (required.length + requiredApart.length === 0 && existingAntiAffinity.isEmpty) return { skip: true };
+    if (required.length + requiredAnti.length === 0 && existingAntiAffinity.isEmpty) return { skip: true };
     const matchesItself = required.every((term) => termMatches(term, pod, snapshot));
-    const state: State = { required, requiredApart, affinity, antiAffinity, existingAntiAffinity, matchesItself };
+    const state: State = { required, requiredAnti, affinity, antiAffinity, existingAntiAffinity, matchesItself };
     return { state };
   },
   whatIf: {
@@ -94,29 +98,30 @@ export const interPodAffinity: Plugin = {
         existingAntiAffinity: state.existingAntiAffinity.copy(),
       };
     },
-    change: (opaque, pod, { pod: moved, node: { place }, by }, snapshot) => {
-      const { required, requiredApart, affinity, antiAffinity, existingAntiAffinity } = opaque as State;
+    change: (opaque, pod, { pod: moved, node: { nodeIndex }, by }, snapshot) => {
+      const { required, requiredAnti, affinity, antiAffinity, existingAntiAffinity } = opaque as State;
       if (required.length > 0 && required.every((term) => termMatches(term, moved, snapshot)))
-        for (const { topologyKey } of required) affinity.add(place, topologyKey, by);
-      for (const term of requiredApart)
-        if (termMatches(term, moved, snapshot)) antiAffinity.add(place, term.topologyKey, by);
-      for (const term of affinityTerms(moved).requiredApart)
-        if (termMatches(term, pod, snapshot)) existingAntiAffinity.add(place, term.topologyKey, by);
+        for (const { topologyKey } of required) affinity.add(nodeIndex, topologyKey, by);
+      for (const term of requiredAnti)
+        if (termMatches(term, moved, snapshot)) antiAffinity.add(nodeIndex, term.topologyKey, by);
+      for (const term of affinityTerms(moved).requiredAnti)
+        if (termMatches(term, pod, snapshot)) existingAntiAffinity.add(nodeIndex, term.topologyKey, by);
     },
   },
-  filter: (_, { place }, opaque) => {
-    const { required, requiredApart, affinity, antiAffinity, existingAntiAffinity, matchesItself } = opaque as State;
+  filter: (_, { nodeIndex }, opaque) => {
+    const { required, requiredAnti, affinity, antiAffinity, existingAntiAffinity, matchesItself } = opaque as State;
     // The first pod of a group with affinity to itself may use any node that has the label.
     const isFirst = matchesItself && affinity.isEmpty;
     for (const { topologyKey } of required) {
-      const count = affinity.at(place, topologyKey);
-      if (count === undefined || (count === 0 && !isFirst)) return farFromFriends;
+      const count = affinity.at(nodeIndex, topologyKey);
+      if (count === undefined || (count === 0 && !isFirst)) return affinityMismatch;
     }
-    for (const { topologyKey } of requiredApart) if ((antiAffinity.at(place, topologyKey) ?? 0) > 0) return nearFoes;
-    return existingAntiAffinity.sumAt(place) > 0 ? unwelcome : fits;
+    for (const { topologyKey } of requiredAnti)
+      if ((antiAffinity.at(nodeIndex, topologyKey) ?? 0) > 0) return antiAffinityMismatch;
+    return existingAntiAffinity.sumAt(nodeIndex) > 0 ? existingAntiAffinityMismatch : fits;
   },
   ...affinityScoring({ hardPodAffinityWeight: 1, ignorePreferredTermsOfExistingPods: false }),
-  score: (_, { place }, opaque) => (opaque as TopologyCounts).sumAt(place),
+  score: (_, { nodeIndex }, opaque) => (opaque as TopologyCounts).sumAt(nodeIndex),
   normalize: (points) => {
     let [min, max] = [Infinity, -Infinity];
     for (const point of points) {

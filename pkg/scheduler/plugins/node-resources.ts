@@ -22,7 +22,7 @@ interface Refused {
   readonly reasons: readonly string[];
 }
 
-const noPlace = 'Too many pods';
+const tooManyPods = 'Too many pods';
 
 function wantedBy(requested: Amounts, isClaimable: (resource: string) => boolean = () => false): Wanted {
   const rows = Object.entries(requested)
@@ -42,7 +42,7 @@ function lacks({ allocatable, requested }: NodeState, { name, amount, isClaimabl
 
 /** Returns upstream's reasons for the resources that the node has too little of. */
 function insufficient({ rows }: Wanted, node: NodeState): readonly string[] {
-  const reasons = isFull(node) ? [noPlace] : [];
+  const reasons = isFull(node) ? [tooManyPods] : [];
   for (const row of rows) if (lacks(node, row)) reasons.push(row.reason);
   return reasons;
 }

@@ -3,7 +3,7 @@ import { matchesLabels, requirementsOfSelector, type Requirement } from '../../a
 import { findUntoleratedTaint } from '../../api/tolerations.ts';
 import type { Pod, TopologySpreadConstraint } from '../../generated/types/core-v1.ts';
 import { fits, type Plugin, rejectNode, type Snapshot } from '../framework/framework.ts';
-import { requiredLabels } from '../framework/label-places.ts';
+import { requiredLabels } from '../framework/nodes-by-label.ts';
 import type { NodeState } from '../framework/node-state.ts';
 import { hasNodeAffinity } from './node-affinity.ts';
 import { DomainCounts } from '../framework/topology.ts';
@@ -157,19 +157,21 @@ function countAll(pod: Pod, constraints: readonly Constraint[], snapshot: Snapsh
   return constraints.map((constraint, i) => {
     const domains = new DomainCounts(topology(constraint.topologyKey));
     const required = together ? all : all.slice(i, i + 1);
-    const hasLabels = (place: number): boolean => required.every(({ ofPlace }) => (ofPlace[place] as number) >= 0);
+    const hasLabels = (nodeIndex: number): boolean =>
+      required.every(({ ofNode }) => (ofNode[nodeIndex] as number) >= 0);
     const includesAll = !constraint.honorTaints && !(constraint.honorAffinity && hasNodeAffinity(pod));
     if (includesAll && required.every(({ isComplete }) => isComplete)) domains.registerAll();
     else
       for (const node of nodes)
-        if (hasLabels(node.place) && includes(pod, constraint, node)) domains.add(node.place, 0);
+        if (hasLabels(node.nodeIndex) && includes(pod, constraint, node)) domains.add(node.nodeIndex, 0);
     const matching = snapshot.pods.matching({
       key: `spread ${JSON.stringify([pod.metadata.namespace, constraint.selector])}`,
       matches: (other) => counts(pod, constraint, other),
       labels: requiredLabels(constraint.selector),
     });
-    for (const [place, count] of matching)
-      if (hasLabels(place) && includes(pod, constraint, nodes[place] as NodeState)) domains.add(place, count);
+    for (const [nodeIndex, count] of matching)
+      if (hasLabels(nodeIndex) && includes(pod, constraint, nodes[nodeIndex] as NodeState))
+        domains.add(nodeIndex, count);
     const { selector } = constraint;
     const own = selector !== undefined && matchesLabels(selector, pod.metadata.labels) ? 1 : 0;
     return { constraint, domains, own };
@@ -179,8 +181,8 @@ function countAll(pod: Pod, constraints: readonly Constraint[], snapshot: Snapsh
 /** Returns the number of domains that the nodes span for a label. Nodes without the label form one more domain. */
 function domainsOf(topologyKey: string, nodes: readonly NodeState[], snapshot: Snapshot): number {
   if (topologyKey === 'kubernetes.io/hostname') return nodes.length;
-  const { ofPlace } = snapshot.topology(topologyKey);
-  return new Set(nodes.map(({ place }) => ofPlace[place])).size;
+  const { ofNode } = snapshot.topology(topologyKey);
+  return new Set(nodes.map(({ nodeIndex }) => ofNode[nodeIndex])).size;
 }
 
 const withoutLabel = rejectNode(
@@ -210,14 +212,14 @@ export const podTopologySpreadWith = (listed?: readonly DefaultConstraint[]): Pl
     whatIf: {
       copy: (state) => (state as State).map((counted) => ({ ...counted, domains: counted.domains.copy() })),
       change: (state, pod, { pod: moved, node, by }) => {
-        if ((state as State).some(({ domains }) => domains.at(node.place) === undefined)) return;
+        if ((state as State).some(({ domains }) => domains.at(node.nodeIndex) === undefined)) return;
         for (const { constraint, domains } of state as State)
-          if (selects(pod, constraint, moved) && includes(pod, constraint, node)) domains.add(node.place, by);
+          if (selects(pod, constraint, moved) && includes(pod, constraint, node)) domains.add(node.nodeIndex, by);
       },
     },
-    filter: (_, { place }, state) => {
+    filter: (_, { nodeIndex }, state) => {
       for (const { constraint, domains, own } of state as State) {
-        const count = domains.at(place);
+        const count = domains.at(nodeIndex);
         if (count === undefined) return withoutLabel;
         const least = domains.size < constraint.minDomains ? 0 : domains.least;
         if (count + own - least > constraint.maxSkew) return tooMany;
@@ -236,10 +238,10 @@ export const podTopologySpreadWith = (listed?: readonly DefaultConstraint[]): Pl
         weight: Math.log(domainsOf(counted.constraint.topologyKey, eligible, snapshot) + 2),
       }));
     },
-    score: (pod, { place }, state) => {
+    score: (pod, { nodeIndex }, state) => {
       let sum = 0;
       for (const { constraint, domains, weight } of state as readonly Weighted[]) {
-        const count = domains.at(place);
+        const count = domains.at(nodeIndex);
         if (count !== undefined) sum = sum + count * weight + (constraint.maxSkew - 1);
         else if (needsLabels(pod)) return withoutDomain;
       }

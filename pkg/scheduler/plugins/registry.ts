@@ -44,8 +44,8 @@ export const defaultPlugins: readonly WeightedPlugin[] = [
 
 /** Adds the plugin for ResourceClaims in upstream's order. */
 export function withDevicePlugin(plugins: readonly WeightedPlugin[], devices: Plugin): readonly WeightedPlugin[] {
-  const place = plugins.findIndex(({ plugin }) => plugin === nodeResourcesBalancedAllocation);
-  return plugins.toSpliced(place, 0, { plugin: devices, weight: 0 });
+  const position = plugins.findIndex(({ plugin }) => plugin === nodeResourcesBalancedAllocation);
+  return plugins.toSpliced(position, 0, { plugin: devices, weight: 0 });
 }
 
 /** How a profile differs from the default profile. */

@@ -29,7 +29,7 @@ export function frameMessages(messages: readonly WritableMessage[]): Buffer {
   }
   return framed;
 }
-/** Returns the prefix of a message of `length` bytes, followed by `room` bytes for the caller to fill. */
+/** Returns the prefix of a message of `length` bytes, followed by `extraBytes` for the caller to fill. */
 export function messageHeader(length: number, extraBytes = 0): Buffer {
   const header = Buffer.allocUnsafe(messageHeaderBytes + extraBytes);
   header[0] = 0;

@@ -32,22 +32,22 @@ const scaleUpPolicies: JsonValue = [
 const scaleDownPolicies: JsonValue = [{ type: 'Percent', value: 100, periodSeconds: 15 }];
 
 /** Annotations in which older versions store the fields that they do not have. This version has a field for each. */
-const carriedNotes = new Set(
+const roundTripAnnotations = new Set(
   ['metrics', 'current-metrics', 'conditions', 'behavior', 'scale-up-tolerance', 'scale-down-tolerance'].map(
     (name) => `autoscaling.alpha.kubernetes.io/${name}`,
   ),
 );
 
-function withoutNotes(object: JsonObject): JsonObject {
+function withoutRoundTripAnnotations(object: JsonObject): JsonObject {
   const annotations = Object.entries((metadataOf(object)['annotations'] ?? {}) as JsonObject);
-  const own = annotations.filter(([name]) => !carriedNotes.has(name));
+  const own = annotations.filter(([name]) => !roundTripAnnotations.has(name));
   return own.length === annotations.length
     ? object
     : withMetadata(object, { annotations: own.length === 0 ? undefined : Object.fromEntries(own) });
 }
 
 function defaultsV2(object: JsonObject): JsonObject {
-  return mapMember(withoutNotes(object), 'spec', (spec) => {
+  return mapMember(withoutRoundTripAnnotations(object), 'spec', (spec) => {
     const own = setAbsent(spec, { minReplicas: 1 });
     const metrics = (own['metrics'] ?? []) as readonly JsonValue[];
     const withMetrics =

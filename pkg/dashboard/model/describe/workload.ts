@@ -33,10 +33,10 @@ interface Workload {
 }
 
 function specChanges({ spec: was }: Workload, { spec: is }: Workload): readonly Text[] {
-  const way = sameJson([was?.strategy, was?.updateStrategy], [is?.strategy, is?.updateStrategy]);
+  const isSameStrategy = sameJson([was?.strategy, was?.updateStrategy], [is?.strategy, is?.updateStrategy]);
   return [
     ...templateChanges(was?.template, is?.template),
-    ...(way ? [] : [{ en: 'update strategy', ko: '업데이트 전략' }]),
+    ...(isSameStrategy ? [] : [{ en: 'update strategy', ko: '업데이트 전략' }]),
     ...(sameJson(was?.selector, is?.selector) ? [] : [{ en: 'selector', ko: '셀렉터' }]),
   ];
 }

@@ -251,7 +251,7 @@ function resultOf(
     const { requests, ...rest } = entry;
     return names.every((name) => covers(requests, name)) ? rest : entry;
   };
-  const nodeSelector = selectorOf(picks.map(({ candidate }) => candidate.place));
+  const nodeSelector = selectorOf(picks.map(({ candidate }) => candidate.availableOn));
   return {
     devices: {
       results: picks.map((pick) => deviceOf(pick, shareId)),
@@ -279,14 +279,16 @@ function deviceOf({ alternative, candidate, amounts }: Pick, shareId: () => stri
 }
 
 /** Returns the node selector that satisfies all devices, or undefined if they are available on every node. */
-function selectorOf(paths: readonly CandidateDevice['place'][]): NodeSelector | undefined {
-  const name = paths.find((place) => typeof place === 'string');
+function selectorOf(scopes: readonly CandidateDevice['availableOn'][]): NodeSelector | undefined {
+  const name = scopes.find((availableOn) => typeof availableOn === 'string');
   if (name !== undefined)
     return {
       nodeSelectorTerms: [{ matchFields: [{ key: 'metadata.name', operator: 'In', values: [name] }] }],
     } as NodeSelector;
   // A slice's selector has exactly one term.
-  const terms = paths.flatMap((place) => (typeof place === 'object' ? place.nodeSelectorTerms.slice(0, 1) : []));
+  const terms = scopes.flatMap((availableOn) =>
+    typeof availableOn === 'object' ? availableOn.nodeSelectorTerms.slice(0, 1) : [],
+  );
   if (terms.length === 0) return undefined;
   const unique = <T>(list: readonly T[]): readonly T[] => [
     ...new Map(list.map((each) => [jsonText(each), each])).values(),

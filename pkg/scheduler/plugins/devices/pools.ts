@@ -14,7 +14,7 @@ export interface CandidateDevice {
   /** `driver/pool/device`. */
   readonly id: string;
   /** Where the device is available: a node name, a selector, or undefined for all nodes. */
-  readonly place: string | NodeSelector | undefined;
+  readonly availableOn: string | NodeSelector | undefined;
   /** The counters that it shares with other devices of its pool. */
   readonly counters: SharedCounters;
 }
@@ -94,9 +94,9 @@ function usable({ spec }: ResourceSlice, node: NodeState, counters: SharedCounte
     const where = spec.perDeviceNodeSelection === true ? device : spec;
     if (!reaches(where, node)) return [];
     const isLocal = (where.nodeName ?? '') !== '' || device.bindsToNode === true;
-    const place = isLocal ? node.name : where.nodeSelector;
+    const availableOn = isLocal ? node.name : where.nodeSelector;
     const id = deviceId({ driver, pool: pool.name, device: device.name });
-    return [{ driver, pool: pool.name, device, place, id, counters }];
+    return [{ driver, pool: pool.name, device, availableOn, id, counters }];
   });
 }
 
