@@ -1,3 +1,4 @@
+import { at } from '../../api/behavior.ts';
 import { definitionOf } from '../../api/kinds/apiextensions/definition.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { createCa } from '../../pki/certificates.ts';
@@ -252,9 +253,9 @@ function inlined(definitions: Readonly<Record<string, object>>, schema: unknown,
   );
 }
 
-test('every keyword of a schema can be published in every format', async () => {
+test('every keyword of a schema is published in each format that has it', async () => {
   const group = 'keywords.example.com';
-  await define(group, {
+  const schema = {
     title: 't',
     type: 'object',
     properties: {
@@ -264,7 +265,6 @@ test('every keyword of a schema can be published in every format', async () => {
         required: ['i', 'nul'],
         minProperties: 1,
         maxProperties: 20,
-        externalDocs: { url: 'https://a.b' },
         properties: {
           i: {
             type: 'integer',
@@ -277,7 +277,7 @@ test('every keyword of a schema can be published in every format', async () => {
             default: 2,
           },
           nul: { type: 'string', nullable: true },
-          re: { type: 'string', pattern: '^a', minLength: 1, maxLength: 3, example: 'a' },
+          re: { type: 'string', pattern: '^a', minLength: 1, maxLength: 3 },
           any: { 'x-kubernetes-preserve-unknown-fields': true },
           ios: { 'x-kubernetes-int-or-string': true, anyOf: [{ type: 'integer' }, { type: 'string' }] },
           n: { type: 'number', default: 1.5 },
@@ -312,9 +312,28 @@ test('every keyword of a schema can be published in every format', async () => {
         ],
       },
     },
-  });
-  const types = ['application/json', 'application/com.github.proto-openapi.spec.v2@v1.0+protobuf'];
-  for (const accept of types)
-    expect((await server.send('GET', '/openapi/v2', { headers: { accept } })).status).toBe(200);
-  expect((await server.send('GET', `/openapi/v3/apis/${group}/v1`)).status).toBe(200);
+  };
+  const documented = { type: 'string', example: 'a', externalDocs: { url: 'https://a.b' } };
+  await define(group, { ...schema, properties: { ...schema.properties, documented } });
+  const name = 'com.example.keywords.v1.Thing';
+  const v3 = (await server.send('GET', `/openapi/v3/apis/${group}/v1`)).body;
+  expect(v3).toMatchObject({ components: { schemas: { [name]: schema } } });
+
+  // Version 2 has no defaults or alternatives, and no type for a field that can be null.
+  const { spec } = schema.properties;
+  const { default: _, ...i } = spec.properties.i;
+  const { re, l } = spec.properties;
+  const v2 = at(
+    (await server.send('GET', '/openapi/v2')).body as JsonObject,
+    'definitions',
+    name,
+    'properties',
+    'spec',
+  );
+  expect(v2).toMatchObject({ ...spec, required: ['i'], properties: { i, re, l } });
+  expect(JSON.stringify(v2)).not.toMatch(/"(default|nullable|anyOf|oneOf|not)"/);
+
+  const accept = 'application/com.github.proto-openapi.spec.v2@v1.0+protobuf';
+  const binary = await server.send('GET', '/openapi/v2', { headers: { accept } });
+  for (const text of [name, 'x-kubernetes-list-map-keys', 'self.i > 1']) expect(binary.text).toContain(text);
 });

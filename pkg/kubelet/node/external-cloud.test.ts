@@ -7,10 +7,23 @@ import { MemoryTransport } from '../../client/testing/memory-transport.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 import { settingsFrom } from '../settings/config.ts';
 import { externalCloud, providedIpAnnotation, uninitializedTaint } from './external-cloud.ts';
-import { NodeAgent, type NodeAgentDeps } from './node-agent.ts';
+import { NodeAgent } from './node-agent.ts';
 
 const hostname = { type: 'Hostname', address: 'w1' };
 const own = { type: 'InternalIP', address: '192.0.2.1' };
+
+const info = {
+  machineID: '',
+  systemUUID: '',
+  bootID: '',
+  kernelVersion: '',
+  osImage: '',
+  kubeletVersion: '',
+  kubeProxyVersion: '',
+  operatingSystem: 'linux',
+  architecture: 'amd64',
+};
+const noRuntime = (): Promise<never> => Promise.reject(new Error('no runtime'));
 
 let server: FakeApiServer;
 const deps = { clock: new VirtualClock(0), random: new SeededRandom(1), logger: silentLogger };
@@ -21,18 +34,20 @@ beforeEach(() => {
 async function register(provider: string, nodeIps: readonly string[]): Promise<NodeAgent> {
   const identity = { name: 'w1', hostname: 'w1', labels: {}, taints: [], providerId: '', register: true };
   const agent = new NodeAgent({
-    ...deps,
+    clock: deps.clock,
+    logger: deps.logger,
     settings: settingsFrom({}),
-    hostInfo: { cpuMilli: 1000, memoryBytes: 2 ** 30, diskBytes: 2 ** 30, info: {} },
+    hostInfo: { cpuMilli: 1000, memoryBytes: 2 ** 30, diskBytes: 2 ** 30, info },
     identity: { ...identity, externalCloud: externalCloud(provider, nodeIps) },
     addresses: [own.address],
-    cri: { version: async () => Promise.reject(new Error('no runtime')), status: () => undefined },
+    cri: { version: noRuntime, status: noRuntime, listImages: noRuntime },
+    mounter: { keepsMemory: () => Promise.resolve(true) },
     cache: { health: () => undefined },
-    events: { node: () => undefined },
-    pressure: () => ({}),
+    events: { node: () => undefined, nodeUid: undefined },
+    pressure: () => ({ disk: false, memory: false, pid: false }),
     isShuttingDown: () => false,
     onReadiness: () => undefined,
-  } as unknown as NodeAgentDeps);
+  });
   await agent.connect(new MemoryTransport(server).client(deps), new AbortController().signal);
   return agent;
 }

@@ -36,8 +36,8 @@ export interface NodeAgentDeps {
   readonly addresses: readonly string[];
   readonly cri: Pick<ContainerRuntime, 'listImages' | 'status' | 'version'>;
   readonly mounter: Pick<Mounter, 'keepsMemory'>;
-  readonly cache: RuntimeCache;
-  readonly events: PodEvents;
+  readonly cache: Pick<RuntimeCache, 'health'>;
+  readonly events: Pick<PodEvents, 'node' | 'nodeUid'>;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly pressure: () => Pressure;
