@@ -19,7 +19,7 @@ COSTS := node --no-opt --no-sparkplug --min-semi-space-size=512 --max-semi-space
   --import tsx test/bench/cost/run.ts
 
 # The cluster targets call "coxswain cluster". docs/clusters.md lists their variables.
-# MACHINES is the former name of DRIVER.
+# MACHINES is 1.36.0's name of DRIVER.
 NODE_DRIVER := $(or $(DRIVER),$(MACHINES))
 value_flag = $(if $($(1)),--$(2)=$($(1)))
 switch_flag = $(if $(filter-out 0 false,$($(1))),--$(2))
@@ -115,7 +115,7 @@ package: build playground-site ## Build the Debian packages and the npm archive 
 	@deploy/package/build-package.sh .coxswain/cache dist/coxswain.cjs dist/package
 	@deploy/package/build-node-package.sh .coxswain/cache dist/coxswain.cjs dist/package
 	@archive=$$(node deploy/package/pack-archive.mjs dist/package); echo "$$archive"; \
-	  ln -f "$$archive" dist/package/coxswain-1.36.0.tgz # the name that scripts for earlier releases use
+	  ln -f "$$archive" dist/package/coxswain-1.36.0.tgz # the name that scripts for 1.36.0 use
 
 release: node_modules ## Record the cost baseline and the public interface, commit and tag VERSION, and build its packages
 	@[ -n '$(VERSION)' ] || { echo 'usage: make release VERSION=2.2.0' >&2; exit 2; }
@@ -343,7 +343,7 @@ check-host:
 
 needs: check-host dist/coxswain.cjs
 
-# Former names, kept for existing scripts.
+# The names of 1.36.0 and 2.0.0, kept for existing scripts.
 
 .PHONY: cut page play site oracle judge lab page-test page-shots page-bench image tidy coverage
 cut: disconnect

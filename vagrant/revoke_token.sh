@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Usage: revoke_token.sh
 #
-# Deletes the fixed bootstrap token that earlier releases gave to every cluster. It runs on each "vagrant up", because
+# Deletes the fixed bootstrap token that 1.36.0 and 2.0.0 gave to every cluster. It runs on each "vagrant up", because
 # Vagrant provisions an existing VM only on request.
 set -euo pipefail
 marker=/etc/kubernetes/fixed-token-revoked

@@ -82,7 +82,7 @@ test('another metrics server takes over the API, and the built-in one returns wh
 });
 
 test.each([
-  ['replaces the add-on of an earlier release', undefined, metricsWorkload],
+  ['replaces the add-on of 1.36.0', undefined, metricsWorkload],
   ["keeps the user's own metrics server", 'registry.k8s.io/metrics-server/metrics-server:v0.8.0', 'metrics-server'],
 ])('an upgrade %s', async (_title, image, expected) => {
   const text = JSON.stringify(metricsServerObjects(node)).replaceAll(metricsWorkload, 'metrics-server');

@@ -47,7 +47,7 @@ export async function buildDashboard() {
     define: { 'process.env.NODE_ENV': '"production"', sourceAddress: JSON.stringify(sourceAddress()) },
   });
   copyFileSync('pkg/dashboard/view/index.html', 'dist/dashboard/index.html');
-  // The former name. Windows needs no privilege for a junction.
+  // The name in 1.36.0. Windows needs no privilege for a junction.
   symlinkSync('dashboard', 'dist/page', 'junction');
   if (existsSync('dist/coxswain')) packDashboard();
 }

@@ -11,7 +11,7 @@ export interface Identity {
   issue(user: string, ...groups: readonly string[]): Promise<KeyPair>;
 }
 
-/** An identity with the former name of `ca`, which the option `access` still accepts. */
+/** An identity with 2.0.0's name of `ca`, which the option `access` still accepts. */
 export type FormerIdentity = Omit<Identity, 'ca'> & { readonly authority: KeyPair };
 
 export const withCa = (identity: Identity | FormerIdentity): Identity =>

@@ -82,7 +82,7 @@ export async function lockDirectory(
   if ((statSync(directory).mode & othersMode) !== 0)
     options.logger.warn({ directory }, 'the data directory is accessible to other users; run chmod 700 on it');
   if (process.platform !== 'linux') return noLock;
-  // Earlier releases use only this socket, which is scoped to the network namespace.
+  // Early builds of 1.36.0 use only this socket, which is scoped to the network namespace.
   const named = await holdWhenFree(directory, options, () => listen(`\0coxswain-etcd-${identity}`));
   if (named === undefined) return undefined;
   return withSecond(named, () => announceWhenFree(directory, options));

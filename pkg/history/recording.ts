@@ -7,7 +7,7 @@ import type { Steps } from './steps.ts';
 
 const format = 'coxswain recording';
 
-/** Increment it when older releases can no longer read the format. */
+/** Increment it when a change makes the files unreadable for the releases since 1.36.0. */
 const formatVersion = 1;
 
 export interface RecordingTitle {

@@ -3,12 +3,12 @@ import { unrecordedVersion, type KubernetesVersion } from '../base/kubernetes-ve
 import type { Member } from './archive.ts';
 import { isStringList, readManifestArchive, type ManifestHeader, type ManifestSchema } from './manifest.ts';
 
-/** Increment this when an earlier release could no longer read the file. */
+/** Increment this when a change makes the file unreadable for 2.1.0, the first release that reads version 4. */
 export const formatVersion = 4;
 
 /**
- * Returns the lowest version that describes a cluster, so that earlier releases open every file that they can run. They
- * would ignore `kubernetesVersion`, and lose data. `hasOwnAddresses` stands for a node network other than
+ * Returns the lowest version that describes a cluster, so that 1.36.0 and 2.0.0 open every file that they can run.
+ * 1.36.0 would ignore `kubernetesVersion`, and lose data. `hasOwnAddresses` stands for a node network other than
  * 192.168.1.0/24, a Service range other than the default, IPv6, or nodes with kind's names.
  */
 export function formatVersionFor(

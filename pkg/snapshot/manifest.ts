@@ -12,7 +12,7 @@ import { damaged, SavedFileError } from './saved-file-error.ts';
 export interface ManifestHeader {
   readonly format: string;
   readonly version: number;
-  /** Absent in files of earlier releases, which are 1.36. */
+  /** Absent in files of Coxswain 1.36.0, which all have Kubernetes 1.36. */
   readonly kubernetesVersion?: KubernetesVersion;
   /** The CPU architecture of the images, as `process.arch` names it. */
   readonly processor: string;

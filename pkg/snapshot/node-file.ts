@@ -5,10 +5,10 @@ import { memberStream, type Member } from './archive.ts';
 import { isStringList, readManifestArchive, type ManifestHeader, type ManifestSchema } from './manifest.ts';
 
 export const savedFormat = 'coxswain-node';
-/** Increment this when an earlier release could no longer read the file. */
+/** Increment this when a change makes the file unreadable for 2.0.0, the first release that reads version 2. */
 export const savedVersion = 2;
 
-/** Earlier releases read version 1. They would ignore `kubernetesVersion`, and lose data. */
+/** Coxswain 1.36.0 reads version 1. It would ignore `kubernetesVersion`, and lose data. */
 export function savedVersionFor(kubernetesVersion: KubernetesVersion): number {
   return kubernetesVersion === unrecordedVersion ? 1 : savedVersion;
 }
@@ -18,7 +18,7 @@ export interface SavedManifest extends ManifestHeader {
   readonly savedAt: string;
   /** The name of the node that the pods are bound to. */
   readonly node: string;
-  /** The last revision that clients may have seen. Files of earlier releases lack it. */
+  /** The last revision that clients may have seen. Files of early builds of 1.36.0 lack it. */
   readonly revision?: number;
   /** Images that the cluster had but the file omits, because every installation builds them. */
   readonly builtImages: readonly string[];

@@ -1,8 +1,8 @@
 #!/bin/bash
 # Usage: upgrade-from.sh CHECKOUT
 #
-# CHECKOUT is a build of an earlier release. It creates and stops a default cluster and a quick one. This checkout's
-# build must then start and upgrade each, and keep its objects and volumes.
+# CHECKOUT is a build of 2.0.0 or of a later release. It creates and stops a default cluster and a quick one. This
+# checkout's build must then start and upgrade each, and keep its objects and volumes.
 set -euo pipefail
 earlier=$(readlink -f "${1:?usage: upgrade-from.sh CHECKOUT}")
 cd "$(dirname "$(readlink -f "$0")")/../.."

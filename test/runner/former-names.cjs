@@ -1,4 +1,4 @@
-// The names that earlier releases gave to test stages and variables. They keep working.
+// The names that 1.36.0 and 2.0.0 gave to test stages and variables. They keep working.
 
 /** Maps the former name of a stage or Jest project to the current one. */
 const formerStages = new Map([

@@ -17,7 +17,7 @@ const finalizer = 'service.kubernetes.io/load-balancer-cleanup';
  * that tools which compare metadata with a manifest, such as Terraform, see no difference.
  */
 const providerCondition = 'coxswain.io/LoadBalancerProvider';
-/** Earlier releases named the provider here. It is read and removed, and never written. */
+/** 1.36.0 named the provider here. It is read and removed, and never written. */
 const providerAnnotation = 'coxswain.io/load-balancer-provider';
 
 function otherConditions({ status }: Service): readonly Condition[] {

@@ -37,7 +37,7 @@ export function definitionHooks(storage: Storage): KindHooks {
         return schema !== undefined && sameJson(coerced(schema, object).object['spec'], object['spec']);
       });
     },
-    // An older release lacks the placeholder's storage version, which matters only if users have stored objects.
+    // The user's CRD can lack the placeholder's storage version, which matters only if users have stored objects.
     beforeUpdate: async (object, old) => {
       const stored = textsOf(at(object, 'status', 'storedVersions'));
       const kept = stored.filter((name) => versionsOf(object).some((version) => version['name'] === name));

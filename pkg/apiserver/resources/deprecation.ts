@@ -6,7 +6,7 @@ import { groupVersion } from '../contracts/stored-resources.ts';
 export interface Deprecation {
   /** The warning that every request gets. */
   readonly warning: string;
-  /** The first release without it, "1.38"; '' if none has been named. */
+  /** The first Kubernetes release without it, "1.38"; '' if none has been named. */
   readonly removedRelease: string;
 }
 

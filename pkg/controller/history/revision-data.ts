@@ -24,7 +24,7 @@ export function sameRevision(revision: ControllerRevision, data: JsonValue): boo
 }
 
 /**
- * Returns whether the data was written by an earlier version of this controller, which put `$patch` last. An upstream
+ * Returns whether the data was written by an early build of Coxswain 1.36.0, which put `$patch` last. An upstream
  * API server rejects every later patch of such a revision, because sorting its keys changes immutable bytes, and an
  * upstream controller would create a duplicate revision.
  */

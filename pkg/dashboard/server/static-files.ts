@@ -23,7 +23,7 @@ interface StaticFile {
   readonly tag: string;
 }
 
-/** The paths at which servers mount the dashboard. `/glass` is the name in earlier releases. */
+/** The paths at which servers mount the dashboard. `/glass` is the name in 1.36.0. */
 const mountPattern = /^(\/dashboard|\/glass)(?:\/(.*))?$/s;
 
 const types: Readonly<Record<string, string>> = {

@@ -5,7 +5,7 @@ import { viewNames, type Store, type ViewState } from './store.ts';
 /** The state fields that appear in the URL as plain strings. */
 const stringKeys = ['object', 'resource', 'problem', 'service', 'logs', 'lesson'] as const;
 
-/** Names in links from earlier releases. */
+/** Names in links from 1.36.0. */
 const legacyViews = { stage: 'overview', journey: 'trace', why: 'problems', packet: 'routing', raft: 'etcd' };
 const legacyKeys = { journey: 'trace', trouble: 'problem', pod: 'object' };
 const legacyProblems = {

@@ -5,7 +5,7 @@ import type { WalIdentity } from '../wal/wal-replay.ts';
 
 /**
  * Records that a member has data, and where its log is. Without this file, a member whose WAL disk is not mounted would
- * look like a new member. Earlier releases ignore it.
+ * look like a new member. Coxswain 1.36.0 ignores it.
  */
 export interface BootstrapMarker extends WalIdentity {
   readonly walDirectory: string;

@@ -410,7 +410,7 @@ export class EtcdServer implements NodeListener {
       applyRequest(this.state, request, this.options.clock.monotonicMs(), this.#appliedIndex, this.options.sessions),
     );
     if (this.state.store.counts.puts > puts || request.lease_grant !== undefined) this.onGrowth();
-    // Earlier releases cannot apply this request, so take a snapshot that includes its effect.
+    // Early builds of 1.36.0 cannot apply this request, so take a snapshot that includes its effect.
     if (request.raise_revision !== undefined) this.#startSnapshot();
   }
   /**

@@ -4,7 +4,8 @@ import { isDiskFull, type FileSystem } from './file-system.ts';
 /**
  * Returns the name of an empty marker file that holds the number of the newest segment with records. Without it, the
  * loss of the newest segments would go undetected. It is renamed only after the first records of a segment are durable,
- * so it never names a segment that a crash can lose, and the next directory sync covers it. Earlier releases ignore it.
+ * so it never names a segment that a crash can lose, and the next directory sync covers it. Early builds of
+ * Coxswain 1.36.0 ignore it.
  */
 function nameOf(number: number): string {
   return `newest-${number.toString(16).padStart(16, '0')}`;

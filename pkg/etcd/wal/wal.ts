@@ -119,7 +119,7 @@ export class Wal {
     } finally {
       await synced;
     }
-    // An earlier release without the marker may have written more segments since.
+    // An early build of 1.36.0, which has no marker, may have written more segments since.
     await recordNewestSegment(files, directory, last.segment.number);
     wal.#adoptSpare();
     return { wal, content };

@@ -68,7 +68,7 @@ function generalCodec<T>(type: protobuf.Type): Codec<T> {
 
 /**
  * Returns a codec for messages that were already accepted into the log or a snapshot, which all members must decode
- * alike. `decode` accepts any text: a lone surrogate, which earlier versions wrote, becomes U+FFFD.
+ * alike. `decode` accepts any text: a lone surrogate, which early builds of 1.36.0 wrote, becomes U+FFFD.
  */
 export function storedCodec<T>(name: string): Codec<T> {
   const type = root.lookupType(name);

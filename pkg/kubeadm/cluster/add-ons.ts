@@ -25,7 +25,7 @@ export interface AddOn {
   readonly onDemand?: string;
   /** Whether `kubeadm init` installs it. Default: always. */
   readonly isNeeded?: (session: ClusterSession, node: ControlPlaneNode) => Promise<boolean>;
-  /** Runs before an upgrade, and replaces objects that an earlier release gave other names. */
+  /** Runs before an upgrade, and replaces objects that 1.36.0 gave other names. */
   readonly migrate?: (session: ClusterSession, node: ControlPlaneNode) => Promise<void>;
   /** For an add-on without such a workload: returns the objects that an upgrade updates, or none if it is missing. */
   readonly upgrade?: (session: ClusterSession, node: ControlPlaneNode) => Promise<readonly JsonObject[]>;

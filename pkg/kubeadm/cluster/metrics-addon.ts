@@ -134,14 +134,14 @@ export function metricsServerObjects(node: ControlPlaneNode): readonly JsonObjec
 
 const legacyKey = { namespace, name: command };
 
-/** Earlier releases used upstream's names. A Deployment that runs upstream's image is the user's. */
+/** 1.36.0 used upstream's names. A Deployment that runs upstream's image is the user's. */
 async function hasLegacyMetricsServer(session: Pick<ClusterSession, 'find'>): Promise<boolean> {
   const [found] = (await session.find(deployments, legacyKey))?.spec?.template?.spec?.containers ?? [];
   return found?.command?.[0] === 'coxswain' && found.image?.includes('metrics-server') !== true;
 }
 
 /**
- * Replaces the objects of an earlier release, if there are any. The old Deployment goes last, so that an interrupted
+ * Replaces the objects of 1.36.0, if there are any. The old Deployment goes last, so that an interrupted
  * run is repeated.
  */
 export async function migrateMetricsServer(session: ClusterSession, node: ControlPlaneNode): Promise<void> {

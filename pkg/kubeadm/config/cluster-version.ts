@@ -30,7 +30,7 @@ export function resolveVersion(requested: string): string {
   );
 }
 
-/** Returns the version that a cluster's components run as. For a cluster of an older release, that is the default. */
+/** Returns the version that a cluster's components run as. For a cluster of Coxswain 1.36.0, that is the default. */
 export function versionOf({ kubernetesVersion }: Pick<ClusterConfiguration, 'kubernetesVersion'>): KubernetesVersion {
   return findKubernetesVersion(kubernetesVersion) ?? defaultKubernetesVersion;
 }

@@ -94,7 +94,7 @@ export function upgradeSettings(documents: readonly ConfigDocument[]): UpgradeCo
   return upgrade;
 }
 
-/** Reads the ClusterConfiguration that this or an older release stored in the ConfigMap kubeadm-config. */
+/** Reads the ClusterConfiguration that any release since 1.36.0 stored in the ConfigMap kubeadm-config. */
 export function storedCluster(documents: readonly ConfigDocument[]): ClusterConfiguration {
   const fields = fieldsOf(fromV1beta3(documents), 'ClusterConfiguration');
   if (fields === undefined)

@@ -256,7 +256,7 @@ export const joinPhases: readonly JoinPhase[] = [
         'mark-control-plane',
         'Label and taint the node as part of the control plane',
         async (node, context) => {
-          // A cluster of an earlier release lacks the binding that this node's API server needs.
+          // A cluster of Coxswain 1.36.0 lacks the binding that this node's API server needs.
           await context.session.apply([kubeletClientBinding]);
           await context.session.markControlPlane(
             node.nodeName,

@@ -44,7 +44,7 @@ export function checkSameRun(
   settings: JsonObject,
 ): void {
   if (before === undefined) return;
-  // Earlier releases also recorded the tokens.
+  // 2.0.0 and earlier releases also recorded the tokens.
   const { bootstrapTokens: _, ...recorded } = before.settings;
   const found = before.command === command ? differences(recorded, settings) : [`the command, "${before.command}"`];
   if (found.length > 0)

@@ -6,7 +6,7 @@ import { manifestFile } from '../control-plane/static-pods.ts';
 import { createFixture, nodeOf } from '../testing/fixture.ts';
 import { upgradeTarget } from './version-policy.ts';
 
-/** The ConfigMap kubeadm-config as the first release wrote it. */
+/** The ConfigMap kubeadm-config as the first build of Coxswain 1.36.0 wrote it. */
 const stored = `apiServer:
   certSANs:
     - 127.0.0.1

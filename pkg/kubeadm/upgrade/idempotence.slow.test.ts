@@ -31,7 +31,7 @@ import { edited, editFile, moveEtcdData } from '../testing/user-changes.ts';
 import { currentEndpoint, currentNodeName, type UpgradeContext } from './upgrade-context.ts';
 import { upgradeApplyPhases, upgradeNodePhases } from './upgrade-phases.ts';
 
-/** Returns a cluster with one component from an earlier release. More would only make the test slower. */
+/** Returns a cluster with one component from another build. More would only make the test slower. */
 async function olderCluster(): Promise<SimulatedNode> {
   const simulated = await initializedNode();
   await editFile(simulated, manifestFile('etcd'), (text) => text.replaceAll('coxswain:1.36.0', 'coxswain:1.35.0'));
@@ -232,7 +232,7 @@ test("an upgrade changes kube-proxy's version, and keeps the flags that were add
   simulated.end();
 });
 
-test('an upgrade does not install the add-ons that an earlier release skipped without recording it', async () => {
+test('an upgrade does not install the add-ons that Coxswain 1.36.0 skipped without recording it', async () => {
   const simulated = await initializedNode();
   for (const [resource, name] of [
     [configMaps, 'coredns'],
@@ -262,7 +262,7 @@ test("the API server's kubelet client certificate has a binding, and loses the a
   expect(await subject()).toBe('CN=kube-apiserver-kubelet-client');
   expect(await context.session.find(clusterRoleBindings, { name })).toMatchObject(binding);
 
-  // Recreate the state that an earlier release left.
+  // Recreate the state that Coxswain 1.36.0 left.
   simulated.server.remove(clusterRoleBindings, name);
   const { cluster } = context.node;
   const pair = await createCertificate(await readCa('ca', cluster, files), {

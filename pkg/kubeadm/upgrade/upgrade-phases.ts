@@ -130,7 +130,7 @@ async function mayUpgradeAddOns({ isControlPlane, session, node, printLine }: Up
   return false;
 }
 
-/** Earlier releases did not record the add-ons that init skipped. Such a cluster lacks the add-on's ConfigMap. */
+/** Coxswain 1.36.0 did not record the add-ons that init skipped. Such a cluster lacks the add-on's ConfigMap. */
 async function isInstalled(name: string, { session, printLine }: UpgradeContext): Promise<boolean> {
   if ((await session.find(configMaps, { namespace: 'kube-system', name })) !== undefined) return true;
   printLine(`[upgrade/addon] Skipping ${name}: its ConfigMap in kube-system does not exist, so it is not installed`);

@@ -101,7 +101,7 @@ async function renewCertificates(
 ): Promise<void> {
   for (const row of renewableOf(node.cluster).filter(({ name }) => certificatesFor(component, node).includes(name))) {
     printLine(`[upgrade/staticpods] Renewing ${row.name} certificate`);
-    // Earlier releases put this certificate in the administrators' group. A binding replaces that group.
+    // Coxswain 1.36.0 put this certificate in the administrators' group. A binding replaces that group.
     const isKubeletClient = row.name === 'apiserver-kubelet-client';
     if (isKubeletClient) await session.apply([kubeletClientBinding]);
     const options = { files, nowMs: clock.nowMs(), ...(isKubeletClient && { withoutGroup: adminGroup }) };

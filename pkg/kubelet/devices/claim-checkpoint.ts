@@ -5,7 +5,7 @@ import { readStateFile, writeStateFile } from '../contracts/state-file.ts';
 export interface ClaimDevice {
   readonly PoolName: string;
   readonly DeviceName: string;
-  /** The claim's share of a shared device. Absent in files from earlier versions. */
+  /** The claim's share of a shared device. Absent in files from older versions of upstream's kubelet. */
   readonly ShareID?: string | null;
   /** The requests that the device satisfies. Empty means all requests of the claim. */
   readonly RequestNames: readonly string[] | null;

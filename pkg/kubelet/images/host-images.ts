@@ -12,7 +12,7 @@ interface Settings {
   readonly offline?: boolean;
   /** Image IDs by full name. */
   readonly builtIn?: Readonly<Record<string, readonly string[]>>;
-  /** The response is encrypted with `encryptionKey`, which nodes that an earlier release booted lack. */
+  /** The response is encrypted with `encryptionKey`, which nodes that 2.0.0 or 1.36.0 booted lack. */
   readonly credentials?: { readonly url: string; readonly key: string; readonly encryptionKey?: string };
 }
 

@@ -149,7 +149,7 @@ async function removeLeftovers(client: ApiClient, signal: AbortSignal): Promise<
       const preconditions = { resourceVersion: found.metadata.resourceVersion };
       await client.delete(customResourceDefinitions, { name }, { preconditions }, { signal });
     } catch (err) {
-      // The role of a cluster from an earlier release lacks these permissions.
+      // The role of a cluster from 2.1.0 or before lacks these permissions.
       if (!hasCode(err, 'forbidden', 'notFound')) throw err;
     }
   }
@@ -168,7 +168,7 @@ async function ensureDefinition(client: ApiClient, definition: Definition, signa
   await releaseFields(client, path, signal, found);
 }
 
-/** Whether an earlier release of this controller has installed the CRD. */
+/** Whether this controller has installed the CRD, from an older Gateway API release than it has now. */
 function needsUpgrade(found: Definition): boolean {
   const { annotations = {} } = found.metadata;
   const isStandard = annotations[channelAnnotation] === 'standard';

@@ -36,7 +36,7 @@ function needsStructure(definition: JsonObject): boolean {
   );
 }
 
-/** An update may keep what an earlier release accepted, but not introduce it. */
+/** An update may keep what an older Kubernetes release accepted, but not introduce it. */
 export function* strictnessFor(
   definition: JsonObject,
   old: JsonObject | undefined,

@@ -1,8 +1,8 @@
 import type { RuleOptions } from '../../structural/rule-compiler.ts';
 
 /**
- * The requirements on a CRD's schemas. Earlier releases required less, and CRDs that they accepted can still be
- * updated.
+ * The requirements on a CRD's schemas. Older Kubernetes releases required less, and CRDs that they accepted can still
+ * be updated.
  */
 export interface Strictness {
   /** Every version has a schema; otherwise only those that are served and pruned. */

@@ -2,7 +2,7 @@ import { perFeatures, type Features } from '../../features/features.ts';
 import type { KindBehavior } from '../../behavior.ts';
 import { toleratingOld } from '../../field-errors.ts';
 
-/** Values in these fields of a pod or a template were valid in an earlier release. */
+/** Values in these fields of a pod or a template were valid in an older Kubernetes release. */
 const fields = new RegExp(
   [
     /ffinity\.requiredDuring.*\.values\[\d+\]$/,

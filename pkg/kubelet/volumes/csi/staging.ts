@@ -71,7 +71,7 @@ async function readRecord(file: string): Promise<Pick<StagingRecord, 'isStaged'>
   try {
     return (JSON.parse(text) as StagingRecord | null) ?? {};
   } catch {
-    // Earlier versions did not write the record atomically, so assume that the volume is staged.
+    // Coxswain 1.36.0 did not write the record atomically, so assume that the volume is staged.
     return { isStaged: 'true' };
   }
 }

@@ -51,7 +51,7 @@ export async function readVolumes(rootDir: string, uid: string): Promise<readonl
     for (const name of await entriesIn(parent)) {
       const directory = path.join(parent, name);
       const device = kind === 'volumes' ? undefined : ({ rootDir, uid, plugin: 'csi', name } as const);
-      // Earlier versions had a directory with the record instead of a block volume's link.
+      // Coxswain 1.36.0 had a directory with the record instead of a block volume's link.
       const files = [
         ...(device === undefined ? [] : [driverDeviceRecord(rootDir, name)]),
         path.join(directory, recordFile),

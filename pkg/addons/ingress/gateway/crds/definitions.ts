@@ -19,7 +19,7 @@ interface Definition {
   readonly clusterScoped?: true;
   /** The first is the storage version, and the one that the controller reads. */
   readonly versions: readonly string[];
-  /** Not served; an earlier release may have stored objects in it. */
+  /** Not served; an older Gateway API release may have stored objects in it. */
   readonly formerVersion?: string;
   /**
    * Stores objects in the former version. The API server rejects a CRD that lacks a stored version, so this lets users
