@@ -335,5 +335,5 @@ test('every keyword of a schema is published in each format that has it', async 
 
   const accept = 'application/com.github.proto-openapi.spec.v2@v1.0+protobuf';
   const binary = await server.send('GET', '/openapi/v2', { headers: { accept } });
-  for (const text of [name, 'x-kubernetes-list-map-keys', 'self.i > 1']) expect(binary.text).toContain(text);
+  for (const text of [name, 'x-kubernetes-list-map-keys', 'FieldValueInvalid']) expect(binary.text).toContain(text);
 });
