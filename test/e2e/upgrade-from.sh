@@ -1,44 +1,103 @@
 #!/bin/bash
-# Usage: upgrade-from.sh CHECKOUT
+# Usage: upgrade-from.sh RELEASE [TYPE...]
 #
-# CHECKOUT is a build of 2.0.0 or of a later release. It creates and stops a default cluster and a quick one. This
-# checkout's build must then start and upgrade each, and keep its objects and volumes.
+# RELEASE is a commit, or a checkout that has been built. It creates a cluster of each TYPE: default, quick or docker.
+# While that runs, this checkout's build replaces the package, as npm does. The cluster must keep its objects, volumes
+# and CNI plugins through a start, an upgrade, a new worker and a restart. The type docker needs root.
 set -euo pipefail
-earlier=$(readlink -f "${1:?usage: upgrade-from.sh CHECKOUT}")
-cd "$(dirname "$(readlink -f "$0")")/../.."
-home=$(mktemp -d /var/tmp/upgrade-XXXXXX)
-export COXSWAIN_OFFLINE=1 XDG_STATE_HOME=$home XDG_CACHE_HOME=$home/cache KUBECONFIG=$home/kubeconfig
-old() { node "$earlier/dist/coxswain/start.cjs" "$@"; }
-new() { node dist/coxswain/start.cjs "$@"; }
-trap 'new delete --all > /dev/null && rm -rf "$home"' EXIT
+release=${1:?usage: upgrade-from.sh RELEASE [TYPE...]}
+[ ! -d "$release" ] || release=$(readlink -f "$release")
+self=$(readlink -f "$0")
+cd "$(dirname "$self")/../.."
+export COXSWAIN_OFFLINE=1
 
-check_data() {
-  new kubectl -n sample rollout status deployment web --timeout=3m
-  # The pod's status can be from before the restart, and its Service is programmed a little later.
-  for _ in $(seq 60); do
-    if [ "$(new kubectl -n sample exec deploy/web -- timeout 5 wget -qO- http://web/note.txt)" = kept ]; then return; fi
-    sleep 2
-  done
-  echo "error: the volume's file is not served $1" >&2
-  exit 1
+cx() { node "$home/package/dist/coxswain/start.cjs" "$@"; }
+fail() { echo "error: $1" >&2; exit 1; }
+
+install_package() {
+  mkdir "$home/new"
+  cp -a "$1"/{dist,deploy,package.json} "$home/new"
+  rm -rf "$home/package"
+  mv "$home/new" "$home/package"
 }
 
-for type in default quick; do
-  if [ $type = quick ]; then old create $type --quick; else old create $type; fi
-  old kubectl apply -f test/recorded/stores/29933703/sample.yaml
-  old kubectl -n sample rollout status deployment web --timeout=3m
-  old kubectl -n sample exec deploy/web -- sh -c 'echo kept > /data/note.txt'
-  old stop $type
-  new start $type
+check_data() {
+  cx kubectl -n sample rollout status deployment web --timeout=3m
+  # The pod's status can be from before the restart, and its Service is programmed a little later.
+  for _ in $(seq 60); do
+    if [ "$(cx kubectl -n sample exec deploy/web -- timeout 5 wget -qO- http://web/note.txt)" = kept ]; then return; fi
+    sleep 2
+  done
+  fail "the volume's file is not served $1"
+}
+
+containers() { cx kubectl -n sample get pods -o 'jsonpath={..containerID}'; }
+plugins() { cx shell "$1" -- ls /opt/cni/bin; }
+
+check_cluster() {
+  local type=$1 flags=(--workers=0) before had
+  [ "$type" != quick ] || flags+=(--quick)
+  [ "$type" != docker ] || flags+=(--driver=docker)
+  install_package "$release"
+  cx create "${flags[@]}"
+  cx kubectl apply -f test/recorded/stores/29933703/sample.yaml
+  cx kubectl -n sample rollout status deployment web --timeout=3m
+  cx kubectl -n sample exec deploy/web -- sh -c 'echo kept > /data/note.txt'
+  before=$(containers) had=$(plugins m-k8s)
+
+  install_package .
+  cx start
   check_data 'after the start'
-  # A restart is the upgrade of a quick cluster.
-  if [ $type = default ]; then
-    new upgrade $type
+  # A restart is the upgrade of a quick cluster, and a Docker cluster of 2.0.0 has none.
+  if [ "$type" = default ]; then
+    cx upgrade
     check_data 'after the upgrade'
   fi
-  new stop $type
-  new start $type
+  # The nodes of a Docker cluster of 2.0.0 restart once, to get the settings that were added since.
+  [ "$type" = docker ] || [ "$(containers)" = "$before" ] || fail 'the containers have restarted'
+  cx start --workers=1
+  cx kubectl run on-worker --image=busybox --overrides='{"spec":{"nodeName":"w1-k8s"}}' --rm -i --restart=Never -- true
+  cx stop
+  cx start
   check_data 'after a restart'
-  new delete $type
+  for node in m-k8s w1-k8s; do
+    if grep -vxF "$(plugins $node)" <<< "$had"; then fail "$node lacks these CNI plugins"; fi
+  done
+  cx delete
   echo "ok: $type cluster"
+}
+
+if [ -n "${home:-}" ] && [ "${2:-}" = --in-engine ]; then check_cluster docker; exit; fi
+
+if [ ! -d "$release" ]; then
+  mkdir -p ".cache/releases/$release"
+  [ -e ".cache/releases/$release/package.json" ] || git archive "$release" | tar -xC ".cache/releases/$release"
+  release=$PWD/.cache/releases/$release
+  make -C "$release" --no-print-directory dist/coxswain.cjs
+fi
+home=$(mktemp -d /var/tmp/upgrade-XXXXXX)
+export home XDG_STATE_HOME=$home XDG_CACHE_HOME=$home/cache KUBECONFIG=$home/kubeconfig
+clean_up() {
+  if [ -e "$home/engine" ]; then test/support/docker/engine.sh stop "$home/engine"; else cx delete --all > /dev/null; fi
+  rm -rf "$home"
+}
+trap clean_up EXIT
+
+# The engine's sandbox has no network, so both builds download their packages first.
+for build in . "$release"; do
+  XDG_CACHE_HOME=$build/.cache/upgrade node "$build/dist/coxswain/start.cjs" cluster images --state-dir="$build/.coxswain"
+done
+types=("${@:2}")
+[ $# -gt 1 ] || types=(default quick)
+for type in "${types[@]}"; do
+  rm -rf "$home/cache"
+  cp -a --reflink=auto "$release/.cache/upgrade" "$home/cache"
+  mkdir -p "$home/cache/coxswain/downloads"
+  find .coxswain/cache/debs -name '*.deb' -exec sha256sum {} + |
+    while read -r sum file; do cp "$file" "$home/cache/coxswain/downloads/$sum"; done
+  if [ "$type" != docker ]; then check_cluster "$type"; continue; fi
+  test/support/docker/engine.sh start "$home/engine"
+  test/support/docker/engine.sh in "$home/engine" "$self" "$release" --in-engine
+  test/support/docker/engine.sh stop "$home/engine"
+  rm -rf "$home/engine"
 done
