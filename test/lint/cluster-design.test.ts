@@ -12,11 +12,12 @@ const sources = execFileSync('find', ['pkg/cluster', 'cmd/cli', 'cmd/cluster', '
 const filesWith = (pattern: RegExp): string[] =>
   sources.filter((file) => pattern.test(readFileSync(path.join(repository, file), 'utf8'))).sort();
 
-test('only the state package names an entry of a state directory or of its sandbox', () => {
-  expect(filesWith(/path\.join\([\w.#]*(stateDirectory|\broot), ['`]/)).toEqual([]);
+test('only the state package names an entry of a state directory', () => {
+  const entry = /path\.join\([\w.#]*stateDirectory, ['`]|'(machines|quick|registry|mounts)\.json'/;
+  expect(filesWith(entry)).toEqual(['pkg/cluster/state/layout.ts']);
 });
 
 test("only one module chooses code by a driver's name", () => {
-  const comparison = /(driver|driver\.name) [!=]== '(namespaces|docker|vagrant)'|case '(namespaces|vagrant)'/;
+  const comparison = /(driver|driver\.name) [!=]== '(namespaces|docker|vagrant)'|case '(docker|vagrant)'/;
   expect(filesWith(comparison)).toEqual(['pkg/cluster/backends/drivers.ts']);
 });

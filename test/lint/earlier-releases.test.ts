@@ -2,9 +2,6 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { isGenerated, listFiles, root } from './source-tree.ts';
 
-/** These directories do not follow the rule yet. */
-const exempt = /^(pkg\/cluster|cmd\/cli|cmd\/cluster)\//;
-
 /** Matches the words that do not tell when the code for a release may be deleted. */
 const unnamed = /\b(earlier|older|previous|former|prior|first) (Coxswain )?releases?\b/i;
 /** Matches a version, but no IP address. For another project, write "an older Kubernetes release". */
@@ -29,7 +26,7 @@ const linesWithoutVersion = (text: string): readonly number[] =>
 
 test('a comment about an earlier release names its version', () => {
   const files = listFiles(/\.(tsx?|[cm]js|sh|rb)$|(^|\/)(Make|Vagrant|Docker)file$/).filter(
-    (file) => !exempt.test(file) && !isGenerated(file) && path.join(root, file) !== __filename,
+    (file) => !isGenerated(file) && path.join(root, file) !== __filename,
   );
   const found = files.flatMap((file) =>
     linesWithoutVersion(readFileSync(path.join(root, file), 'utf8')).map((line) => `${file}:${line}`),

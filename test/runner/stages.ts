@@ -97,6 +97,8 @@ export const stages: readonly Stage[] = [
   jestStage('dashboard', 'rest'),
   { name: 'containers', tier: 'rest', command: ['test/e2e/containers/run.sh'], isJest: true },
   { name: 'cri', tier: 'rest', command: ['test/e2e/cri/run.sh'], isJest: true },
+  // Only release 2.0.0 can create a Docker cluster with a container for each node.
+  { name: 'upgrade', tier: 'rest', command: ['test/e2e/upgrade-from.sh', 'b1412221', 'default', 'docker'] },
   // Last, because it reuses what the other stages have downloaded.
   { name: 'hosts', tier: 'rest', command: ['test/platforms/hosts/run.sh', 'quick'], sharing: 'none' },
 ];

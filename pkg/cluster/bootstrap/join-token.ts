@@ -9,7 +9,7 @@ import { ClusterError } from '../contracts/cluster-error.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import { mustExec, readFileIfExists } from './node-commands.ts';
 
-/** Every kubeadm cluster of an earlier release has this token, without an expiration. */
+/** Every kubeadm cluster of release 2.0.0 or older has this token, without an expiration. */
 const fixedToken = '123456.1234567890123456';
 
 export const kubeadmConfigFile = '/etc/kubernetes/kubeadm-config.yaml';
@@ -87,7 +87,7 @@ export class JoinToken {
   }
 }
 
-/** With the file of an earlier release, `kubeadm init` and `kubeadm token create` would bring the fixed token back. */
+/** With the file of release 2.0.0, `kubeadm init` and `kubeadm token create` would bring the fixed token back. */
 export async function removeFixedTokenFromConfig(node: ClusterNode): Promise<void> {
   const text = await readFileIfExists(node, kubeadmConfigFile);
   if (text?.includes(fixedToken) !== true) return;

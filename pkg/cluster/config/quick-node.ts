@@ -27,7 +27,7 @@ export function withQuickVersion(flags: readonly string[], version: KubernetesVe
   return version === defaultKubernetesVersion ? others : [...others, `${versionFlag}${version}`];
 }
 
-/** The kubeconfig that a worker waits for. It is not kubelet.conf, where earlier releases left an admin certificate. */
+/** The kubeconfig that a worker waits for. It is not kubelet.conf, where release 1.36.0 left an admin certificate. */
 export const joinFile = '/etc/kubernetes/node.conf';
 
 /** Returns the only service of a quick node apart from its container runtime. */

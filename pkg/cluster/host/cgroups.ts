@@ -125,7 +125,7 @@ export async function sweepCgroups(own?: string, root = cgroupRoot): Promise<voi
     // With cgroup v1, only this count includes the processes of other PID namespaces.
     if (name !== own && Number(readValue(path.join(root, 'pids', name, 'pids.current'))) > 0) continue;
     for (const directory of directoriesOf(name, root)) {
-      // Names without a random part come from earlier releases, and can recur after a reboot.
+      // Names without a random part come from release 1.36.0, and can recur after a reboot.
       if (name === own && parts.length > 2) await killProcessesIn(directory, () => thawKilled(name, root));
       if (name === own || processesIn(directory).next().done === true) await removeCgroupTree(directory);
     }

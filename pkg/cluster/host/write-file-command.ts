@@ -3,7 +3,7 @@ const script =
 
 /**
  * Returns a command that atomically replaces a file on a node with its input, and creates the parent directories. It
- * uses `sh` because a node of an earlier release has no script for this, and because each further exec would be slow.
+ * uses `sh` because a node of release 2.0.0 has no script for this, and because each further exec would be slow.
  */
 export function writeFileCommand(file: string, mode: number): readonly string[] {
   return ['sh', '-c', script, file, mode.toString(8)];

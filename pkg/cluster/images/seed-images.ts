@@ -25,7 +25,7 @@ export function isSeeded(root: string): boolean {
 /**
  * Seeds a node's container runtime root from a template, and returns whether the root is new. Layers and blobs are
  * immutable, so they are hard links. Databases are modified in place, so they are copied. An existing root is kept,
- * because its pods may use images of an earlier release. It pulls missing images from the cluster's registry.
+ * because its pods may use images that the template lacks. It pulls missing images from the cluster's registry.
  */
 export async function seedImages(
   template: string | (() => Promise<string>),

@@ -21,7 +21,7 @@ export const groupSuites = {
 } as const;
 export type PackageGroup = keyof typeof groupSuites;
 
-/** The security updates of the nodes' release. The older releases only provide old versions of nginx. */
+/** The security updates of the nodes' release. Older Debian releases only provide old versions of nginx. */
 export const securitySuite = 'trixie-security';
 /** Debian's next release, from which nodes take containerd 2. */
 export const testingSuite = 'forky';

@@ -31,7 +31,7 @@ function summarize(pods: readonly string[]): string {
 async function runOnNode(node: ClusterNode, bundle: string, options: CommandOptions): Promise<void> {
   const args = ['cluster', 'stop-pods', ...(node.criSocket === undefined ? [] : [node.criSocket])];
   let result = await node.exec(['coxswain', ...args], options);
-  // The node runs an earlier release, so it gets a copy of this one.
+  // The node runs release 2.0.0 or older, so it gets a copy of this one.
   if (result.code === usageExitCode) {
     await node.writeFile(copiedBundle, await readFile(bundle, 'utf8'));
     result = await node.exec(

@@ -32,7 +32,7 @@ test('only the images that every installation builds are omitted from a snapshot
   expect(isBuilt({ name: 'docker.io/own/app:1', digest: 'sha256:a' })).toBe(false);
   // The image of the release that first started the node.
   expect(isBuilt({ name: 'docker.io/library/coxswain:1.36.0-7b74a416f0', digest: 'sha256:old' })).toBe(true);
-  // Earlier releases did not record names.
+  // Release 1.36.0 did not record names.
   writeFileSync(path.join(layout, 'loaded'), '');
   expect(isBuiltImage(layout)({ name: 'docker.io/library/nginx:1.22', digest: 'sha256:n' })).toBe(false);
 });

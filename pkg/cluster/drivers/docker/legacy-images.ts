@@ -12,7 +12,7 @@ const ctrImages = ['ctr', '--namespace', 'k8s.io', 'images'];
 /** Adds the images to the cluster's registry, for pods whose pull policy is Always and for nodes that join later. */
 async function serve(control: LegacyNode, loaded: readonly LoadedImage[]): Promise<void> {
   const { code, stdout } = await control.exec(['cat', servedIndex]);
-  // A node of an earlier release has no such registry.
+  // A node of release 1.36.0 has no such registry.
   if (code !== 0) return;
   const isLoaded = (image: LayoutImage): boolean => loaded.some(({ name }) => name === imageName(image));
   const before = decodeIndex(stdout);

@@ -4,7 +4,7 @@ import { ContainerNode } from './container-node.ts';
 import { startContainer } from './engine.ts';
 import { bootSettingsFile } from './node-files.ts';
 
-/** A node that is a container of its own, as earlier releases created them. */
+/** A node that is a container of its own, as releases 1.36.0 and 2.0.0 created them. */
 export class LegacyNode extends ContainerNode {
   #warnings: readonly string[] = [];
 

@@ -61,7 +61,7 @@ function runtimeConfig({ hasCgroups }: BootOptions): string {
   });
 }
 
-/** Nodes of earlier releases have no eviction thresholds, so a full disk on the host would evict their pods. */
+/** Nodes of release 1.36.0 have no eviction thresholds, so a full disk on the host would evict their pods. */
 async function disableDiskEviction(kubeletConfig: string): Promise<void> {
   if (!existsSync(kubeletConfig) || /^evictionHard:/m.test(await readFile(kubeletConfig, 'utf8'))) return;
   await appendFile(

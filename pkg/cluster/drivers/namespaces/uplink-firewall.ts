@@ -9,7 +9,7 @@ import type { EngineHost } from '../../config/cluster-settings.ts';
 
 /** The network between the sandbox and slirp4netns. It is link-local, so it hides no network of the host or cluster. */
 export const uplinkNetwork = { cidr: '169.254.53.0/24', gateway: '169.254.53.2', resolver: '169.254.53.3' } as const;
-/** The resolver of the nodes that an earlier release booted. */
+/** The resolver of the nodes that release 2.0.0 or older booted. */
 const formerResolver = '10.0.2.3';
 const loopbackRanges = ['127.0.0.0/8', '0.0.0.0/8'];
 /** Cloud metadata services, which hand out the host's credentials. The first range also covers `uplinkNetwork`. */
