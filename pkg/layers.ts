@@ -183,7 +183,7 @@ const cluster: Readonly<Record<string, PackageRule>> = {
   'pkg/cluster/named': clusterPart('lifecycle backends bootstrap'),
   'pkg/cluster/operations': clusterPart('lifecycle backends bootstrap'),
   'pkg/cluster/testcontainers': clusterPart('quick drivers/docker'),
-  'pkg/cluster/lifecycle': clusterPart('backends shutdown snapshot bootstrap drivers/docker images'),
+  'pkg/cluster/lifecycle': clusterPart('backends shutdown snapshot bootstrap drivers/docker forwarding images'),
   'pkg/cluster/backends': clusterPart(
     'upgrade shutdown snapshot quick bootstrap drivers/namespaces drivers/docker drivers/vagrant images',
   ),

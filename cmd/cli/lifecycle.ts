@@ -8,6 +8,7 @@ import { WorkloadsNotReadyError } from '../../pkg/cluster/bootstrap/wait-for-pod
 import { ClusterError } from '../../pkg/cluster/contracts/cluster-error.ts';
 import { findExecutable } from '../../pkg/cluster/host/find-executable.ts';
 import { freePort } from '../../pkg/cluster/host/free-port.ts';
+import { privilegedPortsFix } from '../../pkg/cluster/lifecycle/host-ports.ts';
 import { LocalCluster, type RunningCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
 import { defaultName, NamedClusters, type CreateOptions } from '../../pkg/cluster/named/named-clusters.ts';
 import {
@@ -49,7 +50,7 @@ async function starting(
   session: Session,
   name: string | undefined,
   start: () => Promise<RunningCluster>,
-  whenRunning?: (running: RunningCluster) => Promise<void>,
+  whenRunning?: (running: RunningCluster) => Promise<void> | void,
 ): Promise<void> {
   const running = await session.interruptibly(start).catch((err: unknown) => {
     const file = session.directory?.cluster.kubeconfigFile;
@@ -60,6 +61,9 @@ async function starting(
   await whenRunning?.(running);
   const dashboard = session.reports.dashboard(running.dashboardUrl);
   if (dashboard !== undefined) session.print(`Dashboard: ${dashboard}`);
+  // Last, and even with --quiet: the user's script is about to fail without these ports.
+  const fix = await privilegedPortsFix(running.backend);
+  if (fix !== undefined) process.stderr.write(`${fix}\n`);
 }
 
 /** Creates a named cluster with `create`, and says how to use it. */
@@ -70,13 +74,15 @@ async function creating(
   create: (options: CreateOptions) => Promise<RunningCluster>,
 ): Promise<void> {
   const onBegin = (): void => void (session.selector = { name });
-  await starting(session, name, () => create({ from, kubeconfig, retain: line.boolean('retain') === true, onBegin }));
+  const options = { from, kubeconfig, retain: line.boolean('retain') === true, onBegin };
   const file = kubeconfig === undefined ? '' : ` --kubeconfig=${shellArgument(kubeconfig)}`;
   const kubectl =
     (findExecutable('kubectl') ?? findExecutable('kubectl.exe')) === undefined ? 'coxswain kubectl' : 'kubectl';
-  session.print(
-    `The current context is ${new NamedClusters(session.host()).entryNames(name).context}. Try: ${kubectl}${file} get nodes`,
-  );
+  const printContext = (): void =>
+    session.print(
+      `The current context is ${new NamedClusters(session.host()).entryNames(name).context}. Try: ${kubectl}${file} get nodes`,
+    );
+  await starting(session, name, () => create(options), printContext);
 }
 
 /** Merges the flags into the config file, and checks the result. */

@@ -1,10 +1,21 @@
+import { errorMessage } from '../../pkg/base/errors.ts';
+import type { PortMapping } from '../../pkg/cluster/config/port-mappings.ts';
 import { handOverPorts, servePorts } from '../../pkg/cluster/forwarding/forward-listen.ts';
+import { relayPorts, relayReady } from '../../pkg/cluster/forwarding/relay-ports.ts';
+
+async function relay(mappings: readonly PortMapping[]): Promise<void> {
+  const print = (line: string): void => void process.stdout.write(`${line}\n`);
+  await relayPorts(mappings, () => print(relayReady)).catch((err: unknown) => print(errorMessage(err)));
+  // Established connections would keep the process alive.
+  process.exit();
+}
 
 /**
- * Usage: listen.cjs PORTS/PROTOCOL...
+ * Usage: listen.cjs PORTS/PROTOCOL... | --parent DESCRIPTORS COMMAND... | --relay MAPPINGS
  *
- * Opens ports for its parent process. It is a separate bundle because it is started often.
+ * Opens ports for another process. It is a separate bundle because it is started often.
  */
-const [first, inherited, ...command] = process.argv.slice(2);
-if (first === '--parent') servePorts(Number(inherited), command);
+const [first, second = '', ...command] = process.argv.slice(2);
+if (first === '--parent') servePorts(Number(second), command);
+else if (first === '--relay') void relay(JSON.parse(second) as readonly PortMapping[]);
 else void handOverPorts(process.argv.slice(2));

@@ -8,6 +8,8 @@ export interface PortMapping {
   /** A node port of a Service, a host port of a pod, or a port of any process on the node. */
   readonly containerPort: number;
   readonly protocol: 'TCP' | 'UDP';
+  /** The port of 127.0.0.1 that the forwarder opens instead, while a relay has `hostPort`. It is never recorded. */
+  readonly relayPort?: number;
 }
 
 /** Formats the host's end of a mapping, such as 127.0.0.1:53/UDP. */

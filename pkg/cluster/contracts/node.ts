@@ -72,6 +72,8 @@ export interface ForwardedPort {
   readonly wanted: number;
   /** The actual host port. Undefined if no port was free. */
   readonly port?: number;
+  /** The port of 127.0.0.1 to which a container of the host's engine relays `port`. */
+  readonly relayPort?: number;
   /** The Services that have ports which this one prefers, by port. */
   readonly usedBy?: Readonly<Record<string, string>>;
 }

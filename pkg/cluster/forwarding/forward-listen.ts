@@ -1,5 +1,6 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { createSocket, type Socket } from 'node:dgram';
+import { once } from 'node:events';
 import { closeSync, existsSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import path from 'node:path';
@@ -20,20 +21,22 @@ export interface PortRequest {
   readonly address?: string;
 }
 
-function listen(port: number, address: string): Promise<Server> {
-  return new Promise((resolve, reject) => {
-    const server = createServer();
-    server.once('error', reject);
-    server.listen(port, address, () => resolve(server));
-  });
-}
-
-function bind(port: number, address: string): Promise<Socket> {
-  return new Promise((resolve, reject) => {
-    const socket = createSocket(address.includes(':') ? 'udp6' : 'udp4');
-    socket.once('error', (err) => socket.close(() => reject(err)));
-    socket.bind({ port, address, exclusive: true }, () => resolve(socket));
-  });
+export async function openPort(
+  protocol: PortRequest['protocol'],
+  port: number,
+  address = '127.0.0.1',
+): Promise<Server | Socket> {
+  const socket =
+    protocol === 'UDP'
+      ? createSocket(address.includes(':') ? 'udp6' : 'udp4').bind({ port, address, exclusive: true })
+      : createServer().listen(port, address);
+  try {
+    await once(socket, 'listening');
+    return socket;
+  } catch (err) {
+    socket.close();
+    throw err;
+  }
 }
 
 /**
@@ -62,9 +65,7 @@ async function sendPorts(requests: readonly string[], to: Partial<Pick<ChildProc
   for (const [index, request] of requests.entries()) {
     const [list = '', protocol = 'TCP', host = '127.0.0.1'] = request.split('/');
     for (const candidate of list.split(',').map(Number)) {
-      const socket = await (protocol === 'UDP' ? bind(candidate, host) : listen(candidate, host)).catch(
-        () => undefined,
-      );
+      const socket = await openPort(protocol === 'UDP' ? 'UDP' : 'TCP', candidate, host).catch(() => undefined);
       const address = socket?.address();
       if (socket === undefined || address === null || typeof address !== 'object') continue;
       const message: Opened = { index, port: address.port };

@@ -23,11 +23,14 @@ export interface ServiceFields {
   };
   readonly status?:
     | {
-        readonly loadBalancer?:
-          | { readonly ingress?: readonly { readonly ip?: string | undefined }[] | undefined }
-          | undefined;
+        readonly loadBalancer?: { readonly ingress?: readonly BalancerAddress[] | undefined } | undefined;
       }
     | undefined;
+}
+
+interface BalancerAddress {
+  readonly ip?: string | undefined;
+  readonly hostname?: string | undefined;
 }
 
 interface PortRow {
@@ -45,6 +48,8 @@ export interface PlannedPort {
   readonly kind: 'NodePort' | 'LoadBalancer' | 'Mapping';
   /** The host address of a mapping. Other ports are published on 127.0.0.1. */
   readonly address?: string;
+  /** See `PortMapping`. */
+  readonly relayPort?: number | undefined;
   /** Host ports in order of preference. 0 means any free port. */
   readonly candidates: readonly number[];
   /** Traffic goes to the first target that accepts it. */
@@ -73,9 +78,10 @@ export function withMappings(
   };
   return [
     ...mappings.map(
-      ({ listenAddress, hostPort, node, containerPort, protocol }): PlannedPort => ({
+      ({ listenAddress, hostPort, node, containerPort, protocol, relayPort }): PlannedPort => ({
         ...{ service: node, servicePort: containerPort, protocol, address: listenAddress, candidates: [hostPort] },
         kind: 'Mapping',
+        relayPort,
         targets: [{ host: addressOf(node, protocol, containerPort), port: containerPort }],
       }),
     ),
@@ -152,4 +158,21 @@ export function planPorts(
     }
   }
   return result;
+}
+
+/**
+ * Returns the ports that a kind cluster publishes. It has no load balancer unless the user adds one, and its scripts
+ * expect that a pending Service leaves the host's ports free. The built-in ingress controller runs only on request.
+ */
+export function portsOfKindCluster(
+  ports: readonly PlannedPort[],
+  services: readonly ServiceFields[],
+): readonly PlannedPort[] {
+  const byName = new Map(services.map((service) => [nameOf(service), service]));
+  return ports.filter(({ kind, service: name }) => {
+    if (kind === 'Mapping' || name === `kube-system/${ingressName}`) return true;
+    const { spec, status } = byName.get(name) ?? {};
+    if (spec?.type === 'NodePort') return kind === 'NodePort';
+    return status?.loadBalancer?.ingress?.some(({ ip, hostname }) => ip || hostname) === true;
+  });
 }

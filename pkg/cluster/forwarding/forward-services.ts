@@ -19,6 +19,7 @@ import type { HostListener, PortRequest } from './forward-listen.ts';
 import {
   planPorts,
   idOf,
+  portsOfKindCluster,
   servingOrder,
   withMappings,
   type ClassFields,
@@ -46,6 +47,8 @@ interface Open {
 }
 
 const lookAgainMs = 500;
+/** How soon a mapping of a port below 1024 takes effect after the user has allowed such ports. */
+const privilegedRetryMs = 2_000;
 const serviceLabel = 'kubernetes.io/service-name';
 
 /** Unready endpoints count too, so that a Service keeps its port while its pods restart. */
@@ -60,6 +63,14 @@ function hasBetterPort(other: Open, { plan, listener }: Open): boolean {
   return other.listener !== undefined && better.includes(other.listener.port);
 }
 
+function isPrivilegedAndClosed({ plan, listener }: Open): boolean {
+  return plan.kind === 'Mapping' && listener === undefined && (plan.candidates[0] ?? 0) < 1024;
+}
+
+function requestOf(plan: PlannedPort): PortRequest {
+  return plan.relayPort === undefined ? plan : { protocol: plan.protocol, candidates: [plan.relayPort] };
+}
+
 /** Watches Services, and publishes their node ports and load balancers on the host, beside the user's mappings. */
 export class ServiceForwarder implements Runnable {
   readonly name = 'forward services';
@@ -67,10 +78,15 @@ export class ServiceForwarder implements Runnable {
   readonly #deps: ClientDependencies;
   #mappings = '[]';
   #serving: readonly string[] = [];
+  #written = '';
   readonly #open = new Map<string, Open>();
+  readonly #isKindCluster: boolean;
   constructor(options: ServiceForwarderOptions, deps: ClientDependencies) {
     this.#options = options;
     this.#deps = deps;
+    const { stateDirectory } = options;
+    this.#isKindCluster =
+      stateDirectory !== undefined && stateFiles.record.readUnlessDamaged(stateDirectory)?.spec.kindName !== undefined;
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -98,9 +114,10 @@ export class ServiceForwarder implements Runnable {
     const file = stateDirectory && stateFiles.portMappings.pathIn(stateDirectory);
     const onMappings = (): void => queue.add('ports');
     if (file !== undefined) watchFile(file, { interval: lookAgainMs, persistent: false }, onMappings);
-    const sync = (): Promise<void> => {
+    const sync = async (): Promise<void> => {
       const mappings = stateDirectory === undefined ? [] : (stateFiles.portMappings.read(stateDirectory) ?? []);
-      return this.sync(informer.list(), classes.list(), mappings, new Set(slices.list().flatMap(servedBy)));
+      await this.sync(informer.list(), classes.list(), mappings, new Set(slices.list().flatMap(servedBy)));
+      if ([...this.#open.values()].some(isPrivilegedAndClosed)) queue.addAfter('ports', privilegedRetryMs);
     };
     const follow = { name: 'ports', run: (stop: AbortSignal) => queue.run(sync, stop) };
     try {
@@ -131,7 +148,8 @@ export class ServiceForwarder implements Runnable {
     const { nodes } = this.#options;
     this.#serving = servingOrder(this.#serving, rows, withEndpoints);
     const ofServices = planPorts(rows, nodes, classes, this.#serving);
-    const wanted = new Map(withMappings(ofServices, mappings, nodes).map((port) => [idOf(port), port]));
+    const all = withMappings(ofServices, mappings, nodes);
+    const wanted = new Map((this.#isKindCluster ? portsOfKindCluster(all, rows) : all).map((port) => [idOf(port), port]));
     // Mappings have priority, so a change reassigns all ports. Established connections stay open.
     const isRemapped = JSON.stringify(mappings) !== this.#mappings;
     this.#mappings = JSON.stringify(mappings);
@@ -146,7 +164,7 @@ export class ServiceForwarder implements Runnable {
       if (open === undefined) fresh.push(plan);
       else open.plan = plan;
     }
-    if (fresh.length > 0) await this.#listen(fresh);
+    if (fresh.length > 0) await this.#listen(fresh, closed);
     if (fresh.length > 0 || closed.length > 0) await this.#write();
   }
 
@@ -174,8 +192,9 @@ export class ServiceForwarder implements Runnable {
     }
   }
 
-  async #listen(fresh: readonly PlannedPort[]): Promise<void> {
-    const listeners = await this.#options.open(fresh);
+  async #listen(fresh: readonly PlannedPort[], closed: readonly Open[]): Promise<void> {
+    const reported = new Set(closed.filter(({ listener }) => listener === undefined).map(({ plan }) => idOf(plan)));
+    const listeners = await this.#options.open(fresh.map(requestOf));
     for (const [index, plan] of fresh.entries()) {
       const open: Open = { plan, listener: listeners[index] };
       this.#open.set(idOf(plan), open);
@@ -185,27 +204,32 @@ export class ServiceForwarder implements Runnable {
       else if (server !== undefined) forwardConnections(server, () => open.plan.targets);
       const { service, servicePort, protocol, candidates } = plan;
       const fields = { service, servicePort, protocol, port: open.listener?.port };
-      if (open.listener !== undefined && [open.listener.port, 0].includes(candidates[0] ?? 0))
+      if (open.listener !== undefined && [open.listener.port, 0].includes(plan.relayPort ?? candidates[0] ?? 0))
         this.#deps.logger.info(fields, 'published port on the host');
-      else this.#deps.logger.warn({ ...fields, taken: candidates[0] }, 'port is already in use on the host');
+      else if (!reported.has(idOf(plan)))
+        this.#deps.logger.warn({ ...fields, taken: candidates[0] }, 'port is not available on the host');
     }
   }
 
   async #write(): Promise<void> {
     const all = [...this.#open.values()];
     const rows = all.map((open): ForwardedPort => {
-      const { service, servicePort, protocol, kind, candidates, address } = open.plan;
+      const { service, servicePort, protocol, kind, candidates, address, relayPort } = open.plan;
       const holders = all.filter((other) => hasBetterPort(other, open));
       return {
         ...{ service, servicePort, protocol, kind, wanted: candidates[0] ?? 0 },
         ...(address !== undefined && { address }),
-        ...(open.listener !== undefined && { port: open.listener.port }),
+        ...(open.listener !== undefined && { port: relayPort === undefined ? open.listener.port : (candidates[0] ?? 0) }),
+        ...(relayPort !== undefined && { relayPort }),
         ...(holders.length > 0 && {
           usedBy: Object.fromEntries(holders.map(({ plan, listener }) => [String(listener?.port), plan.service])),
         }),
       };
     });
-    await writeFile(`${this.#options.stateFile}.new`, JSON.stringify(rows));
+    const text = JSON.stringify(rows);
+    if (text === this.#written) return;
+    await writeFile(`${this.#options.stateFile}.new`, text);
     await rename(`${this.#options.stateFile}.new`, this.#options.stateFile);
+    this.#written = text;
   }
 }

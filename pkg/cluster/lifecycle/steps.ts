@@ -4,7 +4,7 @@ import { ClusterError, type ClusterErrorCode } from '../contracts/cluster-error.
 import { announceRegistry } from '../images/announce-registry.ts';
 import { withChanges, hasSetting } from '../settings/cluster-spec.ts';
 import { hiddenHostNetworks } from '../settings/range-conflicts.ts';
-import { waitForMappings, writePortMappings } from './host-ports.ts';
+import { publishMappings, writePortMappings } from './host-ports.ts';
 import type { ClusterRequest, ObservedState, Plan } from './plan.ts';
 import type { PlanExecutor } from './run-plan.ts';
 import type { ClusterHost, ClusterBackend, StartedCluster } from '../backends/backend.ts';
@@ -81,9 +81,9 @@ export class ClusterSteps implements PlanExecutor {
   }
 
   async #publishPorts(): Promise<void> {
-    const { stateDirectory, plan, backend } = this.#inputs;
+    const { stateDirectory, plan } = this.#inputs;
     const { ports, registryPort } = plan.record.spec;
-    if (ports !== undefined) this.#warn(await waitForMappings(backend, ports));
+    if (ports !== undefined) this.#warn(await publishMappings(this.#inputs, ports));
     if (registryPort !== undefined) await announceRegistry(kubeconfigOf(stateDirectory), registryPort);
   }
 

@@ -7,7 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from '../../../base/log.ts';
 import { onAbort } from '../../../base/signals.ts';
 import { loopbackAddresses, loopbackRequests } from '../../forwarding/forward-loopback.ts';
-import { openPorts } from './port-forwarder.ts';
+import { openPorts } from '../../forwarding/open-ports.ts';
 import { RelayClient, serveRelay } from './relay.ts';
 
 const restartMs = 1_000;

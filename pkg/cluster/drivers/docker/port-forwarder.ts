@@ -1,8 +1,5 @@
 import { spawn } from 'node:child_process';
-import { createSocket } from 'node:dgram';
-import { once } from 'node:events';
 import { closeSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import type { Duplex } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -10,8 +7,8 @@ import { linkSignal } from '../../../base/signals.ts';
 import type { ClientDependencies } from '../../../client/api-client.ts';
 import type { ForwardedPort } from '../../contracts/node.ts';
 import { apiPort } from '../../contracts/topology.ts';
-import type { HostListener, PortRequest } from '../../forwarding/forward-listen.ts';
 import { ServiceForwarder } from '../../forwarding/forward-services.ts';
+import { openPorts } from '../../forwarding/open-ports.ts';
 import { builtInCommand } from '../../host/built-in-kubectl.ts';
 import { readValue } from '../../host/proc.ts';
 import { RelayClient } from './relay.ts';
@@ -19,31 +16,6 @@ import { forwarderFiles } from '../../state/layout.ts';
 
 const exitWaitMs = 5_000;
 const pollMs = 200;
-
-async function listenOn(
-  { protocol, address = '127.0.0.1' }: PortRequest,
-  port: number,
-): Promise<HostListener | undefined> {
-  const type = address.includes(':') ? 'udp6' : 'udp4';
-  const server = protocol === 'UDP' ? createSocket(type).bind(port, address) : createServer().listen(port, address);
-  try {
-    await once(server, 'listening');
-    return { server, port: (server.address() as AddressInfo).port };
-  } catch {
-    server.close();
-    return undefined;
-  }
-}
-
-export async function openPorts(requests: readonly PortRequest[]): Promise<readonly (HostListener | undefined)[]> {
-  const listeners: (HostListener | undefined)[] = [];
-  for (const request of requests) {
-    let listener: HostListener | undefined;
-    for (const port of request.candidates) listener ??= await listenOn(request, port);
-    listeners.push(listener);
-  }
-  return listeners;
-}
 
 /**
  * The process on the host that serves a Docker cluster's node ports and load balancers at 127.0.0.1. It exits by itself
