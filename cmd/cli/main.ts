@@ -1,4 +1,5 @@
 import { OptionError } from '../../pkg/base/option-error.ts';
+import { hostnameOfNode } from '../../pkg/cluster/contracts/topology.ts';
 import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
 import { withSource, choiceOf } from '../../pkg/cluster/settings/spec-values.ts';
 import { parseCommandLine, type CommandLine } from './command-line.ts';
@@ -31,7 +32,7 @@ const actions: Readonly<Record<CommandName, Action>> = {
 async function printCompletions(words: readonly string[], session: Session): Promise<void> {
   const clusters = new NamedClusters(session.host());
   const nodes = async (name = environmentName() ?? clusters.impliedName()): Promise<readonly string[]> =>
-    (await clusters.get(name).status()).nodes.map((node) => node.name);
+    (await clusters.get(name).status()).nodes.map(hostnameOfNode);
   const found = await complete(words, { clusters: () => clusters.names(), nodes }).catch(() => []);
   for (const word of found) session.write(`${word}\n`);
 }

@@ -16,17 +16,21 @@ export function driverTitle(driver: DriverChoice['driver']): string {
   return `${driver} (${nodeKind}${isSelfContained && process.getuid?.() !== 0 ? ', rootless' : ''})`;
 }
 
+/** The commands whose checks of the host have already said what the nodes lack. */
+const warnedOfNodes = new WeakSet<Session>();
+
 export function reportDriver(session: Session, { driver, checks, skipped }: DriverChoice, request: ClusterSpec): void {
   for (const reason of skipped) session.print(`Skipping driver ${reason}`);
   session.print(`Using driver ${driverTitle(driver)}`);
   if (request.driver === undefined) ignoredSettings({ ...request, driver }).forEach(session.warn);
-  for (const { name, status, detail } of checks)
-    if (status === 'warning') session.warn(`${name}: ${detail} ("coxswain doctor" explains the fix)`);
+  const warnings = checks.filter(({ status }) => status === 'warning');
+  for (const { name, detail } of warnings) session.warn(`${name}: ${detail} ("coxswain doctor" explains the fix)`);
+  if (warnings.some(({ name }) => name === 'cgroups' || name === 'subordinate IDs')) warnedOfNodes.add(session);
 }
 
 /** Prints the limitations and the registry address of a cluster that has started. */
 function reportNotices(session: Session, { nodes, spec, notice }: RunningCluster): void {
-  session.write(notices(nodes));
+  if (!warnedOfNodes.has(session)) session.write(notices(nodes));
   if (notice !== undefined) session.warn(notice);
   if (spec.offline)
     session.print(
@@ -54,6 +58,9 @@ export const namedReports: Reports = {
       : `The cluster runs Kubernetes ${version} (${seconds} s).`,
   restoreCommand: (file) => `coxswain create NAME --from ${shellArgument(file)}`,
 };
+
+/** The output of kind often ends up in the logs of CI, and the dashboard's URL has a token. */
+export const kindReports: Reports = { ...namedReports, dashboard: () => 'run "coxswain dashboard"' };
 
 /** Scripts parse these lines, so do not reword them. */
 export const directoryReports: Reports = {

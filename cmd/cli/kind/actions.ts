@@ -1,25 +1,35 @@
 /** Translates each of kind's commands to the CLI's. As in kind, the standard output has only what scripts parse. */
-import { mkdtempSync, statSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { version as coxswainVersion } from '../../../package.json';
+import { SystemClock } from '../../../pkg/base/clock.ts';
 import { readDuration } from '../../../pkg/base/duration.ts';
 import { OptionError } from '../../../pkg/base/option-error.ts';
+import { writesToHost } from '../../../pkg/cluster/backends/backend.ts';
 import { ClusterError } from '../../../pkg/cluster/contracts/cluster-error.ts';
 import { apiPort, kindHostname } from '../../../pkg/cluster/contracts/topology.ts';
+import { archivePrefix, enginePrefix } from '../../../pkg/cluster/images/image-source.ts';
+import type { LocalCluster } from '../../../pkg/cluster/lifecycle/local-cluster.ts';
 import { NamedClusters } from '../../../pkg/cluster/named/named-clusters.ts';
 import { readConfigFile } from '../../../pkg/cluster/settings/config-file.ts';
 import { kindConfig } from '../../../pkg/cluster/settings/kind-config.ts';
+import { choiceOf, withSource } from '../../../pkg/cluster/settings/spec-values.ts';
+import { stopWorkloads } from '../../../pkg/cluster/shutdown/stop-workloads.ts';
 import { CommandLine } from '../command-line.ts';
+import { shells } from '../commands.ts';
+import { completionScripts } from '../completion.ts';
 import { load, logs } from '../inspection.ts';
 import { checkRequest, createNamed } from '../lifecycle.ts';
-import type { Action, Session } from '../session.ts';
+import { Session, type Action } from '../session.ts';
 import type { KindCommand } from './commands.ts';
 import { plannedNodes } from '../../../pkg/cluster/settings/resolve.ts';
 import { profiles } from '../../../pkg/cluster/settings/profiles.ts';
 
 /** The release of kind whose command line and config file are accepted. */
 export const kindVersion = '0.32.0';
+
+const stopPodsMsMax = 5_000;
 
 const output = (line: string): void => void process.stdout.write(`${line}\n`);
 const givenName = (line: CommandLine): string | undefined =>
@@ -69,13 +79,23 @@ async function createCluster(line: CommandLine, session: Session): Promise<void>
   await createNamed(line, session, { ...request, name }, profiles.kind);
 }
 
+/** kind kills the pods at once. Those that can write to the host get a few seconds, instead of their grace periods. */
+async function stopPodsBriefly(cluster: LocalCluster, session: Session): Promise<void> {
+  if (cluster.record?.isComplete !== true || !writesToHost(cluster.spec)) return;
+  const nodes = (await cluster.status()).nodes.filter(({ isUp }) => isUp);
+  const quiet = new Session(session.reports, 'none').host();
+  await stopWorkloads(nodes, { ...quiet, clock: new SystemClock() }, AbortSignal.timeout(stopPodsMsMax));
+}
+
 async function deleteNamed(wanted: readonly string[], line: CommandLine, session: Session): Promise<void> {
   const { clusters, names } = kindClusters(session);
   for (const name of wanted) {
     session.selector = { name, isAmbiguous: true };
     session.print(`Deleting cluster "${name}" ...`);
-    if (names.includes(name)) await clusters.delete(name, fileOf(line));
-    else if (clusters.names().includes(name))
+    if (names.includes(name)) {
+      await stopPodsBriefly(clusters.get(name), session);
+      await clusters.delete(name, fileOf(line), { force: true });
+    } else if (clusters.names().includes(name))
       session.warn(`keeping the cluster "${name}", which kind did not create; "coxswain delete" deletes it`);
   }
 }
@@ -87,13 +107,13 @@ const internalServer = (line: CommandLine, name: string): string | undefined =>
 const forCluster = (name: string, args: readonly string[]): CommandLine =>
   new CommandLine(args, [], new Map([['name', [name]]]));
 
-async function loadImages(line: CommandLine, session: Session): Promise<void> {
+async function loadImages(prefix: string, line: CommandLine, session: Session): Promise<void> {
   if (line.args.length === 0) throw new OptionError('a list of images is required');
   const { clusters, name } = existing(line, session);
   const wanted = (line.all('nodes') ?? []).flatMap((text) => text.split(','));
   const unknown = wanted.find((node) => !nodesOf(clusters, name).includes(node));
   if (unknown !== undefined) throw new OptionError(`unknown node: "${unknown}"`);
-  await load(forCluster(name, ['docker-image', ...new Set(line.args)]), session);
+  await load(forCluster(name, [...new Set(line.args)].map((source) => prefix + source)), session);
 }
 
 export const kindActions: Readonly<Record<KindCommand, Action>> = {
@@ -130,11 +150,11 @@ export const kindActions: Readonly<Record<KindCommand, Action>> = {
     output(directory);
     return logs(forCluster(name, [name, directory]), session);
   },
-  'load docker-image': loadImages,
-  'load image-archive': (line, session) => {
-    // A missing file must not be taken for the name of an image.
-    for (const file of line.args) statSync(file);
-    return loadImages(line.withArgs(line.args.map((file) => path.resolve(file))), session);
+  'load docker-image': (line, session) => loadImages(enginePrefix, line, session),
+  'load image-archive': (line, session) => loadImages(archivePrefix, line, session),
+  completion: ({ args: [shell = ''] }) => {
+    const script = completionScripts[withSource('SHELL', () => choiceOf(shell, shells))];
+    process.stdout.write(script.replaceAll('coxswain', 'kind'));
   },
   version: (line) => {
     const platform = `${process.platform.replace('win32', 'windows')}/${process.arch.replace('x64', 'amd64')}`;

@@ -1,4 +1,5 @@
 import type { CommandRow, FlagRow } from '../command-line.ts';
+import { shells } from '../commands.ts';
 
 const name: FlagRow = {
   name: 'name',
@@ -64,6 +65,7 @@ export const kindCommands = {
   'export logs': command('Export the logs of all nodes and pods', [name], '[DIR]', 1),
   'load docker-image': command('Copy images from Docker or Podman to the nodes', [name, nodes], 'IMAGE...', Infinity),
   'load image-archive': command('Copy the images in archives to the nodes', [name, nodes], 'FILE...', Infinity),
+  completion: { ...command('Print the completion script of a shell', [], 'SHELL', 1), completes: shells },
   version: command('Print the version of kind whose command line is accepted', []),
 } as const;
 

@@ -1,10 +1,11 @@
-import { existsSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { mkdir, open } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { errorMessage } from '../../../pkg/base/errors.ts';
 import { replaceFile } from '../../../pkg/base/files/replace-file.ts';
 import { ClusterError } from '../../../pkg/cluster/contracts/cluster-error.ts';
+import { findExecutable } from '../../../pkg/cluster/host/find-executable.ts';
 import { batchQuote, shellArgument } from '../../../pkg/base/shell/quote.ts';
 
 const marker = 'Written by coxswain kind --install.';
@@ -50,4 +51,13 @@ export async function installKind(directory: string): Promise<string> {
   }
   const fix = 'rename or remove that file, or choose a directory that comes earlier in PATH';
   throw new ClusterError('bad-file', `${file} exists, and Coxswain did not write it`, fix);
+}
+
+/** Says why a shell would not run a script that was just written. */
+export function pathWarning(file: string): string | undefined {
+  const { name, base, dir: directory } = path.parse(file);
+  const found = findExecutable(process.platform === 'win32' ? `${name}.exe` : base) ?? findExecutable(base);
+  if (found === undefined) return `${directory} is not in PATH; add it, so that scripts find this ${name}`;
+  if (realpathSync(found) === realpathSync(file)) return undefined;
+  return `"${name}" runs ${found}; put ${directory} before ${path.dirname(found)} in PATH`;
 }

@@ -22,7 +22,7 @@ function bash(script: string) {
 
 /** Writes the state directory of a stopped cluster. */
 function stoppedCluster(name: string, spec: object): void {
-  const names = { context: 'admin', cluster: 'kubernetes', user: 'admin' };
+  const names = { context: 'admin', cluster: 'kubernetes', user: 'kubernetes-admin' };
   const entries = { names, cluster: { server: 'https://127.0.0.1:1' }, user: { token: name } };
   mkdirSync(path.join(clusters, name), { recursive: true });
   writeFileSync(path.join(clusters, name, 'kubeconfig'), withContext('', entries, true));
@@ -45,6 +45,10 @@ test.each([
   ['KIND_CLUSTER_NAME=dev kind -v 3 get nodes', 'dev-control-plane\ndev-worker\ndev-worker2\n'],
   ['KIND_CLUSTER_NAME=dev kind get nodes -n own', ''],
   ['kind get nodes -A | wc -l', '4\n'],
+  [
+    '. <(kind completion bash); COMP_WORDS=(kind get k) COMP_CWORD=2; _kind; echo "${COMPREPLY[@]}"',
+    'kubeconfig\n',
+  ],
   ['kind version | cut -d " " -f 1,2; kind version -q', 'kind v0.32.0\n0.32.0\n'],
   [
     'kind get kubeconfig --internal | grep -Eo "(server|current-context): .*" | sort',
@@ -74,6 +78,16 @@ test('the installation never replaces another program', () => {
   writeFileSync(path.join(root, 'kind'), 'the real kind');
   expect(['.', 'bin'].map((directory) => bash(`kind --install ${directory}`).status)).toEqual([1, 0]);
   expect(readFileSync(path.join(root, 'kind'), 'utf8')).toBe('the real kind');
+});
+
+test('the installation says if scripts would run another kind', () => {
+  expect(bash('kind --install bin').stderr).toBe('');
+  expect(bash('kind --install later').stderr).toContain(`"kind" runs ${root}/bin/kind`);
+});
+
+test('an error states its cause once', () => {
+  const { stderr } = bash(config('nodes: [{extraMounts: [{hostPath: /etc/absent.yaml, containerPath: /a}]}]'));
+  expect(stderr.match(/does not exist/g)).toHaveLength(1);
 });
 
 test('Windows gets a batch file', () => {

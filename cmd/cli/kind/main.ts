@@ -3,13 +3,13 @@ import { errorMessage } from '../../../pkg/base/errors.ts';
 import { OptionError } from '../../../pkg/base/option-error.ts';
 import { ClusterError } from '../../../pkg/cluster/contracts/cluster-error.ts';
 import { withClusterSelector } from '../../../pkg/cluster/named/fix-commands.ts';
-import { parseCommandLine } from '../command-line.ts';
+import { parseCommandLine, type CommandRow } from '../command-line.ts';
 import { commandHelp, twoColumns } from '../help.ts';
-import { namedReports } from '../reports.ts';
+import { kindReports } from '../reports.ts';
 import { Session } from '../session.ts';
 import { kindActions, kindVersion } from './actions.ts';
 import { kindCommands, type KindCommand } from './commands.ts';
-import { installKind } from './install.ts';
+import { installKind, pathWarning } from './install.ts';
 
 const names = Object.keys(kindCommands) as readonly KindCommand[];
 const allFlags = { group: '', summary: '', flags: Object.values(kindCommands).flatMap(({ flags }) => flags) };
@@ -26,12 +26,29 @@ function withoutEmptyValues(argv: readonly string[]): readonly string[] {
 async function install(words: readonly string[]): Promise<void> {
   const flags = [{ name: 'install', value: 'DIR', description: '' }];
   const line = parseCommandLine({ ...allFlags, flags, argumentsMax: 0 }, words);
-  const text = line === 'help' ? overview() : `Wrote ${await installKind(line.text('install') ?? '')}\n`;
-  process.stdout.write(text);
+  if (line === 'help') return void process.stdout.write(overview());
+  const file = await installKind(line.text('install') ?? '');
+  process.stdout.write(`Wrote ${file}\n`);
+  const warning = pathWarning(file);
+  if (warning !== undefined) process.stderr.write(`Warning: ${warning}\n`);
+}
+
+/** Prints the completions of the last word. */
+function printCompletions(words: readonly string[]): void {
+  const typed = (words.at(-1) ?? '').trim();
+  const given = words.slice(0, -1).map((word) => `${word} `).join('');
+  const name = names.find((each) => given.startsWith(`${each} `));
+  const command: CommandRow | undefined = name && kindCommands[name];
+  const nextWords = names.flatMap((each) => (each.startsWith(given) ? each.slice(given.length).split(' ', 1) : []));
+  const values = typeof command?.completes === 'object' ? command.completes : nextWords;
+  const flags = command?.flags.map((flag) => `--${flag.name}`) ?? [];
+  for (const word of new Set(typed.startsWith('-') ? flags : values))
+    if (word.startsWith(typed)) process.stdout.write(`${word}\n`);
 }
 
 async function run(argv: readonly string[], sessionFor: (isQuiet: boolean) => Session): Promise<void> {
   if (/^--install(=|$)/.test(argv[0] ?? '')) return install(argv);
+  if (argv[0] === '__complete') return printCompletions(argv.slice(1));
   if (argv[0] === '--version') return void process.stdout.write(`kind version ${kindVersion}\n`);
   const words = withoutEmptyValues(argv).map((word, at) => (at === 0 && word === 'help' ? '--help' : word));
   // Flags can precede the command, so the command is found with the flags of all of them.
@@ -55,10 +72,12 @@ async function run(argv: readonly string[], sessionFor: (isQuiet: boolean) => Se
 export async function runKind(argv: readonly string[]): Promise<void> {
   let session: Session | undefined;
   try {
-    await run(argv, (isQuiet) => (session = new Session(namedReports, isQuiet ? 'none' : 'stderr')));
+    await run(argv, (isQuiet) => (session = new Session(kindReports, isQuiet ? 'none' : 'stderr')));
   } catch (err) {
+    // The messages of these errors include their causes.
+    const message = err instanceof ClusterError || err instanceof OptionError ? err.message : errorMessage(err);
     const fix = err instanceof ClusterError ? `fix: ${err.fix}\n` : '';
-    process.stderr.write(withClusterSelector(session?.selector, `ERROR: ${errorMessage(err)}\n${fix}`));
+    process.stderr.write(withClusterSelector(session?.selector, `ERROR: ${message}\n${fix}`));
     process.exitCode = 1;
   }
 }

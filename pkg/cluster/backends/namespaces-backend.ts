@@ -1,3 +1,4 @@
+import { createReadStream } from 'node:fs';
 import { must } from '../../base/assert.ts';
 import { type KubernetesVersion, unrecordedVersion } from '../../base/kubernetes-version.ts';
 import { removeWorkers } from '../bootstrap/remove-workers.ts';
@@ -9,8 +10,10 @@ import { checkedMounts } from '../drivers/namespaces/host-mounts.ts';
 import { NamespaceDriver, type NamespaceDriverOptions } from '../drivers/namespaces/namespace-driver.ts';
 import { checkNetworkSettings } from '../drivers/namespaces/registry-node-files.ts';
 import { copyFlagFiles, lostFileError, withoutGonePaths, type UsableSettings } from '../host/host-paths.ts';
+import { checkResult } from '../host/run-command.ts';
 import { Toolbox } from '../host/toolbox.ts';
-import { loadImages, type LoadedImage } from '../images/load-images.ts';
+import { importCommand, loadImages, type LoadedImage } from '../images/load-images.ts';
+import { registryDigest } from '../images/registry-digest.ts';
 import type { NamespacesOptions } from '../quick/quick-cluster.ts';
 import { clusterSettingsOf, withChanges, type CompleteSpec } from '../settings/cluster-spec.ts';
 import { checkConflicts } from '../settings/setting-conflicts.ts';
@@ -206,8 +209,19 @@ export class NamespacesBackend implements ClusterBackend {
   }
 
   async load(sources: readonly string[], progress: (detail: string) => void): Promise<readonly LoadedImage[]> {
-    const delivery = { layout: layoutOf(this.#context.stateDirectory) };
-    const loaded = await loadImages({ sources, nodes: this.driver.nodes(), delivery, progress });
+    const { stateDirectory, spec, host } = this.#context;
+    const nodes = this.driver.nodes();
+    const importArchive = async (name: string, file: string): Promise<void> => {
+      const node = must(nodes.find((each) => each.name === name), 'images go to the nodes of this cluster');
+      checkResult(importCommand, await node.exec(importCommand, { input: createReadStream(file) }));
+    };
+    const loaded = await loadImages({
+      sources,
+      nodes,
+      delivery: { layout: layoutOf(stateDirectory), ...(this.driver.runtime === 'containerd' && { importArchive }) },
+      progress,
+      registryDigest: (name) => registryDigest(name, clusterSettingsOf(spec).network, host.env),
+    });
     await this.#sync();
     return loaded;
   }

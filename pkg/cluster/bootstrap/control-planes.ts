@@ -2,7 +2,7 @@ import { must } from '../../base/assert.ts';
 import type { JoinToken } from './join-token.ts';
 import { joinArguments } from './kubeadm-arguments.ts';
 import type { ClusterNode } from '../contracts/node.ts';
-import { isControlPlane } from '../contracts/topology.ts';
+import { hostnameOfNode, isControlPlane } from '../contracts/topology.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 import { listObjects, mustExec } from './node-commands.ts';
 import { hasJoined, kubeadm, type KubeadmOptions } from './run-kubeadm.ts';
@@ -32,7 +32,7 @@ export async function joinControlPlanes(
  */
 export function quorumWarning(nodes: readonly ClusterNode[]): string {
   const members = nodes.filter(isControlPlane);
-  const off = members.filter(({ isUp }) => !isUp).map(({ name }) => name);
+  const off = members.filter(({ isUp }) => !isUp).map(hostnameOfNode);
   const needed = Math.floor(members.length / 2) + 1;
   return members.length - off.length >= needed
     ? ''

@@ -3,7 +3,7 @@ import { sleep } from '../../base/clock.ts';
 import { hasCode } from '../../client/client-error.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import type { ClusterNode } from '../contracts/node.ts';
-import { apiPort, balancerPool, isControlPlane } from '../contracts/topology.ts';
+import { apiPort, balancerPool, hostnameOfNode, isControlPlane } from '../contracts/topology.ts';
 import type { BootTimes } from './boot-times.ts';
 import { type AdminClient, Bootstrap, createApiPoller, installsPodNetwork, writeKubeconfig } from './bring-up.ts';
 import { joinControlPlanes, untaintControlPlanes } from './control-planes.ts';
@@ -108,14 +108,14 @@ export class KubeadmBootstrap extends Bootstrap {
   }
 
   async #waitForApi(): Promise<void> {
-    const { name, kubeletLog, readyTimeoutMs } = this.control;
+    const { kubeletLog, readyTimeoutMs } = this.control;
     const { clock } = this.options;
     const [poll, deadline] = [createApiPoller(this.#client, this.options), clock.monotonicMs() + readyTimeoutMs];
     while ((await poll('/readyz')) === undefined) {
       if (clock.monotonicMs() > deadline)
         throw new ClusterError(
           'timeout',
-          `timed out waiting for the API server on ${name}`,
+          `timed out waiting for the API server on ${hostnameOfNode(this.control)}`,
           `${kubeletLog}; ${resumeHint}`,
         );
       await sleep(clock, 200);

@@ -1,5 +1,6 @@
 import { errorMessage, isNotFound } from '../../base/errors.ts';
 import { ClusterError, type ClusterErrorCode } from '../contracts/cluster-error.ts';
+import { hostnameOfNode } from '../contracts/topology.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import { untilAborted } from '../../base/signals.ts';
 
@@ -24,7 +25,7 @@ export async function mustExec(
   if (result.code === 0) return result.stdout;
   const output = (result.stderr.trim() || result.stdout.trim()).split('\n').slice(-errorLinesMax).join('\n');
   const name = command.slice(0, 2).join(' ');
-  throw new ClusterError(code, `${name} on ${node.name} exited with code ${result.code}: ${output}`, fix);
+  throw new ClusterError(code, `${name} on ${hostnameOfNode(node)} exited with code ${result.code}: ${output}`, fix);
 }
 
 /** Returns undefined only if the file does not exist. Throws if the file or the node cannot be read. */
@@ -38,7 +39,7 @@ export async function readFileIfExists(node: ClusterNode, file: string): Promise
     if (probe.code === 1 && probe.stderr.trim() === '') return undefined;
     throw new ClusterError(
       'command-failed',
-      `cannot read ${file} on ${node.name}: ${errorMessage(cause)}`,
+      `cannot read ${file} on ${hostnameOfNode(node)}: ${errorMessage(cause)}`,
       'check the node with "coxswain status", then run "coxswain start" again',
       { cause },
     );

@@ -29,7 +29,7 @@ async function hasExpiringCertificate(control: ClusterNode, fix: string): Promis
  * for months. The control-plane containers are restarted to load the new certificates.
  */
 export async function renewIfExpiring(control: ClusterNode): Promise<void> {
-  const fix = `run "kubeadm certs renew all" on ${control.name} ("coxswain shell ${control.name}")`;
+  const fix = `run "kubeadm certs renew all" on ${hostnameOfNode(control)} ("coxswain shell ${hostnameOfNode(control)}")`;
   if (!(await hasExpiringCertificate(control, fix))) return;
   try {
     await mustExec(control, ['kubeadm', 'certs', 'renew', 'all'], { fix });
@@ -40,7 +40,7 @@ export async function renewIfExpiring(control: ClusterNode): Promise<void> {
   } catch (cause) {
     throw new ClusterError(
       'command-failed',
-      `the certificates of ${control.name} expire within ${renewBeforeDays} days and could not be renewed: ${errorMessage(cause)}`,
+      `the certificates of ${hostnameOfNode(control)} expire within ${renewBeforeDays} days and could not be renewed: ${errorMessage(cause)}`,
       fix,
       { cause },
     );
@@ -85,7 +85,7 @@ export async function renewKubelets(nodes: readonly ClusterNode[], control: Clus
         if (expiryMs(current) > nowMs) return;
         throw new ClusterError(
           'command-failed',
-          `the kubelet's certificate on ${node.name} has expired and could not be renewed: ${errorMessage(cause)}`,
+          `the kubelet's certificate on ${hostnameOfNode(node)} has expired and could not be renewed: ${errorMessage(cause)}`,
           `create a new /etc/kubernetes/kubelet.conf on the node with "kubeadm kubeconfig user --org system:nodes --client-name system:node:${hostnameOfNode(node)}"`,
           { cause },
         );

@@ -1,3 +1,5 @@
+import type { Readable } from 'node:stream';
+
 /** The result of a command. `code` is the exit code, or 128 + n if signal n terminated it. */
 export interface CommandResult {
   readonly code: number;
@@ -6,8 +8,8 @@ export interface CommandResult {
 }
 
 export interface CommandOptions {
-  /** Text to write to the command's stdin. */
-  readonly input?: string;
+  /** What to write to the command's stdin. */
+  readonly input?: string | Readable;
   /** Environment variables to set. A value of undefined unsets the variable. */
   readonly env?: Readonly<Record<string, string | undefined>>;
   /** Called with each complete line of stdout while the command runs. */

@@ -2,7 +2,7 @@ import { createSocket, type Socket } from 'node:dgram';
 import { connect, createServer, type AddressInfo, type Server } from 'node:net';
 import { forwardConnections } from './forward.ts';
 import { forwardDatagrams } from './forward-datagrams.ts';
-import { planPorts, withMappings, type ServiceFields } from './forward-plan.ts';
+import { planPorts, portsOfKindCluster, withMappings, type ServiceFields } from './forward-plan.ts';
 
 const nodes = ['192.168.1.10', '192.168.1.101'];
 const service = (name: string, spec: ServiceFields['spec'], ip?: string): ServiceFields => ({
@@ -114,5 +114,26 @@ test('a mapping goes to its node, comes first, and replaces the node port that i
     { kind: 'Mapping', candidates: [30080], targets: [{ host: '172.18.0.10', port: 30080 }] },
     { address: '::1', protocol: 'UDP', candidates: [5353], targets: [{ host: '172.18.0.102', port: 53 }] },
     { kind: 'NodePort', servicePort: 81 },
+  ]);
+});
+
+test('a kind cluster publishes no port of a pending load balancer, except the built-in ingress controller', () => {
+  const rows: readonly ServiceFields[] = [
+    ['a', 'pending', 'LoadBalancer'],
+    ['a', 'ingress', 'NodePort'],
+    ['a', 'announced', 'LoadBalancer', '192.0.2.1'],
+    ['kube-system', 'ingress', 'LoadBalancer'],
+  ].map(([namespace, name, type, ip], at) => ({
+    metadata: { namespace, name, creationTimestamp: String(at) },
+    spec: { type, ports: [{ port: 80, nodePort: 30_000 + at }] },
+    status: { loadBalancer: { ingress: ip === undefined ? [] : [{ ip }] } },
+  }));
+  const published = portsOfKindCluster(planPorts(rows, ['192.0.2.10']), rows);
+  expect(published.map(({ service, candidates }) => `${service} ${candidates[0]}`).sort()).toEqual([
+    'a/announced 30002',
+    'a/announced 80',
+    'a/ingress 30001',
+    'kube-system/ingress 30003',
+    'kube-system/ingress 80',
   ]);
 });

@@ -1,7 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
 import { createInterface } from 'node:readline';
-import type { Readable } from 'node:stream';
+import { pipeline, type Readable } from 'node:stream';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import type { CommandOptions, CommandResult } from '../contracts/node.ts';
 import { onAbort } from '../../base/signals.ts';
@@ -49,7 +49,8 @@ export function runCommand(
       });
     });
     child.stdin?.on('error', () => undefined);
-    child.stdin?.end(options.input);
+    if (typeof options.input !== 'object') child.stdin?.end(options.input);
+    else if (child.stdin !== null) pipeline(options.input, child.stdin, () => undefined);
   });
 }
 

@@ -9,16 +9,29 @@ import {
   loadedAnnotation,
   loadedNames,
   nameAnnotation,
+  registryDigestAnnotation,
   type LayoutImage,
 } from './layout-index.ts';
 import { linkOrCopy, OciLayout } from './oci-layout.ts';
 import { blobFile, digestOf } from './oci.ts';
 import type { StagedImage } from './read-images.ts';
 
-function indexEntry({ name, manifest, indexes }: StagedImage, architecture: string): LayoutImage {
+export interface AddOptions {
+  /** The directory with the content of the images. */
+  readonly blobs: string;
+  /** The nodes' architecture. */
+  readonly architecture: string;
+  /** What the registries have under the names of the images, as far as that is known. */
+  readonly registryDigests: ReadonlyMap<string, string | undefined>;
+}
+
+function indexEntry({ name, manifest, indexes }: StagedImage, options: AddOptions): LayoutImage {
+  const { architecture, registryDigests } = options;
+  const registryDigest = registryDigests.get(name);
   const annotations = {
     [nameAnnotation]: name,
     [loadedAnnotation]: 'true',
+    ...(registryDigest !== undefined && { [registryDigestAnnotation]: registryDigest }),
     ...(indexes.length > 0 && { [indexesAnnotation]: indexes.map(({ digest }) => digest).join(',') }),
   };
   return { ...manifest, platform: { architecture, os: 'linux' }, annotations };
@@ -34,15 +47,9 @@ async function removeReplaced(layout: OciLayout, replaced: readonly LayoutImage[
   for (const file of filesOf(replaced)) if (!used.has(file)) await rm(file, { force: true });
 }
 
-/**
- * Adds images to the OCI layout that a cluster's registry serves, replacing those of the same names. `blobs` is the
- * directory with their content.
- */
-export async function addToLayout(
-  directory: string,
-  images: readonly StagedImage[],
-  { blobs, architecture }: { readonly blobs: string; readonly architecture: string },
-): Promise<void> {
+/** Adds images to the OCI layout that a cluster's registry serves, replacing those of the same names. */
+export async function addToLayout(directory: string, images: readonly StagedImage[], options: AddOptions): Promise<void> {
+  const { blobs } = options;
   const [layout, indexes] = [new OciLayout(directory), path.join(directory, 'indexes')];
   const names = new Set(images.map(({ name }) => name));
   await layout.withLock(async () => {
@@ -58,12 +65,12 @@ export async function addToLayout(
       for (const { digest } of image.indexes) await linkOrCopy(blobFile(blobs, digest), blobFile(indexes, digest));
       // Named by a hash, because team/my/app and team/my_app are different images. Later files win over earlier ones.
       const file = `zz-loaded-${digestOf(image.name).slice(-32)}.json`;
-      await layout.writeRef(indexEntry(image, architecture), file);
+      await layout.writeRef(indexEntry(image, options), file);
       written.add(file);
     }
     await layout.removeRefs((image, file) => !written.has(file) && names.has(imageName(image)));
     const kept = before.filter((image) => !names.has(imageName(image)));
-    await layout.writeIndex([...kept, ...images.map((image) => indexEntry(image, architecture))]);
+    await layout.writeIndex([...kept, ...images.map((image) => indexEntry(image, options))]);
     await removeReplaced(
       layout,
       before.filter((image) => !kept.includes(image)),

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { withoutTag } from '../../cri/client/image-name.ts';
-import { imageName, indexesOf, layoutImages, loadedNames, type LayoutImage } from './layout-index.ts';
+import { imageName, indexesOf, layoutImages, loadedNames, registryDigestAnnotation, type LayoutImage } from './layout-index.ts';
 import { builtInTest } from './built-in-images.ts';
 import { blobFile, childrenOf, isDigest, mediaTypeOf, parseOciManifest, type OciManifest } from './oci.ts';
 import type { Content, ContentRequest } from './registry-api.ts';
@@ -10,6 +10,8 @@ import type { Content, ContentRequest } from './registry-api.ts';
 export type ImageOrigin = 'loaded' | 'saved' | 'component' | 'built-in';
 
 export interface CatalogContent extends Content {
+  /** For the tag of a loaded image: what its registry had at the time, if that is known. */
+  readonly registryDigest?: string | undefined;
   readonly origin: ImageOrigin;
 }
 
@@ -91,6 +93,7 @@ export class ImageCatalog {
       return {
         ...found,
         origin,
+        registryDigest: isTagged ? image.annotations?.[registryDigestAnnotation] : undefined,
         ...(found.digest === image.digest && image.mediaType && { mediaType: image.mediaType }),
       };
     }

@@ -5,7 +5,7 @@ import path from 'node:path';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { Parser, type ReadEntry } from 'tar';
-import { errorMessage } from '../../base/errors.ts';
+import { errorCode, errorMessage } from '../../base/errors.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { writeBlob } from './blob-writer.ts';
 import type { Environment } from '../host/host-user.ts';
@@ -13,6 +13,19 @@ import { blobFile } from './oci.ts';
 
 /** Returns the file that holds a member of an archive or a layout, or undefined when there is no such member. */
 export type SourceFiles = (name: string) => string | undefined;
+
+/** Marks a source that is an image of Docker or Podman, even if a file has its name. */
+export const enginePrefix = 'engine://';
+/** Marks a file whose images need no names. */
+export const archivePrefix = 'archive://';
+
+export interface OpenedSource {
+  readonly files: SourceFiles;
+  /** What an engine was asked for. */
+  readonly reference?: string;
+}
+
+export const isImageId = (reference: string): boolean => /^(sha256:[0-9a-f]+|[0-9a-f]{12,64})$/.test(reference);
 
 export function sourceError(problem: string, cause?: unknown): ClusterError {
   const fix = 'name an image of Docker or Podman, a file from "docker save", or an OCI layout';
@@ -81,7 +94,7 @@ export async function compressionOf(file: string): Promise<'gzip' | 'zstd' | 'xz
   return (['gzip', 'zstd', 'xz', 'bzip2'] as const).find((name) => buffer.toString('hex').startsWith(magics[name]));
 }
 
-async function readArchiveFile(file: string, blobs: string, env: Environment): Promise<SourceFiles> {
+async function readArchiveFile(file: string, blobs: string, env: Environment, note: string): Promise<SourceFiles> {
   try {
     // A pipe, such as /dev/stdin, can be read only once.
     const compression = statSync(file).isFile() ? await compressionOf(file) : undefined;
@@ -89,40 +102,62 @@ async function readArchiveFile(file: string, blobs: string, env: Environment): P
     return await readOutput([compression, '-dc', '--', file], env, (output) => readArchive(output, blobs));
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code === 'ENOSPC') throw cause;
-    throw sourceError(`${file} is not a valid tar archive: ${errorMessage(cause)}`, cause);
+    throw sourceError(`${file} is not a valid tar archive: ${errorMessage(cause)}${note}`, cause);
   }
 }
 
-async function readFromEngine(image: string, blobs: string, env: Environment): Promise<SourceFiles> {
-  const problems: string[] = [];
+const engines = ['docker', 'podman'];
+const looksLikePath = (source: string): boolean => /^[/.-]|^$|\.(tar(\.\w+)?|tgz)$/.test(source);
+
+/** Returns the reference to ask an engine for, unless the source is a file. */
+export function engineReferenceOf(source: string): string | undefined {
+  if (source.startsWith(enginePrefix)) {
+    const reference = source.slice(enginePrefix.length);
+    return /^\w/.test(reference) ? reference : undefined;
+  }
+  // A project's directory often has the name of its image.
+  const isProject = existsSync(source) && statSync(source).isDirectory() && !existsSync(`${source}/index.json`);
+  if (source.startsWith(archivePrefix) || (existsSync(source) && !isProject) || looksLikePath(source)) return undefined;
   // Without a tag, "docker save" writes every tag of the repository.
-  const name = /[:@][^/]*$/.test(image) ? image : `${image}:latest`;
-  for (const engine of ['docker', 'podman'])
-    try {
-      return await readOutput([engine, 'save', name], env, (output) => readArchive(output, blobs));
-    } catch (err) {
-      problems.push(errorMessage(err));
-    }
-  throw sourceError(`${image} is neither a file nor an image on this host (${problems.join('; ')})`);
+  return /[:@][^/]*$/.test(source) || isImageId(source) ? source : `${source}:latest`;
+}
+
+/** Returns the digest of an image's configuration, or with Docker's containerd store, that of its manifest or index. */
+export async function engineImageId(reference: string, env: Environment): Promise<string | undefined> {
+  for (const engine of engines) {
+    const id = await readOutput([engine, 'image', 'inspect', '-f', '{{ .Id }}', reference], env, text).catch(() => '');
+    if (id !== '') return `sha256:${id.trim().replace(/^sha256:/, '')}`;
+  }
+  return undefined;
 }
 
 /** Opens an archive, an OCI layout directory, or an image of Docker or Podman. `blobs` receives temporary files. */
-export async function openSource(source: string, blobs: string, env: Environment): Promise<SourceFiles> {
-  if (!existsSync(source)) {
-    if (/^[/.-]|^$|\.(tar(\.\w+)?|tgz)$/.test(source)) throw sourceError(`${source} does not exist`);
-    return readFromEngine(source, blobs, env);
-  }
-  if (!statSync(source).isDirectory()) return readArchiveFile(source, blobs, env);
-  if (!existsSync(path.join(source, 'index.json'))) {
-    // A project's directory often has the name of its image.
-    const notLayout = `${source} has no index.json: it is not an OCI layout`;
-    if (/^[/.-]/.test(source)) throw sourceError(notLayout);
-    return readFromEngine(source, blobs, env).catch((cause: unknown) => {
-      throw sourceError(`${notLayout}, and ${errorMessage(cause)}`, cause);
-    });
-  }
-  return (name) => {
-    const file = path.join(source, memberName(name));
-    return existsSync(file) ? file : undefined;
+export async function openSource(source: string, blobs: string, env: Environment): Promise<OpenedSource> {
+  const reference = engineReferenceOf(source);
+  const problems: string[] = [];
+  if (reference !== undefined)
+    for (const engine of engines)
+      try {
+        return { reference, files: await readOutput([engine, 'save', reference], env, (tar) => readArchive(tar, blobs)) };
+      } catch (err) {
+        if (errorCode(err) === 'ENOSPC') throw err;
+        problems.push(errorMessage(err));
+      }
+  const file = withoutPrefix(source);
+  const noImage = `${file} is neither a file nor an image on this host (${problems.join('; ')})`;
+  if (!existsSync(file)) throw sourceError(reference === undefined ? `${file} does not exist` : noImage);
+  const alsoNoImage = reference === undefined ? '' : `, and no engine has such an image (${problems.join('; ')})`;
+  if (!statSync(file).isDirectory()) return { files: await readArchiveFile(file, blobs, env, alsoNoImage) };
+  if (!existsSync(path.join(file, 'index.json')))
+    throw sourceError(`${file} has no index.json: it is not an OCI layout${alsoNoImage}`);
+  const files: SourceFiles = (name) => {
+    const member = path.join(file, memberName(name));
+    return existsSync(member) ? member : undefined;
   };
+  return { files };
+}
+
+export function withoutPrefix(source: string): string {
+  const prefix = [enginePrefix, archivePrefix].find((each) => source.startsWith(each));
+  return source.slice(prefix?.length ?? 0);
 }

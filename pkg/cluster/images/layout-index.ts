@@ -11,6 +11,9 @@ export const nameAnnotation = 'io.containerd.image.name';
 /** Marks an image that the user loaded. */
 export const loadedAnnotation = 'io.coxswain.image.loaded';
 
+/** What `registryDigest` returned for the name of a loaded image, when it was loaded. */
+export const registryDigestAnnotation = 'io.coxswain.image.registry-digest';
+
 /** The digests of the indexes above a loaded image's manifest, the outermost first. Their content is in indexes/. */
 export const indexesAnnotation = 'io.coxswain.image.indexes';
 

@@ -2,6 +2,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { serveInOrder } from '../../base/http/http-order.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import { ImageCatalog } from './image-catalog.ts';
+import { isDigest } from './oci.ts';
 import type { PushedImages } from './pushed-images.ts';
 import {
   isRepositoryName,
@@ -25,6 +26,8 @@ export interface NodeImagesOptions {
   readonly pushed?: { readonly port: number; readonly images: PushedImages } | undefined;
   /** Built-in images are served only while this returns false. If absent, no registry is reachable. */
   readonly isReachable?: ((registry: string) => Promise<boolean>) | undefined;
+  /** Returns what an external registry has under a full image name now. */
+  readonly registryDigest?: ((name: string) => Promise<string | undefined>) | undefined;
   /**
    * Returns advice for a missing image. Return undefined if the client tries the real registry next, because it would
    * report this response instead of that registry's.
@@ -69,9 +72,19 @@ export class NodeImages {
     return port !== undefined && (registry === `localhost:${port}` || registry === `127.0.0.1:${port}`);
   }
 
+  /** Whether a tag was pushed after an image had been loaded under it. `before` is its digest at the time of the load. */
+  async #wasPushed(wanted: ContentRequest, before: string): Promise<boolean> {
+    const { registry = 'docker.io', repository, reference } = wanted;
+    const now = this.isLocal(registry)
+      ? (await this.#options.pushed?.images.find(wanted))?.digest
+      : await this.#options.registryDigest?.(`${registry}/${repository}:${reference}`);
+    return isDigest(now) && now !== before;
+  }
+
   async #find(wanted: ContentRequest, isNode: boolean): Promise<Content | undefined> {
     const { pushed, isReachable } = this.#options;
-    const found = (isNode ? this.#forNodes : this.#forOthers).find(wanted);
+    let found = (isNode ? this.#forNodes : this.#forOthers).find(wanted);
+    if (isNode && found?.registryDigest && (await this.#wasPushed(wanted, found.registryDigest))) found = undefined;
     if (found?.origin !== 'loaded' && isNode && this.isLocal(wanted.registry))
       return (await pushed?.images.find(wanted)) ?? found;
     // A digest names the same content everywhere.

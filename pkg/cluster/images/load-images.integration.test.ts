@@ -7,6 +7,7 @@ import { imageName, layoutImages } from './layout-index.ts';
 import { sampleImage, sampleLayoutFiles, tarOf, writeSampleLayout } from '../testing/sample-images.ts';
 import { OciLayout } from './oci-layout.ts';
 import { ImageCatalog } from './image-catalog.ts';
+import { archivePrefix, enginePrefix } from './image-source.ts';
 import { describeLoaded, loadImages, type LoadOptions } from './load-images.ts';
 import { digestOf, type OciManifest } from './oci.ts';
 
@@ -158,8 +159,10 @@ test('invalid sources are rejected with the reason, and change nothing', async (
     'invalid image name': saved({ Config: 'c', Layers: [], RepoTags: ['Upper:1'] }),
     '"../../etc/passwd" is missing': saved({ Config: 'c', Layers: ['../../etc/passwd'], RepoTags: ['a:1'] }),
     'is corrupt': tarOf({ ...files, [layerFile]: 'other' }),
-    'is for riscv64': tarOf(sampleLayoutFiles({ 'a:1': sampleImage('', { architecture: 'riscv64' }) })),
-    'is not for linux/': tarOf(sampleLayoutFiles({ 'a:1': sampleImage('', { architecture: 'riscv64' }) }, 'index')),
+    'is for windows/amd64': tarOf({
+      c: '{"os":"windows","architecture":"amd64"}',
+      'manifest.json': '[{"Config":"c","RepoTags":["a:1"]}]',
+    }),
   };
   const before = readdirSync(layout, { recursive: true });
   for (const [reason, content] of Object.entries(cases))
@@ -167,4 +170,61 @@ test('invalid sources are rejected with the reason, and change nothing', async (
   await expect(load([path.join(directory, 'absent.tar')])).rejects.toThrow('does not exist');
   await expect(load([directory])).rejects.toThrow('it is not an OCI layout');
   expect(readdirSync(layout, { recursive: true })).toEqual(before);
+});
+
+test.each(['manifest', 'index'] as const)('the %s of an image for another architecture is loaded', async (top) => {
+  const image = sampleImage('own', { architecture: 'amd64' });
+  const source = write('a.tar', tarOf(sampleLayoutFiles({ 'a:1': image }, top)));
+  const loaded = await load([source], { architecture: 'arm64' });
+  expect(loaded).toMatchObject([{ digest: image.manifest.digest }]);
+  expect(describeLoaded(loaded)).toContain('built for amd64');
+  // The index lists s390x too, but the archive lacks it.
+  expect(await load([source], { architecture: 's390x' })).toMatchObject([{ digest: image.manifest.digest }]);
+});
+
+test('nodes that can import an archive do not pull, and messages have their host names', async () => {
+  const node = { ...nodeOf('m-k8s', { pulls: false }), hostname: 'kind-control-plane' };
+  const importArchive = jest.fn(() => Promise.reject(new Error('no space')));
+  await expect(
+    load([write('a.tar', dockerSave('', 'a:1'))], { nodes: [node], delivery: { layout, importArchive } }),
+  ).rejects.toThrow('kind-control-plane: no space');
+});
+
+describe('with an engine', () => {
+  const image = sampleImage('own');
+  const calls = (): string[] => readFileSync(path.join(directory, 'calls'), 'utf8').trim().split('\n');
+  function engineWith(tags: readonly string[] | null): Partial<LoadOptions> {
+    const rows = JSON.stringify([{ Config: 'c', RepoTags: tags, Layers: ['l'] }]);
+    const saved = write('saved.tar', tarOf({ c: image.config.bytes, l: image.layer.bytes, 'manifest.json': rows }));
+    const script = `[ $1 = save ] || exec echo ${image.config.digest}\necho $2 >> ${directory}/calls; exec cat ${saved}`;
+    write('bin/docker', `#!/bin/sh\n${script}\n`);
+    return { env: { PATH: `${directory}/bin:/usr/bin:/bin` } };
+  }
+
+  test('an image of kind is not mistaken for a file of the same name', async () => {
+    await load([`${enginePrefix}package.json`], engineWith(['package.json:latest']));
+    expect(calls()).toEqual(['package.json']);
+  });
+
+  test('an image is loaded by its digest or its ID', async () => {
+    const pinned = digestOf('elsewhere');
+    const id = image.config.digest.slice(7, 19);
+    const loaded = await load([`r.test/db:1@${pinned}`, id], engineWith(null));
+    expect(calls()).toEqual([`r.test/db:1@${pinned}`, id]);
+    expect(loaded.map(({ name }) => name)).toEqual([
+      `r.test/db@${pinned}`,
+      `docker.io/library/imported@${loaded[1]?.digest}`,
+    ]);
+    expect(await load([`${archivePrefix}${directory}/saved.tar`])).toEqual(loaded.slice(1));
+  });
+
+  test('an image is saved again only if a node lacks it, or its tag was pushed', async () => {
+    const options = { ...engineWith(['a:1']), nodes: [nodeOf('a')] };
+    const first = await load(['a:1'], options);
+    expect(await load(['a:1'], options)).toEqual(first);
+    expect(calls()).toHaveLength(1);
+    await load(['a:1'], { ...options, nodes: [nodeOf('b')] });
+    await load(['a:1'], { ...options, registryDigest: () => Promise.resolve(digestOf('pushed')) });
+    expect(calls()).toHaveLength(3);
+  });
 });

@@ -3,24 +3,34 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
-import { nameAnnotation } from './layout-index.ts';
+import { imageName, indexesOf, layoutImages, loadedAnnotation, nameAnnotation, registryDigestAnnotation } from './layout-index.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import type { ClusterNode } from '../contracts/node.ts';
+import { hostnameOfNode } from '../contracts/topology.ts';
 import { addToLayout } from './add-to-layout.ts';
 import type { Environment } from '../host/host-user.ts';
 import { ociArchive } from './image-archives.ts';
+import { engineImageId, engineReferenceOf, withoutPrefix } from './image-source.ts';
 import { OciLayout } from './oci-layout.ts';
 import { hostPlatform } from './oci.ts';
-import { readImages, type StagedImage } from './read-images.ts';
+import { fullImageName, readImages, type StagedImage } from './read-images.ts';
 
-type Node = Pick<ClusterNode, 'name' | 'isUp' | 'exec'>;
+type Node = Pick<ClusterNode, 'name' | 'hostname' | 'isUp' | 'exec'>;
+
+/** Feeds a tar file of the host to `importCommand` on a node. */
+type ImportArchive = (nodeName: string, file: string) => Promise<void>;
+
+/** Unlike a pull, it does not depend on the node's registry settings. */
+export const importCommand = ['ctr', '--namespace', 'k8s.io', 'images', 'import', '-'];
 
 /** How images reach the nodes. */
 export type ImageDelivery =
-  /** The OCI layout that the cluster's registry serves. Nodes pull from it, and nodes that are created later too. */
-  | { readonly layout: string }
-  /** Feeds a tar file of the host to `ctr -n k8s.io images import -` on a node. */
-  | { readonly importArchive: (nodeName: string, file: string) => Promise<void> }
+  /**
+   * The OCI layout that the cluster's registry serves, for later pulls and later nodes. Without `importArchive`, the
+   * present nodes pull from it too.
+   */
+  | { readonly layout: string; readonly importArchive?: ImportArchive | undefined }
+  | { readonly importArchive: ImportArchive }
   /** Loads an OCI archive of the host elsewhere. `nodes` are not used. */
   | { readonly loadArchive: (file: string) => Promise<readonly LoadedImage[]> };
 
@@ -33,6 +43,8 @@ export interface LoadOptions {
   readonly architecture?: string;
   readonly env?: Environment;
   readonly progress?: (detail: string) => void;
+  /** Returns what the registry has under a name. The loaded image is served for as long as that stays the same. */
+  readonly registryDigest?: (name: string) => Promise<string | undefined>;
 }
 
 export interface LoadedImage {
@@ -42,6 +54,8 @@ export interface LoadedImage {
   readonly digest: string;
   /** The nodes that had another image under this name. */
   readonly replacedOn: readonly string[];
+  /** The image's architecture, if it is not the nodes'. */
+  readonly foreignArchitecture?: string;
 }
 
 interface ListedImage {
@@ -105,6 +119,23 @@ async function deliver(
   return new Set(images.filter(({ name, id }) => (before.get(name) ?? id) !== id).map(({ name }) => name));
 }
 
+/** Returns the image of an engine if it is loaded on all nodes already. Saving it again could take minutes. */
+async function findLoaded(source: string, options: LoadOptions): Promise<LoadedImage | undefined> {
+  const { delivery, nodes, env = process.env } = options;
+  const reference = engineReferenceOf(source);
+  if (reference === undefined || !('layout' in delivery) || !nodes.every(({ isUp }) => isUp)) return undefined;
+  const name = fullImageName(reference);
+  const row = layoutImages(delivery.layout).findLast((image) => imageName(image) === name);
+  if (name === undefined || row?.annotations?.[loadedAnnotation] === undefined) return undefined;
+  const id = new OciLayout(delivery.layout).manifest(row.digest)?.config?.digest;
+  const digest = indexesOf(row)[0] ?? row.digest;
+  const ofEngine = await engineImageId(reference, env);
+  if (ofEngine === undefined || (ofEngine !== id && ofEngine !== digest)) return undefined;
+  if (row.annotations[registryDigestAnnotation] !== (await options.registryDigest?.(name))) return undefined;
+  const onNodes = await Promise.all(nodes.map((node) => idsOn(node).catch(() => undefined)));
+  return onNodes.every((ids) => ids?.get(name) === id) ? { name, digest, replacedOn: [] } : undefined;
+}
+
 async function loadStaged(options: LoadOptions, work: string): Promise<readonly LoadedImage[]> {
   const { sources, nodes, delivery, env = process.env, progress = () => undefined } = options;
   const architecture = options.architecture ?? hostPlatform().architecture;
@@ -113,7 +144,7 @@ async function loadStaged(options: LoadOptions, work: string): Promise<readonly 
   const byName = new Map<string, StagedImage>();
   // Every source is read first, so that a bad one changes nothing.
   for (const source of sources) {
-    progress(`reading ${source}`);
+    progress(`reading ${withoutPrefix(source)}`);
     for (const image of await readImages(source, { blobs, env, architecture })) byName.set(image.name, image);
   }
   const images = [...byName.values()];
@@ -121,33 +152,35 @@ async function loadStaged(options: LoadOptions, work: string): Promise<readonly 
     progress('copying to the cluster');
     return delivery.loadArchive(await writeArchive(staging, images, false));
   }
-  let send: (node: Node) => Promise<void>;
   if ('layout' in delivery) {
-    await addToLayout(delivery.layout, images, { blobs, architecture });
-    send = async (node) => {
-      for (const { name } of images) await crictl(node, 'pull', name);
-    };
-  } else {
-    const file = await writeArchive(staging, images);
-    send = (node) => delivery.importArchive(node.name, file);
+    const known = images.map(async ({ name }) => [name, await options.registryDigest?.(name)] as const);
+    await addToLayout(delivery.layout, images, { blobs, architecture, registryDigests: new Map(await Promise.all(known)) });
   }
-  progress(`copying to ${nodes.map(({ name }) => name).join(', ') || 'the cluster'}`);
+  const { importArchive } = delivery;
+  const file = importArchive === undefined ? '' : await writeArchive(staging, images);
+  const send = async (node: Node): Promise<void> => {
+    if (importArchive !== undefined) await importArchive(node.name, file);
+    else for (const { name } of images) await crictl(node, 'pull', name);
+  };
+  const hostnames = nodes.map(hostnameOfNode);
+  progress(`copying to ${hostnames.join(', ') || 'the cluster'}`);
   const results = await Promise.allSettled(nodes.map((node) => deliver(node, images, send)));
   const failures = results.flatMap((result, at) =>
-    result.status === 'rejected' ? [`${nodes[at]?.name ?? ''}: ${errorMessage(result.reason)}`] : [],
+    result.status === 'rejected' ? [`${hostnames[at]}: ${errorMessage(result.reason)}`] : [],
   );
   if (failures.length > 0)
     throw new ClusterError(
       'command-failed',
       `not every node received the images: ${failures.join('; ')}`,
-      'run "coxswain start" if a node is stopped, then load the images again',
+      nodes.every(({ isUp }) => isUp)
+        ? 'check that the disk has free space, and read /var/log/containerd.log ("coxswain shell")'
+        : 'run "coxswain start", then load the images again',
     );
-  return images.map(({ name, indexes, manifest }) => ({
+  return images.map(({ name, indexes, manifest, architecture: actual }) => ({
     name,
     digest: (indexes[0] ?? manifest).digest,
-    replacedOn: nodes
-      .filter((_, at) => results[at]?.status === 'fulfilled' && results[at].value.has(name))
-      .map((node) => node.name),
+    replacedOn: hostnames.filter((_, at) => results[at]?.status === 'fulfilled' && results[at].value.has(name)),
+    ...(actual !== architecture && { foreignArchitecture: actual }),
   }));
 }
 
@@ -160,11 +193,19 @@ export async function loadImages(options: LoadOptions): Promise<readonly LoadedI
   const layout = 'layout' in options.delivery ? options.delivery.layout : undefined;
   if (layout !== undefined && !existsSync(path.join(layout, 'index.json')))
     throw new ClusterError('not-up', 'there is no cluster to load images into', 'run "coxswain create" first');
+  const present: LoadedImage[] = [];
+  const sources: string[] = [];
+  for (const source of options.sources) {
+    const image = await findLoaded(source, options);
+    if (image === undefined) sources.push(source);
+    else present.push(image);
+  }
+  if (sources.length === 0) return present;
   const work = await mkdtemp(
     layout === undefined ? path.join(tmpdir(), 'coxswain-load-') : path.join(layout, '.load.'),
   );
   try {
-    return await loadStaged(options, work);
+    return [...present, ...(await loadStaged({ ...options, sources }, work))];
   } finally {
     await rm(work, { recursive: true, force: true });
   }
@@ -172,8 +213,9 @@ export async function loadImages(options: LoadOptions): Promise<readonly LoadedI
 
 /** Returns what `coxswain load` prints. */
 export function describeLoaded(images: readonly LoadedImage[]): string {
-  const lines = images.flatMap(({ name, replacedOn }) => [
+  const lines = images.flatMap(({ name, replacedOn, foreignArchitecture }) => [
     `image: ${name}`,
+    ...(foreignArchitecture ? [`  built for ${foreignArchitecture}, so it runs only if the host has an emulator`] : []),
     ...replacedOn.map((node) => `  replaced on ${node}`),
   ]);
   return lines.map((line) => `${line}\n`).join('');

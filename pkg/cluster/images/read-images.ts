@@ -10,7 +10,7 @@ import { normalizeImage } from '../../cri/client/image-name.ts';
 import { nameAnnotation } from './layout-index.ts';
 import { writeBlob } from './blob-writer.ts';
 import type { Environment } from '../host/host-user.ts';
-import { compressionOf, openSource, readOutput, sourceError, type SourceFiles } from './image-source.ts';
+import { archivePrefix, compressionOf, openSource, readOutput, sourceError, withoutPrefix, type OpenedSource, type SourceFiles } from './image-source.ts';
 import {
   blobFile,
   childrenOf,
@@ -28,7 +28,9 @@ export interface StagedImage {
   readonly name: string;
   /** The digest of its configuration, which runtimes show as its ID. */
   readonly id: string;
-  /** The manifest for the nodes' platform. */
+  /** In GOARCH notation. It is not the nodes' if the source has nothing for them. */
+  readonly architecture: string;
+  /** The manifest for that architecture. */
   readonly manifest: Descriptor;
   /** The indexes above that manifest, the outermost first. Registries know the image by the outermost digest. */
   readonly indexes: readonly Descriptor[];
@@ -47,6 +49,13 @@ export interface ReadOptions {
 type Unnamed = Omit<StagedImage, 'name'>;
 const layerType = 'application/vnd.oci.image.layer.v1.tar';
 const indexDepthMax = 8;
+/** A runtime keeps only images that have a name. Pods use such an image by its ID. */
+const namelessRepository = 'docker.io/library/imported';
+
+/** Returns the name under which runtimes know an image. They ignore a tag that comes with a digest. */
+export function fullImageName(name: string): string | undefined {
+  return normalizeImage(name)?.replace(/:[^:/@]+@/, '@');
+}
 
 /** Reads the images of one source. */
 class SourceReader {
@@ -55,9 +64,13 @@ class SourceReader {
   readonly #options: ReadOptions;
   /** Keyed by file, because the images of one source share most of their layers. */
   readonly #stored = new Map<string, Descriptor>();
-  constructor(source: string, files: SourceFiles, options: ReadOptions) {
-    this.#source = source;
+  readonly #reference: string | undefined;
+  readonly #acceptsNameless: boolean;
+  constructor(source: string, { files, reference }: OpenedSource, options: ReadOptions) {
+    this.#source = withoutPrefix(source);
     this.#files = files;
+    this.#reference = reference;
+    this.#acceptsNameless = reference !== undefined || source.startsWith(archivePrefix);
     this.#options = options;
   }
 
@@ -65,22 +78,29 @@ class SourceReader {
     const [index, saved] = [this.#files('index.json'), this.#files('manifest.json')];
     const rows = index === undefined ? [] : childrenOf(await this.#manifest(index));
     // Docker 25 and later write both files, and only the index has the digests.
-    if (rows.some((row) => nameOf(row, saved === undefined) !== undefined)) return this.#ofIndex(rows);
+    const isNamed = rows.some((row) => nameOf(row, saved === undefined) !== undefined);
+    const isPinned = rows.some(({ digest }) => this.#reference?.endsWith(`@${digest}`));
+    if (isNamed || isPinned || (saved === undefined && rows.length > 0)) return this.#ofIndex(rows);
     if (saved !== undefined) return this.#ofDockerSave(saved);
     if (index === undefined)
       throw sourceError(`${this.#source} contains neither manifest.json (docker save) nor index.json (OCI layout)`);
-    throw rows.length === 0 ? sourceError(`${this.#source} contains no image`) : this.#nameless();
+    throw sourceError(`${this.#source} contains no image`);
   }
 
-  #nameless(): Error {
-    return sourceError(`an image in ${this.#source} has no name; set one with "docker tag IMAGE NAME:TAG"`);
+  /** An engine saves an image without a name if it was asked for a digest or an ID. */
+  #named(image: Unnamed, given: readonly string[]): readonly StagedImage[] {
+    if (given.length > 0) return given.map((name) => ({ name, ...image }));
+    if (!this.#acceptsNameless)
+      throw sourceError(`an image in ${this.#source} has no name; set one with "docker tag IMAGE NAME:TAG"`);
+    const reference = this.#reference ?? '';
+    const asked = reference.includes('@') ? fullImageName(reference) : undefined;
+    return [{ name: asked ?? `${namelessRepository}@${(image.indexes[0] ?? image.manifest).digest}`, ...image }];
   }
 
   #fullName(name: unknown): string {
-    const full = typeof name === 'string' ? normalizeImage(name) : undefined;
+    const full = typeof name === 'string' ? fullImageName(name) : undefined;
     if (full === undefined) throw sourceError(`${this.#source} has an invalid image name: ${JSON.stringify(name)}`);
-    // Runtimes ignore a tag that comes with a digest.
-    return full.replace(/:[^:/@]+@/, '@');
+    return full;
   }
 
   #member(name: unknown): string {
@@ -127,14 +147,33 @@ class SourceReader {
     return blobFile(this.#options.blobs, digest);
   }
 
-  async #config(file: string, name: string): Promise<JsonObject> {
-    const [config, wanted] = [await this.#json(file), this.#options.architecture];
+  async #config(file: string, name: string): Promise<JsonObject & { readonly architecture: string }> {
+    const config = await this.#json(file);
     const { architecture, os = 'linux' } = isJsonObject(config) ? config : ({} as JsonObject);
-    if (architecture !== wanted || os !== 'linux') {
-      const actual = os === 'linux' ? String(architecture) : `${String(os)}/${String(architecture)}`;
-      throw sourceError(`${name} is for ${actual}, and the nodes are linux/${wanted}`);
-    }
-    return config as JsonObject;
+    if (typeof architecture !== 'string' || os !== 'linux')
+      throw sourceError(`${name} is for ${String(os)}/${String(architecture)}, and the nodes run Linux`);
+    return { ...(config as JsonObject), architecture };
+  }
+
+  /** An engine saves the whole index of an image, but only the platforms that it has pulled. */
+  async #hasContent({ digest }: Descriptor): Promise<boolean> {
+    const fileOf = (blob: string): string | undefined => this.#files(`blobs/${blob.replace(':', '/')}`);
+    const file = fileOf(digest);
+    if (file === undefined) return false;
+    const { layers = [] } = await this.#manifest(file);
+    return layers.every((layer) => fileOf(layer.digest) !== undefined);
+  }
+
+  /** Prefers the nodes' architecture. An emulator, such as Rosetta, may run another one. */
+  async #chooseManifest(rows: readonly Descriptor[]): Promise<Descriptor | undefined> {
+    const ofLinux = rows.filter(({ platform }) => platform?.os === 'linux');
+    const candidates = [
+      ...ofLinux.filter(({ platform }) => platform?.architecture === this.#options.architecture),
+      ...rows.filter(({ platform }) => platform === undefined),
+      ...ofLinux,
+    ];
+    for (const row of candidates) if (await this.#hasContent(row)) return row;
+    return candidates[0];
   }
 
   async #ofIndex(rows: readonly Descriptor[]): Promise<readonly StagedImage[]> {
@@ -143,9 +182,8 @@ class SourceReader {
       const given = nameOf(row, true);
       // Signatures and attestations refer to their image, and have no name.
       if (given === undefined && row.annotations?.['io.containerd.manifest.subject'] !== undefined) continue;
-      if (given === undefined) throw this.#nameless();
-      const name = this.#fullName(given);
-      images.push({ name, ...(await this.#ofDescriptor(row, name, [])) });
+      const names = given === undefined ? [] : [this.#fullName(given)];
+      images.push(...this.#named(await this.#ofDescriptor(row, names[0] ?? this.#source, []), names));
     }
     return images;
   }
@@ -158,12 +196,8 @@ class SourceReader {
       ...(await this.#store(file)),
     };
     if (manifest.manifests !== undefined) {
-      const { architecture } = this.#options;
-      const child =
-        manifest.manifests.find(({ platform }) => platform?.architecture === architecture && platform.os === 'linux') ??
-        manifest.manifests.find(({ platform }) => platform === undefined);
-      if (child === undefined || indexes.length >= indexDepthMax)
-        throw sourceError(`${name} is not for linux/${architecture}`);
+      const child = await this.#chooseManifest(manifest.manifests);
+      if (child === undefined || indexes.length >= indexDepthMax) throw sourceError(`${name} is not for Linux`);
       return this.#ofDescriptor(child, name, [...indexes, own]);
     }
     const parts = childrenOf(manifest);
@@ -176,7 +210,10 @@ class SourceReader {
       mediaType !== undefined && size === sizes[at];
     if (!isJsonObject(config['rootfs']) || !parts.every(isUsable)) return this.#assemble(configFile, layers, name);
     const digests = parts.map(({ digest }) => digest);
-    return { id: digests[0] ?? '', manifest: own, indexes, parts: digests };
+    const { architecture } = config;
+    // A runtime ignores an index that has nothing for its own platform.
+    const usable = architecture === this.#options.architecture ? indexes : [];
+    return { id: digests[0] ?? '', architecture, manifest: own, indexes: usable, parts: digests };
   }
 
   async #ofDockerSave(file: string): Promise<readonly StagedImage[]> {
@@ -186,10 +223,8 @@ class SourceReader {
     const images: StagedImage[] = [];
     for (const { Config: config, Layers: layers, RepoTags: tags } of rows) {
       const names = (Array.isArray(tags) ? tags : []).map((tag) => this.#fullName(tag));
-      if (names[0] === undefined) throw this.#nameless();
       const files = (Array.isArray(layers) ? layers : []).map((layer) => this.#member(layer));
-      const image = await this.#assemble(this.#member(config), files, names[0]);
-      images.push(...names.map((name) => ({ name, ...image })));
+      images.push(...this.#named(await this.#assemble(this.#member(config), files, names[0] ?? this.#source), names));
     }
     return images;
   }
@@ -212,7 +247,8 @@ class SourceReader {
     const config = { mediaType: 'application/vnd.oci.image.config.v1+json', ...stored };
     const manifest = await write({ schemaVersion: 2, mediaType: manifestType, config, layers });
     const parts = [config, ...layers].map(({ digest }) => digest);
-    return { id: config.digest, manifest: { mediaType: manifestType, ...manifest }, indexes: [], parts };
+    const { architecture } = settings;
+    return { id: config.digest, architecture, manifest: { mediaType: manifestType, ...manifest }, indexes: [], parts };
   }
 
   /** Returns the digest of a layer's uncompressed content. */

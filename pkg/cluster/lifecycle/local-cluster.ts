@@ -1,6 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { ClusterError } from '../contracts/cluster-error.ts';
+import { hostnameOfNode } from '../contracts/topology.ts';
 import type { DriverFeature } from '../contracts/driver-features.ts';
 import type { DownOptions, StopOptions } from '../contracts/node.ts';
 import { freePort } from '../host/free-port.ts';
@@ -249,7 +250,7 @@ export class LocalCluster {
       throw new ClusterError('command-failed', problem, 'run "coxswain upgrade" to resume it');
     }
     const { backend, nodes } = await this.#running(feature);
-    const off = nodes.filter(({ isUp }) => !isUp).map(({ name }) => name);
+    const off = nodes.filter(({ isUp }) => !isUp).map(hostnameOfNode);
     if (off.length === 0) return backend;
     const problem = `not all nodes are running: ${off.join(', ')}`;
     throw new ClusterError('not-up', problem, 'run "coxswain start", then save the cluster');

@@ -43,7 +43,7 @@ export async function exportLogs(
   const ofNode = async (node: ClusterNode): Promise<void> => {
     if (!node.isUp) throw new Error('the node is stopped');
     const listed = await node.exec(listLogs);
-    if (listed.code !== 0) problems.push(`${node.name}: cannot list all logs: ${listed.stderr.trim()}`);
+    if (listed.code !== 0) problems.push(`${hostnameOfNode(node)}: cannot list all logs: ${listed.stderr.trim()}`);
     const files = listed.stdout.split('\n');
     for (const file of files.filter((name) => logFile.test(name) && path.posix.normalize(name) === name))
       await save(
@@ -57,7 +57,7 @@ export async function exportLogs(
   for (const file of sandboxLogs.map((name) => sandboxLog(sandboxOf(stateDirectory), name)))
     if (existsSync(file)) await cp(file, path.join(directory, 'host', path.basename(file)));
   for (const node of nodes)
-    await ofNode(node).catch((err: unknown) => problems.push(`${node.name}: ${errorMessage(err)}`));
+    await ofNode(node).catch((err: unknown) => problems.push(`${hostnameOfNode(node)}: ${errorMessage(err)}`));
   for (const [name, args] of Object.entries(reports)) {
     const result = await kubectl([...args, '--request-timeout=10s']);
     await save(name, result);

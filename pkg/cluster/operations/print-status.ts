@@ -17,9 +17,11 @@ function portLine({ service, servicePort, protocol, kind, port, wanted, address,
   return `${url.padEnd(26)} ${kind.padEnd(12)} ${service}:${servicePort}${taken}\n`;
 }
 
-/** One line for each node that lacks a feature. */
+/** One line for each feature that nodes lack. */
 export function notices(nodes: readonly ClusterNode[]): string {
-  return nodes.map(({ name, notice }) => (notice === undefined ? '' : `${name} ${notice}\n`)).join('');
+  const [common, ...others] = new Set(nodes.map(({ notice }) => notice));
+  if (common !== undefined && others.length === 0) return `The cluster ${common}\n`;
+  return nodes.map((node) => (node.notice === undefined ? '' : `${hostnameOfNode(node)} ${node.notice}\n`)).join('');
 }
 
 /** Prints the nodes, the published ports and the pods. Returns false unless the API server responds. */
@@ -40,6 +42,7 @@ export async function printStatus(
   }
   const ports = backend.publishedPorts();
   const addresses = new Set(ports.map(({ address = '127.0.0.1' }) => address));
+  const hostnames = new Map(nodes.map((node) => [node.name, hostnameOfNode(node)]));
   const width = Math.max(8, ...nodes.map((node) => hostnameOfNode(node).length));
   write(
     [
@@ -50,7 +53,7 @@ export async function printStatus(
       `\nKubernetes: ${gitVersionOf(cluster.spec.kubernetesVersion)}\n`,
       dashboardUrl === undefined ? '' : `Dashboard: ${dashboardUrl}\n`,
       ports.length === 0 ? '' : `\nPublished at ${[...addresses].join(', ')}:\n`,
-      ...ports.map(portLine),
+      ...ports.map((port) => portLine({ ...port, service: hostnames.get(port.service) ?? port.service })),
       quorumWarning(nodes),
     ].join(''),
   );

@@ -133,7 +133,7 @@ nodes:
 
 test.each([
   ['nodes: [{rol: worker}]', 'nodes[0].rol: unknown field'],
-  ['nodes: [{role: worker}]', 'must have 1, 3 or 5 control-plane nodes, not 0'],
+  ['nodes: [{role: worker}]', 'must have 1 to 5 control-plane nodes, not 0'],
   ['networking: {kubeProxyMode: userspace}', 'networking.kubeProxyMode: must be one of'],
 ])("kind's %j is rejected", (text, message) => {
   expect(() => kind(text)).toThrow(message);

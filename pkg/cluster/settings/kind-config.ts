@@ -100,8 +100,8 @@ function nodesOf(cluster: Fields): readonly KindNode[] {
   const isWorker = (node: Fields): boolean =>
     node.parsed('role', (role) => choiceOf(role, ['control-plane', 'worker'])) === 'worker';
   const [controls, workers] = [all.filter((node) => !isWorker(node)), all.filter(isWorker)];
-  if (![1, 3, 5].includes(controls.length))
-    throw new OptionError(`nodes: must have 1, 3 or 5 control-plane nodes, not ${controls.length}`);
+  if (controls.length < 1 || controls.length > 5)
+    throw new OptionError(`nodes: must have 1 to 5 control-plane nodes, not ${controls.length}`);
   const specs = nodeSpecsOf(controls.length, workers.length);
   return [...controls, ...workers].map((fields, index) => ({ name: specs[index]?.name ?? '', fields }));
 }

@@ -20,13 +20,6 @@ export const version: SettingType<KubernetesVersion, string> = {
 export const controlPlaneCount: SettingType<number> = {
   ...integer('N', 1, 5),
   syntax: { value: 'N', completes: ['1', '3', '5'] },
-  shape: '1, 3 or 5',
-  check: (count) => {
-    if (![1, 3, 5].includes(count))
-      throw new OptionError(
-        `must be 1, 3 or 5, not ${count}; an even number of etcd members tolerates no more failures than one member fewer`,
-      );
-  },
 };
 
 export const etcdMemberCount: SettingType<number> = {

@@ -47,7 +47,7 @@ export const settings = {
     field: 'controlPlanes',
     type: types.controlPlaneCount,
     default: 1,
-    description: 'Run 1, 3 or 5 control-plane nodes.',
+    description: 'Run up to 5 control-plane nodes. It takes 3 to tolerate a failure.',
     drivers: containerDrivers,
     withQuick: false,
     isForked: false,

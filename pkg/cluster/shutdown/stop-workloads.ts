@@ -3,6 +3,7 @@ import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { checkResult } from '../host/run-command.ts';
 import type { ClusterNode, CommandOptions } from '../contracts/node.ts';
+import { hostnameOfNode } from '../contracts/topology.ts';
 import type { Progress } from '../contracts/progress.ts';
 import { graceSecondsMax, parsePodReport } from './pod-report.ts';
 import { withinTime } from './within-time.ts';
@@ -70,7 +71,7 @@ export async function stopWorkloads(
     const stop = (node: ClusterNode): Promise<unknown> => {
       const limitMs = 1000 * (graceSecondsMax.regular + graceSecondsMax.critical) + overheadShare * node.readyTimeoutMs;
       return withinTime(runOnNode(node, bundle, { onLine, detached: true }), { clock, limitMs, signal }).catch(
-        (err: unknown) => warnings.push(`cannot stop the pods of ${node.name} gracefully: ${errorMessage(err)}`),
+        (err: unknown) => warnings.push(`cannot stop the pods of ${hostnameOfNode(node)} gracefully: ${errorMessage(err)}`),
       );
     };
     await Promise.all(nodes.map(stop));

@@ -4,6 +4,7 @@ import { imageName, layoutImages, loadedNames, nameAnnotation } from '../images/
 import { OciLayout } from '../images/oci-layout.ts';
 import { blobFile, manifestType } from '../images/oci.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
+import { hostnameOfNode } from '../contracts/topology.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 
 /** An image reference in a node's containerd, and its target. */
@@ -30,8 +31,8 @@ export async function imagesOf(node: ClusterNode): Promise<readonly ImageName[]>
   if (code === 0) return parseImageList(stdout);
   throw new ClusterError(
     'command-failed',
-    `cannot list the images on ${node.name}: ${stderr.trim()}`,
-    `check /var/log/containerd.log ("coxswain shell ${node.name}"); run "coxswain start" to restart stopped services`,
+    `cannot list the images on ${hostnameOfNode(node)}: ${stderr.trim()}`,
+    `check /var/log/containerd.log ("coxswain shell ${hostnameOfNode(node)}"); run "coxswain start" to restart stopped services`,
   );
 }
 

@@ -11,7 +11,7 @@ import { sharedDiskFlags } from '../config/shared-disk.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import { isQuick, QuickBootstrap, type NamespacesOptions } from '../quick/quick-cluster.ts';
 import { versionOfQuickFlags, withQuickVersion } from '../config/quick-node.ts';
-import { isControlPlane } from '../contracts/topology.ts';
+import { hostnameOfNode, isControlPlane } from '../contracts/topology.ts';
 import { connectAdmin, installsPodNetwork, waitForClusterNodes, type BringUpOptions } from '../bootstrap/bring-up.ts';
 import { mustExec, readFileIfExists } from '../bootstrap/node-commands.ts';
 import { apiServerManifest, resumeUpgrade as fix } from './upgrade.ts';
@@ -61,14 +61,14 @@ export async function changeKubeadmVersion(
   const version = gitVersionOf(to);
   const changeControlPlane = async (): Promise<void> => {
     for (const [index, node] of controls.entries())
-      await progress.phase(`control plane on ${node.name} (${version})`, async (onLine) => {
+      await progress.phase(`control plane on ${hostnameOfNode(node)} (${version})`, async (onLine) => {
         const args = [...(index === 0 ? ['apply', version, '--yes'] : ['node']), '--skip-phases=kubelet-config'];
         await mustExec(node, ['kubeadm', 'upgrade', ...args, ...(await sharedDiskFlags(node))], { fix, onLine });
       });
   };
   const changeKubelets = async (): Promise<void> => {
     for (const node of [...controls, ...nodes.filter((each) => !isControlPlane(each))])
-      await progress.phase(`kubelet on ${node.name} (${version})`, async (onLine) => {
+      await progress.phase(`kubelet on ${hostnameOfNode(node)} (${version})`, async (onLine) => {
         const args = ['node', 'phase', 'kubelet-config', version, ...(await sharedDiskFlags(node))];
         await mustExec(node, ['kubeadm', 'upgrade', ...args], { fix, onLine });
         // These nodes may have a newer release than their kubelet, which kubeadm restarts only for new settings.
@@ -88,7 +88,7 @@ async function restartQuickNodes(
   const { driver, progress } = options;
   await driver.setQuickFlags(withQuickVersion(driver.quick ?? [], to));
   for (const node of isAtLeast(to, from) ? nodes : nodes.toReversed())
-    await progress.phase(`${node.name} (${gitVersionOf(to)})`, () => driver.restartQuickProcess(node));
+    await progress.phase(`${hostnameOfNode(node)} (${gitVersionOf(to)})`, () => driver.restartQuickProcess(node));
   await new QuickBootstrap({ ...options, hasImages: true }).run();
 }
 

@@ -1,6 +1,6 @@
 import { sharedDiskFlags } from '../config/shared-disk.ts';
 import type { ClusterNode } from '../contracts/node.ts';
-import { isControlPlane } from '../contracts/topology.ts';
+import { hostnameOfNode, isControlPlane } from '../contracts/topology.ts';
 import { waitForClusterNodes, type BringUpOptions, installsPodNetwork } from '../bootstrap/bring-up.ts';
 import { mustExec, readFileIfExists } from '../bootstrap/node-commands.ts';
 
@@ -21,7 +21,7 @@ export async function upgradeNode(node: ClusterNode, isFirst: boolean, onLine: (
 export async function upgradeNodes(options: BringUpOptions, nodes: readonly ClusterNode[]): Promise<void> {
   const ordered = [...nodes.filter(isControlPlane), ...nodes.filter((node) => !isControlPlane(node))];
   for (const [index, node] of ordered.entries())
-    await options.progress.phase(`${node.name} (kubeadm upgrade ${index === 0 ? 'apply' : 'node'})`, async (detail) => {
+    await options.progress.phase(`${hostnameOfNode(node)} (kubeadm upgrade ${index === 0 ? 'apply' : 'node'})`, async (detail) => {
       await upgradeNode(node, index === 0, detail);
       await waitForClusterNodes(options, nodes, { detail, needsReady: installsPodNetwork(options) });
     });

@@ -1,5 +1,6 @@
 import type { Container } from 'dockerode';
 import { ClusterError } from '../../contracts/cluster-error.ts';
+import { hostnameOfNode } from '../../contracts/topology.ts';
 import type { ClusterNode, CommandOptions, CommandResult } from '../../contracts/node.ts';
 import { writeFileCommand } from '../../host/write-file-command.ts';
 import type { NodeAction, NodeState } from './agent-protocol.ts';
@@ -27,7 +28,7 @@ export abstract class ContainerNode implements ClusterNode {
   }
 
   get kubeletLog(): string {
-    return `read /var/log/kubelet.log on ${this.name} ("coxswain shell ${this.name}")`;
+    return `read /var/log/kubelet.log on ${hostnameOfNode(this)} ("coxswain shell ${hostnameOfNode(this)}")`;
   }
 
   exec(command: readonly string[], options: ExecOptions & Pick<CommandOptions, 'env'> = {}): Promise<CommandResult> {

@@ -1,5 +1,5 @@
 import { createReadStream } from 'node:fs';
-import { loadImages, type LoadedImage, type LoadOptions } from '../../images/load-images.ts';
+import { importCommand, loadImages, type LoadedImage, type LoadOptions } from '../../images/load-images.ts';
 import { decodeIndex, encodeIndex, imageName, type LayoutImage } from '../../images/layout-index.ts';
 import { isControlPlane } from '../../contracts/topology.ts';
 import type { LegacyNode } from './legacy-node.ts';
@@ -31,7 +31,7 @@ export async function loadIntoNodes(
   const importArchive = async (name: string, file: string): Promise<void> => {
     await nodes
       .find((node) => node.name === name)
-      ?.mustExec([...ctrImages, 'import', '-'], { input: createReadStream(file) });
+      ?.mustExec(importCommand, { input: createReadStream(file) });
   };
   const loaded = await loadImages({ ...options, nodes, delivery: { importArchive } });
   for (const control of nodes.filter(isControlPlane)) await serve(control, loaded);

@@ -257,7 +257,7 @@ export class NamespaceDriver implements NodeDriver {
     const restored = new RestoredImages(sandboxFiles.saved.pathIn(this.#paths.root), this.#images.template, images);
     const boot = async (node: NamespaceNode): Promise<void> => {
       if (node.isUp) return node.repair(hosts);
-      progress(`booting ${node.name}`);
+      progress(`booting ${hostnameOfNode(node)}`);
       const disk = diskOf(node);
       if (runtime === 'docker') await this.#docker.seed(disk, digest);
       else await this.#images.seed(disk, digest, () => restored.templateFor(node.name, digest));

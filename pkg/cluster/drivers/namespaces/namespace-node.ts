@@ -8,7 +8,7 @@ import { isDualStack, rangesOf, type ClusterRanges } from '../../config/address-
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import type { CommandOptions, CommandResult, ClusterNode } from '../../contracts/node.ts';
 import { checkResult, runCommand } from '../../host/run-command.ts';
-import { ipv6AddressOf, type NodeSpec } from '../../contracts/topology.ts';
+import { hostnameOfNode, ipv6AddressOf, type NodeSpec } from '../../contracts/topology.ts';
 import { writeFileCommand } from '../../host/write-file-command.ts';
 import { bootNode } from './boot.ts';
 import { delegatedScope, isBelowUserManager } from '../../host/cgroup-support.ts';
@@ -120,7 +120,7 @@ export class NamespaceNode implements ClusterNode {
   /** Like `#pids`, but throws if the node is not running. */
   get #runningPids(): readonly [sandbox: number, node: number] {
     const pids = this.#pids;
-    if (pids === undefined) throw new ClusterError('not-up', `${this.name} is not running`, 'run "coxswain start"');
+    if (pids === undefined) throw new ClusterError('not-up', `${hostnameOfNode(this)} is not running`, 'run "coxswain start"');
     return pids;
   }
 
@@ -139,7 +139,7 @@ export class NamespaceNode implements ClusterNode {
   }
 
   get kubeletLog(): string {
-    return `read /var/log/kubelet.log on ${this.name} ("coxswain shell ${this.name}")`;
+    return `read /var/log/kubelet.log on ${hostnameOfNode(this)} ("coxswain shell ${hostnameOfNode(this)}")`;
   }
 
   /** Returns the nsenter arguments that run a command on this node from the host. */

@@ -4,6 +4,7 @@ import { allRanges } from '../../config/address-ranges.ts';
 import type { UplinkFirewall } from './uplink-firewall.ts';
 import type { NetworkSettings } from '../../config/cluster-settings.ts';
 import { PushedImages } from '../../images/pushed-images.ts';
+import { registryDigest } from '../../images/registry-digest.ts';
 import { sandboxFiles } from '../../state/layout.ts';
 import type { RegistryConfig } from '../../state/formats.ts';
 import type { NodeImagesOptions } from '../../images/layout-registry.ts';
@@ -48,6 +49,7 @@ export function nodeImagesOptions(root: string, { network, runtime, key }: Regis
     saved: existsSync(saved) ? saved : undefined,
     pushed:
       port === undefined ? undefined : { port, images: new PushedImages(sandboxFiles.localRegistry.pathIn(root)) },
+    registryDigest: (name) => registryDigest(name, network, process.env),
     advice: (name) =>
       network.offline && !network.mirrors.some(({ registry }) => registry === name)
         ? `the cluster is offline: ${advice}`
