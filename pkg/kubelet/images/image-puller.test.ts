@@ -221,3 +221,15 @@ describe('a private image', () => {
     expect(await start('first', { username: 'a' }, { username: 'b' })).toBe('[a is denied, b is denied]');
   });
 });
+
+test("a pod can name a node's image by its ID", async () => {
+  const clock = new VirtualClock();
+  const id = `sha256:${'a'.repeat(64)}`;
+  const imageStatus = jest.fn(() => Promise.resolve(undefined));
+  const cri = { imageStatus, pullImage: () => Promise.reject(new Error('not pulled')) };
+  const puller = new ImagePuller({ clock, events: new PodEvents(clock), cri }, { parallelMax: 1 });
+  const container = { name: 'app', image: id, imagePullPolicy: 'Never' } as const;
+  const pod = { metadata: { name: 'web', uid: 'u' }, spec: { containers: [container] } } as unknown as Pod;
+  await expect(puller.ensure(pod, container, [], {} as never, waiting)).rejects.toThrow('is not present');
+  expect(imageStatus).toHaveBeenCalledWith(id);
+});

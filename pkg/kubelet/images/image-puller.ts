@@ -132,7 +132,8 @@ export class ImagePuller {
     { signal }: { readonly signal: AbortSignal },
   ): Promise<PullableImage> {
     const image = container.image ?? '';
-    const full = normalizeImage(image);
+    // Runtimes find an image by its ID, which would otherwise pass for a tag of the repository "sha256".
+    const full = /^sha256:[0-9a-f]{64}$/.test(image) ? image : normalizeImage(image);
     const fail = (reason: string, message: string): void =>
       this.#events.containerWaits(pod, container.name, 'Warning', reason, message);
     if (full === undefined) {
