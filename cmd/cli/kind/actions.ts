@@ -113,7 +113,13 @@ async function loadImages(prefix: string, line: CommandLine, session: Session): 
   const wanted = (line.all('nodes') ?? []).flatMap((text) => text.split(','));
   const unknown = wanted.find((node) => !nodesOf(clusters, name).includes(node));
   if (unknown !== undefined) throw new OptionError(`unknown node: "${unknown}"`);
-  await load(forCluster(name, [...new Set(line.args)].map((source) => prefix + source)), session);
+  await load(
+    forCluster(
+      name,
+      [...new Set(line.args)].map((source) => prefix + source),
+    ),
+    session,
+  );
 }
 
 export const kindActions: Readonly<Record<KindCommand, Action>> = {

@@ -36,7 +36,10 @@ async function install(words: readonly string[]): Promise<void> {
 /** Prints the completions of the last word. */
 function printCompletions(words: readonly string[]): void {
   const typed = (words.at(-1) ?? '').trim();
-  const given = words.slice(0, -1).map((word) => `${word} `).join('');
+  const given = words
+    .slice(0, -1)
+    .map((word) => `${word} `)
+    .join('');
   const name = names.find((each) => given.startsWith(`${each} `));
   const command: CommandRow | undefined = name && kindCommands[name];
   const nextWords = names.flatMap((each) => (each.startsWith(given) ? each.slice(given.length).split(' ', 1) : []));

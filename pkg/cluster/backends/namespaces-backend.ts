@@ -212,7 +212,10 @@ export class NamespacesBackend implements ClusterBackend {
     const { stateDirectory, spec, host } = this.#context;
     const nodes = this.driver.nodes();
     const importArchive = async (name: string, file: string): Promise<void> => {
-      const node = must(nodes.find((each) => each.name === name), 'images go to the nodes of this cluster');
+      const node = must(
+        nodes.find((each) => each.name === name),
+        'images go to the nodes of this cluster',
+      );
       checkResult(importCommand, await node.exec(importCommand, { input: createReadStream(file) }));
     };
     const loaded = await loadImages({

@@ -149,7 +149,9 @@ export class ServiceForwarder implements Runnable {
     this.#serving = servingOrder(this.#serving, rows, withEndpoints);
     const ofServices = planPorts(rows, nodes, classes, this.#serving);
     const all = withMappings(ofServices, mappings, nodes);
-    const wanted = new Map((this.#isKindCluster ? portsOfKindCluster(all, rows) : all).map((port) => [idOf(port), port]));
+    const wanted = new Map(
+      (this.#isKindCluster ? portsOfKindCluster(all, rows) : all).map((port) => [idOf(port), port]),
+    );
     // Mappings have priority, so a change reassigns all ports. Established connections stay open.
     const isRemapped = JSON.stringify(mappings) !== this.#mappings;
     this.#mappings = JSON.stringify(mappings);
@@ -219,7 +221,9 @@ export class ServiceForwarder implements Runnable {
       return {
         ...{ service, servicePort, protocol, kind, wanted: candidates[0] ?? 0 },
         ...(address !== undefined && { address }),
-        ...(open.listener !== undefined && { port: relayPort === undefined ? open.listener.port : (candidates[0] ?? 0) }),
+        ...(open.listener !== undefined && {
+          port: relayPort === undefined ? open.listener.port : (candidates[0] ?? 0),
+        }),
         ...(relayPort !== undefined && { relayPort }),
         ...(holders.length > 0 && {
           usedBy: Object.fromEntries(holders.map(({ plan, listener }) => [String(listener?.port), plan.service])),

@@ -48,7 +48,11 @@ async function removeReplaced(layout: OciLayout, replaced: readonly LayoutImage[
 }
 
 /** Adds images to the OCI layout that a cluster's registry serves, replacing those of the same names. */
-export async function addToLayout(directory: string, images: readonly StagedImage[], options: AddOptions): Promise<void> {
+export async function addToLayout(
+  directory: string,
+  images: readonly StagedImage[],
+  options: AddOptions,
+): Promise<void> {
   const { blobs } = options;
   const [layout, indexes] = [new OciLayout(directory), path.join(directory, 'indexes')];
   const names = new Set(images.map(({ name }) => name));

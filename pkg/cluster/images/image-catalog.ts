@@ -1,7 +1,14 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { withoutTag } from '../../cri/client/image-name.ts';
-import { imageName, indexesOf, layoutImages, loadedNames, registryDigestAnnotation, type LayoutImage } from './layout-index.ts';
+import {
+  imageName,
+  indexesOf,
+  layoutImages,
+  loadedNames,
+  registryDigestAnnotation,
+  type LayoutImage,
+} from './layout-index.ts';
 import { builtInTest } from './built-in-images.ts';
 import { blobFile, childrenOf, isDigest, mediaTypeOf, parseOciManifest, type OciManifest } from './oci.ts';
 import type { Content, ContentRequest } from './registry-api.ts';

@@ -138,7 +138,10 @@ export async function openSource(source: string, blobs: string, env: Environment
   if (reference !== undefined)
     for (const engine of engines)
       try {
-        return { reference, files: await readOutput([engine, 'save', reference], env, (tar) => readArchive(tar, blobs)) };
+        return {
+          reference,
+          files: await readOutput([engine, 'save', reference], env, (tar) => readArchive(tar, blobs)),
+        };
       } catch (err) {
         if (errorCode(err) === 'ENOSPC') throw err;
         problems.push(errorMessage(err));

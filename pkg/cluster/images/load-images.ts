@@ -3,7 +3,14 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
-import { imageName, indexesOf, layoutImages, loadedAnnotation, nameAnnotation, registryDigestAnnotation } from './layout-index.ts';
+import {
+  imageName,
+  indexesOf,
+  layoutImages,
+  loadedAnnotation,
+  nameAnnotation,
+  registryDigestAnnotation,
+} from './layout-index.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import { hostnameOfNode } from '../contracts/topology.ts';
@@ -154,7 +161,11 @@ async function loadStaged(options: LoadOptions, work: string): Promise<readonly 
   }
   if ('layout' in delivery) {
     const known = images.map(async ({ name }) => [name, await options.registryDigest?.(name)] as const);
-    await addToLayout(delivery.layout, images, { blobs, architecture, registryDigests: new Map(await Promise.all(known)) });
+    await addToLayout(delivery.layout, images, {
+      blobs,
+      architecture,
+      registryDigests: new Map(await Promise.all(known)),
+    });
   }
   const { importArchive } = delivery;
   const file = importArchive === undefined ? '' : await writeArchive(staging, images);

@@ -10,7 +10,16 @@ import { normalizeImage } from '../../cri/client/image-name.ts';
 import { nameAnnotation } from './layout-index.ts';
 import { writeBlob } from './blob-writer.ts';
 import type { Environment } from '../host/host-user.ts';
-import { archivePrefix, compressionOf, openSource, readOutput, sourceError, withoutPrefix, type OpenedSource, type SourceFiles } from './image-source.ts';
+import {
+  archivePrefix,
+  compressionOf,
+  openSource,
+  readOutput,
+  sourceError,
+  withoutPrefix,
+  type OpenedSource,
+  type SourceFiles,
+} from './image-source.ts';
 import {
   blobFile,
   childrenOf,

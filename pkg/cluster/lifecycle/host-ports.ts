@@ -152,7 +152,10 @@ export async function publishMappings(
   }
   const reason = denied.length === 0 ? undefined : await publishThroughEngine(cluster, mappings, denied);
   if (reason === undefined) return warnings;
-  return [...warnings, `cannot publish ${denied.map(hostEndOf).join(' and ')}: only root may listen there, and ${reason}`];
+  return [
+    ...warnings,
+    `cannot publish ${denied.map(hostEndOf).join(' and ')}: only root may listen there, and ${reason}`,
+  ];
 }
 
 /** Returns the advice that publishes all mappings whose ports only root may open, if there are any. */

@@ -3,7 +3,7 @@ import { builtInKubectl } from '../host/built-in-kubectl.ts';
 import { quorumWarning } from '../bootstrap/control-planes.ts';
 import type { ForwardedPort, ClusterNode } from '../contracts/node.ts';
 import { hostnameOfNode } from '../contracts/topology.ts';
-import { LocalCluster } from '../lifecycle/local-cluster.ts';
+import type { LocalCluster } from '../lifecycle/local-cluster.ts';
 
 function portLine({ service, servicePort, protocol, kind, port, wanted, address, usedBy = {} }: ForwardedPort): string {
   const reasons = [

@@ -71,7 +71,8 @@ export async function stopWorkloads(
     const stop = (node: ClusterNode): Promise<unknown> => {
       const limitMs = 1000 * (graceSecondsMax.regular + graceSecondsMax.critical) + overheadShare * node.readyTimeoutMs;
       return withinTime(runOnNode(node, bundle, { onLine, detached: true }), { clock, limitMs, signal }).catch(
-        (err: unknown) => warnings.push(`cannot stop the pods of ${hostnameOfNode(node)} gracefully: ${errorMessage(err)}`),
+        (err: unknown) =>
+          warnings.push(`cannot stop the pods of ${hostnameOfNode(node)} gracefully: ${errorMessage(err)}`),
       );
     };
     await Promise.all(nodes.map(stop));

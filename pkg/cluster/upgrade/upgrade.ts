@@ -21,10 +21,13 @@ export async function upgradeNode(node: ClusterNode, isFirst: boolean, onLine: (
 export async function upgradeNodes(options: BringUpOptions, nodes: readonly ClusterNode[]): Promise<void> {
   const ordered = [...nodes.filter(isControlPlane), ...nodes.filter((node) => !isControlPlane(node))];
   for (const [index, node] of ordered.entries())
-    await options.progress.phase(`${hostnameOfNode(node)} (kubeadm upgrade ${index === 0 ? 'apply' : 'node'})`, async (detail) => {
-      await upgradeNode(node, index === 0, detail);
-      await waitForClusterNodes(options, nodes, { detail, needsReady: installsPodNetwork(options) });
-    });
+    await options.progress.phase(
+      `${hostnameOfNode(node)} (kubeadm upgrade ${index === 0 ? 'apply' : 'node'})`,
+      async (detail) => {
+        await upgradeNode(node, index === 0, detail);
+        await waitForClusterNodes(options, nodes, { detail, needsReady: installsPodNetwork(options) });
+      },
+    );
 }
 
 /** Reports whether the API server's static pod uses the image of another release than the node's kubeadm. */

@@ -29,9 +29,7 @@ export async function loadIntoNodes(
   options: Omit<LoadOptions, 'nodes' | 'delivery'>,
 ): Promise<readonly LoadedImage[]> {
   const importArchive = async (name: string, file: string): Promise<void> => {
-    await nodes
-      .find((node) => node.name === name)
-      ?.mustExec(importCommand, { input: createReadStream(file) });
+    await nodes.find((node) => node.name === name)?.mustExec(importCommand, { input: createReadStream(file) });
   };
   const loaded = await loadImages({ ...options, nodes, delivery: { importArchive } });
   for (const control of nodes.filter(isControlPlane)) await serve(control, loaded);

@@ -120,7 +120,8 @@ export class NamespaceNode implements ClusterNode {
   /** Like `#pids`, but throws if the node is not running. */
   get #runningPids(): readonly [sandbox: number, node: number] {
     const pids = this.#pids;
-    if (pids === undefined) throw new ClusterError('not-up', `${hostnameOfNode(this)} is not running`, 'run "coxswain start"');
+    if (pids === undefined)
+      throw new ClusterError('not-up', `${hostnameOfNode(this)} is not running`, 'run "coxswain start"');
     return pids;
   }
 
