@@ -8,6 +8,7 @@ import type { Logger } from '../../pkg/base/log.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import type { Options } from '../../pkg/base/options.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
+import { containerUrl } from '../../pkg/cluster/drivers/docker/container-address.ts';
 import { LocalRegistry } from '../../pkg/cluster/images/local-registry.ts';
 import { hostNetworkFd, openHostPorts } from '../../pkg/cluster/forwarding/forward-listen.ts';
 import { ServiceForwarder } from '../../pkg/cluster/forwarding/forward-services.ts';
@@ -88,7 +89,14 @@ function servicesOf(name: string, options: Options, logger: Logger): readonly Ru
   const config = must(readRegistryConfig(root), 'the driver writes the registry configuration first');
   const key = must(config.key, 'a cluster with an uplink has a key');
   return [
-    new Uplink({ root, config: { ...config, key }, socket: options.required('listen'), env: process.env, logger }),
+    new Uplink({
+      root,
+      config: { ...config, key },
+      socket: options.required('listen'),
+      env: process.env,
+      logger,
+      containerUrl: (target) => containerUrl(target, process.env),
+    }),
     new HostAccess(root, config, { clock: new SystemClock(), logger }),
   ];
 }

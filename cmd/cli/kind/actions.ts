@@ -11,7 +11,7 @@ import { ClusterError } from '../../../pkg/cluster/contracts/cluster-error.ts';
 import { apiPort, kindHostname } from '../../../pkg/cluster/contracts/topology.ts';
 import { archivePrefix, enginePrefix } from '../../../pkg/cluster/images/image-source.ts';
 import type { LocalCluster } from '../../../pkg/cluster/lifecycle/local-cluster.ts';
-import { NamedClusters } from '../../../pkg/cluster/named/named-clusters.ts';
+import type { NamedClusters } from '../../../pkg/cluster/named/named-clusters.ts';
 import { readConfigFile } from '../../../pkg/cluster/settings/config-file.ts';
 import { kindConfig } from '../../../pkg/cluster/settings/kind-config.ts';
 import { choiceOf, withSource } from '../../../pkg/cluster/settings/spec-values.ts';
@@ -22,7 +22,11 @@ import { completionScripts } from '../completion.ts';
 import { load, logs } from '../inspection.ts';
 import { checkRequest, createNamed } from '../lifecycle.ts';
 import { Session, type Action } from '../session.ts';
+import { kindClusters } from './clusters.ts';
 import type { KindCommand } from './commands.ts';
+import { EngineCommand } from './docker/engine-command.ts';
+import { joinKindNetwork } from './docker/main.ts';
+import { hiddenDocker } from './install.ts';
 import { plannedNodes } from '../../../pkg/cluster/settings/resolve.ts';
 import { profiles } from '../../../pkg/cluster/settings/profiles.ts';
 
@@ -40,12 +44,6 @@ const fileOf = (line: CommandLine): string | undefined =>
     .all('kubeconfig')
     ?.map((file) => path.resolve(file))
     .at(-1);
-
-/** The command sees only the clusters that it has created, so that "delete clusters --all" spares the others. */
-function kindClusters(session: Session): { readonly clusters: NamedClusters; readonly names: readonly string[] } {
-  const clusters = new NamedClusters(session.host());
-  return { clusters, names: clusters.names().filter((name) => clusters.isKindCluster(name)) };
-}
 
 function existing(line: CommandLine, session: Session): { readonly clusters: NamedClusters; readonly name: string } {
   const [{ clusters, names }, name] = [kindClusters(session), nameOf(line)];
@@ -77,6 +75,8 @@ async function createCluster(line: CommandLine, session: Session): Promise<void>
     );
   const request = await checkRequest({ ...config, spec, kubeconfig: fileOf(line) }, session);
   await createNamed(line, session, { ...request, name }, profiles.kind);
+  const docker = await hiddenDocker();
+  if (docker !== undefined) await joinKindNetwork(new EngineCommand(docker), clusters.directoryOf(name));
 }
 
 /** kind kills the pods at once. Those that can write to the host get a few seconds, instead of their grace periods. */

@@ -1,11 +1,12 @@
-import { existsSync, realpathSync } from 'node:fs';
+import { lstatSync, realpathSync } from 'node:fs';
 import { mkdir, open } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { errorMessage } from '../../../pkg/base/errors.ts';
 import { replaceFile } from '../../../pkg/base/files/replace-file.ts';
+import { OptionError } from '../../../pkg/base/option-error.ts';
 import { ClusterError } from '../../../pkg/cluster/contracts/cluster-error.ts';
-import { findExecutable } from '../../../pkg/cluster/host/find-executable.ts';
+import { findExecutable, findExecutables } from '../../../pkg/cluster/host/find-executable.ts';
 import { batchQuote, shellArgument } from '../../../pkg/base/shell/quote.ts';
 
 const marker = 'Written by coxswain kind --install.';
@@ -27,30 +28,64 @@ export function kindScript(platform: string, node: string, command: string): rea
   return ['kind', [...lines, `exec "$node" ${shellArgument(command)} kind "$@"`, ''].join('\n')];
 }
 
+/** Returns a script that passes commands to the next docker in PATH. Only those that can concern a node start Node.js. */
+export function dockerScript(node: string, command: string): string {
+  return `#!/bin/sh
+# ${marker}
+set -f; docker= IFS=:
+for directory in $PATH; do
+  file=$directory/docker
+  [ -f "$file" ] && [ -x "$file" ] || continue
+  case $(head -c 99 "$file" | LC_ALL=C tr -d '\\000') in *'${marker}'*) ;; *) docker=$file; break ;; esac
+done
+unset IFS
+case "$1 $2" in
+  'ps '* | 'inspect '* | 'exec '* | 'cp '* | 'container '* | 'network inspect' | 'network connect') ;;
+  *) [ -z "$docker" ] || exec "$docker" "$@" ;;
+esac
+node=${shellArgument(node)}
+[ -x "$node" ] || node=node
+exec "$node" ${shellArgument(command)} kind __docker "$docker" "$@"
+`;
+}
+
 async function isOwnScript(file: string): Promise<boolean> {
   const handle = await open(file);
   const { buffer } = await handle.read(Buffer.alloc(256)).finally(() => handle.close());
   return buffer.includes(marker);
 }
 
-/** Writes a `kind` executable that runs this installation, and returns its path. It never replaces the real kind. */
-export async function installKind(directory: string): Promise<string> {
+/** Returns the docker executable that Coxswain's hides, or '' if there is none. Returns undefined unless it is in use. */
+export async function hiddenDocker(): Promise<string | undefined> {
+  const files = findExecutables('docker');
+  const isOwn = await Promise.all(files.map((file) => isOwnScript(file).catch(() => false)));
+  return isOwn[0] === true ? (files[isOwn.indexOf(false)] ?? '') : undefined;
+}
+
+/** Writes executables that run this installation, and returns their paths. It never replaces another program. */
+export async function installKind(directory: string, { withDocker = false } = {}): Promise<readonly string[]> {
+  if (withDocker && process.platform === 'win32') throw new OptionError('--docker: not supported on Windows');
   // In an npm package, the bundle is a copy in the cache, while the main module keeps its path across releases.
   const [, bundle = ''] = process.argv;
-  const [name, text] = kindScript(process.platform, process.execPath, createRequire(bundle).main?.filename ?? bundle);
-  const file = path.resolve(directory, name);
-  try {
-    if (!existsSync(file) || (await isOwnScript(file))) {
-      await mkdir(directory, { recursive: true });
-      await replaceFile(file, text, { mode: 0o755 });
-      return file;
-    }
-  } catch (cause) {
-    const fix = 'choose a directory that you can write to, such as ~/.local/bin';
-    throw new ClusterError('bad-file', `cannot write ${file}: ${errorMessage(cause)}`, fix, { cause });
+  const command = createRequire(bundle).main?.filename ?? bundle;
+  const [name, text] = kindScript(process.platform, process.execPath, command);
+  const scripts = new Map([[path.resolve(directory, name), text]]);
+  if (withDocker) scripts.set(path.resolve(directory, 'docker'), dockerScript(process.execPath, command));
+  for (const file of scripts.keys()) {
+    const existing = lstatSync(file, { throwIfNoEntry: false });
+    if (existing === undefined || (await isOwnScript(file).catch(() => false))) continue;
+    const fix = 'rename or remove that file, or choose a directory that comes earlier in PATH';
+    throw new ClusterError('bad-file', `${file} exists, and Coxswain did not write it`, fix);
   }
-  const fix = 'rename or remove that file, or choose a directory that comes earlier in PATH';
-  throw new ClusterError('bad-file', `${file} exists, and Coxswain did not write it`, fix);
+  for (const [file, script] of scripts)
+    try {
+      await mkdir(directory, { recursive: true });
+      await replaceFile(file, script, { mode: 0o755 });
+    } catch (cause) {
+      const fix = 'choose a directory that you can write to, such as ~/.local/bin';
+      throw new ClusterError('bad-file', `cannot write ${file}: ${errorMessage(cause)}`, fix, { cause });
+    }
+  return [...scripts.keys()];
 }
 
 /** Says why a shell would not run a script that was just written. */

@@ -9,13 +9,14 @@ import { kindReports } from '../reports.ts';
 import { Session } from '../session.ts';
 import { kindActions, kindVersion } from './actions.ts';
 import { kindCommands, type KindCommand } from './commands.ts';
+import { runDocker } from './docker/main.ts';
 import { installKind, pathWarning } from './install.ts';
 
 const names = Object.keys(kindCommands) as readonly KindCommand[];
 const allFlags = { group: '', summary: '', flags: Object.values(kindCommands).flatMap(({ flags }) => flags) };
 
 const overview = (): string =>
-  `Runs kind's commands with Coxswain.\n\nUsage: coxswain kind COMMAND [flags]\n       coxswain kind --install DIR\n\nCommands:\n${twoColumns(names.map((name) => [name, kindCommands[name].summary]))}\n--install writes a "kind" executable to DIR, for scripts that call kind.\n`;
+  `Runs kind's commands with Coxswain.\n\nUsage: coxswain kind COMMAND [flags]\n       coxswain kind --install DIR [--docker]\n\nCommands:\n${twoColumns(names.map((name) => [name, kindCommands[name].summary]))}\n--install writes a "kind" executable to DIR, for scripts that call kind.\n--docker also writes a "docker" executable, which runs ps, inspect, exec and cp for nodes too.\n`;
 
 /** Scripts pass unset variables as empty values, which kind treats as defaults. */
 function withoutEmptyValues(argv: readonly string[]): readonly string[] {
@@ -24,13 +25,19 @@ function withoutEmptyValues(argv: readonly string[]): readonly string[] {
 }
 
 async function install(words: readonly string[]): Promise<void> {
-  const flags = [{ name: 'install', value: 'DIR', description: '' }];
+  const flags = [
+    { name: 'install', value: 'DIR', description: '' },
+    { name: 'docker', description: '' },
+  ];
   const line = parseCommandLine({ ...allFlags, flags, argumentsMax: 0 }, words);
   if (line === 'help') return void process.stdout.write(overview());
-  const file = await installKind(line.text('install') ?? '');
-  process.stdout.write(`Wrote ${file}\n`);
-  const warning = pathWarning(file);
-  if (warning !== undefined) process.stderr.write(`Warning: ${warning}\n`);
+  const directory = line.text('install');
+  if (directory === undefined) throw new OptionError('--docker needs --install DIR');
+  for (const file of await installKind(directory, { withDocker: line.boolean('docker') === true })) {
+    process.stdout.write(`Wrote ${file}\n`);
+    const warning = pathWarning(file);
+    if (warning !== undefined) process.stderr.write(`Warning: ${warning}\n`);
+  }
 }
 
 /** Prints the completions of the last word. */
@@ -50,7 +57,9 @@ function printCompletions(words: readonly string[]): void {
 }
 
 async function run(argv: readonly string[], sessionFor: (isQuiet: boolean) => Session): Promise<void> {
-  if (/^--install(=|$)/.test(argv[0] ?? '')) return install(argv);
+  if (/^--(install|docker)(=|$)/.test(argv[0] ?? '')) return install(argv);
+  if (argv[0] === '__docker')
+    return void (process.exitCode = await runDocker(argv[1] ?? '', argv.slice(2), sessionFor(true)));
   if (argv[0] === '__complete') return printCompletions(argv.slice(1));
   if (argv[0] === '--version') return void process.stdout.write(`kind version ${kindVersion}\n`);
   const words = withoutEmptyValues(argv).map((word, at) => (at === 0 && word === 'help' ? '--help' : word));

@@ -1,11 +1,16 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 
-/** Returns the path of an executable on the host, or undefined if it is not on PATH. */
-export function findExecutable(name: string): string | undefined {
+/** Returns the paths of all executables with this name, in the order of PATH. */
+export function findExecutables(name: string): readonly string[] {
   return (process.env['PATH'] ?? '')
     .split(path.delimiter)
     .filter((directory) => path.isAbsolute(directory))
     .map((directory) => path.join(directory, name))
-    .find((file) => existsSync(file));
+    .filter((file) => existsSync(file));
+}
+
+/** Returns the path of an executable on the host, or undefined if it is not on PATH. */
+export function findExecutable(name: string): string | undefined {
+  return findExecutables(name)[0];
 }

@@ -20,7 +20,6 @@ test.each([
   ['containerdConfigPatchesJSON6902: [a]', 'containerdConfigPatchesJSON6902 is ignored'],
   ['containerdConfigPatches: ["[debug]\\nlevel = \'info\'"]', '[0].debug is ignored: only the registry settings'],
   [registry('config_path = "/other"'), 'config_path is ignored'],
-  [registry('mirrors."docker.io".endpoint = ["http://proxy:5000"]'), 'cannot resolve the names of containers'],
   [registry('configs."a.example".tls.insecure_skip_verify = true'), 'with --ca'],
   [registry('configs."a.example".auth.password = "secret"'), 'docker login a.example'],
   [patches('{kind: ClusterConfiguration, imageRepository: a}'), '[0].imageRepository is ignored'],
@@ -55,9 +54,9 @@ test.each([
 test.each(['io.containerd.grpc.v1.cri', 'io.containerd.cri.v1.images'])('the mirrors of %s carry over', (plugin) => {
   const text = `config_path = "/etc/containerd/certs.d"
 mirrors."localhost:5001".endpoint = ["http://kind-registry:5000"]
-mirrors."docker.io".endpoint = ["https://a.example", "http://localhost:5002"]
+mirrors."docker.io".endpoint = ["https://a.example", "http://proxy:5000"]
 configs."localhost:5001".tls.insecure_skip_verify = true`;
-  const mirrors = ['https://a.example', 'http://localhost:5002'].map((url) => ({ registry: 'docker.io', url }));
+  const mirrors = ['https://a.example', 'http://proxy:5000'].map((url) => ({ registry: 'docker.io', url }));
   expect(kind(registry(text, plugin))).toMatchObject({ spec: { mirrors }, warnings: [] });
 });
 

@@ -28,10 +28,6 @@ function addMirror(registry: string, url: string, source: string, result: Transl
   // Nodes pull such images from the host's port, which is where "docker push" has sent them.
   if (isLocal && isContainerName(url)) return;
   if (registry === '*') result.warnings.push(`${source} is ignored: a mirror needs the name of its registry`);
-  else if (isContainerName(url))
-    result.warnings.push(
-      `${source} is ignored: nodes cannot resolve the names of containers; use the registry's published port, as in http://localhost:5001`,
-    );
   else result.mirrors.push(registryMirror(registry, /^\w+:\/\//.test(url) ? url : `https://${url}`));
 }
 

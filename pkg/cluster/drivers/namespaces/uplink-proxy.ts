@@ -5,8 +5,8 @@ import { pipeline } from 'node:stream/promises';
 import { errorMessage } from '../../../base/errors.ts';
 import { proxyHeaders } from '../../../base/http/proxy-tunnel.ts';
 import type { NetworkSettings } from '../../config/cluster-settings.ts';
-import { dial, DialError, secure, splice } from '../../images/dial.ts';
-import { portOf } from '../../images/host-proxy.ts';
+import { dial, DialError, isHostOnly, secure, splice } from '../../images/dial.ts';
+import { hostnameOf, portOf } from '../../images/host-proxy.ts';
 import type { Environment } from '../../host/host-user.ts';
 import { mirrorApi } from '../../images/hosts-files.ts';
 import { RegistryError, statusText } from '../../images/registry-api.ts';
@@ -18,6 +18,9 @@ const connectionHeaders = /^(connection|keep-alive|transfer-encoding|upgrade|pro
 
 const endpointOf = (url: URL): string => `${url.hostname}:${portOf(url)}`;
 
+/** Returns the URL at which the host reaches the container that a URL names, if there is one. */
+export type ContainerLookup = (target: URL) => Promise<URL | undefined>;
+
 /**
  * The HTTP proxy of the nodes' container runtimes. It opens their connections from the host, so the host's resolver,
  * routes and proxy apply. TLS and authentication stay between the runtime and the registry.
@@ -27,17 +30,28 @@ export class UplinkProxy {
   readonly #mirrors: ReadonlySet<string>;
   readonly #env: Environment;
   readonly #ca: string;
-  constructor({ offline, mirrors }: Pick<NetworkSettings, 'offline' | 'mirrors'>, env: Environment, ca: string) {
+  readonly #containerUrl: ContainerLookup | undefined;
+  constructor(
+    { offline, mirrors }: Pick<NetworkSettings, 'offline' | 'mirrors'>,
+    env: Environment,
+    ca: string,
+    containerUrl?: ContainerLookup,
+  ) {
+    this.#containerUrl = containerUrl;
     this.#offline = offline;
     this.#mirrors = new Set(mirrors.map(mirrorApi).map(endpointOf));
     this.#env = env;
     this.#ca = ca;
   }
 
-  #dial(target: URL, isTrusted = this.#mirrors.has(endpointOf(target))): ReturnType<typeof dial> {
+  async #dial(target: URL, isTrusted = this.#mirrors.has(endpointOf(target))): ReturnType<typeof dial> {
     if (this.#offline && !this.#mirrors.has(endpointOf(target)))
-      return Promise.reject(new DialError('forbidden', `the cluster is offline, and ${target.host} is not a mirror`));
-    return dial(target, { env: this.#env, ca: this.#ca, isTrusted, signal: AbortSignal.timeout(dialMsMax) });
+      throw new DialError('forbidden', `the cluster is offline, and ${target.host} is not a mirror`);
+    const signal = AbortSignal.timeout(dialMsMax);
+    const container = isHostOnly(hostnameOf(target)) ? undefined : await this.#containerUrl?.(target);
+    // The user's proxy cannot reach a container.
+    if (container !== undefined) return dial(container, { env: {}, isTrusted: true, signal });
+    return dial(target, { env: this.#env, ca: this.#ca, isTrusted, signal });
   }
 
   /** Handles CONNECT. Go clients report the text of the status line as the error. */

@@ -24,7 +24,7 @@ import {
 } from '../../images/registry-api.ts';
 import { nodeHeader, nodeImagesOptions } from './registry-config.ts';
 import { keyHeader, NodeImages } from '../../images/layout-registry.ts';
-import { UplinkProxy } from './uplink-proxy.ts';
+import { UplinkProxy, type ContainerLookup } from './uplink-proxy.ts';
 import type { RegistryConfig } from '../../state/formats.ts';
 import { userCacheFiles } from '../../state/layout.ts';
 
@@ -37,6 +37,7 @@ export interface UplinkOptions {
   /** The user's environment. */
   readonly env: Environment;
   readonly logger: Logger;
+  readonly containerUrl?: ContainerLookup;
 }
 
 /** Handles the requests of one cluster's nodes. */
@@ -52,7 +53,7 @@ class UplinkRoutes {
     void isReachable('docker.io');
     this.#options = options;
     this.#images = new NodeImages(config.layout, { ...nodeImagesOptions(root, config), isReachable });
-    this.#proxy = new UplinkProxy(config.network, env, ca);
+    this.#proxy = new UplinkProxy(config.network, env, ca, options.containerUrl);
     this.#cache = new LayerCache(userCacheFiles.layers.pathIn(cacheDirectory(env)), logger);
   }
 

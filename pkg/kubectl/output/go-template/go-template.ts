@@ -1,6 +1,6 @@
 import { quoteAsGo, sortedKeys } from '../../../api/text.ts';
 import { isJsonObject, type JsonValue } from '../../../base/json.ts';
-import { functions, isTrue } from './functions.ts';
+import { functions, isTrue, type TemplateFunction } from './functions.ts';
 import { GoInt } from './go-int.ts';
 import { FunctionError, printedValue, goType, type Value } from './go-text.ts';
 import type { PipeStep, Node, Operand, Pipe, Templates } from './nodes.ts';
@@ -19,21 +19,30 @@ export class TemplateError extends Error {
 /** The limit for nested template calls and actions together. */
 const depthMax = 1000;
 
+type Functions = Readonly<Record<string, TemplateFunction>>;
+
+interface TemplateOptions {
+  readonly allowsMissing?: boolean;
+  readonly extraFunctions?: Functions;
+}
+
 /** Go's text/template with kubectl's functions, for JSON values. */
 export class GoTemplate {
   readonly #text: string;
   readonly #templates: Templates;
   readonly #allowsMissing: boolean;
+  readonly #functions: Functions;
   /** Throws TemplateSyntaxError. */
-  constructor(text: string, { allowsMissing = true }: { readonly allowsMissing?: boolean } = {}) {
+  constructor(text: string, { allowsMissing = true, extraFunctions }: TemplateOptions = {}) {
     this.#text = text;
-    this.#templates = parseGoTemplate(text, new Set(Object.keys(functions)));
+    this.#functions = { ...functions, ...extraFunctions };
+    this.#templates = parseGoTemplate(text, new Set(Object.keys(this.#functions)));
     this.#allowsMissing = allowsMissing;
   }
 
   /** Throws TemplateError. */
   fill(value: JsonValue): string {
-    const run = new Run(this.#text, this.#templates, this.#allowsMissing);
+    const run = new Run(this.#text, this.#templates, this.#allowsMissing, this.#functions);
     run.template(mainTemplate, { value, isBoxed: false });
     return run.written;
   }
@@ -56,13 +65,15 @@ class Run {
   readonly #text: string;
   readonly #templates: Templates;
   readonly #allowsMissing: boolean;
+  readonly #functions: Functions;
   #variables: Variable[] = [];
   #template = mainTemplate;
   #depth = 0;
   /** The node that error messages refer to. */
   #node: Positioned = { place: 0, text: '' };
-  constructor(text: string, templates: Templates, allowsMissing: boolean) {
+  constructor(text: string, templates: Templates, allowsMissing: boolean, known: Functions) {
     this.#text = text;
+    this.#functions = known;
     this.#templates = templates;
     this.#allowsMissing = allowsMissing;
   }
@@ -246,7 +257,7 @@ class Run {
 
   #call(dot: Slot, name: string, node: Positioned, args: readonly Operand[], last: readonly Value[]): Slot {
     this.#node = { place: node.place, text: name };
-    const called = functions[name];
+    const called = this.#functions[name];
     if (called === undefined) throw this.#error(`${quoteAsGo(name)} is not a defined function`);
     const { minArgs, takesMore = false, takesText = false, call } = called;
     const count = args.length + last.length;

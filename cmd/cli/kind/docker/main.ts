@@ -1,0 +1,140 @@
+/** The `docker` command of `coxswain kind --install --docker`. It answers for nodes, and passes everything else on. */
+import { attempt } from '../../../../pkg/base/errors.ts';
+import type { JsonObject } from '../../../../pkg/base/json.ts';
+import { clusterLabel } from '../../../../pkg/cluster/drivers/docker/cluster-engine.ts';
+import { parseCommandLine, type CommandLine, type FlagRow } from '../../command-line.ts';
+import type { Session } from '../../session.ts';
+import { EngineCommand } from './engine-command.ts';
+import { formatObject } from './format.ts';
+import { containerLines } from './list-containers.ts';
+import { copyFiles, execOnNode, type CopyEnd } from './node-commands.ts';
+import {
+  findContainer,
+  inspectContainer,
+  inspectNetwork,
+  kindNetwork,
+  nodeContainers,
+  type NodeContainer,
+} from './node-containers.ts';
+
+/** The flags of the commands, in the form -SHORT,--LONG. Those that end in "=" take a value. */
+const dockerFlags = {
+  ps: '-a,--all -q,--quiet -f,--filter= --format= --no-trunc -s,--size',
+  inspect: '-f,--format= --type= -s,--size',
+  'network inspect': '-f,--format= -v,--verbose',
+  exec: '-d,--detach --detach-keys= -e,--env= --env-file= -i,--interactive --privileged -t,--tty -u,--user= -w,--workdir=',
+  cp: '-a,--archive -L,--follow-link -q,--quiet',
+};
+type DockerCommand = keyof typeof dockerFlags;
+
+function parse(command: DockerCommand, words: readonly string[]): CommandLine | undefined {
+  const flags = dockerFlags[command].split(' ').map((text): FlagRow => {
+    const [, short, name = '', hasValue] = /^(?:-(\w),)?--([\w-]+)(=)?$/.exec(text) ?? [];
+    return { name, short, description: '', repeats: true, ...(hasValue !== undefined && { value: 'VALUE' }) };
+  });
+  const row = { group: '', summary: '', flags, passesThrough: command === 'exec' };
+  const line = attempt(() => parseCommandLine(row, words));
+  return line === 'help' ? undefined : line;
+}
+
+function commandOf(argv: readonly string[]): readonly [command: string, words: readonly string[]] {
+  const [first = '', second = ''] = argv;
+  if (first === 'network') return [`network ${second}`, argv.slice(2)];
+  if (first === 'container') return [second === 'ls' || second === 'list' ? 'ps' : second, argv.slice(2)];
+  return [first, argv.slice(1)];
+}
+
+interface Call {
+  readonly argv: readonly string[];
+  readonly line: CommandLine;
+  readonly engine: EngineCommand;
+  readonly containers: readonly NodeContainer[];
+  readonly bundle: string;
+}
+
+const print = (lines: readonly string[]): void => lines.forEach((line) => process.stdout.write(`${line}\n`));
+
+async function list({ argv, line, engine, containers }: Call): Promise<number> {
+  const { code, stdout, stderr } = await engine.capture(argv);
+  const lines = await containerLines(containers, line, stdout === '');
+  process.stdout.write(stdout);
+  print(lines);
+  // Nodes need no engine.
+  if (lines.length > 0) return 0;
+  process.stderr.write(stderr);
+  return code;
+}
+
+async function inspect({ argv, line, engine, containers }: Call, type?: string): Promise<number | undefined> {
+  const isNetwork = (word: string): boolean => word === kindNetwork && (type ?? 'network') === 'network';
+  const nodeOf = (word: string): NodeContainer | undefined =>
+    (type ?? 'container') === 'container' ? findContainer(containers, word) : undefined;
+  if (!line.args.some((word) => isNetwork(word) || nodeOf(word) !== undefined)) return undefined;
+  const objects: JsonObject[] = [];
+  let exitCode = 0;
+  for (const word of line.args) {
+    const node = nodeOf(word);
+    const kind = isNetwork(word) ? 'network' : (type ?? (argv[0] === 'container' ? 'container' : undefined));
+    const result = node ? undefined : await engine.capture(['inspect', ...(kind ? ['--type', kind] : []), word]);
+    const [real] = result?.code === 0 ? (JSON.parse(result.stdout) as readonly JsonObject[]) : [];
+    if (node !== undefined) objects.push(await inspectContainer(node));
+    else if (isNetwork(word)) objects.push(inspectNetwork(containers, real));
+    else if (real !== undefined) objects.push(real);
+    else {
+      process.stderr.write(result?.stderr ?? '');
+      exitCode = 1;
+    }
+  }
+  const format = line.text('format');
+  if (format === undefined || format === 'json') print([JSON.stringify(objects, undefined, format ? 0 : 4)]);
+  else print(objects.map((object) => formatObject(format, object)));
+  return exitCode;
+}
+
+/** Each returns the exit code, or undefined if the call is not about a node. */
+const handlers: Readonly<Record<DockerCommand, (call: Call) => Promise<number | undefined> | undefined>> = {
+  ps: list,
+  inspect: (call) => inspect(call, call.line.text('type')),
+  'network inspect': (call) => inspect(call, 'network'),
+  exec: ({ line, containers, bundle }) => {
+    const container = findContainer(containers, line.args[0]);
+    return container && execOnNode(bundle, container, line);
+  },
+  cp: ({ line, containers, bundle }) => {
+    const [from, to, surplus] = line.args.map((word): CopyEnd => {
+      const [, name, file = ''] = /^([^/.:][^/:]*):(.*)$/s.exec(word) ?? [];
+      const container = findContainer(containers, name);
+      return { container, file: container === undefined ? word : file };
+    });
+    if (!from || !to || surplus || (from.container === undefined) === (to.container === undefined)) return undefined;
+    return copyFiles(bundle, from, to, line.boolean('follow-link') === true);
+  },
+};
+
+/** `file` is the docker executable that this one hides. Returns the exit code. */
+export async function runDocker(file: string, argv: readonly string[], session: Session): Promise<number> {
+  const engine = new EngineCommand(file);
+  const containers = nodeContainers(session);
+  const [command, words] = commandOf(argv);
+  const line = containers.length > 0 && command in handlers ? parse(command as DockerCommand, words) : undefined;
+  const call = line && { argv, line, engine, containers, bundle: session.host().bundle };
+  const exitCode = call && (await handlers[command as DockerCommand](call));
+  if (exitCode !== undefined) return exitCode;
+  // The cluster may be older than this command, or than the engine's last "docker network prune".
+  if (command === 'network connect' && words.includes(kindNetwork) && containers.length > 0)
+    await createKindNetwork(engine);
+  return engine.attach(argv);
+}
+
+/** Scripts and the Docker API connect registries to this network. Without an engine, there is nothing to connect. */
+async function createKindNetwork(engine: EngineCommand): Promise<void> {
+  const { code } = await engine.capture(['inspect', '--type', 'network', kindNetwork]);
+  if (code !== 0) await engine.capture(['network', 'create', kindNetwork]);
+}
+
+/** Creates the network. A cluster of the docker driver joins it, so that it resolves the names of containers. */
+export async function joinKindNetwork(engine: EngineCommand, stateDirectory: string): Promise<void> {
+  await createKindNetwork(engine);
+  const { stdout } = await engine.capture(['ps', '--quiet', '--filter', `label=${clusterLabel}=${stateDirectory}`]);
+  if (stdout !== '') await engine.capture(['network', 'connect', kindNetwork, stdout.trim()]);
+}

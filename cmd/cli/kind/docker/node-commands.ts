@@ -1,0 +1,71 @@
+/** `docker exec` and `docker cp` for nodes. */
+import { fstatSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { OptionError } from '../../../../pkg/base/option-error.ts';
+import { builtInCommand } from '../../../../pkg/cluster/host/built-in-kubectl.ts';
+import type { CommandLine } from '../../command-line.ts';
+import { startProgram } from './engine-command.ts';
+import type { NodeContainer } from './node-containers.ts';
+
+/** Returns the host's command that runs `command` on a node, with any driver. */
+function commandOnNode(bundle: string, { name }: NodeContainer, command: readonly string[]): readonly string[] {
+  return builtInCommand(bundle, ['shell', name, '--', ...command]);
+}
+
+function variablesOf(line: CommandLine): readonly string[] {
+  const ofFiles = (line.all('env-file') ?? []).flatMap((file) => readFileSync(file, 'utf8').split(/\r?\n/));
+  return [...ofFiles.filter((text) => /^\s*[^#\s]/.test(text)), ...(line.all('env') ?? [])].flatMap((text) => {
+    if (text.includes('=')) return text;
+    return process.env[text] === undefined ? [] : `${text}=${process.env[text]}`;
+  });
+}
+
+export function execOnNode(bundle: string, container: NodeContainer, line: CommandLine): Promise<number> {
+  if (line.passed.length === 0) throw new OptionError('"docker exec" requires at least 2 arguments');
+  // As for Docker, a user ID without a group gets the group 0.
+  const user = (line.text('user') ?? 'root').replace(/^\d+$/, '$&:0');
+  const isDetached = line.boolean('detach') === true;
+  const hasInput = line.boolean('interactive') === true && !isDetached;
+  const command = [
+    ...(isDetached ? ['setsid', '--fork', 'sh', '-c', 'exec "$@" > /dev/null 2>&1', 'sh'] : []),
+    // A socket cannot be opened as /dev/stdin, and Node.js gives its children sockets.
+    ...(hasInput && fstatSync(0).isSocket() ? ['bash', '-c', 'exec "$@" < <(cat 2> /dev/null)', 'bash'] : []),
+    ...(/^(root|0)(:(root|0))?$/.test(user) ? [] : ['chroot', `--userspec=${user}`, '/']),
+    ...['env', `--chdir=${line.text('workdir') ?? '/'}`, '--', ...variablesOf(line), ...line.passed],
+  ];
+  const stdio = [hasInput ? 'inherit' : 'ignore', 'inherit', 'inherit'] as const;
+  return startProgram(commandOnNode(bundle, container, command), [...stdio]).exitCode;
+}
+
+/** One end of a copy. Without a container, it is on the host. */
+export interface CopyEnd {
+  readonly container: NodeContainer | undefined;
+  readonly file: string;
+}
+
+/** Docker's rules for existing and missing destinations, and for DIRECTORY/., are those of cp. */
+const unpackScript = `d=$(mktemp -d "\${TMPDIR:-/var/tmp}/copy.XXXXXX") || exit; trap 'rm -rf "$d"' EXIT
+tar -xpf - --no-same-owner -C "$d" && cp -RPp -- "$d/$1" "$2"`;
+
+/** Copies files as a tar stream. As for Docker, "-" on the host is that stream itself. */
+export async function copyFiles(bundle: string, from: CopyEnd, to: CopyEnd, followsLinks: boolean): Promise<number> {
+  const at = ({ container }: CopyEnd, command: readonly string[]): readonly string[] =>
+    container === undefined ? command : commandOnNode(bundle, container, command);
+  const pathOf = ({ container, file }: CopyEnd): string =>
+    container === undefined || file.startsWith('/') ? file : `/${file}`;
+  const isStream = ({ container, file }: CopyEnd): boolean => container === undefined && file === '-';
+  if (isStream(from))
+    return startProgram(at(to, ['tar', '-xpf', '-', '--no-same-owner', '-C', pathOf(to)]), 'inherit').exitCode;
+  const source = pathOf(from);
+  const isContent = /(^|\/)\.{0,2}$/.test(source.replace(/(?<=.)\/+$/, ''));
+  const name = isContent ? '.' : path.posix.basename(source);
+  const directory = isContent ? source : path.posix.dirname(source);
+  // COPYFILE_DISABLE keeps the tar of macOS from adding ._ files.
+  const tar = ['env', 'COPYFILE_DISABLE=1', 'tar', followsLinks ? '-chf' : '-cf', '-', '-C', directory, '--', name];
+  const packing = startProgram(at(from, tar), ['ignore', isStream(to) ? 'inherit' : 'pipe', 'inherit']);
+  if (packing.child.stdout === null) return packing.exitCode;
+  const unpack = at(to, ['sh', '-c', unpackScript, 'sh', name, pathOf(to)]);
+  const unpacking = startProgram(unpack, [packing.child.stdout, 'inherit', 'inherit']);
+  packing.child.stdout.destroy();
+  return (await Promise.all([packing.exitCode, unpacking.exitCode])).every((code) => code === 0) ? 0 : 1;
+}
