@@ -287,7 +287,7 @@ describe('a Vagrant cluster', () => {
   test('destroys the VMs that a failed "vagrant up" has created', async () => {
     write('package/vagrant/fails', '');
     await expect(create('a')).rejects.toThrow('vagrant up failed');
-    expect([vms(), fs.existsSync(path.dirname(vmId('m-k8s')))]).toEqual([[], true]);
+    expect([vms(), destroyed()]).toEqual([[], 'm-k8s\n']);
   });
 
   test('leaves a VM that has replaced one of its own', async () => {
@@ -303,6 +303,41 @@ describe('a Vagrant cluster', () => {
     fs.cpSync(`${clusters}/a`, `${clusters}/copy`, { recursive: true });
     await remove('copy');
     expect(vms()).toHaveLength(3);
+  });
+
+  const destroyed = (): string => fs.readFileSync(path.join(root, 'package/vagrant/destroyed'), 'utf8');
+  const update = (): void => {
+    fs.rmSync(path.join(root, 'package'), { recursive: true });
+    writeFakeVagrant(path.join(root, 'package'));
+  };
+
+  test('keeps its VMs and their keys when the installation is replaced', async () => {
+    await create('a');
+    const id = fs.readFileSync(vmId('m-k8s'), 'utf8');
+    update();
+    const clusters = new NamedClusters(hostWith());
+    expect(await clusters.list()).toMatchObject([{ nodes: 3 }]);
+    expect(fs.readFileSync(`${clusters.directoryOf('a')}/vagrant-ssh-config`, 'utf8')).not.toContain('/package/');
+    await clusters.start('a');
+    expect(fs.readFileSync(vmId('m-k8s'), 'utf8')).toBe(id);
+    update();
+    await remove('a');
+    expect([destroyed(), fs.existsSync(clusters.directoryOf('a'))]).toEqual(['m-k8s\nw1-k8s\nw2-k8s\n', false]);
+  });
+
+  test('of release 2.1.0 moves its VMs out of the installation when it starts', async () => {
+    await create('a');
+    const own = path.join(root, 'state/coxswain/clusters/a/coxswain-vagrant');
+    const shared = path.join(root, 'package/vagrant/.vagrant');
+    fs.rmSync(shared, { recursive: true });
+    fs.renameSync(own, shared);
+    const id = fs.readFileSync(vmId('m-k8s'), 'utf8');
+    await new NamedClusters(hostWith()).start('a');
+    update();
+    expect(fs.readFileSync(`${own}/machines/m-k8s/libvirt/id`, 'utf8')).toBe(id);
+    write(`${own}/../coxswain-vms.json`, '');
+    await remove('a');
+    expect(destroyed()).toBe('m-k8s\nw1-k8s\nw2-k8s\n');
   });
 
   test('of release 2.0.0 is deleted with its VMs', async () => {

@@ -46,10 +46,12 @@ export const stateFiles = {
   engine: new StoredFile('coxswain-engine.json', formats.engineFormat, {
     fix: 'remove the file, and select the Docker context of the cluster',
   }),
-  /** Removed with the cluster's virtual machines, as is `sshConfig`. */
+  /** Removed with the cluster's virtual machines, as are the next two. */
   vms: new StoredFile('coxswain-vms.json', formats.vmsFormat, {
     fix: 'remove the file, and destroy the VMs with "vagrant destroy"',
   }),
+  /** Vagrant's data directory, with the IDs and keys of the VMs. */
+  vagrantData: new StoredPath('coxswain-vagrant'),
   sshConfig: new StoredFile('vagrant-ssh-config', textFormat, { isPrivate: true }),
 };
 
@@ -162,7 +164,7 @@ export const ownedDirectories = {
   bin: {
     path: new StoredPath('bin'),
     names: namesOf(binFiles, ...bundleCommands, ...toolCommands, 'docker(d|-proxy|-init)?', 'node'),
-    markers: /^coxswain\.cjs$/,
+    markers: /^(coxswain\.cjs|crun-rootless)$/,
     leftBehind: /^(sudo|etcdctl)$/,
   },
   cache: {

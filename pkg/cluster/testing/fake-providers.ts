@@ -42,14 +42,15 @@ export async function startFakeEngine(socket: string): Promise<FakeEngine> {
 
 /** Like Vagrant, it applies a command without names to every VM that the Vagrantfile defines. */
 const vagrantScript = `#!/bin/bash
-verb=$1 names=() machines=$VAGRANT_CWD/.vagrant/machines
+verb=$1 names=() machines=\${VAGRANT_DOTFILE_PATH:-$VAGRANT_CWD/.vagrant}/machines
 for word in "\${@:2}"; do [[ $word = -* ]] || names+=("$word"); done
 if [ \${#names[@]} = 0 ]; then names=(m-k8s); for ((i = 1; i <= WORKERS; i++)); do names+=("w$i-k8s"); done; fi
 for name in "\${names[@]}"; do
   id=$machines/$name/libvirt/id
   case $verb in
     status) if [ -e "$id" ]; then echo "0,$name,state,shutoff"; else echo "0,$name,state,not_created"; fi ;;
-    destroy) rm -f "$id" ;;
+    destroy) [ ! -e "$id" ] || echo "$name" >> "$VAGRANT_CWD/destroyed"; rm -f "$id" ;;
+    ssh-config) echo "Host $name IdentityFile \${id%/*}/private_key" ;;
     up)
       [ -e "$id" ] || { mkdir -p "\${id%/*}"; echo "$name-$$" > "$id"; }
       [ ! -e "$VAGRANT_CWD/fails" ] || exit 1 ;;
@@ -59,7 +60,7 @@ done
 
 /**
  * Writes an installation whose package build does nothing, and a `vagrant` command in its `bin`. `vagrant up` fails after
- * the first VM while the file `vagrant/fails` exists.
+ * the first VM while the file `vagrant/fails` exists. `vagrant/destroyed` lists the VMs that were destroyed.
  */
 export function writeFakeVagrant(installation: string): void {
   const files = {

@@ -1,19 +1,82 @@
+import { existsSync } from 'node:fs';
+import { mkdir, readFile, readlink, rename, rm, stat, symlink } from 'node:fs/promises';
 import path from 'node:path';
+import { replaceFile } from '../../../base/files/replace-file.ts';
 import { listDirectory, readValue } from '../../host/proc.ts';
+import { removePath } from '../../host/removal.ts';
 import { isCopyOf } from '../../host/state-directory.ts';
 import { stateFiles } from '../../state/layout.ts';
 
+const machinesIn = (data: string): string => path.join(data, 'machines');
+
+function idOf(machines: string, name: string): string {
+  return listDirectory(path.join(machines, name))
+    .map((provider) => readValue(path.join(machines, name, provider, 'id')))
+    .join('');
+}
+
+function namesWithId(machines: string): readonly string[] {
+  return listDirectory(machines).filter((name) => idOf(machines, name) !== '');
+}
+
+async function copySynced(from: string, to: string): Promise<void> {
+  const stats = await stat(from);
+  if (!stats.isDirectory()) return replaceFile(to, await readFile(from), { mode: stats.mode & 0o777 });
+  await mkdir(to, { recursive: true });
+  for (const name of listDirectory(from)) await copySynced(path.join(from, name), path.join(to, name));
+}
+
 /**
- * The VMs that belong to a cluster. All clusters and the user's own `vagrant up` share one Vagrant directory, so a VM's
- * name does not show who created it.
+ * The VMs that belong to a cluster. Their IDs and keys are in the state directory, because an update deletes the
+ * installation. Its `.vagrant` links to them, so other clusters and the user's own `vagrant up` see the same VMs, and a
+ * VM's name does not show who created it.
  */
 export class OwnedVms {
   readonly #stateDirectory: string;
-  readonly #machines: string;
+  readonly #own: string;
+  readonly #shared: string;
   constructor(stateDirectory: string, vagrantDirectory: string) {
     this.#stateDirectory = stateDirectory;
-    const data = path.resolve(vagrantDirectory, process.env['VAGRANT_DOTFILE_PATH'] ?? '.vagrant');
-    this.#machines = path.join(data, 'machines');
+    this.#own = stateFiles.vagrantData.pathIn(stateDirectory);
+    this.#shared = path.resolve(vagrantDirectory, process.env['VAGRANT_DOTFILE_PATH'] ?? '.vagrant');
+  }
+
+  /** Vagrant's data directory. A cluster of release 2.1.0 or older has its own only after `adopt`. */
+  get data(): string {
+    return existsSync(this.#own) ? this.#own : this.#shared;
+  }
+
+  get #machines(): string {
+    return machinesIn(this.data);
+  }
+
+  /** Moves the IDs and keys to the state directory. Call it only if all known VMs belong to this cluster. */
+  async adopt(): Promise<void> {
+    if (process.env['VAGRANT_DOTFILE_PATH'] !== undefined) return;
+    const link = machinesIn(this.#shared);
+    const isMoved = !existsSync(this.#own);
+    if (isMoved) {
+      const fresh = `${this.#own}.new`;
+      await removePath(fresh);
+      await mkdir(machinesIn(fresh), { recursive: true, mode: 0o700 });
+      if (this.known.length > 0) await copySynced(link, machinesIn(fresh));
+      await rename(fresh, this.#own);
+    }
+    if (!isMoved && namesWithId(link).length > 0) return;
+    // The installation may be read-only.
+    await rm(link, { recursive: true, force: true })
+      .then(() => mkdir(this.#shared, { recursive: true }))
+      .then(() => symlink(machinesIn(this.#own), link, 'junction'))
+      .catch(() => undefined);
+  }
+
+  /** Removes the cluster's data directory, unless the user has created a VM through the link. */
+  async release(): Promise<void> {
+    const link = machinesIn(this.#shared);
+    const isLinked = (await readlink(link).catch(() => '')) === machinesIn(this.#own);
+    if (isLinked && this.known.length > 0) return;
+    if (isLinked) await rm(link);
+    for (const directory of [`${this.#own}.new`, this.#own]) await removePath(directory);
   }
 
   /** Whether the cluster has got as far as running `vagrant up`. */
@@ -23,30 +86,23 @@ export class OwnedVms {
 
   /** The names of all VMs that the Vagrant directory has an ID for, including those that the Vagrantfile omits now. */
   get known(): readonly string[] {
-    return listDirectory(this.#machines).filter((name) => this.#idOf(name) !== '');
-  }
-
-  #idOf(name: string): string {
-    const directory = path.join(this.#machines, name);
-    return listDirectory(directory)
-      .map((provider) => readValue(path.join(directory, provider, 'id')))
-      .join('');
+    return namesWithId(this.#machines);
   }
 
   /** Returns those of the existing VMs that this cluster has created. */
   select(existing: readonly string[]): readonly string[] {
-    const record = stateFiles.vms.read(this.#stateDirectory);
+    const record = stateFiles.vms[this.data === this.#own ? 'readUnlessDamaged' : 'read'](this.#stateDirectory);
     // Release 2.0.0 wrote only the SSH settings, after "vagrant up" had succeeded.
     if (record === undefined) return this.mayExist ? existing : [];
     const { stateDirectory, ids } = record;
     if (isCopyOf(this.#stateDirectory, stateDirectory)) return [];
-    return existing.filter((name) => ids[name] === '' || ids[name] === this.#idOf(name));
+    return existing.filter((name) => ids[name] === '' || ids[name] === idOf(this.#machines, name));
   }
 
   /** Records the VMs that exist, and those that are about to be created. */
   async record(existing: readonly string[], planned: readonly string[] = []): Promise<void> {
     const ids: Record<string, string> = {};
-    for (const name of [...planned, ...existing]) ids[name] = existing.includes(name) ? this.#idOf(name) : '';
+    for (const name of [...planned, ...existing]) ids[name] = existing.includes(name) ? idOf(this.#machines, name) : '';
     await stateFiles.vms.write(this.#stateDirectory, { stateDirectory: this.#stateDirectory, ids });
   }
 }

@@ -50,7 +50,7 @@ export class VagrantDriver implements NodeDriver {
 
   get #env(): Readonly<Record<string, string>> {
     const { directory, spec } = this.#options;
-    return { VAGRANT_CWD: directory, ...vagrantVariables(spec, this.#vms.known) };
+    return { VAGRANT_CWD: directory, VAGRANT_DOTFILE_PATH: this.#vms.data, ...vagrantVariables(spec, this.#vms.known) };
   }
 
   get #sshConfig(): string {
@@ -74,6 +74,7 @@ export class VagrantDriver implements NodeDriver {
       existing,
       plannedNodes(spec).map(({ name }) => name),
     );
+    await this.#vms.adopt();
     await this.#vagrant(['up'], progress, signal).finally(() => this.#vms.record(this.#existing()));
     await stateFiles.sshConfig.write(stateDirectory, await this.#vagrant(['ssh-config']));
     return this.nodes();
@@ -145,6 +146,7 @@ export class VagrantDriver implements NodeDriver {
     const { stateDirectory, spec } = this.#options;
     if (purge && this.#vms.mayExist)
       await removeKubeconfig(stateDirectory, `https://${spec.vagrantNetwork}.10:${apiPort}`);
+    await this.#vms.release();
     for (const file of [stateFiles.sshConfig, stateFiles.vms]) await file.remove(stateDirectory);
   }
 }
