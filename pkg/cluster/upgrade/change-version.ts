@@ -15,6 +15,7 @@ import { hostnameOfNode, isControlPlane } from '../contracts/topology.ts';
 import { connectAdmin, installsPodNetwork, waitForClusterNodes, type BringUpOptions } from '../bootstrap/bring-up.ts';
 import { mustExec, readFileIfExists } from '../bootstrap/node-commands.ts';
 import { apiServerManifest, resumeUpgrade as fix } from './upgrade.ts';
+import { waitForKubelets } from './wait-for-kubelets.ts';
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
 
 export interface VersionChange {
@@ -127,6 +128,9 @@ export async function changeVersion(
   for (const step of remainingSteps(change, await runningVersion(options, nodes))) {
     await (isQuick(options) ? changeQuickVersion(options, nodes, step) : changeKubeadmVersion(options, nodes, step));
     const wait = { needsReady: installsPodNetwork(options), kubeletVersion: gitVersionOf(step.to) };
-    await options.progress.phase('nodes ready', (detail) => waitForClusterNodes(options, nodes, { ...wait, detail }));
+    await options.progress.phase('nodes ready', async (detail) => {
+      await waitForClusterNodes(options, nodes, { ...wait, detail });
+      await waitForKubelets(options, nodes);
+    });
   }
 }

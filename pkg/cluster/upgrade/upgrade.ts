@@ -3,6 +3,7 @@ import type { ClusterNode } from '../contracts/node.ts';
 import { hostnameOfNode, isControlPlane } from '../contracts/topology.ts';
 import { waitForClusterNodes, type BringUpOptions, installsPodNetwork } from '../bootstrap/bring-up.ts';
 import { mustExec, readFileIfExists } from '../bootstrap/node-commands.ts';
+import { waitForKubelets } from './wait-for-kubelets.ts';
 
 export const apiServerManifest = '/etc/kubernetes/manifests/kube-apiserver.yaml';
 export const resumeUpgrade = 'fix the error above and run "coxswain upgrade" again; the upgrade resumes';
@@ -25,6 +26,7 @@ export async function upgradeNodes(options: BringUpOptions, nodes: readonly Clus
       `${hostnameOfNode(node)} (kubeadm upgrade ${index === 0 ? 'apply' : 'node'})`,
       async (detail) => {
         await upgradeNode(node, index === 0, detail);
+        await waitForKubelets(options, [node]);
         await waitForClusterNodes(options, nodes, { detail, needsReady: installsPodNetwork(options) });
       },
     );
