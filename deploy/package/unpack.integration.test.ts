@@ -7,6 +7,7 @@ import {
   mkdtempSync,
   readdirSync,
   rmSync,
+  truncateSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -43,7 +44,7 @@ test('the first command unpacks the bundles, and later commands reuse them', () 
   expect(run('command.cjs')).toBe(`start etcd ${dist}/coxswain\n`);
   rmSync(path.join(dist, 'programs.br'));
   expect(run('program.cjs')).toBe('all etcd\n');
-  expect(readdirSync(dist).toSorted()).toEqual(['coxswain', 'coxswain.cjs', 'testing']);
+  expect(readdirSync(dist).toSorted()).toEqual(['coxswain', 'coxswain.cjs', 'testing', 'unpacked.json']);
 });
 
 test('a package without its bundles reports the missing file', () => {
@@ -68,4 +69,9 @@ asRoot('a user who may not write to the package has the programs in a cache of t
     'package.json',
     'vagrant',
   ]);
+  // A cleaner removes files, and a power cut leaves them empty.
+  for (const damage of [rmSync, truncateSync]) {
+    damage(path.join(cache, 'coxswain', release, 'dist/coxswain/start.cjs'));
+    expect(run('command.cjs', as)).toBe(first);
+  }
 });

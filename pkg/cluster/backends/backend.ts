@@ -43,6 +43,8 @@ export interface ClusterStatus {
   readonly installed: ClusterSpec;
   /** The URL includes a token. It is undefined if the current user cannot read that. */
   readonly dashboardUrl?: string | undefined;
+  /** The processes that connect a running cluster to the host, and have exited. A start restarts them. */
+  readonly exited?: readonly string[] | undefined;
 }
 
 export interface StartRequest {

@@ -1,6 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { must } from '../../base/assert.ts';
 import { type KubernetesVersion, unrecordedVersion } from '../../base/kubernetes-version.ts';
+import { ensureImages } from '../bootstrap/bring-up.ts';
 import { removeWorkers } from '../bootstrap/remove-workers.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import type { DriverFeature } from '../contracts/driver-features.ts';
@@ -10,18 +11,19 @@ import { checkedMounts } from '../drivers/namespaces/host-mounts.ts';
 import { NamespaceDriver, type NamespaceDriverOptions } from '../drivers/namespaces/namespace-driver.ts';
 import { checkNetworkSettings } from '../drivers/namespaces/registry-node-files.ts';
 import { copyFlagFiles, lostFileError, withoutGonePaths, type UsableSettings } from '../host/host-paths.ts';
+import { removeLeftovers } from '../host/removal.ts';
 import { checkResult } from '../host/run-command.ts';
 import { Toolbox } from '../host/toolbox.ts';
 import { importCommand, loadImages, type LoadedImage } from '../images/load-images.ts';
 import { registryDigest } from '../images/registry-digest.ts';
-import type { NamespacesOptions } from '../quick/quick-cluster.ts';
+import { flushState, type NamespacesOptions } from '../quick/quick-cluster.ts';
 import { clusterSettingsOf, withChanges, type CompleteSpec } from '../settings/cluster-spec.ts';
 import { checkConflicts } from '../settings/setting-conflicts.ts';
 import { shutDown, type ShutdownResult } from '../shutdown/shut-down.ts';
 import { stopWorkloads } from '../shutdown/stop-workloads.ts';
 import { checkSavedVersion } from '../snapshot/check-saved-version.ts';
-import { resetDisks } from '../snapshot/open-cluster.ts';
-import { binOf, layoutOf, sandboxOf } from '../state/layout.ts';
+import { finishReset, resetDisks } from '../snapshot/open-cluster.ts';
+import { binOf, cacheOf, layoutOf, sandboxFiles, sandboxOf, stateFiles } from '../state/layout.ts';
 import { changeVersion } from '../upgrade/change-version.ts';
 import { runsOtherRelease, upgradeNodes } from '../upgrade/upgrade.ts';
 import {
@@ -71,7 +73,8 @@ export class NamespacesBackend implements ClusterBackend {
     const { driver } = this;
     const nodes = driver.nodes();
     const state = nodes.some(({ isUp }) => isUp) ? 'running' : driver.exists ? 'stopped' : 'none';
-    return { state, nodes, installed: driver.installed, dashboardUrl: driver.network.dashboardUrl };
+    const exited = state === 'running' ? await driver.network.exitedProcesses() : [];
+    return { state, nodes, installed: driver.installed, dashboardUrl: driver.network.dashboardUrl, exited };
   }
 
   publishedPorts(): readonly ForwardedPort[] {
@@ -91,7 +94,15 @@ export class NamespacesBackend implements ClusterBackend {
     const { spec, warnings, lost } = this.#usable;
     if (lost !== undefined) throw lostFileError(lost);
     await checkNetworkSettings(clusterSettingsOf(spec).network, spec.runtime);
-    checkedMounts(spec.mounts, binOf(this.#context.stateDirectory));
+    const { stateDirectory } = this.#context;
+    checkedMounts(spec.mounts, binOf(stateDirectory));
+    // Without these files, a start would install another cluster on the nodes' disks.
+    const root = sandboxOf(stateDirectory);
+    const record = stateFiles.record.read(stateDirectory);
+    if (record?.isComplete === true && record.spec.driver === spec.driver && sandboxFiles.hostPort.existsIn(root)) {
+      sandboxFiles.nodeList.require(root);
+      if (record.spec.quick === true && !sandboxFiles.saved.existsIn(root)) sandboxFiles.quickFlags.require(root);
+    }
     return warnings;
   }
 
@@ -100,6 +111,7 @@ export class NamespacesBackend implements ClusterBackend {
     const { stateDirectory, host } = this.#context;
     const wasRunning = request.plan === 'start' && driver.nodes().length > 0;
     await copyFlagFiles(request.recorded, stateDirectory);
+    if (driver.exists) await this.#repairFiles();
     const hasImages = (await this.#provideDisks(request)) || request.hasImages === true;
     const started = (this.#started = await startNodes({ ...this.#options, hasImages }, this.#context));
     await this.#removeWorkers(started.nodes);
@@ -116,6 +128,23 @@ export class NamespacesBackend implements ClusterBackend {
       dashboardUrl,
       notice,
     };
+  }
+
+  /** Recovers from interrupted commands and from a damaged root filesystem, which running nodes would keep using. */
+  async #repairFiles(): Promise<void> {
+    const { stateDirectory } = this.#context;
+    await finishReset(sandboxOf(stateDirectory));
+    await removeLeftovers(stateDirectory);
+    if (!(await this.driver.hasLostRootfs())) return;
+    await ensureImages(this.#options);
+    if (this.driver.nodes().length > 0) await this.#options.shutDown();
+  }
+
+  /** Commands that use the tools of the root filesystem would fail with obscure errors. */
+  async #requireRootfs(): Promise<void> {
+    if (!(await this.driver.hasLostRootfs())) return;
+    const message = `the nodes' root filesystem in ${cacheOf(this.#context.stateDirectory)} is damaged`;
+    throw new ClusterError('bad-file', message, 'run "coxswain start" to build it again');
   }
 
   /** Returns whether the disks refer to images that the state directory has, which must then stay as they are. */
@@ -137,6 +166,7 @@ export class NamespacesBackend implements ClusterBackend {
         return false;
       }
       case 'fork':
+        await (source as NamespacesBackend).#requireRootfs();
         await forkCluster((source as NamespacesBackend).#options, this.#options);
         return true;
       case 'reset': {
@@ -154,17 +184,23 @@ export class NamespacesBackend implements ClusterBackend {
     const { progress, print } = this.#context.host;
     const workers = this.driver.surplus;
     const control = must(nodes.find(isControlPlane), 'a cluster that has started has a control plane');
-    const remove = async (node: ClusterNode): Promise<void> => {
+    const powerOff = async (node: ClusterNode): Promise<void> => {
       // A drain leaves the pods of DaemonSets and static pods.
       if (node.isUp) await stopWorkloads([node], { ...this.#options, print });
+      await node.powerOff();
+    };
+    const remove = async (node: ClusterNode): Promise<void> => {
+      // Otherwise a power cut could bring its Node object back.
+      if (this.driver.quick !== undefined) await flushState(this.#options);
       await this.driver.remove(node);
     };
-    await removeWorkers({ control, workers, left: this.#context.spec.workers, remove, progress });
+    await removeWorkers({ control, workers, left: this.#context.spec.workers, powerOff, remove, progress });
   }
 
   /** Runtimes and tools write the nodes' files without syncing them. */
   #sync(): Promise<void> {
-    return new Toolbox(this.#context.stateDirectory).sync();
+    const { stateDirectory } = this.#context;
+    return new Toolbox(stateDirectory).sync(sandboxOf(stateDirectory));
   }
 
   async stop(force: boolean): Promise<ShutdownResult> {
@@ -177,7 +213,8 @@ export class NamespacesBackend implements ClusterBackend {
     return this.driver.down(options);
   }
 
-  save(file: string): Promise<SaveResult> {
+  async save(file: string): Promise<SaveResult> {
+    await this.#requireRootfs();
     return saveCluster(this.#options, file);
   }
 
@@ -189,6 +226,7 @@ export class NamespacesBackend implements ClusterBackend {
         'a quick cluster cannot be upgraded while it is running',
         'run "coxswain stop" and "coxswain start": the cluster then runs this release, and its pods restart',
       );
+    if (this.#started === undefined) await this.#repairFiles();
     // The upgrade may be what repairs the workloads that are not ready.
     const { nodes, versions } = this.#started ?? (await startNodes(options, this.#context));
     if (version !== undefined) await this.#changeVersion(nodes, versions, version);
@@ -209,6 +247,7 @@ export class NamespacesBackend implements ClusterBackend {
   }
 
   async load(sources: readonly string[], progress: (detail: string) => void): Promise<readonly LoadedImage[]> {
+    await this.#requireRootfs();
     const { stateDirectory, spec, host } = this.#context;
     const nodes = this.driver.nodes();
     const importArchive = async (name: string, file: string): Promise<void> => {
@@ -216,7 +255,10 @@ export class NamespacesBackend implements ClusterBackend {
         nodes.find((each) => each.name === name),
         'images go to the nodes of this cluster',
       );
-      checkResult(importCommand, await node.exec(importCommand, { input: createReadStream(file) }));
+      const run = (command: readonly string[]) => node.exec(command, { input: createReadStream(file) });
+      // Otherwise a power cut leaves layers with empty files. This fails on containerd 1, and for other architectures.
+      if ((await run(importCommand.toSpliced(-1, 0, '--local', '--sync-fs'))).code === 0) return;
+      checkResult(importCommand, await run(importCommand));
     };
     const loaded = await loadImages({
       sources,

@@ -1,4 +1,5 @@
 import { existsSync, rmSync } from 'node:fs';
+import { rename } from 'node:fs/promises';
 import path from 'node:path';
 import { ensureImages } from '../bootstrap/bring-up.ts';
 import { runningVersion } from '../upgrade/change-version.ts';
@@ -43,9 +44,14 @@ export function discardSave(stateDirectory: string, file: string): void {
 async function cloneCache(stateDirectory: string, target: string): Promise<void> {
   const toolbox = toolboxFor(stateDirectory);
   const source = cacheOf(stateDirectory);
-  if ((await toolbox.run(['cp', '-al', source, target])).code === 0) return;
-  await removePath(target);
-  await toolbox.mustRun(['cp', '-a', source, target]);
+  const fresh = `${target}.new-${process.pid}`;
+  await removePath(fresh);
+  if ((await toolbox.run(['cp', '-al', source, fresh])).code !== 0) {
+    await removePath(fresh);
+    await toolbox.mustRun(['cp', '-a', source, fresh]);
+    await toolbox.sync(fresh);
+  }
+  await rename(fresh, target);
 }
 
 /** Gives `target` stopped nodes that are a copy of those of `source`, and the same images. */

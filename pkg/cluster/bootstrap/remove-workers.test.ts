@@ -22,20 +22,21 @@ async function removal(given: Readonly<Record<string, Partial<CommandResult>>>, 
     steps.push(step);
     return results[step];
   });
-  const remove = async ({ name }: { readonly name: string }): Promise<void> => void steps.push(`off ${name}`);
+  const powerOff = async ({ name }: { readonly name: string }): Promise<void> => void steps.push(`off ${name}`);
+  const remove = async (): Promise<void> => void steps.push('remove disk');
   const progress = new Progress(
     () => undefined,
     () => 0,
     false,
   );
-  await removeWorkers({ control, workers: [new FakeNode('w2-k8s')], left, remove, progress }).catch((err: Error) =>
-    steps.push(err.message),
+  await removeWorkers({ control, workers: [new FakeNode('w2-k8s')], left, powerOff, remove, progress }).catch(
+    (err: Error) => steps.push(err.message),
   );
   return steps;
 }
 
 test('a worker is drained before it is removed', async () => {
-  expect(await removal({})).toEqual(['get pv', 'drain w2-k8s', 'off w2-k8s', 'delete node w2-k8s']);
+  expect(await removal({})).toEqual(['get pv', 'drain w2-k8s', 'off w2-k8s', 'delete node w2-k8s', 'remove disk']);
 });
 
 test('the control plane is untainted before the last worker is drained', async () => {

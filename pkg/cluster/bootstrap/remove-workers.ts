@@ -12,7 +12,8 @@ export interface WorkerRemoval {
   readonly workers: readonly ClusterNode[];
   /** The number of workers that remain. */
   readonly left: number;
-  /** Powers a node off and deletes its disk. */
+  readonly powerOff: (node: ClusterNode) => Promise<void>;
+  /** Deletes a node's disk. It comes last, so that an interrupted removal can be repeated. */
   readonly remove: (node: ClusterNode) => Promise<void>;
   readonly progress: Progress;
 }
@@ -30,7 +31,14 @@ function claimsOnNode(volumes: readonly PersistentVolume[], node: string): reado
 }
 
 /** Drains and removes workers. Stops at a worker that has a pod without a controller, or the data of a volume. */
-export async function removeWorkers({ control, workers, left, remove, progress }: WorkerRemoval): Promise<void> {
+export async function removeWorkers({
+  control,
+  workers,
+  left,
+  powerOff,
+  remove,
+  progress,
+}: WorkerRemoval): Promise<void> {
   if (workers.length > 0 && left === 0) await untaintControlPlanes(control);
   for (const worker of workers.toReversed())
     await progress.phase(`${hostnameOfNode(worker)} drained and removed`, async (detail) => {
@@ -47,9 +55,10 @@ export async function removeWorkers({ control, workers, left, remove, progress }
       await mustExec(control, drain, {
         fix: `fix the error above or run "kubectl drain ${name}" with other flags, then run the command again; to keep the node, run "kubectl uncordon ${name}"`,
       });
-      await remove(worker);
+      await powerOff(worker);
       await mustExec(control, ['kubectl', 'delete', 'node', name, '--ignore-not-found'], {
-        fix: `run "kubectl delete node ${name}"`,
+        fix: 'run the command again',
       });
+      await remove(worker);
     });
 }

@@ -35,6 +35,8 @@ export function installedOciRuntime(): string {
  * Non-root pods can bind ports below 1024, which is the default of containerd 2. Its other new default,
  * `enable_unprivileged_icmp`, is not set, because containerd 1.x also applies it to pods with a user namespace.
  *
+ * Unless pulls are synced, a power cut leaves images with empty files, which containerd never pulls again.
+ *
  * As on kind, the CRI plugin pulls images itself, and not through the transfer service. The handler `test-handler` is
  * the one that upstream's tests of RuntimeClasses expect. Each boot rewrites this file, so lasting changes go in conf.d.
  */
@@ -60,6 +62,7 @@ disabled_plugins = ["io.containerd.snapshotter.v1.aufs", "io.containerd.snapshot
   pause_threshold = 0.001
 [plugins."io.containerd.cri.v1.images"]
   use_local_image_pull = true
+  image_pull_with_sync_fs = true
 [plugins."io.containerd.grpc.v1.cri"]
   sandbox_image = "${pauseImage}"
   disable_tcp_service = true

@@ -23,3 +23,8 @@ export class ClusterError extends Error {
     this.fix = fix;
   }
 }
+
+/** Whether the cause of this failure may be only in the logs of the nodes. */
+export function isNodeFailure(err: unknown): err is ClusterError {
+  return err instanceof ClusterError && ['boot-failed', 'command-failed', 'timeout'].includes(err.code);
+}

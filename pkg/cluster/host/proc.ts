@@ -19,6 +19,10 @@ export function listDirectory(directory: string): readonly string[] {
   }
 }
 
+export function allPids(): readonly number[] {
+  return listDirectory('/proc').map(Number).filter(Number.isInteger);
+}
+
 /** Returns the one-letter state of a process, such as R or T, or undefined if it does not exist. */
 export function processState(pid: number, proc = '/proc'): string | undefined {
   const stat = readValue(`${proc}/${pid}/stat`);

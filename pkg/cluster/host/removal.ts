@@ -14,6 +14,7 @@ import { errorCode, errorMessage } from '../../base/errors.ts';
 import { removeTree, walkTree } from '../../base/files/file-tree.ts';
 import { shellQuote } from '../../base/shell/quote.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
+import { isRoot, newUserNamespaceFlags } from './user-namespace.ts';
 import { toolboxFor, type Command } from './toolbox.ts';
 import { isWithin, mountPoints } from './mount-points.ts';
 import { runCommand } from './run-command.ts';
@@ -27,6 +28,9 @@ import {
   kubeconfigOf,
   isDeclared,
   isTransient,
+  layoutOf,
+  sandboxFiles,
+  sandboxOf,
 } from '../state/layout.ts';
 import { hasRecord } from '../state/cluster-record.ts';
 
@@ -74,29 +78,35 @@ function rmCommand(target: string, ...prefix: readonly string[]): Command {
   return toolboxFor(target).command([...prefix, 'rm', '-rf', '--', resolveEntry(target) ?? target]);
 }
 
+const tryCommand = ([program, ...args]: Command): Promise<unknown> => runCommand(program, args).catch(() => undefined);
+
 /** Removes a file or a tree that the caller has created. */
 export async function removePath(target: string): Promise<void> {
   const entry = resolveEntry(target);
   if (entry === undefined) return;
   requireUnmounted(entry);
   if (process.platform !== 'linux') await requireOneDevice(entry);
-  else if (lstatSync(entry).isDirectory() && toolboxFor(target).hasTools) {
-    const [program, ...args] = rmCommand(target);
-    // The root filesystem may be damaged.
-    await runCommand(program, args).catch(() => undefined);
-  }
-  // Without the toolbox, or without user namespaces, the user's own files are still there and can be removed.
-  await removeTree(entry).catch((cause: unknown) => {
-    const fix = `remove it with "sudo rm -r ${shellQuote(entry)}", then run the command again`;
-    throw new ClusterError('command-failed', `cannot remove ${entry}: ${errorMessage(cause)}`, fix, { cause });
-  });
+  else if (lstatSync(entry).isDirectory() && toolboxFor(target).hasTools) await tryCommand(rmCommand(target));
+  // The root filesystem may be damaged. The user's own files need no tool, and the others need the host's.
+  const withHostTools = async (err: unknown): Promise<void> => {
+    if (!isRoot()) await tryCommand(['unshare', ...newUserNamespaceFlags(), 'rm', '-rf', '--', entry]);
+    if (resolveEntry(entry) !== undefined) throw err;
+  };
+  await removeTree(entry)
+    .catch(withHostTools)
+    .catch((cause: unknown) => {
+      const fix = `remove it with "sudo rm -r ${shellQuote(entry)}", then run the command again`;
+      throw new ClusterError('command-failed', `cannot remove ${entry}: ${errorMessage(cause)}`, fix, { cause });
+    });
 }
 
 /** Like `removePath`, in a process with a low priority that outlives this one. */
 export function removeInBackground(target: string): void {
   requireUnmounted(target);
   const [program, ...args] = rmCommand(target, 'nice', '-n', '19');
-  spawn(program, args, { detached: true, stdio: 'ignore' }).unref();
+  spawn(program, args, { detached: true, stdio: 'ignore' })
+    .on('error', () => undefined)
+    .unref();
 }
 
 /** Like `removePath`, for signal handlers. */
@@ -125,9 +135,12 @@ async function ownedEntries(stateDirectory: string, name: DirectoryName): Promis
   const directory = ownedDirectories[name].path.pathIn(stateDirectory);
   const present = await namesIn(directory);
   if (!present.some((entry) => isDeclared(markers, entry)) || isBorrowed(stateDirectory, name)) return [];
-  // The root filesystem has the tools that remove the other entries. With the markers, a removal can be resumed.
-  const rank = (entry: string): number =>
-    markers.test(entry) ? 3 : Number(entry.startsWith('rootfs')) + Number(entry === 'rootfs');
+  // Without the node list, nothing boots from half a disk. The root filesystem has the tools that remove the other
+  // entries. With the markers, a removal can be resumed.
+  const rank = (entry: string): number => {
+    if (entry === sandboxFiles.nodeList.name) return -1;
+    return markers.test(entry) ? 3 : Number(entry.startsWith('rootfs')) + Number(entry === 'rootfs');
+  };
   return present
     .filter((entry) => isDeclared(names, entry))
     .sort((a, b) => rank(a) - rank(b))
@@ -158,6 +171,16 @@ export async function removeClusterFiles(stateDirectory: string, scope: RemovalS
   for (const entry of entries) await removePath(entry);
   for (const name of subdirectoriesOf(scope)) await removeEmpty(ownedDirectories[name].path.pathIn(stateDirectory));
   if (scope === 'everything') await removeKubeconfig(stateDirectory);
+}
+
+/** Frees the space of what a killed save, load, reset or removal of a node has left. The caller holds the lock. */
+export async function removeLeftovers(stateDirectory: string): Promise<void> {
+  const root = sandboxOf(stateDirectory);
+  const nodes = sandboxFiles.nodes.pathIn(root);
+  const layout = layoutOf(stateDirectory);
+  const loads = (await namesIn(layout)).filter((name) => name.startsWith('.load.')).map((name) => `${layout}/${name}`);
+  for (const entry of [sandboxFiles.saving.pathIn(root), `${nodes}.new`, `${nodes}.former`, ...loads])
+    await removePath(entry).catch(() => undefined);
 }
 
 /** Removes the kubeconfig of a state directory, unless it is another cluster's. `server` is this cluster's URL. */

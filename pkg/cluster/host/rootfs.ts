@@ -1,8 +1,9 @@
-import { existsSync, statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { readdir, readlink, rename, rm, symlink } from 'node:fs/promises';
 import path from 'node:path';
 import { hostArchitecture } from './architecture.ts';
 import { portableBuildNames, unpackedBuildNames, cacheFiles } from '../state/layout.ts';
+import { hasContent } from '../state/stored-file.ts';
 import { isIntact, checkContents, recordContents } from '../state/tree-contents.ts';
 
 /** In a cache: a symbolic link to the directory `rootfs-ID` that nodes boot from. */
@@ -37,7 +38,7 @@ export function hasRootfs(cache: string, id: string): Promise<boolean> {
 export async function hasUsableRootfs(cache: string): Promise<boolean> {
   const state = await checkContents(currentRootfs(cache));
   const [loader] = withOwnLibraries(currentRootfs(cache), '');
-  return state === 'unknown' ? (statSync(loader, { throwIfNoEntry: false })?.size ?? 0) > 0 : state === 'intact';
+  return state === 'unknown' ? hasContent(loader) : state === 'intact';
 }
 
 /**
@@ -56,7 +57,7 @@ export async function installRootfs(
     await rm(`${directory}.new`, { recursive: true, force: true });
     await fill(`${directory}.new`);
     await recordContents(`${directory}.new`);
-    if (existsSync(directory)) await rename(directory, `${directory}.former-${process.pid}`);
+    if (existsSync(directory)) await rename(directory, `${directory}.former-${Date.now()}`);
     await rename(`${directory}.new`, directory);
   }
   if ((await readlink(link).catch(() => undefined)) === name) return;

@@ -1,7 +1,7 @@
 import { realpathSync } from 'node:fs';
 import path from 'node:path';
 import { sandboxCgroupPrefix } from './cgroups.ts';
-import { childPids, listDirectory, readValue } from './proc.ts';
+import { allPids, childPids, processState, readValue, signalProcess } from './proc.ts';
 import { sandboxFiles, binFiles, sandboxOf, binOf, nodeDirectory } from '../state/layout.ts';
 
 export interface SandboxPaths {
@@ -90,11 +90,19 @@ export function sandboxHasCgroups(root: string): boolean {
   return pid !== undefined && enclosingCgroup(`/proc/${pid}`, sandboxCgroup(root) ?? '') !== undefined;
 }
 
-/** Finds the sandbox's PID 1 and its launcher, even if the start was interrupted before the PID file was written. */
-export function bootProcesses(root: string): readonly number[] {
-  return listDirectory('/proc')
-    .filter((name) => /^\d+$/.test(name) && isInit(`/proc/${name}`, root))
-    .map(Number);
+/** Finds the PID 1 of the sandbox or of a node, and its launcher, even if the PID file was never written or is lost. */
+export function bootProcesses(root: string, node?: string): readonly number[] {
+  return allPids().filter((pid) => isInit(`/proc/${pid}`, root, node));
+}
+
+/**
+ * Continues each nsenter that Ctrl+Z has suspended while it ran a command in this sandbox. A PID namespace cannot exit
+ * until nsenter has reaped that command.
+ */
+export function continueShells(sandbox: number): void {
+  for (const pid of allPids())
+    if (processState(pid) === 'T' && readValue(`/proc/${pid}/cmdline`).includes(`\0--pid=/proc/${sandbox}/`))
+      signalProcess(pid, 'SIGCONT');
 }
 
 /** Returns the PID 1 of the sandbox, and that of a node in the sandbox's PID namespace, if both are running. */

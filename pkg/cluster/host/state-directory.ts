@@ -47,7 +47,7 @@ export async function claimDirectories(stateDirectory: string, ...wanted: readon
 /** Reports whether "up" wrote a kubeconfig: it is for this server, or for a cluster administrator at 127.0.0.1. */
 export function isOwnKubeconfig(text: string, server?: string): boolean {
   const found = /^ *server: *(\S+)/m.exec(text)?.[1];
-  if (found === undefined) return text.trim() === '';
+  if (found === undefined) return /^[\s\0]*$/.test(text);
   return (
     found === server || (/^https:\/\/127\.0\.0\.1:\d+$/.test(found) && /kubernetes-admin|admin@embedded/.test(text))
   );

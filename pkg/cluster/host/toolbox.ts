@@ -1,6 +1,7 @@
 import { existsSync, lstatSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import type { CommandOptions, CommandResult } from '../contracts/node.ts';
+import { findExecutable } from './find-executable.ts';
 import { hostFailure } from './namespace-checks.ts';
 import { packageDirectory } from './package-directory.ts';
 import { currentRootfs, withOwnLibraries } from './rootfs.ts';
@@ -72,11 +73,15 @@ export class Toolbox {
     return result;
   }
 
-  /** Resolves when everything that was written to the file system of the state directory is on the disk. */
-  async sync(): Promise<void> {
-    const rootfs = this.#rootfs;
-    const [program, ...args] = rootfs === undefined ? ['sync'] : withOwnLibraries(rootfs, 'usr/bin/sync');
-    await mustRun(program, [...args, '-f', this.#stateDirectory], { fix: 'check the disk with "dmesg"' });
+  /** Resolves when everything that was written to the file system of `directory` is on the disk. */
+  async sync(directory: string): Promise<void> {
+    if (!existsSync(directory)) return;
+    const run = ([program, ...args]: Command): Promise<string> =>
+      mustRun(program, [...args, '-f', directory], { fix: 'check the disk with "dmesg"' });
+    // The root filesystem may be missing or damaged.
+    await run(withOwnLibraries(currentRootfs(cacheOf(this.#stateDirectory)), 'usr/bin/sync')).catch((err: unknown) =>
+      findExecutable('sync') === undefined ? Promise.reject(err as Error) : run(['sync']),
+    );
   }
 
   /** Returns the error for a command that could not create its namespaces. */

@@ -91,4 +91,6 @@ export async function importImages(directory: string, options: ImportOptions): P
     for (const { from, to } of aliases) await run([...ctr, 'images', 'tag', from, to]);
   });
   if (layout !== undefined) await shareBlobs(layout, root);
+  // Nodes get hard links to these files, and never check them.
+  await daemon.toolbox.sync(root);
 }

@@ -164,3 +164,19 @@ describe('export-images', () => {
     await expect(exportImages(given, new PassThrough())).rejects.toThrow(message);
   });
 });
+
+test.each(['index.json', 'refs', 'refs/docker.io_library_a_1.json'])(
+  'a layout recovers from the loss of %s',
+  async (name) => {
+    await addImage(['docker.io/library/a:1'], 'a');
+    await addImage(['docker.io/library/b:1'], 'b');
+    const images = layoutImages(layout.directory);
+    rmSync(path.join(layout.directory, name), { recursive: true });
+    expect(await layout.removeDamagedRefs()).toBe(true);
+    expect([await layout.refs(), layoutImages(layout.directory)]).toEqual([images, images]);
+  },
+);
+
+test('a layout that is gone is not intact', async () => {
+  expect(await layout.removeDamagedRefs()).toBe(false);
+});

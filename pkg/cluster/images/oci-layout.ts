@@ -167,8 +167,15 @@ export class OciLayout {
     for (const [name, image] of await this.#readRefs()) if (matches(image, name)) await rm(path.join(this.#refs, name));
   }
 
-  /** Removes the refs that are unreadable or lack a blob, as after a full disk. Returns whether all were intact. */
+  /**
+   * Removes the refs that are unreadable or lack a blob, as after a full disk. Returns whether there are refs and all
+   * were intact. Lost refs are first restored from the index, and a lost index from the refs.
+   */
   async removeDamagedRefs(): Promise<boolean> {
+    const index = await readFile(path.join(this.directory, 'index.json'), 'utf8').catch(() => '');
+    const indexed = parseOciManifest(index)?.manifests;
+    const names = new Set((await this.refs()).map(imageName));
+    for (const image of indexed ?? []) if (!names.has(imageName(image))) await this.writeRef(image);
     const hasBlob = ({ digest, size }: Descriptor): boolean =>
       statSync(blobFile(this.blobs, digest), { throwIfNoEntry: false })?.size === size;
     const isComplete = (image: LayoutImage): boolean => {
@@ -181,7 +188,8 @@ export class OciLayout {
       return image === undefined || !isComplete(image);
     });
     for (const name of damaged) await rm(path.join(this.#refs, name));
-    return damaged.length === 0;
+    if (indexed === undefined && refs.size > 0) await this.writeIndex();
+    return damaged.length === 0 && refs.size > 0;
   }
 
   /** Writes `index.json` with the given images, by default those in `refs/`. */

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { copyFile, mkdir, readdir, rename, rm } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { toolboxFor } from '../host/toolbox.ts';
 import { removePath } from '../host/removal.ts';
@@ -39,10 +39,7 @@ export async function seedImages(
   await removePath(root);
   await mkdir(path.dirname(root), { recursive: true });
   await toolbox.mustRun(['cp', '-al', typeof template === 'string' ? template : await template(), root]);
-  for (const file of await databases(root)) {
-    await copyFile(file, `${file}.own`);
-    await rename(`${file}.own`, file);
-  }
+  for (const file of await databases(root)) await replaceFile(file, await readFile(file), { mode: 0o600 });
   await replaceFile(stamp, digest);
   return true;
 }

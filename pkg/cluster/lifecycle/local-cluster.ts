@@ -1,5 +1,6 @@
 import { existsSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { errorMessage } from '../../base/errors.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { hostnameOfNode } from '../contracts/topology.ts';
 import type { DriverFeature } from '../contracts/driver-features.ts';
@@ -174,7 +175,14 @@ export class LocalCluster {
 
   /** Stops the pods gracefully, unless `force` is set, and powers the nodes off. */
   stop({ force = false } = {}): Promise<ShutdownResult> {
-    return this.locked(async () => (await this.open()).stop(force));
+    return this.locked(async () => (await this.open(this.#survivingSpec)).stop(force));
+  }
+
+  /** Like `spec`, but if the record is damaged or lost, the files of a driver show which one it was. */
+  get #survivingSpec(): CompleteSpec {
+    const stored = stateFiles.record.readUnlessDamaged(this.stateDirectory)?.spec;
+    const driver = this.#requested.driver ?? stored?.driver ?? driverOfFiles(this.stateDirectory);
+    return this.#resolve(stored !== undefined && stored.driver === driver ? stored : { driver });
   }
 
   /** Removes the nodes and their data. With `purge`, it also removes the built images and the kubeconfig file. */
@@ -183,15 +191,15 @@ export class LocalCluster {
     await this.locked(async () => {
       await checkRemovable(stateDirectory, purge ? 'everything' : 'nodes');
       const own = stateFiles.record.readUnlessDamaged(stateDirectory);
-      // Without a record, the files of a driver show which one it was.
-      const driver = this.#requested.driver ?? own?.spec.driver ?? driverOfFiles(stateDirectory);
-      const record = own?.spec.driver === driver ? own : undefined;
-      const backend = await this.open(this.#resolve(record?.spec ?? { driver }));
-      if (record?.isComplete === true && writesToHost(record.spec) && !force)
-        throwIfInterrupted(await backend.stop(false));
+      const spec = this.#survivingSpec;
+      const backend = await this.open(spec);
+      // Neither a full disk nor a damaged file may keep the cluster from being deleted.
+      const warn = (err: unknown): void => this.#host.print(`Warning: cannot stop the pods: ${errorMessage(err)}`);
+      if (own?.isComplete === true && writesToHost(spec) && !force)
+        await backend.stop(false).then(throwIfInterrupted, warn);
       await this.#host.progress.phase('nodes deleted', () => backend.delete({ purge, keepsSharedImages }));
       if (purge) await removeKubeconfig(stateDirectory);
-      if (own === record) await removeRecord(stateDirectory);
+      if (own === undefined || own.spec.driver === spec.driver) await removeRecord(stateDirectory);
     });
     if (purge) await removeEmpty(stateDirectory);
   }

@@ -1,6 +1,6 @@
 import { must } from '../../base/assert.ts';
 import { errorMessage } from '../../base/errors.ts';
-import { ClusterError, type ClusterErrorCode } from '../contracts/cluster-error.ts';
+import { ClusterError, isNodeFailure } from '../contracts/cluster-error.ts';
 import { announceRegistry } from '../images/announce-registry.ts';
 import { withChanges, hasSetting } from '../settings/cluster-spec.ts';
 import { hiddenHostNetworks } from '../settings/range-conflicts.ts';
@@ -10,6 +10,7 @@ import type { PlanExecutor } from './run-plan.ts';
 import type { ClusterHost, ClusterBackend, StartedCluster } from '../backends/backend.ts';
 import { hasRecord, writeRecord } from '../state/cluster-record.ts';
 import { checkStart } from './check-start.ts';
+import { reportFullDisk } from '../state/disk-full.ts';
 import { kubeconfigOf } from '../state/layout.ts';
 
 export interface StepInputs {
@@ -22,9 +23,6 @@ export interface StepInputs {
   /** Removes the nodes and the cluster's files. */
   readonly remove: () => Promise<void>;
 }
-
-/** Failures whose cause is in the logs of the nodes. */
-const nodeFailures: readonly ClusterErrorCode[] = ['boot-failed', 'command-failed', 'timeout'];
 
 /** The steps of a plan, and what they pass to each other. */
 export class ClusterSteps implements PlanExecutor {
@@ -51,7 +49,7 @@ export class ClusterSteps implements PlanExecutor {
     const { stateDirectory, remove, host } = this.#inputs;
     const hadNodes = hasRecord(stateDirectory);
     await remove().catch((err: unknown) => host.print(`Cannot remove the incomplete cluster: ${errorMessage(err)}`));
-    if (!(cause instanceof ClusterError) || !hadNodes || !nodeFailures.includes(cause.code)) return cause;
+    if (!isNodeFailure(cause) || !hadNodes) return cause;
     const fix = `${cause.fix}\n        The incomplete cluster was deleted. To inspect it, create it again with --retain.`;
     return new ClusterError(cause.code, cause.message, fix, { cause });
   }
@@ -77,7 +75,9 @@ export class ClusterSteps implements PlanExecutor {
     const { stateDirectory, plan, request, backend } = this.#inputs;
     await writePortMappings(stateDirectory, plan.spec.ports);
     const changes = { ...request.changes, kubernetesVersion: plan.version };
-    this.#started = await backend.start({ ...request, changes, plan: plan.name, recorded: plan.record.spec });
+    const starting = backend.start({ ...request, changes, plan: plan.name, recorded: plan.record.spec });
+    // The disk is no longer full after the cleanup.
+    this.#started = await reportFullDisk(stateDirectory, starting);
   }
 
   async #publishPorts(): Promise<void> {

@@ -14,7 +14,7 @@ import { LocalCluster, type RunningCluster, type StartOptions } from '../lifecyc
 import { checkUpdatable, kubeconfigFiles, kubeconfigTargets, updateKubeconfig } from './user-kubeconfig.ts';
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
 import { lockHolder } from '../state/cluster-lock.ts';
-import { hasRecord, writeRecord } from '../state/cluster-record.ts';
+import { hasCluster, hasRecord, writeRecord } from '../state/cluster-record.ts';
 import type { ClusterRecord } from '../state/formats.ts';
 import type { ClusterHost } from '../backends/backend.ts';
 import { stateFiles } from '../state/layout.ts';
@@ -44,7 +44,7 @@ export interface ClusterSummary {
   readonly nodesUp?: number;
   readonly nodes?: number;
   readonly server?: string;
-  /** Why the status is unknown. */
+  /** Why the status is unknown, or degraded although the nodes run. */
   readonly error?: string;
 }
 
@@ -74,7 +74,7 @@ export class NamedClusters {
   names({ leftovers = false } = {}): readonly string[] {
     const names = existsSync(this.#directory) ? readdirSync(this.#directory).sort() : [];
     const isCluster = (directory: string): boolean =>
-      leftovers ? statSync(directory, { throwIfNoEntry: false })?.isDirectory() === true : hasRecord(directory);
+      leftovers ? statSync(directory, { throwIfNoEntry: false })?.isDirectory() === true : hasCluster(directory);
     return names.filter((name) => namePattern.test(name) && isCluster(this.directoryOf(name)));
   }
 
@@ -100,7 +100,7 @@ export class NamedClusters {
   /** Throws when there is no such cluster. */
   get(name: string): LocalCluster {
     const directory = this.directoryOf(name);
-    if (hasRecord(directory)) return new LocalCluster(directory, this.#host);
+    if (hasCluster(directory)) return new LocalCluster(directory, this.#host);
     const names = this.names();
     throw new ClusterError(
       'not-up',
@@ -119,10 +119,10 @@ export class NamedClusters {
   async #summary(name: string): Promise<ClusterSummary> {
     const cluster = this.get(name);
     const { record, spec } = cluster;
-    const { nodes } = await cluster.status();
+    const { nodes, exited = [] } = await cluster.status();
     const nodesUp = nodes.filter(({ isUp }) => isUp).length;
     const unfinished = lockHolder(cluster.stateDirectory) === undefined ? 'Incomplete' : 'Creating';
-    const finished = nodesUp === 0 ? 'Stopped' : nodesUp < nodes.length ? 'Degraded' : 'Running';
+    const finished = nodesUp === 0 ? 'Stopped' : nodesUp < nodes.length || exited.length > 0 ? 'Degraded' : 'Running';
     const server = serverOf(record);
     return {
       name,
@@ -132,6 +132,7 @@ export class NamedClusters {
       ...(record?.upgradingTo !== undefined && { upgradingTo: record.upgradingTo }),
       ...(nodes.length > 0 && { nodesUp, nodes: nodes.length }),
       ...(server !== undefined && { server }),
+      ...(exited.length > 0 && { error: `${exited.join(' and ')} exited; run "coxswain start ${name}"` }),
     };
   }
 
@@ -145,7 +146,7 @@ export class NamedClusters {
 
   /** Throws if a cluster has this name. An incomplete cluster does not count. */
   checkFree(name: string): void {
-    if (stateFiles.record.read(this.directoryOf(name))?.isComplete === true)
+    if (new LocalCluster(this.directoryOf(name), this.#host).record?.isComplete === true)
       throw new ClusterError(
         'boot-failed',
         `a cluster named "${name}" already exists`,
@@ -168,7 +169,7 @@ export class NamedClusters {
     const creation = cluster.locked(async () => {
       this.checkFree(name);
       options.onBegin?.();
-      if (hasRecord(cluster.stateDirectory)) await cluster.delete();
+      if (hasRecord(cluster.stateDirectory)) await cluster.remove();
       await requireFreePorts(spec);
       const reservedPorts = this.names().flatMap((other) => this.#readableRecord(other)?.spec.apiPort ?? []);
       const start = { profile: profiles.create, ...options, reservedPorts, cleansUp: options.retain !== true };
@@ -264,7 +265,7 @@ export class NamedClusters {
     if (!existsSync(cluster.stateDirectory)) return false;
     const existed = await cluster.locked(async () => {
       if (!isDue()) return false;
-      const had = hasRecord(cluster.stateDirectory);
+      const had = hasCluster(cluster.stateDirectory);
       const record = this.#readableRecord(name);
       await cluster.remove(force);
       if (had) await this.#removeContext(name, record, extra);
@@ -280,7 +281,7 @@ export class NamedClusters {
   /** Deletes an incomplete cluster, unless it is still being created. */
   async deleteIfIncomplete(name: string): Promise<boolean> {
     const directory = this.directoryOf(name);
-    const isIncomplete = (): boolean => !hasRecord(directory) || this.#readableRecord(name)?.isComplete === false;
+    const isIncomplete = (): boolean => !hasCluster(directory) || this.#readableRecord(name)?.isComplete === false;
     if (!isIncomplete() || lockHolder(directory) !== undefined) return false;
     return this.#delete(name, [], isIncomplete);
   }

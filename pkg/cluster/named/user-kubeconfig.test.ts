@@ -56,3 +56,18 @@ test('a file that cannot be updated is reported beforehand', () => {
   expect(() => checkUpdatable(directory)).toThrow('not a regular file');
   expect(() => checkUpdatable(inside('new', 'config'))).not.toThrow();
 });
+
+test('a lock that a power cut has left is taken over', async () => {
+  await updateKubeconfig(
+    inside('config'),
+    (text) => {
+      if (fs.existsSync(inside('config.lock'))) fs.linkSync(inside('config.lock'), inside('left'));
+      return `${text}a: 1\n`;
+    },
+    {},
+  );
+  fs.renameSync(inside('left'), inside('config.lock'));
+  fs.utimesSync(inside('config.lock'), 0, 0);
+  await updateKubeconfig(inside('config'), append('b: 2'), {}, 1000);
+  expect(fs.readdirSync(directory)).toEqual(['config']);
+});

@@ -3,7 +3,7 @@ import { devNull, homedir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { errorCode, errorMessage, isNotFound } from '../../base/errors.ts';
-import { replaceFile } from '../../base/files/replace-file.ts';
+import { replaceFile, syncDirectory } from '../../base/files/replace-file.ts';
 import { readTextFile } from '../../base/files/text-file.ts';
 import type { Environment, HostUser } from '../host/host-user.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
@@ -84,16 +84,25 @@ function makeDirectory(directory: string, owner: HostUser['ids']): void {
     fs.chownSync(made, owner.uid, owner.gid);
 }
 
-/** client-go's protocol: the process that creates FILE.lock may write FILE. */
+/** client-go's locks have the mode 0. */
+const ownLockMode = 0o600;
+
+/**
+ * client-go's protocol: the process that creates FILE.lock may write FILE. Coxswain holds the lock only briefly, so one
+ * of its own that is older than the timeout was left by a kill or a power cut.
+ */
 async function lock(file: string, timeoutMs: number): Promise<void> {
   const deadline = performance.now() + timeoutMs;
   for (;;) {
     try {
-      return fs.closeSync(fs.openSync(`${file}.lock`, 'wx', 0o000));
+      return fs.closeSync(fs.openSync(`${file}.lock`, 'wx', ownLockMode));
     } catch (err) {
       if (errorCode(err) !== 'EEXIST') throw err;
     }
-    if (performance.now() > deadline)
+    const held = fs.statSync(`${file}.lock`, { throwIfNoEntry: false });
+    if (held !== undefined && (held.mode & 0o777) === ownLockMode && Math.abs(Date.now() - held.mtimeMs) > timeoutMs)
+      fs.rmSync(`${file}.lock`, { force: true });
+    else if (performance.now() > deadline)
       throw new ClusterError(
         'timeout',
         `the kubeconfig ${file} is locked`,
@@ -149,4 +158,6 @@ export async function updateKubeconfig(
   } finally {
     for (const name of held) fs.rmSync(`${name}.lock`, { force: true });
   }
+  // A lock that came back after a power cut would block kubectl.
+  for (const name of held) await syncDirectory(path.dirname(name));
 }

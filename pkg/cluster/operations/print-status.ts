@@ -31,7 +31,7 @@ export async function printStatus(
   write: (text: string) => void,
 ): Promise<boolean> {
   const backend = await cluster.open();
-  const { state, nodes, dashboardUrl } = await backend.status();
+  const { state, nodes, dashboardUrl, exited = [] } = await backend.status();
   if (state !== 'running') {
     write(
       state === 'stopped'
@@ -55,6 +55,7 @@ export async function printStatus(
       ports.length === 0 ? '' : `\nPublished at ${[...addresses].join(', ')}:\n`,
       ...ports.map((port) => portLine({ ...port, service: hostnames.get(port.service) ?? port.service })),
       quorumWarning(nodes),
+      ...exited.map((name) => `\nWarning: ${name} has exited. Run "coxswain start" to restart it.\n`),
     ].join(''),
   );
   for (const args of [

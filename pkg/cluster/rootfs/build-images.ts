@@ -60,7 +60,7 @@ async function updateImages(cache: string, build: ImageBuild, progress: (detail:
   if (hasText(stateFile, state())) return;
 
   const layout = new OciLayout(cacheFiles.layout.pathIn(cache));
-  const isIntact = (await layout.removeDamagedRefs()) && (await layout.refs()).length > 0;
+  const isIntact = await layout.removeDamagedRefs();
   for (const name of await readdir(cache))
     if (/^(state|package\.inputs|\.build-\w+)$/.test(name) || (!isIntact && name.endsWith('.inputs')))
       await rm(path.join(cache, name), { recursive: true });

@@ -6,6 +6,7 @@ import { toolboxFor } from '../host/toolbox.ts';
 import { findExecutable } from '../host/find-executable.ts';
 import { mustRun } from '../host/run-command.ts';
 import { currentRootfs } from '../host/rootfs.ts';
+import { isFullDisk } from '../state/disk-full.ts';
 import { cacheFiles } from '../state/layout.ts';
 
 export const busyboxSource = {
@@ -26,6 +27,11 @@ function outputOf(script: string, prefix: string): string {
   return `${prefix}-${createHash('sha256').update(readFileSync(script)).digest('hex').slice(0, 12)}`;
 }
 
+/** An executable that a power cut has left empty exits with 0. */
+async function runs(executable: string): Promise<boolean> {
+  return existsSync(executable) && (await mustRun(executable, ['--list']).catch(() => '')) !== '';
+}
+
 async function chooseExecutable(cache: string, scripts: string, progress: (detail: string) => void): Promise<string> {
   const choice = process.env['COXSWAIN_BUSYBOX'];
   const source = path.join(cacheFiles.debs.pathIn(cache), path.basename(busyboxSource.path));
@@ -33,6 +39,7 @@ async function chooseExecutable(cache: string, scripts: string, progress: (detai
   const optimized = outputOf(gccScript, path.join(cache, 'busybox'));
   const hasCompiler = (): boolean =>
     ['gcc', 'make', 'bzip2'].every((name) => findExecutable(name) !== undefined) && existsSync('/usr/include/stdio.h');
+  if (!(await runs(optimized))) await rm(optimized, { force: true });
   if (choice === 'source' && !existsSync(optimized) && existsSync(source) && hasCompiler()) {
     progress('compiling busybox');
     await mustRun(gccScript, [source, optimized], { fix: 'unset COXSWAIN_BUSYBOX to use the bundled compiler' });
@@ -42,10 +49,12 @@ async function chooseExecutable(cache: string, scripts: string, progress: (detai
   const debian = path.join(currentRootfs(cache), 'usr/bin/busybox');
   if (choice === 'debian' || !existsSync(source)) return debian;
   const quick = outputOf(tccScript, path.join(cache, 'busybox-tcc'));
-  if (!existsSync(quick) && !existsSync(`${quick}.failed`)) {
+  const isBuilt = (await runs(quick)) && (await runs(`${quick}-1.28`));
+  if (!isBuilt && !existsSync(`${quick}.failed`)) {
     for (const name of await readdir(cache)) if (name.startsWith('busybox-tcc-')) await rm(path.join(cache, name));
     progress('compiling busybox');
     const { code, stderr } = await toolboxFor(cache).run([tccScript, source, quick]);
+    if (code !== 0 && isFullDisk(stderr)) throw new Error(stderr);
     if (code !== 0) await writeFile(`${quick}.failed`, stderr);
   }
   return existsSync(quick) ? quick : debian;

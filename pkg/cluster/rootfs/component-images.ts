@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { imageTag } from '../../base/kubernetes-version.ts';
@@ -22,6 +22,7 @@ import { copyFromRoot, librariesOf, libraryDirectory } from './rootfs-files.ts';
 import { nodejsDataFiles } from './nodejs.ts';
 import { finishAll } from '../host/in-parallel.ts';
 import { cacheFiles } from '../state/layout.ts';
+import { hasContent } from '../state/stored-file.ts';
 
 const node = 'usr/local/bin/node';
 const networkTools = [
@@ -82,7 +83,7 @@ function addIptables(layer: Layer, rootfs: string): void {
 /** Builds the layer with Node.js and the network tools. Returns undefined if the cache has it already. */
 async function buildBaseLayer(context: ImageBuildContext): Promise<StoredLayer | undefined> {
   const { cache, rootfs, layout } = context;
-  if (!existsSync(baseLayerFile(cache))) await rm(path.join(cache, 'coxswain-base.inputs'), { force: true });
+  if (!hasContent(baseLayerFile(cache))) await rm(path.join(cache, 'coxswain-base.inputs'), { force: true });
   let stored: StoredLayer | undefined;
   await buildIfChanged(context, 'coxswain-base', [path.basename(rootfs)], async () => {
     const layer = new Layer();

@@ -8,6 +8,7 @@ import { Backoff, type BackoffOptions } from '../../base/backoff.ts';
 import { errorCode, errorMessage } from '../../base/errors.ts';
 import { SystemRandom } from '../../base/random.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
+import { isFullDisk } from '../state/disk-full.ts';
 import type { DownloadStore } from './download-store.ts';
 import { HttpError, type HttpGet } from './http-get.ts';
 import type { DebianFile } from './package-list.ts';
@@ -45,12 +46,10 @@ const progressBytes = 64 * 2 ** 10;
 
 const isCertificateError = (cause: unknown): boolean =>
   /CERT|^UNABLE_TO_VERIFY_LEAF_SIGNATURE$/.test(errorCode(cause) ?? '');
-const isDiskFull = (cause: unknown): boolean => ['ENOSPC', 'EDQUOT'].includes(errorCode(cause) ?? '');
-
 function isTransient(cause: unknown): boolean {
   if (cause instanceof HttpError) return cause.isTransient;
   const isSetting = cause instanceof ClusterError || errorCode(cause) === 'ERR_INVALID_URL';
-  return !isSetting && !isCertificateError(cause) && !isDiskFull(cause);
+  return !isSetting && !isCertificateError(cause) && !isFullDisk(cause);
 }
 
 export function downloadError(url: string, cause: unknown): ClusterError {
@@ -58,7 +57,7 @@ export function downloadError(url: string, cause: unknown): ClusterError {
   // When all addresses of a name fail, the error has no message of its own.
   const reason = errorMessage(cause instanceof AggregateError ? cause.errors[0] : cause);
   const message = `cannot download ${url}: ${reason}`;
-  if (isDiskFull(cause)) return new ClusterError('disk-full', message, 'check that the disk has 2 GB free', { cause });
+  if (isFullDisk(cause)) return new ClusterError('disk-full', message, 'check that the disk has 2 GB free', { cause });
   const fix = isCertificateError(cause)
     ? "if a proxy or the mirror has its own CA, pass it with --ca FILE; otherwise check the host's clock"
     : 'check the network and run the command again, or set https_proxy, or set DEBIAN_MIRROR to a mirror that this host can reach';

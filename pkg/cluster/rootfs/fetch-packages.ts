@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rm, stat } from 'node:fs/promises';
 import path from 'node:path';
+import { replaceFile } from '../../base/files/replace-file.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { DebianArchives } from './debian-archives.ts';
 import { compareVersions, packageVersion } from './debian-version.ts';
@@ -9,6 +10,7 @@ import { inParallel } from '../host/in-parallel.ts';
 import { hostArchitecture } from '../host/architecture.ts';
 import { packageName, securitySuite, testingSuite, type DebianFile, type PinnedGroup } from './package-list.ts';
 import type { PackageSources } from './package-sources.ts';
+import { hasText } from '../state/stored-file.ts';
 
 export function missingRelease(suite: string, { mirror }: PackageSources): ClusterError {
   const fix = 'set DEBIAN_MIRROR to a mirror that has it';
@@ -67,7 +69,7 @@ export async function fetchPackages(
 ): Promise<boolean> {
   const complete = path.join(directory, '.complete');
   await mkdir(directory, { recursive: true });
-  if (existsSync(complete) && (await readFile(complete, 'utf8')) === (await inventory(directory, pinned))) return true;
+  if (hasText(complete, await inventory(directory, pinned))) return true;
   await rm(complete, { force: true });
   const fetched = new Set<string>();
   const request = { release: suite, architecture: hostArchitecture().debian, publishedMs };
@@ -93,6 +95,6 @@ export async function fetchPackages(
   });
   if (!isPublished) return false;
   for (const name of await readdir(directory)) if (!fetched.has(name)) await rm(path.join(directory, name));
-  await writeFile(complete, await inventory(directory, pinned));
+  await replaceFile(complete, await inventory(directory, pinned));
   return true;
 }

@@ -1,5 +1,4 @@
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { replaceFile } from '../../base/files/replace-file.ts';
@@ -9,6 +8,7 @@ import type { OciLayout } from '../images/oci-layout.ts';
 import type { Busybox } from './busybox.ts';
 import { hostArchitecture } from '../host/architecture.ts';
 import { libraryDirectory } from './rootfs-files.ts';
+import { hasText } from '../state/stored-file.ts';
 
 /** Increase this when a change to the code alters the pause, busybox, nginx or base image. Caches then rebuild them. */
 const recipeVersion = 1;
@@ -41,7 +41,7 @@ export async function buildIfChanged(
   const hash = createHash('sha256').update(`${recipeVersion} ${path.basename(busybox.executable)}`);
   for (const input of inputs) hash.update(input).update('\0');
   const [stamp, digest] = [path.join(cache, `${name}.inputs`), hash.digest('hex')];
-  if (existsSync(stamp) && readFileSync(stamp, 'utf8') === digest) return;
+  if (hasText(stamp, digest)) return;
   await rm(stamp, { force: true });
   await build();
   await replaceFile(stamp, digest, { mode: 0o644 });

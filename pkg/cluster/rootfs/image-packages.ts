@@ -74,9 +74,7 @@ export async function fetchImagePackages(
     if (!existsSync(gone) && !(await fetchSuite(suite, optional))) await writeFile(gone, '');
   };
   const fetchBusybox = async (): Promise<void> => {
-    if (process.env['COXSWAIN_BUSYBOX'] === 'debian' || existsSync(path.join(debs, path.basename(busyboxSource.path))))
-      return;
-    await download(sources.mirror, busyboxSource, debs, optional);
+    if (process.env['COXSWAIN_BUSYBOX'] !== 'debian') await download(sources.mirror, busyboxSource, debs, optional);
   };
   await finishAll([
     ...optionalSuites.map((suite) =>

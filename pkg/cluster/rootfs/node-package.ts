@@ -2,6 +2,7 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { ClusterError } from '../contracts/cluster-error.ts';
+import { finishAll } from '../host/in-parallel.ts';
 import { mustRun } from '../host/run-command.ts';
 import { imageName } from '../images/layout-index.ts';
 import { linkOrCopy, OciLayout } from '../images/oci-layout.ts';
@@ -10,7 +11,7 @@ import { bundleRelease } from './bundle-files.ts';
 import { baseLayerFile } from './component-images.ts';
 import { installRootfs } from '../host/rootfs.ts';
 import { cacheFiles } from '../state/layout.ts';
-import { hasText } from '../state/stored-file.ts';
+import { hasContent, hasText } from '../state/stored-file.ts';
 import { replaceFile } from '../../base/files/replace-file.ts';
 
 /** The release artifact with the nodes' root filesystem and the built-in images: an npm package without code. */
@@ -61,7 +62,7 @@ export async function unpackNodePackage({ directory, release, rootfs }: NodePack
     const stamp = path.join(cache, 'package.inputs');
     const fresh = cacheFiles.packagedImages.pathIn(cache);
     const layout = new OciLayout(cacheFiles.layout.pathIn(cache));
-    if ((await layout.removeDamagedRefs()) && hasText(stamp, release)) return;
+    if ((await layout.removeDamagedRefs()) && hasText(stamp, release) && hasContent(baseLayerFile(cache))) return;
     // Without their stamps, a later local build replaces these images.
     for (const name of await readdir(cache)) if (/^state$|\.inputs$/.test(name)) await rm(path.join(cache, name));
     await rm(fresh, { recursive: true, force: true });
@@ -70,7 +71,7 @@ export async function unpackNodePackage({ directory, release, rootfs }: NodePack
     await rm(fresh, { recursive: true });
     await replaceFile(stamp, release);
   };
-  await Promise.all([installRootfs(cache, rootfs, (target) => extract('rootfs.tar', target)), extractImages()]);
+  await finishAll([installRootfs(cache, rootfs, (target) => extract('rootfs.tar', target)), extractImages()]);
 }
 
 /** Adds the package's images to the cache's layout, which keeps its other images, such as loaded ones. */

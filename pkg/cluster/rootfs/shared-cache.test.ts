@@ -20,3 +20,12 @@ test('a newer build replaces the shared one, without the root filesystems that a
   expect(await keep('old', ['rootfs-old', 'commands-1'])).toEqual(['commands-1', 'rootfs', 'rootfs-old']);
   expect(await keep('new', ['rootfs-old', 'rootfs-new', 'commands-2'])).toEqual(['commands-2', 'rootfs', 'rootfs-new']);
 });
+
+test('the copy that a killed process with the same ID has left is replaced', async () => {
+  const user = path.join(directory, 'user');
+  jest.replaceProperty(process, 'env', { XDG_CACHE_HOME: user });
+  mkdirSync(path.join(user, `coxswain/images.new-${process.pid}`), { recursive: true, mode: 0o700 });
+  mkdirSync(path.join(directory, 'cluster/commands-1'), { recursive: true });
+  await keepSharedCache(path.join(directory, 'cluster'));
+  expect(readdirSync(path.join(user, 'coxswain'))).toEqual(['images']);
+});

@@ -4,9 +4,11 @@ import path from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { errorCode } from '../../base/errors.ts';
 import { cacheDirectory, type Environment } from '../host/host-user.ts';
+import { isRunning } from '../host/proc.ts';
+import { removePath } from '../host/removal.ts';
 import { buildEntries, hasUsableRootfs, currentRootfs } from '../host/rootfs.ts';
 import { DownloadStore } from './download-store.ts';
-import { cacheFiles, userCacheFiles } from '../state/layout.ts';
+import { cacheFiles, targetOfTemporary, userCacheFiles } from '../state/layout.ts';
 import { fingerprint } from './fingerprint.ts';
 import { contentsFile } from '../state/tree-contents.ts';
 
@@ -46,6 +48,11 @@ async function replaceWithLinks(from: string, to: string): Promise<void> {
   const [fresh, previous] = [`${to}.new-${process.pid}`, `${to}.former-${process.pid}`];
   try {
     await mkdir(path.dirname(to), { recursive: true, mode: 0o700 });
+    // A killed process has left its copy, and this process may have the same ID.
+    for (const name of readdirSync(path.dirname(to))) {
+      const pid = Number(targetOfTemporary(name) === path.basename(to) && /-(\d+)$/.exec(name)?.[1]);
+      if (pid === process.pid || (pid > 0 && !isRunning(pid))) await removePath(path.join(path.dirname(to), name));
+    }
     const { ino } = await stat(from);
     const built = await buildEntries(from, 'all');
     await linkTree(from, fresh, (name) => built.includes(name));

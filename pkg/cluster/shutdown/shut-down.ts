@@ -7,6 +7,7 @@ import { flushState, hasStateInMemory, isQuick } from '../quick/quick-cluster.ts
 import { isControlPlane } from '../contracts/topology.ts';
 import { stopWorkloads } from './stop-workloads.ts';
 import { withinTime } from './within-time.ts';
+import { isFullDisk } from '../state/disk-full.ts';
 import { transientFiles } from '../state/layout.ts';
 
 export interface ShutdownHost {
@@ -49,9 +50,9 @@ export async function shutDown(options: BringUpOptions, host: ShutdownHost, forc
   });
   const { signal } = powerCut;
   try {
-    const nodes = (await driver.nodes()).filter(({ isUp }) => isUp);
+    const nodes = force ? [] : (await driver.nodes()).filter(({ isUp }) => isUp);
     await writeObjects(options, host, force, signal);
-    if (nodes.length > 0 && !force && !signal.aborted) {
+    if (nodes.length > 0 && !signal.aborted) {
       await writeFile(marker, '');
       await stopWorkloads(nodes, { ...options, print: host.print }, release && signal);
       if (isQuick(options) && !signal.aborted) await stopQuickProcess(nodes, options, host, signal);
@@ -82,16 +83,17 @@ async function writeObjects(
   force: boolean,
   signal: AbortSignal,
 ): Promise<void> {
-  if (!isQuick(options) || !(await hasStateInMemory(options))) return;
   const limit = { clock: options.clock, limitMs: force ? flushMs.forced : flushMs.graceful, signal };
   try {
+    if (!isQuick(options) || !(await hasStateInMemory(options))) return;
     await options.progress.phase('state written', () => withinTime(flushState(options), limit));
   } catch (cause) {
     const problem =
       cause instanceof ClusterError ? cause.message : `the cluster cannot write its state: ${errorMessage(cause)}`;
     if (force || signal.aborted) return print(`Warning: ${problem}`);
-    const fix = 'fix the cause and run the command again, or lose the latest changes with "coxswain stop --force"';
-    throw new ClusterError('command-failed', problem, fix, { cause });
+    const remedy = isFullDisk(cause) ? 'free up disk space' : 'fix the cause';
+    const fix = `${remedy} and run the command again, or lose the latest changes with "coxswain stop --force"`;
+    throw new ClusterError(isFullDisk(cause) ? 'disk-full' : 'command-failed', problem, fix, { cause });
   }
 }
 

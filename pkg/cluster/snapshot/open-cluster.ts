@@ -6,7 +6,7 @@ import { errorCode, errorMessage, isNotFound } from '../../base/errors.ts';
 import { extractTar, outputOf } from '../../base/archive/extract-tar.ts';
 import { replaceFile } from '../../base/files/replace-file.ts';
 import { TarError } from '../../base/archive/tar-header.ts';
-import { toolboxFor, Toolbox } from '../host/toolbox.ts';
+import { toolboxFor } from '../host/toolbox.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { claimDirectories } from '../host/state-directory.ts';
 import type { Progress } from '../contracts/progress.ts';
@@ -94,14 +94,20 @@ export async function resetDisks(root: string, halt: () => Promise<void>, progre
   await removePath(former);
   if (pathExists(nodes)) await rename(nodes, former);
   if (manifest !== undefined) {
-    if (manifest.quick !== undefined) await sandboxFiles.quickFlags.write(root, manifest.quick);
     await rename(fresh, nodes);
+    if (manifest.quick !== undefined) await sandboxFiles.quickFlags.write(root, manifest.quick);
     await sandboxFiles.nodeList.write(root, manifest.machines);
   }
-  // Each node has thousands of image files, so they are deleted in the background. The next reset removes any
-  // leftovers.
+  // Each node has thousands of image files, so they are deleted in the background.
   removeInBackground(former);
   return manifest !== undefined;
+}
+
+/** Gives the nodes their disks if a reset was interrupted between its two renames. */
+export async function finishReset(root: string): Promise<void> {
+  const nodes = sandboxFiles.nodes.pathIn(root);
+  if (!pathExists(nodes) && pathExists(`${nodes}.new`) && pathExists(`${nodes}.former`))
+    await rename(`${nodes}.new`, nodes);
 }
 
 async function unpack(file: string, root: string, manifest: ClusterManifest): Promise<void> {
@@ -166,7 +172,7 @@ async function unpackDisks(root: string, manifest: ClusterManifest, origin: stri
       await replaceFile(path.join(kubelet, savedAtFile), `${savedAt}\n`);
     }
     // The disks must be complete before they get the name that nodes boot from.
-    await new Toolbox(path.dirname(root)).sync();
+    await toolboxFor(root).sync(fresh);
   } catch (err) {
     await removePath(fresh);
     throw err instanceof TarError ? damaged(origin, err.message) : err;

@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import fs, { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
@@ -30,4 +30,16 @@ test('the lock of a killed process is ignored, even if its pid has been reused',
     () => Promise.resolve(lockHolder(directory)),
   );
   expect([holder, readdirSync(directory)]).toEqual([process.pid, []]);
+});
+
+test('a command runs on a disk that has no room for its lock', async () => {
+  const write = jest.spyOn(fs, 'writeFileSync').mockImplementation(() => {
+    throw new Error('ENOSPC: no space left on device');
+  });
+  const result = withClusterLock(
+    directory,
+    () => undefined,
+    () => Promise.resolve('ran'),
+  );
+  await expect(result.finally(() => write.mockRestore())).resolves.toBe('ran');
 });

@@ -1,8 +1,9 @@
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { errorCode, errorMessage, isNotFound } from '../../base/errors.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
+import { isFullDisk } from './disk-full.ts';
 
 /**
  * One command changes a cluster at a time. Each contender creates a file of its own in the state directory, and holds
@@ -58,6 +59,8 @@ function announce(file: string): boolean {
     return true;
   } catch (cause) {
     if (isNotFound(cause)) return false;
+    // Deleting a cluster is how users free space. This command still waits for others, but they do not see it.
+    if (isFullDisk(cause) && existsSync(path.dirname(file))) return true;
     throw new ClusterError(
       'bad-file',
       `cannot write to ${path.dirname(file)}: ${errorMessage(cause)}`,

@@ -8,6 +8,11 @@ export function hasRecord(stateDirectory: string): boolean {
   return existsSync(stateFiles.record.pathIn(stateDirectory));
 }
 
+/** Whether a directory has a cluster, even one whose record is lost. */
+export function hasCluster(stateDirectory: string): boolean {
+  return hasRecord(stateDirectory) || existsSync(sandboxFiles.nodeList.pathIn(sandboxOf(stateDirectory)));
+}
+
 /** Writes the record, unless the directory holds the record of another driver's cluster. */
 export async function writeRecord(stateDirectory: string, record: ClusterRecord): Promise<void> {
   const present = stateFiles.record.read(stateDirectory);

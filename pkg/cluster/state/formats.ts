@@ -22,7 +22,11 @@ export function listFormat<Item>(key?: keyof Item): FileFormat<readonly Item[]> 
   return json((items) => (items.every(isItem) ? items : undefined));
 }
 
-export const textFormat: FileFormat<string> = { decode: (text) => text || undefined, encode: (text) => text };
+/** A power cut can leave a file empty, or filled with zeros. */
+export const textFormat: FileFormat<string> = {
+  decode: (text) => (text === '' || text.includes('\0') ? undefined : text),
+  encode: (text) => text,
+};
 
 export const portFormat: FileFormat<number> = { decode: (text) => Number(text) || undefined, encode: String };
 

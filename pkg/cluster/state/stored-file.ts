@@ -2,7 +2,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { mkdir, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { errorCode, errorMessage } from '../../base/errors.ts';
-import { replaceFile } from '../../base/files/replace-file.ts';
+import { replaceFile, syncDirectory } from '../../base/files/replace-file.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 
 /** An entry of a directory that Coxswain owns. */
@@ -64,6 +64,12 @@ export class StoredFile<Value> extends StoredPath {
     throw new ClusterError('bad-file', `${file} is damaged, or a later release of Coxswain wrote it`, fix);
   }
 
+  /** Throws unless the file exists and is intact. */
+  require(directory: string): void {
+    if (this.read(directory) === undefined)
+      throw new ClusterError('bad-file', `${this.pathIn(directory)} is missing`, this.#options.fix ?? 'restore it');
+  }
+
   /** Like `read`, but a damaged file counts as missing. After an I/O error, the file may be intact, so that still throws. */
   readUnlessDamaged(directory: string): Value | undefined {
     try {
@@ -90,8 +96,10 @@ export class StoredFile<Value> extends StoredPath {
     await replaceFile(this.pathIn(directory), text, { mode: this.#options.isPrivate === true ? 0o600 : 0o644 });
   }
 
-  remove(directory: string): Promise<void> {
-    return rm(this.pathIn(directory), { force: true });
+  async remove(directory: string): Promise<void> {
+    if (!this.existsIn(directory)) return;
+    await rm(this.pathIn(directory), { force: true });
+    await syncDirectory(directory);
   }
 }
 
@@ -101,4 +109,9 @@ export function hasText(file: string, text: string): boolean {
   } catch {
     return false;
   }
+}
+
+/** A file that was not synced can be empty after a power cut. */
+export function hasContent(file: string): boolean {
+  return (statSync(file, { throwIfNoEntry: false })?.size ?? 0) > 0;
 }

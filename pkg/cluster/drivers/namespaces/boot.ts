@@ -34,6 +34,9 @@ import { poll } from '../../host/poll.ts';
 import { childPids, isRunning, listDirectory, readValue, signalProcess } from '../../host/proc.ts';
 import {
   bootProcesses,
+  continueShells,
+  hostPidOfNode,
+  nodePids,
   sandboxCgroup,
   sandboxHasCgroups,
   sandboxPid,
@@ -117,7 +120,8 @@ export async function bootSandbox(
 ): Promise<void> {
   const toolbox = new Toolbox(path.dirname(root));
   const log = sandboxLog(root, 'lab');
-  // This also kills an earlier sandbox of this directory whose start was interrupted.
+  // An earlier sandbox may be running without a PID file.
+  await killSandbox(root);
   await sweepCgroups(sandboxCgroup(root));
   const cgroup = newSandboxCgroup();
   await writeStateFile(sandboxFiles.cgroup.pathIn(root), `${cgroup}\n`);
@@ -146,22 +150,37 @@ export async function bootSandbox(
   await writeStateFile(sandboxFiles.pid.pathIn(root), `${pid}\n`);
 }
 
+/** Kills the PID 1 of a node or of the sandbox, and waits until all processes of its namespace have exited. */
+async function killInit(pids: readonly number[], cgroup: string | undefined, sandboxes = pids): Promise<void> {
+  for (const pid of pids) signalProcess(pid, 'SIGKILL');
+  let checks = 0;
+  const hasExited = (): boolean => {
+    if (cgroup !== undefined) thawKilled(cgroup);
+    if (++checks % 25 === 0) sandboxes.forEach(continueShells);
+    return !pids.some((pid) => isRunning(pid));
+  };
+  if (pids.length === 0 || (await poll(hasExited, 15_000, 20))) return;
+  throw new ClusterError(
+    'timeout',
+    `the cluster's init process (PID ${pids.at(-1)}) did not exit`,
+    'check with "ps" for processes in state D, which are waiting for a disk, and for a suspended nsenter in state T',
+  );
+}
+
 /** Kills all processes of a sandbox and its nodes. Their disks remain. */
 export async function killSandbox(root: string): Promise<void> {
   const pid = sandboxPid(root);
-  // Without cgroups, only the command line identifies a sandbox whose start was interrupted.
-  for (const each of pid === undefined ? bootProcesses(root) : [pid]) signalProcess(each, 'SIGKILL');
+  await killInit(pid === undefined ? bootProcesses(root) : [pid], sandboxCgroup(root));
+  // Its launcher has yet to reap it.
+  await poll(() => sandboxPid(root) === undefined, 10_000);
+}
+
+/** Kills all processes of a node, even if its boot was interrupted. */
+export function killNode(root: string, name: string, sandbox: number): Promise<void> {
+  const pids = nodePids(root, name);
+  const init = pids && hostPidOfNode(pids);
   const cgroup = sandboxCgroup(root);
-  const hasExited = (): boolean => {
-    if (cgroup !== undefined) thawKilled(cgroup);
-    return !existsSync(`/proc/${pid}`);
-  };
-  if (pid === undefined || (await poll(hasExited, 15_000, 20))) return;
-  throw new ClusterError(
-    'timeout',
-    `the cluster's init process (PID ${pid}) did not exit`,
-    'check with "ps" for processes in state D, which are waiting for a disk',
-  );
+  return killInit(init === undefined ? bootProcesses(root, name) : [init], cgroup && `${cgroup}/${name}`, [sandbox]);
 }
 
 /** Removes what a stopped sandbox has left on the host. systemd removes the cgroups of a rootless one. */

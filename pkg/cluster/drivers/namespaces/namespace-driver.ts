@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { rename } from 'node:fs/promises';
 import path from 'node:path';
 import { isDualStack } from '../../config/address-ranges.ts';
 import type { HostMount, EngineHost } from '../../config/cluster-settings.ts';
@@ -8,7 +9,7 @@ import type { ClusterNode, NodeDriver } from '../../contracts/node.ts';
 import { checkRemovable, removeClusterFiles, removeEmpty, removePath, requireUnmounted } from '../../host/removal.ts';
 import { claimDirectories } from '../../host/state-directory.ts';
 import { buildRootfs } from '../../rootfs/build-rootfs.ts';
-import { currentRootfs, removeUnusedRootfs } from '../../host/rootfs.ts';
+import { currentRootfs, hasUsableRootfs, removeUnusedRootfs } from '../../host/rootfs.ts';
 import { keepSharedCache } from '../../rootfs/shared-cache.ts';
 import {
   gatewayOf,
@@ -204,14 +205,17 @@ export class NamespaceDriver implements NodeDriver {
     return this.nodes().filter(({ name }) => !this.#config.nodes.some((spec) => spec.name === name));
   }
 
-  /** Powers a node off and deletes its disk. */
+  /** Deletes the disk of a node that is off. */
   async remove(node: ClusterNode): Promise<void> {
     const disk = nodeDirectory(this.#paths.root, node.name);
     requireUnmounted(disk);
-    await node.powerOff();
     const others = this.#specs.filter(({ name }) => name !== node.name);
     await sandboxFiles.nodeList.write(this.#paths.root, others);
-    await removePath(disk);
+    // A worker that is added later must not find half of this disk.
+    const former = `${sandboxFiles.nodes.pathIn(this.#paths.root)}.former`;
+    await removePath(former);
+    if (existsSync(disk)) await rename(disk, former);
+    await removePath(former);
   }
 
   /** Nodes that release 2.1.0 or older booted run the scripts of that installation, which an update removes. */
@@ -271,11 +275,19 @@ export class NamespaceDriver implements NodeDriver {
     return nodes;
   }
 
-  /** A sandbox that release 1.36.0 started uses the host's tools, which may be too old to boot another node. */
-  get #needsNewerSandbox(): boolean {
+  /** A sandbox that release 1.36.0 started uses the host's tools instead of a root filesystem. */
+  get #usesHostTools(): boolean {
     const pid = this.#sandboxPid;
-    if (pid === undefined || existsSync(`/proc/${pid}/root/.host`)) return false;
-    return this.#wantedSpecs.some(({ name }) => nodePids(this.#paths.root, name) === undefined);
+    return pid !== undefined && !existsSync(`/proc/${pid}/root/.host`);
+  }
+
+  async hasLostRootfs(): Promise<boolean> {
+    return !this.#usesHostTools && !(await hasUsableRootfs(this.#cache));
+  }
+
+  /** The host's tools may be too old to boot another node. */
+  get #needsNewerSandbox(): boolean {
+    return this.#usesHostTools && this.#wantedSpecs.some(({ name }) => nodePids(this.#paths.root, name) === undefined);
   }
 
   #rejectUnsupported(): void {

@@ -1,24 +1,22 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
-import { chmod, lstat, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
+import { lstat, mkdir, readdir, readFile } from 'node:fs/promises';
 import { constants } from 'node:os';
 import path from 'node:path';
+import { replaceFile } from '../../../base/files/replace-file.ts';
 import { isDualStack, rangesOf, type ClusterRanges } from '../../config/address-ranges.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import type { CommandOptions, CommandResult, ClusterNode } from '../../contracts/node.ts';
 import { checkResult, runCommand } from '../../host/run-command.ts';
 import { hostnameOfNode, ipv6AddressOf, type NodeSpec } from '../../contracts/topology.ts';
 import { writeFileCommand } from '../../host/write-file-command.ts';
-import { bootNode } from './boot.ts';
+import { bootNode, killNode } from './boot.ts';
 import { delegatedScope, isBelowUserManager } from '../../host/cgroup-support.ts';
-import { thawKilled } from '../../host/cgroups.ts';
 import { poll } from '../../host/poll.ts';
-import { listDirectory, signalProcess } from '../../host/proc.ts';
+import { listDirectory } from '../../host/proc.ts';
 import {
-  hostPidOfNode,
   nodePids,
-  sandboxCgroup,
   sandboxHasCgroups,
   sandboxPid,
   type SandboxPaths,
@@ -198,9 +196,7 @@ export class NamespaceNode implements ClusterNode {
     const seen = await this.#hostPathOf(file);
     if (seen !== undefined) {
       await mkdir(path.dirname(seen), { recursive: true, mode: 0o700 });
-      await writeFile(seen, content, { mode: 0o600, flush: true });
-      await chmod(seen, mode);
-      return;
+      return replaceFile(seen, content, { mode });
     }
     await this.#mustRun(this.#runningPids, writeFileCommand(file, mode), { input: content });
   }
@@ -257,13 +253,9 @@ export class NamespaceNode implements ClusterNode {
     if (pids === undefined) return;
     // The link goes down first. Otherwise the kernel would close the killed processes' connections gracefully.
     await this.#run([pids[0]], ['ip', 'link', 'set', `v-${this.name}`, 'down']);
-    const init = hostPidOfNode(pids);
-    if (init !== undefined) signalProcess(init, 'SIGKILL');
-    const cgroup = sandboxCgroup(this.#paths.root);
-    await poll(() => {
-      if (cgroup !== undefined) thawKilled(`${cgroup}/${this.name}`);
-      return !this.isUp;
-    }, 10_000);
+    await killNode(this.#paths.root, this.name, pids[0]);
+    // Its launcher has yet to reap it.
+    await poll(() => !this.isUp, 10_000);
   }
 
   async setLink(isUp: boolean): Promise<void> {
@@ -274,6 +266,8 @@ export class NamespaceNode implements ClusterNode {
     if (this.isUp) return;
     const { name, ip } = this;
     const sandbox = this.#sandboxPid;
+    // Two boots must never share a disk.
+    await killNode(this.#paths.root, name, sandbox);
     await this.#prepareBoot(this.#disk);
     const runInSandbox = (command: readonly string[]): Promise<string> => this.#mustRun([sandbox], command);
     await bootNode({

@@ -1,15 +1,17 @@
 import { randomBytes } from 'node:crypto';
 import { closeSync, openSync } from 'node:fs';
-import { connect, createServer, type Server } from 'node:net';
+import { createServer, type Server } from 'node:net';
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { errorMessage } from '../../../base/errors.ts';
+import { canConnect } from '../../../base/http/can-connect.ts';
 import type { ClusterRanges } from '../../config/address-ranges.ts';
 import type { NetworkSettings, EngineHost } from '../../config/cluster-settings.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import type { ForwardedPort } from '../../contracts/node.ts';
 import { apiPort, isControlPlane, type NodeSpec, type NodeService } from '../../contracts/topology.ts';
 import { tunFix, tunProblem } from '../../host/namespace-checks.ts';
+import { signalProcess } from '../../host/proc.ts';
 import { isListening } from './is-listening.ts';
 import { startOutboundAccess } from './outbound-access.ts';
 import { sandboxPid, uplinkPid, type SandboxPaths } from '../../host/sandbox-process.ts';
@@ -143,12 +145,29 @@ export class SandboxNetwork {
     });
   }
 
+  /** Names the helper processes of a running cluster that have exited for good. */
+  async exitedProcesses(): Promise<readonly string[]> {
+    const { root } = this.#paths;
+    const network = readRegistryConfig(root)?.network;
+    if (network === undefined) return [];
+    const hasOutbound = !network.offline && this.notice === undefined;
+    return [
+      ...((await isListening(this.#options.cluster().hostPort)) ? [] : ['the port forwarder']),
+      ...(needsUplink(network) && !(await canConnect({ path: this.#uplinkSocket })) ? ['the uplink process'] : []),
+      ...(hasOutbound && uplinkPid(root) === undefined ? ['slirp4netns'] : []),
+    ];
+  }
+
+  get #uplinkSocket(): string {
+    return `/proc/${this.#sandboxPid}/root${uplinkSocket}`;
+  }
+
   /** Restarts the helper processes of a running cluster that have exited. */
   async repair(images: string, progress: (detail: string) => void): Promise<void> {
     const network = this.#wanted;
     const key = sandboxFiles.registryKey.read(this.#paths.root);
     const config = readRegistryConfig(this.#paths.root) ?? (await this.#writeConfig(network, images, { key }));
-    if (needsUplink(network) && !(await isServed(`/proc/${this.#sandboxPid}/root${uplinkSocket}`))) this.#startUplink();
+    if (needsUplink(network) && !(await canConnect({ path: this.#uplinkSocket }))) this.#startUplink();
     if (!network.offline && uplinkPid(this.#paths.root) === undefined) await this.#startOutboundAccess(config);
     if (await isListening(this.#options.cluster().hostPort)) return this.#repairDashboard();
     progress('restarting the port forwarder');
@@ -185,7 +204,7 @@ export class SandboxNetwork {
   /** Ends the processes that run outside the cluster's PID namespace. Call it before that namespace is killed. */
   stop(): void {
     const pid = uplinkPid(this.#paths.root);
-    if (pid !== undefined) process.kill(pid, 'SIGTERM');
+    if (pid !== undefined) signalProcess(pid, 'SIGTERM');
   }
 
   async #withListeners(network: NetworkSettings, use: (listeners: Listeners) => Promise<void>): Promise<void> {
@@ -235,15 +254,9 @@ export class SandboxNetwork {
 
   /** On the host's network, but in the cluster's PID namespace, so that it ends with the cluster. */
   #startUplink(): void {
-    const flags = ['--lab-dir', this.#paths.root, '--listen', `/proc/${this.#sandboxPid}/root${uplinkSocket}`];
+    const flags = ['--lab-dir', this.#paths.root, '--listen', this.#uplinkSocket];
     spawnOnHost(this.#paths, 'uplink', ['cluster', 'uplink', ...flags]);
   }
-}
-
-function isServed(socket: string): Promise<boolean> {
-  return new Promise((resolve) => {
-    const client = connect(socket, () => resolve(client.destroy().destroyed)).on('error', () => resolve(false));
-  });
 }
 
 function listenForRegistry(port: number | undefined, address?: string): Promise<Server | undefined> {

@@ -1,11 +1,12 @@
 import { spawn } from 'node:child_process';
-import { closeSync, existsSync, openSync } from 'node:fs';
+import { closeSync, existsSync, openSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { enterCommand } from './namespace-node.ts';
+import { currentRootfs } from '../../host/rootfs.ts';
 import { sandboxPid, type SandboxPaths } from '../../host/sandbox-process.ts';
 import { standardPath, Toolbox, type Command } from '../../host/toolbox.ts';
 import { isRoot, joinNamespaceFlags } from '../../host/user-namespace.ts';
-import { binFiles, sandboxLog, type SandboxLog } from '../../state/layout.ts';
+import { binFiles, cacheOf, sandboxLog, type SandboxLog } from '../../state/layout.ts';
 
 function spawnDetached(
   paths: SandboxPaths,
@@ -20,8 +21,8 @@ function spawnDetached(
 }
 
 /**
- * Starts `coxswain ARGS` in the sandbox, with its output in NAME.log. It inherits `fds` as descriptors 3 and up, and
- * can open ports on the host with `openHostPorts`.
+ * Starts `coxswain ARGS` in the sandbox, with its output in NAME.log, and restarts it if it exits. It inherits `fds` as
+ * descriptors 3 and up, and can open ports on the host with `openHostPorts`.
  */
 export function spawnInSandbox(
   paths: SandboxPaths,
@@ -29,7 +30,8 @@ export function spawnInSandbox(
   args: readonly string[],
   fds: readonly number[] = [],
 ): void {
-  const command = enterCommand(paths, [sandboxPid(paths.root) ?? 0], [path.join(paths.bin, 'coxswain'), ...args]);
+  const service = ['sh', path.join(paths.scripts, 'restart.sh'), path.join(paths.bin, 'coxswain'), ...args];
+  const command = enterCommand(paths, [sandboxPid(paths.root) ?? 0], service);
   const parent: Command = [
     process.execPath,
     path.join(binFiles.programs.pathIn(paths.bin), 'listen.cjs'),
@@ -50,5 +52,8 @@ export function spawnOnHost(paths: SandboxPaths, name: SandboxLog, args: readonl
   const start = path.join(binFiles.programs.pathIn(paths.bin), 'start.cjs');
   const program = [process.execPath, existsSync(start) ? start : binFiles.bundle.pathIn(paths.bin), ...args];
   const flags = joinNamespaceFlags(pid, ['pid']);
-  spawnDetached(paths, name, new Toolbox(path.dirname(paths.root)).nsenter([...flags, '--', ...program]));
+  const stateDirectory = path.dirname(paths.root);
+  const busybox = path.join(realpathSync(currentRootfs(cacheOf(stateDirectory))), 'usr/bin/busybox');
+  const service = [busybox, 'sh', path.join(paths.scripts, 'restart.sh'), ...program];
+  spawnDetached(paths, name, new Toolbox(stateDirectory).nsenter([...flags, '--', ...service]));
 }
