@@ -1,0 +1,83 @@
+// Preloaded into the CLI. Prints "@write POINT" after the first of consecutive writes below one entry of the home
+// directory, and after each tool or kubeadm phase that writes there. At the point FAULT_POINT, it prints "@fault" and
+// blocks until standard input has a byte.
+const childProcess = require('node:child_process');
+const fs = require('node:fs');
+const path = require('node:path');
+
+const { HOME: home, FAULT_POINT: target } = process.env;
+delete process.env.NODE_OPTIONS;
+const counts = new Map();
+let previous;
+
+function reach(entry) {
+  if (entry === undefined || entry === previous) return;
+  previous = entry;
+  counts.set(entry, (counts.get(entry) ?? 0) + 1);
+  const point = `${entry}#${counts.get(entry)}`;
+  fs.writeSync(2, `@write ${point}\n`);
+  if (point !== target) return;
+  fs.writeSync(2, '@fault\n');
+  fs.readSync(0, Buffer.alloc(1));
+}
+
+/** A temporary file counts as the file that it will replace. */
+const finalName = (name) =>
+  name
+    .replace(/^\.coxswain-lock-.*/, 'lock')
+    .replace(/^\.(.*)\.(\d+-\d+-\d+\.tmp|partial)$/, '$1')
+    .replace(/-\d+$|-[0-9a-f]{12}/g, '');
+
+function entryOf(file) {
+  if (/^\/proc\/\d+\/root\/proc\/\d+\/root\/(etc|var)\//.test(file)) return 'node';
+  if (!file.startsWith(`${home}/`)) return undefined;
+  const [first, second, third] = path
+    .relative(home, file)
+    .replace(/^\.local\/state\/coxswain\/clusters\/[^/]+\//, '')
+    .split('/')
+    .map(finalName);
+  if (first === '.cache') return `~/.cache/${third ?? ''}`;
+  if (second !== undefined && ['lab', 'cache'].includes(first)) return `${first}/${second}`;
+  return path.dirname(file) === home ? `~/${first}` : first;
+}
+
+/** The argument that names the changed path. */
+const mutations = { mkdir: 0, mkdtemp: 0, open: 0, writeFile: 0, appendFile: 0, rm: 0, rmdir: 0, unlink: 0 };
+Object.assign(mutations, { rename: 1, link: 1, symlink: 1, copyFile: 1 });
+
+/** Calls that would change nothing do not count. */
+function changedEntry(name, args) {
+  const file = String(args[mutations[name]]);
+  if (name === 'open' && !/[wa+]/.test(args[1] ?? 'r')) return undefined;
+  if (name === 'mkdir' && fs.existsSync(file)) return undefined;
+  if (['rm', 'rmdir', 'unlink'].includes(name) && !fs.existsSync(file)) return undefined;
+  return entryOf(file);
+}
+
+for (const name of Object.keys(mutations)) {
+  const blocking = fs[`${name}Sync`];
+  fs[`${name}Sync`] = (...args) => {
+    const entry = changedEntry(name, args);
+    const result = blocking(...args);
+    reach(entry);
+    return result;
+  };
+  const promising = fs.promises[name];
+  fs.promises[name] = async (...args) => {
+    const entry = changedEntry(name, args);
+    const result = await promising(...args);
+    reach(entry);
+    return result;
+  };
+}
+
+const { spawn } = childProcess;
+childProcess.spawn = (program, args, options) => {
+  const child = spawn(program, args, options);
+  const tools = /^(cp|rm|tar|launch\.sh|kubeadm|systemctl|pull|import|stop-pods|drain)$/;
+  const tool = args.map((arg) => path.basename(arg)).find((name) => tools.test(name));
+  if (tool !== undefined) child.once('exit', () => reach(`run ${tool}`));
+  if (tool === 'kubeadm')
+    child.stdout?.on('data', (chunk) => reach(/^\[[\w/-]+\]/m.exec(chunk)?.[0].replace(/^/, 'kubeadm ')));
+  return child;
+};
