@@ -2,6 +2,7 @@
 //
 //   node --import tsx test/support/sandbox.ts start ROOT | stop ROOT | sweep
 //   node --import tsx test/support/sandbox.ts boot-node ROOT NAME IP | outbound-access ROOT PID | pause ROOT
+//   node --import tsx test/support/sandbox.ts resolver ROOT PID
 import { mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -10,6 +11,8 @@ import { sweepCgroups } from '../../pkg/cluster/host/cgroups.ts';
 import { whilePaused } from '../../pkg/cluster/drivers/namespaces/copy-disks.ts';
 import { NamespaceNode } from '../../pkg/cluster/drivers/namespaces/namespace-node.ts';
 import { startOutboundAccess } from '../../pkg/cluster/drivers/namespaces/outbound-access.ts';
+import { serveNodeResolver } from '../../pkg/cluster/drivers/namespaces/host-access.ts';
+import { handOverPorts } from '../../pkg/cluster/forwarding/forward-listen.ts';
 import { packageDirectory } from '../../pkg/cluster/host/package-directory.ts';
 import { sandboxPathsOf } from '../../pkg/cluster/host/sandbox-process.ts';
 import { installScripts } from '../../pkg/cluster/drivers/namespaces/node-programs.ts';
@@ -29,6 +32,9 @@ const commands: Readonly<Record<string, () => Promise<void>>> = {
   'boot-node': () => new NamespaceNode({ name, ip, role: 'worker' }, paths, () => Promise.resolve()).powerOn(),
   'outbound-access': () =>
     startOutboundAccess(root, Number(name), { gateway: '192.168.1.1', clusterRanges: [], loopbackPorts: [] }),
+  resolver: () => serveNodeResolver(root, Number(name)).then(() => void process.stdout.write('serving\n')),
+  /** `resolver` runs this script as `coxswain cluster listen`. */
+  cluster: () => handOverPorts(process.argv.slice(4)),
   /** Pauses the sandbox until standard input closes. */
   pause: () =>
     whilePaused(paths, async () => {

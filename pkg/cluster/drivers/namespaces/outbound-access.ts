@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { closeSync, openSync } from 'node:fs';
+import { closeSync, existsSync, openSync, realpathSync } from 'node:fs';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { writeStateFile } from './boot.ts';
 import { addToSandboxCgroup } from '../../host/cgroups.ts';
@@ -17,6 +17,7 @@ import {
 import { sandboxFiles, sandboxLog } from '../../state/layout.ts';
 
 const startTimeoutMs = 20_000;
+const resolverFile = '/etc/resolv.conf';
 
 /**
  * Sends all that nodes route through the sandbox to slirp4netns. Without this, a host whose own address is on the node
@@ -28,7 +29,7 @@ rule add iif lab0 lookup 100 priority 100
 
 /**
  * Gives the sandbox with the PID 1 `sandbox` outbound network access. TCP, UDP and ping leave through the sockets of
- * slirp4netns, which also forwards DNS to the host's resolvers. The host gets no address, route or firewall rule.
+ * slirp4netns, which also forwards DNS until the uplink process does. The host gets no address, route or firewall rule.
  */
 export async function startOutboundAccess(root: string, sandbox: number, firewall: UplinkFirewall): Promise<void> {
   const toolbox = toolboxFor(root);
@@ -67,7 +68,9 @@ export async function startOutboundAccess(root: string, sandbox: number, firewal
     child.unref();
     // This fails if the rule exists from an earlier start, or if the kernel has no policy routing.
     await runInSandboxNetwork(root, sandbox, ['ip', '-batch', '-'], uplinkRoutes).catch(() => undefined);
-    if (child.pid !== undefined) await releaseHostMounts(root, child.pid, []);
+    // In WSL 2, the file is a link into /mnt.
+    const needed = existsSync(resolverFile) ? [realpathSync(resolverFile)] : [];
+    if (child.pid !== undefined) await releaseHostMounts(root, child.pid, needed);
   } catch (err) {
     child.kill();
     throw err;
