@@ -15,6 +15,7 @@ import { removeLeftovers } from '../host/removal.ts';
 import { checkResult } from '../host/run-command.ts';
 import { Toolbox } from '../host/toolbox.ts';
 import { importCommand, loadImages, type LoadedImage } from '../images/load-images.ts';
+import { unreachableHubWarning } from '../images/reachability.ts';
 import { registryDigest } from '../images/registry-digest.ts';
 import { flushState, type NamespacesOptions } from '../quick/quick-cluster.ts';
 import { clusterSettingsOf, withChanges, type CompleteSpec } from '../settings/cluster-spec.ts';
@@ -118,6 +119,7 @@ export class NamespacesBackend implements ClusterBackend {
     const mayBeOlder = wasRunning && driver.quick === undefined && request.changes.kubernetesVersion === undefined;
     if (mayBeOlder && (await runsOtherRelease(started.nodes)))
       host.print('The cluster runs another release of Coxswain. Run "coxswain upgrade" to upgrade it.');
+    if (await driver.network.isHubUnreachable()) host.print(`Warning: ${unreachableHubWarning}`);
     await this.#sync();
     const { apiPort, nodeNetwork, extraCniPlugins } = driver.installed;
     const { dashboardUrl, notice } = driver.network;

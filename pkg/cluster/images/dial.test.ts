@@ -2,7 +2,6 @@ import { once } from 'node:events';
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { dial, isHostOnly } from './dial.ts';
-import { Reachability } from './reachability.ts';
 
 const servers: Server[] = [];
 const sockets: Socket[] = [];
@@ -65,19 +64,5 @@ test('a SOCKS5 proxy gets the credentials and the host name', async () => {
     '\x05\x02\x00\x02',
     '\x01\x01u\x01p',
     '\x05\x01\x00\x03\x06r.test\x01\xbb',
-  ]);
-});
-
-test('a registry is reachable if its mirror is, and not if the cluster is offline or the connection stays silent', async () => {
-  const { port } = await scripted();
-  const check = (...urls: readonly string[]): Promise<boolean> =>
-    new Reachability({ offline: true, mirrors: urls.map((url) => ({ registry: 'docker.io', url })) }, {}).check(
-      'docker.io',
-    );
-  const silent = `https://127.0.0.1:${port}`;
-  expect(await Promise.all([check(), check(silent), check(silent, `http://127.0.0.1:${port}`)])).toEqual([
-    false,
-    false,
-    true,
   ]);
 });

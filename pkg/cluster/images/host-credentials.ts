@@ -26,8 +26,8 @@ function parseObject(text: string): JsonObject {
   }
 }
 
-/** Docker's configuration, then Podman's. */
-function readConfigs({ home, env }: HostUser): Promise<readonly JsonObject[]> {
+/** The logins of a CI job, then Docker's configuration, then Podman's. */
+async function readConfigs({ home, env }: HostUser): Promise<readonly JsonObject[]> {
   const runtime = env['XDG_RUNTIME_DIR'];
   const files = [
     path.join(env['DOCKER_CONFIG'] || path.join(home, '.docker'), 'config.json'),
@@ -35,7 +35,8 @@ function readConfigs({ home, env }: HostUser): Promise<readonly JsonObject[]> {
     runtime === undefined ? undefined : path.join(runtime, 'containers/auth.json'),
     path.join(home, '.config/containers/auth.json'),
   ].filter((file) => file !== undefined);
-  return Promise.all(files.map((file) => readFile(file, 'utf8').then(parseObject, () => ({}))));
+  const texts = await Promise.all(files.map((file) => readFile(file, 'utf8').catch(() => '')));
+  return [env['DOCKER_AUTH_CONFIG'] ?? '', ...texts].map(parseObject);
 }
 
 /** Returns the registry of a key such as https://index.docker.io/v1/, as image names spell it. */
@@ -66,17 +67,23 @@ function storedLogin(entry: JsonObject): RegistryLogin | undefined {
   return username === '' ? undefined : { username, password };
 }
 
-function queryHelper(name: string, server: string, user: HostUser): Promise<RegistryLogin | undefined> {
+/** Returns the output of a credential helper, which is empty if the helper fails. */
+function runHelper(name: string, verb: 'get' | 'list', input: string, user: HostUser): Promise<JsonObject> {
   return new Promise((resolve) => {
     const options = { ...user.ids, env: user.env, timeout: helperMsMax, killSignal: 'SIGKILL' as const };
-    const child = execFile(`docker-credential-${name}`, ['get'], options, (err, stdout) => {
-      const result = err === null ? parseObject(stdout) : {};
-      const [username, password] = [textOf(result, 'Username'), textOf(result, 'Secret')];
-      if (password === '') resolve(undefined);
-      else resolve(username === '<token>' ? storedLogin({ identitytoken: password }) : { username, password });
-    });
-    child.stdin?.on('error', () => undefined).end(server);
+    const child = execFile(`docker-credential-${name}`, [verb], options, (err, stdout) =>
+      resolve(err === null ? parseObject(stdout) : {}),
+    );
+    child.stdin?.on('error', () => undefined).end(input);
   });
+}
+
+async function queryHelper(name: string, server: string, user: HostUser): Promise<RegistryLogin | undefined> {
+  const result = await runHelper(name, 'get', server, user);
+  const username = textOf(result, 'Username');
+  const password = textOf(result, 'Secret');
+  if (password === '') return undefined;
+  return username === '<token>' ? storedLogin({ identitytoken: password }) : { username, password };
 }
 
 async function loginIn(
@@ -111,9 +118,12 @@ export async function hostCredentials(
  * /var/lib/kubelet/config.json. This is for nodes that cannot query the host on each pull.
  */
 export async function hostDockerConfig(user: HostUser): Promise<string> {
-  const servers = (await readConfigs(user)).flatMap((config) =>
-    ['auths', 'credHelpers'].flatMap((name) => Object.keys(tableOf(config, name))),
-  );
+  const servers: string[] = [];
+  for (const config of await readConfigs(user)) {
+    const store = textOf(config, 'credsStore');
+    const stored = store === '' ? {} : await runHelper(store, 'list', '', user);
+    servers.push(...[tableOf(config, 'auths'), tableOf(config, 'credHelpers'), stored].flatMap(Object.keys));
+  }
   const auths: Record<string, RegistryLogin> = {};
   // One at a time, so that a locked keyring prompts once.
   for (const registry of new Set(servers.map(registryOf))) {

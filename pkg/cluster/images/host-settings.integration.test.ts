@@ -19,9 +19,11 @@ function write(name: string, content: string | Buffer): string {
 }
 
 const helper = `#!/bin/sh
+[ "$1" != list ] || { echo '{"https://index.docker.io/v1/":"u","listed.test":"u"}'; exit; }
 read -r server
 case $server in
   https://index.docker.io/v1/) echo "{\\"Username\\":\\"$(id -u)\\",\\"Secret\\":\\"$HOME\\"}" ;;
+  listed.test) echo '{"Username":"u","Secret":"listed"}' ;;
   token.test) echo '{"Username":"<token>","Secret":"refresh"}' ;;
   *) echo 'credentials not found in native keychain'; exit 1 ;;
 esac`;
@@ -39,10 +41,13 @@ test('logins come from the store, from helpers and from the file', async () => {
     auths: {
       'docker.io': { username: String(process.getuid?.()), password: home },
       'file.test': { username: 'u', password: 'p:q' },
+      'listed.test': { username: 'u', password: 'listed' },
       'token.test': { username: '', password: '', identitytoken: 'refresh' },
     },
   });
   expect(await hostCredentials('other.test', user)).toBeUndefined();
+  const env = { DOCKER_AUTH_CONFIG: JSON.stringify({ auths: { 'file.test': { auth: btoa('ci:job') } } }) };
+  expect(await hostCredentials('file.test', { home, env })).toEqual({ username: 'ci', password: 'job' });
 });
 
 test("under sudo, the invoking user's helper runs as that user", async () => {

@@ -1,5 +1,6 @@
 import { ClusterError } from '../contracts/cluster-error.ts';
 import type { RegistryMirror } from '../config/cluster-settings.ts';
+import { hostnameOf, isLoopback } from './host-proxy.ts';
 
 export interface HostsOptions {
   /** The cluster's own registry, which is tried first. */
@@ -9,6 +10,12 @@ export interface HostsOptions {
   readonly mirrors: readonly RegistryMirror[];
   /** If true, the registry that an image names is never contacted. */
   readonly offline: boolean;
+}
+
+/** Returns the URL under which containerd expects the API of the registry that an image names, ending in /v2. */
+export function registryApi(registry: string): URL {
+  const api = new URL(`https://${registry === 'docker.io' ? 'registry-1.docker.io' : registry}/v2`);
+  return isLoopback(hostnameOf(api)) && api.port !== '' ? new URL(`http://${registry}/v2`) : api;
 }
 
 /** Returns the URL under which a mirror serves the registry API, ending in /v2. Throws for an invalid mirror. */

@@ -88,3 +88,26 @@ test('the status line for an absent tag or digest lists the images and gives adv
   const pinned = await send(`library/redis/manifests/sha256:${'0'.repeat(64)}?ns=docker.io`, 'k1', 'HEAD');
   expect(pinned.statusText).toMatch(/^image redis@sha256:0+ is not in this cluster, which has app, busybox, /);
 });
+
+test('containerd is redirected to the registry of a missing image, whose error it then reports', async () => {
+  const other = await freePort();
+  const layout = path.join(directory, 'here');
+  const served = new LayoutRegistry(layout, '127.0.0.1', other, { redirects: true }).run(stop.signal);
+  running = Promise.all([running, served]).then(() => undefined);
+  await listening(other);
+  const urls = [
+    'library/redis/manifests/7?ns=docker.io',
+    'app/manifests/1?ns=r.test:444',
+    'app/manifests/1?ns=localhost:5003',
+    'library/app/manifests/2?ns=docker.io',
+    'r.test/app/manifests/1',
+  ];
+  const responses = urls.map((url) => fetch(`http://127.0.0.1:${other}/v2/${url}`, { redirect: 'manual' }));
+  expect((await Promise.all(responses)).map(({ status, headers }) => headers.get('location') ?? status)).toEqual([
+    'https://registry-1.docker.io/v2/library/redis/manifests/7',
+    'https://r.test:444/v2/app/manifests/1',
+    'http://localhost:5003/v2/app/manifests/1',
+    200,
+    404,
+  ]);
+});

@@ -1,6 +1,8 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { serveInOrder } from '../../base/http/http-order.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
+import type { RegistryMirror } from '../config/cluster-settings.ts';
+import { mirrorApi, registryApi } from './hosts-files.ts';
 import { ImageCatalog } from './image-catalog.ts';
 import { isDigest } from './oci.ts';
 import type { PushedImages } from './pushed-images.ts';
@@ -49,6 +51,26 @@ function parseRequest({ method, url = '/' }: IncomingMessage): ContentRequest | 
   const repository = isPrefixed ? rest.join('/') : name;
   const isValid = isRepositoryName(repository) && /^(\w[\w.-]*|\[[\da-f:]+\])(:\d+)?$/i.test(registry ?? 'docker.io');
   return isValid ? { registry, repository, kind, reference } : undefined;
+}
+
+/**
+ * Redirects containerd to the host that it would try next: the registry's first mirror, or else the registry. When all
+ * hosts fail, containerd reports the error of the first, so a 404 would hide a rate limit or a bad certificate. Returns
+ * false for another client.
+ */
+export function redirectToNextHost(
+  { url = '/' }: IncomingMessage,
+  response: ServerResponse,
+  { offline, mirrors }: { readonly offline: boolean; readonly mirrors: readonly RegistryMirror[] },
+): boolean {
+  const { pathname, search, searchParams } = new URL(url, 'http://registry');
+  const registry = searchParams.get('ns');
+  const mirror = mirrors.find((each) => each.registry === registry);
+  if (registry === null || (offline && mirror === undefined)) return false;
+  const rest = pathname.slice('/v2'.length);
+  const location = mirror === undefined ? registryApi(registry).href + rest : mirrorApi(mirror).href + rest + search;
+  response.writeHead(307, { location, 'content-length': 0 }).end();
+  return true;
 }
 
 /** The images that nodes get without an external registry, by full name: loaded, pushed, saved and built-in ones. */
@@ -118,18 +140,29 @@ export class NodeImages {
   }
 }
 
+export interface LayoutRegistryOptions extends NodeImagesOptions {
+  /** Whether a request for a missing image is redirected to that image's registry. */
+  readonly redirects?: boolean;
+}
+
 /** A read-only registry for the images of one OCI layout. Nodes try it first for images of any registry. */
 export class LayoutRegistry implements Runnable {
   readonly name = 'registry';
   readonly #images: NodeImages;
   readonly #place: { readonly host: string; readonly port: number };
-  constructor(layout: string, host: string, port: number, options: NodeImagesOptions = {}) {
+  readonly #redirects: boolean;
+  constructor(layout: string, host: string, port: number, options: LayoutRegistryOptions = {}) {
     this.#images = new NodeImages(layout, options);
     this.#place = { host, port };
+    this.#redirects = options.redirects === true;
   }
 
   run(signal: AbortSignal): Promise<void> {
-    const server = createServer(registryListener((request, response) => this.#images.handle(request, response)));
+    const network = { offline: !this.#redirects, mirrors: [] };
+    const listener = registryListener((request, response) =>
+      this.#images.handle(request, response, () => Promise.resolve(redirectToNextHost(request, response, network))),
+    );
+    const server = createServer(listener);
     serveInOrder(server);
     return serveUntil(server, this.#place, signal);
   }

@@ -2,69 +2,69 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { NetworkSettings } from '../config/cluster-settings.ts';
 import { dial, secure } from './dial.ts';
 import type { Environment } from '../host/host-user.ts';
-import { mirrorApi } from './hosts-files.ts';
+import { proxyFor } from './host-proxy.ts';
+import { mirrorApi, registryApi } from './hosts-files.ts';
 
-/** A probe that succeeds late still counts for later pulls. */
-const probeMsMax = 15_000;
-/** How long after a probe's start a pull waits for it. */
-const probeWaitMs = 3_000;
-/** The shorter wait after a probe has timed out, because a network that drops packets must not delay every pull. */
+export const unreachableHubWarning =
+  "this host cannot reach Docker Hub, so pods get Coxswain's built-in nginx and busybox, which differ from the official images";
+
+/** A host that gets no response for this long is on a network that drops its packets. */
+const connectMsMax = 15_000;
+/** Some firewalls accept a connection and then close it. One that stays open for this long is only slow. */
+const handshakeMsMax = 2_000;
+/** How long a pull waits after an earlier probe has timed out, because such a network must not delay every pull. */
 const waitAfterTimeoutMs = 1_000;
 
-interface Probe {
-  readonly startedMs: number;
-  readonly result: Promise<boolean>;
-}
-
-/** Tells whether a registry or one of its mirrors accepts connections. It sends no request. */
+/**
+ * Tells whether the host can reach a registry or one of its mirrors at all. It sends no request. A registry counts as
+ * reachable once it has been reached, and whenever a proxy leads to it, so that pulls report later errors.
+ */
 export class Reachability {
   readonly #settings: Pick<NetworkSettings, 'offline' | 'mirrors'>;
   readonly #env: Environment;
-  readonly #ca: string | undefined;
-  readonly #running = new Map<string, Probe>();
-  readonly #silent = new Set<string>();
-  constructor(settings: Pick<NetworkSettings, 'offline' | 'mirrors'>, env: Environment, ca?: string) {
+  /** The probes that are running or have succeeded. */
+  readonly #probes = new Map<string, Promise<boolean>>();
+  readonly #timedOut = new Set<string>();
+  constructor(settings: Pick<NetworkSettings, 'offline' | 'mirrors'>, env: Environment) {
     this.#settings = settings;
     this.#env = env;
-    this.#ca = ca;
   }
 
-  /** Call this once while the cluster starts, so that the first pull does not wait for the result. */
+  /** Call this once while the cluster starts, and tell the user if the result is false. */
   async check(registry: string): Promise<boolean> {
-    const { startedMs, result } = this.#running.get(registry) ?? this.#start(registry);
-    const waitMs = startedMs + (this.#silent.has(registry) ? waitAfterTimeoutMs : probeWaitMs) - performance.now();
-    const isReachable = await Promise.race([result, delay(Math.max(waitMs, 0), undefined, { ref: false })]);
+    const probe = this.#probes.get(registry) ?? this.#probe(registry);
+    this.#probes.set(registry, probe);
+    const limit = this.#timedOut.has(registry) ? [delay(waitAfterTimeoutMs, false, { ref: false })] : [];
+    const isReachable = await Promise.race([probe, ...limit]);
     // The next pull probes again, in case the network has come back meanwhile.
-    if (isReachable === undefined) {
-      this.#silent.add(registry);
-      this.#running.delete(registry);
-    }
-    return isReachable ?? false;
+    if (!isReachable && this.#probes.get(registry) === probe) this.#probes.delete(registry);
+    return isReachable;
   }
 
-  #start(registry: string): Probe {
+  async #probe(registry: string): Promise<boolean> {
     const { offline, mirrors } = this.#settings;
-    const own = offline ? [] : [new URL(`https://${registry === 'docker.io' ? 'registry-1.docker.io' : registry}`)];
+    const own = offline ? [] : [registryApi(registry)];
     const targets = [...mirrors.filter((mirror) => mirror.registry === registry).map(mirrorApi), ...own];
-    const result = Promise.any(targets.map((target) => this.#connect(target, !own.includes(target)))).then(
-      () => true,
-      () => false,
-    );
-    const probe = { startedMs: performance.now(), result };
-    this.#running.set(registry, probe);
-    void result.then((isReachable) => {
-      if (isReachable) this.#silent.delete(registry);
-      if (this.#running.get(registry) === probe) this.#running.delete(registry);
-    });
-    return probe;
+    const signal = AbortSignal.timeout(connectMsMax);
+    try {
+      await Promise.any(targets.map((target) => this.#connect(target, !own.includes(target), signal)));
+    } catch {
+      if (signal.aborted) this.#timedOut.add(registry);
+      return false;
+    }
+    this.#probes.set(registry, Promise.resolve(true));
+    return true;
   }
 
-  async #connect(target: URL, isTrusted: boolean): Promise<void> {
-    const signal = AbortSignal.timeout(probeMsMax);
-    const { socket } = await dial(target, { env: this.#env, signal, isTrusted, ca: this.#ca });
+  async #connect(target: URL, isTrusted: boolean, signal: AbortSignal): Promise<void> {
+    if (proxyFor(target, this.#env) !== undefined) return;
+    const { socket } = await dial(target, { env: this.#env, signal, isTrusted });
+    const slow = AbortSignal.timeout(handshakeMsMax);
     try {
-      // Some firewalls accept connections and then drop them. An untrusted certificate is left for the pull to report.
-      if (target.protocol === 'https:') (await secure(socket, target, signal, { rejectUnauthorized: false })).destroy();
+      // An untrusted certificate is left for the pull to report.
+      if (target.protocol === 'https:') (await secure(socket, target, slow, { rejectUnauthorized: false })).destroy();
+    } catch (err) {
+      if (!slow.aborted) throw err;
     } finally {
       socket.destroy();
     }

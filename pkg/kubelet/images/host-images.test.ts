@@ -7,11 +7,12 @@ import path from 'node:path';
 import { encryptText } from '../../base/crypto/aes-gcm.ts';
 import { VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
-import type { Image } from '../../cri/client/messages.ts';
+import type { AuthConfig, Image } from '../../cri/client/messages.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
 import { PodEvents } from '../contracts/events.ts';
 import { HostImages } from './host-images.ts';
 import { ImagePuller } from './image-puller.ts';
+import type { PullCredential } from './pull-secrets.ts';
 
 const directory = mkdtempSync(path.join(tmpdir(), 'host-images-'));
 const file = path.join(directory, 'images.json');
@@ -54,10 +55,37 @@ test('warns when a pull returns the built-in image', async () => {
   expect(await start(false, 'built')).toEqual(['built', 'Normal Pulling', 'Normal Pulled', 'Warning BuiltInImage']);
 });
 
-test('a built-in image replaces a pull that cannot connect, but not one that the registry rejects', async () => {
-  const [unreachable, rejected] = [new Error('dial tcp: lookup registry-1.docker.io: no such host'), new Error('429')];
-  expect(await start(false, unreachable)).toEqual(['built', 'Normal Pulling', 'Warning BuiltInImage']);
-  expect(await start(false, rejected)).toEqual(['none', 'Normal Pulling', 'Warning Failed']);
+test.each([
+  '429 Too Many Requests',
+  'net/http: TLS handshake timeout',
+  'the host cannot reach registry-1.docker.io:443: the proxy responded with 407',
+])('a built-in image does not hide the error "%s"', async (message) => {
+  expect(await start(false, new Error(message))).toEqual(['none', 'Normal Pulling', 'Warning Failed']);
+});
+
+test("a rejected login of the host is followed by an anonymous pull, but a pod's own is not", async () => {
+  const tried = async (secrets: readonly PullCredential[]): Promise<readonly unknown[]> => {
+    const passwords: unknown[] = [];
+    const clock = new VirtualClock();
+    const pullImage = (_: unknown, auth?: AuthConfig): Promise<string> => {
+      passwords.push(auth?.password);
+      return auth === undefined ? Promise.resolve('id') : Promise.reject(new Error('403 Forbidden'));
+    };
+    const cri = { imageStatus: () => Promise.resolve(undefined), pullImage };
+    const nodeCredentials = (): Promise<AuthConfig[]> => Promise.resolve([{ password: 'expired' }]);
+    const container = { name: 'app', image: 'r.test/public:1' } as Container;
+    const pod = { metadata: { uid: 'u' }, spec: { containers: [container] } } as unknown as Pod;
+    await new ImagePuller({ clock, events: new PodEvents(clock), cri, hostImages, nodeCredentials }, { parallelMax: 1 })
+      .ensure(pod, container, secrets, {} as never, new AbortController())
+      .catch(() => undefined);
+    return passwords;
+  };
+  writeFileSync(file, JSON.stringify({ offline: false }));
+  expect(await tried([])).toEqual(['expired', undefined]);
+  expect(await tried([{ auth: { password: 'own' } }])).toEqual(['own', 'expired']);
+  // On a server, the kubelet behaves as upstream's.
+  rmSync(file);
+  expect(await tried([])).toEqual(['expired']);
 });
 
 test('fetches registry credentials from the host, and continues without them on failure', async () => {

@@ -37,6 +37,11 @@ export class HostImages {
     }
   }
 
+  /** Whether this is a node of a local cluster, whose credentials include the logins of the host's user. */
+  async isPresent(): Promise<boolean> {
+    return Object.keys(await this.#settings()).length > 0;
+  }
+
   /** Returns a result if the image is one that Coxswain builds under the name of a public image. */
   async builtIn(fullName: string, id: string): Promise<{ readonly offline: boolean } | undefined> {
     const { builtIn, offline = false } = await this.#settings();

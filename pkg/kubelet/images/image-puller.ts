@@ -33,9 +33,6 @@ const namedFailures = [
 /** A prefix of runtime errors that is omitted from events. */
 const unknownStatus = 'rpc error: code = Unknown desc = ';
 
-/** Matches Go's connection errors, both direct and through a proxy. */
-const unreachable = /dial tcp|no such host|i\/o timeout|TLS handshake timeout|proxyconnect|the host cannot reach/;
-
 /** An image is not available. Contains the reason and message for the container's status. */
 export class ImageError extends Error {
   override readonly name = 'ImageError';
@@ -59,6 +56,9 @@ export interface PullableImage {
 /** The interval between pull progress events. */
 const progressMs = 15_000;
 const megabyte = 1e6;
+
+/** The credentials to try, in order. `undefined` is an anonymous pull. */
+type Attempts = readonly (PullCredential | undefined)[];
 
 interface Pulled {
   readonly ref: string;
@@ -96,7 +96,7 @@ export class ImagePuller {
   readonly #progress: PullClient['progress'];
   readonly #records: PullRecords | undefined;
   readonly #nodeCredentials: (image: string) => Promise<readonly AuthConfig[]>;
-  readonly #hostImages: Pick<HostImages, 'builtIn'> | undefined;
+  readonly #hostImages: Pick<HostImages, 'builtIn' | 'isPresent'> | undefined;
   constructor(
     deps: {
       readonly pulls?: Pick<PullClient, 'progress'>;
@@ -108,7 +108,7 @@ export class ImagePuller {
       readonly records?: PullRecords;
       /** Credentials of the node, which all of its pods may use. */
       readonly nodeCredentials?: ((image: string) => Promise<readonly AuthConfig[]>) | undefined;
-      readonly hostImages?: Pick<HostImages, 'builtIn'> | undefined;
+      readonly hostImages?: Pick<HostImages, 'builtIn' | 'isPresent'> | undefined;
     },
     options: ImagePullerOptions,
   ) {
@@ -167,10 +167,12 @@ export class ImagePuller {
     const key = `${podUid(pod)}/${image}`;
     this.#assertNoBackoff(pod, container, key, image);
     const ofNode = (await this.#nodeCredentials(full)).map((auth) => ({ auth }));
-    const substitute = (error: string): Image | undefined =>
-      builtIn !== undefined && (builtIn.offline || unreachable.test(error)) ? present : undefined;
+    // An expired login of the host must not block a public image, which the pod would get on any other cluster.
+    const endsAnonymously = credentials.length === 0 && ofNode.length > 0 && (await this.#hostImages?.isPresent());
+    const attempts = [...credentials, ...ofNode, ...(endsAnonymously === true ? [undefined] : [])];
+    const substitute = builtIn?.offline === true ? present : undefined;
     const what = { image, full, key, sandbox, signal, substitute, formerId: present?.id };
-    const pulled = await this.#pull(pod, container, { ...what, credentials: [...credentials, ...ofNode] });
+    const pulled = await this.#pull(pod, container, { ...what, credentials: attempts });
     this.#reportBuiltIn(pod, container, await this.#hostImages?.builtIn(full, pulled.ref));
     return pulled;
   }
@@ -210,13 +212,13 @@ export class ImagePuller {
       readonly image: string;
       readonly full: string;
       readonly key: string;
-      readonly credentials: readonly PullCredential[];
+      readonly credentials: Attempts;
       readonly sandbox: SandboxConfig;
       readonly signal: AbortSignal;
       /** The image that the node had under this name. */
       readonly formerId: string | undefined;
-      /** Returns the image to use after a pull has failed with this error, if there is one. */
-      readonly substitute: (error: string) => Image | undefined;
+      /** The image to use if the pull fails. */
+      readonly substitute: Image | undefined;
     },
   ): Promise<PullableImage> {
     const { image, full, key, credentials, sandbox, signal } = what;
@@ -248,8 +250,7 @@ export class ImagePuller {
       signal.throwIfAborted();
       const nowMs = this.#clock.nowMs();
       const text = (err instanceof CriError ? err.message : errorMessage(err)).replace(unknownStatus, '');
-      const substitute = what.substitute(text);
-      if (substitute !== undefined) return pullable(substitute);
+      if (what.substitute !== undefined) return pullable(what.substitute);
       const [reason, message] = pullFailure(image, text);
       this.#backoff.next(key, nowMs, nowMs);
       this.#failedAt.set(key, { atMs: nowMs, message: `${reason}: ${message}` });
@@ -291,12 +292,7 @@ export class ImagePuller {
   }
 
   /** Concurrent pulls of one image with the same credentials share one request. */
-  async #shared(
-    full: string,
-    credentials: readonly PullCredential[],
-    sandbox: SandboxConfig,
-    signal: AbortSignal,
-  ): Promise<Pulled> {
+  async #shared(full: string, credentials: Attempts, sandbox: SandboxConfig, signal: AbortSignal): Promise<Pulled> {
     const key = `${full} ${JSON.stringify(credentials)}`;
     const pulling = this.#pulling.get(key) ?? this.#begin(full, credentials, sandbox);
     this.#pulling.set(key, pulling);
@@ -313,18 +309,13 @@ export class ImagePuller {
     }
   }
 
-  #begin(full: string, credentials: readonly PullCredential[], sandbox: SandboxConfig): Pulling {
+  #begin(full: string, credentials: Attempts, sandbox: SandboxConfig): Pulling {
     const cancel = new AbortController();
     const result = this.#limited(async () => this.#tryEach(full, credentials, sandbox, cancel.signal));
     return { result, cancel, pods: 0 };
   }
 
-  async #tryEach(
-    full: string,
-    credentials: readonly PullCredential[],
-    sandbox: SandboxConfig,
-    signal: AbortSignal,
-  ): Promise<Pulled> {
+  async #tryEach(full: string, credentials: Attempts, sandbox: SandboxConfig, signal: AbortSignal): Promise<Pulled> {
     const [failures, startedMs] = [[] as unknown[], this.#clock.monotonicMs()];
     for (const used of credentials.length === 0 ? [undefined] : credentials) {
       signal.throwIfAborted();

@@ -192,7 +192,7 @@ describe('a cluster whose packets to Docker Hub are dropped', () => {
   test('runs the built-in nginx with a warning, and the real one when the network is back', async () => {
     await host.coxswain(['delete', '--all']);
     await drop('-A');
-    await host.create('third', ['--quick', `--ca=${host.caFile}`]);
+    expect(await host.create('third', ['--quick', `--ca=${host.caFile}`])).toContain('cannot reach Docker Hub');
     const pod = { image: 'nginx:1.26', imagePullPolicy: 'IfNotPresent' } as const;
     expect(await host.runPods([pod])).toEqual(['built-in']);
     expect(await host.events('BuiltInImage')).toEqual([
@@ -202,6 +202,14 @@ describe('a cluster whose packets to Docker Hub are dropped', () => {
     expect(await host.events('Pulled')).toEqual([expect.stringContaining('Successfully pulled image "nginx:1.26"')]);
     await drop('-D');
     expect(await host.runPods([pod])).toEqual(['registry-1.docker.io/library/nginx:1.26']);
+  });
+});
+
+describe("a cluster that does not trust the registries' CA", () => {
+  test('reports the error of the certificate, also for nginx', async () => {
+    await replaceCluster('untrusting', ['--quick']);
+    const failed = expect.stringMatching(/^FAILS: .*x509/) as string;
+    expect(await host.runPods(['plain.test/team/app:1', 'nginx:1.26'])).toEqual([failed, failed]);
   });
 });
 

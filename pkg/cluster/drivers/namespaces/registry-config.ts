@@ -2,7 +2,8 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { allRanges } from '../../config/address-ranges.ts';
 import type { UplinkFirewall } from './uplink-firewall.ts';
-import type { NetworkSettings } from '../../config/cluster-settings.ts';
+import type { NetworkSettings, RegistryMirror } from '../../config/cluster-settings.ts';
+import { hostnameOf, isLoopback } from '../../images/host-proxy.ts';
 import { PushedImages } from '../../images/pushed-images.ts';
 import { registryDigest } from '../../images/registry-digest.ts';
 import { sandboxFiles } from '../../state/layout.ts';
@@ -15,6 +16,20 @@ export const gatewayRegistryPort = 5000;
 export const uplinkSocket = '/run/uplink.sock';
 /** Identifies the requesting node to the layer cache. */
 export const nodeHeader = 'x-coxswain-node';
+/**
+ * The cluster's registry, as containerd requests it from its proxy. The key is then in the proxy's credentials. In a
+ * header of hosts.toml, it would follow a redirect to other servers.
+ */
+export const proxiedRegistry = 'http://registry.coxswain.internal';
+
+export const isOnLoopback = (url: string): boolean => isLoopback(hostnameOf(new URL(url)));
+
+/** Go programs never use a proxy for a loopback address, so nodes know such a mirror by a path of the registry. */
+export function mirrorsForNodes({ mirrors }: NetworkSettings): readonly RegistryMirror[] {
+  return mirrors.map((mirror, at) =>
+    isOnLoopback(mirror.url) ? { ...mirror, url: `${proxiedRegistry}/mirrors/${at}` } : mirror,
+  );
+}
 
 /** Returns undefined also to a user who may list the cluster's nodes, but not read its key. */
 export function readRegistryConfig(root: string): RegistryConfig | undefined {

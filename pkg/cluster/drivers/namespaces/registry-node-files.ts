@@ -7,10 +7,16 @@ import { uplinkNetwork } from './uplink-firewall.ts';
 import type { NetworkSettings } from '../../config/cluster-settings.ts';
 import { nodeImageSettings, nodeImageSettingsFile } from '../../images/built-in-images.ts';
 import { hostCaBundle } from '../../images/host-cas.ts';
-import { hostnameOf, isLoopback, proxyVariables, serviceDomains } from '../../images/host-proxy.ts';
-import { hostsFiles, mirrorApi } from '../../images/hosts-files.ts';
+import { proxyVariables, serviceDomains } from '../../images/host-proxy.ts';
+import { hostsFiles, mirrorApi, type HostsOptions } from '../../images/hosts-files.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
-import { nodeHeader, pullsFromOutside, gatewayRegistryPort } from './registry-config.ts';
+import {
+  gatewayRegistryPort,
+  isOnLoopback,
+  mirrorsForNodes,
+  proxiedRegistry,
+  pullsFromOutside,
+} from './registry-config.ts';
 import { keyHeader } from '../../images/layout-registry.ts';
 import type { RegistryConfig } from '../../state/formats.ts';
 
@@ -20,8 +26,6 @@ const proxyFile = 'coxswain/proxy.env';
 const caFile = 'ssl/certs/coxswain-host.pem';
 const hostsDirectory = 'containerd/certs.d';
 const generated = '# Coxswain writes this file each time the node starts.\n';
-
-const isOnLoopback = (url: string): boolean => isLoopback(hostnameOf(new URL(url)));
 
 /** Throws ClusterError for settings that nodes cannot honor, before anything has changed. */
 export async function checkNetworkSettings(
@@ -82,12 +86,11 @@ export async function writeRegistryFiles(
 ): Promise<void> {
   const registryUrl = `http://${gateway}:${gatewayRegistryPort}`;
   const isPulling = pullsFromOutside(network);
-  const mirrors = network.mirrors.map((mirror, at) =>
-    isOnLoopback(mirror.url) ? { ...mirror, url: `${registryUrl}/mirrors/${at}` } : mirror,
-  );
-  const headers = { [keyHeader]: key, [nodeHeader]: node };
+  const own: Pick<HostsOptions, 'own' | 'headers'> = isPulling
+    ? { own: proxiedRegistry, headers: { Cookie: `node=${node}` } }
+    : { own: registryUrl, headers: { [keyHeader]: key } };
   const hosts =
-    runtime === 'docker' ? {} : hostsFiles({ own: registryUrl, headers, mirrors, offline: network.offline });
+    runtime === 'docker' ? {} : hostsFiles({ ...own, mirrors: mirrorsForNodes(network), offline: network.offline });
   const files: Readonly<Record<string, string | false>> = {
     ...Object.fromEntries(Object.entries(hosts).map(([name, text]) => [`${hostsDirectory}/${name}`, generated + text])),
     'resolv.conf': `nameserver ${uplinkNetwork.resolver}\n`,

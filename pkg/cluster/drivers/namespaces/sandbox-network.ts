@@ -1,7 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { closeSync, openSync } from 'node:fs';
+import { get } from 'node:http';
 import { createServer, type Server } from 'node:net';
 import path from 'node:path';
+import { text } from 'node:stream/consumers';
 import { isDeepStrictEqual } from 'node:util';
 import { errorMessage } from '../../../base/errors.ts';
 import { canConnect } from '../../../base/http/can-connect.ts';
@@ -12,6 +14,8 @@ import type { ForwardedPort } from '../../contracts/node.ts';
 import { apiPort, isControlPlane, type NodeSpec, type NodeService } from '../../contracts/topology.ts';
 import { tunFix, tunProblem } from '../../host/namespace-checks.ts';
 import { signalProcess } from '../../host/proc.ts';
+import { poll } from '../../host/poll.ts';
+import { keyHeader } from '../../images/layout-registry.ts';
 import { isListening } from './is-listening.ts';
 import { startOutboundAccess } from './outbound-access.ts';
 import { sandboxPid, uplinkPid, type SandboxPaths } from '../../host/sandbox-process.ts';
@@ -44,6 +48,8 @@ export interface SandboxNetworkOptions {
   readonly listenAddress?: string | undefined;
   readonly engineHost?: EngineHost | undefined;
 }
+
+const uplinkStartMsMax = 20_000;
 
 /** The host's sockets that the forwarder inherits. */
 interface Listeners {
@@ -84,6 +90,19 @@ export class SandboxNetwork {
   /** Says why pods have no outbound access although the cluster is not offline. */
   get notice(): string | undefined {
     return sandboxFiles.networkNotice.read(this.#paths.root);
+  }
+
+  /** Whether the uplink process serves built-in images because it cannot reach Docker Hub. */
+  async isHubUnreachable(): Promise<boolean> {
+    const key = readRegistryConfig(this.#paths.root)?.key;
+    if (this.#wanted.offline || key === undefined) return false;
+    const socketPath = this.#uplinkSocket;
+    await poll(() => canConnect({ path: socketPath }), uplinkStartMsMax, 50);
+    const answer = await new Promise<string>((resolve, reject) => {
+      const options = { socketPath, path: '/docker-hub', headers: { [keyHeader]: key }, agent: false };
+      get(options, (response) => resolve(text(response))).on('error', reject);
+    }).catch(() => 'unknown');
+    return answer === 'unreachable';
   }
 
   get dashboardUrl(): string | undefined {

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createServer, request } from 'node:http';
 import { connect, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -10,6 +10,8 @@ import { decryptText } from '../../../base/crypto/aes-gcm.ts';
 import { silentLogger } from '../../../base/log.ts';
 import { writeSampleLayout } from '../../testing/sample-images.ts';
 import { rangesOf } from '../../config/address-ranges.ts';
+import { proxiedRegistry } from './registry-config.ts';
+import { writeRegistryFiles } from './registry-node-files.ts';
 import { Uplink } from './uplink.ts';
 
 const root = mkdtempSync(path.join(tmpdir(), 'uplink-'));
@@ -51,7 +53,9 @@ afterAll(async () => {
 function get(url: string, headers: Readonly<Record<string, string>> = {}): Promise<string> {
   return new Promise((resolve, reject) => {
     request({ socketPath: socket, path: url, headers, agent: false }, (answer) => {
-      resolve(answer.statusCode === 200 ? text(answer) : String(answer.resume().statusCode));
+      resolve(
+        answer.statusCode === 200 ? text(answer) : (answer.resume().headers.location ?? String(answer.statusCode)),
+      );
     })
       .on('error', reject)
       .end();
@@ -95,4 +99,46 @@ test('a tunnel delivers everything that a server sent before it closed', async (
     'GET /large HTTP/1.1\r\nhost: m\r\nconnection: close\r\n\r\n',
   );
   expect(received.subarray(-large.length).equals(large)).toBe(true);
+});
+
+const ofRuntime = { 'proxy-authorization': `Basic ${btoa('node:k1')}`, cookie: 'node=m-k8s' };
+
+test('containerd is redirected to its next host, whose error it then reports', async () => {
+  const wanted = '/v2/app/manifests/1?ns=r.test';
+  const location = await get(proxiedRegistry + wanted, ofRuntime);
+  expect(location).toBe(`${proxiedRegistry}/mirrors/0${wanted}`);
+  expect(await get(location, ofRuntime)).toBe('from the mirror');
+  expect(await get(`${proxiedRegistry}/v2/app/manifests/1?ns=other.test`, ofRuntime)).toBe('404');
+  // The key of a node that an earlier release booted would follow the redirect.
+  expect(await get(wanted, { 'x-coxswain-machine': 'k1' })).toBe('404');
+});
+
+test('a redirect from another registry reaches neither logins nor layers', async () => {
+  const blob = `${proxiedRegistry}/v2/app/blobs/sha256:${'0'.repeat(64)}?ns=r.test`;
+  const responses = [
+    get(`${proxiedRegistry}/credentials?registry=r.test`, ofRuntime),
+    get(blob, { ...ofRuntime, cookie: '' }),
+    get(blob, { cookie: ofRuntime.cookie }),
+  ];
+  expect(await Promise.all(responses)).toEqual(['403', '403', '403']);
+});
+
+test('the headers that containerd passes on to other servers do not hold the key', async () => {
+  const network = { offline: false, mirrors: [], caFiles: [] };
+  const addresses = { gateway: '192.168.1.1', ranges: rangesOf({}) };
+  const config = {
+    network,
+    ...addresses,
+    layout: path.join(root, 'layout'),
+    runtime: 'containerd',
+    key: 'k1',
+  } as const;
+  await writeRegistryFiles(path.join(root, 'etc'), config, { node: 'm-k8s', nodes: [] });
+  const hosts = readFileSync(path.join(root, 'etc/containerd/certs.d/_default/hosts.toml'), 'utf8');
+  expect(hosts).toContain(`[host."${proxiedRegistry}"]`);
+  expect(hosts).not.toContain('k1');
+});
+
+test('tells "create" whether built-in images replace those of Docker Hub', async () => {
+  expect(await get('/docker-hub', { 'x-coxswain-machine': 'k1' })).toBe('unreachable');
 });

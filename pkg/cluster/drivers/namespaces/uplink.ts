@@ -22,8 +22,8 @@ import {
   serveUntil,
   type ContentRequest,
 } from '../../images/registry-api.ts';
-import { nodeHeader, nodeImagesOptions } from './registry-config.ts';
-import { keyHeader, NodeImages } from '../../images/layout-registry.ts';
+import { mirrorsForNodes, nodeHeader, nodeImagesOptions, proxiedRegistry } from './registry-config.ts';
+import { keyHeader, NodeImages, redirectToNextHost } from '../../images/layout-registry.ts';
 import { UplinkProxy, type ContainerLookup } from './uplink-proxy.ts';
 import type { RegistryConfig } from '../../state/formats.ts';
 import { userCacheFiles } from '../../state/layout.ts';
@@ -46,10 +46,11 @@ class UplinkRoutes {
   readonly #images: NodeImages;
   readonly #proxy: UplinkProxy;
   readonly #cache: LayerCache;
+  readonly #reachability: Reachability;
   constructor(options: UplinkOptions, ca: string) {
     const { root, config, env, logger } = options;
-    const reachability = new Reachability(config.network, env, ca);
-    const isReachable = (registry: string): Promise<boolean> => reachability.check(registry);
+    this.#reachability = new Reachability(config.network, env);
+    const isReachable = (registry: string): Promise<boolean> => this.#reachability.check(registry);
     void isReachable('docker.io');
     this.#options = options;
     this.#images = new NodeImages(config.layout, { ...nodeImagesOptions(root, config), isReachable });
@@ -67,19 +68,40 @@ class UplinkRoutes {
     else client.end('HTTP/1.1 407 Proxy Authentication Required\r\ncontent-length: 0\r\n\r\n');
   }
 
-  async handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  /**
+   * Turns a node's request for `proxiedRegistry` into a direct one, and returns whether it was one. Go drops the cookie
+   * when a redirect leaves the domain, so another registry cannot redirect a node to cached layers.
+   */
+  #acceptProxied(request: IncomingMessage): boolean {
     const { url = '/', headers } = request;
-    if (url.startsWith('/v2/'))
-      return this.#images.handle(request, response, (wanted) => this.#elsewhere(request, response, wanted));
+    if (!url.startsWith(`${proxiedRegistry}/`)) return false;
+    const [, node] = /^node=(.+)$/.exec(headers.cookie ?? '') ?? [];
+    const { pathname, search } = new URL(url);
+    if (node === undefined || !this.#mayUseProxy(request) || !/^\/(v2|mirrors)\//.test(pathname))
+      throw new RegistryError(403, 'DENIED', "only a node's container runtime may use this registry");
+    request.url = pathname + search;
+    Object.assign(headers, { [keyHeader]: this.#options.config.key, [nodeHeader]: node });
+    return true;
+  }
+
+  async handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const isProxied = this.#acceptProxied(request);
+    const { url = '/', headers } = request;
+    const { network } = this.#options.config;
+    const elsewhere = async (wanted: ContentRequest): Promise<boolean> =>
+      (await this.#elsewhere(request, response, wanted)) ||
+      (isProxied && redirectToNextHost(request, response, { ...network, mirrors: mirrorsForNodes(network) }));
+    if (url.startsWith('/v2/')) return this.#images.handle(request, response, elsewhere);
     if (url.startsWith('http://') && this.#mayUseProxy(request))
       return this.#proxy.forward(request, response, new URL(url));
     if (headers[keyHeader] !== this.#options.config.key)
       throw new RegistryError(403, 'DENIED', 'only nodes may use this endpoint');
     const { pathname, search, searchParams } = new URL(url, 'http://uplink');
     if (pathname === '/credentials') return this.#credentials(searchParams.get('registry') ?? '', response);
-    // Go programs never use a proxy for a loopback address, so nodes know such a mirror by this path.
+    if (pathname === '/docker-hub')
+      return void response.end((await this.#reachability.check('docker.io')) ? 'reachable' : 'unreachable');
     const [, index, rest = ''] = /^\/mirrors\/(\d+)\/v2(\/.*)$/.exec(pathname) ?? [];
-    const mirror = this.#options.config.network.mirrors[Number(index)];
+    const mirror = network.mirrors[Number(index)];
     if (mirror === undefined) throw new RegistryError(404, 'UNSUPPORTED', 'not found');
     return this.#proxy.forward(request, response, new URL(mirrorApi(mirror).href + rest + search));
   }

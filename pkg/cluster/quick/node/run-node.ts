@@ -19,7 +19,7 @@ import { nthAddress } from '../../../kubeadm/plan/control-plane-node.ts';
 import { NodeFiles } from '../../../kubeadm/node/files.ts';
 import { kubeadmPaths } from '../../../kubeadm/config/constants.ts';
 import { isOfflineEnvironment } from '../../config/cluster-settings.ts';
-import { Reachability } from '../../images/reachability.ts';
+import { Reachability, unreachableHubWarning } from '../../images/reachability.ts';
 import { LayoutRegistry } from '../../images/layout-registry.ts';
 import { ControlServer, type ControlHandlers } from './control-server.ts';
 import { dnsCorefile, dnsReadyUrl } from './dns.ts';
@@ -139,8 +139,11 @@ export async function runFirstNode(
   const writer = stateFile === undefined ? undefined : new StateWriter(stateFile, parts, { clock, logger });
   // A pod that starts before its image is imported would back off. With --state, the images are already on disk.
   if (from !== stateFile) await disks;
-  const network = { offline: isOfflineEnvironment(process.env), mirrors: [], caFiles: [] };
-  const reachability = new Reachability(network, process.env);
+  const offline = isOfflineEnvironment(process.env);
+  const reachability = new Reachability({ offline, mirrors: [] }, process.env);
+  // Only the node image has a control port. Other nodes pull through the uplink process, and not from this registry.
+  const pulls = !offline && typeof options.controlAddress === 'number';
+  const isHubReachable = pulls ? reachability.check('docker.io') : undefined;
   const kubelet = new AbortController();
   const stopKubelet = (): void => kubelet.abort(new Error('the node is shutting down'));
   const keep = writer === undefined ? undefined : () => writer.write();
@@ -149,6 +152,7 @@ export async function runFirstNode(
       [
         new LayoutRegistry(images.layout, '127.0.0.1', registryPort, {
           isReachable: (name) => reachability.check(name),
+          redirects: pulls,
         }),
         new ControlServer(options.controlAddress, { identity, admitNode, stopKubelet, keep }, ready),
       ],
@@ -184,6 +188,7 @@ export async function runFirstNode(
           pods: { freeze: () => freezeCgroup('kubepods'), thaw: () => thawCgroup('kubepods') },
         }),
     });
+    if ((await isHubReachable) === false) process.stderr.write(`warning: ${unreachableHubWarning}\n`);
     // testcontainers waits for this line.
     logger.info({ node: nodeName, address }, 'the cluster is ready');
     await Promise.all(running);
