@@ -55,6 +55,7 @@ import { PacketRules } from '../../pkg/kubelet/node/packet-rules.ts';
 import { countOpenFiles } from '../../pkg/kubelet/host/open-files.ts';
 import { SystemCgroups } from '../../pkg/kubelet/host/system-cgroups.ts';
 import { ProcessGroups } from '../../pkg/kubelet/cgroups/process-groups.ts';
+import { readMissingCapabilities } from '../../pkg/cri/client/capabilities.ts';
 import { countMappedIds } from '../../pkg/kubelet/pod/unenforced-settings.ts';
 import { podDefaults } from '../../pkg/api/kinds/core/pod-defaults.ts';
 import { subordinateIds } from '../../pkg/kubelet/runtime/id-ranges.ts';
@@ -78,6 +79,7 @@ type HostDeps = Pick<
   | 'numaNodes'
   | 'cgroups'
   | 'mappedIds'
+  | 'missingCapabilities'
   | 'sendSignal'
   | 'subordinateIds'
   | 'mounter'
@@ -168,6 +170,7 @@ function thisHost(options: Options, config: KubeletSettings, nodeName: string, l
     mappedIds: config.features.enabled('KubeletInUserNamespace')
       ? countMappedIds(readFileSync('/proc/self/uid_map', 'utf8'))
       : undefined,
+    missingCapabilities: readMissingCapabilities(),
     sendSignal: (pid, signal) => {
       process.kill(pid, signal);
     },

@@ -327,7 +327,11 @@ function makeWorkers(deps: KubeletDeps, below: WithFiles): WithWorkers {
     ...below,
     runtime,
     killer,
-    abilities: { enforcesLimits: settings.cgroupsPerQos, mappedIds: deps.mappedIds },
+    abilities: {
+      enforcesLimits: settings.cgroupsPerQos,
+      mappedIds: deps.mappedIds,
+      missingCapabilities: deps.missingCapabilities,
+    },
     savedAtMs: savedAtMs(deps.rootDir),
     devices: devices.ofPods,
     removeContainer: async (id) => cri.removeContainer(id),
@@ -377,6 +381,7 @@ function makeRuntime(deps: KubeletDeps, below: WithFiles, killer: ContainerKille
       seccompRoot: path.join(rootDir, 'seccomp'),
       seccompDefault: settings.seccompDefault,
       hostMaskedPaths: thermalThrottlePaths(),
+      missingCapabilities: deps.missingCapabilities,
     },
     restartDelayMsMax: settings.restartDelayMsMax,
     dns: () => ({

@@ -9,7 +9,8 @@ import { pluginInput } from './network/plugins.ts';
 import { addressesOf } from './network/pod-network.ts';
 import { PullProgress } from './pull-progress.ts';
 import { dockerName, readRecord, type ContainerRecord, type SandboxRecord } from './record.ts';
-import { missingCapabilities, type HostEnvironment } from './host-environment.ts';
+import { missingCapabilities } from '../client/capabilities.ts';
+import type { HostEnvironment } from './host-environment.ts';
 import { readInterfaces } from './stats.ts';
 import { nanoseconds } from './timestamps.ts';
 

@@ -8,7 +8,8 @@ import type {
   SecurityProfile,
 } from '../../generated/grpc/cri.ts';
 import { RuntimeError } from './runtime-error.ts';
-import { otherCapabilities, type HostEnvironment } from './host-environment.ts';
+import { otherCapabilities } from '../client/capabilities.ts';
+import type { HostEnvironment } from './host-environment.ts';
 
 /** Docker 20.10 ignores zero values. */
 export function resourceConfig(

@@ -33,6 +33,8 @@ export interface SecurityRules {
   readonly seccompDefault: boolean;
   /** Paths to mask that exist only on some hosts. */
   readonly hostMaskedPaths?: readonly string[];
+  /** The capabilities that the node lacks. A container that asked the runtime for one would not start. */
+  readonly missingCapabilities?: readonly string[] | undefined;
 }
 
 /** The user of an image: a uid or a name. */
@@ -49,7 +51,7 @@ export function containerSecurity(
   pod: Pod,
   container: Container,
   image: ImageUser,
-  { seccompRoot, seccompDefault, hostMaskedPaths = [] }: SecurityRules,
+  { seccompRoot, seccompDefault, hostMaskedPaths = [], missingCapabilities = [] }: SecurityRules,
 ): ContainerSecurityContext {
   const own = container.securityContext;
   const whole = pod.spec.securityContext;
@@ -75,7 +77,9 @@ export function containerSecurity(
     }),
     ...supplementalGroups(pod),
     capabilities: {
-      add_capabilities: capabilities(own?.capabilities?.add),
+      add_capabilities: capabilities(own?.capabilities?.add).filter(
+        (name) => !missingCapabilities.includes(name.toUpperCase()),
+      ),
       drop_capabilities: capabilities(own?.capabilities?.drop),
     },
     ...(runAsUser === undefined ? imageUser(image) : { run_as_user: { value: runAsUser } }),
@@ -137,7 +141,8 @@ function imageUser(image: ImageUser): Partial<ContainerSecurityContext> {
   return { run_as_user: { value: image.uid ?? 0 } };
 }
 
-function capabilities(names: readonly string[] | undefined): readonly string[] {
+/** Returns the names as the runtime expects them. */
+export function capabilities(names: readonly string[] | undefined): readonly string[] {
   return (names ?? []).map((name) => name.replace(/^CAP_/i, ''));
 }
 

@@ -1,10 +1,12 @@
 import type { Pod } from '../../generated/types/core-v1.ts';
+import { capabilities } from './security.ts';
 
-/** Features that a node in a user namespace may lack. */
+/** Features that a node in a user namespace or a container may lack. */
 export interface NodeAbilities {
   readonly enforcesLimits: boolean;
   /** IDs from 0 up to this exclusive bound exist on the node. If absent, all IDs exist. */
   readonly mappedIds?: number | undefined;
+  readonly missingCapabilities?: readonly string[] | undefined;
 }
 
 export interface PodWarning {
@@ -24,7 +26,8 @@ export function countMappedIds(uidMap: string): number {
 }
 
 /** Returns a warning for each kind of setting that the pod has and the node cannot apply. */
-export function unenforcedSettings({ spec }: Pod, { enforcesLimits, mappedIds }: NodeAbilities): readonly PodWarning[] {
+export function unenforcedSettings({ spec }: Pod, abilities: NodeAbilities): readonly PodWarning[] {
+  const { enforcesLimits, mappedIds, missingCapabilities = [] } = abilities;
   const containers = [...(spec.initContainers ?? []), ...spec.containers];
   const warnings: PodWarning[] = [];
   const limits = [spec, ...containers].map(({ resources }) => resources?.limits);
@@ -32,6 +35,13 @@ export function unenforcedSettings({ spec }: Pod, { enforcesLimits, mappedIds }:
     warnings.push({
       reason: 'LimitsNotEnforced',
       message: 'CPU and memory limits are not enforced: the node has no cgroups (cgroupsPerQOS is false)',
+    });
+  const added = containers.flatMap(({ securityContext }) => capabilities(securityContext?.capabilities?.add));
+  const omitted = missingCapabilities.filter((name) => added.some((each) => each.toUpperCase() === name));
+  if (omitted.length > 0)
+    warnings.push({
+      reason: 'CapabilitiesNotAvailable',
+      message: `Cannot add ${omitted.join(', ')}: the node itself runs without these capabilities`,
     });
   if (mappedIds === undefined) return warnings;
   const { fsGroup, supplementalGroups = [] } = spec.securityContext ?? {};
@@ -48,9 +58,11 @@ export function unenforcedSettings({ spec }: Pod, { enforcesLimits, mappedIds }:
   if (mappedIds === 1 && contexts.some((context) => context?.runAsNonRoot === true)) fields.push('runAsNonRoot');
   const cause =
     mappedIds === 1
-      ? "the node's user namespace has no subordinate IDs, so every container runs as its root user"
+      ? "the node's user namespace has no subordinate IDs, so every container runs as its root user, and an entry point that switches users, as that of postgres does, can loop forever"
       : `the node's user namespace has only the IDs 0 to ${mappedIds - 1}`;
-  if (fields.length > 0)
-    warnings.push({ reason: 'UserIDsNotMapped', message: `Cannot apply ${fields.join(', ')}: ${cause}` });
+  // The pod's spec does not show whether its image or its entry point switches users.
+  const problem = fields.length > 0 ? `Cannot apply ${fields.join(', ')}` : 'Cannot switch users';
+  if (fields.length > 0 || mappedIds === 1)
+    warnings.push({ reason: 'UserIDsNotMapped', message: `${problem}: ${cause}` });
   return warnings;
 }

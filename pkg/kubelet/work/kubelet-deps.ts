@@ -48,6 +48,8 @@ export interface KubeletDeps {
   readonly subordinateIds: () => Promise<IdRange | undefined>;
   /** The number of user IDs, starting at 0, that exist in the kubelet's user namespace. */
   readonly mappedIds?: number | undefined;
+  /** The capabilities that the node itself lacks, as it can in a container. */
+  readonly missingCapabilities?: readonly string[] | undefined;
   readonly cri: ContainerRuntime;
   readonly snapshots: Pick<SnapshotClient, 'view' | 'remove' | 'close'>;
   /** Without it, the runtime's state is listed every second. */
@@ -57,7 +59,7 @@ export interface KubeletDeps {
   /** Returns the node's own registry credentials, if it has any. */
   readonly nodeCredentials?: (image: string) => Promise<readonly AuthConfig[]>;
   /** Identifies the built-in images of a local cluster. */
-  readonly hostImages?: Pick<HostImages, 'builtIn'>;
+  readonly hostImages?: Pick<HostImages, 'builtIn' | 'isPresent'>;
   readonly mounter: Mounter;
   /** Used if graceful node shutdown is configured. */
   readonly shutdowns: ShutdownWatch;
