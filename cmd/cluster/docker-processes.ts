@@ -11,6 +11,7 @@ import { EngineObjects, nodeLabel } from '../../pkg/cluster/drivers/docker/engin
 import { isControlPlane } from '../../pkg/cluster/contracts/topology.ts';
 import { ClusterContainer } from '../../pkg/cluster/drivers/docker/cluster-container.ts';
 import { remoteHostOf } from '../../pkg/cluster/drivers/docker/engine-address.ts';
+import { isInContainer } from '../../pkg/cluster/host/user-namespace.ts';
 
 /**
  * Runs in a cluster's container, started by `forward`. Without `ports`, it connects the host to the nodes. With them,
@@ -42,8 +43,8 @@ export function forward(stateDirectory: string): Promise<void> {
     await Promise.all([
       forwarder.run(
         startRelay,
-        // An engine on another computer publishes the API server there.
-        remoteHostOf(engine.address) === undefined ? undefined : apiPort,
+        // The engine publishes the API server on its own host, which may be another computer or outside this container.
+        remoteHostOf(engine.address) !== undefined || isInContainer() ? apiPort : undefined,
         { clock: new SystemClock(), random: new SystemRandom(), logger },
         signal,
       ),

@@ -143,12 +143,6 @@ select_iptables() {
   return 1
 }
 
-# Without br_netfilter, a reply between pods on the same node would bypass the Service's address translation.
-masquerade_bridge() {
-  "$1" -w -t mangle -A FORWARD -i cni0 -o cni0 -m conntrack --ctstate DNAT -j MARK --or-mark 0x1000
-  "$1" -w -t nat -A POSTROUTING -o cni0 -m mark --mark 0x1000/0x1000 -j MASQUERADE
-}
-
 configure_network() {
   # The host creates eth0 while the node boots. A read from an idle pipe sleeps without starting a process.
   local idle name
@@ -169,11 +163,7 @@ END
     echo 0 > /proc/sys/net/ipv4/conf/$name/arp_ignore
   done
   select_iptables
-  if [ -e /proc/sys/net/bridge ]; then
-    echo 1 > /proc/sys/net/bridge/bridge-nf-call-iptables
-  else
-    masquerade_bridge iptables
-  fi
+  filter_bridge iptables
 }
 
 configure_ipv6() {
@@ -182,11 +172,7 @@ configure_ipv6() {
 addr add ${addresses[1]} dev eth0
 route add ::/0 via ${gateways[1]}
 END
-  if [ -e /proc/sys/net/bridge ]; then
-    echo 1 > /proc/sys/net/bridge/bridge-nf-call-ip6tables
-  else
-    masquerade_bridge ip6tables
-  fi
+  filter_bridge ip6tables
 }
 
 mount_disk

@@ -15,15 +15,11 @@ case ${COXSWAIN_OFFLINE:-} in '' | 0 | false) offline=false ;; *) offline=true ;
 mount --make-rshared /
 mkdir -p /lib/modules
 . $here/cgroups.sh
+. $here/ipv6.sh
 if is_unified; then enable_controllers /sys/fs/cgroup; fi
 
 { echo 1 > /proc/sys/net/ipv4/ip_forward && echo 1 > /proc/sys/net/ipv4/conf/all/route_localnet; } 2> /dev/null ||
   fail '/proc/sys is read-only' 'start the container with --security-opt systempaths=unconfined'
-if [ -e /proc/sys/net/bridge/bridge-nf-call-iptables ]; then
-  echo 1 > /proc/sys/net/bridge/bridge-nf-call-iptables
-else
-  echo "warning: a pod cannot reach a Service whose endpoint is on its own node: run 'sudo modprobe br_netfilter' on the Docker host" >&2
-fi
 
 IFS=, read -r pod_range pod_range6 <<< "${COXSWAIN_POD_CIDR:-172.16.0.0/16}"
 IFS=, read -r service_range _ <<< "${COXSWAIN_SERVICE_CIDR:-10.96.0.0/12}"
@@ -53,6 +49,10 @@ if ! add_guard_rules; then
   add_guard_rules ||
     fail 'iptables does not work in this container' "run 'sudo modprobe -a nf_tables nft_compat' on the Docker host"
 fi
+load_module="run 'sudo modprobe br_netfilter' on the Docker host"
+filter_bridge iptables || fail 'iptables cannot masquerade Service traffic' "$load_module"
+# The Testcontainers module shows lines of this form to the user.
+[ -e /proc/sys/net/bridge ] || echo "warning: NetworkPolicies do not apply between pods; $load_module" >&2
 guard() { iptables -A COXSWAIN-GUARD "$@"; }
 # Usage: reject_via ip|ip6 GATEWAY [EXCEPTION]. Rejects the connections that would leave through a gateway.
 reject_via() {
@@ -72,9 +72,8 @@ if [ -n "$host" ] && ! ip route get "$host" > /dev/null 2>&1 && read -r _ _ gate
   iptables -t nat -A POSTROUTING -d "$host" -j MASQUERADE
 fi
 if [ -n "$pod_range6" ]; then
-  . $here/ipv6.sh
   enable_ipv6 || fail 'cannot enable IPv6 in this container' 'create the cluster without IPv6 ranges'
-  if [ -e /proc/sys/net/bridge ]; then echo 1 > /proc/sys/net/bridge/bridge-nf-call-ip6tables; fi
+  filter_bridge ip6tables || fail 'ip6tables cannot masquerade Service traffic' "$load_module"
   # As with the other drivers, IPv6 stays inside the cluster.
   for gateway in $(ip -6 route show default | cut -d' ' -f3); do reject_via ip6 "$gateway"; done
 fi

@@ -55,6 +55,8 @@ export type AgentEngine = Pick<EngineFacts, 'reachesHostLoopback'>;
 
 interface AgentStart extends Pick<StartRequest, 'from'>, AgentEngine {
   readonly isReset: boolean;
+  /** Whether the host's checks have covered the engine's kernel. */
+  readonly sharesKernel: boolean;
   /** The settings for a new cluster. */
   readonly spec: ClusterSpec;
   /** The settings for an existing one. */
@@ -150,12 +152,14 @@ export class DockerBackend implements ClusterBackend {
     if (from !== undefined)
       await host.progress.phase('snapshot copied', () => uploadFile(container.container, from, transferFile));
     if (source instanceof DockerBackend) await source.#call(await source.#running(), 'save', { file: transferFile });
+    const { reachesHostLoopback, sharesKernel } = await this.#objects.facts();
     const params = {
       ...specsInContainer(spec, request),
       isReset: request.plan === 'reset',
       from: (from ?? source) === undefined ? undefined : transferFile,
       force,
-      reachesHostLoopback: (await this.#objects.facts()).reachesHostLoopback,
+      reachesHostLoopback,
+      sharesKernel,
     };
     const state = await this.#call(container, 'start', params).catch(async (err: unknown) => {
       await this.#recordVersions(container).catch(() => undefined);

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { requireControllers } from './cgroup-support.ts';
+import { delegationProblem, requireControllers } from './cgroup-support.ts';
 
 let root = '';
 beforeEach(() => {
@@ -46,4 +46,31 @@ test('a host without cgroups gets instructions for mounting them', () => {
     message: `no cgroups are mounted at ${root}`,
     fix: `run "mount -t cgroup2 cgroup2 ${root}" as root`,
   });
+});
+
+test.each([
+  ['the root cgroup', '', { 1: '/init.scope', self: '/user.slice/session-1.scope' }],
+  [
+    "WSL's cgroup",
+    '/wsl-user/distro-7/systemd',
+    { 1: '/wsl-user/distro-7/systemd/init.scope', self: '/wsl-user/other' },
+  ],
+  ['a cgroup that only this process shows', '/wsl-user', { self: '/wsl-user/user.slice/session-1.scope' }],
+])("the user's service manager is found if systemd starts in %s", (_, top, cgroups) => {
+  const uid = process.getuid?.();
+  const files = {
+    'cgroup.controllers': 'cpu memory pids',
+    [`${top}/user.slice/user-${uid}.slice/user@${uid}.service/cgroup.controllers`]: 'cpu memory pids',
+    'run/systemd/private': '',
+    'bin/systemd-run': '',
+    ...Object.fromEntries(Object.entries(cgroups).map(([pid, cgroup]) => [`proc/${pid}/cgroup`, `0::${cgroup}\n`])),
+  };
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(path.dirname(path.join(root, name)), { recursive: true });
+    writeFileSync(path.join(root, name), text, { mode: 0o755 });
+  }
+  const replaced = jest.replaceProperty(process, 'env', { PATH: `${root}/bin` });
+  const problem = delegationProblem(root, `${root}/proc`, `${root}/run`);
+  replaced.restore();
+  expect(problem).toBeUndefined();
 });

@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { findExecutable } from './find-executable.ts';
+import { readValue } from './proc.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 
 /** The controllers that enforce pod limits. */
@@ -29,13 +30,30 @@ export function requireControllers(root = '/sys/fs/cgroup'): void {
 }
 
 const runtimeDirectory = (): string => `/run/user/${process.getuid?.()}`;
-const userManager = (): string => `user.slice/user-${process.getuid?.()}.slice/user@${process.getuid?.()}.service`;
+
+/** Returns the cgroup v2 of a process, or '' if /proc hides that process. */
+function cgroupOf(proc: string, pid: 1 | 'self'): string {
+  return /^0::(.*)/m.exec(readValue(`${proc}/${pid}/cgroup`))?.[1] ?? '';
+}
+
+/** Returns the cgroup of this user's service manager. In WSL or a container, systemd may start below the root. */
+function userManager(proc: string): string {
+  const [, top = ''] =
+    /^(.*)\/init\.scope$/.exec(cgroupOf(proc, 1)) ??
+    /^(.*?)\/(?:user\.slice|system\.slice|init\.scope)(?:\/|$)/.exec(cgroupOf(proc, 'self')) ??
+    [];
+  return `${top}/user.slice/user-${process.getuid?.()}.slice/user@${process.getuid?.()}.service`;
+}
 
 /** Returns why systemd cannot delegate a cgroup with all controllers to this user, or undefined if it can. */
-export function delegationProblem(root = '/sys/fs/cgroup'): string | undefined {
+export function delegationProblem(
+  root = '/sys/fs/cgroup',
+  proc = '/proc',
+  runtime = runtimeDirectory(),
+): string | undefined {
   if (!existsSync(path.join(root, 'cgroup.controllers'))) return 'the host does not use cgroup v2';
-  const file = path.join(root, userManager(), 'cgroup.controllers');
-  const isManaged = existsSync(file) && existsSync(`${runtimeDirectory()}/systemd/private`);
+  const file = path.join(root, userManager(proc), 'cgroup.controllers');
+  const isManaged = existsSync(file) && existsSync(`${runtime}/systemd/private`);
   if (!isManaged || findExecutable('systemd-run') === undefined) return 'systemd runs no service manager for this user';
   const missing = needed.filter((name) => !readFileSync(file, 'utf8').trim().split(' ').includes(name));
   return missing.length === 0 ? undefined : `systemd does not delegate these controllers: ${missing.join(', ')}`;
@@ -58,5 +76,5 @@ export function delegatedScope(): readonly string[] {
  * Whether this process may move itself to a delegated cgroup. Only systemd can move it out of a login session's cgroup.
  */
 export function isBelowUserManager(): boolean {
-  return readFileSync('/proc/self/cgroup', 'utf8').includes(`/${userManager()}/`);
+  return cgroupOf('/proc', 'self').startsWith(`${userManager('/proc')}/`);
 }

@@ -14,6 +14,7 @@ async function checks(
     ...{ platform: 'linux', architecture: 'x64', kernel: '6.12.48+deb13-amd64', isRoot: false, user: 'dev' },
     ...{ packageDirectory: '/my clone', isConfined: false, hasOtherGroup: false },
     ...{ hasSubordinateIds: true, hasIdMapTools: true, cgroupProblem: undefined, tunProblem: undefined },
+    canLoadBridgeFilter: () => false,
     sysctl: (name) => (settings as typeof sysctls)[name],
     ...changes,
   };
@@ -69,4 +70,10 @@ test("a user's range is found by name or ID, and must be large enough", () => {
 test('OOM scores are restricted only without CAP_SYS_RESOURCE', () => {
   expect(canLowerOomScore('CapPrm:\t0\nCapEff:\t000001ffffffffff\n')).toBe(true);
   expect(canLowerOomScore('CapPrm:\t000001ffffffffff\nCapEff:\t000001fffeffffff\n')).toBe(false);
+});
+
+test('root gets a warning if br_netfilter cannot be loaded, as in a container', async () => {
+  const absent = { 'net/bridge/bridge-nf-call-iptables': undefined };
+  expect(await checks({ isRoot: true }, absent)).toMatchObject([{ name: 'br_netfilter', status: 'warning' }]);
+  expect(await checks({ isRoot: true, canLoadBridgeFilter: () => true }, absent)).toEqual([]);
 });

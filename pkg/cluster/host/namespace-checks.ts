@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import { release, userInfo } from 'node:os';
 import type { HostCheck } from './host-check.ts';
@@ -6,7 +7,7 @@ import { requireControllers, delegationProblem } from './cgroup-support.ts';
 import { packageDirectory } from './package-directory.ts';
 import { explainFailure, type FailureFacts } from './probe/explain-failure.ts';
 import { probeHost, probeSteps, type ProbeResult, type ProbeStep } from './probe/probe-host.ts';
-import { hasIdMapTools, isRoot, subordinateRanges, userName } from './user-namespace.ts';
+import { hasIdMapTools, isInContainer, isRoot, mayLoadModules, subordinateRanges, userName } from './user-namespace.ts';
 
 /** The properties of the host that the checks use. */
 export interface HostFacts extends FailureFacts {
@@ -16,6 +17,8 @@ export interface HostFacts extends FailureFacts {
   readonly user: string;
   readonly hasSubordinateIds: boolean;
   readonly hasIdMapTools: boolean;
+  /** Whether a start would succeed in loading br_netfilter. */
+  readonly canLoadBridgeFilter: () => boolean;
   /** Undefined when nodes can have cgroups. */
   readonly cgroupProblem: { readonly message: string; readonly fix?: string } | undefined;
   /** Undefined when /dev/net/tun can be opened. */
@@ -64,6 +67,11 @@ function hasOtherGroup(): boolean {
   }
 }
 
+function canLoadBridgeFilter(): boolean {
+  const env = { PATH: `/usr/sbin:/sbin:${process.env['PATH']}` };
+  return mayLoadModules() && spawnSync('modprobe', ['--dry-run', 'br_netfilter'], { env }).status === 0;
+}
+
 function hostFacts(): HostFacts {
   const isLinux = process.platform === 'linux';
   return {
@@ -74,12 +82,11 @@ function hostFacts(): HostFacts {
     user: userName(),
     packageDirectory: packageDirectory(),
     sysctl: (name) => readIfThere(`/proc/sys/${name}`),
-    isConfined:
-      ['/.dockerenv', '/run/.containerenv'].some((file) => existsSync(file)) ||
-      /^Seccomp:\s*2$/m.test(readIfThere('/proc/self/status') ?? ''),
+    isConfined: isInContainer() || /^Seccomp:\s*2$/m.test(readIfThere('/proc/self/status') ?? ''),
     hasOtherGroup: hasOtherGroup(),
     hasSubordinateIds: subordinateRanges() !== undefined,
     hasIdMapTools: hasIdMapTools(),
+    canLoadBridgeFilter,
     cgroupProblem: isLinux ? cgroupProblem() : undefined,
     tunProblem: isLinux ? tunProblem() : undefined,
   };
@@ -147,7 +154,7 @@ function subordinateIds({ user, hasSubordinateIds, hasIdMapTools: hasTools }: Ho
       ? []
       : [`add an unused range: "usermod --add-subuids 100000-165535 --add-subgids 100000-165535 ${user}"`]),
   ];
-  const detail = `${cause}, so all containers run as one user, and runAsUser and fsGroup have no effect`;
+  const detail = `${cause}, so all containers run as root, runAsUser has no effect, and images such as postgres do not start`;
   return { name, status: 'warning', detail, fix: `as root, ${steps.join(', and ')}` };
 }
 
@@ -163,16 +170,17 @@ function cgroups({ isRoot: root, cgroupProblem: problem, user }: HostFacts): Hos
   };
 }
 
-function bridgeFilter({ sysctl, isRoot: root }: HostFacts): HostCheck {
-  const name = 'br_netfilter';
+export const missingBridgeFilter: HostCheck = {
+  name: 'br_netfilter',
+  status: 'warning',
+  detail: 'the module is not loaded, so network policies do not apply between pods on one node',
+  fix: 'as root on the host, run "modprobe br_netfilter; echo br_netfilter > /etc/modules-load.d/coxswain.conf"',
+};
+
+function bridgeFilter({ sysctl, canLoadBridgeFilter: canLoad }: HostFacts): HostCheck {
+  const { name } = missingBridgeFilter;
   if (sysctl('net/bridge/bridge-nf-call-iptables') !== undefined) return { name, status: 'ok', detail: 'loaded' };
-  if (root) return { name, status: 'ok', detail: 'is loaded when a cluster starts' };
-  return {
-    name,
-    status: 'warning',
-    detail: 'the module is not loaded, so network policies do not apply between pods on one node',
-    fix: 'as root, run "modprobe br_netfilter; echo br_netfilter > /etc/modules-load.d/coxswain.conf"',
-  };
+  return canLoad() ? { name, status: 'ok', detail: 'is loaded when a cluster starts' } : missingBridgeFilter;
 }
 
 function tun({ tunProblem: problem }: HostFacts): HostCheck {

@@ -14,6 +14,16 @@ export function isRoot(): boolean {
   return process.getuid?.() === 0;
 }
 
+/** Whether this process runs in a container of Docker or Podman. */
+export function isInContainer(): boolean {
+  return ['/.dockerenv', '/run/.containerenv'].some((file) => existsSync(file));
+}
+
+/** Whether this process may load br_netfilter. In a container, it could not keep the module off the host's bridges. */
+export function mayLoadModules(): boolean {
+  return isRoot() && !isInUserNamespace('self') && !isInContainer();
+}
+
 /** Returns a user's first range in /etc/subuid or /etc/subgid that is large enough. Both name users, not groups. */
 export function parseIdRange(text: string, owners: readonly string[]): IdRange | undefined {
   return text

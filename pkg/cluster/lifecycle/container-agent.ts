@@ -10,6 +10,7 @@ import { ClusterError } from '../contracts/cluster-error.ts';
 import { Progress } from '../contracts/progress.ts';
 import type { AgentEvent, AgentRequest, NodeAction, NodeState } from '../drivers/docker/agent-protocol.ts';
 import { hostName } from '../drivers/docker/node-container.ts';
+import { missingBridgeFilter, namespaceHostChecks } from '../host/namespace-checks.ts';
 import { packageDirectory } from '../host/package-directory.ts';
 import type { ClusterSpec } from '../settings/cluster-spec.ts';
 import { LocalCluster } from './local-cluster.ts';
@@ -51,6 +52,14 @@ async function findHost({ offline }: ClusterSpec, engine: AgentEngine): Promise<
   return { address: found?.address, isLoopback: engine.reachesHostLoopback };
 }
 
+/** Returns what the engine's kernel lacks. The host cannot try that kernel itself. */
+async function kernelWarnings(stateDirectory: string, sharesKernel: boolean): Promise<readonly string[]> {
+  const names = ['packet rules', ...(sharesKernel ? [] : [missingBridgeFilter.name])];
+  return (await namespaceHostChecks(stateDirectory))
+    .filter(({ name, status }) => status === 'warning' && names.includes(name))
+    .map(({ name, detail, fix }) => `Warning: ${name} on the engine's host: ${detail}; ${fix}`);
+}
+
 function methodsOf(
   stateDirectory: string,
   host: Omit<ClusterHost, 'backendOf'>,
@@ -63,7 +72,9 @@ function methodsOf(
   };
   const cluster = open();
   return {
-    start: async ({ isReset, spec, changes, from, force, ...engine }) => {
+    start: async ({ isReset, spec, changes, from, force, sharesKernel, ...engine }) => {
+      if (cluster.record?.isComplete !== true)
+        for (const warning of await kernelWarnings(stateDirectory, sharesKernel)) host.print(warning);
       const engineHost = await findHost(spec, engine);
       // The engine may have lost its volume, in which case the cluster is created again.
       const given = cluster.record?.isComplete === true ? changes : spec;

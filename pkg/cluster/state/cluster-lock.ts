@@ -1,3 +1,4 @@
+import { randomInt } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -11,8 +12,6 @@ import { isFullDisk } from './disk-full.ts';
  * holder needs no recovery.
  */
 const lockName = /^\.coxswain-lock-(\d+)-(\w*)-\d+$/;
-
-let attempts = 0;
 
 /** Distinguishes a process from a later one with the same pid. It is empty without /proc, and for a zombie. */
 function startToken(pid: number): string {
@@ -77,7 +76,8 @@ export async function withClusterLock<T>(
   work: () => Promise<T>,
   signal?: AbortSignal,
 ): Promise<T> {
-  const own = `.coxswain-lock-${process.pid}-${startToken(process.pid)}-${attempts++}`;
+  // The threads of a test runner share a PID, but no counter.
+  const own = `.coxswain-lock-${process.pid}-${startToken(process.pid)}-${randomInt(2 ** 47)}`;
   const file = path.join(directory, own);
   let hasNotified = false;
   for (let round = 0; ; round++) {

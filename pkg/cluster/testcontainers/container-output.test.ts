@@ -1,4 +1,4 @@
-import { fileOfArchive, startFailure } from './container-output.ts';
+import { fileOfArchive, startFailure, warningsIn } from './container-output.ts';
 
 function archive(text: string): Buffer {
   const block = Buffer.alloc(1024);
@@ -19,4 +19,8 @@ test("a failed start reports the container's cause and fix, or its last lines", 
   );
   expect(startFailure('one\ntwo\n', 0).message).toBe('the cluster did not start: one\ntwo');
   expect(startFailure('', new Error('timed out')).message).toContain('timed out');
+});
+
+test("the container's warnings are found among its log lines", () => {
+  expect(warningsIn('{"msg":"warning: no"}\nwarning: load br_netfilter\r\n')).toEqual(['load br_netfilter']);
 });

@@ -23,3 +23,8 @@ export function startFailure(output: string, cause: unknown): Error {
   const message = own === null ? (last === '' ? String(cause) : last) : `${own[1] ?? ''}; ${own[2] ?? ''}`;
   return new Error(`the cluster did not start: ${message}`, { cause });
 }
+
+/** Returns the warnings about the host that the container has printed. */
+export function warningsIn(output: string): readonly string[] {
+  return [...output.matchAll(/^warning: (.+)/gm)].map(([, text = '']) => text);
+}

@@ -5,12 +5,14 @@ import {
   AbstractStartedContainer,
   GenericContainer,
   getContainerRuntimeClient,
+  ImageName,
   log,
   Wait,
   type StartedTestContainer,
 } from 'testcontainers';
 import { parseKubernetesVersion } from '../../base/parse-kubernetes-version.ts';
 import { parseKubeconfig } from '../../client/kubeconfig.ts';
+import { officialImage } from '../drivers/docker/base-image.ts';
 import { ensurePackagedNodeImage } from '../drivers/docker/packaged-node-image.ts';
 import { rangesOf } from '../config/address-ranges.ts';
 import { isOfflineEnvironment } from '../config/cluster-settings.ts';
@@ -21,7 +23,7 @@ import { nodeImage } from '../contracts/topology.ts';
 import { noteCluster, recordCluster, type RecordOptions } from '../../recording/record-on-failure.ts';
 import { withServer } from '../host/admin-kubeconfig.ts';
 import { ControlClient } from '../quick/control-client.ts';
-import { fileOfArchive, startFailure } from './container-output.ts';
+import { fileOfArchive, startFailure, warningsIn } from './container-output.ts';
 import { openSavedFile } from '../../snapshot/open-saved-file.ts';
 import { describeFailure } from '../../snapshot/saved-file-error.ts';
 import { clusterSettingsOf } from '../settings/cluster-spec.ts';
@@ -43,10 +45,9 @@ export class CoxswainContainer extends GenericContainer {
   constructor(image: string = nodeImage) {
     super(image);
     this.#image = image;
-    const { CapAdd, CapDrop, SecurityOpt, ...hostConfig } = nodeContainer.HostConfig;
+    const { CapAdd, SecurityOpt, ...hostConfig } = nodeContainer.HostConfig;
     Object.assign(this.hostConfig, hostConfig);
     this.withAddedCapabilities(...CapAdd)
-      .withDroppedCapabilities(...CapDrop)
       .withSecurityOpt(...SecurityOpt)
       .withExposedPorts(apiPort, controlPort)
       .withWaitStrategy(Wait.forLogMessage('the cluster is ready'))
@@ -84,8 +85,18 @@ export class CoxswainContainer extends GenericContainer {
     const savedFlags = this.#saved === undefined ? [] : await this.#copySavedCluster(this.#saved);
     const runtime = await getContainerRuntimeClient();
     const { dockerode } = runtime.container;
-    // Build the image locally. It must never be pulled from a public registry.
-    if (this.#image === nodeImage) await ensurePackagedNodeImage(dockerode, (text) => log.info(text.trim()));
+    if (this.#image === nodeImage) {
+      // The name of the base image honors TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX.
+      await ensurePackagedNodeImage(
+        dockerode,
+        (text) => log.info(text.trim()),
+        ImageName.fromString(officialImage).string,
+      );
+      // The node image is local, so neither that prefix nor a pull policy may lead to a registry.
+      Object.assign(this.imageName, { string: nodeImage });
+      this.createOpts.Image = nodeImage;
+      this.withPullPolicy({ shouldPull: () => false });
+    }
     await this.#applyHostSettings(await engineFacts(dockerode));
     const names = [runtime.info.containerRuntime.host, ...this.networkAliases];
     this.createOpts.Cmd = [
@@ -98,7 +109,10 @@ export class CoxswainContainer extends GenericContainer {
     const output: string[] = [];
     const { logConsumer } = this;
     this.logConsumer = (stream) => {
-      stream.on('data', (chunk: Buffer | string) => output.push(chunk.toString()));
+      stream.on('data', (chunk: Buffer | string) => {
+        output.push(chunk.toString());
+        for (const warning of warningsIn(chunk.toString())) process.emitWarning(warning, 'CoxswainWarning');
+      });
       logConsumer?.(stream);
     };
     const started = await super.start().catch((cause: unknown) => {
@@ -113,12 +127,13 @@ export class CoxswainContainer extends GenericContainer {
    * Gives the node the host's CAs, proxy and registry credentials. Files that the user copies to the same paths win.
    */
   async #applyHostSettings(engine: EngineFacts): Promise<void> {
-    const { SecurityOpt, ExtraHosts = [], ...others } = engineSettings(engine);
+    const { SecurityOpt, CapDrop = [], ExtraHosts = [], ...others } = engineSettings(engine);
     const union = (given: unknown, own: readonly string[]): string[] => [
       ...new Set([...((given ?? []) as string[]), ...own]),
     ];
     Object.assign(this.hostConfig, others, {
       SecurityOpt: union(this.hostConfig.SecurityOpt, SecurityOpt),
+      CapDrop: union(this.hostConfig.CapDrop, CapDrop),
       ExtraHosts: union(this.hostConfig.ExtraHosts, ExtraHosts),
     });
     const env = { ...process.env, ...this.environment };

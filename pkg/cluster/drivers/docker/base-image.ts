@@ -4,7 +4,11 @@ import type Docker from 'dockerode';
 import { errorMessage } from '../../../base/errors.ts';
 import { imageTag } from '../../../base/kubernetes-version.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
+import { hostArchitecture } from '../../host/architecture.ts';
+import { invokingUser } from '../../host/host-user.ts';
+import { requireBuildHost } from '../../host/namespace-checks.ts';
 import { currentRootfs } from '../../host/rootfs.ts';
+import { hostCredentials } from '../../images/host-credentials.ts';
 import { readCacheArchive } from './cache-archive.ts';
 import { followEngine, type EngineProgress } from './engine-progress.ts';
 import { unlessMissing } from './engine.ts';
@@ -17,39 +21,84 @@ export const officialImage = 'node:24-trixie-slim';
 /** The root filesystem of a build on the host, which needs no registry. */
 export const importedImage = `coxswain/base:${imageTag}`;
 
-/** Chooses where to build. Throws if a build on the host is requested but not possible. */
-export function buildPlace(requested?: BuildPlace): BuildPlace {
-  const isPossible = process.platform === 'linux' && process.getuid?.() === 0 && existsSync('/usr/bin/dpkg-deb');
-  if (requested !== 'host' || isPossible) return requested ?? (isPossible ? 'host' : 'container');
-  throw new ClusterError(
-    'not-root',
-    'building the node image without a container requires root on Debian or Ubuntu',
-    'omit --build=host (BUILD=host), or run the command with sudo on such a host',
-  );
+/**
+ * Chooses where to build for an engine with the given architecture, in GOARCH notation. Throws if a build on the host
+ * is requested but not possible.
+ */
+export async function buildPlace(
+  { stateDirectory, architecture }: { readonly stateDirectory: string; readonly architecture: string },
+  requested?: BuildPlace,
+  tryHost = requireBuildHost,
+): Promise<BuildPlace> {
+  if (requested === 'container') return requested;
+  try {
+    if (process.platform !== 'linux' || process.getuid?.() !== 0 || !existsSync('/usr/bin/dpkg-deb'))
+      throw new Error('it requires root on Debian or Ubuntu');
+    if (architecture !== hostArchitecture().debian)
+      throw new Error(`the engine runs on ${architecture}, and this host does not`);
+    // Root in a container usually may not create namespaces.
+    await tryHost(stateDirectory);
+    return 'host';
+  } catch (cause) {
+    if (requested === undefined) return 'container';
+    const message = `cannot build the node image without a container: ${errorMessage(cause)}`;
+    throw new ClusterError('not-root', message, 'omit --build=host (BUILD=host)', { cause });
+  }
 }
 
-export async function hasImage(docker: Pick<Docker, 'getImage'>, name: string): Promise<boolean> {
-  return (await unlessMissing(docker.getImage(name).inspect())) !== undefined;
+/** Whether an image would run under emulation on an engine with this architecture. */
+export function isForeign(image: { readonly Architecture?: string }, architecture: string | undefined): boolean {
+  return architecture !== undefined && (image.Architecture ?? architecture) !== architecture;
 }
 
-/** Pulls the official image unless the engine has it. */
+/** Whether the engine has an image, for `architecture` if that is given. */
+export async function hasImage(
+  docker: Pick<Docker, 'getImage'>,
+  name: string,
+  architecture?: string,
+): Promise<boolean> {
+  const image = await unlessMissing(docker.getImage(name).inspect());
+  return image !== undefined && !isForeign(image, architecture);
+}
+
+export interface OfficialImageOptions {
+  /** The engine's architecture. If absent, a copy for any architecture will do. */
+  readonly architecture?: string | undefined;
+  /** The image's name in a registry that replaces Docker Hub. */
+  readonly baseImage?: string | undefined;
+}
+
+/** Pulls the official image unless the engine has it. It tries the user's login, and then no login. */
 export async function pullOfficialImage(
   docker: Pick<Docker, 'getImage' | 'modem' | 'pull'>,
   progress: (detail: string) => void,
+  { architecture, baseImage: name = officialImage }: OfficialImageOptions = {},
 ): Promise<void> {
-  if (await hasImage(docker, officialImage)) return;
-  progress(`pulling ${officialImage}`);
+  if (await hasImage(docker, name, architecture)) return;
+  progress(`pulling ${name}`);
   const report = ({ id, progressDetail: { current, total } = {} }: EngineProgress): void => {
     if (current !== undefined && total !== undefined && total > 0)
-      progress(`pulling ${officialImage}: layer ${id ?? ''} ${Math.round((100 * current) / total)} %`);
+      progress(`pulling ${name}: layer ${id ?? ''} ${Math.round((100 * current) / total)} %`);
+  };
+  const platform = architecture === undefined ? {} : { platform: `linux/${architecture}` };
+  const pull = async (options: object): Promise<void> => {
+    await followEngine(docker, await docker.pull(name, { ...platform, ...options }), report);
   };
   try {
-    await followEngine(docker, await docker.pull(officialImage), report);
+    const registry = name === officialImage ? 'docker.io' : (name.split('/')[0] ?? '');
+    const authconfig = await hostCredentials(registry, invokingUser(process.env));
+    if (authconfig === undefined) await pull({});
+    else await pull({ authconfig }).catch((err: unknown) => pull({}).catch(() => Promise.reject(err)));
+    const pulled = await unlessMissing(docker.getImage(name).inspect());
+    if (pulled !== undefined && isForeign(pulled, architecture))
+      throw new Error(
+        `the registry returned an image for ${pulled.Architecture}, but the engine runs on ${architecture}`,
+      );
   } catch (cause) {
     throw new ClusterError(
       'missing-program',
-      `Docker cannot pull ${officialImage}: ${errorMessage(cause)}`,
-      `check that "docker pull ${officialImage}" works; it needs access to Docker Hub, or a mirror or proxy in Docker's settings`,
+      `Docker cannot pull ${name}: ${errorMessage(cause)}`,
+      `check that "docker pull ${name}" works; it needs access to Docker Hub, or a mirror or proxy in Docker's settings`,
       { cause },
     );
   }

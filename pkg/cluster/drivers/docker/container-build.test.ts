@@ -26,7 +26,6 @@ const json =
   };
 const usual: typeof answers = {
   'GET /images/node:24-trixie-slim/json': json({ Id: 'base' }),
-  'DELETE /containers/NAME': json({ message: 'no such container' }, 404),
   'POST /containers/create': json({ Id: 'made' }, 201),
   'PUT /containers/made/archive': json({}),
   'POST /containers/made/attach': (response) => response.end('  .. images: image: pause\r\n'),

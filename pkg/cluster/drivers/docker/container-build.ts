@@ -1,14 +1,15 @@
 import { createHash } from 'node:crypto';
 import type { Readable } from 'node:stream';
+import { setTimeout as delay } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import type { Container, ContainerCreateOptions } from 'dockerode';
 import { untilAborted } from '../../../base/signals.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { hostCaBundle } from '../../images/host-cas.ts';
-import { officialImage, pullOfficialImage } from './base-image.ts';
+import { officialImage, pullOfficialImage, type OfficialImageOptions } from './base-image.ts';
 import { archiveOf, downloadFile, installationArchives } from './container-files.ts';
 import { downloadVariables } from './container-config.ts';
-import { unlessMissing } from './engine.ts';
+import { hasStatus, isConflict, unlessMissing } from './engine.ts';
 import { hostName } from './node-container.ts';
 
 const home = '/opt/coxswain';
@@ -16,17 +17,26 @@ const cache = '/var/lib/coxswain/cache';
 const caFile = `${home}/host-cas.crt`;
 /** Keeps the downloads of a failed build, for the next one. */
 const downloadsVolume = 'coxswain-downloads';
+/** A builder is also stopped while its owner copies files to it or from it. After this time, it has no owner. */
+const stoppedMsMax = 120_000;
+const pollMs = 500;
 
 type BuildContainer = Pick<Container, 'attach' | 'getArchive' | 'putArchive' | 'remove' | 'start' | 'wait'>;
+
+interface BuilderInfo {
+  readonly Id: string;
+  readonly Created: string;
+  readonly State: { readonly Running: boolean; readonly FinishedAt: string };
+}
 
 /** The subset of dockerode that a build uses. The client may come from another version of the library. */
 export interface BuildEngine extends Pick<Docker, 'getImage' | 'modem' | 'pull'> {
   createContainer(options: ContainerCreateOptions): Promise<BuildContainer>;
-  getContainer(id: string): Pick<Container, 'remove'>;
+  getContainer(id: string): Pick<Container, 'remove'> & { inspect(): Promise<BuilderInfo> };
   getVolume(name: string): { remove(): Promise<unknown> };
 }
 
-export interface ContainerBuildParts {
+export interface ContainerBuildParts extends OfficialImageOptions {
   /** Identifies the volume that caches packages and layers. */
   readonly cacheDirectory: string;
   readonly deployDirectory: string;
@@ -39,15 +49,26 @@ export function buildName(cacheDirectory: string): string {
   return `coxswain-build-${createHash('sha256').update(cacheDirectory).digest('hex').slice(0, 12)}`;
 }
 
-/** Builds the node image in a container, and passes its archive for `docker load` to `use`. */
+/**
+ * Builds the node image in a container, and passes its archive for `docker load` to `use`. If another process is using
+ * the builder, it waits for that one instead, and returns false.
+ */
 export async function buildInContainer(
   docker: BuildEngine,
   parts: ContainerBuildParts,
   progress: (detail: string) => void,
   use: (archive: Readable) => Promise<void>,
-): Promise<void> {
-  await untilAborted(pullOfficialImage(docker, progress), parts.signal);
-  const container = await createBuilder(docker, parts);
+): Promise<boolean> {
+  await untilAborted(pullOfficialImage(docker, progress, parts), parts.signal);
+  const container = await createBuilder(docker, parts).catch((err: unknown) => {
+    // Podman reports a name that is in use with status 500.
+    if (!hasStatus(err, 409) && !isConflict(err, 'name')) throw err;
+  });
+  if (container === undefined) {
+    progress('waiting for another build of the node image');
+    await waitForBuilder(docker, parts);
+    return false;
+  }
   try {
     progress('copying the sources into a container');
     const cas = archiveOf([{ target: caFile, content: await hostCaBundle(process.env), mode: 0o644 }]);
@@ -62,15 +83,26 @@ export async function buildInContainer(
     .getVolume(downloadsVolume)
     .remove()
     .catch(() => undefined);
+  return true;
 }
 
-async function createBuilder(docker: BuildEngine, { cacheDirectory }: ContainerBuildParts): Promise<BuildContainer> {
-  const name = buildName(cacheDirectory);
-  // An interrupted build may still be running.
-  await unlessMissing(docker.getContainer(name).remove({ force: true }));
+/** Waits until the builder is gone, and removes one that its owner has abandoned. It never stops a running build. */
+async function waitForBuilder(docker: BuildEngine, { cacheDirectory, signal }: ContainerBuildParts): Promise<void> {
+  for (;;) {
+    await delay(pollMs, undefined, { signal });
+    const builder = await unlessMissing(docker.getContainer(buildName(cacheDirectory)).inspect());
+    if (builder === undefined) return;
+    const { Id, Created, State } = builder;
+    const isRecent = [Created, State.FinishedAt].some((time) => Math.abs(Date.now() - Date.parse(time)) < stoppedMsMax);
+    if (!State.Running && !isRecent) return void (await unlessMissing(docker.getContainer(Id).remove({ force: true })));
+  }
+}
+
+function createBuilder(docker: BuildEngine, parts: ContainerBuildParts): Promise<BuildContainer> {
+  const name = buildName(parts.cacheDirectory);
   return docker.createContainer({
     name,
-    Image: officialImage,
+    Image: parts.baseImage ?? officialImage,
     Cmd: ['bash', `${home}/deploy/node/docker/build-in-container.sh`],
     // With a terminal, the build prints each step when it starts.
     Tty: true,

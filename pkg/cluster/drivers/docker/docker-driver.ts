@@ -11,7 +11,15 @@ import { invokingUser } from '../../host/host-user.ts';
 import { hostCaBundle } from '../../images/host-cas.ts';
 import { hostDockerConfig } from '../../images/host-credentials.ts';
 import { buildImages } from '../../rootfs/build-images.ts';
-import { buildPlace, hasImage, importedImage, importRootfs, officialImage, pullOfficialImage } from './base-image.ts';
+import {
+  buildPlace,
+  hasImage,
+  importedImage,
+  importRootfs,
+  officialImage,
+  pullOfficialImage,
+  type BuildPlace,
+} from './base-image.ts';
 import { ClusterContainer, containerCommand } from './cluster-container.ts';
 import { clusterLabel, labelFilter } from './cluster-engine.ts';
 import { createNetwork } from './cluster-network.ts';
@@ -45,6 +53,7 @@ export class DockerDriver {
   readonly #options: DockerDriverOptions;
   readonly #objects: EngineObjects;
   #hostCache: string | undefined;
+  #place: BuildPlace | undefined;
   constructor(options: DockerDriverOptions, objects: EngineObjects) {
     this.#options = options;
     this.#objects = objects;
@@ -86,7 +95,7 @@ export class DockerDriver {
     const container = fits ? docker.getContainer(row.Id) : await this.#replaceContainer(config, start);
     const cluster = new ClusterContainer(container, label);
     const hostBuild =
-      buildPlace(this.#options.spec.build) === 'host' && !(await cluster.hasImages())
+      !(await cluster.hasImages()) && (await this.#buildPlace()) === 'host'
         ? await this.#buildOnHost(start)
         : undefined;
     await start.progress.phase('container started', async (detail) => {
@@ -111,6 +120,12 @@ export class DockerDriver {
     return cluster;
   }
 
+  async #buildPlace(): Promise<BuildPlace> {
+    const { stateDirectory, spec } = this.#options;
+    const { architecture } = await this.#objects.facts();
+    return (this.#place ??= await buildPlace({ stateDirectory, architecture }, spec.build));
+  }
+
   /** Returns the host's cache. */
   async #buildOnHost({ progress, signal }: ContainerStart): Promise<string> {
     const { caFiles } = this.#options.spec;
@@ -118,11 +133,15 @@ export class DockerDriver {
   }
 
   async #ensureImage(docker: Docker, start: ContainerStart): Promise<string> {
-    const image = buildPlace(this.#options.spec.build) === 'host' ? importedImage : officialImage;
-    if (await hasImage(docker, image)) return image;
+    const image = (await this.#buildPlace()) === 'host' ? importedImage : officialImage;
+    const { architecture } = await this.#objects.facts();
+    if (await hasImage(docker, image, architecture)) return image;
     const cache = image === importedImage ? await this.#buildOnHost(start) : undefined;
     await start.progress.phase(`image ${image}`, (detail) =>
-      untilAborted(cache === undefined ? pullOfficialImage(docker, detail) : importRootfs(docker, cache), start.signal),
+      untilAborted(
+        cache === undefined ? pullOfficialImage(docker, detail, { architecture }) : importRootfs(docker, cache),
+        start.signal,
+      ),
     );
     return image;
   }

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { release, tmpdir } from 'node:os';
 import path from 'node:path';
 import { engineAddresses } from './engine-address.ts';
 import { engineFacts, type EngineFacts } from './engine.ts';
 import { dockerChecks, engineChecks } from './host-checks.ts';
-import { engineSettings } from './node-container.ts';
+import { engineSettings, nodeContainer } from './node-container.ts';
 
 let directory: string;
 beforeEach(() => {
@@ -74,4 +74,20 @@ test.each([
 ])('an engine with %j at %s has the problems %j', async (info, url, expected) => {
   const checks = engineChecks(await factsOf('Engine', info), { url, origin: '', options: {} });
   expect(checks.slice(1).map(({ name, status }) => `${name}: ${status}`)).toEqual(expected);
+});
+
+test('br_netfilter is checked only for an engine on this kernel', async () => {
+  const address = { url: 'unix:///a', origin: '', options: {} };
+  const problems = async (KernelVersion: string): Promise<readonly string[]> =>
+    engineChecks(await factsOf('Engine', { KernelVersion }), address, false)
+      .slice(1)
+      .map(({ name }) => name);
+  expect(await problems(release())).toEqual(['br_netfilter']);
+  expect(await problems('6.10.14-linuxkit')).toEqual([]);
+});
+
+test("the container has all capabilities, as kind's has, unless the engine could fail to start it", async () => {
+  const facts = await factsOf('Engine', {});
+  expect({ ...nodeContainer.HostConfig, ...engineSettings(facts) }).not.toHaveProperty('CapDrop');
+  expect(engineSettings({ ...facts, version: '20.10.24' }).CapDrop).toEqual(['SYS_RESOURCE']);
 });

@@ -1,3 +1,4 @@
+import { release } from 'node:os';
 import type Docker from 'dockerode';
 import { errorCode, errorMessage } from '../../../base/errors.ts';
 import type { Environment } from '../../host/host-user.ts';
@@ -19,11 +20,14 @@ export interface EngineFacts {
   readonly memoryBytes: number;
   /** Whether host.docker.internal leads to the host's loopback, as it does for an engine in a virtual machine. */
   readonly reachesHostLoopback: boolean;
+  /** Whether its containers run on this process's kernel. */
+  readonly sharesKernel: boolean;
 }
 
 interface EngineInfo {
   readonly OSType?: string;
   readonly OperatingSystem?: string;
+  readonly KernelVersion?: string;
   readonly SecurityOptions?: readonly string[] | null;
   readonly CgroupVersion?: string;
   readonly MemoryLimit?: boolean;
@@ -51,6 +55,7 @@ export async function engineFacts(docker: {
     hasCgroups: info.MemoryLimit !== false,
     memoryBytes: info.MemTotal ?? 0,
     reachesHostLoopback: process.platform !== 'linux' || /Desktop/.test(info.OperatingSystem ?? ''),
+    sharesKernel: info.KernelVersion === undefined ? process.platform === 'linux' : info.KernelVersion === release(),
   };
 }
 
@@ -114,10 +119,11 @@ const conflictPatterns = {
   port: /address already in use|port is already allocated|ports are not available/i,
   pools: /could not find (an available|free subnet)|fully subnetted/,
   subnet: /overlaps|already used/,
+  name: /name .*is already in use/,
   mount: /bind source path does not exist|mounts denied|statfs /i,
 } as const;
 
-/** Whether the engine rejected a request because of a host port, its address pools, a subnet or a mount. */
+/** Whether the engine rejected a request because of a host port, its address pools, a subnet, a name or a mount. */
 export function isConflict(err: unknown, resource: keyof typeof conflictPatterns): boolean {
   return conflictPatterns[resource].test(errorMessage(err));
 }

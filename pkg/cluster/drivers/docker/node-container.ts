@@ -1,14 +1,12 @@
 import type { EngineFacts } from './engine.ts';
 
 /**
- * The permissions that a node's container needs for its own mounts, cgroups and iptables. Unlike `--privileged`, they
- * do not allow changes to the host's clock, modules or limits. They do not confine root in a node, which can create
- * device files for the host's disks.
+ * The permissions that a node's container needs for its own mounts, cgroups and iptables, and that its pods may ask
+ * for. They do not confine root in a node, which can create device files for the host's disks.
  */
 export const nodeContainer = {
   HostConfig: {
     CapAdd: ['ALL'],
-    CapDrop: ['SYS_RESOURCE', 'SYS_MODULE', 'SYS_BOOT', 'SYS_TIME'],
     SecurityOpt: ['seccomp=unconfined', 'apparmor=unconfined', 'label=disable'],
     CgroupnsMode: 'private',
     // As --security-opt systempaths=unconfined: /proc/sys is writable.
@@ -22,6 +20,7 @@ export const hostName = 'host.docker.internal';
 
 export interface EngineSettings {
   readonly SecurityOpt: string[];
+  readonly CapDrop?: string[];
   readonly DeviceCgroupRules?: string[];
   readonly ExtraHosts?: string[];
   readonly Privileged?: boolean;
@@ -29,9 +28,11 @@ export interface EngineSettings {
 }
 
 /** The part of a node's HostConfig that depends on the engine. */
-export function engineSettings({ product, isRootless, reachesHostLoopback }: EngineFacts): EngineSettings {
+export function engineSettings({ product, version, isRootless, reachesHostLoopback }: EngineFacts): EngineSettings {
   return {
     SecurityOpt: [...nodeContainer.HostConfig.SecurityOpt, ...(product === 'Podman' ? ['unmask=ALL'] : [])],
+    // Before version 23, "ALL" includes what the engine itself lacks, which in a container is often this capability.
+    ...(product === 'Docker' && Number.parseInt(version, 10) < 23 && { CapDrop: ['SYS_RESOURCE'] }),
     // A pod's devices are a subset of its node's. A rootless engine cannot set device rules.
     ...(!isRootless && { DeviceCgroupRules: ['a *:* rwm'] }),
     // Podman ignores device rules in Docker's API, and limits a container to 2048 threads by default.

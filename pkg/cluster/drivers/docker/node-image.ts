@@ -1,15 +1,17 @@
 import { createHash } from 'node:crypto';
 import { createReadStream, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type Docker from 'dockerode';
 import type { ImageInspectInfo } from 'dockerode';
 import { errorMessage } from '../../../base/errors.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { nodeImage } from '../../contracts/topology.ts';
-import { buildPlace } from './base-image.ts';
+import { withClusterLock } from '../../state/cluster-lock.ts';
+import { buildPlace, isForeign, type OfficialImageOptions } from './base-image.ts';
 import { buildInContainer, type BuildEngine } from './container-build.ts';
 import { followEngine } from './engine-progress.ts';
-import { unlessMissing } from './engine.ts';
+import { engineFacts, unlessMissing } from './engine.ts';
 import { nodeImageScripts, writeNodeArchive } from './node-archive.ts';
 
 export interface NodeImageParts {
@@ -23,42 +25,54 @@ export interface NodeImageParts {
 }
 
 /** The subset of dockerode that this file uses. The client may come from another version of the library. */
-export type ImageEngine = BuildEngine & Pick<Docker, 'loadImage'>;
+export type ImageEngine = BuildEngine & Pick<Docker, 'info' | 'loadImage' | 'version'>;
 
 /** This label holds the hash of the image's inputs. */
 const inputsLabel = 'io.coxswain.inputs';
 
-/** Whether Docker has the node image for exactly this build. */
-async function hasNodeImage(
-  docker: ImageEngine,
-  parts: Pick<NodeImageParts, 'deployDirectory' | 'bundle'>,
-): Promise<boolean> {
-  return (await inspectNodeImage(docker))?.Config.Labels?.[inputsLabel] === inputsOf(parts);
-}
-
 /**
  * Builds the node image and loads it into Docker, unless Docker has it already. A build on the host needs no registry.
- * A build in a container needs only the official Node.js image.
+ * A build in a container needs only the official Node.js image. Of several processes, one builds and the others wait.
  */
 export async function ensureNodeImage(
   docker: ImageEngine,
-  parts: NodeImageParts,
+  parts: NodeImageParts & Pick<OfficialImageOptions, 'baseImage'>,
   progress: (detail: string) => void,
 ): Promise<void> {
-  if (await hasNodeImage(docker, parts)) return;
+  const { architecture } = await engineFacts(docker);
+  const inputs = inputsOf(parts);
+  const isCurrent = async (): Promise<boolean> => {
+    const image = await inspectNodeImage(docker);
+    return image?.Config.Labels?.[inputsLabel] === inputs && !isForeign(image, architecture);
+  };
+  if (await isCurrent()) return;
   const load = async (archive: NodeJS.ReadableStream): Promise<void> => {
     progress('loading the node image into Docker');
     const previous = await inspectNodeImage(docker);
     await loadArchive(docker, archive);
     // The previous image is now untagged. Docker keeps it as long as a node uses it.
-    if (previous !== undefined)
+    if (previous !== undefined && previous.Id !== (await inspectNodeImage(docker))?.Id)
       await docker
         .getImage(previous.Id)
         .remove()
         .catch(() => undefined);
   };
-  if (buildPlace() === 'container') await buildInContainer(docker, parts, progress, load);
-  else await load(createReadStream(await buildNodeArchive(parts, progress)));
+  const build = async (): Promise<void> => {
+    // The lock does not cover another host or container that shares the engine, so its builder may be running.
+    while (!(await isCurrent())) {
+      const place = await buildPlace({ stateDirectory: parts.cacheDirectory, architecture });
+      if (place === 'host') return load(createReadStream(await buildNodeArchive(parts, progress)));
+      if (await buildInContainer(docker, { ...parts, architecture }, progress, load)) return;
+    }
+  };
+  // Test runners start their files in parallel, and the projects of one user share the image.
+  const lock = path.join(tmpdir(), `coxswain-node-image-${process.getuid?.() ?? ''}`);
+  await withClusterLock(
+    lock,
+    (pid) => progress(`waiting for process ${pid} to build the node image`),
+    build,
+    parts.signal,
+  );
 }
 
 /** Builds the node image on this host, and returns the path of its archive for `docker load`. */

@@ -6,7 +6,11 @@ import { ensureNodeImage, type ImageEngine } from './node-image.ts';
 import { cacheOf, defaultStateDirectory } from '../../state/layout.ts';
 
 /** Builds this installation's node image unless Docker has it. Packages and layers are cached in `.coxswain`. */
-export async function ensurePackagedNodeImage(docker: ImageEngine, write: (text: string) => void): Promise<void> {
+export async function ensurePackagedNodeImage(
+  docker: ImageEngine,
+  write: (text: string) => void,
+  baseImage?: string,
+): Promise<void> {
   const root = packageDirectory();
   const stateDirectory = path.resolve(defaultStateDirectory);
   const deployDirectory = path.join(root, 'deploy');
@@ -18,6 +22,7 @@ export async function ensurePackagedNodeImage(docker: ImageEngine, write: (text:
       cacheDirectory: cacheOf(stateDirectory),
       deployDirectory,
       bundle,
+      baseImage,
       layout: () => buildImages({ stateDirectory, deployDirectory, bundle, progress }),
     },
     (detail) => write(`  .. ${detail}\n`),

@@ -43,7 +43,7 @@ import {
   type SandboxPaths,
 } from '../../host/sandbox-process.ts';
 import { Toolbox } from '../../host/toolbox.ts';
-import { isInUserNamespace, isRoot } from '../../host/user-namespace.ts';
+import { isInUserNamespace, isRoot, mayLoadModules } from '../../host/user-namespace.ts';
 import { releaseHostMounts, sandboxNeeds } from './release-mounts.ts';
 import { mountsOfNode } from '../../config/cluster-settings.ts';
 import { shellQuote } from '../../../base/shell/quote.ts';
@@ -125,7 +125,7 @@ export async function bootSandbox(
   await sweepCgroups(sandboxCgroup(root));
   const cgroup = newSandboxCgroup();
   await writeStateFile(sandboxFiles.cgroup.pathIn(root), `${cgroup}\n`);
-  if (isRoot() && !isInUserNamespace('self')) await loadBridgeFilter(bridgeFilterHost(toolbox));
+  if (mayLoadModules()) await loadBridgeFilter(bridgeFilterHost(toolbox));
   for (const name of ['pid', 'ready', 'uplinkPid', 'ports'] as const)
     await rm(sandboxFiles[name].pathIn(root), { force: true });
   for (const name of listDirectory(sandboxFiles.nodes.pathIn(root)))
