@@ -79,6 +79,30 @@ jobs:
       - run: coxswain doctor --driver=${{ matrix.driver }}
       - run: test/platforms/hosts/lifecycle.sh --driver=${{ matrix.driver }}
 
+  # Pulls from public registries. It leaves br_netfilter unloaded, as it is on a new runner.
+  pulls:
+    name: pull from real registries, ${{ matrix.driver }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    strategy:
+      fail-fast: false
+      matrix:
+        driver: [namespaces, docker]
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci
+      - run: npm install --global --ignore-scripts .
+      - if: matrix.driver == 'namespaces'
+        run: |
+          sudo apt-get update && sudo apt-get install -y uidmap
+          sudo install -m 644 deploy/apparmor/coxswain /etc/apparmor.d/
+          sudo apparmor_parser -r /etc/apparmor.d/coxswain
+      - run: test/platforms/hosts/real-registries.sh --driver=${{ matrix.driver }}
+
   # The tests use Debian's builds of etcd, HAProxy and the browsers.
   test:
     name: make ${{ matrix.target }}
@@ -91,10 +115,12 @@ jobs:
       image: node:24-bookworm
       options: --privileged --init --cgroupns=host
       # Nodes mount overlays, which cannot be stored on the container's own overlay.
-      volumes: [/tmp]
+      volumes: [/tmp, '/lib/modules:/lib/modules:ro']
     steps:
       - uses: actions/checkout@v5
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      # The tests of NetworkPolicies need this module, and Coxswain loads none from inside a container.
+      - run: apt-get update && apt-get install -y --no-install-recommends kmod && modprobe br_netfilter
       - run: make ${{ matrix.target }}
       - uses: actions/upload-artifact@v4
         if: always()

@@ -69,3 +69,7 @@ test('files run in Jest, or through the script that prepares their stage', () =>
 test('rejects an unknown stage', () => {
   expect(() => selectStages(['unti'])).toThrow('unknown stage "unti"');
 });
+
+test('"all" includes the only simulation of macOS', () => {
+  expect(selectStages(['all']).flatMap(({ command }) => command)).toContain('SIMULATE=macos');
+});

@@ -99,6 +99,7 @@ export const stages: readonly Stage[] = [
   { name: 'cri', tier: 'rest', command: ['test/e2e/cri/run.sh'], isJest: true },
   // Only release 2.0.0 can create a Docker cluster with a container for each node.
   { name: 'upgrade', tier: 'rest', command: ['test/e2e/upgrade-from.sh', 'b1412221', 'default', 'docker'] },
+  { name: 'macos', tier: 'rest', command: make('simulated-hosts', 'SIMULATE=macos'), sharing: 'none' },
   // Last, because it reuses what the other stages have downloaded.
   { name: 'hosts', tier: 'rest', command: ['test/platforms/hosts/run.sh', 'quick'], sharing: 'none' },
 ];
