@@ -36,7 +36,7 @@ import type {
   StartedCluster,
   Versions,
 } from './backend.ts';
-import { EngineObjects } from '../drivers/docker/engine-objects.ts';
+import type { EngineObjects } from '../drivers/docker/engine-objects.ts';
 import { type DriverFeature, requireFeatures } from '../contracts/driver-features.ts';
 import { type LoadedImage, loadImages } from '../images/load-images.ts';
 import { withoutGoneCas, recreateMountSources } from '../host/host-paths.ts';

@@ -28,7 +28,7 @@ import { waitForBoot } from './container-exec.ts';
 import { archiveOf } from './container-files.ts';
 import { engineRefusalFix, isConflict, startContainer } from './engine.ts';
 import { type CompleteSpec, clusterSettingsOf } from '../../settings/cluster-spec.ts';
-import { EngineObjects } from './engine-objects.ts';
+import type { EngineObjects } from './engine-objects.ts';
 
 export interface DockerDriverOptions {
   /** Identifies the cluster. Its container has this path as a label. */
