@@ -3,7 +3,7 @@
 #
 # RELEASE is a commit, or a checkout that has been built. It creates a cluster of each TYPE: default, quick or docker.
 # While that runs, this checkout's build replaces the package, as npm does. The cluster must keep its objects, volumes
-# and CNI plugins through a start, an upgrade, a new worker and a restart. The type docker needs root.
+# and CNI plugins through a start, an upgrade, a version change, a new worker and a restart. Docker needs root.
 set -euo pipefail
 release=${1:?usage: upgrade-from.sh RELEASE [TYPE...]}
 [ ! -d "$release" ] || release=$(readlink -f "$release")
@@ -55,6 +55,8 @@ check_cluster() {
   fi
   # The nodes of a Docker cluster of 2.0.0 restart once, to get the settings that were added since.
   [ "$type" = docker ] || [ "$(containers)" = "$before" ] || fail 'the containers have restarted'
+  cx upgrade --kubernetes-version=1.37
+  [[ $(cx kubectl get node m-k8s -o 'jsonpath={..kubeletVersion}') = v1.37.* ]] || fail 'the version has not changed'
   cx start --workers=1
   cx kubectl run on-worker --image=busybox --overrides='{"spec":{"nodeName":"w1-k8s"}}' --rm -i --restart=Never -- true
   cx stop

@@ -59,6 +59,11 @@ test.each<[ClusterSpec, string]>([
   await expect((await open(spec)).check()).rejects.toThrow(`${message}: not supported by this cluster`);
 });
 
+test('a cluster of release 2.0.0 accepts a change of its Kubernetes version', async () => {
+  containers = [{ Id: 'a', State: 'exited', Labels: legacyLabels }];
+  await expect(cluster().upgrade('1.37')).rejects.toThrow('the cluster is not running');
+});
+
 test('a cluster of release 2.0.0 rejects the commands that it lacks', async () => {
   containers = [{ Id: 'a', State: 'running', Labels: legacyLabels }];
   for (const command of [() => cluster().upgrade(), () => cluster().reset(), () => cluster().save('a.tar')])

@@ -9,18 +9,23 @@ import { specOfNodes } from '../settings/cluster-spec.ts';
 import { shutDown, type ShutdownResult } from '../shutdown/shut-down.ts';
 import type { BackendContext, ClusterBackend, ClusterStatus, StartedCluster, StartRequest } from './backend.ts';
 import { checkContainerSettings } from './docker-backend.ts';
-import { bringUpOptions, reportKeptWorkers, startNodes, stateOfNodes } from './start-nodes.ts';
+import { bringUpOptions, moveToVersion, reportKeptWorkers, startNodes, stateOfNodes } from './start-nodes.ts';
+import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
+import type { BringUpOptions } from '../bootstrap/bring-up.ts';
 
 /** Runs a Docker cluster of release 1.36.0 or 2.0.0, which has a container for each node. */
 export class LegacyDockerBackend implements ClusterBackend {
   readonly #context: BackendContext;
   readonly #objects: EngineObjects;
   readonly #driver: LegacyDriver;
+  readonly #options: BringUpOptions;
   constructor(context: BackendContext, objects: EngineObjects) {
     this.#context = context;
     this.#objects = objects;
     const { spec } = withoutGoneCas(context.spec);
     this.#driver = new LegacyDriver({ ...context.host, stateDirectory: context.stateDirectory, spec }, objects);
+    // The containers have their images.
+    this.#options = { ...bringUpOptions(context, this.#driver), hasImages: true };
   }
 
   async status(): Promise<ClusterStatus> {
@@ -33,7 +38,7 @@ export class LegacyDockerBackend implements ClusterBackend {
   }
 
   require(feature: DriverFeature): void {
-    if (feature !== 'load') throw legacyClusterError(feature);
+    if (feature !== 'load' && feature !== 'upgrade --kubernetes-version') throw legacyClusterError(feature);
   }
 
   async check(): Promise<readonly string[]> {
@@ -43,15 +48,13 @@ export class LegacyDockerBackend implements ClusterBackend {
   }
 
   async start({ changes }: StartRequest): Promise<StartedCluster> {
-    // The containers have their images.
-    const options = { ...bringUpOptions(this.#context, this.#driver), hasImages: true };
-    const started = await startNodes(options, this.#context);
+    const started = await startNodes(this.#options, this.#context);
     reportKeptWorkers(started.nodes, changes.workers, this.#context);
     return { ...started, actual: { ...specOfNodes(started.nodes), apiPort: this.#driver.hostPort } };
   }
 
   stop(force: boolean): Promise<ShutdownResult> {
-    return shutDown(bringUpOptions(this.#context, this.#driver), this.#context.host, force);
+    return shutDown(this.#options, this.#context.host, force);
   }
 
   delete(options: DownOptions): Promise<void> {
@@ -62,8 +65,10 @@ export class LegacyDockerBackend implements ClusterBackend {
     return Promise.reject(legacyClusterError('save'));
   }
 
-  upgrade(): Promise<never> {
-    return Promise.reject(legacyClusterError('upgrade'));
+  /** The nodes keep the release in their image, so only the Kubernetes version can change. */
+  async upgrade(version: KubernetesVersion | undefined): Promise<void> {
+    if (version === undefined) throw legacyClusterError('upgrade');
+    await moveToVersion(this.#options, this.#context, await startNodes(this.#options, this.#context), version);
   }
 
   async load(sources: readonly string[], progress: (detail: string) => void): Promise<readonly LoadedImage[]> {

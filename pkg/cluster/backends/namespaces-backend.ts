@@ -1,6 +1,6 @@
 import { createReadStream } from 'node:fs';
 import { must } from '../../base/assert.ts';
-import { type KubernetesVersion, unrecordedVersion } from '../../base/kubernetes-version.ts';
+import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { ensureImages } from '../bootstrap/bring-up.ts';
 import { removeWorkers } from '../bootstrap/remove-workers.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
@@ -25,7 +25,6 @@ import { stopWorkloads } from '../shutdown/stop-workloads.ts';
 import { checkSavedVersion } from '../snapshot/check-saved-version.ts';
 import { finishReset, resetDisks } from '../snapshot/open-cluster.ts';
 import { binOf, cacheOf, layoutOf, sandboxFiles, sandboxOf, stateFiles } from '../state/layout.ts';
-import { changeVersion } from '../upgrade/change-version.ts';
 import { runsOtherRelease, upgradeNodes } from '../upgrade/upgrade.ts';
 import {
   writesToHost,
@@ -35,10 +34,9 @@ import {
   type SaveResult,
   type StartedCluster,
   type StartRequest,
-  type Versions,
 } from './backend.ts';
 import { forkCluster, restoreCluster, saveCluster } from './snapshots.ts';
-import { bringUpOptions, startNodes } from './start-nodes.ts';
+import { bringUpOptions, moveToVersion, startNodes } from './start-nodes.ts';
 
 type ContainerOptions = Pick<NamespaceDriverOptions, 'listenAddress' | 'engineHost'>;
 
@@ -230,22 +228,12 @@ export class NamespacesBackend implements ClusterBackend {
       );
     if (this.#started === undefined) await this.#repairFiles();
     // The upgrade may be what repairs the workloads that are not ready.
-    const { nodes, versions } = this.#started ?? (await startNodes(options, this.#context));
-    if (version !== undefined) await this.#changeVersion(nodes, versions, version);
+    const started = this.#started ?? (await startNodes(options, this.#context));
+    if (version !== undefined) await moveToVersion(options, this.#context, started, version);
     // A cluster that already had the version may still run another release.
-    if (version === undefined || (this.driver.quick === undefined && (await runsOtherRelease(nodes))))
-      await upgradeNodes(options, nodes);
+    if (version === undefined || (this.driver.quick === undefined && (await runsOtherRelease(started.nodes))))
+      await upgradeNodes(options, started.nodes);
     await this.#sync();
-  }
-
-  async #changeVersion(nodes: readonly ClusterNode[], present: Versions, to: KubernetesVersion): Promise<void> {
-    const { kubernetesVersion: current = unrecordedVersion, upgradingTo } = present;
-    const { versions } = this.#context;
-    // Going back from an unfinished change starts at that change's target.
-    const from = to === current ? (upgradingTo ?? current) : current;
-    const onBegin = (): Promise<void> => versions.write({ kubernetesVersion: from, upgradingTo: to });
-    if (to !== current || upgradingTo !== undefined) await changeVersion(this.#options, nodes, { from, to }, onBegin);
-    await versions.write({ kubernetesVersion: to });
   }
 
   async load(sources: readonly string[], progress: (detail: string) => void): Promise<readonly LoadedImage[]> {

@@ -7,8 +7,9 @@ import type { ClusterNode, NodeDriver } from '../contracts/node.ts';
 import { isControlPlane } from '../contracts/topology.ts';
 import { isQuick, QuickBootstrap } from '../quick/quick-cluster.ts';
 import { isHalfStopped, shutDownFirst } from '../shutdown/shut-down.ts';
-import { runningVersion } from '../upgrade/change-version.ts';
+import { changeVersion, runningVersion } from '../upgrade/change-version.ts';
 import type { BackendContext, ClusterStatus, StartedCluster } from './backend.ts';
+import { unrecordedVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 
 export function bringUpOptions<Driver extends NodeDriver>(
   { stateDirectory, spec, host }: BackendContext,
@@ -41,6 +42,21 @@ export async function startNodes(
   const stored = versions.read();
   if (stored.upgradingTo !== undefined) return { nodes, notReady, versions: stored };
   return { nodes, notReady, versions: { kubernetesVersion: await runningVersion(options, nodes) } };
+}
+
+/** Changes the Kubernetes version of a cluster that has started, and records the change before and after. */
+export async function moveToVersion(
+  options: BringUpOptions,
+  { versions }: BackendContext,
+  started: Pick<StartedCluster, 'nodes' | 'versions'>,
+  to: KubernetesVersion,
+): Promise<void> {
+  const { kubernetesVersion: current = unrecordedVersion, upgradingTo } = started.versions;
+  // Going back from an unfinished change starts at that change's target.
+  const from = to === current ? (upgradingTo ?? current) : current;
+  const onBegin = (): Promise<void> => versions.write({ kubernetesVersion: from, upgradingTo: to });
+  if (to !== current || upgradingTo !== undefined) await changeVersion(options, started.nodes, { from, to }, onBegin);
+  await versions.write({ kubernetesVersion: to });
 }
 
 /** Waits for a start, and returns the workloads that did not recover. */

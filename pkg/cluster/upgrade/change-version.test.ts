@@ -1,8 +1,10 @@
+import type { DriverName } from '../contracts/driver-features.ts';
 import { Progress } from '../contracts/progress.ts';
+import { completeSpec } from '../settings/resolve.ts';
 import { FakeNode } from '../testing/fake-node.ts';
 import { changeKubeadmVersion, type VersionChange, remainingSteps } from './change-version.ts';
 
-async function commandsOf(change: VersionChange): Promise<readonly string[]> {
+async function commandsOf(change: VersionChange, driver: DriverName = 'namespaces'): Promise<readonly string[]> {
   const commands: string[] = [];
   const nodes = ['m-k8s', 'w1-k8s', 'm2-k8s'].map(
     (name) => new FakeNode(name, (command) => void commands.push(`${name}: ${command}`)),
@@ -12,7 +14,7 @@ async function commandsOf(change: VersionChange): Promise<readonly string[]> {
     () => 0,
     false,
   );
-  await changeKubeadmVersion({ progress }, nodes, change);
+  await changeKubeadmVersion({ progress, spec: completeSpec({ driver }) }, nodes, change);
   return commands;
 }
 
@@ -42,4 +44,8 @@ test.each([
       .map((step) => `${step.from}>${step.to}`)
       .join(' '),
   ).toBe(steps);
+});
+
+test('in the containers of release 2.0.0, only kubeadm restarts the kubelets', async () => {
+  expect((await commandsOf({ from: '1.36', to: '1.37' }, 'docker')).join()).not.toContain('systemctl');
 });

@@ -17,6 +17,7 @@ import { mustExec, readFileIfExists } from '../bootstrap/node-commands.ts';
 import { apiServerManifest, resumeUpgrade as fix } from './upgrade.ts';
 import { waitForKubelets } from './wait-for-kubelets.ts';
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
+import { driverTraits } from '../contracts/driver-features.ts';
 
 export interface VersionChange {
   readonly from: KubernetesVersion;
@@ -54,7 +55,7 @@ export async function checkVersionChange(
  * changes the kubelets first.
  */
 export async function changeKubeadmVersion(
-  { progress }: Pick<BringUpOptions, 'progress'>,
+  { progress, spec }: Pick<BringUpOptions, 'progress' | 'spec'>,
   nodes: readonly ClusterNode[],
   { from, to }: VersionChange,
 ): Promise<void> {
@@ -73,7 +74,8 @@ export async function changeKubeadmVersion(
         const args = ['node', 'phase', 'kubelet-config', version, ...(await sharedDiskFlags(node))];
         await mustExec(node, ['kubeadm', 'upgrade', ...args], { fix, onLine });
         // These nodes may have a newer release than their kubelet, which kubeadm restarts only for new settings.
-        await mustExec(node, ['systemctl', 'restart', 'kubelet'], { fix, onLine });
+        if (driverTraits[spec.driver].isSelfContained)
+          await mustExec(node, ['systemctl', 'restart', 'kubelet'], { fix, onLine });
       });
   };
   const steps = [changeControlPlane, changeKubelets];
