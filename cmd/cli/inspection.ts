@@ -19,7 +19,7 @@ import type { CommandLine } from './command-line.ts';
 import { selectCluster } from './select-cluster.ts';
 import type { Action, Session } from './session.ts';
 import { kindNameOf } from '../../pkg/cluster/contracts/topology.ts';
-import { LocalCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
+import type { LocalCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
 
 export function outputFormat<T extends string>(line: CommandLine, formats: readonly T[]): T | undefined {
   const text = line.text('output');

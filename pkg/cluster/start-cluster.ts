@@ -9,7 +9,7 @@ import { Fields } from './settings/config-fields.ts';
 import { specOfFields } from './settings/config-file.ts';
 import { LocalCluster } from './lifecycle/local-cluster.ts';
 import type { Cluster } from './contracts/node.ts';
-import { packageDirectory } from './host/package-directory.ts';
+import { ownInstallation } from './host/package-directory.ts';
 import { Progress } from './contracts/progress.ts';
 import { defaultStateDirectory } from './state/layout.ts';
 import { completeSpec } from './settings/resolve.ts';
@@ -49,10 +49,8 @@ async function checkComponents(spec: ClusterSpec, bundle: string): Promise<reado
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
   const { stateDirectory = defaultStateDirectory, from, onProgress = (): void => undefined, ...fields } = options;
   const spec = specOfFields(new Fields(fields as JsonObject, 'any'), process.cwd());
-  const root = packageDirectory();
   const host = {
-    deployDirectory: path.join(root, 'deploy'),
-    bundle: path.join(root, 'dist', 'coxswain.cjs'),
+    ...ownInstallation(),
     backendOf: openBackend,
     env: process.env,
     progress: new Progress(onProgress, () => performance.now(), false),

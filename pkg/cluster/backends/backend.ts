@@ -6,13 +6,10 @@ import type { Environment } from '../host/host-user.ts';
 import type { LoadedImage } from '../images/load-images.ts';
 import type { ClusterSpec, CompleteSpec } from '../settings/cluster-spec.ts';
 import type { ShutdownHost, ShutdownResult } from '../shutdown/shut-down.ts';
+import type { Installation } from '../host/package-directory.ts';
 
 /** The environment that all clusters of one process share. */
-export interface ClusterHost extends ShutdownHost {
-  /** deploy/ of this installation. */
-  readonly deployDirectory: string;
-  /** dist/coxswain.cjs, which the nodes run. */
-  readonly bundle: string;
+export interface ClusterHost extends Installation, ShutdownHost {
   readonly backendOf: (context: BackendContext) => Promise<ClusterBackend>;
   readonly env: Environment;
   readonly progress: Progress;

@@ -8,7 +8,7 @@ import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { onAbort } from '../../base/signals.ts';
 import { partialName } from '../../snapshot/cluster-directory.ts';
 import { writeKubeconfig } from '../bootstrap/bring-up.ts';
-import { ClusterError } from '../contracts/cluster-error.ts';
+import { notRunningError } from '../contracts/cluster-error.ts';
 import type { ForwardedPort, DownOptions } from '../contracts/node.ts';
 import type { AgentCaller, NodeState } from '../drivers/docker/agent-protocol.ts';
 import type { ClusterContainer } from '../drivers/docker/cluster-container.ts';
@@ -120,7 +120,7 @@ export class DockerBackend implements ClusterBackend {
   async #running(): Promise<ClusterContainer> {
     const container = await this.#driver.runningContainer();
     if (container !== undefined) return container;
-    throw new ClusterError('not-up', 'the cluster is not running', 'run "coxswain start"');
+    throw notRunningError();
   }
 
   async status(): Promise<ClusterStatus> {

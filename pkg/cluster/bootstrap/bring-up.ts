@@ -16,12 +16,11 @@ import { trackBoots, type BootTimes } from './boot-times.ts';
 import type { KubeadmOptions } from './run-kubeadm.ts';
 import { waitForNodes, type ApiPoller, type NodeWait } from './wait-for-nodes.ts';
 import { stateFiles, layoutOf, kubeconfigOf } from '../state/layout.ts';
+import type { Installation } from '../host/package-directory.ts';
 
-export interface BringUpOptions extends KubeadmOptions {
+export interface BringUpOptions extends Installation, KubeadmOptions {
   /** Holds the kubeconfig, and the caches of packages and images. */
   readonly stateDirectory: string;
-  readonly deployDirectory: string;
-  readonly bundle: string;
   readonly progress: Progress;
   readonly clock: Clock;
   /** Uses the existing images without checking that they are up to date. */

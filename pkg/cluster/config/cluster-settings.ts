@@ -20,9 +20,9 @@ export function shareNode(a: HostMount, b: HostMount): boolean {
   return a.node === undefined || b.node === undefined || a.node === b.node;
 }
 
-/** Reports whether a normalized path on a node is `directory`, or is inside it. */
+/** Reports whether `file` is `directory`, or is inside it. Both must be absolute and normalized. */
 export function isAtOrBelow(file: string, directory: string): boolean {
-  return `${file}/`.startsWith(`${directory}/`);
+  return `${file}/`.startsWith(directory.endsWith('/') ? directory : `${directory}/`);
 }
 
 /** Nodes try `url` first when they pull images from `registry`. */

@@ -28,3 +28,8 @@ export class ClusterError extends Error {
 export function isNodeFailure(err: unknown): err is ClusterError {
   return err instanceof ClusterError && ['boot-failed', 'command-failed', 'timeout'].includes(err.code);
 }
+
+/** `subject` is the cluster, or the name of a node. */
+export function notRunningError(subject = 'the cluster'): ClusterError {
+  return new ClusterError('not-up', `${subject} is not running`, 'run "coxswain start"');
+}

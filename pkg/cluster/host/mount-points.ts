@@ -34,8 +34,3 @@ export function mountPoints(pid: number | 'self' = 'self'): readonly MountPoint[
     throw err;
   }
 }
-
-/** Whether `file` is `directory` or below it. Both must be absolute and normalized. */
-export function isWithin(file: string, directory: string): boolean {
-  return file === directory || file.startsWith(directory.endsWith('/') ? directory : `${directory}/`);
-}

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
+import { closeSync, existsSync, openSync } from 'node:fs';
 import { release, userInfo } from 'node:os';
 import type { HostCheck } from './host-check.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
@@ -8,6 +8,7 @@ import { packageDirectory } from './package-directory.ts';
 import { explainFailure, type FailureFacts } from './probe/explain-failure.ts';
 import { probeHost, probeSteps, type ProbeResult, type ProbeStep } from './probe/probe-host.ts';
 import { hasIdMapTools, isInContainer, isRoot, mayLoadModules, subordinateRanges, userName } from './user-namespace.ts';
+import { readValue } from './proc.ts';
 
 /** The properties of the host that the checks use. */
 export interface HostFacts extends FailureFacts {
@@ -23,14 +24,6 @@ export interface HostFacts extends FailureFacts {
   readonly cgroupProblem: { readonly message: string; readonly fix?: string } | undefined;
   /** Undefined when /dev/net/tun can be opened. */
   readonly tunProblem: string | undefined;
-}
-
-function readIfThere(file: string): string | undefined {
-  try {
-    return readFileSync(file, 'utf8').trim();
-  } catch {
-    return undefined;
-  }
 }
 
 /** Returns why slirp4netns could not create its interface, or undefined if it can. */
@@ -81,8 +74,8 @@ function hostFacts(): HostFacts {
     isRoot: isRoot(),
     user: userName(),
     packageDirectory: packageDirectory(),
-    sysctl: (name) => readIfThere(`/proc/sys/${name}`),
-    isConfined: isInContainer() || /^Seccomp:\s*2$/m.test(readIfThere('/proc/self/status') ?? ''),
+    sysctl: (name) => readValue(`/proc/sys/${name}`) || undefined,
+    isConfined: isInContainer() || /^Seccomp:\s*2$/m.test(readValue('/proc/self/status')),
     hasOtherGroup: hasOtherGroup(),
     hasSubordinateIds: subordinateRanges() !== undefined,
     hasIdMapTools: hasIdMapTools(),

@@ -18,3 +18,15 @@ export function packageDirectory(): string {
   const unpack = path.join(directory, 'deploy', 'package', 'unpack.cjs');
   return (createRequire(__filename)(unpack) as { readonly installation: () => string }).installation();
 }
+
+/** The files of Coxswain from which nodes are built. */
+export interface Installation {
+  readonly deployDirectory: string;
+  /** dist/coxswain.cjs, of which nodes run a copy. */
+  readonly bundle: string;
+}
+
+export function ownInstallation(): Installation {
+  const root = packageDirectory();
+  return { deployDirectory: path.join(root, 'deploy'), bundle: path.join(root, 'dist', 'coxswain.cjs') };
+}

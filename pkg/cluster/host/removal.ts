@@ -16,7 +16,7 @@ import { shellQuote } from '../../base/shell/quote.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { isRoot, newUserNamespaceFlags } from './user-namespace.ts';
 import { toolboxFor, type Command } from './toolbox.ts';
-import { isWithin, mountPoints } from './mount-points.ts';
+import { mountPoints } from './mount-points.ts';
 import { runCommand } from './run-command.ts';
 import { isOwnKubeconfig, namesIn } from './state-directory.ts';
 import {
@@ -33,6 +33,7 @@ import {
   sandboxOf,
 } from '../state/layout.ts';
 import { hasRecord } from '../state/cluster-record.ts';
+import { isAtOrBelow } from '../config/cluster-settings.ts';
 
 /** Resolves the symbolic links of a path, except for its last component. Returns undefined if nothing is there. */
 function resolveEntry(target: string): string | undefined {
@@ -58,7 +59,7 @@ function mountedError(entry: string, mountPoint: string): ClusterError {
 export function requireUnmounted(...targets: readonly string[]): void {
   const mounts = mountPoints();
   for (const entry of targets.flatMap((target) => resolveEntry(target) ?? [])) {
-    const mounted = mounts.find((mount) => isWithin(mount.path, entry));
+    const mounted = mounts.find((mount) => isAtOrBelow(mount.path, entry));
     if (mounted !== undefined) throw mountedError(entry, mounted.path);
   }
 }

@@ -5,9 +5,9 @@ import { importImages } from './import-images.ts';
 import { imageName, layoutImages } from './layout-index.ts';
 import { seedImages } from './seed-images.ts';
 import type { ClusterManifest } from '../../snapshot/cluster-file.ts';
-import { pathExists } from '../host/path-exists.ts';
 import { removePath } from '../host/removal.ts';
 import { imageAliases, type Alias } from '../../snapshot/image-aliases.ts';
+import { pathExists } from '../state/stored-file.ts';
 
 /**
  * The images of a restored cluster: those that this installation builds, and those in the snapshot. They are unpacked

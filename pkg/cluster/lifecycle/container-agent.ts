@@ -6,12 +6,12 @@ import { createInterface } from 'node:readline';
 import { must } from '../../base/assert.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { untilAborted } from '../../base/signals.ts';
-import { ClusterError } from '../contracts/cluster-error.ts';
+import { ClusterError, notRunningError } from '../contracts/cluster-error.ts';
 import { Progress } from '../contracts/progress.ts';
 import type { AgentEvent, AgentRequest, NodeAction, NodeState } from '../drivers/docker/agent-protocol.ts';
 import { hostName } from '../drivers/docker/node-container.ts';
 import { missingBridgeFilter, namespaceHostChecks } from '../host/namespace-checks.ts';
-import { packageDirectory } from '../host/package-directory.ts';
+import { ownInstallation, packageDirectory } from '../host/package-directory.ts';
 import type { ClusterSpec } from '../settings/cluster-spec.ts';
 import { LocalCluster } from './local-cluster.ts';
 import type { EngineHost } from '../config/cluster-settings.ts';
@@ -96,7 +96,7 @@ function methodsOf(
     nodes: async () => nodeStates((await cluster.status()).nodes),
     node: async ({ name, action }: { readonly name: string; readonly action: NodeAction }) => {
       const node = (await cluster.status()).nodes.find((each) => each.name === name);
-      if (node === undefined) throw new ClusterError('not-up', `${name} is not running`, 'run "coxswain start"');
+      if (node === undefined) throw notRunningError(name);
       await (action === 'powerOn' || action === 'powerOff' ? node[action]() : node.setLink?.(action === 'connect'));
     },
   };
@@ -115,10 +115,8 @@ export async function runAgent(): Promise<void> {
   const { method, params, isTerminal } = await new Promise<AgentRequest>((resolve) => {
     lines.on('line', (line) => (line === '' ? listeners.at(-1)?.() : resolve(JSON.parse(line) as AgentRequest)));
   });
-  const root = packageDirectory();
   const host: Omit<ClusterHost, 'backendOf'> = {
-    deployDirectory: path.join(root, 'deploy'),
-    bundle: path.join(root, 'dist', 'coxswain.cjs'),
+    ...ownInstallation(),
     env: process.env,
     progress: new Progress(
       (text) => send({ type: 'progress', text }),
@@ -132,7 +130,7 @@ export async function runAgent(): Promise<void> {
     },
     signal: interruption.signal,
   };
-  const methods = methodsOf(path.join(root, '..', 'state'), host);
+  const methods = methodsOf(path.join(packageDirectory(), '..', 'state'), host);
   try {
     const run = must(methods[method], 'the host calls a known method') as (params: unknown) => Promise<unknown>;
     send({ type: 'result', value: await run(params) });

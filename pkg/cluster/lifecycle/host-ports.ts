@@ -1,6 +1,5 @@
 /** Checks that the host can provide the ports of a cluster, and waits until its port mappings are published. */
 import { utimes } from 'node:fs/promises';
-import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { errorCode, errorMessage } from '../../base/errors.ts';
 import { isFreePort } from '../../base/http/free-port.ts';
@@ -15,6 +14,7 @@ import { connectEngine } from '../drivers/docker/engine.ts';
 import { startPortRelay } from '../drivers/docker/port-relay.ts';
 import { openMappedPort } from '../forwarding/open-ports.ts';
 import { freePort } from '../host/free-port.ts';
+import { poll } from '../host/poll.ts';
 
 type HostEnd = Pick<PortMapping, 'listenAddress' | 'hostPort' | 'protocol'>;
 
@@ -101,9 +101,7 @@ async function waitForMappings(cluster: MappedCluster, mappings: readonly PortMa
   const isApplied = (): boolean =>
     mappingRows(cluster.backend).length <= mappings.length &&
     mappings.every((mapping) => rowOf(cluster, mapping) !== undefined);
-  for (const deadline = Date.now() + publishMsMax; !isApplied(); await delay(100))
-    if (Date.now() > deadline) return false;
-  return true;
+  return (await poll(isApplied, publishMsMax, 100)) === true;
 }
 
 /** Publishes the `denied` mappings through a container of the host's engine. Returns the reason if it cannot. */

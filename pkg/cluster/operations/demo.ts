@@ -6,14 +6,14 @@ import type { ClusterNode } from '../contracts/node.ts';
 import type { Progress } from '../contracts/progress.ts';
 import { type ClusterSpec, hasSetting } from '../settings/cluster-spec.ts';
 import type { ClusterBackend } from '../backends/backend.ts';
+import type { Installation } from '../host/package-directory.ts';
+import { poll } from '../host/poll.ts';
 
-export interface DemoOptions {
+export interface DemoOptions extends Installation {
   readonly backend: ClusterBackend;
   readonly nodes: readonly ClusterNode[];
   readonly spec: ClusterSpec;
   readonly stateDirectory: string;
-  readonly deployDirectory: string;
-  readonly bundle: string;
   readonly progress: Progress;
   readonly write: (text: string) => void;
 }
@@ -52,42 +52,28 @@ export async function runDemo(options: DemoOptions): Promise<void> {
 }
 
 /** Returns the URL of the Service on the host, or undefined if it is not published. */
-async function publishedUrl(backend: ClusterBackend, title: string): Promise<string | undefined> {
-  // The port is published shortly after the Service is created.
-  for (let tries = 0; tries < 25; tries++) {
+function publishedUrl(backend: ClusterBackend, title: string): Promise<string | undefined> {
+  const servingUrl = async (): Promise<string | undefined> => {
     const port = backend.publishedPorts().find(({ service }) => service === 'default/nginx-deployment')?.port;
-    const url = `http://localhost:${port}/`;
-    const page =
-      port === undefined
-        ? undefined
-        : await fetch(`http://127.0.0.1:${port}/`).then(
-            (answer) => answer.text(),
-            () => undefined,
-          );
-    if (page?.includes(title) === true) return url;
-    await new Promise((resolve) => {
-      setTimeout(resolve, 200);
-    });
-  }
-  return undefined;
+    if (port === undefined) return undefined;
+    const page = await fetch(`http://127.0.0.1:${port}/`).then((answer) => answer.text());
+    return page.includes(title) ? `http://localhost:${port}/` : undefined;
+  };
+  // The port is published shortly after the Service is created.
+  return poll(() => servingUrl().catch(() => undefined), 5_000, 200);
 }
 
 async function fetchTitle(nodes: readonly ClusterNode[], ip: string): Promise<string> {
   const worker = nodes.at(-1);
   if (worker === undefined) throw new ClusterError('not-up', 'no node is running', 'run "coxswain start"');
-  const deadline = Date.now() + 20_000;
-  for (;;) {
-    const page = await worker.exec(['curl', '-sS', '--max-time', '3', `http://${ip}/`]);
-    const title = /<title>(.*)<\/title>/.exec(page.stdout)?.[1];
-    if (title !== undefined) return title;
-    if (Date.now() > deadline)
-      throw new ClusterError(
-        'timeout',
-        `cannot reach http://${ip}/ from ${worker.name}: ${page.stderr.trim()}`,
-        'check the pods with "coxswain status", and the kube-proxy log for rules that failed',
-      );
-    await new Promise((resolve) => {
-      setTimeout(resolve, 100);
-    });
-  }
+  let problem = '';
+  const titleOfPage = async (): Promise<string | undefined> => {
+    const { stdout, stderr } = await worker.exec(['curl', '-sS', '--max-time', '3', `http://${ip}/`]);
+    problem = `cannot reach http://${ip}/ from ${worker.name}: ${stderr.trim()}`;
+    return /<title>(.*)<\/title>/.exec(stdout)?.[1];
+  };
+  const title = await poll(titleOfPage, 20_000, 100);
+  if (title !== undefined) return title;
+  const fix = 'check the pods with "coxswain status", and the kube-proxy log for rules that failed';
+  throw new ClusterError('timeout', problem, fix);
 }

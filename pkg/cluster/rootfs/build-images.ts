@@ -23,11 +23,10 @@ import { cacheFiles, cacheOf, layoutOf, defaultStateDirectory } from '../state/l
 import { hasText } from '../state/stored-file.ts';
 import { reportFullDisk } from '../state/disk-full.ts';
 import { ImageStore } from '../images/image-store.ts';
+import type { Installation } from '../host/package-directory.ts';
 
-export interface ImageBuild {
+export interface ImageBuild extends Installation {
   readonly stateDirectory: string;
-  readonly deployDirectory: string;
-  readonly bundle: string;
   readonly progress: Progress;
   /** Downloads trust these CAs in addition to the host's. */
   readonly caFiles?: readonly string[] | undefined;

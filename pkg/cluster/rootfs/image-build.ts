@@ -9,15 +9,14 @@ import type { Busybox } from './busybox.ts';
 import { hostArchitecture } from '../host/architecture.ts';
 import { libraryDirectory } from './rootfs-files.ts';
 import { hasText } from '../state/stored-file.ts';
+import type { Installation } from '../host/package-directory.ts';
 
 /** Increase this when a change to the code alters the pause, busybox, nginx or base image. Caches then rebuild them. */
 const recipeVersion = 1;
 
 /** The state that the builders of the built-in images share. */
-export interface ImageBuildContext {
+export interface ImageBuildContext extends Installation {
   readonly cache: string;
-  readonly deployDirectory: string;
-  readonly bundle: string;
   /** The real path of the nodes' root filesystem. Its name identifies its contents. */
   readonly rootfs: string;
   /** A temporary directory in the cache. */

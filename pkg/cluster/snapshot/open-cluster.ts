@@ -15,11 +15,11 @@ import { clusterSchema, type ClusterManifest } from '../../snapshot/cluster-file
 import { parseManifest, requireArchitecture } from '../../snapshot/manifest.ts';
 import { openSavedFile } from '../../snapshot/open-saved-file.ts';
 import { damaged, SavedFileError } from '../../snapshot/saved-file-error.ts';
-import { pathExists } from '../host/path-exists.ts';
 import { removeInBackground, removePath, requireUnmounted } from '../host/removal.ts';
 import { reportFullDisk, requireSpace } from '../state/disk-full.ts';
 import { sandboxFiles, sandboxOf } from '../state/layout.ts';
 import { extractClusterFile } from '../../snapshot/cluster-directory.ts';
+import { pathExists } from '../state/stored-file.ts';
 
 /** Reports the SavedFileError of `work` as a ClusterError, which is what the CLI and the library's callers handle. */
 async function withClusterErrors<T>(work: () => Promise<T>): Promise<T> {

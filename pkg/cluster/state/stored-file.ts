@@ -16,9 +16,8 @@ export class StoredPath {
     return path.join(directory, this.name);
   }
 
-  /** Throws on a permission or I/O error, so that a failure is not mistaken for a missing file. */
   existsIn(directory: string): boolean {
-    return statSync(this.pathIn(directory), { throwIfNoEntry: false }) !== undefined;
+    return pathExists(this.pathIn(directory));
   }
 }
 
@@ -114,4 +113,9 @@ export function hasText(file: string, text: string): boolean {
 /** A file that was not synced can be empty after a power cut. */
 export function hasContent(file: string): boolean {
   return (statSync(file, { throwIfNoEntry: false })?.size ?? 0) > 0;
+}
+
+/** Unlike `existsSync`, throws on a permission or I/O error, so that a failure is not mistaken for a missing file. */
+export function pathExists(file: string): boolean {
+  return statSync(file, { throwIfNoEntry: false }) !== undefined;
 }

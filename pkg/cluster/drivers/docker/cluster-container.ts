@@ -7,16 +7,10 @@ import { callAgent, type AgentCaller, type NodeState } from './agent-protocol.ts
 import { readCacheArchive } from './cache-archive.ts';
 import { clusterDirectory, sharedCache, volumeMount } from './container-config.ts';
 import { openCommand } from './container-exec.ts';
-import {
-  archiveOf,
-  downloadFile,
-  installationArchives,
-  installationStamp,
-  uploadFile,
-  type Installation,
-} from './container-files.ts';
+import { archiveOf, downloadFile, installationArchives, installationStamp, uploadFile } from './container-files.ts';
 import { NestedNode } from './container-node.ts';
 import { unlessMissing } from './engine.ts';
+import type { Installation } from '../../host/package-directory.ts';
 
 /** Podman extracts an archive into a volume only if the destination is in that volume. */
 const inVolume = (file: string): string => file.slice(volumeMount.Target.length);

@@ -11,6 +11,7 @@ import { archiveOf, downloadFile, installationArchives } from './container-files
 import { downloadVariables } from './container-config.ts';
 import { hasStatus, isConflict, unlessMissing } from './engine.ts';
 import { hostName } from './node-container.ts';
+import type { Installation } from '../../host/package-directory.ts';
 
 const home = '/opt/coxswain';
 const cache = '/var/lib/coxswain/cache';
@@ -36,11 +37,9 @@ export interface BuildEngine extends Pick<Docker, 'getImage' | 'modem' | 'pull'>
   getVolume(name: string): { remove(): Promise<unknown> };
 }
 
-export interface ContainerBuildParts extends OfficialImageOptions {
+export interface ContainerBuildParts extends Installation, OfficialImageOptions {
   /** Identifies the volume that caches packages and layers. */
   readonly cacheDirectory: string;
-  readonly deployDirectory: string;
-  readonly bundle: string;
   readonly signal?: AbortSignal | undefined;
 }
 

@@ -6,17 +6,13 @@ import { Readable } from 'node:stream';
 import type { Container } from 'dockerode';
 import { create, Header, Parser, type ReadEntry } from 'tar';
 import { fingerprint } from '../../rootfs/fingerprint.ts';
+import type { Installation } from '../../host/package-directory.ts';
 
 export interface ContainerFile {
   /** An absolute path in the container. */
   readonly target: string;
   readonly content: string;
   readonly mode: number;
-}
-
-export interface Installation {
-  readonly deployDirectory: string;
-  readonly bundle: string;
 }
 
 const blockBytes = 512;

@@ -29,12 +29,11 @@ import { archiveOf } from './container-files.ts';
 import { engineRefusalFix, isConflict, startContainer } from './engine.ts';
 import { type CompleteSpec, clusterSettingsOf } from '../../settings/cluster-spec.ts';
 import type { EngineObjects } from './engine-objects.ts';
+import type { Installation } from '../../host/package-directory.ts';
 
-export interface DockerDriverOptions {
+export interface DockerDriverOptions extends Installation {
   /** Identifies the cluster. Its container has this path as a label. */
   readonly stateDirectory: string;
-  readonly deployDirectory: string;
-  readonly bundle: string;
   readonly spec: CompleteSpec;
 }
 

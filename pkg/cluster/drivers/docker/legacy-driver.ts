@@ -10,7 +10,7 @@ import { LegacyNode } from './legacy-node.ts';
 import { nodeSetup } from './node-files.ts';
 import { clusterSettingsOf } from '../../settings/cluster-spec.ts';
 import { plannedNodes } from '../../settings/resolve.ts';
-import { EngineObjects, nodeLabel } from './engine-objects.ts';
+import { nodeLabel, type EngineObjects } from './engine-objects.ts';
 import type { NodeDriver } from '../../contracts/node.ts';
 import type { DockerDriverOptions } from './docker-driver.ts';
 import { withServer } from '../../host/admin-kubeconfig.ts';

@@ -18,11 +18,10 @@ import { ImageStore } from '../../images/image-store.ts';
 import { toolboxFor } from '../../host/toolbox.ts';
 import { removePath } from '../../host/removal.ts';
 import { cacheFiles } from '../../state/layout.ts';
+import type { Installation } from '../../host/package-directory.ts';
 
-export interface NodeArchiveBuild {
+export interface NodeArchiveBuild extends Installation {
   readonly cacheDirectory: string;
-  readonly deployDirectory: string;
-  readonly bundle: string;
   /** The OCI layout with the built-in images. */
   readonly layout: string;
   readonly labels: Readonly<Record<string, string>>;

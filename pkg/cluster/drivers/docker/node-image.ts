@@ -13,12 +13,11 @@ import { buildInContainer, type BuildEngine } from './container-build.ts';
 import { followEngine } from './engine-progress.ts';
 import { engineFacts, unlessMissing } from './engine.ts';
 import { nodeImageScripts, writeNodeArchive } from './node-archive.ts';
+import type { Installation } from '../../host/package-directory.ts';
 
-export interface NodeImageParts {
+export interface NodeImageParts extends Installation {
   /** Caches packages and built images between calls. */
   readonly cacheDirectory: string;
-  readonly deployDirectory: string;
-  readonly bundle: string;
   /** Returns an OCI layout with the cluster's images; called only when the image must be built. */
   readonly layout: () => Promise<string>;
   readonly signal?: AbortSignal | undefined;

@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { buildImages } from '../../rootfs/build-images.ts';
-import { packageDirectory } from '../../host/package-directory.ts';
+import { ownInstallation } from '../../host/package-directory.ts';
 import { Progress } from '../../contracts/progress.ts';
 import { ensureNodeImage, type ImageEngine } from './node-image.ts';
 import { cacheOf, defaultStateDirectory } from '../../state/layout.ts';
@@ -11,20 +11,10 @@ export async function ensurePackagedNodeImage(
   write: (text: string) => void,
   baseImage?: string,
 ): Promise<void> {
-  const root = packageDirectory();
   const stateDirectory = path.resolve(defaultStateDirectory);
-  const deployDirectory = path.join(root, 'deploy');
-  const bundle = path.join(root, 'dist', 'coxswain.cjs');
+  const installation = ownInstallation();
   const progress = new Progress(write, () => performance.now(), false);
-  await ensureNodeImage(
-    docker,
-    {
-      cacheDirectory: cacheOf(stateDirectory),
-      deployDirectory,
-      bundle,
-      baseImage,
-      layout: () => buildImages({ stateDirectory, deployDirectory, bundle, progress }),
-    },
-    (detail) => write(`  .. ${detail}\n`),
-  );
+  const layout = (): Promise<string> => buildImages({ ...installation, stateDirectory, progress });
+  const parts = { ...installation, cacheDirectory: cacheOf(stateDirectory), baseImage, layout };
+  await ensureNodeImage(docker, parts, (detail) => write(`  .. ${detail}\n`));
 }

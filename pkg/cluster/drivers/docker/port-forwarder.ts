@@ -2,7 +2,6 @@ import { spawn } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import type { Duplex } from 'node:stream';
-import { setTimeout as delay } from 'node:timers/promises';
 import { linkSignal } from '../../../base/signals.ts';
 import type { ClientDependencies } from '../../../client/api-client.ts';
 import type { ForwardedPort } from '../../contracts/node.ts';
@@ -13,6 +12,7 @@ import { builtInCommand } from '../../host/built-in-kubectl.ts';
 import { readValue } from '../../host/proc.ts';
 import { RelayClient } from './relay.ts';
 import { forwarderFiles } from '../../state/layout.ts';
+import { poll } from '../../host/poll.ts';
 
 const exitWaitMs = 5_000;
 const pollMs = 200;
@@ -71,7 +71,7 @@ export class PortForwarder {
 
   /** Call this once the container has stopped. Waits until the ports are free, and removes the process's files. */
   async cleanUp(): Promise<void> {
-    for (const deadline = Date.now() + exitWaitMs; this.#isRunning && Date.now() < deadline; ) await delay(50);
+    await poll(() => !this.#isRunning, exitWaitMs, 50);
     for (const file of Object.values(forwarderFiles)) rmSync(file.pathIn(this.#stateDirectory), { force: true });
   }
 

@@ -45,11 +45,10 @@ import {
 import { Toolbox } from '../../host/toolbox.ts';
 import { isInUserNamespace, isRoot, mayLoadModules } from '../../host/user-namespace.ts';
 import { releaseHostMounts, sandboxNeeds } from './release-mounts.ts';
-import { mountsOfNode } from '../../config/cluster-settings.ts';
+import { mountsOfNode, isAtOrBelow } from '../../config/cluster-settings.ts';
 import { shellQuote } from '../../../base/shell/quote.ts';
 import { sandboxFiles, cacheFiles, cacheOf, nodeDirectory, sandboxLog } from '../../state/layout.ts';
 import { packageDirectory } from '../../host/package-directory.ts';
-import { isWithin } from '../../host/mount-points.ts';
 
 // This file prepares and supervises a boot. The steps between unshare and the first service are in deploy/node.
 
@@ -214,7 +213,7 @@ async function writeBootFiles(
     ...legacyDiskPaths(directory),
     ...hostMountPaths([...moduleMounts(), ...mountsOfNode(savedMounts(paths.root), name)]),
     // The nodes of `make up` can read the clone, although they run nothing from it.
-    ...readOnlyPaths([packageDirectory()].filter((clone) => isWithin(paths.root, clone))),
+    ...readOnlyPaths([packageDirectory()].filter((clone) => isAtOrBelow(paths.root, clone))),
     // Coxswain's own files come last, so that no other mount hides them.
     ...readOnlyPaths([paths.bin, cacheFiles.dockerPrograms.pathIn(cache)]),
   ];

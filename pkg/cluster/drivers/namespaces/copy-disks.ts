@@ -4,7 +4,7 @@ import { createReadStream, existsSync, lstatSync, readdirSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { extractTar, tarCreateFlags } from '../../../base/archive/extract-tar.ts';
-import { ClusterError } from '../../contracts/cluster-error.ts';
+import { ClusterError, notRunningError } from '../../contracts/cluster-error.ts';
 import { freezeCgroup, freezerOf } from '../../host/cgroups.ts';
 import { poll } from '../../host/poll.ts';
 import { childPids, processState, signalProcess } from '../../host/proc.ts';
@@ -43,7 +43,7 @@ async function stopProcessTree(pid: number, beforeStop: (pid: number) => void): 
 /** Runs `work` while all processes of a sandbox are paused. They resume even if this process is killed. */
 export async function whilePaused<T>({ root, scripts }: Paths, work: () => Promise<T>): Promise<T> {
   const pid = sandboxPid(root);
-  if (pid === undefined) throw new ClusterError('not-up', 'the cluster is not running', 'run "coxswain start"');
+  if (pid === undefined) throw notRunningError();
   const name = sandboxCgroup(root) ?? '';
   // A delegated cgroup is not at the top of the tree. In a container, /proc can show a prefix that /sys does not have.
   const cgroup = existsSync(freezerOf(name).controlFile) ? name : enclosingCgroup(`/proc/${pid}`, name);

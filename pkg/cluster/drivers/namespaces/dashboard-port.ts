@@ -1,16 +1,18 @@
 import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
 import { createServer, type AddressInfo, type Server } from 'node:net';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { sandboxFiles } from '../../state/layout.ts';
 import type { DashboardState } from '../../state/formats.ts';
 
-function listenAt(port: number): Promise<Server | undefined> {
-  return new Promise((resolve) => {
-    // The forwarder serves this socket. A tab that reconnects earlier must not keep this process alive.
-    const server = createServer((client) => client.destroy());
-    server.once('error', () => resolve(undefined));
-    server.listen(port, '127.0.0.1', () => resolve(server));
-  });
+/**
+ * Opens a port for the forwarder to inherit. A client that connects earlier would keep this process alive, so it must
+ * reconnect.
+ */
+export async function listenForForwarder(port: number, address = '127.0.0.1'): Promise<Server> {
+  const server = createServer((client) => client.destroy());
+  await once(server.listen(port, address), 'listening');
+  return server;
 }
 
 /**
@@ -40,13 +42,12 @@ export class DashboardPort {
   /** Listens on the previous port, or on any free port if that is taken. */
   async listen(): Promise<Server> {
     const { port = 0, token = randomBytes(24).toString('base64url') } = this.#state ?? {};
-    const server = (await listenAt(port)) ?? (await listenAt(0));
-    if (server === undefined)
-      throw new ClusterError(
-        'port-taken',
-        'cannot listen on any port of 127.0.0.1',
-        'check that the loopback interface is up',
-      );
+    const server = await listenForForwarder(port)
+      .catch(() => listenForForwarder(0))
+      .catch((cause: unknown) => {
+        const fix = 'check that the loopback interface is up';
+        throw new ClusterError('port-taken', 'cannot listen on any port of 127.0.0.1', fix, { cause });
+      });
     const state: DashboardState = { port: (server.address() as AddressInfo).port, token };
     await sandboxFiles.dashboard.write(this.#root, state);
     return server;

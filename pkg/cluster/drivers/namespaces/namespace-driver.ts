@@ -46,14 +46,11 @@ import { installScripts, installCommands } from './node-programs.ts';
 import { provideCniPlugins, hasExtraCniPlugins } from './cni-plugins.ts';
 import { type SandboxConfig, sandboxConfigOf } from './sandbox-config.ts';
 import { RestoredImages } from '../../images/restored-images.ts';
+import type { Installation } from '../../host/package-directory.ts';
 
-export interface NamespaceDriverOptions {
+export interface NamespaceDriverOptions extends Installation {
   /** Holds the nodes' disks, logs and PID files. */
   readonly stateDirectory: string;
-  /** The installation's deploy directory. */
-  readonly deployDirectory: string;
-  /** The path of dist/coxswain.cjs. Nodes run a copy of it. */
-  readonly bundle: string;
   readonly spec: CompleteSpec;
   /** The address for the ports of the API server and the local registry. Defaults to 127.0.0.1. */
   readonly listenAddress?: string | undefined;

@@ -6,7 +6,7 @@ import { constants } from 'node:os';
 import path from 'node:path';
 import { replaceFile } from '../../../base/files/replace-file.ts';
 import { isDualStack, rangesOf, type ClusterRanges } from '../../config/address-ranges.ts';
-import { ClusterError } from '../../contracts/cluster-error.ts';
+import { notRunningError } from '../../contracts/cluster-error.ts';
 import type { CommandOptions, CommandResult, ClusterNode } from '../../contracts/node.ts';
 import { checkResult, runCommand } from '../../host/run-command.ts';
 import { hostnameOfNode, ipv6AddressOf, type NodeSpec } from '../../contracts/topology.ts';
@@ -118,8 +118,7 @@ export class NamespaceNode implements ClusterNode {
   /** Like `#pids`, but throws if the node is not running. */
   get #runningPids(): readonly [sandbox: number, node: number] {
     const pids = this.#pids;
-    if (pids === undefined)
-      throw new ClusterError('not-up', `${hostnameOfNode(this)} is not running`, 'run "coxswain start"');
+    if (pids === undefined) throw notRunningError(hostnameOfNode(this));
     return pids;
   }
 
@@ -283,7 +282,7 @@ export class NamespaceNode implements ClusterNode {
 
   get #sandboxPid(): number {
     const pid = sandboxPid(this.#paths.root);
-    if (pid === undefined) throw new ClusterError('not-up', 'the cluster is not running', 'run "coxswain start"');
+    if (pid === undefined) throw notRunningError();
     return pid;
   }
 }

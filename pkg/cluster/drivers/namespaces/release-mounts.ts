@@ -1,11 +1,12 @@
 import { existsSync, readlinkSync, realpathSync } from 'node:fs';
 import path from 'node:path';
-import { isWithin, mountPoints, type MountPoint } from '../../host/mount-points.ts';
+import { mountPoints, type MountPoint } from '../../host/mount-points.ts';
 import { runCommand } from '../../host/run-command.ts';
 import { moduleMounts, savedMounts } from './host-mounts.ts';
 import { Toolbox } from '../../host/toolbox.ts';
 import { joinNamespaceFlags } from '../../host/user-namespace.ts';
 import { cacheOf, binOf } from '../../state/layout.ts';
+import { isAtOrBelow } from '../../config/cluster-settings.ts';
 
 const systemDirectories = ['/dev', '/etc', '/proc', '/run', '/sys', '/tmp', '/usr'];
 /** Where the toolbox has the host's root directory. */
@@ -18,14 +19,14 @@ const hostRoot = '/.host';
  */
 export function unneededMounts(mounts: readonly MountPoint[], needed: readonly string[]): readonly string[] {
   const isNeeded = ({ path: point }: MountPoint): boolean =>
-    [...systemDirectories, ...needed].some((file) => isWithin(file, point) || isWithin(point, file));
+    [...systemDirectories, ...needed].some((file) => isAtOrBelow(file, point) || isAtOrBelow(point, file));
   const others = mounts.filter((mount) => !isNeeded(mount));
   const rootDevice = mounts.find((mount) => mount.path === hostRoot)?.device;
   const pinning = others.filter(({ isSlave, device }) => !isSlave && device !== rootDevice);
   return others
     .map((mount) => mount.path)
-    .filter((point) => pinning.some((mount) => isWithin(mount.path, point)))
-    .filter((point, _, all) => !all.some((above) => above !== point && isWithin(point, above)));
+    .filter((point) => pinning.some((mount) => isAtOrBelow(mount.path, point)))
+    .filter((point, _, all) => !all.some((above) => above !== point && isAtOrBelow(point, above)));
 }
 
 /**

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { closeSync, openSync } from 'node:fs';
 import { get } from 'node:http';
-import { createServer, type Server } from 'node:net';
+import type { Server } from 'node:net';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { isDeepStrictEqual } from 'node:util';
@@ -19,7 +19,7 @@ import { keyHeader } from '../../images/layout-registry.ts';
 import { isListening } from './is-listening.ts';
 import { startOutboundAccess } from './outbound-access.ts';
 import { sandboxPid, uplinkPid, type SandboxPaths } from '../../host/sandbox-process.ts';
-import { DashboardPort } from './dashboard-port.ts';
+import { DashboardPort, listenForForwarder } from './dashboard-port.ts';
 import { needsUplink, readRegistryConfig, uplinkFirewallOf, uplinkSocket } from './registry-config.ts';
 import { checkNetworkSettings, withUplink, writeRegistryFiles } from './registry-node-files.ts';
 import { spawnInSandbox, spawnOnHost } from './spawn-service.ts';
@@ -282,22 +282,11 @@ function listenForRegistry(port: number | undefined, address?: string): Promise<
   return port === undefined ? Promise.resolve(undefined) : listenOn(port, '--registry', address);
 }
 
-/** Opens a port of the host's loopback for the forwarder to inherit. `flag` chooses that port. */
-function listenOn(port: number, flag: string, address = '127.0.0.1'): Promise<Server> {
-  return new Promise((resolve, reject) => {
-    // A client that connects before the forwarder runs would keep this process alive. It reconnects instead.
-    const server = createServer((client) => client.destroy());
-    server.once('error', (cause) => {
-      reject(
-        new ClusterError(
-          'port-taken',
-          `cannot listen on 127.0.0.1:${port}: ${cause.message}`,
-          `choose another port with ${flag}=PORT, or stop the process that uses it (see "ss -ltnp | grep ${port}")`,
-          { cause },
-        ),
-      );
-    });
-    server.listen(port, address, () => resolve(server));
+/** `flag` chooses the port. */
+function listenOn(port: number, flag: string, address?: string): Promise<Server> {
+  return listenForForwarder(port, address).catch((cause: unknown) => {
+    const fix = `choose another port with ${flag}=PORT, or stop the process that uses it (see "ss -ltnp | grep ${port}")`;
+    throw new ClusterError('port-taken', `cannot listen on 127.0.0.1:${port}: ${errorMessage(cause)}`, fix, { cause });
   });
 }
 

@@ -12,14 +12,11 @@ import { OwnedVms } from './owned-vms.ts';
 import { stateFiles, cacheOf } from '../../state/layout.ts';
 import type { CompleteSpec } from '../../settings/cluster-spec.ts';
 import { plannedNodes } from '../../settings/resolve.ts';
+import type { Installation } from '../../host/package-directory.ts';
 
-export interface VagrantDriverOptions {
+export interface VagrantDriverOptions extends Installation {
   /** Where the SSH settings are kept. */
   readonly stateDirectory: string;
-  /** The installation's deploy directory. */
-  readonly deployDirectory: string;
-  /** dist/coxswain.cjs, which goes into the package. */
-  readonly bundle: string;
   /** The directory of the Vagrantfile. */
   readonly directory: string;
   readonly spec: CompleteSpec;

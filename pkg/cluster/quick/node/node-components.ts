@@ -16,7 +16,7 @@ import { rootlessKubeletFlags } from '../../config/rootless-kubelet.ts';
 import { sharedDiskSettings } from '../../config/shared-disk.ts';
 import { type NodeKubeconfigs, splitKubeconfig } from './node-credentials.ts';
 import { nodeCapabilities } from './node-capabilities.ts';
-import { pathExists } from '../../host/path-exists.ts';
+import { pathExists } from '../../state/stored-file.ts';
 
 const kubeletConfig = '/var/lib/kubelet/config.yaml';
 

@@ -35,9 +35,9 @@ import { requireServiceRanges } from '../../../snapshot/node/relocate-objects.ts
 import { saveNode } from '../../../snapshot/node/save-node.ts';
 import { SnapshotStore } from './snapshot-store.ts';
 import type { ControlPlaneSettings } from '../../../embedded/core.ts';
-import { pathExists } from '../../host/path-exists.ts';
 import { configureNode, nodeAddress, startNode, type ComponentMains, type NodeSettings } from './node-components.ts';
 import { freezeCgroup, thawCgroup } from '../../host/cgroups.ts';
+import { pathExists } from '../../state/stored-file.ts';
 
 export interface FirstNodeOptions extends NodeSettings {
   readonly apiPort: number;
