@@ -90,6 +90,7 @@ export const examples: Readonly<Record<string, string | Readonly<Record<string, 
   'docs/development/resource.md': guides,
   'docs/development/lesson.md': guides,
   'test/README.md': { 'engine.sh start': running },
+  'test/linearizability/README.md': { 'go run': { reason: 'needs Go and its modules' } },
   'test/parity/README.md': {
     REPLAY_RECORD: { reason: "needs upstream's kube-apiserver" },
     'record.ts': { reason: "needs upstream's kube-apiserver" },
