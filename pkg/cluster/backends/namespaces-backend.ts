@@ -1,4 +1,4 @@
-import { createReadStream } from 'node:fs';
+import { createReadStream, existsSync } from 'node:fs';
 import { must } from '../../base/assert.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { ensureImages } from '../bootstrap/bring-up.ts';
@@ -11,6 +11,7 @@ import { checkedMounts } from '../drivers/namespaces/host-mounts.ts';
 import { NamespaceDriver, type NamespaceDriverOptions } from '../drivers/namespaces/namespace-driver.ts';
 import { checkNetworkSettings } from '../drivers/namespaces/registry-node-files.ts';
 import { copyFlagFiles, lostFileError, withoutGonePaths, type UsableSettings } from '../host/host-paths.ts';
+import { missingBridgeFilter } from '../host/namespace-checks.ts';
 import { removeLeftovers } from '../host/removal.ts';
 import { checkResult } from '../host/run-command.ts';
 import { Toolbox } from '../host/toolbox.ts';
@@ -117,6 +118,9 @@ export class NamespacesBackend implements ClusterBackend {
     const mayBeOlder = wasRunning && driver.quick === undefined && request.changes.kubernetesVersion === undefined;
     if (mayBeOlder && (await runsOtherRelease(started.nodes)))
       host.print('The cluster runs another release of Coxswain. Run "coxswain upgrade" to upgrade it.');
+    // The host is checked only for a new cluster, but a reboot unloads the module.
+    if (request.plan === 'start' && !existsSync('/proc/sys/net/bridge'))
+      host.print(`Warning: ${missingBridgeFilter.name}: ${missingBridgeFilter.detail}; ${missingBridgeFilter.fix}`);
     if (await driver.network.isHubUnreachable()) host.print(`Warning: ${unreachableHubWarning}`);
     await this.#sync();
     const { apiPort, nodeNetwork, extraCniPlugins } = driver.installed;

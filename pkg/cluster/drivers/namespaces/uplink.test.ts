@@ -109,7 +109,7 @@ test('containerd is redirected to its next host, whose error it then reports', a
   expect(location).toBe(`${proxiedRegistry}/mirrors/0${wanted}`);
   expect(await get(location, ofRuntime)).toBe('from the mirror');
   expect(await get(`${proxiedRegistry}/v2/app/manifests/1?ns=other.test`, ofRuntime)).toBe('404');
-  // The key of a node that an earlier release booted would follow the redirect.
+  // The key of a node that release 2.1.0 or older booted would follow the redirect.
   expect(await get(wanted, { 'x-coxswain-machine': 'k1' })).toBe('404');
 });
 
