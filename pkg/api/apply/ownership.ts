@@ -9,6 +9,7 @@
  *           shares it.
  */
 import type { JsonObject } from '../../base/json.ts';
+import { withAtomicFields } from './atomic-fields.ts';
 import { compareObjects, type FieldComparison } from './compare.ts';
 import { conflictsOf, type Conflict, type ConflictingFields } from './conflicts.ts';
 import {
@@ -61,6 +62,16 @@ function filteredComparison(
   filter: FieldFilter | undefined,
 ): FieldComparison {
   return { added: filtered(added, filter), removed: filtered(removed, filter), modified: filtered(modified, filter) };
+}
+
+/** Returns the managers with the fields that they own under the current schemas. */
+function reconciled({ versions }: WriteContext, managers: Managers): Managers {
+  let changed: Map<string, Ownership> | undefined;
+  for (const [id, owner] of managers) {
+    const fields = withAtomicFields(owner.fields, versions.shape(owner.apiVersion) ?? {});
+    if (fields !== owner.fields) (changed ??= new Map(managers)).set(id, { ...owner, fields });
+  }
+  return changed ?? managers;
 }
 
 interface Released {
@@ -124,7 +135,7 @@ export function* updateOwnership(
   managers: Managers,
   now: string,
 ): Sliced<Managers> {
-  const { managers: next, comparison } = yield* releaseChangedFields(writing, before, after, managers);
+  const { managers: next, comparison } = yield* releaseChangedFields(writing, before, after, reconciled(writing, managers));
   const id = managerId(writing.writer);
   const mine = next.get(id);
   const taken = union(comparison.modified, comparison.added);
@@ -152,11 +163,12 @@ export function* applyOwnership(
   writing: WriteContext,
   live: JsonObject,
   applied: JsonObject,
-  managers: Managers,
+  stored: Managers,
   options: { readonly force: boolean; readonly now: string },
 ): Sliced<OwnershipResult> {
   const { shape, apiVersion } = writing;
   const id = managerId(writing.writer);
+  const managers = reconciled(writing, stored);
   const last = managers.get(id);
   const fields = filtered(fieldsOfObject(shape, applied), writing.filter);
   const wanted = new Map(managers).set(id, { name: writing.writer, apiVersion, fields, time: last?.time });

@@ -42,10 +42,15 @@ export function itemElement(
   if (!isJsonObject(item)) return { fault: 'associative list with keys may not have non-map elements' };
   const entries: [string, JsonValue][] = [];
   for (const key of list.keys) {
-    const value = (Object.hasOwn(item, key.name) ? item[key.name] : undefined) ?? key.default;
+    const own = Object.hasOwn(item, key.name) ? item[key.name] : undefined;
+    const value = own === undefined ? key.default : own;
     if (value !== undefined) entries.push([key.name, value]);
   }
-  return { element: keyElement(entries) };
+  if (entries.length > 0) return { element: keyElement(entries) };
+  const names = list.keys.map(({ name }) => quoteAsGo(name)).join(' ');
+  return {
+    fault: `associative list with keys has an element that omits all key fields [${names}] (and doesn't have default values for any key fields)`,
+  };
 }
 
 /** Formats an element for messages: .replicas, [name="c"], [="a"], [3]. */

@@ -23,6 +23,8 @@ export interface ListShape {
 
 export interface MapShape {
   readonly atomic: boolean;
+  /** Set for the maps of custom kinds that declare no field. */
+  readonly isFreeForm?: boolean;
   /** Returns the shape of a declared field; undefined for any other name. */
   readonly field: (name: string) => Shape | undefined;
   /** The shape of all other fields; undefined when no others are allowed. */

@@ -48,6 +48,7 @@ function mapShape(schema: StructuralSchema, isPreserved: boolean): MapShape {
   const open = schema.additionalProperties === true || isPreserved || isFreeForm;
   return {
     atomic: schema.mapType === 'atomic',
+    isFreeForm,
     field: (name) => {
       if (schema.embeddedResource && (name === 'apiVersion' || name === 'kind')) return stringShape;
       if (schema.embeddedResource && name === 'metadata') return metaShape();
