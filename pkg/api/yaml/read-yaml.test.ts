@@ -120,6 +120,7 @@ test.each([
   ['{"a":1}{"b":2}{"c"', 'unexpected EOF'],
   ['a: {}}\nb: 1\n', 'did not find expected'],
   ['18446744073709551615: a', 'unsupported map key'],
+  ['a: | ...\n  b\nc: 1\n', 'did not find expected'],
   [']\n', 'yaml: did not find expected'],
 ])('rejects %j', (text, message) => {
   expect(() => documents(text)).toThrow(message);

@@ -104,6 +104,9 @@ function* parseFirstDocument(
       throw new YamlError('limit', `yaml: document has more than ${String(limits.tokensMax)} tokens`);
     if (lexeme.length > limits.quotedLengthMax && !isPlain && lexeme.startsWith('"'))
       throw new YamlError('limit', `yaml: quoted text is longer than ${String(limits.quotedLengthMax)} characters`);
+    // The lexer takes these for the end of the document even after the header of a block scalar.
+    if (!isPlain && (lexeme === '---' || lexeme === '...') && (text[parser.offset - 1] ?? '\n') !== '\n')
+      return [{ type: 'error', offset: parser.offset, source: lexeme, message: 'Unexpected document marker' }];
     const source = !isPlain && lexeme.startsWith('"') ? withStandardEscapes(lexeme) : lexeme;
     if (!isPlain) aliases.add(lexeme, parser.offset);
     isPlain = lexeme === CST.SCALAR;
