@@ -50,6 +50,33 @@ export function readDuration(text: string): bigint | DurationSyntaxError {
   return total > nanosMax ? invalid : total;
 }
 
+const unitWords: readonly (readonly [RegExp, bigint])[] = [
+  [/^(ns$|nano)/, 1n],
+  [/^([u\u00b5]s$|micro)/, 1000n],
+  [/^(ms$|milli)/, 1_000_000n],
+  [/^(s$|sec)/, second],
+  [/^(m$|min)/, 60n * second],
+  [/^(hr?$|hour)/, 3600n * second],
+  [/^(d$|day)/, 86_400n * second],
+  [/^(wk?$|week)/, 604_800n * second],
+];
+
+/**
+ * Parses a string of the OpenAPI format `duration` into nanoseconds: a Go duration, or numbers with units as in `2d` and
+ * `1 week 3 days`. Like upstream, it skips all other text.
+ */
+export function readSchemaDuration(text: string): bigint | undefined {
+  const plain = readDuration(text);
+  if (typeof plain === 'bigint') return plain;
+  let total: bigint | undefined;
+  for (const [, digits = '', word = ''] of text.matchAll(/(\d+)[ \t\n\f\r]*([A-Za-z\u00b5]*)/g)) {
+    if (digits.length > 18) return undefined;
+    const nanos = unitWords.find(([pattern]) => pattern.test(word.toLowerCase()))?.[1];
+    if (nanos !== undefined) total = BigInt.asIntN(64, (total ?? 0n) + BigInt(digits) * nanos);
+  }
+  return total;
+}
+
 /** Parses a Go duration into milliseconds. Returns undefined if it is invalid. */
 export function durationMs(text: string): number | undefined {
   const nanos = readDuration(text);

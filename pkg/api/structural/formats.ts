@@ -2,7 +2,7 @@
  * The string formats that values are validated against, by name without dashes: `date-time` and `datetime` are one
  * format. Unknown formats are not validated.
  */
-import { readDuration } from '../../base/duration.ts';
+import { readSchemaDuration } from '../../base/duration.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { checkDns1123Label, checkDns1123Subdomain } from '../names.ts';
 import { ipFamily, parseCidr } from '../addresses.ts';
@@ -35,16 +35,6 @@ function isDay(year: number, month: number, day: number): boolean {
 function isDate(text: string): boolean {
   const parts = /^(\d{4})-(\d\d)-(\d\d)$/.exec(text);
   return parts !== null && isDay(Number(parts[1]), Number(parts[2]), Number(parts[3]));
-}
-
-/** Accepts Go's durations (1h30m, -2.5s) and numbers with a unit word (3 days). */
-function isDuration(text: string): boolean {
-  return (
-    typeof readDuration(text) === 'bigint' ||
-    /^\d+\s*(?:ns|nanos?|nanoseconds?|us|\u00b5s|micros?|microseconds?|ms|millis?|milliseconds?|s|secs?|seconds?|m|mins?|minutes?|h|hrs?|hours?|d|days?|w|wks?|weeks?)$/i.test(
-      text,
-    )
-  );
 }
 
 function isEmail(text: string): boolean {
@@ -152,7 +142,7 @@ const checks: ReadonlyMap<string, Check> = new Map<string, Check>([
   ['byte', isBase64],
   ['password', () => true],
   ['date', isDate],
-  ['duration', isDuration],
+  ['duration', (text) => readSchemaDuration(text) !== undefined],
   ['datetime', isDateTime],
   ['k8sshortname', (text) => checkDns1123Label(text).length === 0],
   ['k8slongname', (text) => checkDns1123Subdomain(text).length === 0],

@@ -158,7 +158,8 @@ class Checker {
         return target.value;
       case 'object': {
         if (target.fields === undefined) return dynType;
-        const found = target.fields.get(field);
+        // A property whose name is a keyword, such as `namespace`, needs no escape.
+        const found = target.fields.get(field) ?? target.fields.get(`__${field}__`);
         if (found !== undefined) return found.type;
         this.#problems.report(position, `undefined field '${field}'`);
         return errorType;

@@ -157,7 +157,9 @@ function allocate(factor: number, size: Bounds): CallEstimate {
 }
 
 function literalInt(node: CallNode | undefined, otherwise: number): number {
-  return node?.expr.kind === 'literal' && typeof node.expr.value === 'bigint' ? Number(node.expr.value) : otherwise;
+  return node?.expr.kind === 'literal' && typeof node.expr.value === 'bigint'
+    ? Math.max(0, Number(node.expr.value))
+    : otherwise;
 }
 
 const setsRule =
@@ -166,8 +168,9 @@ const setsRule =
 
 const overloadRules: Readonly<Record<string, Rule | undefined>> = Object.assign(Object.create(null) as object, {
   list_slice: ({ target, args }) => {
-    const end = literalInt(args[1], sizeOf(target).max);
-    return allocate(1, exactly(Math.max(0, end - literalInt(args[0], 0))));
+    const size = literalInt(args[1], sizeOf(target).max) - literalInt(args[0], 0);
+    // Upstream subtracts unsigned numbers.
+    return allocate(1, exactly(size < 0 ? unbounded : size));
   },
   lists_range: ({ args }) => allocate(1, exactly(literalInt(args[0], unbounded))),
   list_reverse: ({ target }) => allocate(1, sizeOf(target)),

@@ -1,13 +1,31 @@
+import { expandFormat, wrongType } from '../library/format-string.ts';
 import { patternProgram } from '../library/patterns.ts';
 import type { CallExpr, Expr } from '../syntax/ast.ts';
 import type { Problems } from '../syntax/problems.ts';
-import { type CelType, formatType, sameType } from '../types.ts';
-import { parseDuration, parseTimestamp } from '../value/time.ts';
+import { type CelType, dynType, formatType, sameType } from '../types.ts';
+import { toDuration, toTimestamp } from '../value/conversions.ts';
 import { Failure } from '../values.ts';
 import type { CheckedExpr } from './checker.ts';
 
+/** The types that each clause of a format string accepts, besides dyn. */
+const formatKinds: Readonly<Record<string, readonly CelType['kind'][]>> = {
+  s: ['list', 'map', 'int', 'uint', 'double', 'bool', 'string', 'timestamp', 'bytes', 'duration', 'type', 'null'],
+  d: ['int', 'uint'],
+  f: ['double', 'string'],
+  e: ['double', 'string'],
+  b: ['int', 'uint', 'bool'],
+  o: ['int', 'uint'],
+  x: ['int', 'uint', 'string', 'bytes'],
+};
+
+function partsOf(expr: Expr): readonly Expr[] {
+  if (expr.kind === 'map') return expr.entries.flatMap(({ key, value }) => [key, value]);
+  return expr.kind === 'list' ? expr.elements : [];
+}
+
 /**
- * Reports literals that would fail at run time: durations, timestamps, patterns, and lists and maps with mixed types.
+ * Reports literals that would fail at run time: durations, timestamps, patterns, format strings, and lists and maps
+ * with mixed types.
  */
 export function validateLiterals(checked: CheckedExpr, problems: Problems): void {
   visit(checked.root, false);
@@ -15,12 +33,13 @@ export function validateLiterals(checked: CheckedExpr, problems: Problems): void
   function visit(expr: Expr, inFormat: boolean): void {
     switch (expr.kind) {
       case 'select':
-        visit(expr.operand, false);
+        visit(expr.operand, inFormat);
         break;
       case 'call':
         checkCall(expr);
-        if (expr.target !== undefined) visit(expr.target, false);
-        for (const argument of expr.args) visit(argument, expr.function === 'format');
+        if (expr.function === 'format') checkFormat(expr);
+        for (const operand of expr.target === undefined ? expr.args : [expr.target, ...expr.args])
+          visit(operand, inFormat || expr.function === 'format');
         break;
       case 'list':
         if (!inFormat) checkSame(expr.elements.map((element, index) => [element, expr.optionals.has(index)]));
@@ -37,10 +56,10 @@ export function validateLiterals(checked: CheckedExpr, problems: Problems): void
         }
         break;
       case 'struct':
-        for (const field of expr.fields) visit(field.value, false);
+        for (const field of expr.fields) visit(field.value, inFormat);
         break;
       case 'comprehension':
-        for (const part of [expr.range, expr.init, expr.condition, expr.step, expr.result]) visit(part, false);
+        for (const part of [expr.range, expr.init, expr.condition, expr.step, expr.result]) visit(part, inFormat);
         break;
       default:
         break;
@@ -48,14 +67,35 @@ export function validateLiterals(checked: CheckedExpr, problems: Problems): void
   }
 
   function checkCall(expr: CallExpr): void {
-    const argument = expr.args.at(-1);
-    if (argument?.kind !== 'literal' || typeof argument.value !== 'string') return;
-    const text = argument.value;
+    const [argument] = expr.args;
+    if (argument?.kind !== 'literal') return;
+    const { value } = argument;
     const invalid =
-      (expr.function === 'duration' && parseDuration(text) === undefined) ||
-      (expr.function === 'timestamp' && parseTimestamp(text) === undefined) ||
-      (expr.function === 'matches' && patternProgram(text) instanceof Failure);
+      (expr.function === 'duration' && toDuration(value) instanceof Failure) ||
+      (expr.function === 'timestamp' && toTimestamp(value) instanceof Failure) ||
+      (expr.function === 'matches' && typeof value === 'string' && patternProgram(value) instanceof Failure);
     if (invalid && checked.calls.has(expr)) problems.report(argument.position, `invalid ${expr.function} argument`);
+  }
+
+  function checkFormat({ target, args: [list], position }: CallExpr): void {
+    if (target?.kind !== 'literal' || typeof target.value !== 'string' || list?.kind !== 'list') return;
+    let at = position;
+    const check = (verb: string, argument: Expr): Failure | undefined => {
+      const type = checked.types.get(argument) ?? dynType;
+      if (type.kind === 'dyn' || formatKinds[verb.toLowerCase()]?.includes(type.kind) === true)
+        return partsOf(argument).reduce<Failure | undefined>((found, part) => found ?? check(verb, part), undefined);
+      at = argument.position;
+      return wrongType(verb, formatType(type).replace(/\(.*/, ''));
+    };
+    const { length } = list.elements;
+    const result = expandFormat(
+      target.value,
+      length,
+      ({ verb }, index) => check(verb, list.elements[index] as Expr) ?? '',
+    );
+    if (result instanceof Failure) problems.report(at, result.message);
+    else if (result.used < length)
+      problems.report(at, `too many arguments supplied to string.format (expected ${result.used}, got ${length})`);
   }
 
   function checkSame(items: readonly (readonly [Expr, boolean])[]): void {

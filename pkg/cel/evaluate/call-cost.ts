@@ -1,5 +1,5 @@
 import { traversalCost } from './traversal-cost.ts';
-import { CelList, CelOpaque, Failure, type Outcome } from '../values.ts';
+import { CelList, CelOpaque, CelOptional, Failure, type Outcome } from '../values.ts';
 import { sizeOf } from '../library/standard.ts';
 import { foldedFunctions } from '../library/conversions.ts';
 
@@ -16,6 +16,7 @@ export type CallCost = (first: Outcome | undefined, second: Outcome | undefined,
 /** Returns the length of a string, list, map or address; 1 for every other value. */
 export function actualSize(value: Outcome | undefined): number {
   if (value === undefined || value instanceof Failure) return 1;
+  if (value instanceof CelOptional) return actualSize(value.value);
   if (value instanceof CelOpaque) {
     const content = value.content;
     return typeof content === 'object' && content !== null && 'size' in content && typeof content.size === 'number'

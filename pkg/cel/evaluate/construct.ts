@@ -2,7 +2,7 @@ import type { Expr, ListExpr, MapExpr, StructExpr } from '../syntax/ast.ts';
 import { buildMap, LiteralMap } from '../value/maps.ts';
 import { CelList, CelMap, CelOptional, type CelValue, Failure, type Outcome } from '../values.ts';
 import { listCost, mapCost, structCost } from './call-cost.ts';
-import { type Step, charge } from './frame.ts';
+import { type Frame, type Step, charge } from './frame.ts';
 import { type PlanContext, type Planned, constant } from './planned.ts';
 
 type PlanNode = (context: PlanContext, expr: Expr) => Planned;
@@ -13,26 +13,34 @@ function unwrap(value: CelValue, optional: boolean): Outcome | undefined {
   return value instanceof CelOptional ? value.value : new Failure('no such overload');
 }
 
-export function planList(context: PlanContext, expr: ListExpr, plan: PlanNode): Planned {
-  const elements = expr.elements.map((element) => plan(context, element));
-  if (context.fold && expr.optionals.size === 0 && elements.every((element) => element.constant !== undefined)) {
-    return constant(new CelList(elements.map((element) => element.constant?.value)));
+/** A list or a map whose parts are all constant is built at compile time, and costs nothing. */
+function planLiteral(context: PlanContext, parts: readonly Planned[], cost: number, build: Step): Planned {
+  if (context.fold && parts.every((part) => part.constant !== undefined)) {
+    const folded = build({ slots: [], cost: 0, limit: 0 });
+    if (!(folded instanceof Failure)) return constant(folded);
   }
-  const steps = elements.map((element) => element.run);
   return {
     run: (frame) => {
-      charge(frame, listCost);
-      const items: CelValue[] = [];
-      for (const [index, step] of steps.entries()) {
-        const value = step(frame);
-        if (value instanceof Failure) return value;
-        const item = unwrap(value, expr.optionals.has(index));
-        if (item instanceof Failure) return item;
-        if (item !== undefined) items.push(item);
-      }
-      return new CelList(items);
+      charge(frame, cost);
+      return build(frame);
     },
   };
+}
+
+export function planList(context: PlanContext, expr: ListExpr, plan: PlanNode): Planned {
+  const elements = expr.elements.map((element) => plan(context, element));
+  const build = (frame: Frame): Outcome => {
+    const items: CelValue[] = [];
+    for (const [index, element] of elements.entries()) {
+      const value = element.run(frame);
+      if (value instanceof Failure) return value;
+      const item = unwrap(value, expr.optionals.has(index));
+      if (item instanceof Failure) return item;
+      if (item !== undefined) items.push(item);
+    }
+    return new CelList(items);
+  };
+  return planLiteral(context, elements, listCost, build);
 }
 
 export function planMap(context: PlanContext, expr: MapExpr, plan: PlanNode): Planned {
@@ -41,34 +49,25 @@ export function planMap(context: PlanContext, expr: MapExpr, plan: PlanNode): Pl
     value: plan(context, entry.value),
     optional: entry.optional,
   }));
-  if (
-    context.fold &&
-    entries.every(({ key, value, optional }) => !optional && key.constant !== undefined && value.constant !== undefined)
-  ) {
-    const folded = buildMap(
-      entries.map(({ key, value }): [CelValue, CelValue] => [
-        key.constant?.value ?? null,
-        value.constant?.value ?? null,
-      ]),
-    );
-    if (!(folded instanceof Failure)) return constant(folded);
-  }
-  return {
-    run: (frame) => {
-      charge(frame, mapCost);
-      const pairs: [CelValue, CelValue][] = [];
-      for (const entry of entries) {
-        const key = entry.key.run(frame);
-        if (key instanceof Failure) return key;
-        const value = entry.value.run(frame);
-        if (value instanceof Failure) return value;
-        const shown = unwrap(value, entry.optional);
-        if (shown instanceof Failure) return shown;
-        if (shown !== undefined) pairs.push([key, shown]);
-      }
-      return buildMap(pairs);
-    },
+  const build = (frame: Frame): Outcome => {
+    const pairs: [CelValue, CelValue | undefined][] = [];
+    for (const entry of entries) {
+      const key = entry.key.run(frame);
+      if (key instanceof Failure) return key;
+      const value = entry.value.run(frame);
+      if (value instanceof Failure) return value;
+      const shown = unwrap(value, entry.optional);
+      if (shown instanceof Failure) return shown;
+      pairs.push([key, shown]);
+    }
+    return buildMap(pairs);
   };
+  return planLiteral(
+    context,
+    entries.flatMap(({ key, value }) => [key, value]),
+    mapCost,
+    build,
+  );
 }
 
 export function planStruct(context: PlanContext, expr: StructExpr, plan: PlanNode): Planned {

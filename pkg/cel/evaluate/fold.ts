@@ -21,7 +21,7 @@ export function planFold(
   const { scope } = context;
   const { run: range } = plan(context, expr.range);
   const { run: init } = plan(context, expr.init);
-  const accumulator = scope.push(expr.accumulator);
+  const accumulator = scope.push(expr.accumulator, init);
   const variable = scope.push(expr.variable);
   const variable2 = expr.variable2 === undefined ? undefined : scope.push(expr.variable2);
   const { run: condition } = plan(context, expr.condition);
@@ -35,7 +35,8 @@ export function planFold(
     run: (frame) => {
       const over = range(frame);
       if (over instanceof Failure) return over;
-      frame.slots[accumulator] = init(frame);
+      // As in upstream, the initial value costs nothing unless it is read: cel.bind() and optMap() may not need theirs.
+      frame.slots[accumulator] = undefined;
       const failure =
         over instanceof CelList
           ? overList(frame, loop, over)

@@ -59,7 +59,7 @@ export function planNotStrictlyFalse({ run: step }: Planned): Planned {
   };
 }
 
-/** `a.or(b)` and `a.orValue(b)`: evaluate b only when a is none. */
+/** `a.or(b)` and `a.orValue(b)`: evaluate b only when a is none. An a that is not optional is the result. */
 export function planOrOptional(
   [{ run: leftStep }, { run: rightStep }]: readonly [Planned, Planned],
   unwrap: boolean,
@@ -67,8 +67,7 @@ export function planOrOptional(
   return {
     run: (frame) => {
       const left = leftStep(frame);
-      if (left instanceof Failure) return left;
-      if (!(left instanceof CelOptional)) return noOverload;
+      if (!(left instanceof CelOptional)) return left;
       if (left.value === undefined) return rightStep(frame);
       return unwrap ? left.value : left;
     },

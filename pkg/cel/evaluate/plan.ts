@@ -1,5 +1,6 @@
 import type { ResolvedCall } from '../check/checker.ts';
 import { foldedFunctions } from '../library/conversions.ts';
+import { patternProgram } from '../library/patterns.ts';
 import type { CallExpr, Expr, IdentExpr, SelectExpr } from '../syntax/ast.ts';
 import { CelError } from '../errors.ts';
 import { typeValues } from '../type-names.ts';
@@ -38,8 +39,8 @@ export function plan(context: PlanContext, expr: Expr): Planned {
 
 function planIdent(context: PlanContext, expr: IdentExpr): Planned {
   const name = context.checked.names.get(expr);
-  const slot = name === undefined ? context.scope.local(expr.name) : undefined;
-  if (slot !== undefined) return readSlot(slot, expr.name);
+  const local = name === undefined ? context.scope.local(expr.name) : undefined;
+  if (local !== undefined) return readSlot(local.slot, expr.name, local.init);
   return planName(context, expr, name ?? expr.name);
 }
 
@@ -51,11 +52,12 @@ function planName(context: PlanContext, expr: Expr, name: string): Planned {
   return readSlot(context.scope.global(name), name);
 }
 
-function readSlot(slot: number, name: string): Planned {
+function readSlot(slot: number, name: string, init?: Step): Planned {
   const missing = new Failure(`no such attribute(s): ${name}`);
   const bare: Step = (frame) => {
     const value = frame.slots[slot];
-    return value === undefined ? missing : value;
+    if (value !== undefined) return value;
+    return init === undefined ? missing : (frame.slots[slot] = init(frame));
   };
   return {
     run: (frame) => {
@@ -72,24 +74,25 @@ function planSelect(context: PlanContext, expr: SelectExpr): Planned {
   const operand = plan(context, expr.operand);
   const { field } = expr;
   if (!expr.testOnly) return planQualifier(operand, (value) => fieldValue(value, field));
-  return {
-    run: (frame) => {
-      const value = operand.run(frame);
-      return value instanceof Failure ? value : hasField(value, field);
-    },
+  // A presence test does not pay for the chain itself.
+  const test = planQualifier(operand, (value) => hasField(value, field)).uncharged;
+  const run: Step = (frame) => {
+    const result = test(frame);
+    return isAbsent(result) ? false : result;
   };
+  return { run, uncharged: run };
 }
 
-/** Compiles access to a field or an index. */
+/** Compiles access to a field or an index. An optional access that finds nothing is free, and ends the chain. */
 function planQualifier(
   operand: Planned,
   read: (value: CelValue, frame: Frame) => Outcome,
-  isFree?: (result: Outcome) => boolean,
-): Planned {
+  isOptional = false,
+): Planned & { readonly uncharged: Step } {
   const qualify = (value: Outcome, frame: Frame): Outcome => {
-    if (value instanceof Failure) return value;
+    if (value instanceof Failure || isAbsent(value)) return value;
     const result = read(value, frame);
-    if (isFree?.(result) !== true) charge(frame, 1);
+    if (!(isAbsent(result) && (isOptional || value instanceof CelOptional))) charge(frame, 1);
     return result;
   };
   const inner = operand.uncharged ?? operand.run;
@@ -115,7 +118,7 @@ function planIndex(context: PlanContext, expr: CallExpr, optional: boolean): Pla
   const look = optional ? optionalIndexValue : indexValue;
   if (index.constant !== undefined) {
     const { value: key } = index.constant;
-    return planQualifier(operand, (value) => look(value, key), optional ? isAbsent : undefined);
+    return planQualifier(operand, (value) => look(value, key), optional);
   }
   const readIndex = index.uncharged ?? index.run;
   return planQualifier(
@@ -124,7 +127,7 @@ function planIndex(context: PlanContext, expr: CallExpr, optional: boolean): Pla
       const key = readIndex(frame);
       return key instanceof Failure ? key : look(value, key);
     },
-    optional ? isAbsent : undefined,
+    optional,
   );
 }
 
@@ -144,7 +147,7 @@ function planCall(context: PlanContext, expr: CallExpr): Planned {
       return planIndex(context, expr, true);
     case '_?._': {
       const field = expr.args[1]?.kind === 'literal' ? (expr.args[1].value as string) : '';
-      return planQualifier(plan(context, expr.args[0] as Expr), (value) => optionalFieldValue(value, field), isAbsent);
+      return planQualifier(plan(context, expr.args[0] as Expr), (value) => optionalFieldValue(value, field), true);
     }
     default:
       return planFunction(context, expr);
@@ -187,7 +190,7 @@ function planPlainCall(
   const [first, second] = args;
   if (context.fold && args.length === 1 && first?.constant !== undefined && foldedFunctions.has(expr.function)) {
     const value = run(first.constant.value);
-    if (value instanceof Failure) throw new CelError('instantiation', `program instantiation failed: ${value.message}`);
+    if (value instanceof Failure) throw notInstantiated(value);
     return constant(value);
   }
   if (first === undefined) {
@@ -201,6 +204,9 @@ function planPlainCall(
   }
   if (args.length === 1) return unaryCall(first.run, run as (value: CelValue) => Outcome, cost);
   const patternFirst = takesPattern.has(expr.function) && second?.constant !== undefined;
+  const pattern = patternFirst ? second.constant.value : undefined;
+  const program = typeof pattern === 'string' ? patternProgram(pattern) : undefined;
+  if (program instanceof Failure) throw notInstantiated(program);
   if (args.length === 2 && second !== undefined && !patternFirst)
     return binaryCall(first.run, second.run, run as (left: CelValue, right: CelValue) => Outcome, cost);
   return variadicCall(
@@ -209,6 +215,9 @@ function planPlainCall(
     cost,
   );
 }
+
+const notInstantiated = ({ message }: Failure): CelError =>
+  new CelError('instantiation', `program instantiation failed: ${message}`);
 
 /** With a constant pattern these are compiled to functions of the text, which cost nothing if that fails. */
 const takesPattern: ReadonlySet<string> = new Set(['matches', 'find', 'findAll']);

@@ -1,9 +1,18 @@
+import type { Step } from './frame.ts';
+
+interface Local {
+  readonly name: string;
+  readonly slot: number;
+  /** Computes the value when the variable is first read. */
+  readonly init: Step | undefined;
+}
+
 /**
  * Assigns each variable of an expression a slot in the frame. An inner variable hides an outer one of the same name.
  */
 export class Scope {
   readonly #globals = new Map<string, number>();
-  readonly #locals: { readonly name: string; readonly slot: number }[] = [];
+  readonly #locals: Local[] = [];
   #slots = 0;
 
   get slotCount(): number {
@@ -15,9 +24,9 @@ export class Scope {
     return this.#globals;
   }
 
-  push(name: string): number {
+  push(name: string, init?: Step): number {
     const slot = this.#slots++;
-    this.#locals.push({ name, slot });
+    this.#locals.push({ name, slot, init });
     return slot;
   }
 
@@ -25,8 +34,8 @@ export class Scope {
     this.#locals.pop();
   }
 
-  local(name: string): number | undefined {
-    return this.#locals.findLast((local) => local.name === name)?.slot;
+  local(name: string): Local | undefined {
+    return this.#locals.findLast((local) => local.name === name);
   }
 
   global(name: string): number {

@@ -1,4 +1,4 @@
-import { type Implementation, type Library, declare, memberOverload, overload } from '../functions.ts';
+import { type Library, declare, memberOverload, overload } from '../functions.ts';
 import { runtimeTypeName } from '../type-names.ts';
 import { dynType, intType, listOf, parameterType } from '../types.ts';
 import { equalOutcomes } from '../value/equality.ts';
@@ -55,7 +55,8 @@ function flatten(list: CelList, depth: bigint): Outcome {
 }
 
 /** Sorts a list by a list of keys; items with equal keys keep their order. */
-function sortByKeys(list: CelList, keyList: CelList): Outcome {
+function sortByKeys(list: CelValue | undefined, keyList = list): Outcome {
+  if (!(list instanceof CelList && keyList instanceof CelList)) return new Failure('no such overload');
   const items = itemsOf(list);
   const keys = itemsOf(keyList);
   if (items instanceof Failure) return items;
@@ -65,15 +66,13 @@ function sortByKeys(list: CelList, keyList: CelList): Outcome {
   if (order(first, first) === undefined) return new Failure('list elements must be comparable');
   if (keys.some((key) => runtimeTypeName(key) !== runtimeTypeName(first)))
     return new Failure('list elements must have the same type');
-  let failure: Failure | undefined;
   const positions = keys
     .map((_, index) => index)
     .sort((left, right) => {
       const result = order(keys[left] as CelValue, keys[right] as CelValue);
-      if (result instanceof Failure) failure = result;
       return typeof result === 'number' ? result : 0;
     });
-  return failure ?? new CelList(positions.map((index) => items[index]));
+  return new CelList(positions.map((index) => items[index]));
 }
 
 function range(size: bigint): Outcome {
@@ -128,24 +127,20 @@ export const listExtensionLibrary: Library = [
     ],
     dispatch: flattenAny,
   },
-  declare(
-    'sort',
-    ...comparableTypes.map(([id, type]) =>
-      memberOverload(`list_${id}_sort`, [listOf(type)], listOf(type), ((list: CelList) =>
-        sortByKeys(list, list)) as Implementation),
+  {
+    name: 'sort',
+    overloads: comparableTypes.map(([id, type]) =>
+      memberOverload(`list_${id}_sort`, [listOf(type)], listOf(type), sortByKeys),
     ),
-  ),
-  declare(
-    '@sortByAssociatedKeys',
-    ...comparableTypes.map(([id, type]) =>
-      memberOverload(
-        `list_${id}_sortByAssociatedKeys`,
-        [listOf(t), listOf(type)],
-        listOf(t),
-        sortByKeys as Implementation,
-      ),
+    dispatch: sortByKeys,
+  },
+  {
+    name: '@sortByAssociatedKeys',
+    overloads: comparableTypes.map(([id, type]) =>
+      memberOverload(`list_${id}_sortByAssociatedKeys`, [listOf(t), listOf(type)], listOf(t), sortByKeys),
     ),
-  ),
+    dispatch: sortByKeys,
+  },
   declare(
     'lists.range',
     overload('lists_range', [intType], listOf(intType), (size) => range(size as bigint)),

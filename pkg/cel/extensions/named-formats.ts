@@ -1,7 +1,7 @@
 import { type FunctionDeclaration, type Library, declare, memberOverload, overload } from '../functions.ts';
 import { listOf, opaqueType, optionalOf, stringType } from '../types.ts';
 import { utf8Length } from '../value/text.ts';
-import { parseDate, parseTimestamp } from '../value/time.ts';
+import { parseDate } from '../value/time.ts';
 import { CelList, CelOpaque, CelOptional, type CelValue, type Outcome, optionalNone } from '../values.ts';
 import { matchesPattern } from '../library/patterns.ts';
 import { parseRequestUri, UrlParseError } from '../library/url-parts.ts';
@@ -100,6 +100,11 @@ function one(message: string, holds: (text: string) => boolean): Check {
   return (text) => (holds(text) ? [] : [message]);
 }
 
+function isDateTime(text: string): boolean {
+  const [date = '', time = ''] = text.toLowerCase().split('t', 2);
+  return parseDate(date) !== undefined && /^([01]\d|2[0-3])(:[0-5]\d){2}(.\d+)?(z|[+-]\d\d:\d\d)$/u.test(time);
+}
+
 function isBase64(text: string): boolean {
   return text.length % 4 === 0 && matchesPattern(text, '^[A-Za-z0-9+/]+={0,2}$') === true;
 }
@@ -113,23 +118,23 @@ const formats: ReadonlyMap<string, NamedFormat> = new Map<string, NamedFormat>([
   ['dns1123SubdomainPrefix', { name: 'DNS1123SubdomainPrefix', check: asPrefix(checkSubdomain), patternSize: 60 }],
   ['dns1035LabelPrefix', { name: 'DNS1035LabelPrefix', check: asPrefix(checkLabel1035), patternSize: 30 }],
   ['labelValue', { name: 'LabelValue', check: checkLabelValue, patternSize: 40 }],
-  ['uri', { name: 'URI', check: checkUri, patternSize: 921 }],
+  ['uri', { name: 'URI', check: checkUri, patternSize: 1103 }],
   [
     'uuid',
     {
       name: 'uuid',
       check: one('does not match the UUID format', (text) => matchesPattern(text, uuid) === true),
-      patternSize: 76,
+      patternSize: uuid.length,
     },
   ],
-  ['byte', { name: 'byte', check: one('invalid base64', isBase64), patternSize: 93 }],
-  ['date', { name: 'date', check: one('invalid date', (text) => parseDate(text) !== undefined), patternSize: 110 }],
+  ['byte', { name: 'byte', check: one('invalid base64', isBase64), patternSize: 84 }],
+  ['date', { name: 'date', check: one('invalid date', (text) => parseDate(text) !== undefined), patternSize: 71 }],
   [
     'datetime',
     {
       name: 'datetime',
-      check: one('invalid datetime', (text) => parseTimestamp(text) !== undefined),
-      patternSize: 110,
+      check: one('invalid datetime', isDateTime),
+      patternSize: 71,
     },
   ],
 ]);

@@ -115,14 +115,14 @@ export const semverLibrary: Library = [
   ),
   declare(
     'major',
-    memberOverload('semver_major', [v], intType, (value) => versionOf(value).numbers[0]),
+    memberOverload('semver_major', [v], intType, (value) => BigInt.asIntN(64, versionOf(value).numbers[0])),
   ),
   declare(
     'minor',
-    memberOverload('semver_minor', [v], intType, (value) => versionOf(value).numbers[1]),
+    memberOverload('semver_minor', [v], intType, (value) => BigInt.asIntN(64, versionOf(value).numbers[1])),
   ),
   declare(
     'patch',
-    memberOverload('semver_patch', [v], intType, (value) => versionOf(value).numbers[2]),
+    memberOverload('semver_patch', [v], intType, (value) => BigInt.asIntN(64, versionOf(value).numbers[2])),
   ),
 ];

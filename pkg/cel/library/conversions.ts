@@ -77,6 +77,7 @@ export const foldedFunctions: ReadonlySet<string> = new Set([
   'bytes',
   'double',
   'duration',
+  'dyn',
   'int',
   'string',
   'timestamp',

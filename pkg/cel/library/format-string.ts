@@ -25,107 +25,88 @@ export interface Clause {
   readonly precision: number | undefined;
 }
 
-/** Splits a format string into text and clauses; a Failure when it is malformed. */
-export function parseFormat(format: string): (string | Clause)[] | Failure {
-  const pieces: (string | Clause)[] = [];
-  let at = 0;
-  while (at < format.length) {
-    const percent = format.indexOf('%', at);
-    if (percent === -1) {
-      pieces.push(format.slice(at));
-      break;
+/**
+ * Replaces each clause of a format string by what `show` returns for it and the index of its argument. Returns the
+ * text, and how many of the `count` arguments it has used.
+ */
+export function expandFormat(
+  format: string,
+  count: number,
+  show: (clause: Clause, index: number) => string | Failure,
+): { readonly text: string; readonly used: number } | Failure {
+  let text = '';
+  let used = 0;
+  for (const [piece, digits, verb = ''] of format.matchAll(/[^%]+|%%|%(?:\.(\d*))?(.)?/gsu)) {
+    if (piece === '%%' || !piece.startsWith('%')) {
+      text += piece === '%%' ? '%' : piece;
+      continue;
     }
-    if (percent > at) pieces.push(format.slice(at, percent));
-    const match = /%(?:\.(\d*))?(.)?/suy;
-    match.lastIndex = percent;
-    const found = match.exec(format);
-    const verb = found?.[2];
-    if (verb === undefined) return new Failure('unexpected end of string');
-    if (verb === '%') {
-      pieces.push('%');
-    } else {
-      if (!'sdfebxXo'.includes(verb))
-        return new Failure(`could not parse formatting clause: unrecognized formatting clause "${verb}"`);
-      const digits = found?.[1];
-      if (digits !== undefined && digits.length > 4)
-        return new Failure('error while parsing precision: value out of range');
-      const precision = digits === undefined || digits === '' ? undefined : Number(digits);
-      if (precision !== undefined && precision > precisionMax)
-        return new Failure(`error while parsing precision: precision ${precision} too large, max ${precisionMax}`);
-      pieces.push({ verb, precision });
-    }
-    at = match.lastIndex;
+    if (piece === '%') return new Failure('unexpected end of string');
+    if (used >= count) return new Failure(`index ${used} out of range`);
+    const problem = clauseProblem(digits, verb);
+    if (problem !== undefined) return new Failure(`could not parse formatting clause: ${problem}`);
+    const shown = show({ verb, precision: digits === undefined ? undefined : Number(digits) }, used++);
+    if (shown instanceof Failure) return new Failure(`error during formatting: ${shown.message}`);
+    text += shown;
+    if (text.length > textSizeMax) return textTooLong;
   }
-  return pieces;
+  return { text, used };
+}
+
+function clauseProblem(digits: string | undefined, verb: string): string | undefined {
+  if (digits === '' || verb === '') return 'error while parsing precision: could not find end of precision specifier';
+  if (Number(digits) > precisionMax) return `error while parsing precision: precision too large, max ${precisionMax}`;
+  return 'sdfebxXo'.includes(verb) ? undefined : `unrecognized formatting clause "${verb}"`;
 }
 
 /** Implements `'%d of %s'.format([1, 'x'])`. */
 export function formatText(format: string, args: CelList): Outcome {
-  const pieces = parseFormat(format);
-  if (pieces instanceof Failure) return pieces;
-  let result = '';
-  let used = 0;
-  for (const piece of pieces) {
-    if (typeof piece === 'string') {
-      result += piece;
-      continue;
-    }
-    if (used >= args.size) return new Failure(`index ${used} out of range`);
-    const value = args.at(used);
-    used += 1;
-    if (value instanceof Failure) return value;
-    const shown = formatClause(piece, value);
-    if (shown instanceof Failure) return new Failure(`error during formatting: ${shown.message}`);
-    result += shown;
-    if (result.length > textSizeMax) return textTooLong;
-  }
-  return used < args.size
-    ? new Failure(`too many arguments supplied to string.format (expected ${used}, got ${args.size})`)
-    : result;
+  const expanded = expandFormat(format, args.size, (clause, index) => {
+    const value = args.at(index);
+    return value instanceof Failure ? value : formatClause(clause, value);
+  });
+  return expanded instanceof Failure ? expanded : expanded.text;
 }
+
+const wrongTypeMessages: Readonly<Record<string, string>> = {
+  s: 'string clause can only be used on strings, bools, bytes, ints, doubles, maps, lists, types, durations, and timestamps',
+  d: 'decimal clause can only be used on integers',
+  f: 'fixed-point clause can only be used on doubles',
+  e: 'scientific clause can only be used on doubles',
+  b: 'only integers and bools can be formatted as binary',
+  o: 'octal clause can only be used on integers',
+  x: 'only integers, byte buffers, and strings can be formatted as hex',
+};
+
+export const wrongType = (verb: string, typeName: string): Failure =>
+  new Failure(`${wrongTypeMessages[verb.toLowerCase()] ?? ''}, was given ${typeName}`);
 
 function formatClause({ verb, precision }: Clause, value: CelValue): string | Failure {
+  if (verb === 's') return formatValue(value);
+  return formatNumber(verb, precision, value) ?? wrongType(verb, runtimeTypeName(value));
+}
+
+/** Returns undefined for a value of the wrong type. */
+function formatNumber(verb: string, precision: number | undefined, value: CelValue): string | undefined {
   switch (verb) {
-    case 's':
-      return formatValue(value);
     case 'd':
-      return formatDecimal(value);
+      return formatRadix(value, 10);
     case 'f':
-      return formatDoubleClause(value, 'fixed-point', (double) => fixed(double, precision ?? defaultPrecision));
+      return formatDouble(value, (double) => fixed(double, precision ?? defaultPrecision));
     case 'e':
-      return formatDoubleClause(value, 'scientific', (double) => exponential(double, precision ?? 0));
+      return formatDouble(value, (double) => exponential(double, precision ?? 0));
     case 'b':
-      return typeof value === 'boolean'
-        ? value
-          ? '1'
-          : '0'
-        : formatRadix(value, 2, 'only integers and bools can be formatted as binary');
+      return formatRadix(typeof value === 'boolean' ? BigInt(value) : value, 2);
     case 'o':
-      return formatRadix(value, 8, 'octal clause can only be used on integers');
-    default: {
-      const shown = formatHex(value);
-      return verb === 'X' && typeof shown === 'string' ? shown.toUpperCase() : shown;
-    }
+      return formatRadix(value, 8);
+    default:
+      return verb === 'X' ? formatHex(value)?.toUpperCase() : formatHex(value);
   }
 }
 
-function givenType(value: CelValue): string {
-  return `, was given ${runtimeTypeName(value)}`;
-}
-
-function formatDecimal(value: CelValue): string | Failure {
-  if (typeof value === 'bigint') return String(value);
-  return value instanceof CelUint
-    ? String(value.value)
-    : new Failure(`decimal clause can only be used on integers${givenType(value)}`);
-}
-
-function formatDoubleClause(value: CelValue, clause: string, show: (value: number) => string): string | Failure {
+function formatDouble(value: CelValue, show: (value: number) => string): string | undefined {
   if (typeof value === 'number') return Number.isFinite(value) ? show(value) : nonFinite(value);
-  if (value === 'NaN') return 'NaN';
-  if (value === 'Infinity') return '∞';
-  if (value === '-Infinity') return '-∞';
-  return new Failure(`${clause} clause can only be used on doubles${givenType(value)}`);
+  return value === 'NaN' || value === 'Infinity' || value === '-Infinity' ? nonFinite(Number(value)) : undefined;
 }
 
 function nonFinite(value: number): string {
@@ -197,15 +178,14 @@ function superscript(power: string): string {
   return [...power].map((char) => raised[char] ?? char).join('');
 }
 
-function formatRadix(value: CelValue, radix: number, message: string): string | Failure {
-  if (typeof value === 'bigint') return value.toString(radix);
-  return value instanceof CelUint ? value.value.toString(radix) : new Failure(`${message}${givenType(value)}`);
+function formatRadix(value: CelValue, radix: number): string | undefined {
+  const whole = value instanceof CelUint ? value.value : value;
+  return typeof whole === 'bigint' ? whole.toString(radix) : undefined;
 }
 
-function formatHex(value: CelValue): string | Failure {
+function formatHex(value: CelValue): string | undefined {
   if (typeof value === 'string') return Buffer.from(value, 'utf8').toString('hex');
-  if (value instanceof Uint8Array) return Buffer.from(value).toString('hex');
-  return formatRadix(value, 16, 'only integers, byte buffers, and strings can be formatted as hex');
+  return value instanceof Uint8Array ? Buffer.from(value).toString('hex') : formatRadix(value, 16);
 }
 
 /** Formats the argument of `%s`. */
@@ -213,10 +193,7 @@ function formatValue(value: CelValue): string | Failure {
   if (value === null) return 'null';
   if (value instanceof CelList) return formatList(value);
   if (value instanceof CelMap && value.objectName === undefined) return formatMap(value);
-  if (value instanceof CelMap || !isPlain(value)) {
-    const allowed = 'strings, bools, integers, doubles, timestamps, durations, types, bytes, lists, maps and null';
-    return new Failure(`string clause can only be used on ${allowed}${givenType(value)}`);
-  }
+  if (value instanceof CelMap || !isPlain(value)) return wrongType('s', runtimeTypeName(value));
   const shown = toText(value);
   return shown instanceof Failure ? shown : (shown as string);
 }
@@ -259,7 +236,7 @@ function formatMap(map: CelMap): string | Failure {
 /** Formats a value inside a list or map as an expression would write it. */
 function formatNested(value: CelValue): string | Failure {
   if (typeof value === 'number')
-    return Number.isFinite(value) ? exactFixed(value, defaultPrecision) : quote(nonFinite(value));
+    return Number.isFinite(value) ? exactFixed(value, defaultPrecision) : quote(toText(value) as string);
   const shown = formatValue(value);
   if (shown instanceof Failure) return shown;
   if (typeof value === 'string') return quote(shown);

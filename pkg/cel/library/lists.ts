@@ -37,10 +37,13 @@ const summable: readonly (readonly [string, CelType, CelValue])[] = [
   ['duration', durationType, new CelDuration(0n)],
 ];
 
+/** Upstream takes two values for equal if each has an order, but they cannot be compared with each other. */
 function compareItems(left: Outcome, right: Outcome): number | Failure {
   if (left instanceof Failure) return left;
   if (right instanceof Failure) return right;
-  return order(left, right) ?? new Failure('no such overload');
+  const result = order(left, right);
+  if (typeof result === 'number') return result;
+  return order(left, left) === undefined || order(right, right) === undefined ? new Failure('no such overload') : 0;
 }
 
 function isSorted(list: CelList): Outcome {

@@ -33,7 +33,6 @@ export function isZero(value: CelValue): boolean {
   if (value instanceof CelUint) return value.value === 0n;
   if (value instanceof CelDuration) return value.nanos === 0n;
   if (value instanceof CelTimestamp) return value.nanos === timestampMin;
-  if (value instanceof CelOptional) return value.value === undefined || isZero(value.value);
   return value instanceof Uint8Array && value.length === 0;
 }
 

@@ -30,10 +30,13 @@ export function findAllPattern(text: string, pattern: string, limit: number): st
   if (program instanceof Failure) return program;
   const found: string[] = [];
   const matcher = program.matcher(text);
+  let end = -1;
   while ((limit < 0 || found.length < limit) && matcher.find()) {
     // Each search can read the rest of the text.
     spend(10 + text.length / 256);
-    found.push(matcher.group() ?? '');
+    // Go skips an empty match right after another match.
+    if (matcher.end() !== end) found.push(matcher.group() ?? '');
+    end = matcher.end();
   }
   return found;
 }

@@ -1,41 +1,22 @@
-import { type Library, declare, memberOverload, overload } from '../functions.ts';
+import { nanoScale, parseQuantity, type ParsedQuantity, QuantityError } from '../../base/quantity.ts';
+import { type Implementation, type Library, declare, memberOverload, overload } from '../functions.ts';
 import { fitsInt64 } from '../numbers.ts';
 import { boolType, doubleType, intType, opaqueType, stringType } from '../types.ts';
 import { CelOpaque, type CelValue, Failure, type Outcome } from '../values.ts';
 
 export const quantityType = opaqueType('kubernetes.Quantity');
 
-const nanoScale = 1_000_000_000n;
-const quantityTextMax = 512;
-const exponentMax = 40;
-const shape = /^([+-]?)([0-9]*)(?:\.([0-9]*))?([eEinumkKMGTP]*[-+]?[0-9]*)$/;
-const powersOfTen = new Map([
-  ['n', -9],
-  ['u', -6],
-  ['m', -3],
-  ['', 0],
-  ['k', 3],
-  ['M', 6],
-  ['G', 9],
-  ['T', 12],
-  ['P', 15],
-  ['E', 18],
-]);
-const powersOfTwo = new Map([
-  ['Ki', 10n],
-  ['Mi', 20n],
-  ['Gi', 30n],
-  ['Ti', 40n],
-  ['Pi', 50n],
-  ['Ei', 60n],
-]);
+type Held = ParsedQuantity['held'];
 
-/** An exact value in units of 10^-9. */
+/** Upstream's representation decides whether a quantity is an integer: 1000m and 1.5Gi are not. */
 class Amount {
+  /** The exact value times 10^9. */
   readonly nano: bigint;
+  readonly held: Held;
 
-  constructor(nano: bigint) {
+  constructor({ nano, held }: Pick<ParsedQuantity, 'nano' | 'held'>) {
     this.nano = nano;
+    this.held = held;
   }
 
   equals(other: unknown): boolean {
@@ -43,52 +24,53 @@ class Amount {
   }
 }
 
-/** Returns the value of a quantity times 10^9, rounded away from zero; a Failure when the string is invalid. */
-export function parseQuantityNano(text: string): bigint | Failure {
-  const match = text.length > quantityTextMax ? null : shape.exec(text);
-  const [, sign = '', whole = '', fraction = '', suffix = ''] = match ?? [];
-  if (match === null || text === '')
-    return new Failure("quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'");
-  const scale = readSuffix(suffix);
-  if (scale === undefined) return new Failure("unable to parse quantity's suffix");
-  const digits = BigInt(whole + fraction) << scale.bits;
-  const power = Math.max(-quantityTextMax, Math.min(exponentMax, scale.exponent)) - fraction.length + 9;
-  const nano = power >= 0 ? digits * 10n ** BigInt(power) : roundUp(digits, 10n ** BigInt(-power));
-  return sign === '-' ? -nano : nano;
-}
-
-function roundUp(value: bigint, divisor: bigint): bigint {
-  return (value + divisor - 1n) / divisor;
-}
-
-function readSuffix(suffix: string): { exponent: number; bits: bigint } | undefined {
-  const bits = powersOfTwo.get(suffix);
-  if (bits !== undefined) return { exponent: 0, bits };
-  const exponent = powersOfTen.get(suffix);
-  if (exponent !== undefined) return { exponent, bits: 0n };
-  const scientific = /^[eE]([-+]?[0-9]{1,9})$/.exec(suffix);
-  return scientific === null ? undefined : { exponent: Number(scientific[1]), bits: 0n };
-}
-
-function wrap(nano: bigint): CelOpaque {
-  return new CelOpaque(quantityType.name, new Amount(nano));
-}
-
-function nanoOf(value: CelValue | undefined): bigint {
-  const content = value instanceof CelOpaque ? value.content : undefined;
-  return content instanceof Amount ? content.nano : 0n;
-}
+const amountOf = (value: CelValue | undefined): Amount => (value as CelOpaque).content as Amount;
+const nanoOf = (value: CelValue | undefined): bigint => amountOf(value).nano;
+const scaled = ({ value, exponent }: Held, to: number): bigint => value * 10n ** BigInt(exponent - to);
 
 /** Returns the value of `quantity(text)`. */
 export function quantity(text: string): Outcome {
-  const nano = parseQuantityNano(text);
-  return nano instanceof Failure ? nano : wrap(nano);
+  try {
+    return new CelOpaque(quantityType.name, new Amount(parseQuantity(text)));
+  } catch (err) {
+    if (err instanceof QuantityError) return new Failure(err.message);
+    throw err;
+  }
 }
 
-function asInteger(nano: bigint): Outcome {
-  return nano % nanoScale === 0n && fitsInt64(nano / nanoScale)
-    ? nano / nanoScale
+function heldSum(left: Held, right: Held): Held {
+  const isSmall = left.isSmall && right.isSmall;
+  if (isSmall && right.value === 0n) return left;
+  if (isSmall && left.value === 0n) return right;
+  const exponent = Math.min(left.exponent, right.exponent);
+  const terms = [scaled(left, exponent), scaled(right, exponent)] as const;
+  const value = terms[0] + terms[1];
+  return { value, exponent, isSmall: isSmall && [...terms, value].every(fitsInt64) };
+}
+
+/** Adds or subtracts a quantity or an int. */
+const sum =
+  (sign: bigint): Implementation =>
+  (left, right) => {
+    const own = amountOf(left);
+    const { nano, held } =
+      typeof right === 'bigint'
+        ? { nano: right * nanoScale, held: { value: right, exponent: 0, isSmall: true } }
+        : amountOf(right);
+    const total = { nano: own.nano + sign * nano, held: heldSum(own.held, { ...held, value: sign * held.value }) };
+    return new CelOpaque(quantityType.name, new Amount(total));
+  };
+
+function asInteger(value: CelValue | undefined): Outcome {
+  const { held } = amountOf(value);
+  return held.isSmall && held.exponent >= 0 && fitsInt64(scaled(held, 0))
+    ? scaled(held, 0)
     : new Failure('cannot convert value to integer');
+}
+
+function asFloat(value: CelValue | undefined): number {
+  const { held } = amountOf(value);
+  return Number(held.value) * Number(`1e${held.exponent}`);
 }
 
 function compare(left: bigint, right: bigint): bigint {
@@ -106,12 +88,7 @@ export const quantityLibrary: Library = [
   ),
   declare(
     'isQuantity',
-    overload(
-      'is_quantity_string',
-      [stringType],
-      boolType,
-      (text) => !(parseQuantityNano(text as string) instanceof Failure),
-    ),
+    overload('is_quantity_string', [stringType], boolType, (text) => !(quantity(text as string) instanceof Failure)),
   ),
   declare(
     'sign',
@@ -130,30 +107,20 @@ export const quantityLibrary: Library = [
     'compareTo',
     memberOverload('quantity_compare_to', pair, intType, (left, right) => compare(nanoOf(left), nanoOf(right))),
   ),
-  declare(
-    'asApproximateFloat',
-    memberOverload('quantity_get_float', [q], doubleType, (value) => Number(nanoOf(value)) / 1e9),
-  ),
-  declare(
-    'asInteger',
-    memberOverload('quantity_get_int', [q], intType, (value) => asInteger(nanoOf(value))),
-  ),
+  declare('asApproximateFloat', memberOverload('quantity_get_float', [q], doubleType, asFloat)),
+  declare('asInteger', memberOverload('quantity_get_int', [q], intType, asInteger)),
   declare(
     'isInteger',
-    memberOverload('quantity_is_integer', [q], boolType, (value) => !(asInteger(nanoOf(value)) instanceof Failure)),
+    memberOverload('quantity_is_integer', [q], boolType, (value) => !(asInteger(value) instanceof Failure)),
   ),
   declare(
     'add',
-    memberOverload('quantity_add', pair, q, (left, right) => wrap(nanoOf(left) + nanoOf(right))),
-    memberOverload('quantity_add_int', [q, intType], q, (left, right) =>
-      wrap(nanoOf(left) + (right as bigint) * nanoScale),
-    ),
+    memberOverload('quantity_add', pair, q, sum(1n)),
+    memberOverload('quantity_add_int', [q, intType], q, sum(1n)),
   ),
   declare(
     'sub',
-    memberOverload('quantity_sub', pair, q, (left, right) => wrap(nanoOf(left) - nanoOf(right))),
-    memberOverload('quantity_sub_int', [q, intType], q, (left, right) =>
-      wrap(nanoOf(left) - (right as bigint) * nanoScale),
-    ),
+    memberOverload('quantity_sub', pair, q, sum(-1n)),
+    memberOverload('quantity_sub_int', [q, intType], q, sum(-1n)),
   ),
 ];

@@ -1,4 +1,11 @@
-import { type FunctionDeclaration, type Library, declare, memberOverload, overload } from '../functions.ts';
+import {
+  type FunctionDeclaration,
+  type Implementation,
+  type Library,
+  declare,
+  memberOverload,
+  overload,
+} from '../functions.ts';
 import {
   type CelType,
   boolType,
@@ -43,11 +50,12 @@ function sizeFunction(): FunctionDeclaration {
     ['map', mapOf(parameterType('A'), parameterType('B'))],
     ['string', stringType],
   ];
-  return declare(
-    'size',
-    ...types.map(([name, type]) => overload(`size_${name}`, [type], intType, (value) => size(value as CelValue))),
-    ...types.map(([name, type]) => memberOverload(`${name}_size`, [type], intType, (value) => size(value as CelValue))),
-  );
+  const dispatch: Implementation = (value) => size(value as CelValue);
+  const overloads = [
+    ...types.map(([name, type]) => overload(`size_${name}`, [type], intType, dispatch)),
+    ...types.map(([name, type]) => memberOverload(`${name}_size`, [type], intType, dispatch)),
+  ];
+  return { name: 'size', overloads, dispatch };
 }
 
 function textTest(name: string, id: string, test: (text: string, part: string) => boolean): FunctionDeclaration {

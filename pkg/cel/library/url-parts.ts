@@ -1,3 +1,5 @@
+import { parseAddress } from '../extensions/addresses.ts';
+
 /** The parts of a URL, split like Go's net/url does. */
 export interface UrlParts {
   readonly scheme: string;
@@ -59,11 +61,14 @@ function schemeOf(text: string): string {
 
 function hostProblem(host: string): string | undefined {
   const closing = host.lastIndexOf(']');
+  if (host.lastIndexOf('[') > 0) return 'invalid IP-literal';
   if (host.startsWith('[') && closing < 0) return "missing ']' in host";
   const colon = host.indexOf(':', Math.max(0, closing));
   const port = host.startsWith('[') ? host.slice(closing + 1) : colon < 0 ? '' : host.slice(colon);
   if (port !== '' && !/^:\d*$/.test(port)) return `invalid port ${JSON.stringify(port)} after host`;
-  const bad = /[ "<>\\^`{|}]/.exec(host);
+  if (host.startsWith('[') && parseAddress(hostnameOf(host).split('%25')[0] ?? '')?.length !== 16)
+    return 'invalid IP-literal';
+  const bad = /[ #\\^`{|}]/.exec(host);
   if (bad !== null) return `invalid character ${JSON.stringify(bad[0])} in host name`;
   return escapeProblem(host);
 }

@@ -1,7 +1,8 @@
+import { readSchemaDuration } from '../../base/duration.ts';
 import { CelError } from '../errors.ts';
 import { type CelType, type ObjectField, type ObjectType, dynType } from '../types.ts';
 import { deepEqualJson } from '../value/json-equality.ts';
-import { offsetMinutesOf, parseDate, parseDuration, parseTimestamp } from '../value/time.ts';
+import { offsetMinutesOf, parseDate, parseTimestamp } from '../value/time.ts';
 import {
   CelDuration,
   CelList,
@@ -14,6 +15,7 @@ import {
   type MapSource,
   type Outcome,
 } from '../values.ts';
+import { escapeFieldName } from './field-names.ts';
 
 /**
  * Converts a JSON value to a CEL value of a type. Nothing is copied: lists, maps and objects convert their contents on
@@ -62,7 +64,7 @@ const scalarConverters: Readonly<Partial<Record<CelType['kind'], Convert>>> = {
       (nanos, text) => new CelTimestamp(nanos, offsetMinutesOf(text)),
       'date-time',
     ),
-  duration: (value) => scalar(value, parseDuration, (nanos) => new CelDuration(nanos), 'duration'),
+  duration: (value) => scalar(value, readSchemaDuration, (nanos) => new CelDuration(nanos), 'duration'),
 };
 
 function converterOf(type: CelType): Convert {
@@ -176,7 +178,7 @@ class JsonObject implements MapSource {
   }
 
   field(name: string): Outcome | undefined {
-    const field = this.#fields.get(name);
+    const field = this.#fields.get(name) ?? this.#fields.get(escapeFieldName(name) ?? name);
     if (field === undefined) return undefined;
     const property = field.property ?? name;
     const value = Object.hasOwn(this.#raw, property) ? this.#raw[property] : undefined;

@@ -203,7 +203,7 @@ class Parser {
     if (first.kind !== '!' && first.kind !== '-') return this.#member();
     if (first.kind === '-' && isNumber(this.#tokens.peek(1))) return this.#member();
     let count = 0;
-    while (this.#tokens.is(first.kind) && !(first.kind === '-' && count > 0 && isNumber(this.#tokens.peek(1)))) {
+    while (this.#tokens.is(first.kind)) {
       this.#tokens.take();
       count += 1;
     }

@@ -130,7 +130,6 @@ export function toTimestamp(value: CelValue): Outcome {
 
 export function toDuration(value: CelValue): Outcome {
   if (value instanceof CelDuration) return value;
-  if (typeof value === 'bigint') return new CelDuration(value);
   const nanos = typeof value === 'string' ? parseDuration(value) : undefined;
   return nanos === undefined ? impossible(value, 'google.protobuf.Duration') : new CelDuration(nanos);
 }

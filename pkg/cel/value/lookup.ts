@@ -75,7 +75,7 @@ export function optionalFieldValue(target: CelValue, field: string): Outcome {
 /** Implements `has(target.field)`. */
 export function hasField(target: CelValue, field: string): Outcome {
   if (target instanceof CelOptional) return target.value !== undefined && hasField(target.value, field);
-  if (!(target instanceof CelMap)) return false;
+  if (!(target instanceof CelMap)) return target instanceof CelList && fieldValue(target, field);
   const found = target.source.field(field);
   return found instanceof Failure ? found : found !== undefined;
 }

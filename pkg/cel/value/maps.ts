@@ -29,14 +29,14 @@ export class LiteralMap implements MapSource {
   }
 }
 
-/** Builds a map. A key of an invalid type, or a duplicate, gives a Failure. */
-export function buildMap(entries: Iterable<readonly [CelValue, CelValue]>): Outcome {
+/** Builds a map. The last entry of a key counts, and removes it if it has no value. An invalid key gives a Failure. */
+export function buildMap(entries: Iterable<readonly [CelValue, CelValue | undefined]>): Outcome {
   const byKey = new Map<Key, readonly [CelValue, CelValue]>();
   for (const [key, value] of entries) {
     const form = mapKey(key);
     if (form === undefined) return new Failure('unsupported key type');
-    if (byKey.has(form)) return new Failure(`Failed with repeated key`);
-    byKey.set(form, [key, value]);
+    if (value === undefined) byKey.delete(form);
+    else byKey.set(form, [key, value]);
   }
   return new CelMap(new LiteralMap(byKey));
 }

@@ -11,10 +11,9 @@ export function isTimestamp(nanos: bigint): boolean {
   return nanos >= timestampMin && nanos <= timestampMax;
 }
 
-const rfc3339 =
-  /^(\d{4})-(\d{2})-(\d{2})[Tt](\d{2}):(\d{2}):(\d{2})(?:[.,](\d{1,18}))?(?:([Zz])|([+-])(\d{2}):(\d{2}))$/;
+const rfc3339 = /^(\d{4})-(\d{2})-(\d{2})T(\d\d?):(\d{2}):(\d{2})(?:[.,](\d{1,18}))?(?:(Z)|([+-])(\d{2}):(\d{2}))$/;
 
-/** Parses RFC 3339 to nanoseconds since 1970; undefined when the string is invalid. */
+/** Parses RFC 3339, as leniently as Go does, to nanoseconds since 1970; undefined when the string is invalid. */
 export function parseTimestamp(text: string): bigint | undefined {
   if (text.length > 64) return undefined;
   const match = rfc3339.exec(text);
@@ -30,7 +29,7 @@ export function parseTimestamp(text: string): bigint | undefined {
   const days = daysSinceEpoch(year, month, day);
   if (days === undefined || hour > 23 || minute > 59 || second > 59) return undefined;
   const offset = (Number(match[10] ?? 0) * 60 + Number(match[11] ?? 0)) * 60 * (match[9] === '-' ? -1 : 1);
-  if (Number(match[10] ?? 0) > 23 || Number(match[11] ?? 0) > 59) return undefined;
+  if (Number(match[10] ?? 0) > 24 || Number(match[11] ?? 0) > 60) return undefined;
   const seconds = BigInt(days) * 86_400n + BigInt(hour * 3600 + minute * 60 + second - offset);
   const fraction = BigInt((match[7] ?? '').slice(0, 9).padEnd(9, '0'));
   const nanos = seconds * nanosPerSecond + fraction;
@@ -128,8 +127,10 @@ export function civilTime(nanos: bigint, zone: string): CivilTime | undefined {
 /** Returns the offset in seconds east of UTC. */
 function zoneOffset(seconds: number, zone: string): number | undefined {
   if (zone === '' || zone === 'UTC') return 0;
-  const fixed = /^([+-]?)(\d{1,2}):(\d{1,2})$/.exec(zone);
+  const fixed = /^([+-]?)(\d{1,4}):(\d{1,4})$/.exec(zone);
   if (fixed !== null) return (Number(fixed[2]) * 3600 + Number(fixed[3]) * 60) * (fixed[1] === '-' ? -1 : 1);
+  // Unlike Go, Intl ignores the case of names.
+  if (/(^|\/)[^A-Z]/.test(zone)) return undefined;
   try {
     const parts = new Intl.DateTimeFormat('en-US', {
       timeZone: zone,
