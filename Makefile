@@ -172,6 +172,7 @@ size: node_modules ## Print the lines of code of each component
 ##@ Contributors: test
 
 .PHONY: unit test test-all test-rest test-replay test-parity test-cluster test-dashboard contract clients \
+  test-oracles \
   examples containers runtimes hosts simulated-hosts kernel cgroup2 ipvs vagrant-test sim fuzz soak conformance \
   ecosystem api-coverage line-coverage
 
@@ -192,6 +193,9 @@ test-replay: node_modules dist/coxswain.cjs ## Replay recorded requests to an up
 
 test-parity: node_modules ## Compare decisions with recorded upstream results (RECORDED, ONLY, SHOW)
 	@npx tsx test/parity/decisions/main.ts
+
+test-oracles: node_modules ## Compare CEL, server-side apply, YAML and X.509 with Go's libraries (needs Go; ONLY, SEED, COUNT)
+	@npx tsx test/oracles/main.ts $(ONLY) $(call value_flag,SEED,seed) $(call value_flag,COUNT,count)
 
 test-cluster: node_modules dist/coxswain.cjs ## Run the end-to-end tests on a three-node cluster (needs root)
 	@npx jest --selectProjects cluster

@@ -1,25 +1,61 @@
-/** Compares Coxswain with one of the Go programs in this directory. See README.md. */
-import { spawn } from 'node:child_process';
+/** Compares Coxswain with the Go programs in this directory. See README.md. */
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { parseArgs } from 'node:util';
 import { gzipSync } from 'node:zlib';
-import { differenceOf, recordingOf, type Answers, type OracleCase } from './oracle.ts';
-import { answers as x509 } from './x509/answers.ts';
+import { differenceOf, reasonOf, recordingOf, type OracleCase } from './oracle.ts';
+import { oracles } from './oracles.ts';
 
-const oracles: Readonly<Record<string, Answers>> = { x509 };
+interface Options {
+  readonly seed: string;
+  readonly count: string;
+  readonly record: boolean;
+}
 
 /** Keeps the first cases of each group. Groups of accepted inputs are few, but have the most to compare. */
 function sample(): (given: OracleCase) => boolean {
   const counts = new Map<string, number>();
   return ({ kind, label }) => {
-    const group = `${kind} ${label.replace(/"(?:[^"\\]|\\.)*"|\d{4}-\S+/g, '')}`;
+    const group = `${kind} ${label.replace(/"(?:[^"\\]|\\.)*"|\d{4}-\S+|line \d+|['`].*/gs, '')}`;
     const count = (counts.get(group) ?? 0) + 1;
     counts.set(group, count);
     return count <= (/\bvalid$|policies$|constraint $/.test(group) ? 30 : 3);
   };
+}
+
+/** Returns whether there is no new difference. */
+async function compare(name: string, { seed, count, record }: Options): Promise<boolean> {
+  const oracle = oracles[name];
+  if (oracle === undefined) throw new Error(`${name} is not one of the oracles ${Object.keys(oracles).join(', ')}`);
+  const go = spawn('go', ['run', `./${name}`, `-seed=${seed}`, `-count=${count}`], {
+    cwd: __dirname,
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  const exited = once(go, 'close');
+  const isKept = sample();
+  const kept: string[] = [];
+  const differences: string[] = [];
+  const known = new Map<string, number>();
+  for await (const line of createInterface(go.stdout)) {
+    const given = JSON.parse(line) as OracleCase;
+    const difference = await differenceOf(given, oracle);
+    const reason = difference && reasonOf(difference, oracle);
+    if (reason !== undefined) known.set(reason, (known.get(reason) ?? 0) + 1);
+    else if (difference !== undefined) differences.push(`${JSON.stringify(difference)}\n`);
+    else if (isKept(given)) kept.push(`${line}\n`);
+  }
+  if ((await exited)[0] !== 0) throw new Error('the Go program failed');
+  if (record) writeFileSync(recordingOf(name), gzipSync(kept.join(''), { level: 9 }));
+  const report = path.join(__dirname, '../../.cache/oracles', `${name}.jsonl`);
+  mkdirSync(path.dirname(report), { recursive: true });
+  writeFileSync(report, differences.join(''));
+  const result = differences.length === 0 ? 'no new difference' : `${differences.length} differ; see ${report}`;
+  process.stdout.write(`${name}, ${count} cases with seed ${seed}: ${result}\n`);
+  for (const [reason, cases] of known) process.stdout.write(`  known (${cases}): ${reason}\n`);
+  return differences.length === 0;
 }
 
 async function main(): Promise<void> {
@@ -27,34 +63,18 @@ async function main(): Promise<void> {
     allowPositionals: true,
     options: {
       seed: { type: 'string', default: String(Date.now()) },
-      count: { type: 'string', default: '10000' },
+      count: { type: 'string', default: '5000' },
       record: { type: 'boolean', default: false },
+      'if-go': { type: 'boolean', default: false },
     },
   });
-  const [name = ''] = positionals;
-  const answers = oracles[name];
-  if (answers === undefined) throw new Error(`name an oracle: ${Object.keys(oracles).join(', ')}`);
-  const go = spawn('go', ['run', '.', `-seed=${values.seed}`, `-count=${values.count}`], {
-    cwd: path.join(__dirname, name),
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
-  const exited = once(go, 'close');
-  const isKept = sample();
-  const kept: string[] = [];
-  const differences: string[] = [];
-  for await (const line of createInterface(go.stdout)) {
-    const given = JSON.parse(line) as OracleCase;
-    const difference = await differenceOf(given, answers);
-    if (difference !== undefined) differences.push(`${JSON.stringify(difference)}\n`);
-    if (isKept(given) || difference !== undefined) kept.push(`${line}\n`);
+  if (spawnSync('go', ['version']).error !== undefined) {
+    process.stderr.write('The oracles did not run, because Go is not installed.\n');
+    process.exitCode = values['if-go'] ? 0 : 2;
+    return;
   }
-  if ((await exited)[0] !== 0) throw new Error('the Go program failed');
-  if (values.record) writeFileSync(recordingOf(name), gzipSync(kept.join(''), { level: 9 }));
-  const report = path.join(__dirname, '../../.cache/oracles', `${name}.jsonl`);
-  mkdirSync(path.dirname(report), { recursive: true });
-  writeFileSync(report, differences.join(''));
-  process.stdout.write(`seed ${values.seed}: ${differences.length} of ${values.count} cases differ; see ${report}\n`);
-  process.exitCode = differences.length === 0 ? 0 : 1;
+  for (const name of positionals.length > 0 ? positionals : Object.keys(oracles))
+    if (!(await compare(name, values))) process.exitCode = 1;
 }
 
 void main();

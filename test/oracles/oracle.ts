@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { gunzipSync } from 'node:zlib';
@@ -8,7 +8,7 @@ export interface OracleCase {
   readonly kind: string;
   /** Groups similar cases. A recording keeps a few of each group. */
   readonly label: string;
-  /** The input was damaged at random, so Coxswain may reject it although Go does not. */
+  /** The input is, or may be, malformed in a way that Go overlooks. Coxswain may reject it although Go does not. */
   readonly damaged?: true;
   readonly input: unknown;
   /** Go's answer. `null` means that it rejects the input. */
@@ -22,20 +22,43 @@ export interface Difference extends OracleCase {
   readonly got: unknown;
 }
 
-export async function differenceOf(given: OracleCase, answers: Answers): Promise<Difference | undefined> {
+export interface Oracle {
+  readonly answers: Answers;
+  /** The differences that remain on purpose, or that are not worth a fix. */
+  readonly known?: Readonly<Record<string, (difference: Difference) => boolean>>;
+}
+
+/** Returns the reason of a known difference. */
+export const reasonOf = (difference: Difference, { known = {} }: Oracle): string | undefined =>
+  Object.entries(known).find(([, applies]) => applies(difference))?.[0];
+
+const withBigints = (_: string, value: unknown): unknown =>
+  typeof value === 'bigint' ? { bigint: String(value) } : value;
+
+/** Only an error of this type is a rejection. Any other one is a bug. */
+export function nullIfRejected<T>(type: new (...args: never[]) => Error, answer: () => T): T | null {
+  try {
+    return answer();
+  } catch (err) {
+    if (err instanceof type) return null;
+    throw err;
+  }
+}
+
+export async function differenceOf(given: OracleCase, { answers }: Oracle): Promise<Difference | undefined> {
   const answer = answers[given.kind];
   if (answer === undefined) throw new Error(`no function answers cases of the kind ${given.kind}`);
-  const got: unknown = JSON.parse(JSON.stringify(await answer(given.input as never)));
+  const got: unknown = JSON.parse(JSON.stringify(await answer(given.input as never), withBigints));
   const agrees = isDeepStrictEqual(got, given.want) || (given.damaged === true && got === null);
   return agrees ? undefined : { ...given, got };
 }
 
 export const recordingOf = (oracle: string): string => path.join(__dirname, oracle, 'recorded.jsonl.gz');
 
+/** Returns the recorded sample, and the cases that once differed. */
 export function recordedCases(oracle: string): readonly OracleCase[] {
-  const lines = gunzipSync(readFileSync(recordingOf(oracle)))
-    .toString()
-    .trimEnd()
-    .split('\n');
+  const regressions = path.join(__dirname, oracle, 'regressions.jsonl');
+  const text = String(gunzipSync(readFileSync(recordingOf(oracle))));
+  const lines = (text + (existsSync(regressions) ? readFileSync(regressions, 'utf8') : '')).trimEnd().split('\n');
   return lines.map((line) => JSON.parse(line) as OracleCase);
 }

@@ -91,6 +91,7 @@ export const stages: readonly Stage[] = [
   // test/simulation/sim.test.ts has seeds 1 to 25.
   { name: 'simulation', tier: 'rest', command: make('sim', 'SEED=26', 'SEEDS=275') },
   check('new-seeds', 'rest', make('sim', `SEED=${seedOfToday}`, 'SEEDS=100')),
+  check('oracles', 'rest', script('test/oracles/main.ts', '--if-go', `--seed=${seedOfToday}`)),
   check('costs', 'rest', make('costs')),
   jestStage('clients', 'rest'),
   jestStage('examples', 'rest'),

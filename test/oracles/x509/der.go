@@ -5,22 +5,24 @@ import (
 	"crypto/x509"
 	"encoding/asn1"
 	"slices"
+
+	. "coxswain.test/oracles/oracle"
 )
 
 // The generators write DER themselves, because crypto/x509 refuses to write most invalid values.
 
 func tagged(tag byte, parts ...[]byte) []byte {
 	value := asn1.RawValue{Class: int(tag >> 6), IsCompound: tag&0x20 != 0, Tag: int(tag & 0x1f), Bytes: bytes.Join(parts, nil)}
-	return must(asn1.Marshal(value))
+	return Must(asn1.Marshal(value))
 }
 
 func sequence(parts ...[]byte) []byte { return tagged(0x30, parts...) }
 
 func text(tag byte, value string) []byte { return tagged(tag, []byte(value)) }
 
-func integer(value int) []byte { return must(asn1.Marshal(value)) }
+func integer(value int) []byte { return Must(asn1.Marshal(value)) }
 
-func oid(dotted string) []byte { return tagged(6, must(must(x509.ParseOID(dotted)).MarshalBinary())) }
+func oid(dotted string) []byte { return tagged(6, Must(Must(x509.ParseOID(dotted)).MarshalBinary())) }
 
 var yes, null = []byte{1, 1, 0xff}, []byte{5, 0}
 
@@ -47,16 +49,16 @@ func damage(der []byte) []byte {
 		}
 		parts = append(parts, part.FullBytes)
 	}
-	if len(parts) > 0 && chance(90) {
-		index := mostly(60, len(parts)-1, random.IntN(len(parts)))
+	if len(parts) > 0 && Chance(90) {
+		index := Mostly(60, len(parts)-1, Random.IntN(len(parts)))
 		parts[index] = damage(parts[index])
 		return tagged(der[0], parts...)
 	}
 	changed := slices.Clone(value.Bytes)
 	if len(changed) > 0 {
-		changed[random.IntN(len(changed))] ^= 1 << random.IntN(8)
+		changed[Random.IntN(len(changed))] ^= 1 << Random.IntN(8)
 	}
-	return pick(nil, slices.Concat(der, der), tagged(der[0]), tagged(der[0], changed), tagged(der[0], changed),
+	return Pick(nil, slices.Concat(der, der), tagged(der[0]), tagged(der[0], changed), tagged(der[0], changed),
 		tagged(der[0], []byte{0}, value.Bytes), tagged(der[0], value.Bytes, []byte{0}),
-		tagged(pick[byte](1, 2, 3, 4, 6, 12, 19, 0x30, 0x31, 0x80, 0xa0, der[0]^0x20), value.Bytes))
+		tagged(Pick[byte](1, 2, 3, 4, 6, 12, 19, 0x30, 0x31, 0x80, 0xa0, der[0]^0x20), value.Bytes))
 }

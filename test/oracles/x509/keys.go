@@ -15,6 +15,8 @@ import (
 	"fmt"
 	"os"
 	"strings"
+
+	. "coxswain.test/oracles/oracle"
 )
 
 var usualKeys, otherKeys []crypto.Signer
@@ -27,22 +29,22 @@ func allowingWeakKeys(run func()) {
 
 func generateKeys() {
 	for range 6 {
-		usualKeys = append(usualKeys, must(ecdsa.GenerateKey(elliptic.P256(), rand.Reader)))
+		usualKeys = append(usualKeys, Must(ecdsa.GenerateKey(elliptic.P256(), rand.Reader)))
 	}
 	for _, curve := range []elliptic.Curve{elliptic.P224(), elliptic.P384(), elliptic.P521()} {
-		otherKeys = append(otherKeys, must(ecdsa.GenerateKey(curve, rand.Reader)))
+		otherKeys = append(otherKeys, Must(ecdsa.GenerateKey(curve, rand.Reader)))
 	}
 	otherKeys = append(otherKeys, ed25519.NewKeyFromSeed([]byte(rand.Text() + rand.Text())[:ed25519.SeedSize]))
 	allowingWeakKeys(func() {
 		for _, bits := range []int{768, 1024, 1280, 1280, 2048} {
-			otherKeys = append(otherKeys, must(rsa.GenerateKey(rand.Reader, bits)))
+			otherKeys = append(otherKeys, Must(rsa.GenerateKey(rand.Reader, bits)))
 		}
 	})
 }
 
-func anyKey() crypto.Signer { return mostly(30, pick(usualKeys...), otherKeys...) }
+func anyKey() crypto.Signer { return Mostly(30, Pick(usualKeys...), otherKeys...) }
 
-func publicKeyInfo(key any) []byte { return must(x509.MarshalPKIXPublicKey(key)) }
+func publicKeyInfo(key any) []byte { return Must(x509.MarshalPKIXPublicKey(key)) }
 
 type digest struct {
 	hash                 crypto.Hash
@@ -69,27 +71,27 @@ type signer struct {
 func signerOf(key crypto.Signer) signer {
 	switch key := key.(type) {
 	case ed25519.PrivateKey:
-		return signer{key, "Ed25519", sequence(oid("1.3.101.112"), when(chance(10), null)), crypto.Hash(0)}
+		return signer{key, "Ed25519", sequence(oid("1.3.101.112"), when(Chance(10), null)), crypto.Hash(0)}
 	case *rsa.PrivateKey:
-		d := mostly(50, digests[0], digests...)
-		salt := mostly(20, d.hash.Size(), 20, 1)
-		if chance(50) || key.Size() < d.hash.Size()+salt+2 {
-			return signer{key, fmt.Sprint("RSA ", d.hash), sequence(oid(d.withRSA), when(chance(90), null)), d.hash}
+		d := Mostly(50, digests[0], digests...)
+		salt := Mostly(20, d.hash.Size(), 20, 1)
+		if Chance(50) || key.Size() < d.hash.Size()+salt+2 {
+			return signer{key, fmt.Sprint("RSA ", d.hash), sequence(oid(d.withRSA), when(Chance(90), null)), d.hash}
 		}
-		hash := sequence(oid(d.oid), when(chance(50), null))
+		hash := sequence(oid(d.oid), when(Chance(50), null))
 		parameters := sequence(tagged(0xa0, hash), tagged(0xa1, sequence(oid("1.2.840.113549.1.1.8"), hash)), tagged(0xa2, integer(salt)))
 		options := &rsa.PSSOptions{Hash: d.hash, SaltLength: salt}
 		return signer{key, fmt.Sprint("PSS ", d.hash, salt == d.hash.Size()), sequence(oid("1.2.840.113549.1.1.10"), parameters), options}
 	default:
-		d := mostly(8, digests[0], digests...)
+		d := Mostly(8, digests[0], digests...)
 		return signer{key, fmt.Sprint("ECDSA ", d.hash), sequence(oid(d.withEC)), d.hash}
 	}
 }
 
 func (s signer) sign(content []byte) []byte {
 	var signature []byte
-	allowingWeakKeys(func() { signature = must(crypto.SignMessage(s.key, rand.Reader, content, s.options)) })
-	if chance(1) {
+	allowingWeakKeys(func() { signature = Must(crypto.SignMessage(s.key, rand.Reader, content, s.options)) })
+	if Chance(1) {
 		signature[len(signature)-1] ^= 1
 	}
 	return sequence(content, s.algorithm, tagged(3, []byte{0}, signature))
@@ -107,25 +109,25 @@ func blocksOf(text string) (blocks []*pem.Block) {
 }
 
 func keyBlock(key crypto.Signer, certificate string) string {
-	pkcs8 := must(x509.MarshalPKCS8PrivateKey(key))
+	pkcs8 := Must(x509.MarshalPKCS8PrivateKey(key))
 	own := pemOf("PRIVATE KEY", pkcs8)
 	switch key := key.(type) {
 	case *rsa.PrivateKey:
 		own = pemOf("RSA PRIVATE KEY", x509.MarshalPKCS1PrivateKey(key))
 	case *ecdsa.PrivateKey:
-		own = pemOf("EC PRIVATE KEY", must(x509.MarshalECPrivateKey(key)))
+		own = pemOf("EC PRIVATE KEY", Must(x509.MarshalECPrivateKey(key)))
 	}
-	agreement := must(x509.MarshalPKCS8PrivateKey(must(ecdh.X25519().GenerateKey(rand.Reader))))
-	return pick(own, own, own, pemOf("PRIVATE KEY", pkcs8), pemOf("PUBLIC KEY", publicKeyInfo(key.Public())), certificate,
+	agreement := Must(x509.MarshalPKCS8PrivateKey(Must(ecdh.X25519().GenerateKey(rand.Reader))))
+	return Pick(own, own, own, pemOf("PRIVATE KEY", pkcs8), pemOf("PUBLIC KEY", publicKeyInfo(key.Public())), certificate,
 		pemOf("EC PARAMETERS", oid("1.2.840.10045.3.1.7")), pemOf("PRIVATE KEY", pkcs8[:len(pkcs8)-1]),
 		pemOf("PRIVATE KEY", agreement), pemOf("OTHER PRIVATE KEY", pkcs8), " "+own, strings.ReplaceAll(own, "\n", "\r\n"))
 }
 
 // keyCase judges a key file as crypto/tls does for a certificate, and as a file of keys that verify tokens.
-func keyCase() oracleCase {
+func keyCase() Case {
 	key := anyKey()
-	certificate := pemOf("CERTIFICATE", must(x509.CreateCertificate(rand.Reader, &x509.Certificate{}, &x509.Certificate{}, key.Public(), usualKeys[0])))
-	file := strings.Join(several(0, 2, func() string { return keyBlock(mostly(20, key, anyKey()), certificate) }), "")
+	certificate := pemOf("CERTIFICATE", Must(x509.CreateCertificate(rand.Reader, &x509.Certificate{}, &x509.Certificate{}, key.Public(), usualKeys[0])))
+	file := strings.Join(Several(0, 2, func() string { return keyBlock(Mostly(20, key, anyKey()), certificate) }), "")
 	_, err := tls.X509KeyPair([]byte(certificate), []byte(file))
 	verifiers := [][]byte{}
 	for _, block := range blocksOf(file) {
@@ -134,8 +136,8 @@ func keyCase() oracleCase {
 			verifiers = append(verifiers, publicKeyInfo(public))
 		}
 	}
-	want := object{"pair": labelOf(err), "verifiers": verifiers}
-	return oracleCase{Kind: "keys", Label: labelOf(err), Input: object{"certificate": certificate, "file": file}, Want: want}
+	want := Object{"pair": LabelOf(err), "verifiers": verifiers}
+	return Case{Kind: "keys", Label: LabelOf(err), Input: Object{"certificate": certificate, "file": file}, Want: want}
 }
 
 func publicKeyIn(der []byte) any {
@@ -155,27 +157,27 @@ func publicKeyIn(der []byte) any {
 	return key
 }
 
-func pemCase() oracleCase {
-	input := strings.Join(several(1, 3, func() string {
-		block := &pem.Block{Type: pick("A", "CERTIFICATE", "X509 CRL", "A-B", ""), Bytes: []byte(strings.Repeat("ab?", 30)[:pick(0, 1, 2, 3, 50)])}
-		if chance(20) {
+func pemCase() Case {
+	input := strings.Join(Several(1, 3, func() string {
+		block := &pem.Block{Type: Pick("A", "CERTIFICATE", "X509 CRL", "A-B", ""), Bytes: []byte(strings.Repeat("ab?", 30)[:Pick(0, 1, 2, 3, 50)])}
+		if Chance(20) {
 			block.Headers = map[string]string{"Name": "value"}
 		}
 		return string(pem.EncodeToMemory(block))
-	}), pick("", "", "\n", "text\n", "text"))
+	}), Pick("", "", "\n", "text\n", "text"))
 	var edits []string
-	for range random.IntN(3) {
-		edit := pick("", " ", "\t", "\r", "\n", "\v", "=", "-", ":", "A", "\u00a0", "\ufeff", "a: b\n", "-----BEGIN A-----\n", "-----END A-----\n")
-		at := random.IntN(len(input))
-		at = mostly(60, at, 0, at+strings.Index(input[at:], "\n")+random.IntN(2))
+	for range Random.IntN(3) {
+		edit := Pick("", " ", "\t", "\r", "\n", "\v", "=", "-", ":", "A", "\u00a0", "\ufeff", "a: b\n", "-----BEGIN A-----\n", "-----END A-----\n")
+		at := Random.IntN(len(input))
+		at = Mostly(60, at, 0, at+strings.Index(input[at:], "\n")+Random.IntN(2))
 		at = max(0, min(at, len(input)-1))
-		input = strings.ToValidUTF8(input[:at]+edit+input[at+mostly(20, 0, 1):], "")
+		input = strings.ToValidUTF8(input[:at]+edit+input[at+Mostly(20, 0, 1):], "")
 		edits = append(edits, edit)
 	}
-	input = mostly(10, input, strings.ReplaceAll(input, "\n", "\r\n"), strings.TrimSpace(input))
-	want := []object{}
+	input = Mostly(10, input, strings.ReplaceAll(input, "\n", "\r\n"), strings.TrimSpace(input))
+	want := []Object{}
 	for _, block := range blocksOf(input) {
-		want = append(want, object{"type": block.Type, "hasHeaders": len(block.Headers) > 0, "bytes": block.Bytes})
+		want = append(want, Object{"type": block.Type, "hasHeaders": len(block.Headers) > 0, "bytes": block.Bytes})
 	}
-	return oracleCase{Kind: "pem", Label: fmt.Sprintf("%x", edits[:min(1, len(edits))]), Input: object{"text": input}, Want: want}
+	return Case{Kind: "pem", Label: fmt.Sprintf("%x", edits[:min(1, len(edits))]), Input: Object{"text": input}, Want: want}
 }

@@ -1,3 +1,0 @@
-module coxswain.test/oracles/x509
-
-go 1.26
