@@ -3,6 +3,7 @@ import { BoundedCache } from '../base/collections/bounded-cache.ts';
 import {
   decimalSuffixes,
   nanoScale,
+  type ParsedQuantity,
   parseQuantity,
   type Quantity,
   QuantityError,
@@ -10,7 +11,7 @@ import {
 } from '../base/quantity.ts';
 import { spend } from '../base/work.ts';
 
-export { parseQuantity, type Quantity, QuantityError, type QuantityFormat };
+export { parseQuantity, type Quantity, QuantityError };
 
 const suffixOfExponent = new Map([...decimalSuffixes].map(([suffix, exponent]) => [exponent, suffix]));
 const suffixOfBits = ['', 'Ki', 'Mi', 'Gi', 'Ti', 'Pi', 'Ei'];

@@ -491,7 +491,7 @@ describe('runtime errors', () => {
     ['x.s && true', 'no such overload'],
     ['x.i ? 1 : 2', 'no such overload'],
     ["x.i.startsWith('a')", 'no such overload: startsWith(int, string)'],
-    ['size(x.i)', 'no such overload: size(int)'],
+    ['size(x.i)', 'no such overload: size'],
     ["x.s.matches(x.s + '(')", 'error parsing regexp: missing closing ): `text(`'],
     ['x.i.all(y, true)', "got 'types.Int', expected iterable type"],
     ['optional.none().value()', 'optional.none() dereference'],

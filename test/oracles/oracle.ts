@@ -22,10 +22,12 @@ export interface Difference extends OracleCase {
   readonly got: unknown;
 }
 
+/** The differences that remain on purpose, or that are not worth a fix, by their reason. */
+export type KnownDifferences = Readonly<Record<string, (difference: Difference) => boolean>>;
+
 export interface Oracle {
   readonly answers: Answers;
-  /** The differences that remain on purpose, or that are not worth a fix. */
-  readonly known?: Readonly<Record<string, (difference: Difference) => boolean>>;
+  readonly known?: KnownDifferences;
 }
 
 /** Returns the reason of a known difference. */

@@ -135,7 +135,12 @@ export function* updateOwnership(
   managers: Managers,
   now: string,
 ): Sliced<Managers> {
-  const { managers: next, comparison } = yield* releaseChangedFields(writing, before, after, reconciled(writing, managers));
+  const { managers: next, comparison } = yield* releaseChangedFields(
+    writing,
+    before,
+    after,
+    reconciled(writing, managers),
+  );
   const id = managerId(writing.writer);
   const mine = next.get(id);
   const taken = union(comparison.modified, comparison.added);

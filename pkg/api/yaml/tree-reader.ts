@@ -4,7 +4,7 @@ import type { YamlLimits } from './limits.ts';
 import type { SyntaxTree } from './syntax-tree.ts';
 
 /** State shared by the documents of one input. */
-export interface Reading {
+export interface YamlInput {
   readonly limits: YamlLimits;
   readonly used: { values: number; aliasBytes: number };
   /** Set if the input has bytes that are not UTF-8. Gets the error for a value that contains some. */
@@ -30,17 +30,17 @@ function aliasShareMax(values: number): number {
 export class TreeReader {
   readonly root: YamlNode;
   readonly #tree: SyntaxTree;
-  readonly #reading: Reading;
+  readonly #input: YamlInput;
   readonly #linesBefore: number;
   readonly #targets = new Map<Alias, ParsedNode>();
   readonly #expanding = new Set<Alias>();
   #values = 0;
   #aliasValues = 0;
 
-  constructor(tree: SyntaxTree, reading: Reading, linesBefore: number) {
+  constructor(tree: SyntaxTree, input: YamlInput, linesBefore: number) {
     this.root = tree.root;
     this.#tree = tree;
-    this.#reading = reading;
+    this.#input = input;
     this.#linesBefore = linesBefore;
     if (tree.text.includes('*')) this.#findTargets(tree.root, new Map());
   }
@@ -79,7 +79,7 @@ export class TreeReader {
 
   /** Counts one value against the limits. */
   count(textLength = 0): void {
-    const { used, limits } = this.#reading;
+    const { used, limits } = this.#input;
     this.#values++;
     if (++used.values > limits.valuesMax)
       throw new YamlError('limit', `yaml: input has more than ${String(limits.valuesMax)} values`);
@@ -109,7 +109,7 @@ export class TreeReader {
     const source = this.#tree.text;
     const text = String(node.value ?? '');
     this.count(text.length);
-    const { onInvalidText } = this.#reading;
+    const { onInvalidText } = this.#input;
     if (onInvalidText !== undefined && text.includes('\ufffd')) {
       const line = this.#tree.lineOf(source.indexOf('\ufffd', node.range[0]));
       onInvalidText(errorAtLine('encoding', notUtf8, line, this.#linesBefore));

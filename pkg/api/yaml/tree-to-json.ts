@@ -4,7 +4,7 @@ import type { JsonValue } from '../../base/json.ts';
 import { YamlError } from './errors.ts';
 import { jsonKey, jsonScalar, scalarOf, type YamlScalar } from './scalars.ts';
 import { tooDeep } from './syntax-tree.ts';
-import { invalidMerge, isMergeKey, type Reading, type TreeReader, type YamlNode } from './tree-reader.ts';
+import { invalidMerge, isMergeKey, type YamlInput, type TreeReader, type YamlNode } from './tree-reader.ts';
 
 export interface ConversionOptions {
   /** Sorts the keys of YAML maps by their bytes, as upstream does. By default they keep the order of the file. */
@@ -17,7 +17,7 @@ export interface ConversionOptions {
   readonly strictBooleans?: boolean;
 }
 
-export type Conversion = ConversionOptions & Reading;
+export type Conversion = ConversionOptions & YamlInput;
 
 type Members = Map<string, JsonValue>;
 

@@ -1,27 +1,11 @@
-import { expandFormat, wrongType } from '../library/format-string.ts';
 import { patternProgram } from '../library/patterns.ts';
 import type { CallExpr, Expr } from '../syntax/ast.ts';
 import type { Problems } from '../syntax/problems.ts';
-import { type CelType, dynType, formatType, sameType } from '../types.ts';
+import { type CelType, formatType, sameType } from '../types.ts';
 import { toDuration, toTimestamp } from '../value/conversions.ts';
 import { Failure } from '../values.ts';
 import type { CheckedExpr } from './checker.ts';
-
-/** The types that each clause of a format string accepts, besides dyn. */
-const formatKinds: Readonly<Record<string, readonly CelType['kind'][]>> = {
-  s: ['list', 'map', 'int', 'uint', 'double', 'bool', 'string', 'timestamp', 'bytes', 'duration', 'type', 'null'],
-  d: ['int', 'uint'],
-  f: ['double', 'string'],
-  e: ['double', 'string'],
-  b: ['int', 'uint', 'bool'],
-  o: ['int', 'uint'],
-  x: ['int', 'uint', 'string', 'bytes'],
-};
-
-function partsOf(expr: Expr): readonly Expr[] {
-  if (expr.kind === 'map') return expr.entries.flatMap(({ key, value }) => [key, value]);
-  return expr.kind === 'list' ? expr.elements : [];
-}
+import { checkFormat } from './format-call.ts';
 
 /**
  * Reports literals that would fail at run time: durations, timestamps, patterns, format strings, and lists and maps
@@ -37,7 +21,7 @@ export function validateLiterals(checked: CheckedExpr, problems: Problems): void
         break;
       case 'call':
         checkCall(expr);
-        if (expr.function === 'format') checkFormat(expr);
+        if (expr.function === 'format') checkFormat(expr, checked, problems);
         for (const operand of expr.target === undefined ? expr.args : [expr.target, ...expr.args])
           visit(operand, inFormat || expr.function === 'format');
         break;
@@ -75,27 +59,6 @@ export function validateLiterals(checked: CheckedExpr, problems: Problems): void
       (expr.function === 'timestamp' && toTimestamp(value) instanceof Failure) ||
       (expr.function === 'matches' && typeof value === 'string' && patternProgram(value) instanceof Failure);
     if (invalid && checked.calls.has(expr)) problems.report(argument.position, `invalid ${expr.function} argument`);
-  }
-
-  function checkFormat({ target, args: [list], position }: CallExpr): void {
-    if (target?.kind !== 'literal' || typeof target.value !== 'string' || list?.kind !== 'list') return;
-    let at = position;
-    const check = (verb: string, argument: Expr): Failure | undefined => {
-      const type = checked.types.get(argument) ?? dynType;
-      if (type.kind === 'dyn' || formatKinds[verb.toLowerCase()]?.includes(type.kind) === true)
-        return partsOf(argument).reduce<Failure | undefined>((found, part) => found ?? check(verb, part), undefined);
-      at = argument.position;
-      return wrongType(verb, formatType(type).replace(/\(.*/, ''));
-    };
-    const { length } = list.elements;
-    const result = expandFormat(
-      target.value,
-      length,
-      ({ verb }, index) => check(verb, list.elements[index] as Expr) ?? '',
-    );
-    if (result instanceof Failure) problems.report(at, result.message);
-    else if (result.used < length)
-      problems.report(at, `too many arguments supplied to string.format (expected ${result.used}, got ${length})`);
   }
 
   function checkSame(items: readonly (readonly [Expr, boolean])[]): void {

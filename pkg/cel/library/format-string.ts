@@ -78,12 +78,12 @@ const wrongTypeMessages: Readonly<Record<string, string>> = {
   x: 'only integers, byte buffers, and strings can be formatted as hex',
 };
 
-export const wrongType = (verb: string, typeName: string): Failure =>
+export const clauseMismatch = (verb: string, typeName: string): Failure =>
   new Failure(`${wrongTypeMessages[verb.toLowerCase()] ?? ''}, was given ${typeName}`);
 
 function formatClause({ verb, precision }: Clause, value: CelValue): string | Failure {
   if (verb === 's') return formatValue(value);
-  return formatNumber(verb, precision, value) ?? wrongType(verb, runtimeTypeName(value));
+  return formatNumber(verb, precision, value) ?? clauseMismatch(verb, runtimeTypeName(value));
 }
 
 /** Returns undefined for a value of the wrong type. */
@@ -193,7 +193,7 @@ function formatValue(value: CelValue): string | Failure {
   if (value === null) return 'null';
   if (value instanceof CelList) return formatList(value);
   if (value instanceof CelMap && value.objectName === undefined) return formatMap(value);
-  if (value instanceof CelMap || !isPlain(value)) return wrongType('s', runtimeTypeName(value));
+  if (value instanceof CelMap || !isPlain(value)) return clauseMismatch('s', runtimeTypeName(value));
   const shown = toText(value);
   return shown instanceof Failure ? shown : (shown as string);
 }

@@ -40,7 +40,7 @@ export function sizeOf(value: CelValue): number | undefined {
 
 function size(value: CelValue): Outcome {
   const count = sizeOf(value);
-  return count === undefined ? new Failure('no such overload') : BigInt(count);
+  return count === undefined ? new Failure('no such overload: size') : BigInt(count);
 }
 
 function sizeFunction(): FunctionDeclaration {

@@ -1,5 +1,3 @@
-import { parseAddress } from '../extensions/addresses.ts';
-
 /** The parts of a URL, split like Go's net/url does. */
 export interface UrlParts {
   readonly scheme: string;
@@ -66,7 +64,7 @@ function hostProblem(host: string): string | undefined {
   const colon = host.indexOf(':', Math.max(0, closing));
   const port = host.startsWith('[') ? host.slice(closing + 1) : colon < 0 ? '' : host.slice(colon);
   if (port !== '' && !/^:\d*$/.test(port)) return `invalid port ${JSON.stringify(port)} after host`;
-  if (host.startsWith('[') && parseAddress(hostnameOf(host).split('%25')[0] ?? '')?.length !== 16)
+  if (host.startsWith('[') && !URL.canParse(`http://[${hostnameOf(host).split('%25')[0] ?? ''}]`))
     return 'invalid IP-literal';
   const bad = /[ #\\^`{|}]/.exec(host);
   if (bad !== null) return `invalid character ${JSON.stringify(bad[0])} in host name`;

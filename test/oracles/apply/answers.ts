@@ -6,7 +6,7 @@ import { structuralOf } from '../../../pkg/api/structural/schema.ts';
 import { resourceShape } from '../../../pkg/api/structural/shape.ts';
 import type { JsonObject } from '../../../pkg/base/json.ts';
 import { runSliced } from '../../../pkg/base/work.ts';
-import type { Answers, Oracle } from '../oracle.ts';
+import type { Answers, KnownDifferences } from '../oracle.ts';
 
 interface Write {
   /** The schemas of `spec`, by version. */
@@ -64,7 +64,7 @@ export const answers: Answers = { apply, force: apply, update };
 
 const withShortExponents = (value: unknown): unknown => JSON.parse(JSON.stringify(value).replaceAll('1e-07', '1e-7'));
 
-export const known: Oracle['known'] = {
+export const known: KnownDifferences = {
   'Go writes 1e-07 in the path of a set item': ({ want, got }) =>
     isDeepStrictEqual(withShortExponents(want), withShortExponents(got)),
 };

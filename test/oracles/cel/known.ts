@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Difference, Oracle } from '../oracle.ts';
+import type { Difference, KnownDifferences } from '../oracle.ts';
 
 interface Answer {
   readonly value: unknown;
@@ -20,7 +20,7 @@ const atRunTime =
 const hasSchema = (pattern: RegExp, { input }: Difference): boolean =>
   pattern.test(JSON.stringify((input as { properties?: unknown }).properties ?? {}));
 
-export const known: Oracle['known'] = {
+export const known: KnownDifferences = {
   'the cost of an evaluation that fails': atRunTime((_, want, got) =>
     [want, got].every(({ value }) => isDeepStrictEqual(value, { error: true })),
   ),

@@ -1,7 +1,7 @@
 /** Coxswain parses with the `yaml` package, which implements YAML 1.2. go-yaml has the scanner of YAML 1.1. */
 import { readYaml } from '../../../pkg/api/yaml/read-yaml.ts';
 import { attempt } from '../../../pkg/base/errors.ts';
-import type { Difference, Oracle } from '../oracle.ts';
+import type { Difference, KnownDifferences } from '../oracle.ts';
 
 const has = (pattern: RegExp) => (difference: Difference) => pattern.test((difference.input as { text: string }).text);
 
@@ -17,7 +17,7 @@ const withoutBlanks = (value: unknown): string => [...JSON.stringify(value).repl
 const isReadToEnd = (text: string): boolean =>
   attempt(() => Object.hasOwn(Object(readYaml(`${text}\nlast: 1\n`)) as object, 'last')) !== false;
 
-export const known: Oracle['known'] = {
+export const known: KnownDifferences = {
   'tabs that YAML 1.2 allows': accepted(/\t/, /tab character|cannot start any token/),
   'the escapes of JSON': accepted(/\\\/|\\ud/, /escape/),
   'an invalid key in a value that a later one replaces': (difference) =>
