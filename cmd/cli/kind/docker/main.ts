@@ -7,7 +7,7 @@ import type { Session } from '../../session.ts';
 import { EngineCommand } from './engine-command.ts';
 import { formatObject } from './format.ts';
 import { containerLines } from './list-containers.ts';
-import { copyFiles, execOnNode, type CopyEnd } from './node-commands.ts';
+import { copyFiles, execInNodeContainer, type CopyEnd } from './node-commands.ts';
 import {
   findContainer,
   inspectContainer,
@@ -98,7 +98,7 @@ const handlers: Readonly<Record<DockerCommand, (call: Call) => Promise<number | 
   'network inspect': (call) => inspect(call, 'network'),
   exec: ({ line, containers, bundle }) => {
     const container = findContainer(containers, line.args[0]);
-    return container && execOnNode(bundle, container, line);
+    return container && execInNodeContainer(bundle, container, line);
   },
   cp: ({ line, containers, bundle }) => {
     const [from, to, surplus] = line.args.map((word): CopyEnd => {

@@ -20,7 +20,7 @@ function variablesOf(line: CommandLine): readonly string[] {
   });
 }
 
-export function execOnNode(bundle: string, container: NodeContainer, line: CommandLine): Promise<number> {
+export function execInNodeContainer(bundle: string, container: NodeContainer, line: CommandLine): Promise<number> {
   if (line.passed.length === 0) throw new OptionError('"docker exec" requires at least 2 arguments');
   // As for Docker, a user ID without a group gets the group 0.
   const user = (line.text('user') ?? 'root').replace(/^\d+$/, '$&:0');
