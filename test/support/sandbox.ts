@@ -3,7 +3,6 @@
 //   node --import tsx test/support/sandbox.ts start ROOT | stop ROOT | sweep
 //   node --import tsx test/support/sandbox.ts boot-node ROOT NAME IP | outbound-access ROOT PID | pause ROOT
 //   node --import tsx test/support/sandbox.ts resolver ROOT PID
-import { mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { bootSandbox, cleanUpSandbox, killSandbox } from '../../pkg/cluster/drivers/namespaces/boot.ts';
@@ -16,6 +15,7 @@ import { handOverPorts } from '../../pkg/cluster/forwarding/forward-listen.ts';
 import { packageDirectory } from '../../pkg/cluster/host/package-directory.ts';
 import { sandboxPathsOf } from '../../pkg/cluster/host/sandbox-process.ts';
 import { installScripts } from '../../pkg/cluster/drivers/namespaces/node-programs.ts';
+import { sandboxFiles } from '../../pkg/cluster/state/layout.ts';
 
 const [verb = '', directory = '', name = '', ip = ''] = process.argv.slice(2);
 const root = path.resolve(directory);
@@ -23,8 +23,10 @@ const paths = { ...sandboxPathsOf(path.dirname(root)), root };
 
 const commands: Readonly<Record<string, () => Promise<void>>> = {
   async start() {
-    mkdirSync(root, { recursive: true });
-    await installScripts(paths, path.join(packageDirectory(), 'deploy'));
+    // Tests run the checkout's files in the sandbox and on its nodes.
+    const checkout = packageDirectory();
+    await sandboxFiles.mounts.write(root, [{ hostPath: checkout, nodePath: checkout, readOnly: true }]);
+    await installScripts(paths, path.join(checkout, 'deploy'));
     await bootSandbox(paths);
   },
   stop: () => killSandbox(root).then(() => cleanUpSandbox(root)),

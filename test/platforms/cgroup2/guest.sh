@@ -1,7 +1,8 @@
 #!/bin/bash
 # Runs as root in the User Mode Linux guest. Checks that a bare node, a cluster and a rootless cluster enforce limits,
 # and that none of them leaves anything behind.
-export COXSWAIN_OFFLINE=1 PATH=/srv/bin:/usr/sbin:/usr/bin HOME=/root KUBECONFIG=/srv/coxswain/.coxswain/kubeconfig
+# /srv/bin comes last, because the bare node's systemctl is installed there.
+export COXSWAIN_OFFLINE=1 PATH=/usr/sbin:/usr/bin:/srv/bin HOME=/root KUBECONFIG=/srv/coxswain/.coxswain/kubeconfig
 cd /srv/coxswain || exit
 say() { read -r up _ < /proc/uptime; printf '  %s %-60s %6.0f s\n' "$1" "$2" "$up"; }
 step() { # step TITLE COMMAND...: ends the test if the command fails
