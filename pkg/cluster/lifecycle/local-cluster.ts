@@ -24,7 +24,7 @@ import {
 import { withClusterLock } from '../state/cluster-lock.ts';
 import type { ClusterRecord } from '../state/formats.ts';
 import { withoutGonePaths } from '../host/host-paths.ts';
-import { stateFiles, kubeconfigOf } from '../state/layout.ts';
+import { stateFiles, kubeconfigOf, layoutOf } from '../state/layout.ts';
 import { hasRecord, migratedRecord, driverOfFiles, writeRecord } from '../state/cluster-record.ts';
 import { reportFullDisk } from '../state/disk-full.ts';
 import { resolveSpec } from '../settings/resolve.ts';
@@ -92,7 +92,7 @@ export class LocalCluster {
 
   /** The settings of the cluster as it is recorded. */
   get spec(): CompleteSpec {
-    return this.#resolve(this.record?.spec ?? { driver: this.#requested.driver });
+    return this.#resolve(this.record?.spec ?? this.#requested);
   }
 
   #resolve(stored: ClusterSpec, installed: ClusterSpec = {}): CompleteSpec {
@@ -182,7 +182,7 @@ export class LocalCluster {
   get #survivingSpec(): CompleteSpec {
     const stored = stateFiles.record.readUnlessDamaged(this.stateDirectory)?.spec;
     const driver = this.#requested.driver ?? stored?.driver ?? driverOfFiles(this.stateDirectory);
-    return this.#resolve(stored !== undefined && stored.driver === driver ? stored : { driver });
+    return this.#resolve(stored !== undefined && stored.driver === driver ? stored : { ...this.#requested, driver });
   }
 
   /** Removes the nodes and their data. With `purge`, it also removes the built images and the kubeconfig file. */
@@ -217,7 +217,10 @@ export class LocalCluster {
     const present = await this.open();
     present.require(feature);
     const status = await present.status();
-    if (status.state === 'none') throw new ClusterError('not-up', 'no cluster is up', 'run "coxswain create"');
+    // Images can be loaded in advance, for the nodes that the directory will get.
+    const needsNodes = feature !== 'load' || !existsSync(layoutOf(this.stateDirectory));
+    if (status.state === 'none' && needsNodes)
+      throw new ClusterError('not-up', 'no cluster is up', 'run "coxswain create"');
     if (status.state === 'stopped')
       throw new ClusterError('not-up', 'the cluster is not running', 'run "coxswain start" first');
     const stored = withChanges(this.record?.spec ?? {}, { driver: this.#requested.driver });

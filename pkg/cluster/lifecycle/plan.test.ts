@@ -107,6 +107,7 @@ test.each([
 test('a Vagrant cluster starts with the settings that release 2.1.0 recorded for it, and ignored', () => {
   const record = { ...ofVagrant, spec: { ...ofVagrant.spec, etcdMembers: 1, apiPort: 7000 } };
   expect(plan(record, {}, {}).name).toBe('start');
+  expect(plan({ ...record, isComplete: false }, {}, {}).name).toBe('create');
 });
 
 test.each([
@@ -132,4 +133,17 @@ test.each([
   ['of an existing cluster is not chosen again', stored, {}, {}, undefined],
 ] as const)('the node network %s', (_, record, request, observed, network) => {
   expect(plan(record, request, observed).record.spec.nodeNetwork).toBe(network);
+});
+
+test.each(['docker', 'vagrant'] as const)(
+  'a creation with the %s driver that made no node keeps its driver',
+  (driver) => {
+    expect(plan({ ...incomplete, spec: { driver } }, {}, { state: 'none' }).record.spec.driver).toBe(driver);
+  },
+);
+
+test('a reset returns to the recorded ranges after the user has run kubeadm with others', () => {
+  const installed = { podNetworkCidr: '10.7.0.0/16', serviceCidr: '10.8.0.0/16' };
+  const { spec } = plan(stored, { action: 'reset' }, { installed });
+  expect(spec).toMatchObject({ podNetworkCidr: '10.244.0.0/16', serviceCidr: '10.96.0.0/12' });
 });

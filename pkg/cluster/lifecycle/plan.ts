@@ -53,7 +53,8 @@ export interface Plan {
 }
 
 export function planCluster(stored: ClusterRecord | undefined, request: ClusterRequest, observed: ObservedState): Plan {
-  const { profile, changes } = request;
+  const { profile } = request;
+  const changes = withChanges({ driver: stored?.spec.driver }, request.changes);
   const { host, saved } = observed;
   // A record without nodes is ignored: the start failed early, perhaps because of its settings, or the node files were
   // removed. Only containers and virtual machines that were removed are recreated with the same settings.
@@ -62,11 +63,12 @@ export function planCluster(stored: ClusterRecord | undefined, request: ClusterR
   const existing = kept?.isComplete === true ? kept : undefined;
   const name = planName(request, existing);
   const version = name === 'reset' ? versionAfterReset(kept, request, observed) : changes.kubernetesVersion;
+  const afterReset = { ...observed.installed, podNetworkCidr: undefined, serviceCidr: undefined, ...saved };
   // A snapshot that has been restored already is not restored again.
-  const installed = name === 'reset' ? { ...observed.installed, ...saved } : { ...saved, ...observed.installed };
+  const installed = name === 'reset' ? afterReset : { ...saved, ...observed.installed };
   const sources = { profile, record: kept, installed, isRestored: saved !== undefined, host };
   const { recorded, spec } = resolveSpec({ ...sources, request: { ...changes, kubernetesVersion: version } });
-  const checked = existing === undefined ? recorded : { ...changes, offline: spec.offline };
+  const checked = kept === undefined ? recorded : { ...changes, offline: spec.offline };
   checkSpec(withChanges(recorded, changes), checked);
   rejectOtherNodes(changes, observed.installed);
   const { isComplete = false, hasAnyPort = profile.hasAnyPort } = kept ?? {};

@@ -1,5 +1,6 @@
 import { must } from '../../base/assert.ts';
 import { errorMessage } from '../../base/errors.ts';
+import { isAtLeast, unrecordedVersion } from '../../base/kubernetes-version.ts';
 import { ClusterError, isNodeFailure } from '../contracts/cluster-error.ts';
 import { announceRegistry } from '../images/announce-registry.ts';
 import { withChanges, hasSetting } from '../settings/cluster-spec.ts';
@@ -74,8 +75,7 @@ export class ClusterSteps implements PlanExecutor {
   async #startCluster(): Promise<void> {
     const { stateDirectory, plan, request, backend } = this.#inputs;
     await writePortMappings(stateDirectory, plan.spec.ports);
-    const changes = { ...request.changes, kubernetesVersion: plan.version };
-    const starting = backend.start({ ...request, changes, plan: plan.name, recorded: plan.record.spec });
+    const starting = backend.start({ ...request, plan: plan.name, recorded: plan.record.spec });
     // The disk is no longer full after the cleanup.
     this.#started = await reportFullDisk(stateDirectory, starting);
   }
@@ -102,9 +102,11 @@ export class ClusterSteps implements PlanExecutor {
   }
 
   async #changeVersion(): Promise<void> {
-    const { plan, backend } = this.#inputs;
-    const { kubernetesVersion, upgradingTo } = this.started.versions;
-    if (plan.version !== undefined && (plan.version !== kubernetesVersion || upgradingTo !== undefined))
-      await backend.upgrade(plan.version);
+    const { plan, request, backend } = this.#inputs;
+    const { kubernetesVersion = unrecordedVersion, upgradingTo } = this.started.versions;
+    if (plan.version === undefined) return;
+    // A reset keeps the later version of a snapshot. The plan has not seen one that is in a container.
+    if (request.changes.kubernetesVersion === undefined && isAtLeast(kubernetesVersion, plan.version)) return;
+    if (plan.version !== kubernetesVersion || upgradingTo !== undefined) await backend.upgrade(plan.version);
   }
 }

@@ -103,12 +103,12 @@ export class NamespaceDriver implements NodeDriver {
   /** The settings that the nodes have. A record lacks those of a snapshot, and release 1.36.0 wrote no record. */
   get installed(): ClusterSpec {
     if (!this.exists) return {};
-    const { pods, services } = this.#addresses.ranges;
+    const ranges = installedRanges(this.#paths.root, this.#specs.find(isControlPlane)?.name ?? '');
     return {
       ...specOfNodes(this.#specs),
       apiPort: sandboxFiles.hostPort.read(this.#paths.root),
-      podNetworkCidr: pods.join(),
-      serviceCidr: services.join(),
+      podNetworkCidr: ranges?.pods.join(),
+      serviceCidr: ranges?.services.join(),
       quick: this.quick !== undefined,
       runtime: this.runtime,
       extraCniPlugins: hasExtraCniPlugins(this.#paths.bin, this.#cache) || undefined,
