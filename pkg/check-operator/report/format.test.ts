@@ -40,6 +40,11 @@ test('the text names the fault, the missing write and the commands', () => {
   expect(formats.text(report)).toContain('1 of 4 plans end in the same state; 1 did not trigger');
 });
 
+test('the text names the plans whose fault could not be injected', () => {
+  expect(formats.text(report)).toContain('1 did not trigger\n  not triggered: refuse a\n');
+  expect(formats.text({ ...report, plans: report.plans.slice(0, 3) })).not.toContain('trigger');
+});
+
 test('JUnit has a case for each plan, and escapes its text', () => {
   const xml = formats.junit(report);
   expect(xml).toContain('tests="5" failures="2" errors="0" skipped="1"');

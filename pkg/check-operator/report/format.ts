@@ -81,10 +81,11 @@ function writeRows(steps: readonly StepWrites[]): readonly string[] {
 function text(report: Report): string {
   const { steps, writes, plans, findings, notes, warnings = [], stepWrites = [], seconds, plansPerMinute } = report;
   const count = (outcome: PlanOutcome): number => plans.filter((plan) => plan.outcome === outcome).length;
+  const untriggered = plans.filter(({ outcome }) => outcome === 'not-triggered').map(({ id }) => id);
   const outcomes = [
     `${count('passed') + count('recovered')} of ${plural(plans.length, 'plan')} end in the same state`,
     ...(count('recovered') > 0 ? [`${count('recovered')} of them only in a rerun with a longer wait`] : []),
-    ...(count('not-triggered') > 0 ? [`${count('not-triggered')} did not trigger`] : []),
+    ...(untriggered.length > 0 ? [`${untriggered.length} did not trigger`] : []),
   ];
   const isPlan = ({ step }: StepWrites): boolean => plans.some(({ id }) => id === step);
   const head = [
@@ -93,6 +94,7 @@ function text(report: Report): string {
     report.isUpgrade
       ? `New release:    ${count('passed')} of ${plural(plans.length, 'upgrade')} passed`
       : `With faults:    ${plans.length === 0 ? 'no plans were run' : outcomes.join('; ')}`,
+    ...rows('not triggered:', untriggered),
     ...writeRows(stepWrites.filter(isPlan)),
     ...warnings.map((warning) => `Warning: ${warning}`),
     ...notes.map((note) => `Note: ${note}`),
