@@ -57,6 +57,12 @@ const corefilePath = '/etc/coredns/Corefile';
 /** Must match /etc/containerd/certs.d/_default/hosts.toml in the node image. */
 const registryPort = 5000;
 
+async function writeCorefile(files: NodeFiles, address: string): Promise<void> {
+  const hostsFile = (await files.readIfExists('/etc/hosts')) ?? '';
+  const { dnsDomain } = completeCluster({}).networking;
+  await files.write(corefilePath, dnsCorefile(dnsDomain, kubeadmPaths.adminConf, address, hostsFile), 0o644);
+}
+
 /** Runs until `signal` aborts. If a component exits, it ends the process. */
 export async function runFirstNode(
   options: FirstNodeOptions,
@@ -112,16 +118,11 @@ export async function runFirstNode(
   let markReady = (_: ControlHandlers): void => undefined;
   const ready = new Promise<ControlHandlers>((resolve) => (markReady = resolve));
   const files = new NodeFiles();
-  const hostsFile = (await files.readIfExists('/etc/hosts')) ?? '';
   await Promise.all([
     configureNode(identity.ca.certPem, ranges),
     files.write(kubeadmPaths.adminConf, controlPlane.kubeconfig),
     files.write(kubeadmPaths.kubeletConf, await admitNode(nodeName)),
-    files.write(
-      corefilePath,
-      dnsCorefile(completeCluster({}).networking.dnsDomain, kubeadmPaths.adminConf, address, hostsFile),
-      0o644,
-    ),
+    writeCorefile(files, address),
   ]);
   const client = connectClient(loadKubeconfig(kubeadmPaths.adminConf), { clock, random: new SystemRandom(), logger });
   // A restored cluster already has these objects.
