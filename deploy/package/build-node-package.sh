@@ -16,7 +16,8 @@ archive() { tar --sort=name --mtime=@0 --owner=0 --group=0 --numeric-owner --for
 
 node "$bundle" cluster export-images npm "$cache/layout" "$work/images/layout"
 archive -C "$work/images" -cf "$work/package/images.tar" layout
-archive -C "$rootfs" -cf "$work/package/rootfs.tar" .
+# Other clusters add hard links to these files. GNU tar before 1.35 reports that as a change, with the exit code 1.
+archive -C "$rootfs" --warning=no-file-changed -cf "$work/package/rootfs.tar" . || [ $? = 1 ]
 # BusyBox extracts the two archives, because the host may lack tar.
 install -m 755 "$rootfs/usr/bin/busybox" "$work/package/busybox"
 cat > "$work/package/package.json" << END
