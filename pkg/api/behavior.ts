@@ -51,10 +51,12 @@ export interface KindBehavior<T extends JsonObject = JsonObject> {
   /** Removes what a client may not set (status) and sets the generation. */
   readonly prepareForCreate?: (object: T) => JsonObject;
   /**
-   * Adds the defaults that a new object gets only after validation, because upstream defaults the object again when it
+   * Adds the defaults that an object gets only after validation, because upstream defaults the object again when it
    * reads it back from storage.
    */
   readonly whenStored?: (object: T) => JsonObject;
+  /** Hides stored values from clients, except from those of the status subresource. */
+  readonly whenRead?: (object: T) => JsonObject;
   readonly prepareForUpdate?: (object: T, old: T) => JsonObject;
   readonly prepareForStatusUpdate?: (object: T, old: T) => JsonObject;
   readonly validate?: (object: T) => readonly FieldError[];
@@ -93,6 +95,8 @@ export interface KindBehavior<T extends JsonObject = JsonObject> {
   readonly allowUnconditionalUpdate?: boolean | ((version: string) => boolean);
   /** True when metadata.generation is counted: every change of the spec adds one. */
   readonly generation?: boolean;
+  /** An empty list or map in an update counts as a change for the generation, although it is not stored. */
+  readonly countsEmptyFields?: boolean;
   /**
    * Returns the grace period for a DELETE that specifies none; undefined if this kind is always deleted immediately.
    */

@@ -83,6 +83,12 @@ export function specChanged(object: JsonObject, old: JsonObject): boolean {
   return !sameTyped(bare(object), bare(old));
 }
 
+/** Returns the metadata after a write to a subresource that cannot change it. Validation still sees the other fields. */
+export function keptMetadata(object: JsonObject, old: JsonObject): JsonObject {
+  const { generateName, deletionGracePeriodSeconds } = metadataOf(object);
+  return withMembers(metadataOf(old), { generateName, deletionGracePeriodSeconds });
+}
+
 export function strategy(options: StrategyOptions): Strategy {
   const {
     generation = false,
@@ -111,7 +117,8 @@ export function strategy(options: StrategyOptions): Strategy {
     ...(status
       ? {
           prepareForStatusUpdate: (object: JsonObject, old: JsonObject) => {
-            if (keepMetadata) return withMembers(old, { status: object['status'] });
+            if (keepMetadata)
+              return withMembers(old, { metadata: keptMetadata(object, old), status: object['status'] });
             const metadata = metadataOf(object);
             const oldMetadata = metadataOf(old);
             const kept = withMembers(

@@ -1,12 +1,18 @@
 import { defaultKubernetesVersion, isAtLeast, type KubernetesVersion } from '../base/kubernetes-version.ts';
 import type { FunctionDeclaration } from './functions.ts';
-import { type OptInLibrary, kubernetesFunctions, laterFunctions, optInFunctions } from './library/kubernetes.ts';
+import {
+  type OptInLibrary,
+  kubernetesFunctions,
+  laterFunctions,
+  optInFunctions,
+  withoutListExtension,
+} from './library/kubernetes.ts';
 import type { MacroSet } from './syntax/macros.ts';
 import { namedTypes } from './type-names.ts';
 import type { CelType, ObjectType } from './types.ts';
 
-/** Returns the Kubernetes version whose functions an expression can call. */
-export type LibraryVersion = (source: string) => KubernetesVersion;
+/** Returns the Kubernetes version whose functions an expression can call. Undefined stands for 1.33. */
+export type LibraryVersion = (source: string) => KubernetesVersion | undefined;
 
 /** The names that an expression can use. Immutable: made once per set of variables and shared by many programs. */
 export interface Environment {
@@ -46,8 +52,10 @@ export function declareEnvironment(options: EnvironmentOptions): Environment {
 
 /** Adds the functions of later Kubernetes versions that this expression can call. */
 export function environmentFor(source: string, environment: Environment): Environment {
+  const version = environment.libraryVersion(source);
+  if (version === undefined) return { ...environment, functions: withoutListExtension(environment.functions) };
   const added = laterFunctions.flatMap(([since, library]) =>
-    library.filter(({ name }) => source.includes(name) && isAtLeast(environment.libraryVersion(source), since)),
+    library.filter(({ name }) => source.includes(name) && isAtLeast(version, since)),
   );
   if (added.length === 0) return environment;
   const functions = new Map([...environment.functions, ...added.map((each) => [each.name, each] as const)]);

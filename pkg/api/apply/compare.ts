@@ -5,6 +5,7 @@ import { fieldElement, itemElement } from './path-element.ts';
 import { memberShape, sameShape, shapeFor, type ListShape, type MapShape, type Shape } from './schema.ts';
 import { asList, asMap, isEmptyMap, memberOf, unionOfKeys } from './values.ts';
 import { sameJson } from '../../base/same-json.ts';
+import { ApplyError } from './errors.ts';
 
 export interface FieldComparison {
   readonly added: FieldSet;
@@ -105,12 +106,12 @@ class Comparer implements FieldComparison {
   }
 }
 
-/** Skips items that have no valid key: no manager can own them. */
+/** Throws ApplyError for an item without a valid key. */
 function byElement(list: ListShape, items: readonly JsonValue[]): ReadonlyMap<string, readonly JsonValue[]> {
   const found = new Map<string, JsonValue[]>();
   for (const item of items) {
     const made = itemElement(list, item);
-    if ('fault' in made) continue;
+    if ('fault' in made) throw new ApplyError('internal', made.fault);
     const same = found.get(made.element);
     if (same === undefined) found.set(made.element, [item]);
     else same.push(item);

@@ -95,15 +95,21 @@ export function* trackUpdate(
   if (managers.size === 0 && exists) return undefined;
   yield;
   const writing = contextOf(scope, writerOf(scope, 'Update'));
-  const next = yield* updateOwnership(
-    writing,
-    withoutManagedFields(before),
-    withoutManagedFields(after),
-    managers,
-    scope.now,
-  );
-  yield;
-  return encodeManagers(poolUpdaters(next));
+  try {
+    const next = yield* updateOwnership(
+      writing,
+      withoutManagedFields(before),
+      withoutManagedFields(after),
+      managers,
+      scope.now,
+    );
+    yield;
+    return encodeManagers(poolUpdaters(next));
+  } catch (err) {
+    // Upstream accepts a list item that has no key, but stops tracking its object.
+    if (err instanceof ApplyError) return undefined;
+    throw err;
+  }
 }
 
 export interface AppliedResult {

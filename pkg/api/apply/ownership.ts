@@ -43,6 +43,8 @@ export interface Versions {
  */
 export interface FieldFilter {
   readonly without: FieldSet;
+  /** Upstream does not filter the changes of a custom resource for the managers of other versions. */
+  readonly isForOwnVersion?: true;
 }
 
 export interface WriteContext {
@@ -104,7 +106,7 @@ function* releaseChangedFields(
               versions.convert(before, apiVersion, version),
               versions.convert(after, apiVersion, version),
             ),
-            filter,
+            filter?.isForOwnVersion === true ? undefined : filter,
           );
     comparisons.set(version, made);
     return made;

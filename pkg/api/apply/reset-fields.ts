@@ -38,16 +38,19 @@ const subresources: Readonly<Record<string, FieldFilter>> = {
 const statusReset: FieldFilter = { without: fieldSetOf(status) };
 const specReset: FieldFilter = { without: fieldSetOf(spec) };
 
-const specAndMetaReset: FieldFilter = { without: fieldSetOf(spec, metadata) };
+const customStatusReset: FieldFilter = { ...statusReset, isForOwnVersion: true };
+const customSpecReset: FieldFilter = { without: fieldSetOf(spec, metadata), isForOwnVersion: true };
 
 /** Returns the filter of a custom kind, whose status writes change nothing but the status. */
 export function customFieldFilterOf(subresource: string, hasStatus: boolean): FieldFilter | undefined {
-  if (subresource === '') return hasStatus ? statusReset : undefined;
-  return subresource === 'status' ? specAndMetaReset : undefined;
+  if (subresource === '') return hasStatus ? customStatusReset : undefined;
+  return subresource === 'status' ? customSpecReset : undefined;
 }
 
 /** Returns the filter of a built-in kind. `qualified` is `pods` or `deployments.apps`. */
 export function fieldFilterOf(qualified: string, subresource: string, hasStatus: boolean): FieldFilter | undefined {
+  if (subresource === '' && qualified === 'certificatesigningrequests.certificates.k8s.io')
+    return { without: fieldSetOf(spec, status) };
   if (subresource === '') return hasStatus ? statusReset : undefined;
   if (subresource !== 'status') return subresources[`${qualified}/${subresource}`];
   const more = alsoResetByStatus[qualified];

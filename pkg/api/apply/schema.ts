@@ -132,12 +132,20 @@ function shapeOfField(field: JsonFieldPlan, version: KubernetesVersion): Shape {
   }
 }
 
+/** In upstream's OpenAPI document, a field that JSON never omits has its zero value as its default. */
+function keyDefault(field: JsonFieldPlan | undefined): JsonValue | undefined {
+  if (field === undefined) return undefined;
+  const { row, scalar } = field;
+  if (row.default !== undefined || row.omit !== 'never' || row.pointer === true) return row.default;
+  return scalar === 'string' ? '' : 0;
+}
+
 function listShape(row: FieldRow, item: () => Shape): ListShape {
   const keys = row.listType === 'map' ? (row.mapKeys ?? []) : [];
   const itemFields = keys.length === 0 ? undefined : jsonPlanOf(row.type).byName;
   return {
     atomic: row.listType !== 'set' && row.listType !== 'map',
-    keys: [...keys].sort().map((name) => ({ name, default: itemFields?.get(name)?.row.default })),
+    keys: [...keys].sort().map((name) => ({ name, default: keyDefault(itemFields?.get(name)) })),
     item,
   };
 }

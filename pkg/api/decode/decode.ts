@@ -18,11 +18,12 @@ import { DecodeError } from './errors.ts';
 import { type ParsedJson, plainValue, strictMessagesMax } from './json-text.ts';
 import { memberText } from './member-text.ts';
 import { RawNumber } from './raw-number.ts';
-import { jsonKind, numberText, readBase64, readInteger, readQuantity, readTime } from './scalars.ts';
+import { jsonKind, numberText, readBase64, readInteger, readQuantity, readTime, readByteList } from './scalars.ts';
 import { type JsonFieldPlan, type JsonPlan, type Scalar, jsonPlanOf } from './json-plan.ts';
 import { spend } from '../../base/work.ts';
 import { mapOfKeys, setMember } from '../map-of.ts';
 import { isAtLeast } from '../../base/kubernetes-version.ts';
+import { emptyFieldsMax, type EmptyField } from './empty-fields.ts';
 
 export interface Decoded {
   readonly object: JsonObject;
@@ -31,6 +32,14 @@ export interface Decoded {
    * "metadata.name"`.
    */
   readonly strict: readonly string[];
+  readonly emptyFields?: readonly EmptyField[];
+}
+
+export interface DecodeOptions {
+  /** Truncates what overflows an int32, as upstream does in the result of an apply or a strategic merge patch. */
+  readonly wrapsIntegers?: boolean | undefined;
+  /** Keeps the nulls that a custom resource's schema forbids, so that validation rejects them. */
+  readonly keepsNulls?: boolean | undefined;
 }
 
 const none: ReadonlySet<string> = new Set();
@@ -39,10 +48,16 @@ const none: ReadonlySet<string> = new Set();
  * Decodes a body. Throws DecodeError when a field has the wrong type or an unreadable value. With `features`, fields of
  * other Kubernetes versions are unknown, and newer fields whose gate is off are dropped. Without, all fields are kept.
  */
-export function decodeTyped(typeName: string, parsed: ParsedJson, features?: Features): Decoded {
-  const decoder = new Decoder(parsed, 'omit', features);
+export function decodeTyped(
+  typeName: string,
+  parsed: ParsedJson,
+  features?: Features,
+  options?: DecodeOptions,
+): Decoded {
+  const decoder = new Decoder(parsed, 'omit', features, options?.wrapsIntegers);
   const object = decoder.root(jsonPlanOf(typeName));
-  return { object, strict: [...decoder.strict] };
+  const { emptyFields } = decoder;
+  return { object, strict: [...decoder.strict], ...(emptyFields.length > 0 && { emptyFields }) };
 }
 
 /**
@@ -74,6 +89,8 @@ function inKeyOrder(value: JsonValue): JsonValue {
 
 class Decoder {
   readonly strict = new Set<string>();
+  readonly emptyFields: EmptyField[] = [];
+  private readonly wrapsIntegers: boolean;
   private readonly parsed: ParsedJson;
   private readonly nulls: Nulls;
   private readonly features: Features | undefined;
@@ -91,8 +108,10 @@ class Decoder {
   private readonly fieldStack: string[] = [];
   private readonly structs: string[] = [];
   private rawTextLookups = 0;
+  private isInAtomicList = false;
 
-  constructor(parsed: ParsedJson, nulls: Nulls, features: Features | undefined) {
+  constructor(parsed: ParsedJson, nulls: Nulls, features: Features | undefined, wrapsIntegers = false) {
+    this.wrapsIntegers = wrapsIntegers;
     this.parsed = parsed;
     this.features = features;
     this.nulls = nulls;
@@ -170,9 +189,27 @@ class Decoder {
   }
 
   private member(field: JsonFieldPlan, value: unknown): JsonValue | undefined {
-    if (field.shape === 'list') return this.list(field, value);
-    if (field.shape === 'map') return this.map(field, value);
-    return this.item(field, value);
+    if (field.scalar !== undefined && field.shape === 'single')
+      return this.scalar(field.scalar, value, field.itemGoType);
+    const { isInAtomicList } = this;
+    this.isInAtomicList ||= field.isAtomicList;
+    const read =
+      field.shape === 'single'
+        ? this.item(field, value)
+        : field.shape === 'list'
+          ? this.list(field, value)
+          : this.map(field, value);
+    this.isInAtomicList = isInAtomicList;
+    if (this.nulls === 'omit') this.noteIfEmpty(field, read);
+    return read;
+  }
+
+  private noteIfEmpty({ shape, row }: JsonFieldPlan, read: JsonValue | undefined): void {
+    const isZeroTime = read === undefined && row.pointer === true;
+    if (!isZeroTime && (shape === 'single' || !hasNoItems(read))) return;
+    const isTracked = isZeroTime || this.isInAtomicList || row.omit === 'never';
+    if (this.emptyFields.length < emptyFieldsMax)
+      this.emptyFields.push({ path: [...this.path], value: read ?? null, isTracked });
   }
 
   private list(field: JsonFieldPlan, value: unknown): JsonValue | undefined {
@@ -222,11 +259,13 @@ class Decoder {
             ? Number(value)
             : this.mismatch(value, goType);
       case 'bytes':
-        return typeof value === 'string' ? readBase64(value) : this.mismatch(value, goType);
+        return typeof value === 'string' ? readBase64(value) : (readByteList(value) ?? this.mismatch(value, goType));
       case 'int32':
       case 'int64': {
         const read = readInteger(value, scalar === 'int32' ? 32 : 64);
         if (read !== undefined) return read;
+        const wide = this.wrapsIntegers ? readInteger(value, 64) : undefined;
+        if (wide !== undefined) return Number(BigInt.asIntN(32, BigInt(wide)));
         return this.mismatch(value, goType, jsonKind(value) === 'number' ? `number ${numberText(value)}` : undefined);
       }
     }
@@ -234,9 +273,8 @@ class Decoder {
 
   private special(field: JsonFieldPlan, value: unknown): JsonValue | undefined {
     switch (field.form) {
-      // Resource lists are rounded up to thousandths, as upstream's defaults do.
       case 'quantity':
-        return field.shape === 'map' ? roundUpToMilli(readQuantity(value)) : readQuantity(value);
+        return field.isRounded ? roundUpToMilli(readQuantity(value)) : readQuantity(value);
       case 'date-time':
       case 'date-time-micro': {
         if (typeof value !== 'string') return this.fatalMismatch(value, 'string');
@@ -252,7 +290,7 @@ class Decoder {
         );
       case 'array':
         return Array.isArray(value)
-          ? value.map((item: unknown) => this.scalar('string', item, 'string') ?? '')
+          ? value.map((item: unknown) => this.scalar('string', item ?? '', 'string') ?? '')
           : this.mismatch(value, field.itemGoType);
       case 'schema-or-bool':
         if (typeof value === 'boolean') return value;
@@ -344,6 +382,7 @@ interface StructMembers {
 const meaningfulWhenEmpty: ReadonlyMap<string, string> = new Map([
   ['HPAScalingRules', 'policies'],
   ['IngressSpec', 'rules'],
+  ['JSONSchemaProps', 'dependencies'],
   ['PersistentVolumeSpec', 'capacity'],
   ['PodFailurePolicyOnExitCodesRequirement', 'values'],
   ['ServiceCIDRSpec', 'cidrs'],
@@ -411,10 +450,7 @@ function outputOf(field: JsonFieldPlan, present: JsonValue | undefined, nulls: N
   if (row.default !== undefined && (value === undefined || (row.pointer !== true && isZeroScalar(value))))
     value = row.default;
   if (field.shape !== 'single' || field.scalar === 'bytes') {
-    const empty =
-      value === undefined ||
-      value === '' ||
-      (typeof value === 'object' && value !== null && (Array.isArray(value) ? value : Object.keys(value)).length === 0);
+    const empty = value === undefined || value === '' || hasNoItems(value);
     // Stored objects do not distinguish empty from absent, so upstream writes null for both. Bytes are the exception.
     if (!empty || (always && value === '')) return value;
     return always ? (nulls === 'write' ? null : (value ?? null)) : undefined;
@@ -426,6 +462,12 @@ function outputOf(field: JsonFieldPlan, present: JsonValue | undefined, nulls: N
   }
   if (row.omit === 'zero' && value === undefined) return undefined;
   return value ?? zeroItem(field, nulls);
+}
+
+function hasNoItems(value: JsonValue | undefined): boolean {
+  return (
+    typeof value === 'object' && value !== null && (Array.isArray(value) ? value : Object.keys(value)).length === 0
+  );
 }
 
 function isZeroScalar(value: JsonValue): boolean {

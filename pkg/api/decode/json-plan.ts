@@ -12,6 +12,9 @@ export interface JsonFieldPlan {
   /** Some Kubernetes versions do not have the field. */
   readonly isVersioned: boolean;
   readonly shape: 'single' | 'list' | 'map';
+  readonly isAtomicList: boolean;
+  /** Upstream's defaults round the resource lists of the core group up to thousandths. */
+  readonly isRounded: boolean;
   readonly scalar: Scalar | undefined;
   /** The special JSON form of a type that is not an object with fields. */
   readonly form: JsonForm | undefined;
@@ -69,7 +72,7 @@ export function jsonPlanOf(typeName: string): JsonPlan {
   const row = Object.hasOwn(types, typeName) ? types[typeName] : undefined;
   if (row === undefined) throw new Error(`no such type: ${typeName}`);
   const structName = typeName.slice(typeName.lastIndexOf('.') + 1);
-  const fields = flatten(row.fields ?? []).map((field, position) => fieldPlan(field, position, structName));
+  const fields = flatten(row.fields ?? []).map((field, position) => fieldPlan(field, position, typeName, structName));
   const plan: JsonPlan = {
     typeName,
     structName,
@@ -86,7 +89,7 @@ function flatten(rows: readonly FieldRow[]): readonly FieldRow[] {
   return rows.flatMap((row) => (row.inline === true ? flatten(types[row.type]?.fields ?? []) : [row]));
 }
 
-function fieldPlan(row: FieldRow, position: number, structName: string): JsonFieldPlan {
+function fieldPlan(row: FieldRow, position: number, typeName: string, structName: string): JsonFieldPlan {
   const scalar = scalars.has(row.type) ? (row.type as Scalar) : undefined;
   const itemGoType =
     scalar === undefined
@@ -101,6 +104,8 @@ function fieldPlan(row: FieldRow, position: number, structName: string): JsonFie
     name: row.name,
     isVersioned: (row.since ?? row.removedIn) !== undefined,
     shape: row.repeated === true ? 'list' : row.map === true ? 'map' : 'single',
+    isAtomicList: row.repeated === true && row.listType !== 'set' && row.listType !== 'map',
+    isRounded: row.map === true && typeName.startsWith('io.k8s.api.core.'),
     scalar,
     form: scalar === undefined ? types[row.type]?.json : undefined,
     itemGoType,

@@ -175,3 +175,10 @@ function paddingProblem(text: string, index: number, inQuantum: number): number 
 function base64Error(position: number): DecodeError {
   return new DecodeError('value', `illegal base64 data at input byte ${String(position)}`);
 }
+
+/** Go also reads bytes from a list of numbers. Returns them in base64, or undefined for any other value. */
+export function readByteList(value: unknown): string | undefined {
+  if (!Array.isArray(value)) return undefined;
+  const bytes = value.map((item: unknown) => Number(readInteger(item ?? 0, 32)));
+  return bytes.every((byte) => byte >= 0 && byte <= 255) ? Buffer.from(bytes).toString('base64') : undefined;
+}

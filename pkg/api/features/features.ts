@@ -106,8 +106,11 @@ export function isOnByDefault(state: GateState | undefined): boolean {
 export class Features {
   readonly version: KubernetesVersion;
   readonly overrides: GateOverrides;
-  /** The oldest version that must be able to read new objects: by default the previous one, to allow a rollback. */
-  readonly minCompatibilityVersion: KubernetesVersion;
+  /**
+   * The oldest version that must be able to read new objects: by default the previous one, to allow a rollback.
+   * Undefined if that is older than all supported versions.
+   */
+  readonly minCompatibilityVersion: KubernetesVersion | undefined;
   readonly #enabled: ReadonlySet<string>;
   /** Does not validate the overrides. Use `readFeatures` for user input. */
   constructor(
@@ -116,7 +119,7 @@ export class Features {
     minCompatibilityVersion?: KubernetesVersion,
   ) {
     this.minCompatibilityVersion =
-      minCompatibilityVersion ?? kubernetesVersions[kubernetesVersions.indexOf(version) - 1] ?? version;
+      minCompatibilityVersion ?? kubernetesVersions[kubernetesVersions.indexOf(version) - 1];
     this.version = version;
     this.overrides = overrides;
     const gates = Object.keys(switchableGates) as readonly GateName[];

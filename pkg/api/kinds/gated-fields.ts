@@ -1,19 +1,22 @@
-/** Drops the fields of switchable feature gates that are off, unless the stored object already uses the feature. */
+/** Drops the fields of feature gates that are off, unless the stored object already uses the feature. */
 import { isJsonObject, jsonObjects, type JsonObject } from '../../base/json.ts';
 import { at, type KindBehavior } from '../behavior.ts';
-import { withoutPaths } from '../disabled-fields.ts';
+import { withoutPaths } from '../without-paths.ts';
 import type { Features, GateName } from '../features/features.ts';
 import { mapItems, mapMember, withMembers } from '../strategy.ts';
+import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 
 /** Returns the same object if it has nothing to drop. */
 type Drop = (object: JsonObject) => JsonObject;
 
 interface Row {
-  readonly gate: GateName;
+  /** Absent for a feature that cannot be enabled. */
+  readonly gate?: GateName;
+  /** Upstream did not drop the fields before this version. */
+  readonly since?: KubernetesVersion;
   readonly drop: Drop;
 }
 
-/** `*` is every item of a list and every value of a map. */
 function fields(...paths: readonly string[]): Drop {
   const steps = paths.map((path) => path.split('.'));
   return (object) => withoutPaths(object, steps);
@@ -24,6 +27,9 @@ const under = (prefix: string, ...names: readonly string[]): readonly string[] =
 
 const containerLists = ['containers', 'initContainers', 'ephemeralContainers'];
 const inContainers = (path: string): readonly string[] => containerLists.map((list) => `${list}.*.${path}`);
+
+const inStatuses = (path: string): readonly string[] =>
+  containerLists.map((list) => `status.${list.slice(0, -1)}Statuses.*.${path}`);
 
 const withoutRestartFields = fields(
   ...inContainers('restartPolicyRules'),
@@ -56,6 +62,19 @@ function withoutImageVolumes(spec: JsonObject): JsonObject {
   );
 }
 
+const withoutSignalFields = fields(...inContainers('lifecycle.stopSignal'));
+
+/** Also removes a lifecycle that had nothing else. */
+function withoutStopSignals(spec: JsonObject): JsonObject {
+  if (withoutSignalFields(spec) === spec) return spec;
+  const without = (container: JsonObject): JsonObject => {
+    const { stopSignal, ...rest } = (container['lifecycle'] ?? {}) as JsonObject;
+    if (stopSignal === undefined) return container;
+    return withMembers(container, { lifecycle: Object.keys(rest).length === 0 ? undefined : rest });
+  };
+  return containerLists.reduce((result, list) => mapItems(result, list, without), spec);
+}
+
 /** The entry of a dropped projected source stays, empty. */
 const podSpecRows: readonly Row[] = [
   { gate: 'ClusterTrustBundleProjection', drop: fields('volumes.*.projected.sources.*.clusterTrustBundle') },
@@ -64,6 +83,8 @@ const podSpecRows: readonly Row[] = [
   { gate: 'EnvFiles', drop: fields(...inContainers('env.*.valueFrom.fileKeyRef')) },
   { gate: 'HostnameOverride', drop: fields('hostnameOverride') },
   { gate: 'ImageVolume', drop: withoutImageVolumes },
+  { drop: withoutStopSignals },
+  { drop: fields('schedulingGroup') },
 ];
 
 function inMember([step, ...rest]: readonly string[], drop: Drop): Drop {
@@ -77,7 +98,7 @@ function inMember([step, ...rest]: readonly string[], drop: Drop): Drop {
 }
 
 const podSpecAt = (path: string): readonly Row[] =>
-  podSpecRows.map(({ gate, drop }) => ({ gate, drop: inMember(path.split('.'), drop) }));
+  podSpecRows.map((row) => ({ ...row, drop: inMember(path.split('.'), row.drop) }));
 
 const workload = podSpecAt('spec.template.spec');
 const terminating: Row = {
@@ -92,19 +113,22 @@ const inRequests = (spec: string, name: string): readonly string[] =>
 
 function claimRows(spec: string): readonly Row[] {
   return [
-    { gate: 'DRADeviceTaints', drop: fields(...inRequests(spec, 'tolerations')) },
+    { gate: 'DRADeviceTaints', since: '1.35', drop: fields(...inRequests(spec, 'tolerations')) },
+    { gate: 'DRAConsumableCapacity', since: '1.35', drop: fields(`${spec}.devices.constraints.*.distinctAttribute`) },
     {
       gate: 'DRAConsumableCapacity',
       drop: fields(
         ...inRequests(spec, 'capacity'),
-        `${spec}.devices.constraints.*.distinctAttribute`,
         ...under(results, 'shareID', 'consumedCapacity'),
         'status.devices.*.shareID',
       ),
     },
     {
       gate: 'DRADeviceBindingConditions',
-      drop: fields(...under(results, 'bindingConditions', 'bindingFailureConditions')),
+      drop: fields(
+        ...under(results, 'bindingConditions', 'bindingFailureConditions'),
+        'status.allocation.allocationTimestamp',
+      ),
     },
   ];
 }
@@ -127,19 +151,15 @@ const rowsByKind: Readonly<Record<string, readonly Row[]>> = {
   DeviceClass: [{ gate: 'DRAExtendedResource', drop: fields('spec.extendedResourceName') }],
   HorizontalPodAutoscaler: [{ gate: 'HPAConfigurableTolerance', drop: fields('spec.behavior.*.tolerance') }],
   Job: workload,
+  Lease: [{ drop: fields('spec.strategy') }, { drop: fields('spec.preferredHolder') }],
   Node: [{ gate: 'NodeDeclaredFeatures', drop: fields('status.declaredFeatures') }],
   Pod: [
     ...podSpecAt('spec'),
     { gate: 'DRAExtendedResource', drop: fields('status.extendedResourceClaimStatus') },
     { gate: 'InPlacePodLevelResourcesVerticalScaling', drop: fields('status.resources', 'status.allocatedResources') },
-    {
-      gate: 'ResourceHealthStatus',
-      drop: fields(
-        ...['containerStatuses', 'initContainerStatuses', 'ephemeralContainerStatuses'].map(
-          (list) => `status.${list}.*.allocatedResourcesStatus`,
-        ),
-      ),
-    },
+    { gate: 'ResourceHealthStatus', drop: fields(...inStatuses('allocatedResourcesStatus')) },
+    { drop: fields(...inStatuses('volumeMounts.*.volumeStatus')) },
+    { drop: fields('status.nodeAllocatableResourceClaimStatuses') },
   ],
   PodTemplate: podSpecAt('template.spec'),
   ReplicaSet: [...workload, terminating],
@@ -147,6 +167,8 @@ const rowsByKind: Readonly<Record<string, readonly Row[]>> = {
   ResourceClaim: claimRows('spec'),
   ResourceClaimTemplate: claimRows('spec.spec'),
   ResourceSlice: [
+    { drop: fields(`${devices}.nodeAllocatableResourceMappings`) },
+    { drop: fields(...under(`${devices}.attributes.*`, 'bools', 'ints', 'strings', 'versions')) },
     { gate: 'DRADeviceTaints', drop: fields(`${devices}.taints`) },
     {
       gate: 'DRAPartitionableDevices',
@@ -176,21 +198,36 @@ const rowsByKind: Readonly<Record<string, readonly Row[]>> = {
   ],
 };
 
-/** Returns the behavior itself if the kind has no field whose gate is off. */
-export function droppingGatedFields(kind: string, behavior: KindBehavior, features: Features): KindBehavior {
-  const drops = (rowsByKind[kind] ?? []).filter(({ gate }) => !features.enabled(gate)).map(({ drop }) => drop);
-  if (drops.length === 0) return behavior;
-  const dropAll = (object: JsonObject, old?: JsonObject): JsonObject =>
-    drops.reduce((result, drop) => {
+/** Returns the function that drops the fields from a new or an updated object. */
+export function gatedFieldDropper(
+  kind: string,
+  features: Features,
+): (object: JsonObject, old?: JsonObject) => JsonObject {
+  const rows = (rowsByKind[kind] ?? []).filter(
+    ({ gate, since }) =>
+      (gate === undefined || !features.enabled(gate)) && (since === undefined || features.atLeast(since)),
+  );
+  return (object, old) =>
+    rows.reduce((result, { drop }) => {
       const dropped = drop(result);
       return dropped === result || (old !== undefined && drop(old) !== old) ? result : dropped;
     }, object);
+}
+
+/** Returns the behavior itself if the kind has no gated field. */
+export function droppingGatedFields(kind: string, behavior: KindBehavior, features: Features): KindBehavior {
+  if (rowsByKind[kind] === undefined) return behavior;
+  const dropAll = gatedFieldDropper(kind, features);
   const { prepareForCreate = (object) => object, prepareForUpdate = (object) => object } = behavior;
   const { prepareForStatusUpdate } = behavior;
   return {
     ...behavior,
     prepareForCreate: (object) => prepareForCreate(dropAll(object)),
-    prepareForUpdate: (object, old) => prepareForUpdate(dropAll(object, old), old),
+    // A ResourceSlice's generation also counts the changes of fields that are then dropped.
+    prepareForUpdate: (object, old) =>
+      kind === 'ResourceSlice'
+        ? dropAll(prepareForUpdate(object, old), old)
+        : prepareForUpdate(dropAll(object, old), old),
     ...(prepareForStatusUpdate && {
       prepareForStatusUpdate: (object, old) => prepareForStatusUpdate(dropAll(object, old), old),
     }),

@@ -15,6 +15,7 @@ import {
 import { byteLength, quoteAsGo } from '../text.ts';
 import type { ObjectMeta, OwnerReference } from '../../generated/types/meta-v1.ts';
 import { metadataOf, splitApiVersion } from './accessors.ts';
+import { checkIpStrict } from '../addresses.ts';
 
 export const annotationsBytesMax = 262_144;
 
@@ -32,7 +33,7 @@ const nameChecks: Readonly<Record<string, NameCheck>> = {
   'rbac.authorization.k8s.io/ClusterRoleBinding': checkPathSegment,
   'certificates.k8s.io/CertificateSigningRequest': checkPathSegment,
   'apiregistration.k8s.io/APIService': checkPathSegment,
-  'networking.k8s.io/IPAddress': () => [],
+  'networking.k8s.io/IPAddress': checkIpStrict,
   'coordination.k8s.io/LeaseCandidate': checkConfigKey,
   'flowcontrol.apiserver.k8s.io/FlowSchema': checkDns1123Subdomain,
   'certificates.k8s.io/ClusterTrustBundle': () => [],

@@ -162,7 +162,7 @@ function deleteFromPrimitives(
   const current = result.get(name);
   if (!Array.isArray(change) || !Array.isArray(current)) return;
   const [list, unwanted] = [current as readonly JsonValue[], change as readonly JsonValue[]];
-  if (list.some(isJsonObject)) {
+  if ((list.length === 0 ? unwanted : list).some(isJsonObject)) {
     // Upstream merges lists of objects here, whatever strategy the schema has.
     result.set(name, mergeList(list, unwanted, { ...schema.member(name), mergeLists: true }));
     return;
@@ -239,7 +239,8 @@ function applyItemDirectives(
  * because they have nothing to act on; other directives stay as unknown fields.
  */
 function withoutDirectives(value: JsonValue): JsonValue | undefined {
-  if (Array.isArray(value)) return (value as readonly JsonValue[]).flatMap((item) => withoutDirectives(item) ?? []);
+  if (Array.isArray(value))
+    return (value as readonly JsonValue[]).map(withoutDirectives).filter((item) => item !== undefined);
   if (!isJsonObject(value)) return value;
   if (Object.hasOwn(value, directive)) return undefined;
   const isDirective = (item: JsonValue | undefined): boolean => isJsonObject(item) && Object.hasOwn(item, directive);

@@ -3,7 +3,7 @@
  * is pruned by the schema.
  */
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
-import { canonicalObject, decodeTyped, type Decoded } from '../decode/decode.ts';
+import { canonicalObject, decodeTyped, type Decoded, type DecodeOptions } from '../decode/decode.ts';
 import { DecodeError, type DecodeErrorCode } from '../decode/errors.ts';
 import { parsedValue, plainValue, repeatedFields, type ParsedJson } from '../decode/json-text.ts';
 import { jsonKind } from '../decode/scalars.ts';
@@ -17,6 +17,7 @@ import { anySchema, elementSchema, type StructuralSchema } from './schema.ts';
 import { mapOfKeys } from '../map-of.ts';
 import { sortedKeys } from '../text.ts';
 import { spend } from '../../base/work.ts';
+import { mapMember } from '../strategy.ts';
 
 const unknownFieldsMax = 1000;
 const metaType = 'io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta';
@@ -44,23 +45,14 @@ export function unreadableMetadata(value: JsonValue, schema: StructuralSchema, p
 }
 
 /** Decodes a body. Throws DecodeError when the metadata are invalid. */
-export function decodeCustom(schema: StructuralSchema, parsed: ParsedJson): Decoded {
+export function decodeCustom(schema: StructuralSchema, parsed: ParsedJson, options?: DecodeOptions): Decoded {
   const strict = repeatedFields(parsed);
   const value = plainValue(parsed.value);
-  const { object, unknown } = coerced(schema, isJsonObject(value) ? value : {});
+  const { object, unknown } = coerced(schema, isJsonObject(value) ? value : {}, options);
   return {
     object,
     strict: [...strict, ...unknown.slice(0, unknownFieldsMax).map((path) => `unknown field "${path}"`)],
   };
-}
-
-/**
- * Decodes the result of a server-side apply. Upstream drops forbidden nulls only from other bodies, so validation
- * rejects those of an applied configuration. The result also has nulls where the apply has emptied a field.
- */
-export function decodeAppliedCustom(schema: StructuralSchema, merged: JsonObject, config: JsonObject): JsonObject {
-  if (dropForbiddenNulls(config, schema) === config) return coerced(schema, merged).object;
-  return withMetadata(pruneObject(merged, schema).value, { ...schema, embeddedResource: true }, '', []) as JsonObject;
 }
 
 /**
@@ -70,16 +62,31 @@ export function decodeAppliedCustom(schema: StructuralSchema, merged: JsonObject
 export function coerced(
   schema: StructuralSchema,
   object: JsonObject,
+  { keepsNulls = false }: DecodeOptions = {},
 ): { readonly object: JsonObject; readonly unknown: readonly string[] } {
   const pruned = pruneObject(object, schema);
   const inMetadata: string[] = [];
   const root = { ...schema, embeddedResource: true };
-  const value = withMetadata(dropForbiddenNulls(pruned.value, schema), root, '', inMetadata) as JsonObject;
+  const kept = keepsNulls ? pruned.value : dropForbiddenNulls(pruned.value, schema);
+  const value = withMetadata(kept, root, '', inMetadata) as JsonObject;
   const own = (path: string): boolean => path.startsWith('metadata.');
   return {
     object: value,
     unknown: [...inMetadata.filter(own), ...pruned.unknown, ...inMetadata.filter((path) => !own(path))],
   };
+}
+
+/** Returns a schema with the metadata of embedded resources in its defaults decoded, as upstream stores it. */
+export function withDecodedDefaults(source: JsonObject, schema: StructuralSchema | undefined): JsonObject {
+  if (schema === undefined || !hasResources(schema)) return source;
+  const own =
+    schema.default === undefined ? source : { ...source, default: withMetadata(schema.default, schema, '', []) };
+  return mapMember(
+    mapMember(own, 'items', (items) => withDecodedDefaults(items, schema.items)),
+    'properties',
+    (all) =>
+      mapOfKeys(Object.keys(all), (name) => withDecodedDefaults(all[name] as JsonObject, schema.properties.get(name))),
+  );
 }
 
 const withResources = new WeakMap<StructuralSchema, boolean>();

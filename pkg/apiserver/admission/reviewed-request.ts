@@ -168,10 +168,7 @@ export class ReviewedRequest {
       return withReplicas(original, this.#decoded(this.kindOf(match), patched), served);
     const reviewed = match.served;
     const { schema } = reviewed;
-    // As after an apply, validation sees the nulls that a webhook has added to a custom resource.
-    const decoded = decode(() =>
-      withKind(schema.decodeApplied?.(patched, patched) ?? schema.decode(parsedValue(patched)).object, reviewed),
-    );
+    const decoded = decode(() => withKind(schema.decode(parsedValue(patched), { keepsNulls: true }).object, reviewed));
     const back = await convert(decoded, match.served, served);
     return setDefaults(served, served.custom === undefined ? toStored(served, back) : back);
   }

@@ -7,6 +7,8 @@ import { storedAt } from '../contracts/stored-resources.ts';
 import { forResource, podOf, forbid } from './plugin.ts';
 import { mergeTolerations } from './pod-tolerations.ts';
 
+const otherOverhead = "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead";
+
 /** Copies the overhead, node selector and tolerations of the RuntimeClass to the pod. */
 export function runtimeClassPlugin({ storage }: Pick<ServerDeps, 'storage'>): AdmissionPlugin {
   const find = async (name: string): Promise<RuntimeClass | undefined> => {
@@ -22,24 +24,15 @@ export function runtimeClassPlugin({ storage }: Pick<ServerDeps, 'storage'>): Ad
     mutate: async (attributes) => {
       const { spec } = podOf(attributes.object);
       const name = spec.runtimeClassName ?? '';
-      if (name === '') {
-        if (Object.keys(spec.overhead ?? {}).length > 0)
-          throw forbid(
-            attributes,
-            'pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead',
-          );
-        return attributes.object;
-      }
+      if (name === '') return attributes.object;
       const found = await find(name);
       if (found === undefined) throw forbid(attributes, `pod rejected: RuntimeClass "${name}" not found`);
       const changes: Record<string, unknown> = {};
-      const fixed = found.overhead?.podFixed as Readonly<Record<string, string>> | undefined;
+      const fixed = found.overhead?.podFixed;
       if (fixed !== undefined) {
-        if (spec.overhead !== undefined && !sameQuantities(spec.overhead as Readonly<Record<string, string>>, fixed))
-          throw forbid(attributes, "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead");
+        if (spec.overhead !== undefined && !sameQuantities(spec.overhead, fixed))
+          throw forbid(attributes, otherOverhead);
         changes['overhead'] = fixed;
-      } else if (Object.keys(spec.overhead ?? {}).length > 0) {
-        throw forbid(attributes, 'pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead');
       }
       for (const [key, value] of Object.entries(found.scheduling?.nodeSelector ?? {}).sort()) {
         const own = spec.nodeSelector?.[key];
@@ -54,12 +47,22 @@ export function runtimeClassPlugin({ storage }: Pick<ServerDeps, 'storage'>): Ad
       if (wanted.length > 0) changes['tolerations'] = mergeTolerations(spec.tolerations ?? [], wanted);
       return withSpec(attributes.object, changes);
     },
+    validate: async (attributes) => {
+      const { overhead = {}, runtimeClassName = '' } = podOf(attributes.object ?? {}).spec;
+      if (Object.keys(overhead).length === 0) return;
+      const fixed = runtimeClassName === '' ? undefined : (await find(runtimeClassName))?.overhead?.podFixed;
+      if (fixed === undefined)
+        throw forbid(attributes, 'pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead');
+      if (!sameQuantities(overhead, fixed)) throw forbid(attributes, otherOverhead);
+    },
   };
 }
 
-function sameQuantities(a: Readonly<Record<string, string>>, b: Readonly<Record<string, string>>): boolean {
+type Quantities = Readonly<Record<string, string | undefined>>;
+
+function sameQuantities(a: Quantities, b: Quantities): boolean {
   return (
     Object.keys(a).length === Object.keys(b).length &&
-    Object.entries(a).every(([name, value]) => b[name] !== undefined && compareQuantities(value, b[name]) === 0)
+    Object.entries(a).every(([name, value = '0']) => b[name] !== undefined && compareQuantities(value, b[name]) === 0)
   );
 }

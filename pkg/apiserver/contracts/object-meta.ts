@@ -67,9 +67,6 @@ export function stampNew(
     ...(name === '' && base !== '' ? { name: generateName(base, random) } : {}),
     uid: random.uuid(),
     creationTimestamp: formatTime(clock.nowMs()),
-    selfLink: undefined,
-    deletionTimestamp: undefined,
-    deletionGracePeriodSeconds: undefined,
   });
 }
 
@@ -82,14 +79,7 @@ export function withoutSystemFields(object: JsonObject): JsonObject {
   return setMeta(object, Object.fromEntries(systemFields.map((name) => [name, undefined])));
 }
 
-const keptKeys = [
-  'uid',
-  'creationTimestamp',
-  'deletionTimestamp',
-  'deletionGracePeriodSeconds',
-  'generation',
-  'selfLink',
-] as const;
+const keptKeys = ['uid', 'creationTimestamp', 'deletionTimestamp', 'deletionGracePeriodSeconds', 'generation'] as const;
 
 /**
  * Restores the metadata that an update may omit but not change. A different uid stays, so that validation rejects it.

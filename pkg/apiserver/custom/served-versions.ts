@@ -1,7 +1,7 @@
 import { sha256 } from '../../base/digest.ts';
 import type { Shape } from '../../api/apply/schema.ts';
 import { customBehavior, type ValidationRules } from '../../api/structural/custom-kind.ts';
-import { canonicalCustom, decodeAppliedCustom, decodeCustom } from '../../api/structural/custom-object.ts';
+import { canonicalCustom, decodeCustom } from '../../api/structural/custom-object.ts';
 import { structuralOf, type StructuralSchema } from '../../api/structural/schema.ts';
 import { resourceShape } from '../../api/structural/shape.ts';
 import type { KindRow, SubresourceRow } from '../../generated/schema-types.ts';
@@ -15,6 +15,7 @@ import type { VersionConverter } from './converter.ts';
 import { isTrue, type Definition, type VersionSpec } from '../../api/kinds/apiextensions/definition.ts';
 import { createTranslator } from './translator.ts';
 import { compareVersions } from '../../api/compare-versions.ts';
+import { dropForbiddenNulls } from '../../api/structural/defaulting.ts';
 
 export interface ServingParts {
   readonly converter: (definition: Definition) => VersionConverter;
@@ -132,8 +133,8 @@ function serve(
 function schemaOf(schema: StructuralSchema): KindSchema {
   let shape: Shape | undefined;
   return {
-    decode: (parsed) => decodeCustom(schema, parsed),
-    decodeApplied: (merged, config) => decodeAppliedCustom(schema, merged, config),
+    decode: (parsed, options) => decodeCustom(schema, parsed, options),
+    hasForbiddenNulls: (object) => dropForbiddenNulls(object, schema) !== object,
     canonical: canonicalCustom,
     get shape() {
       return (shape ??= resourceShape(schema));

@@ -28,6 +28,7 @@ import { warn, type Exchange } from '../responses/exchange.ts';
 import type { Sliced } from '../../base/work.ts';
 import { checkSize } from './check-size.ts';
 import { isHeavy } from '../responses/slices.ts';
+import type { DecodeOptions } from '../../api/decode/decode.ts';
 
 export type PatchType = 'json' | 'merge' | 'strategic' | 'apply';
 
@@ -112,7 +113,12 @@ export class Patch {
     );
     if (misfit !== undefined) throw patchInvalid(goText(patch), misfit);
     yield;
-    return decodePatched(exchange, patched, expected, { validation, strict, shown: () => goText(patch) });
+    return decodePatched(exchange, patched, expected, {
+      validation,
+      strict,
+      shown: () => goText(patch),
+      wrapsIntegers: true,
+    });
   }
 
   #apply(document: JsonObject, patch: JsonValue, expected: ExpectedKind): JsonObject {
@@ -185,7 +191,7 @@ function patchErrors<T>(run: () => T): T {
   }
 }
 
-interface Reading {
+interface Reading extends DecodeOptions {
   readonly validation: FieldValidation;
   /** Repeated and unknown fields of the patch itself. */
   readonly strict: readonly string[];
@@ -201,10 +207,11 @@ function decodePatched(
   exchange: Exchange,
   patched: JsonObject,
   expected: ExpectedKind,
-  { validation, strict, shown }: Reading,
+  { validation, strict, shown, wrapsIntegers }: Reading,
 ): JsonObject {
   try {
-    const decoded = expected.schema.decode(parsedValue(patched));
+    const decoded = expected.schema.decode(parsedValue(patched), { wrapsIntegers });
+    exchange.emptyFields = decoded.emptyFields;
     const problems = [...strict, ...decoded.strict];
     if (problems.length > 0 && validation === 'Strict')
       throw patchInvalid(shown(), `strict decoding error: ${problems.join(', ')}`);

@@ -38,6 +38,7 @@ import type { ServedResource } from '../resources/served-resource.ts';
 import { setChangedTimes } from './timestamps.ts';
 import { inSlices, isHeavy, pause } from '../responses/slices.ts';
 import type { Sliced } from '../../base/work.ts';
+import { withEmptyFields } from '../../api/decode/empty-fields.ts';
 
 /**
  * An update as a function of the current object. `compute` runs again after each conflict, so it must have no side
@@ -75,6 +76,8 @@ interface Attempt {
   readonly created: boolean;
   /** The last finalizer of a deleted object was removed: the object is deleted instead of written. */
   readonly remove: boolean;
+  /** The update has removed a default of `whenStored`, which upstream counts as a change. */
+  readonly isRewritten?: boolean;
 }
 
 /**
@@ -103,7 +106,9 @@ export async function changeObject(target: Target, change: ObjectChange): Promis
   };
   try {
     for (;;) {
-      const written = await (change.options.dryRun ? dryRun(target, run) : store(target, run).catch(untracked));
+      const written = await (change.options.dryRun
+        ? dryRun(target, run)
+        : store(target, run, () => attempt?.isRewritten === true).catch(untracked));
       const { created, remove } = attempt as Attempt;
       if (remove && !change.options.dryRun && 'stored' in written) {
         if (!(await removeExactly(target, written.stored))) continue;
@@ -120,7 +125,11 @@ export async function changeObject(target: Target, change: ObjectChange): Promis
 }
 
 /** An object that is to be deleted is not written first; the response shows the result of `run`. */
-async function store(target: Target, run: (current: Stored | undefined) => Promise<JsonObject>): Promise<Written> {
+async function store(
+  target: Target,
+  run: (current: Stored | undefined) => Promise<JsonObject>,
+  rewrites = (): boolean => false,
+): Promise<Written> {
   const resource = storageOf(target);
   const key = keyFor(target, target.name);
   const stored = await target.server.storage.update(
@@ -128,9 +137,10 @@ async function store(target: Target, run: (current: Stored | undefined) => Promi
     key,
     async (current) => {
       const next = await run(current);
-      return current !== undefined && mayBeRemoved(target, next) ? current.object : next;
+      if (current !== undefined && mayBeRemoved(target, next)) return current.object;
+      return metaText(next, 'selfLink') === '' ? next : setMeta(next, { selfLink: undefined });
     },
-    ttl(target),
+    { ...ttl(target), rewrites },
   );
   return { stored };
 }
@@ -179,7 +189,7 @@ async function changeAttempt(
     name: target.name,
     dryRun: options.dryRun,
     oldObject: old,
-    options: optionsObject('UpdateOptions', options),
+    options: optionsObject('UpdateOptions', target, options),
   };
   const owned = await inSlices(
     exchange,
@@ -197,7 +207,14 @@ async function changeAttempt(
   const hooks = server.hooks(storageOf(target).group, served.resource);
   function* prepare(): Sliced<JsonObject> {
     const carried = carryMeta(defaultAgain(target, mutated, owned, old), old);
-    const changed = setChangedTimes(served, rules.prepare(carried, old), old, server.clock.nowMs());
+    const counted =
+      served.behavior.countsEmptyFields === true
+        ? withEmptyFields(
+            carried,
+            exchange.emptyFields?.filter(({ path }) => path[0] !== 'metadata'),
+          )
+        : carried;
+    const changed = setChangedTimes(served, rules.prepare(counted, old), old, server.clock.nowMs());
     yield;
     return served.storedSchema.canonical(setMeta(changed, { managedFields: metadataOf(carried)['managedFields'] }));
   }
@@ -220,9 +237,12 @@ async function changeAttempt(
     await reservation.rollback();
     throw err;
   }
-  const next = reservation.object === prepared ? prepared : served.storedSchema.canonical(reservation.object);
+  const stored = served.behavior.whenStored?.(reservation.object) ?? reservation.object;
+  const next = stored === prepared ? prepared : served.storedSchema.canonical(stored);
   const object = equalExceptTimes(next, old) ? old : next;
-  return { object, created: false, remove: mayBeRemoved(target, object), reservation: { ...reservation, object } };
+  const remove = mayBeRemoved(target, object);
+  const isRewritten = !remove && stored !== reservation.object && !equalExceptTimes(reservation.object, old);
+  return { object, created: false, remove, isRewritten, reservation: { ...reservation, object } };
 }
 
 /** Throws 409 or 422 unless the uid and resourceVersion that the client sent match the stored object. */
@@ -281,8 +301,5 @@ function mayBeRemoved({ served }: Target, object: JsonObject): boolean {
     const kept = at(object, 'spec', 'finalizers');
     return !Array.isArray(kept) || kept.length === 0;
   }
-  return (
-    metadata['deletionGracePeriodSeconds'] === 0 ||
-    served.qualified === 'customresourcedefinitions.apiextensions.k8s.io'
-  );
+  return (metadata['deletionGracePeriodSeconds'] ?? 0) === 0;
 }

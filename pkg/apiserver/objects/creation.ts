@@ -24,13 +24,17 @@ const generatedNameTriesMax = 8;
 export type Written = { readonly stored: Stored } | { readonly object: JsonObject };
 
 /** Admission sees the options of the operation, not those of the verb: a patch is an update or a create. */
-export function optionsObject(kind: 'CreateOptions' | 'UpdateOptions', options: WriteOptions): JsonObject {
+export function optionsObject(
+  kind: 'CreateOptions' | 'UpdateOptions',
+  { exchange }: Target,
+  options: WriteOptions,
+): JsonObject {
   return {
     kind,
     apiVersion: 'meta.k8s.io/v1',
     ...(options.dryRun ? { dryRun: ['All'] } : {}),
     ...(options.fieldManager === '' ? {} : { fieldManager: options.fieldManager }),
-    fieldValidation: options.fieldValidation,
+    ...(exchange.info.query.get('fieldValidation') ? { fieldValidation: options.fieldValidation } : {}),
   };
 }
 
@@ -96,7 +100,7 @@ export async function prepareNew(
   const attributes = admissionAttributes(target, 'CREATE', {
     name,
     dryRun: options.dryRun,
-    options: optionsObject('CreateOptions', options),
+    options: optionsObject('CreateOptions', target, options),
     object: decoded,
   });
   const own = await inSlices(exchange, defaultAndTrack(target, decoded, undefined, options, isTracked));
@@ -149,7 +153,7 @@ export async function checkNew(
       admissionAttributes(target, 'CREATE', {
         name,
         dryRun: options.dryRun,
-        options: optionsObject('CreateOptions', options),
+        options: optionsObject('CreateOptions', target, options),
         object: reservation.object,
       }),
     );

@@ -87,7 +87,8 @@ function decodeParsed(
   validation: FieldValidation,
 ): JsonObject {
   try {
-    const { object, strict } = expected.schema.decode(body.parsed);
+    const { object, strict, emptyFields } = expected.schema.decode(body.parsed);
+    exchange.emptyFields = emptyFields;
     reportStrictErrors(exchange, expected, body.strict, strict, validation);
     return withKind(object, expected);
   } catch (err) {

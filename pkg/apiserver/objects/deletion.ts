@@ -79,9 +79,15 @@ function isUnderWay(served: ServedResource, object: JsonObject, { gracePeriodSec
   if (typeof metadata['deletionTimestamp'] !== 'string') return false;
   const held = at(object, 'spec', 'finalizers');
   if (isNamespace(served)) return Array.isArray(held) && held.length > 0;
-  const before = secondsOf(metadata['deletionGracePeriodSeconds']) ?? 0;
+  const before = graceInEffect(served, object);
   const requested = gracePeriodSeconds ?? before;
   return before > 0 && (requested < 0 ? 1 : requested) >= before;
+}
+
+/** Only pods have a grace period, whatever a client has put into the metadata of another object. */
+function graceInEffect(served: ServedResource, object: JsonObject): number | bigint {
+  if (served.behavior.gracePeriodSeconds === undefined) return 0;
+  return secondsOf(metadataOf(object)['deletionGracePeriodSeconds']) ?? 0;
 }
 
 function admitDeletion(target: Target, name: string, current: Stored, options: DeleteOptions): Promise<void> {
@@ -214,9 +220,10 @@ function wantedFinalizers(served: ServedResource, object: JsonObject, options: D
   const now = finalizersOf(object);
   const own = now.filter((finalizer) => finalizer !== 'orphan' && finalizer !== 'foregroundDeletion');
   if (served.behavior.defaultPropagation === 'Unsupported') return own;
+  const notOrphaned = isNamespace(served) && metaText(object, 'deletionTimestamp') === '' ? 'Foreground' : 'Background';
   const choice =
     options.propagation ??
-    (options.orphanDependents === undefined ? undefined : options.orphanDependents ? 'Orphan' : 'Background') ??
+    (options.orphanDependents === undefined ? undefined : options.orphanDependents ? 'Orphan' : notOrphaned) ??
     (now.includes('orphan')
       ? 'Orphan'
       : now.includes('foregroundDeletion')
@@ -236,12 +243,13 @@ export function planDeletion(served: ServedResource, object: JsonObject, options
   const marked = typeof metadata['deletionTimestamp'] === 'string';
   if (isNamespace(served)) return planNamespace(object, finalizers, marked, nowMs);
   if (isDefinition(served)) return planDefinition(object, finalizers, options, nowMs);
-  const before = secondsOf(metadata['deletionGracePeriodSeconds']) ?? 0;
+  const before = graceInEffect(served, object);
   if (marked && before > 0) return planShorter(object, finalizers, before, options.gracePeriodSeconds ?? before, nowMs);
   const grace = graceSeconds(served, object, options);
   const isGraceful = served.behavior.gracePeriodSeconds !== undefined;
-  if (!marked && finalizers.length === 0 && !isGraceful) return { object, remove: true };
-  if (marked) return { object: withFinalizers(object, finalizers), remove: finalizers.length === 0 };
+  if (finalizers.length === 0 && (marked || !isGraceful)) return { object, remove: true };
+  if (marked)
+    return { object: setMeta(withFinalizers(object, finalizers), { deletionGracePeriodSeconds: 0 }), remove: false };
   const generation = metadata['generation'];
   const next = setMeta(withFinalizers(object, finalizers), {
     deletionTimestamp: formatTime(nowMs + spanMs(grace)),

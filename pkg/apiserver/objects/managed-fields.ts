@@ -22,6 +22,9 @@ import { clientName } from '../contracts/header-lines.ts';
 import { isPlainManager, type WriteOptions } from './request-options.ts';
 import { subresourceRow, type ResourceTable, type ServedResource } from '../resources/served-resource.ts';
 import { runSliced, type Sliced } from '../../base/work.ts';
+import type { Exchange } from '../responses/exchange.ts';
+import { withEmptyFields } from '../../api/decode/empty-fields.ts';
+import { orderFields } from '../../api/codec/canonical.ts';
 
 /**
  * Tracks which writer owns which field of an object. The algorithm is in pkg/api/apply; this file gives it the versions
@@ -31,7 +34,9 @@ import { runSliced, type Sliced } from '../../base/work.ts';
 /** The writer of an object: a request, or a control loop of this server. */
 export interface WriterTarget extends Pick<Target, 'served' | 'subresource'> {
   readonly server: { readonly table: ResourceTable; readonly clock: { nowMs(): number } };
-  readonly exchange: { readonly headers: { readonly 'user-agent'?: string | undefined } };
+  readonly exchange: Pick<Exchange, 'emptyFields'> & {
+    readonly headers: { readonly 'user-agent'?: string | undefined };
+  };
 }
 
 const managerBytesMax = 128;
@@ -100,11 +105,15 @@ function inVersion(served: ServedResource, stored: JsonObject): JsonObject {
 
 const empties = new WeakMap<ServedResource, JsonObject>();
 
-/** Returns an object of the kind with nothing but schema defaults: the state before the first write. */
+/** Returns an object of the kind with only zero values, and without defaults: the state before the first write. */
 function emptyOf(served: ServedResource): JsonObject {
   const known = empties.get(served);
   if (known !== undefined) return known;
-  const made = served.schema.canonical({ kind: served.kind, apiVersion: served.apiVersion });
+  const { kind, apiVersion, schema } = served;
+  const made =
+    schema.typeName === undefined
+      ? schema.canonical({ kind, apiVersion })
+      : orderFields(schema.typeName, { kind, apiVersion });
   empties.set(served, made);
   return made;
 }
@@ -122,7 +131,8 @@ export function* withManagedFields(
   const { served } = target;
   // The managed fields are not compared, so they need no canonical form.
   const compared = served.custom === undefined ? withoutManagedFields(object) : object;
-  const after = inVersion(served, served.storedSchema.canonical(compared));
+  const emptyFields = target.exchange.emptyFields?.filter(({ isTracked }) => isTracked);
+  const after = withEmptyFields(inVersion(served, served.storedSchema.canonical(compared)), emptyFields);
   yield;
   const before = old === undefined ? emptyOf(served) : inVersion(served, old);
   const fields = {
@@ -169,14 +179,18 @@ export function* applyConfig(
     throw responseFor(err);
   }
   yield;
-  const object = result.object === undefined ? live : decodeApplied(served, config, result.object);
+  const object = result.object === undefined ? live : decodeApplied(target, config, result.object);
   return setMeta(toStored(served, object), { managedFields: result.managedFields });
 }
 
-function decodeApplied(served: ServedResource, config: JsonObject, merged: JsonObject): JsonObject {
+function decodeApplied({ served, exchange }: WriterTarget, config: JsonObject, merged: JsonObject): JsonObject {
   try {
     const { schema } = served;
-    return withKind(schema.decodeApplied?.(merged, config) ?? schema.decode(parsedValue(merged)).object, served);
+    // Validation rejects the nulls of a configuration, but not those where the apply has emptied a field.
+    const keepsNulls = schema.hasForbiddenNulls?.(config);
+    const { object, emptyFields } = schema.decode(parsedValue(merged), { keepsNulls, wrapsIntegers: true });
+    exchange.emptyFields = emptyFields;
+    return withKind(object, served);
   } catch (err) {
     if (!(err instanceof DecodeError)) throw err;
     const kind = `${served.group}/${served.version}, Kind=${served.kind}`;

@@ -25,6 +25,16 @@ export function toServed(served: ServedResource, object: JsonObject): JsonObject
   return setVersion(shaped, served.kind, served.apiVersion);
 }
 
+/** Converts a stored object for a response. */
+export function toResponse(served: ServedResource, object: JsonObject): JsonObject {
+  return toServed(served, served.behavior.whenRead?.(object) ?? object);
+}
+
+/** Reports whether `toResponse` changes more than the version. */
+export function isReshaped({ convertible, behavior: { whenRead } }: ServedResource, stored: Stored): boolean {
+  return convertible || (whenRead !== undefined && whenRead(stored.object) !== stored.object);
+}
+
 function setVersion(object: JsonObject, kind: string, apiVersion: string): JsonObject {
   if (object['apiVersion'] === apiVersion && object['kind'] === kind) return object;
   const { kind: _, apiVersion: __, ...rest } = object;
@@ -33,5 +43,5 @@ function setVersion(object: JsonObject, kind: string, apiVersion: string): JsonO
 
 /** Reports whether the stored bytes can be served unchanged. */
 export function isServedAsStored(served: ServedResource, stored: Stored): boolean {
-  return !served.convertible && stored.object['apiVersion'] === served.apiVersion;
+  return !isReshaped(served, stored) && stored.object['apiVersion'] === served.apiVersion;
 }

@@ -1,7 +1,7 @@
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { defaultFeatures, perFeatures, type Features } from '../../api/features/features.ts';
 import { shapeOfType, type Shape } from '../../api/apply/schema.ts';
-import { canonicalObject, decodeTyped, type Decoded } from '../../api/decode/decode.ts';
+import { canonicalObject, decodeTyped, type Decoded, type DecodeOptions } from '../../api/decode/decode.ts';
 import type { ParsedJson } from '../../api/decode/json-text.ts';
 import type { JsonObject } from '../../base/json.ts';
 
@@ -11,9 +11,9 @@ import type { JsonObject } from '../../base/json.ts';
  */
 export interface KindSchema {
   /** Throws DecodeError. */
-  decode(parsed: ParsedJson): Decoded;
-  /** Decodes the result of applying `config`, for kinds that do not use `decode` for it. Throws DecodeError. */
-  decodeApplied?(merged: JsonObject, config: JsonObject): JsonObject;
+  decode(parsed: ParsedJson, options?: DecodeOptions): Decoded;
+  /** Reports whether `decode` would drop or default a null in a custom resource. */
+  hasForbiddenNulls?(object: JsonObject): boolean;
   /** Returns the object in the form that is stored and sent. */
   canonical(object: JsonObject): JsonObject;
   readonly shape: Shape;
@@ -34,7 +34,7 @@ export function builtInSchema(typeName: string, features: Features = defaultFeat
   const schema: KindSchema = {
     typeName,
     kubernetesVersion: features.version,
-    decode: (parsed) => decodeTyped(typeName, parsed, features),
+    decode: (parsed, options) => decodeTyped(typeName, parsed, features, options),
     canonical: (object) => canonicalObject(typeName, object, features),
     get shape() {
       return (shape ??= shapeOfType(typeName, features.version));

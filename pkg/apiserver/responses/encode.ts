@@ -16,7 +16,7 @@ import {
 } from './list-bytes.ts';
 import { mediaTypes, type Representation } from './negotiate.ts';
 import { writeBody, writeSlices, type BodyResponse } from './write-response.ts';
-import { toServed, toStored } from '../resources/conversion.ts';
+import { toServed, toStored, toResponse, isReshaped } from '../resources/conversion.ts';
 import { metaText } from '../contracts/object-meta.ts';
 import type { ServedResource } from '../resources/served-resource.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -37,8 +37,10 @@ export async function encode(exchange: Exchange, clock: Clock, response: ApiResp
       return encodeOne(exchange, clock, response.status, response.object, response.representation, response.served);
     case 'stored': {
       const { stored, served, representation } = response;
-      if (representation.transform !== undefined || representation.format === 'yaml' || representation.pretty)
+      if (exchange.info.subresource === 'status' && isReshaped(served, stored))
         return encodeOne(exchange, clock, response.status, toServed(served, stored.object), representation, served);
+      if (representation.transform !== undefined || representation.format === 'yaml' || representation.pretty)
+        return encodeOne(exchange, clock, response.status, toResponse(served, stored.object), representation, served);
       const occasion = exchange.info.verb === 'get' ? 'read' : 'write';
       const bytes =
         representation.format === 'protobuf'
@@ -163,7 +165,7 @@ function shapeOf(
     const items = (start: number, end: number): readonly JsonObject[] =>
       objects(start, end).map((object): JsonObject => {
         if (served.custom !== undefined) return object;
-        const { kind: _, apiVersion: __, ...rest } = toServed(served, object);
+        const { kind: _, apiVersion: __, ...rest } = toResponse(served, object);
         return rest;
       });
     return {
@@ -191,7 +193,7 @@ function shapeOf(
     shell,
     member: 'rows',
     length,
-    items: (start, end) => tableRows(served, objects(start, end), options, (object) => toServed(served, object)),
+    items: (start, end) => tableRows(served, objects(start, end), options, (object) => toResponse(served, object)),
   };
 }
 

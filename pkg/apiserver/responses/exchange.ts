@@ -12,6 +12,7 @@ import type { Stored } from '../storage/storage.ts';
 import type { ServedResource } from '../resources/served-resource.ts';
 import type { Representation } from './negotiate.ts';
 import type { Workload } from './slices.ts';
+import type { EmptyField } from '../../api/decode/empty-fields.ts';
 
 /**
  * The state of one request in flight: the only object that the stages of the pipeline share. Each stage adds its
@@ -35,6 +36,8 @@ export interface Exchange extends Workload {
   user: User;
   readonly responseHeaders: Record<string, string>;
   readonly warnings: string[];
+  /** What decoding has dropped from the object that this request writes. */
+  emptyFields?: readonly EmptyField[] | undefined;
   /** Stage timings; recorded only while a dashboard is watching. */
   stages?: StageTimes;
   /** The request's writes, in order; recorded together with `stages`. */

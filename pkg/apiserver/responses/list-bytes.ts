@@ -3,7 +3,7 @@ import { listSlices } from '../../api/codec/frames.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import type { ListResponse } from './exchange.ts';
-import { isServedAsStored, toServed } from '../resources/conversion.ts';
+import { isServedAsStored, toResponse, isReshaped } from '../resources/conversion.ts';
 import type { ServedResource } from '../resources/served-resource.ts';
 import { holdFirstEncoding } from '../storage/first-encodings.ts';
 import type { Stored } from '../storage/storage.ts';
@@ -27,8 +27,9 @@ export function listMetadata(list: ListResponse, served?: ServedResource): JsonO
  */
 function itemBytes(served: ServedResource, stored: Stored, prefix: Buffer): Buffer {
   const { json } = stored;
-  if (!served.convertible && json.subarray(0, prefix.length).equals(prefix)) return json.subarray(prefix.length);
-  const { kind: _, apiVersion: __, ...rest } = toServed(served, stored.object);
+  if (!isReshaped(served, stored) && json.subarray(0, prefix.length).equals(prefix))
+    return json.subarray(prefix.length);
+  const { kind: _, apiVersion: __, ...rest } = toResponse(served, stored.object);
   return Buffer.from(jsonText(rest)).subarray(1);
 }
 
@@ -96,7 +97,7 @@ function encodedOf(served: ServedResource, stored: Stored): Encoded {
   const { life } = stored;
   const known = life === undefined ? undefined : encoded.get(life);
   if (known?.apiVersion === served.apiVersion) return known;
-  const envelope = encodeObject(toServed(served, stored.object));
+  const envelope = encodeObject(toResponse(served, stored.object));
   const made = { apiVersion: served.apiVersion, envelope, message: decodeEnvelope(envelope).raw };
   if (life !== undefined) encoded.set(life, made);
   return made;
@@ -144,6 +145,6 @@ export function protobufListSlices(served: ServedResource, list: ListResponse): 
 
 /** Returns the JSON text of an object in the served version. */
 export function objectJson(served: ServedResource, stored: Stored, occasion: Occasion): Buffer {
-  if (!isServedAsStored(served, stored)) return Buffer.from(jsonText(toServed(served, stored.object)));
+  if (!isServedAsStored(served, stored)) return Buffer.from(jsonText(toResponse(served, stored.object)));
   return (occasion === 'write' ? stored.briefJson : undefined) ?? stored.json;
 }

@@ -3,7 +3,7 @@ import { jsonText } from '../../base/json-text.ts';
 import { encodeMessage } from '../../api/codec/codec.ts';
 import { listSlices } from '../../api/codec/frames.ts';
 import type { ListResponse } from './exchange.ts';
-import { toServed } from '../resources/conversion.ts';
+import { toResponse } from '../resources/conversion.ts';
 import type { ServedResource } from '../resources/served-resource.ts';
 import type { Stored } from '../storage/storage.ts';
 import { listMetadata, sliceBytesMax, yieldToEventLoop } from './list-bytes.ts';
@@ -87,7 +87,7 @@ export function tableSlices(served: ServedResource, list: ListResponse, options:
   const shown: TableOptions = ofMetadata ? { ...options, includeObject: 'None' } : options;
   const start = metadataStart(options.version);
   const itemOf = (stored: Stored): Item => {
-    const [row = {}] = tableRows(served, [stored.object], shown, (object) => toServed(served, object));
+    const [row = {}] = tableRows(served, [stored.object], shown, (object) => toResponse(served, object));
     return ofMetadata
       ? { text: rowStart(row) + start, metadata: metadataBytes(served, stored) }
       : { text: jsonText(row) };

@@ -27,12 +27,14 @@ export function identityReviews(deps: IdentityReviewDeps): readonly VirtualResou
         const token = at(body, 'spec', 'token');
         if (typeof token !== 'string' || token === '')
           throw badRequest('token is required for TokenReview in authentication');
+        // Upstream returns the fields of the client's status that the review does not set.
+        const { authenticated: _, ...sent } = (body['status'] ?? {}) as JsonObject;
         return {
           kind: body['kind'],
           apiVersion: body['apiVersion'],
           metadata: isJsonObject(body['metadata']) ? body['metadata'] : {},
           spec: body['spec'],
-          status: await reviewToken(token, at(body, 'spec', 'audiences'), deps),
+          status: { user: {}, ...sent, ...(await reviewToken(token, at(body, 'spec', 'audiences'), deps)) },
         };
       },
     },
@@ -59,17 +61,17 @@ async function reviewToken(
   const wanted = Array.isArray(requested) && requested.length > 0 ? (requested as readonly string[]) : audiences;
   try {
     const identity = await tokens.authenticateToken(token, wanted, clock.nowMs());
-    if (identity === undefined) return { user: {}, error: 'invalid bearer token' };
+    if (identity === undefined) return { error: 'invalid bearer token' };
     // A token without audiences is valid for this server.
     const granted =
       identity.audiences.length > 0 ? identity.audiences : wanted.filter((audience) => isListed(audiences, audience));
-    if (wanted.length > 0 && granted.length === 0) return { user: {}, error: 'invalid bearer token' };
+    if (wanted.length > 0 && granted.length === 0) return { error: 'invalid bearer token' };
     return {
       authenticated: true,
       user: userInfo(withAuthenticatedGroup(identity.user)),
       ...(granted.length === 0 ? {} : { audiences: granted }),
     };
   } catch (err) {
-    return { user: {}, error: `[invalid bearer token, ${errorMessage(err)}]` };
+    return { error: `[invalid bearer token, ${errorMessage(err)}]` };
   }
 }

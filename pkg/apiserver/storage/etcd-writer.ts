@@ -13,6 +13,7 @@ import { UnreadableValueError } from './unreadable.ts';
 
 export interface StoreWriteOptions {
   readonly ttlSeconds?: number;
+  readonly rewrites?: () => boolean;
 }
 
 /** The state that a write is based on: just read from etcd, or cached and possibly outdated. */
@@ -85,7 +86,7 @@ export class EtcdWriter {
         base = await this.#read(resource, key);
         continue;
       }
-      if (base.stored !== undefined && sameContent(next, base.stored.object)) {
+      if (base.stored !== undefined && sameContent(next, base.stored.object) && options.rewrites?.() !== true) {
         if (!base.fresh) {
           const now = await this.#read(resource, key);
           if (now.stored?.revision === base.stored.revision && !now.stale) return now.stored;

@@ -14,6 +14,7 @@ import {
   type StorageResource,
   type Stored,
   type WatchOptions,
+  type UpdateOptions,
 } from './storage.ts';
 
 export interface MemoryStorageOptions {
@@ -119,13 +120,13 @@ export class MemoryStorage implements Storage {
     resource: StorageResource,
     key: ObjectKey,
     change: (current: Stored | undefined) => JsonObject | Promise<JsonObject>,
-    options: { readonly ttlSeconds?: number } = {},
+    options: UpdateOptions = {},
   ): Promise<Stored> {
     for (;;) {
       this.#checkAvailable();
       const current = this.#cache(resource).get(key);
       const next = await change(current);
-      if (current !== undefined && sameContent(next, current.object)) return current;
+      if (current !== undefined && sameContent(next, current.object) && options.rewrites?.() !== true) return current;
       const copied = frozenCopy(next, current?.object);
       const copy = copied instanceof Promise ? await copied : copied;
       if (this.#cache(resource).get(key)?.revision === current?.revision)

@@ -131,6 +131,12 @@ export class StorageError extends Error {
   }
 }
 
+export interface UpdateOptions {
+  readonly ttlSeconds?: number;
+  /** Called if the result of `change` equals the stored object. True writes it nevertheless. */
+  readonly rewrites?: () => boolean;
+}
+
 /**
  * The interface to persistent storage. Writes are linearizable and go to etcd; reads are cached where `match` allows
  * it. Callbacks may run several times (optimistic concurrency) and must have no side effects.
@@ -168,7 +174,7 @@ export interface Storage {
     resource: StorageResource,
     key: ObjectKey,
     change: (current: Stored | undefined) => JsonObject | Promise<JsonObject>,
-    options?: { readonly ttlSeconds?: number },
+    options?: UpdateOptions,
   ): Promise<Stored>;
   /**
    * Renews the TTL of the objects last written with this `ttlSeconds`, without a write. Returns false if they must be

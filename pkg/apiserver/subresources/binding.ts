@@ -124,6 +124,7 @@ async function bind(target: Target): Promise<ApiResponse> {
   const errors = targetErrors(binding, server.table.features);
   if (errors.length > 0) throw plainError(errors.length === 1 ? (errors[0] as string) : `[${errors.join(', ')}]`);
   await admit(server, { ...attributes, object: binding });
+  if (name === '') throw badRequest('Name parameter required.');
   const now = formatTime(server.clock.nowMs());
   const resource = must(storageResource('', 'pods'), 'pods are stored');
   const key = { namespace, name };

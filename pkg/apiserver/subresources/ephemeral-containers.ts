@@ -5,7 +5,6 @@ import { structDiff } from '../../api/struct-text.ts';
 import type { FieldError } from '../../api/behavior.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { metadataOf } from '../../api/meta/accessors.ts';
 import { isMirrorPod } from '../../api/pod.ts';
 import { validatePart } from '../objects/write-steps.ts';
 import { setMeta } from '../contracts/object-meta.ts';
@@ -15,17 +14,13 @@ import { sameTyped } from '../../base/same-json.ts';
 import { searched } from '../../api/list-search.ts';
 import type { Features } from '../../api/features/features.ts';
 import { podOptions } from '../../api/kinds/core/pod-options.ts';
+import { generationOf, keptMetadata } from '../../api/strategy.ts';
+import { gatedFieldDropper } from '../../api/kinds/gated-fields.ts';
 
-/** Returns the old pod, metadata included, with another spec. A changed spec increments the generation. */
-export function withNewSpec(old: JsonObject, spec: JsonObject): JsonObject {
-  const changed = !sameTyped(spec, old['spec']);
-  const generation = metadataOf(old)['generation'];
-  return setMeta(
-    { ...old, spec },
-    {
-      ...(changed && typeof generation === 'number' ? { generation: generation + 1 } : {}),
-    },
-  );
+/** Returns the old pod with the spec that a write to a subresource has given it, and with its generation. */
+export function withNewSpec(object: JsonObject, old: JsonObject, spec: JsonObject, features: Features): JsonObject {
+  const next = gatedFieldDropper('Pod', features)({ ...old, metadata: keptMetadata(object, old), spec }, old);
+  return sameTyped(next['spec'], old['spec']) ? next : setMeta(next, { generation: generationOf(old) + 1 });
 }
 
 /** Ephemeral containers can only be added, not changed or removed. */
@@ -59,10 +54,15 @@ function validateDebugged(pod: Pod, old: Pod, features: Features): readonly Fiel
 export function ephemeralContainersSubresource(features: Features): Subresource {
   return partOfObject({
     prepare: (object, old) =>
-      withNewSpec(old, {
-        ...(old['spec'] as JsonObject),
-        ephemeralContainers: (object['spec'] as JsonObject | undefined)?.['ephemeralContainers'],
-      }),
+      withNewSpec(
+        object,
+        old,
+        {
+          ...(old['spec'] as JsonObject),
+          ephemeralContainers: (object['spec'] as JsonObject | undefined)?.['ephemeralContainers'],
+        },
+        features,
+      ),
     validate: (served, object, old) => {
       validatePart(served, object, old, (next, before) => validateDebugged(next as Pod, before as Pod, features));
     },

@@ -12,7 +12,7 @@ const podOf = (object: JsonObject): Pod => object as Pod;
 /** Returns pods/resize, which changes the CPU and memory of running pods. */
 export function resizeSubresource(features: Features): Subresource {
   return partOfObject({
-    prepare: (object, old) => withNewSpec(old, resizedSpec(podOf(object), podOf(old), features)),
+    prepare: (object, old) => withNewSpec(object, old, resizedSpec(podOf(object), podOf(old), features), features),
     validate: (served, object, old) => {
       validatePart(served, object, old, (next, before) => validatePodResize(podOf(next), podOf(before), features));
     },

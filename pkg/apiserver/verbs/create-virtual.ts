@@ -11,7 +11,7 @@ import { withManagedFields } from '../objects/managed-fields.ts';
 import { parseWriteOptions } from '../objects/request-options.ts';
 import { partialMetadata } from '../responses/table.ts';
 import { must } from '../../base/assert.ts';
-import { checkNamespace, metaText } from '../contracts/object-meta.ts';
+import { checkNamespace, metaText, withoutSystemFields } from '../contracts/object-meta.ts';
 import { inSlices } from '../responses/slices.ts';
 
 /** Handles POST to a resource that computes a response and stores nothing. */
@@ -35,7 +35,11 @@ export async function createVirtual(target: Target, handler: VirtualResource): P
     },
     options.fieldValidation,
   );
-  const placed = checkNamespace(decoded, served.namespaced, target.namespace);
+  const placed = checkNamespace(
+    subresource === '' ? withoutSystemFields(decoded) : decoded,
+    served.namespaced,
+    target.namespace,
+  );
   const attributes = admissionAttributes(target, 'CREATE', {
     name: target.name === '' ? metaText(placed, 'name') : target.name,
     dryRun: options.dryRun,

@@ -1,7 +1,7 @@
 import { forbiddenRequest, resourceName } from '../contracts/api-error.ts';
 import type { ApiResponse } from '../responses/exchange.ts';
 import type { Target } from '../objects/target.ts';
-import { toServed } from '../resources/conversion.ts';
+import { toResponse } from '../resources/conversion.ts';
 import { readDeleteOptions } from '../objects/delete-options.ts';
 import { deleteObject, warnOfOrphans } from '../objects/deletion.ts';
 import { metaText } from '../contracts/object-meta.ts';
@@ -57,7 +57,7 @@ export async function remove(target: Target): Promise<ApiResponse> {
   });
   const status = !gone && options.orphanDependents === false ? 202 : 200;
   if (gone && !returnsObject.has(served.qualified)) return deletedStatus(target, { uid: metaText(object, 'uid') });
-  return { kind: 'object', status, object: toServed(served, object), served, representation };
+  return { kind: 'object', status, object: toResponse(served, object), served, representation };
 }
 
 function deletedStatus({ served, name, representation }: Target, more: { readonly uid?: string }): ApiResponse {

@@ -17,7 +17,7 @@ import { SharedFrames } from '../responses/shared-frames.ts';
 import { apiErrorOf, statusOf } from '../contracts/status.ts';
 import type { ApiResponse } from '../responses/exchange.ts';
 import { storageOf, type Target } from '../objects/target.ts';
-import { toServed } from '../resources/conversion.ts';
+import { toResponse } from '../resources/conversion.ts';
 import { parseWatchVersion, readListQuery, type ListQuery } from '../objects/list-options.ts';
 import { metaText, setMeta } from '../contracts/object-meta.ts';
 import { readSelection, type Selection } from '../objects/selection.ts';
@@ -153,7 +153,7 @@ class EventWriter {
         ? this.#make(type, event)
         : shared.frame(event, `${type}|${this.#form}`, () => this.#make(type, event));
     const { object, revision } = shownState(type, event);
-    const convert = (one: JsonObject): JsonObject => toServed(this.#target.served, one);
+    const convert = (one: JsonObject): JsonObject => toResponse(this.#target.served, one);
     return this.#encode(type, this.#table(object, revision, this.#includeObject, convert));
   }
 
@@ -176,14 +176,16 @@ class EventWriter {
       return Buffer.concat(
         watchFrame(
           type,
-          stored === event.stored ? envelopeOf(served, stored, 'write') : encodeObject(toServed(served, stored.object)),
+          stored === event.stored
+            ? envelopeOf(served, stored, 'write')
+            : encodeObject(toResponse(served, stored.object)),
         ),
       );
     return Buffer.concat([
       frameStarts[type],
       stored === event.stored
         ? objectJson(served, stored, 'write')
-        : Buffer.from(jsonText(toServed(served, stored.object))),
+        : Buffer.from(jsonText(toResponse(served, stored.object))),
       frameEnd,
     ]);
   }

@@ -43,6 +43,15 @@ export const kubernetesFunctions: ReadonlyMap<string, FunctionDeclaration> = joi
 /** Functions that the oldest supported version lacks, with the version that introduced them. */
 export const laterFunctions: readonly (readonly [KubernetesVersion, Library])[] = [['1.37', includesLibrary]];
 
+/** Returns the functions of Kubernetes 1.33, for the new expressions of 1.34. */
+export function withoutListExtension(
+  functions: ReadonlyMap<string, FunctionDeclaration>,
+): ReadonlyMap<string, FunctionDeclaration> {
+  const kept = new Map(functions);
+  for (const { name } of listExtensionLibrary) kept.delete(name);
+  return kept;
+}
+
 /** Libraries that an environment must opt in to: mutating policies use `jsonpatch`, device selectors `bindings`. */
 export type OptInLibrary = 'jsonpatch' | 'math' | 'encoders' | 'bindings';
 

@@ -40,7 +40,7 @@ const behaviors: Readonly<Record<string, TableBehavior>> = {
   endpointslices: endpointSlice,
   poddisruptionbudgets: podDisruptionBudget,
   ingresses: ingress(),
-  ingressclasses: ingressClass,
+  ingressclasses: ingressClass(),
   networkpolicies: networkPolicy,
   horizontalpodautoscalers: horizontalPodAutoscaler(),
   namespaces: namespace,

@@ -152,6 +152,7 @@ export function clientConfigDefaults(config: JsonObject): JsonObject {
 function webhookConfiguration(mutating: boolean, features: Features): KindBehavior {
   return {
     ...strategy({ generation: true }),
+    countsEmptyFields: true,
     generation: true,
     allowUnconditionalUpdate: false,
     defaults: (object) =>

@@ -3,9 +3,9 @@ import { isJsonObject, type JsonObject } from '../../../base/json.ts';
 import { clientConfigDefaults } from '../admissionregistration/webhooks.ts';
 import { at, type KindBehavior } from '../../behavior.ts';
 import { defaultColumns, defaultRow } from '../../columns.ts';
-import { strategy, withMembers, withMetadata, mapMember, setAbsent } from '../../strategy.ts';
+import { strategy, withMembers, withMetadata, mapMember, setAbsent, mapItems } from '../../strategy.ts';
 import { isFormatKnown } from '../../structural/formats.ts';
-import { textOrEmpty, textsOf } from '../../structural/schema.ts';
+import { textOrEmpty, textsOf, structuralOf } from '../../structural/schema.ts';
 import { definitionErrors, definitionStatusErrors } from './definition-errors.ts';
 import { schemaOf, versionsOf } from './definition-parts.ts';
 import { schemasBelow } from './structural-errors.ts';
@@ -15,6 +15,7 @@ import { compileNodeSteps, type RuleOptions } from '../../structural/rule-compil
 import { perFeatures, type Features } from '../../features/features.ts';
 import { libraryVersionFor } from '../../features/library-version.ts';
 import { definitionTable } from './definition-table.ts';
+import { withDecodedDefaults } from '../../structural/custom-object.ts';
 
 function defaults(object: JsonObject): JsonObject {
   const next = mapMember(object, 'spec', (spec) =>
@@ -95,6 +96,12 @@ function* compileAhead(schema: JsonObject, isRoot: boolean, options: RuleOptions
   for (const below of schemasBelow(schema)) yield* compileAhead(below, false, options);
 }
 
+function withStoredDefaults(version: JsonObject): JsonObject {
+  return mapMember(version, 'schema', (schema) =>
+    mapMember(schema, 'openAPIV3Schema', (source) => withDecodedDefaults(source, structuralOf(source))),
+  );
+}
+
 const base = strategy({ generation: true, status: true });
 
 const ruleOptions = (features: Features, old?: JsonObject): RuleOptions => ({
@@ -117,6 +124,7 @@ export const customResourceDefinition = perFeatures(
       };
     },
     prepareForStatusUpdate: (object, old) => base.prepareForStatusUpdate?.(object, old) ?? object,
+    whenStored: (object) => mapMember(object, 'spec', (spec) => mapItems(spec, 'versions', withStoredDefaults)),
     generation: true,
     allowUnconditionalUpdate: false,
     defaults,

@@ -1,7 +1,6 @@
 /** Validation of CustomResourceDefinitions, in upstream's order and with its messages. */
 import { isJsonObject, type JsonObject, type JsonValue } from '../../../base/json.ts';
 import { at, type FieldError } from '../../behavior.ts';
-import { nameOf } from '../../columns.ts';
 import { immutable, invalid, oneOf, required } from '../../field-errors.ts';
 import { checkDns1035Label, checkDns1123Subdomain } from '../../names.ts';
 import { textOrEmpty, textsOf } from '../../structural/schema.ts';
@@ -24,8 +23,10 @@ export function* definitionErrors(
   const spec = specOf(object);
   const expected = `${textOrEmpty(at(spec, 'names', 'plural'))}.${textOrEmpty(spec['group'])}`;
   const errors: FieldError[] = [];
-  if (old === undefined && nameOf(object) !== expected)
-    errors.push(invalid('metadata.name', nameOf(object), 'must be spec.names.plural+"."+spec.group'));
+  for (const field of old === undefined ? ['generateName', 'name'] : []) {
+    const name = at(object, 'metadata', field) ?? expected;
+    if (name !== expected) errors.push(invalid(`metadata.${field}`, name, 'must be spec.names.plural+"."+spec.group'));
+  }
   errors.push(
     ...(yield* specErrors(object, old, rules)),
     ...(old === undefined ? [] : changeErrors(object, old)),

@@ -53,8 +53,7 @@ export function keywordErrors(
   if (schema['default'] !== undefined && noDefaults !== undefined)
     errors.push(forbidden(`${path}.default`, `must not be set ${noDefaults}`.trim()));
   for (const key of ['id', 'additionalItems', 'patternProperties', 'definitions', 'dependencies', '$ref']) {
-    if (schema[key] !== undefined && schema[key] !== '')
-      errors.push(forbidden(`${path}.${key}`, `${key} is not supported`));
+    if (schema[key] !== undefined) errors.push(forbidden(`${path}.${key}`, `${key} is not supported`));
   }
   if (type === 'null')
     errors.push(forbidden(`${path}.type`, 'type cannot be set to null, use nullable as an alternative'));

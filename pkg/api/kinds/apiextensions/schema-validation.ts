@@ -14,7 +14,7 @@ import { defaultErrors } from './default-errors.ts';
 import { extensionErrors, keywordErrors, type KeywordScope } from './schema-keywords.ts';
 import { displaySchema } from './display-schema.ts';
 import type { Strictness } from './strictness.ts';
-import { hasForeignKeywords, structuralErrors } from './structural-errors.ts';
+import { hasForeignKeywords, structuralErrors, schemasBelow } from './structural-errors.ts';
 import { runSliced, shouldYield, spend, type Sliced } from '../../../base/work.ts';
 
 export interface SchemaContext {
@@ -39,6 +39,8 @@ export function* schemaErrorsOf(
   const foreign = !strictness.structural || hasForeignKeywords(schema);
   const unsound = structural.length > 0 ? structural : foreign ? [] : defaultErrors(schema, path, strictness);
   errors.push(...unsound);
+  if (strictness.structural && namesMetaSchema(schema))
+    errors.push(invalid(path, '', "OpenAPIV3Schema 'schema' is not supported"));
   const tally = new CostTally();
   const rules = unsound.length === 0 && !foreign;
   yield;
@@ -256,4 +258,8 @@ function combinationWalks(schema: JsonObject, path: string, scope: NodeScope): r
       ),
     ),
   ];
+}
+
+function namesMetaSchema(schema: JsonObject): boolean {
+  return schema['$schema'] !== undefined || schemasBelow(schema).some(namesMetaSchema);
 }

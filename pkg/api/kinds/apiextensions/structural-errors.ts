@@ -240,7 +240,7 @@ function nestedCompleteness(
 /** Reports whether a schema has keywords that no structural schema has, or a list of schemas as `items`. */
 export function hasForeignKeywords(schema: JsonObject): boolean {
   if (
-    ['id', '$ref', 'additionalItems', 'patternProperties', 'definitions', 'dependencies'].some(
+    ['id', '$schema', '$ref', 'additionalItems', 'patternProperties', 'definitions', 'dependencies'].some(
       (key) => schema[key] !== undefined && schema[key] !== '',
     )
   )

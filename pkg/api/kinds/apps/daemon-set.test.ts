@@ -13,7 +13,7 @@ test.each([
   ['7', '7'],
   ['seven', '1'],
 ])('the template generation annotation %p: %p', (given, expected) => {
-  expect(at(daemonSet().defaults?.(made(given)), 'metadata', 'annotations', note)).toBe(expected);
+  expect(at(daemonSet().prepareForCreate?.(made(given)), 'metadata', 'annotations', note)).toBe(expected);
 });
 
 test.each([

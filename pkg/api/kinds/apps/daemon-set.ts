@@ -24,28 +24,27 @@ import { podOptions, type PodOptions } from '../core/pod-options.ts';
 
 const generationNote = 'deprecated.daemonset.template.generation';
 
+function noteOf(object: JsonObject, least?: bigint): bigint {
+  const text = String(at(object, 'metadata', 'annotations', generationNote));
+  const generation = /^[+-]?\d{1,19}$/.test(text) ? BigInt(text) : 0n;
+  return least !== undefined && generation < least ? least : generation;
+}
+
 /**
- * Maintains an annotation that upstream's conversion from old versions still sets: it starts at 1 and grows with every
- * change of the template.
+ * Sets an annotation that upstream's conversion from old versions still adds to every DaemonSet. It is 0 if the client
+ * omits it, starts at 1 when stored, and grows with every change of the template.
  */
-function withGenerationNote(object: JsonObject): JsonObject {
+function withNote(object: JsonObject, generation: bigint): JsonObject {
   const annotations = (metadataOf(object)['annotations'] ?? {}) as JsonObject;
-  return !/^\+?0*[1-9]\d{0,18}$/.test(String(annotations[generationNote] as string))
-    ? withMetadata(object, { annotations: { ...annotations, [generationNote]: '1' } })
-    : object;
+  return withMetadata(object, { annotations: { ...annotations, [generationNote]: String(generation) } });
 }
 
 function followTemplate(object: DaemonSet, old: DaemonSet): JsonObject {
-  const before = Number(((metadataOf(old)['annotations'] ?? {}) as JsonObject)[generationNote]) || 1;
-  const changed = !sameTyped(object.spec.template, old.spec.template);
-  const annotations = (metadataOf(object)['annotations'] ?? {}) as JsonObject;
-  return withMetadata(object, {
-    annotations: { ...annotations, [generationNote]: String(changed ? before + 1 : before) },
-  });
+  return withNote(object, noteOf(old, 1n) + (sameTyped(object.spec.template, old.spec.template) ? 0n : 1n));
 }
 
 function defaults(object: JsonObject): JsonObject {
-  return mapMember(withGenerationNote(object), 'spec', (spec) => {
+  return mapMember(withNote(object, noteOf(object)), 'spec', (spec) => {
     const own = templateDefaults(setAbsent(spec, { updateStrategy: {}, revisionHistoryLimit: 10 }));
     return mapMember(own, 'updateStrategy', (given) => {
       const typed = setAbsent(given, { type: 'RollingUpdate' });
@@ -123,6 +122,7 @@ const base = strategy({
 export const daemonSet = perFeatures((features) =>
   behaviorFor<DaemonSet>({
     ...base,
+    prepareForCreate: (object) => withNote(base.prepareForCreate?.(object) ?? object, noteOf(object, 1n)),
     prepareForUpdate: (object, old) =>
       followTemplate((base.prepareForUpdate?.(object, old) ?? object) as DaemonSet, old),
     generation: true,

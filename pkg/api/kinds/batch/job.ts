@@ -310,10 +310,13 @@ const displayPodSpec = ({ template }: JobSpec): JsonObject => structValue('io.k8
 type Template = JobSpec['template'];
 
 /** Removes the metadata and the scheduling constraints. */
-function withoutPlacement({ spec }: Template): Template {
+function withoutPlacement({ metadata, spec }: Template): Template {
   const { podAffinity, podAntiAffinity } = spec?.affinity ?? {};
   const unset = { nodeSelector: undefined, tolerations: undefined, schedulingGates: undefined };
-  return { spec: { containers: [], ...spec, ...unset, affinity: { podAffinity, podAntiAffinity } } };
+  return {
+    metadata: { ...metadata, labels: undefined, annotations: undefined },
+    spec: { containers: [], ...spec, ...unset, affinity: { podAffinity, podAntiAffinity } },
+  };
 }
 
 function withoutResources(spec: Template['spec']): object {

@@ -2,7 +2,6 @@ import type { Lease } from '../../../generated/types/coordination-v1.ts';
 import { behaviorFor, type FieldError } from '../../behavior.ts';
 import { stringAt, tableOf } from '../../columns.ts';
 import { forbidden, nonNegative, positive } from '../../field-errors.ts';
-import { withoutDisabled } from '../../disabled-fields.ts';
 import { strategyErrors } from './election-strategy.ts';
 
 const validate = (object: Lease): readonly FieldError[] => {
@@ -20,8 +19,6 @@ const validate = (object: Lease): readonly FieldError[] => {
 export const lease = behaviorFor<Lease>({
   allowCreateOnUpdate: true,
   allowUnconditionalUpdate: false,
-  prepareForCreate: (object) => withoutDisabled('Lease', object),
-  prepareForUpdate: (object, old) => withoutDisabled('Lease', object, old),
   validate,
   validateUpdate: validate,
   ...tableOf(['Holder'], (object) => [stringAt(object, 'spec', 'holderIdentity')]),

@@ -5,7 +5,7 @@ import { defaultColumns, defaultRow } from '../../columns.ts';
 import { duplicate, forbidden, invalid, invalidAll, required } from '../../field-errors.ts';
 import { checkQualifiedName } from '../../names.ts';
 import { compareQuantities, parseQuantity, quantityToNumber } from '../../quantity.ts';
-import { mapItems, mapMember } from '../../strategy.ts';
+import { mapItems, mapMember, withMetadata } from '../../strategy.ts';
 import { sortedKeys } from '../../text.ts';
 import { containerResourceNameErrors, isHugePages, isNativeResource, resourceNameErrors } from './resource-names.ts';
 
@@ -159,6 +159,8 @@ export const limitRange = behaviorFor<LimitRange>({
   allowUnconditionalUpdate: true,
   allowCreateOnUpdate: true,
   defaults,
+  // Upstream names a LimitRange without a name after a random UUID.
+  prepareForCreate: (object) => withMetadata(object, { name: object.metadata?.name ?? object.metadata?.uid }),
   validate,
   validateUpdate: validate,
   columns: defaultColumns,

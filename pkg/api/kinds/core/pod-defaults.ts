@@ -52,15 +52,6 @@ export function defaultPullPolicy(image: string): 'Always' | 'IfNotPresent' {
   return tag === '' && digest < 0 ? 'Always' : 'IfNotPresent';
 }
 
-/** Removes stopSignal, whose feature is off by default, and the lifecycle if it becomes empty. */
-function dropStopSignal(container: JsonObject): JsonObject {
-  const lifecycle = container['lifecycle'];
-  if (typeof lifecycle !== 'object' || lifecycle === null || (lifecycle as JsonObject)['stopSignal'] === undefined)
-    return container;
-  const { stopSignal: _, ...rest } = lifecycle as JsonObject;
-  return withMembers(container, { lifecycle: Object.keys(rest).length === 0 ? undefined : rest });
-}
-
 function containerDefaults(container: JsonObject): JsonObject {
   spend(45);
   const image = typeof container['image'] === 'string' ? container['image'] : '';
@@ -69,7 +60,6 @@ function containerDefaults(container: JsonObject): JsonObject {
     terminationMessagePolicy: 'File',
     imagePullPolicy: defaultPullPolicy(image),
   });
-  result = dropStopSignal(result);
   for (const probe of ['livenessProbe', 'readinessProbe', 'startupProbe'])
     result = mapMember(result, probe, probeDefaults);
   result = mapMember(result, 'lifecycle', (lifecycle) => {
@@ -128,9 +118,9 @@ function serviceAccountAlias(spec: JsonObject): JsonObject {
   return name === undefined ? spec : { ...spec, serviceAccountName: name, serviceAccount: name };
 }
 
-/** Sets the defaults of a pod spec in a pod or a template. Removes schedulingGroup, whose feature is off by default. */
+/** Sets the defaults of a pod spec in a pod or a template. */
 export function podSpecDefaults(spec: JsonObject): JsonObject {
-  let result = setAbsent(serviceAccountAlias(withMembers(spec, { schedulingGroup: undefined })), {
+  let result = setAbsent(serviceAccountAlias(spec), {
     dnsPolicy: 'ClusterFirst',
     restartPolicy: 'Always',
     securityContext: {},

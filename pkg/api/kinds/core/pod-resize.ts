@@ -33,7 +33,8 @@ export function resizedSpec(pod: Pod, old: Pod, features: Features): JsonObject 
   const changed = lists
     .filter((list) => (old.spec[list] ?? []).length > 0)
     .map((list) => [list, merged(spec[list] ?? [], old.spec[list] ?? [])]);
-  const resized = withMembers(old.spec, { ...Object.fromEntries(changed), resources: spec.resources } as JsonObject);
+  const { resources } = features.enabled('InPlacePodLevelResourcesVerticalScaling') ? spec : old.spec;
+  const resized = withMembers(old.spec, { ...Object.fromEntries(changed), resources } as JsonObject);
   return features.enabled('PodLevelResourcesFixDefaulting')
     ? completePodResources(keepPodResources(resized, old.spec))
     : resized;

@@ -280,7 +280,7 @@ describe('status', () => {
         conditions: [{ type: 'Ready', status: 'False' }],
       },
     };
-    expect(pods.prepareForStatusUpdate?.(next, old)['status']).toEqual({
+    expect(pods.prepareForStatusUpdate?.(pods.defaults?.(next) ?? next, old)['status']).toEqual({
       qosClass: 'BestEffort',
       observedGeneration: 2,
       podIP: '10.0.0.2',

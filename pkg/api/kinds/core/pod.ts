@@ -6,15 +6,7 @@ import { stringAt } from '../../columns.ts';
 import { metadataOf } from '../../meta/accessors.ts';
 import { checkDns1123Label } from '../../names.ts';
 import { computeQosClass } from '../../resources.ts';
-import {
-  mapItems,
-  setAbsent,
-  generationOf,
-  specChanged,
-  withMembers,
-  withMetadata,
-  mapMember,
-} from '../../strategy.ts';
+import { setAbsent, generationOf, specChanged, withMembers, withMetadata, mapMember } from '../../strategy.ts';
 import { appArmorWarnings, withAppArmorFields } from './app-armor.ts';
 import { podWarnings } from './pod-warnings.ts';
 import { podAnnotationUpdateErrors } from './pod-annotations.ts';
@@ -29,7 +21,7 @@ import { podOptions } from './pod-options.ts';
 import { completePodResources, keepPodResources } from './pod-level-defaults.ts';
 
 /**
- * Returns the status of a new pod, which is Pending whatever the client sent. A pod with scheduling gates gets a
+ * Returns the status of a new pod, which keeps only the client's QoS class. A pod with scheduling gates gets a
  * condition; the registry sets its time.
  */
 function initialStatus(pod: Pod, features: Features): JsonObject {
@@ -42,7 +34,8 @@ function initialStatus(pod: Pod, features: Features): JsonObject {
     reason: 'SchedulingGated',
     message: 'Scheduling is blocked due to non-empty scheduling gates',
   };
-  return { phase: 'Pending', ...(gated ? { conditions: [condition] } : {}), qosClass: computeQosClass(pod, features) };
+  const qosClass = pod.status?.qosClass ?? computeQosClass(pod, features);
+  return { phase: 'Pending', ...(gated ? { conditions: [condition] } : {}), qosClass };
 }
 
 /**
@@ -96,7 +89,7 @@ function withAddresses(status: JsonObject): JsonObject {
   const first = ips[0]?.['ip'];
   const only = status['podIP'] ?? '';
   if (only !== '' && only !== first) return { ...status, podIPs: [{ ip: only }] };
-  return first === undefined ? status : { ...status, podIP: first };
+  return first === undefined || first === only ? status : { ...status, podIP: first };
 }
 
 interface Observed {
@@ -125,18 +118,6 @@ function withKeptMembers(status: JsonObject, old: Pod, features: Features): Json
     ...(keepsClaims && resourceClaimStatuses !== undefined && { resourceClaimStatuses }),
     ...(keepsClaims && extendedResourceClaimStatus !== undefined && { extendedResourceClaimStatus }),
   });
-}
-
-/** Removes two fields whose features are off by default. */
-function withoutGated(status: JsonObject): JsonObject {
-  const own = withMembers(status, { nodeAllocatableResourceClaimStatuses: undefined });
-  return ['containerStatuses', 'initContainerStatuses', 'ephemeralContainerStatuses'].reduce(
-    (result, list) =>
-      mapItems(result, list, (container) =>
-        mapItems(container, 'volumeMounts', (mount) => withMembers(mount, { volumeStatus: undefined })),
-      ),
-    own,
-  );
 }
 
 /** A negative grace period means one second. */
@@ -186,7 +167,7 @@ function podFields(object: Pod): Readonly<Record<string, string>> {
 
 export const pod = perFeatures((features) =>
   behaviorFor<Pod>({
-    defaults: (object) => podDefaults(object, features),
+    defaults: (object) => mapMember(podDefaults(object, features), 'status', withAddresses),
     prepareForCreate: (object) => {
       const own = withAppArmorFields(resolveLabelKeys(clampGrace(withMetadata(object, { generation: 1 }))));
       const prepared = features.enabled('PodLevelResourcesFixDefaulting')
@@ -211,7 +192,7 @@ export const pod = perFeatures((features) =>
       return {
         ...old,
         metadata,
-        status: withKeptMembers(withAddresses(withoutGated((object['status'] ?? {}) as JsonObject)), old, features),
+        status: withKeptMembers((object['status'] ?? {}) as JsonObject, old, features),
       };
     },
     validate: (object) => validateNewPod(object, podOptions(features)),

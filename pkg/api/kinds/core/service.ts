@@ -62,13 +62,10 @@ function defaults(object: JsonObject): JsonObject {
 
 const base = strategy({ status: true, initialStatus: { loadBalancer: {} } });
 
-/**
- * Drops a valid internalTrafficPolicy from an ExternalName service, which has none. An invalid one stays for validation
- * to reject.
- */
+/** An ExternalName Service has no internalTrafficPolicy, but upstream stores one that the client has sent. */
 function withoutInternalPolicy(object: Service): JsonObject {
-  const { type, internalTrafficPolicy: policy } = object.spec;
-  return type === 'ExternalName' && (policy === 'Cluster' || policy === 'Local')
+  const { type, internalTrafficPolicy } = object.spec;
+  return type === 'ExternalName' && internalTrafficPolicy !== undefined
     ? mapMember(object, 'spec', (spec) => withMembers(spec, { internalTrafficPolicy: undefined }))
     : object;
 }
@@ -99,10 +96,9 @@ function portsCell(spec: ServiceSpec): string {
 }
 
 const common = behaviorFor<Service>({
-  prepareForCreate: (object) => withoutInternalPolicy((base.prepareForCreate?.(object) ?? object) as Service),
-  prepareForUpdate: (object, old) =>
-    withoutInternalPolicy(dropUnneeded((base.prepareForUpdate?.(object, old) ?? object) as Service, old) as Service),
-  prepareForStatusUpdate: (object, old) => base.prepareForStatusUpdate?.(object, old) ?? object,
+  ...base,
+  prepareForUpdate: (object, old) => dropUnneeded((base.prepareForUpdate?.(object, old) ?? object) as Service, old),
+  whenRead: withoutInternalPolicy,
   allowUnconditionalUpdate: true,
   allowCreateOnUpdate: true,
   defaults,

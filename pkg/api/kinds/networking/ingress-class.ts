@@ -5,6 +5,7 @@ import { domainPath, forbidden, immutable, invalidAll, notSupported, required, t
 import { checkDns1123Label } from '../../names.ts';
 import { objectReferenceErrors } from './object-reference.ts';
 import { setAbsent, strategy, mapMember } from '../../strategy.ts';
+import { perFeatures } from '../../features/features.ts';
 
 const controllerMax = 250;
 
@@ -35,35 +36,37 @@ function parameterErrors(
   return [...errors, ...invalidAll(`${field}.namespace`, namespace, checkDns1123Label(namespace))];
 }
 
-export const ingressClass = behaviorFor<IngressClass>({
-  ...strategy({ generation: true }),
-  generation: true,
-  allowUnconditionalUpdate: true,
-  defaults: (object) =>
-    mapMember(object, 'spec', (spec) =>
-      mapMember(spec, 'parameters', (parameters) => setAbsent(parameters, { scope: 'Cluster' })),
-    ),
-  validate,
-  validateUpdate: (object, old) => [
-    ...validate(object),
-    ...immutable('spec.controller', stringAt(object, 'spec', 'controller'), stringAt(old, 'spec', 'controller')),
-  ],
-  columns: columnsOf('Name', 'Controller', 'Parameters', 'Age'),
-  row: (object, nowMs) => {
-    const { metadata, spec } = object;
-    const { apiGroup, kind, name } = spec?.parameters ?? {};
-    const target =
-      spec?.parameters === undefined
-        ? '<none>'
-        : `${kind ?? ''}${apiGroup === undefined ? '' : `.${apiGroup}`}/${name ?? ''}`;
-    const isDefault = metadata?.annotations?.['ingressclass.kubernetes.io/is-default-class'] === 'true';
-    return {
-      cells: [
-        isDefault ? `${nameOf(object)} (default)` : nameOf(object),
-        spec?.controller ?? '',
-        target,
-        age(object, nowMs),
-      ],
-    };
-  },
-});
+export const ingressClass = perFeatures((features) =>
+  behaviorFor<IngressClass>({
+    ...strategy({ generation: true }),
+    generation: true,
+    allowUnconditionalUpdate: true,
+    defaults: (object) =>
+      mapMember(object, 'spec', (spec) =>
+        mapMember(spec, 'parameters', (parameters) => setAbsent(parameters, { scope: 'Cluster' })),
+      ),
+    validate,
+    validateUpdate: (object, old) => [
+      ...validate(object),
+      ...immutable('spec.controller', stringAt(object, 'spec', 'controller'), stringAt(old, 'spec', 'controller')),
+    ],
+    columns: columnsOf('Name', 'Controller', 'Parameters', 'Age'),
+    row: (object, nowMs) => {
+      const { metadata, spec } = object;
+      const { apiGroup, kind, name } = spec?.parameters ?? {};
+      const target =
+        spec?.parameters === undefined
+          ? '<none>'
+          : `${kind ?? ''}${apiGroup === undefined ? '' : `.${apiGroup}`}/${name ?? ''}`;
+      const isDefault = metadata?.annotations?.['ingressclass.kubernetes.io/is-default-class'] === 'true';
+      return {
+        cells: [
+          isDefault && features.atLeast('1.35') ? `${nameOf(object)} (default)` : nameOf(object),
+          spec?.controller ?? '',
+          target,
+          age(object, nowMs),
+        ],
+      };
+    },
+  }),
+);

@@ -1,5 +1,5 @@
 import type { IPAddress, ServiceCIDR } from '../../../generated/types/networking-v1.ts';
-import { canonicalIp, checkCidrStrict, checkIp, parseCidr } from '../../addresses.ts';
+import { checkCidrStrict, parseCidr } from '../../addresses.ts';
 import { behaviorFor, type FieldError } from '../../behavior.ts';
 import { age, columnsOf, nameOf, tableOf } from '../../columns.ts';
 import { invalid, invalidAll, required } from '../../field-errors.ts';
@@ -8,20 +8,11 @@ import { structValue } from '../../struct-text.ts';
 import { strategy } from '../../strategy.ts';
 import { sameTyped } from '../../../base/same-json.ts';
 
-function nameErrors(name: string): readonly FieldError[] {
-  const messages = checkIp(name);
-  if (messages.length > 0) return invalidAll('metadata.name', name, messages);
-  const canonical = canonicalIp(name) ?? name;
-  return canonical === name
-    ? []
-    : [invalid('metadata.name', name, `must be in canonical form (${JSON.stringify(canonical)})`)];
-}
-
 function validateAddress(object: IPAddress): readonly FieldError[] {
   const { spec } = object;
-  const errors: FieldError[] = [...nameErrors(nameOf(object))];
+  const errors: FieldError[] = [];
   const parent = spec?.parentRef;
-  if (parent === undefined) return [...errors, required('spec.parentRef')];
+  if (parent === undefined) return [required('spec.parentRef')];
   if ((parent.group ?? '') !== '')
     errors.push(...invalidAll('spec.parentRef.group', parent.group, checkDns1123Subdomain(parent.group ?? '')));
   for (const name of ['resource', 'name'] as const) {

@@ -120,6 +120,7 @@ function warnings(object: NetworkPolicy): readonly string[] {
 
 export const networkPolicy = behaviorFor<NetworkPolicy>({
   ...strategy({ generation: true }),
+  countsEmptyFields: true,
   generation: true,
   allowUnconditionalUpdate: true,
   defaults,

@@ -8,8 +8,7 @@ import { perFeatures } from '../../features/features.ts';
 import { invalid, tooMany } from '../../field-errors.ts';
 import { conditionListErrors } from '../../meta/condition-errors.ts';
 import { ageOf } from '../../meta/time.ts';
-import { withoutDisabled } from '../../disabled-fields.ts';
-import { mapItems, setAbsent, strategy, withMembers, mapMember } from '../../strategy.ts';
+import { mapItems, setAbsent, strategy, withMembers, mapMember, keptMetadata } from '../../strategy.ts';
 import { structValue } from '../../struct-text.ts';
 import { configurationErrors, listErrors, listMax, objectsOf } from './checks.ts';
 import { resourceClaimStatusErrors, withoutReleasedDevices } from './claim-status.ts';
@@ -88,7 +87,8 @@ function claimState(object: JsonObject): string {
 
 export const resourceClaim: KindBehavior = {
   ...strategy({ status: true, initialStatus: {} }),
-  prepareForStatusUpdate: (object, old) => withoutReleasedDevices(withMembers(old, { status: object['status'] }), old),
+  prepareForStatusUpdate: (object, old) =>
+    withoutReleasedDevices(withMembers(old, { metadata: keptMetadata(object, old), status: object['status'] }), old),
   allowUnconditionalUpdate: true,
   defaults: (object) => mapMember(object, 'spec', claimSpecDefaults),
   validate: (object) => claimSpecErrors(specAt(object), 'spec'),
@@ -120,14 +120,9 @@ function driverWarnings(object: JsonObject): readonly string[] {
     : [`spec.driver: driver names should be lowercase; ${JSON.stringify(driver)} contains uppercase characters`];
 }
 
-const sliceStrategy = strategy({ generation: true });
-
 export const resourceSlice = perFeatures(
   (features): KindBehavior => ({
-    prepareForCreate: (object) => withoutDisabled('ResourceSlice', sliceStrategy.prepareForCreate?.(object) ?? object),
-    // Changes of fields that are then removed still add to the generation.
-    prepareForUpdate: (object, old) =>
-      withoutDisabled('ResourceSlice', sliceStrategy.prepareForUpdate?.(object, old) ?? object, old),
+    ...strategy({ generation: true }),
     warnings: driverWarnings,
     generation: true,
     allowUnconditionalUpdate: true,

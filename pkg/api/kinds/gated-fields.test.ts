@@ -1,8 +1,11 @@
 /** Fields of features that are off by default: dropped from new objects, kept in objects that already use them. */
-import type { JsonObject } from '../base/json.ts';
-import { behaviorOf } from './kinds/behaviors.ts';
-import { withoutDisabled } from './disabled-fields.ts';
+import type { JsonObject } from '../../base/json.ts';
+import { defaultFeatures } from '../features/features.ts';
+import { behaviorOf } from './behaviors.ts';
+import { gatedFieldDropper } from './gated-fields.ts';
 
+const withoutDisabled = (kind: string, object: JsonObject, old?: JsonObject): JsonObject =>
+  gatedFieldDropper(kind, defaultFeatures)(object, old);
 const slice = (device: JsonObject): JsonObject => ({ spec: { devices: [{ name: 'a' }, { name: 'b', ...device }] } });
 
 test.each([
