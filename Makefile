@@ -174,7 +174,7 @@ size: node_modules ## Print the lines of code of each component
 .PHONY: unit test test-all test-rest test-replay test-parity test-cluster test-dashboard contract clients \
   test-oracles \
   examples containers runtimes hosts simulated-hosts kernel cgroup2 ipvs vagrant-test sim fuzz soak conformance \
-  ecosystem api-coverage line-coverage
+  differential ecosystem api-coverage line-coverage
 
 unit: node_modules ## Run the unit tests
 	@npm test
@@ -251,6 +251,12 @@ sim: node_modules ## Simulate etcd clusters in virtual time (SEED, SEEDS)
 fuzz: node_modules ## Fuzz the parsers (MINUTES, SEED, ONLY, REPLAY)
 	@npx tsx test/fuzz/main.ts --minutes=$(or $(MINUTES),10) --seed=$(or $(SEED),$(shell date +%s)) \
 	  $(if $(ONLY),--only=$(ONLY)) $(if $(REPLAY),--replay=$(REPLAY))
+
+differential: node_modules ## Compare generated requests with upstream's API server (SEED, REQUESTS, MINUTES, ONLY, MANIFESTS, REPLAY)
+	@$(if $(KUBE_APISERVER_BIN),,test/integration/clients/fetch-client-go.sh)
+	@exec node --import tsx test/differential/main.ts --seed=$(or $(SEED),$(shell date +%s)) \
+	  $(call value_flag,REQUESTS,requests) $(call value_flag,ONLY,only) $(call value_flag,MANIFESTS,manifests) \
+	  $(call value_flag,MINUTES,minutes) $(call value_flag,REPLAY,replay)
 
 soak: node_modules dist/coxswain.cjs ## Run a cluster under churn and faults, and check for lost writes and leaks (MINUTES, SEED)
 	@npx tsx test/soak/main.ts --minutes=$(or $(MINUTES),20) --seed=$(or $(SEED),$(shell date +%s)) \

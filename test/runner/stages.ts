@@ -92,6 +92,7 @@ export const stages: readonly Stage[] = [
   { name: 'simulation', tier: 'rest', command: make('sim', 'SEED=26', 'SEEDS=275') },
   check('new-seeds', 'rest', make('sim', `SEED=${seedOfToday}`, 'SEEDS=100')),
   check('oracles', 'rest', script('test/oracles/main.ts', '--if-go', `--seed=${seedOfToday}`)),
+  { name: 'differential', tier: 'rest', command: make('differential', `SEED=${seedOfToday}`) },
   check('costs', 'rest', make('costs')),
   jestStage('clients', 'rest'),
   jestStage('examples', 'rest'),

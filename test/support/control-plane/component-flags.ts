@@ -19,6 +19,8 @@ export interface FlagOptions {
   readonly storeFlags?: readonly string[];
   /** The default, 10.244.0.0/16, has ranges for 256 nodes. */
   readonly podCidr?: string;
+  /** The value of kube-controller-manager's `--controllers`. */
+  readonly controllers?: string;
 }
 
 export function etcdFlags({ ports, dir, storeFlags = [] }: FlagOptions): readonly string[] {
@@ -86,7 +88,7 @@ export function controllerManagerFlags(options: FlagOptions): readonly string[] 
     `--service-account-private-key-file=${credentials.serviceAccountKeyFile}`,
     `--cluster-signing-cert-file=${credentials.caFile}`,
     `--cluster-signing-key-file=${credentials.caKeyFile}`,
-    '--controllers=*,bootstrapsigner,tokencleaner',
+    `--controllers=${options.controllers ?? '*,bootstrapsigner,tokencleaner'}`,
     '--allocate-node-cidrs=true',
     `--cluster-cidr=${podCidr}`,
   ];

@@ -1,0 +1,77 @@
+import { jsonText } from '../../pkg/base/json-text.ts';
+import type { Difference } from './compare.ts';
+import type { Step } from './step.ts';
+
+export interface KnownDifference {
+  readonly reason: string;
+  /** Matches a difference's signature and detail, on one line each. */
+  readonly difference: RegExp;
+  /** Matches the JSON of the request and of the case's earlier writes. */
+  readonly steps?: RegExp;
+  /** Matches upstream's answer. */
+  readonly upstream?: RegExp;
+}
+
+const knownDifferences: readonly KnownDifference[] = [
+  {
+    reason: 'Upstream also writes an object if only the times of its managers, or the defaults in its bytes, change.',
+    difference: /^returns \w+ with other isWritten\n.*: false, but/,
+  },
+  {
+    reason: 'An empty table of a kind without columns of its own has `rows: []` instead of null.',
+    difference: /^returns Table with other rows\n.*: \[\], but upstream has null$/,
+  },
+  {
+    reason: "Go's zero time is always treated as absent. Upstream stores it as null in an optional field.",
+    difference: /^(returns|accepts) .*(Time|Timestamp|time)\b/,
+    steps: /"0001-01-01T00:00:00/,
+  },
+  {
+    reason: 'Addresses with leading zeros and IPv4-mapped ones are rejected, as in 1.36. Upstream 1.34 accepts them.',
+    difference: /^rejects 422 .*(leading 0s|IPv0-mapped)/,
+  },
+  {
+    reason: 'Upstream 1.34 keeps the status of a new ServiceCIDR. Coxswain resets it, as 1.36 does.',
+    difference: /^returns ServiceCIDR with no (owner of status|status|metadata.managedFields)/,
+    steps: /"status"/,
+  },
+  {
+    reason: "Upstream 1.34 writes a ResourceSlice's empty `devices` as null. Coxswain omits it, as 1.36 does.",
+    difference: /^returns .*(devices|managedFields|isWritten)/,
+    upstream: /"ResourceSlice(?!.*"devices":\[)/,
+  },
+  {
+    reason:
+      "A custom resource's `int32` field is checked for its range, as in 1.36. Upstream 1.34 accepts any integer.",
+    difference: /^rejects 422 .*\n.*with format int32/,
+  },
+  {
+    reason:
+      "A DaemonSet's deprecated template generation is replaced if it is not a number. Upstream cannot decode it.",
+    difference: /^accepts 4\d\d .*\n.*strconv\.ParseInt/,
+    steps: /deprecated\.daemonset\.template\.generation/,
+  },
+  {
+    reason: "Upstream drops all managed fields if a custom resource has a field that another manager's version lacks.",
+    difference: /^returns Thing with extra metadata\.managedFields\n/,
+    steps: /\/v1\/(namespaces\/plain\/)?things.*\/v2\/|\/v2\/(namespaces\/plain\/)?things.*\/v1\//,
+  },
+  {
+    reason: "Upstream leaves a disruption budget's status stale when a pod's new labels no longer match it.",
+    difference: /^returns settled state with other poddisruptionbudgets\.(status|conditions)/,
+    steps: /"app":"other"/,
+  },
+];
+
+export function knownDifference(
+  { signature, detail }: Difference,
+  steps: readonly Step[],
+  upstream = '',
+): KnownDifference | undefined {
+  return knownDifferences.find(
+    (known) =>
+      known.difference.test(`${signature}\n${detail}`) &&
+      (known.steps?.test(jsonText(steps)) ?? true) &&
+      (known.upstream?.test(upstream) ?? true),
+  );
+}

@@ -1,0 +1,131 @@
+/** Sends generated requests to Coxswain and to upstream's binaries, and compares the outcomes. See test/README.md. */
+import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { parseArgs } from 'node:util';
+import { errorMessage } from '../../pkg/base/errors.ts';
+import { jsonText } from '../../pkg/base/json-text.ts';
+import { OptionError } from '../../pkg/base/option-error.ts';
+import { runWorkloads } from './controllers/run-workloads.ts';
+import { Findings, type Finding } from './findings.ts';
+import { readCatalog } from './generate/catalog.ts';
+import { admission } from './parts/admission.ts';
+import { customResources } from './parts/custom-resources.ts';
+import { manifestsIn } from './parts/manifests.ts';
+import { objects } from './parts/objects.ts';
+import { reads } from './parts/reads.ts';
+import { sequences } from './parts/sequences.ts';
+import { users } from './parts/users.ts';
+import { play } from './play.ts';
+import { readCases, recordCases, type RecordedCase } from './recorded-cases.ts';
+import { runPart } from './run-part.ts';
+import { Servers } from './servers.ts';
+
+const findingsFile = path.resolve('.cache/differential/findings.jsonl');
+/** A workload takes as long as this many requests. */
+const requestsPerWorkload = 2500;
+
+interface Options {
+  readonly seed: number;
+  readonly requests: number;
+  /** Limits the time in which requests are generated. */
+  readonly minutes: number;
+  readonly only: readonly string[] | undefined;
+  readonly manifests: string;
+}
+
+const print = (line: string): void => void process.stdout.write(`${line}\n`);
+
+/** Returns the number of new differences. */
+async function explore(servers: Servers, { seed, requests, minutes, only, manifests }: Options): Promise<number> {
+  const all = [objects, sequences, reads, users, admission, customResources, manifestsIn(manifests)];
+  const names = [...all.map(({ name }) => name), 'controllers'];
+  if (only?.some((name) => !names.includes(name))) throw new OptionError(`ONLY takes some of ${names.join()}`);
+  const parts = all.filter(({ name }) => only?.includes(name) ?? true);
+  const shares = parts.reduce((sum, { share }) => sum + share, 0);
+  await servers.start();
+  print(`Comparing with SEED=${seed} REQUESTS=${requests}`);
+  mkdirSync(path.dirname(findingsFile), { recursive: true });
+  writeFileSync(findingsFile, '');
+  // An interrupted run leaves the cases that it has not confirmed yet.
+  const findings = new Findings((finding) => appendFileSync(findingsFile, `${jsonText(finding)}\n`));
+  const run = { servers, findings, seed, catalog: await readCatalog(servers.upstream) };
+  const confirmed: Finding[] = [];
+  const report = (name: string, found: readonly Finding[]): void => {
+    print(
+      `${name}: ${found.length} new differences, after ${findings.requests} requests and ${Math.round(process.uptime())} s`,
+    );
+    for (const { signature, detail } of found) print(`  ${signature}\n    ${detail}`);
+    confirmed.push(...found);
+    writeFileSync(findingsFile, confirmed.map((finding) => `${jsonText(finding)}\n`).join(''));
+  };
+  for (const part of parts) {
+    const fraction = part.share / shares;
+    report(part.name, await runPart(run, part, requests * fraction, minutes * 60_000 * fraction));
+  }
+  if (only?.includes('controllers') ?? true)
+    report(
+      'controllers',
+      await runWorkloads(run, Math.ceil(requests / requestsPerWorkload), (minutes * 60_000) / (parts.length + 1)),
+    );
+  print(`Upstream accepted ${findings.accepted} of ${findings.requests} requests.`);
+  print(`${findings.settledStates} settled states were compared. Known differences:`);
+  for (const [{ reason }, times] of findings.knownCounts) print(`${String(times).padStart(6)} ${reason}`);
+  if (confirmed.length > 0) print(`The cases of ${confirmed.length} new differences are in ${findingsFile}.`);
+  return confirmed.length;
+}
+
+/** Returns the number of cases that still differ. With UPDATE=1, the others are recorded. */
+async function replay(servers: Servers, file: string): Promise<number> {
+  const cases = readCases(file).filter(({ signature }) => !signature.startsWith('returns settled'));
+  await servers.start();
+  const agreeing: RecordedCase[] = [];
+  let count = 0;
+  for (const { signature, steps } of cases) {
+    const played = await play(servers, steps);
+    if (played === undefined) print(`${signature}\n  An earlier step was rejected.`);
+    else if (played.differences.length > 0) {
+      count++;
+      print([signature, ...played.differences.map(({ detail }) => `  ${detail}`)].join('\n'));
+    } else if (played.isEqual) agreeing.push({ signature, steps, upstream: played.upstream });
+  }
+  if (process.env['UPDATE'] === '1') recordCases(agreeing);
+  print(`Of ${cases.length} cases, ${agreeing.length} agree, and ${count} have differences that are not known.`);
+  return count;
+}
+
+async function main(): Promise<number> {
+  const text = { type: 'string' } as const;
+  const { values } = parseArgs({
+    options: { seed: text, requests: text, minutes: text, only: text, manifests: text, replay: text },
+  });
+  const seed = Number(values.seed ?? 1);
+  const requests = Number(values.requests ?? 20_000);
+  if (!Number.isSafeInteger(seed)) throw new OptionError('SEED must be an integer');
+  if (!Number.isSafeInteger(requests) || requests < 1) throw new OptionError('REQUESTS must be a positive integer');
+  const minutes = Number(values.minutes ?? Infinity);
+  if (!(minutes > 0)) throw new OptionError('MINUTES must be a positive number');
+  const options = {
+    seed,
+    requests,
+    minutes,
+    only: values.only?.split(','),
+    manifests: values.manifests ?? 'test/integration',
+  };
+  const servers = new Servers();
+  try {
+    const differences = await (values.replay === undefined
+      ? explore(servers, options)
+      : replay(servers, values.replay));
+    return differences === 0 ? 0 : 1;
+  } finally {
+    await servers.stop();
+  }
+}
+
+main().then(
+  (code) => process.exit(code),
+  (err: unknown) => {
+    process.stderr.write(`error: ${err instanceof OptionError ? errorMessage(err) : (err as Error).stack}\n`);
+    process.exit(err instanceof OptionError ? 2 : 1);
+  },
+);

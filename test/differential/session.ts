@@ -1,0 +1,70 @@
+import { at } from '../../pkg/api/behavior.ts';
+import { sleep, SystemClock } from '../../pkg/base/clock.ts';
+import type { JsonObject } from '../../pkg/base/json.ts';
+import { jsonText } from '../../pkg/base/json-text.ts';
+import { randomName, SystemRandom } from '../../pkg/base/random.ts';
+import { firstVersion, storedVersion, withPlaceholders, withValues } from './chosen-values.ts';
+import type { Client } from './client.ts';
+import { caseName, isDryRun, isWrite, mergePatch, type Answer, type Step } from './step.ts';
+import type { Webhook } from './webhook.ts';
+
+const clock = new SystemClock();
+const pollIntervalMs = 100;
+const pollsMax = 100;
+
+export function newCaseName(): string {
+  return `n${randomName(new SystemRandom(), caseName.length - 1)}`;
+}
+
+/** Sends the steps of one case to one server. It fills in the placeholders of requests, and puts them into answers. */
+export class Session {
+  readonly client: Client;
+  readonly name: string;
+  readonly #webhook: Webhook;
+  readonly #values = new Map<string, string>();
+  readonly #created = new Set<string>();
+  constructor(client: Client, webhook: Webhook, name: string) {
+    this.client = client;
+    this.#webhook = webhook;
+    this.name = name;
+  }
+
+  async send(step: Step): Promise<Answer> {
+    const sent = { ...step, path: this.#filled(step.path), as: step.as?.map((name) => this.#filled(name)) };
+    const body = step.body === undefined ? '' : this.#filled(jsonText(step.body));
+    let response = await this.client.send(sent, body);
+    for (let polls = 0; step.until !== undefined && response.status !== step.until && polls < pollsMax; polls++) {
+      await sleep(clock, pollIntervalMs);
+      response = await this.client.send(sent, body);
+    }
+    const { status } = response;
+    const { text, values } = withPlaceholders(this.#webhook.hideAddress(response.text).replaceAll(this.name, caseName));
+    if (status >= 300 || isDryRun(step)) return { status, text };
+    const version = values.get(storedVersion);
+    const isWritten = version !== this.#values.get(storedVersion);
+    for (const [placeholder, value] of values) this.#values.set(placeholder, value);
+    if (version !== undefined && !this.#values.has(firstVersion)) this.#values.set(firstVersion, version);
+    if (status === 201 && version !== undefined) this.#noteCreation(sent, response);
+    return isWrite(step) && version !== undefined ? { status, text, isWritten } : { status, text };
+  }
+
+  /** Deletes what the case created, because an object can affect later cases. */
+  async cleanUp(): Promise<void> {
+    const body = { gracePeriodSeconds: 0, propagationPolicy: 'Background' };
+    for (const path of [...this.#created].reverse()) {
+      const { text } = await this.client.send({ method: 'DELETE', path, body });
+      if (text.includes('"finalizers"') && !path.includes('customresourcedefinitions'))
+        await this.client.send(mergePatch(path, { metadata: { finalizers: null } }));
+    }
+  }
+
+  #filled(text: string): string {
+    return withValues(this.#webhook.showAddress(text), this.#values).replaceAll(caseName, this.name);
+  }
+
+  #noteCreation({ method, path }: Step, { text }: Answer): void {
+    const [url = ''] = path.split('?');
+    const name = String(at(JSON.parse(text) as JsonObject, 'metadata', 'name'));
+    this.#created.add(method === 'POST' ? `${url}/${encodeURIComponent(name)}` : url);
+  }
+}
