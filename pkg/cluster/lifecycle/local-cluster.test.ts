@@ -71,3 +71,12 @@ test('the flags describe a Vagrant cluster of release 1.36.0, which has no recor
   await cluster.delete();
   expect(opened.map(({ vagrantNetwork }) => vagrantNetwork)).toEqual(['192.168.56', '192.168.56']);
 });
+
+test('an upgrade applies the settings of its command', async () => {
+  const upgraded: boolean[] = [];
+  const host = hostWith(({ spec }) => ({ upgrade: async () => void upgraded.push(spec.offline) }));
+  await new LocalCluster(directory, host).start({}, { offline: false });
+  await new LocalCluster(directory, host, { offline: true }).upgrade();
+  expect(upgraded).toEqual([true]);
+  expect(new LocalCluster(directory, host).spec.offline).toBe(true);
+});

@@ -7,7 +7,13 @@ import type { DriverFeature } from '../contracts/driver-features.ts';
 import type { DownOptions, StopOptions } from '../contracts/node.ts';
 import { freePort } from '../host/free-port.ts';
 import { checkRemovable, removeClusterFiles, removeEmpty, removeKubeconfig, removeRecord } from '../host/removal.ts';
-import { settingsWith, withChanges, type ClusterSpec, type CompleteSpec } from '../settings/cluster-spec.ts';
+import {
+  differingSettings,
+  settingsWith,
+  withChanges,
+  type ClusterSpec,
+  type CompleteSpec,
+} from '../settings/cluster-spec.ts';
 import { type ShutdownResult, throwIfInterrupted } from '../shutdown/shut-down.ts';
 import { observeCluster } from './observe.ts';
 import { planCluster, type ClusterRequest } from './plan.ts';
@@ -232,6 +238,9 @@ export class LocalCluster {
     return this.locked(async () => {
       const wanted = kubernetesVersion ?? this.record?.upgradingTo;
       const { backend } = await this.#running(wanted === undefined ? 'upgrade' : 'upgrade --kubernetes-version');
+      // "make upgrade" accepts the settings of "make up".
+      const changes = { ...settingsWith(this.#requested, 'isChangeable'), kubernetesVersion: undefined };
+      if (differingSettings(changes, this.spec).length > 0) return (await this.start()).backend.upgrade(wanted);
       for (const warning of await backend.check()) this.#host.print(`Warning: ${warning}`);
       await backend.upgrade(wanted);
     });
