@@ -103,6 +103,29 @@ jobs:
           sudo apparmor_parser -r /etc/apparmor.d/coxswain
       - run: test/platforms/hosts/real-registries.sh --driver=${{ matrix.driver }}
 
+  action:
+    name: the action
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./deploy/action
+        id: cluster
+        with:
+          registry: true
+          cache_key: ${{ hashFiles('deploy/demo/**') }}
+          prepare: kubectl apply -f deploy/demo
+      - run: |
+          kubectl rollout status deployment --timeout=3m
+          docker exec chart-testing-control-plane crictl ps
+          docker pull registry.k8s.io/pause:3.10
+          docker tag registry.k8s.io/pause:3.10 "$IMAGE"
+          docker push "$IMAGE"
+          kubectl run pushed --image="$IMAGE"
+          kubectl wait --for=condition=Ready pod/pushed --timeout=2m
+        env:
+          IMAGE: ${{ steps.cluster.outputs.LOCAL_REGISTRY }}/pause:1
+
   # The tests use Debian's builds of etcd, HAProxy and the browsers.
   test:
     name: make ${{ matrix.target }}

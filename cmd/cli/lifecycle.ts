@@ -120,7 +120,7 @@ export async function createNamed(
   profile: Profile,
 ): Promise<void> {
   const { name, spec, from } = request;
-  if (from !== undefined) checkRestorable(spec);
+  if (from !== undefined) checkRestorable({ ...spec, kindName: undefined });
   const clusters = new NamedClusters(session.host());
   clusters.checkFree(name);
   if (from !== undefined) await readManifest(from);

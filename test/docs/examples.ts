@@ -12,6 +12,7 @@ const dashboard = 'test/integration/dashboard/command.test.ts';
 const installed = 'test/integration/examples/installed.test.ts';
 const controlPlane = 'cmd/control-plane/examples.integration.test.ts';
 const images = 'test/e2e/registries/own-images.e2e.test.ts';
+const kind = 'test/docs/kind.e2e.test.ts';
 const operators = 'test/docs/check-operator.slow.test.ts';
 
 /**
@@ -28,7 +29,6 @@ export const examples: Readonly<Record<string, string | Readonly<Record<string, 
   'docs/installation.md': {
     'npm install --global': 'test/platforms/hosts/first-cluster.ts',
     'sudo install -m 644 deploy/': { reason: 'changes the host; the workflow runs it on Ubuntu' },
-    'enable-linger': { reason: 'needs GitHub Actions; the workflow has the same steps' },
   },
   'docs/docker.md': { 'npm run build': { reason: 'needs macOS or Windows; the workflow installs Coxswain there' } },
   'docs/clusters.md': {
@@ -76,7 +76,12 @@ export const examples: Readonly<Record<string, string | Readonly<Record<string, 
     'coxswain etcd --name': etcd,
     'snapshot restore': etcd,
   },
-  'docs/migrating.md': 'test/docs/kind.e2e.test.ts',
+  'docs/migrating.md': {
+    'coxswain kind --install': kind,
+    'kind create cluster --name dev': kind,
+    '@main\n  with:': { reason: 'needs GitHub Actions; the workflow uses the same inputs' },
+    '@main # instead': { reason: 'needs GitHub Actions; the workflow uses the action' },
+  },
   'docs/troubleshooting.md': { 'kubectl describe node': clusters, 'crictl ps -a': running },
   'docs/reference/library.md': { startCluster: running },
   'docs/development/tour.md': {

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { freePort } from '../../pkg/cluster/host/free-port.ts';
 import { runCommand } from '../../pkg/cluster/host/run-command.ts';
+import { sampleImage, sampleLayoutFiles, tarOf } from '../../pkg/cluster/testing/sample-images.ts';
 import { blockOf, repository } from './code-blocks.ts';
 
 jest.setTimeout(900_000);
@@ -13,6 +14,7 @@ const env = {
   XDG_STATE_HOME: undefined,
   KUBECONFIG: undefined,
   COXSWAIN_OFFLINE: '1',
+  DOCKER_HOST: `unix://${home}/no-engine.sock`,
   PATH: `${home}/.local/bin:${home}/bin:${process.env['PATH']}`,
 };
 
@@ -100,6 +102,17 @@ nodes:
     expect(await page()).toBe('hello');
     await run('kubectl -n kube-system rollout status deployment/coredns');
     expect(await run('kubectl exec web -- nslookup -type=a kubernetes.default.svc.shop.local')).toContain('10.96.0.1');
+  });
+
+  test('loads an image without registry settings, and has the docker commands for nodes', async () => {
+    writeFileSync(path.join(home, 'app.tar'), tarOf(sampleLayoutFiles({ 'r.test/app:1': sampleImage('app') })));
+    const output = await run(`docker exec shop-worker mount -t tmpfs none /etc/containerd/certs.d
+      kind -q load image-archive app.tar --name shop
+      docker exec shop-worker umount /etc/containerd/certs.d
+      docker cp site shop-control-plane:/opt/copy; docker cp shop-control-plane:/opt/copy/. back; cat back/index.html
+      docker ps --filter label=io.x-k8s.kind.role=worker --format '{{.Names}}'
+      docker exec -u 1000 -e A=b -w /opt shop-worker sh -c 'echo $(id -u) $A $PWD'`);
+    expect(output).toBe('hello\nshop-worker\n1000 b /opt');
   });
 
   test('exports its logs, and keeps its node names through a restart, a new worker and a restore', async () => {

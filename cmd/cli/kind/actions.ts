@@ -8,7 +8,7 @@ import { readDuration } from '../../../pkg/base/duration.ts';
 import { OptionError } from '../../../pkg/base/option-error.ts';
 import { writesToHost } from '../../../pkg/cluster/backends/backend.ts';
 import { ClusterError } from '../../../pkg/cluster/contracts/cluster-error.ts';
-import { apiPort, kindHostname } from '../../../pkg/cluster/contracts/topology.ts';
+import { apiPort, isControlPlane, kindHostname } from '../../../pkg/cluster/contracts/topology.ts';
 import { archivePrefix, enginePrefix } from '../../../pkg/cluster/images/image-source.ts';
 import type { LocalCluster } from '../../../pkg/cluster/lifecycle/local-cluster.ts';
 import type { NamedClusters } from '../../../pkg/cluster/named/named-clusters.ts';
@@ -16,6 +16,7 @@ import { readConfigFile } from '../../../pkg/cluster/settings/config-file.ts';
 import { kindConfig } from '../../../pkg/cluster/settings/kind-config.ts';
 import { choiceOf, withSource } from '../../../pkg/cluster/settings/spec-values.ts';
 import { stopWorkloads } from '../../../pkg/cluster/shutdown/stop-workloads.ts';
+import { readManifest } from '../../../pkg/cluster/snapshot/open-cluster.ts';
 import { CommandLine } from '../command-line.ts';
 import { shells } from '../commands.ts';
 import { completionScripts } from '../completion.ts';
@@ -58,14 +59,32 @@ function nodesOf(clusters: NamedClusters, name: string): readonly string[] {
   return plannedNodes(clusters.get(name).spec).map((node) => kindHostname(name, node.name));
 }
 
+/** Throws unless the nodes of a snapshot have the names that they would get in this cluster. */
+async function savedWorkers(file: string, name: string): Promise<number> {
+  const { machines } = await readManifest(file);
+  if (machines.some((node) => node.hostname !== kindHostname(name, node.name)))
+    throw new OptionError(`--from: ${file} is not a snapshot of a kind cluster named "${name}"`);
+  return machines.filter((node) => !isControlPlane(node)).length;
+}
+
 async function createCluster(line: CommandLine, session: Session): Promise<void> {
-  const [file, options, wait] = [line.text('config'), { image: line.text('image') }, line.text('wait')];
+  const file = line.text('config');
+  const wait = line.text('wait');
+  const from = line
+    .all('from')
+    ?.map((each) => path.resolve(each))
+    .at(-1);
+  const options = { image: line.text('image'), hasSnapshot: from !== undefined };
   if (wait !== undefined && typeof readDuration(wait) !== 'bigint')
     throw new OptionError(`--wait: "${wait}" is not a duration such as 60s`);
   const config =
     file === undefined ? kindConfig({}, '.', options) : readConfigFile(file, { ...options, needsKind: true });
   const name = givenName(line) ?? config.name ?? 'kind';
-  const spec = { ...config.spec, kindName: name };
+  const spec = {
+    ...config.spec,
+    kindName: name,
+    ...(from !== undefined && { workers: await savedWorkers(from, name) }),
+  };
   const { clusters } = kindClusters(session);
   if (clusters.isKindCluster(name) && clusters.get(name).record?.isComplete === true)
     throw new ClusterError(
@@ -73,7 +92,7 @@ async function createCluster(line: CommandLine, session: Session): Promise<void>
       `node(s) already exist for a cluster with the name "${name}"`,
       `run "kind delete cluster --name ${name}", or "coxswain start ${name}" if it is stopped`,
     );
-  const request = await checkRequest({ ...config, spec, kubeconfig: fileOf(line) }, session);
+  const request = await checkRequest({ ...config, spec, from, kubeconfig: fileOf(line) }, session);
   await createNamed(line, session, { ...request, name }, profiles.kind);
   const docker = await hiddenDocker();
   if (docker !== undefined) await joinKindNetwork(new EngineCommand(docker), clusters.directoryOf(name));

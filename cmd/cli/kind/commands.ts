@@ -40,6 +40,11 @@ export const kindCommands = {
     name,
     { name: 'config', value: 'FILE', description: 'Read a kind config file, or "-" for stdin.' },
     { name: 'image', value: 'IMAGE', description: "Run the Kubernetes version in this node image's tag." },
+    {
+      name: 'from',
+      value: 'FILE',
+      description: 'Restore a cluster of the same name from "coxswain save". kind lacks this.',
+    },
     { name: 'retain', description: 'Keep the nodes for debugging if the creation fails.' },
     {
       name: 'wait',

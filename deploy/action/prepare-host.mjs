@@ -1,0 +1,55 @@
+// Gives an ordinary user of Ubuntu what docs/installation.md lists. Each change is made only if it is needed.
+import { existsSync, readFileSync } from 'node:fs';
+import { userInfo } from 'node:os';
+import path from 'node:path';
+import { isInstalled, optionally, runAsRoot } from './runner.mjs';
+
+const idCount = 65_536;
+
+/** @type {(file: string) => string} */
+const textOf = (file) => (existsSync(file) ? readFileSync(file, 'utf8').trim() : '');
+
+/** @type {(kind: 'subuid' | 'subgid', user: import('node:os').UserInfo<string>) => void} */
+function addSubordinateIds(kind, { username, uid }) {
+  const rows = textOf(`/etc/${kind}`)
+    .split('\n')
+    .map((line) => line.split(':'));
+  if (rows.some(([owner]) => owner === username || owner === String(uid))) return;
+  const first = Math.max(100_000, ...rows.map(([, start, count]) => Number(start) + Number(count) || 0));
+  runAsRoot(['usermod', `--add-${kind}s`, `${first}-${first + idCount - 1}`, username]);
+}
+
+function installUidmap() {
+  const install = ['apt-get', 'install', '-qq', '-y', '--no-install-recommends', 'uidmap'];
+  try {
+    runAsRoot(install);
+  } catch {
+    // The package lists of a runner's image are often out of date.
+    runAsRoot(['apt-get', 'update', '-qq']);
+    runAsRoot(install);
+  }
+}
+
+/** @type {(deployDirectory: string) => Promise<void>} */
+export async function prepareHost(deployDirectory) {
+  if (process.getuid?.() === 0) return;
+  const user = userInfo();
+  if (textOf('/proc/sys/kernel/apparmor_restrict_unprivileged_userns') === '1')
+    await optionally('load the AppArmor profile', () =>
+      runAsRoot(['apparmor_parser', '-r', path.join(deployDirectory, 'apparmor/coxswain')]),
+    );
+  await optionally('provide subordinate IDs', () => {
+    if (!isInstalled('newuidmap')) installUidmap();
+    addSubordinateIds('subuid', user);
+    addSubordinateIds('subgid', user);
+  });
+  if (!existsSync('/proc/sys/net/bridge'))
+    await optionally('load br_netfilter', () => runAsRoot(['modprobe', 'br_netfilter']));
+  if (textOf('/proc/sys/net/ipv4/ip_unprivileged_port_start') !== '0')
+    await optionally('allow ports below 1024', () =>
+      runAsRoot(['sysctl', '-q', 'net.ipv4.ip_unprivileged_port_start=0']),
+    );
+  // The user's systemd delegates a cgroup, which CPU and memory limits need.
+  if (existsSync('/run/systemd/system') && !existsSync(`/var/lib/systemd/linger/${user.username}`))
+    await optionally('start a systemd session', () => runAsRoot(['loginctl', 'enable-linger', user.username]));
+}
