@@ -23,7 +23,7 @@ const knownDifferences: readonly KnownDifference[] = [
   },
   {
     reason: "Go's zero time is always treated as absent. Upstream stores it as null in an optional field.",
-    difference: /^(returns|accepts) .*(Time|Timestamp|time)\b/,
+    difference: /^(returns|accepts) .*(Time|Timestamp|time|managedFields)\b/,
     steps: /"0001-01-01T00:00:00/,
   },
   {
@@ -60,6 +60,11 @@ const knownDifferences: readonly KnownDifference[] = [
     reason: "Upstream leaves a disruption budget's status stale when a pod's new labels no longer match it.",
     difference: /^returns settled state with other poddisruptionbudgets\.(status|conditions)/,
     steps: /"app":"other"/,
+  },
+  {
+    reason: 'Validation treats an empty map as absent, so adding one does not change an immutable field.',
+    difference: /^accepts 422 (data|binaryData|parameters): Forbidden/,
+    steps: /"(data|binaryData|parameters)":\{\}/,
   },
 ];
 

@@ -30,6 +30,9 @@ function stableObject(object: JsonObject): JsonObject {
   if (object['kind'] === 'Table') return stableTable(object);
   // Upstream orders the finalizers of a deleted namespace by a Go map.
   if (object['kind'] === 'Namespace') object = withMetadata(object, { finalizers: [...finalizersOf(object)].sort() });
+  // Any of the bindings that allow a request can be the reason.
+  if (String(object['kind']).endsWith('AccessReview'))
+    object = mapMember(object, 'status', (status) => withMembers(status, { reason: undefined }));
   const entries = jsonObjects(metadataOf(object)['managedFields']);
   // Managers are ordered by their time, in seconds.
   const writer = (entry: JsonObject): string =>

@@ -45,7 +45,10 @@ export class Session {
     for (const [placeholder, value] of values) this.#values.set(placeholder, value);
     if (version !== undefined && !this.#values.has(firstVersion)) this.#values.set(firstVersion, version);
     if (status === 201 && version !== undefined) this.#noteCreation(sent, response);
-    return isWrite(step) && version !== undefined ? { status, text, isWritten } : { status, text };
+    // The version of a list also changes with the objects of other cases.
+    return isWrite(step) && version !== undefined && !step.path.includes('Selector=')
+      ? { status, text, isWritten }
+      : { status, text };
   }
 
   /** Deletes what the case created, because an object can affect later cases. */

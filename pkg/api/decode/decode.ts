@@ -205,9 +205,8 @@ class Decoder {
   }
 
   private noteIfEmpty({ shape, row }: JsonFieldPlan, read: JsonValue | undefined): void {
-    const isZeroTime = read === undefined && row.pointer === true;
-    if (!isZeroTime && (shape === 'single' || !hasNoItems(read))) return;
-    const isTracked = isZeroTime || this.isInAtomicList || row.omit === 'never';
+    if (shape === 'single' || !hasNoItems(read)) return;
+    const isTracked = this.isInAtomicList || row.omit === 'never';
     if (this.emptyFields.length < emptyFieldsMax)
       this.emptyFields.push({ path: [...this.path], value: read ?? null, isTracked });
   }

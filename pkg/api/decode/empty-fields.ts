@@ -7,7 +7,6 @@ import { at } from '../behavior.ts';
 
 export interface EmptyField {
   readonly path: readonly (string | number)[];
-  /** Null for Go's zero time in an optional field. */
   readonly value: JsonValue;
   /** Field managers see it: JSON does not omit it, or it is part of an atomic list. */
   readonly isTracked: boolean;

@@ -48,7 +48,7 @@ function isEmail(text: string): boolean {
 /** Accepts a request URI as in an HTTP request line: an absolute URI, or a path. */
 function isUri(text: string): boolean {
   if (/[\s\p{Cc}]/u.test(text) || /%(?![0-9A-Fa-f]{2})/.test(text)) return false;
-  return text.startsWith('/') || /^[A-Za-z][A-Za-z0-9+.-]*:./.test(text);
+  return text === '*' || text.startsWith('/') || /^[A-Za-z][A-Za-z0-9+.-]*:./.test(text);
 }
 
 const hostLetter = '[a-zA-Z0-9\\p{S}\\p{L}]';

@@ -171,6 +171,11 @@ function nodeProblem(node: string, attributes: AdmissionAttributes): string | un
   const { operation, object, oldObject } = attributes;
   const name = nameFor(attributes);
   if (name !== node) return `node "${node}" is not allowed to modify node "${name}"`;
+  const source = at(object, 'spec', 'configSource');
+  if (source !== undefined && !sameJson(source, at(oldObject, 'spec', 'configSource'))) {
+    const action = operation === 'CREATE' ? 'create pods with a' : 'update configSource to a new';
+    return `node "${node}" is not allowed to ${action} non-nil configSource`;
+  }
   if (operation === 'CREATE') {
     const rejected = Object.keys(labelsOf(object)).filter(isRestrictedNodeLabel).sort();
     return rejected.length === 0

@@ -242,9 +242,12 @@ async function storeNew(target: Target, object: JsonObject, { dryRun }: WriteOpt
   return dryRunResult(target, object);
 }
 
-/** Returns the object as a read would: a custom resource then gets its defaults, also for a status that was dropped. */
-export function dryRunResult({ served }: Target, object: JsonObject): Written {
-  return { object: served.custom === undefined ? object : served.storedSchema.canonical(setDefaults(served, object)) };
+/** Returns the object as a read would: a custom resource is converted to the storage version, defaulted, and back. */
+export async function dryRunResult({ served }: Target, object: JsonObject): Promise<Written> {
+  const translator = served.storage?.translator;
+  if (translator === undefined) return { object };
+  const [read = object] = await translator.fromStored([await translator.toStored(object)]);
+  return { object: read };
 }
 
 /** Events expire: they are stored with a time to live. */

@@ -110,7 +110,8 @@ function namesErrors(value: JsonValue | undefined, path: string): readonly Field
   const names = isJsonObject(value) ? value : {};
   const errors: FieldError[] = [];
   const check = (field: string, text: string, mixed = false): void => {
-    const problems = text === '' ? [] : checkDns1035Label(mixed ? text.toLowerCase() : text);
+    // A name may be absent, but an item of a list may not be empty.
+    const problems = text === '' && !field.endsWith(']') ? [] : checkDns1035Label(mixed ? text.toLowerCase() : text);
     if (problems.length > 0)
       errors.push(
         invalid(

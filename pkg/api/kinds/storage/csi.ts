@@ -182,32 +182,34 @@ function validateNode(object: CSINode): readonly FieldError[] {
   });
 }
 
-export const csiNode = behaviorFor<CSINode>({
-  allowUnconditionalUpdate: false,
-  validate: validateNode,
-  validateUpdate: (object, old) => {
-    const before = new Map((old.spec?.drivers ?? []).map((driver) => [driver.name, driver]));
-    const changed = (object.spec?.drivers ?? []).filter(
-      (driver) =>
-        before.has(driver.name) &&
-        !sameTyped({ ...driver, allocatable: undefined }, { ...before.get(driver.name), allocatable: undefined }),
-    );
-    return [
-      ...validateNode(object),
-      ...changed.map((driver) =>
-        invalid(
-          'spec.drivers',
-          structValue('io.k8s.api.storage.v1.CSINodeDriver', { ...driver, allocatable: undefined }),
-          'field is immutable',
+export const csiNode = perFeatures((features) =>
+  behaviorFor<CSINode>({
+    allowUnconditionalUpdate: false,
+    validate: validateNode,
+    validateUpdate: (object, old) => {
+      const mutable = features.enabled('MutableCSINodeAllocatableCount') ? { allocatable: undefined } : {};
+      const before = new Map((old.spec?.drivers ?? []).map((driver) => [driver.name, driver]));
+      const changed = (object.spec?.drivers ?? []).filter(
+        (driver) =>
+          before.has(driver.name) && !sameTyped({ ...driver, ...mutable }, { ...before.get(driver.name), ...mutable }),
+      );
+      return [
+        ...validateNode(object),
+        ...changed.map((driver) =>
+          invalid(
+            'spec.drivers',
+            structValue('io.k8s.api.storage.v1.CSINodeDriver', { ...driver, ...mutable }),
+            'field is immutable',
+          ),
         ),
-      ),
-    ];
-  },
-  columns: columnsOf('Name', 'Drivers:integer', 'Age'),
-  row: (object, nowMs) => ({
-    cells: [nameOf(object), (object.spec?.drivers ?? []).length, age(object, nowMs)],
+      ];
+    },
+    columns: columnsOf('Name', 'Drivers:integer', 'Age'),
+    row: (object, nowMs) => ({
+      cells: [nameOf(object), (object.spec?.drivers ?? []).length, age(object, nowMs)],
+    }),
   }),
-});
+);
 
 function validateCapacity(object: CSIStorageCapacity): readonly FieldError[] {
   const { nodeTopology, storageClassName = '', capacity } = object;
