@@ -1,6 +1,7 @@
 import type { JsonObject } from '../../../pkg/base/json.ts';
 import type { Dice } from '../generate/dice.ts';
 import { caseName, post, type Step } from '../step.ts';
+import { withValueAt } from '../generate/paths.ts';
 
 export const namespacePath = `/api/v1/namespaces/${caseName}`;
 /** Stands for the name of the first pod, in the order of the summaries. */
@@ -152,7 +153,11 @@ function change(dice: Dice, resource: string, workload: string): Step {
 export function workloadRounds(dice: Dice): readonly (readonly Step[])[] {
   const resource = dice.pick([...Object.keys(specs), 'deployments', 'statefulsets']);
   const collection = `/apis/${resource === 'jobs' ? 'batch' : 'apps'}/v1/namespaces/${caseName}/${resource}`;
-  const spec = { template: template(dice, resource === 'jobs'), ...specs[resource]?.(dice, dice.pick([1, 2, 3, 5])) };
+  const pod = template(dice, resource === 'jobs');
+  const own = specs[resource]?.(dice, dice.pick([1, 2, 3, 5]));
+  // Pods with fixed names that start together would race for the zones.
+  const isRacing = own?.['podManagementPolicy'] === 'Parallel';
+  const spec = { template: isRacing ? withValueAt(pod, ['spec', 'affinity'], undefined) : pod, ...own };
   const start = create(collection, 'w', { spec });
   const propagationPolicy = dice.pick(['Orphan', 'Foreground', 'Background']);
   return [
