@@ -90,7 +90,9 @@ export async function removePath(target: string): Promise<void> {
   else if (lstatSync(entry).isDirectory() && toolboxFor(target).hasTools) await tryCommand(rmCommand(target));
   // The root filesystem may be damaged. The user's own files need no tool, and the others need the host's.
   const withHostTools = async (err: unknown): Promise<void> => {
-    if (!isRoot()) await tryCommand(['unshare', ...newUserNamespaceFlags(), 'rm', '-rf', '--', entry]);
+    // util-linux 2.38 knows only this form of a range, which later versions still accept.
+    const flags = newUserNamespaceFlags().map((flag) => flag.replace(/=1:(\d+):/, '=$1,1,'));
+    if (!isRoot()) await tryCommand(['unshare', ...flags, 'rm', '-rf', '--', entry]);
     if (resolveEntry(entry) !== undefined) throw err;
   };
   await removeTree(entry)
