@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
+import { syncDirectory } from '../../base/files/replace-file.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
@@ -272,6 +273,8 @@ export class NamedClusters {
       return had;
     });
     await removeEmpty(cluster.stateDirectory);
+    // Otherwise a power cut could bring back the directory, with the lock in it.
+    if (existed) await syncDirectory(this.#directory);
     const others = existed ? await namesIn(cluster.stateDirectory) : [];
     if (others.length > 0)
       this.#host.print(`Keeping files that Coxswain did not create in ${cluster.stateDirectory}: ${others.join(', ')}`);
