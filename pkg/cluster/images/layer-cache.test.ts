@@ -55,6 +55,13 @@ test("a node waits for another node's download, and gets the blob only under the
   ]);
 });
 
+test.each(['', 'other bytes'])('a cached blob that has become "%s" is downloaded again', async (text) => {
+  await pull('a', 'r.test/app', layer);
+  writeFileSync(blobFile(path.join(directory, 'cache/r.test/blobs'), layer.digest), text);
+  await pull('b', 'r.test/app', layer);
+  expect(await fetchLayer('c', 'r.test/app', layer)).toEqual(layer.bytes);
+});
+
 test('a blob that was changed on a node is not shared', async () => {
   await fetchLayer('a', 'r.test/app', layer);
   store('a', { ...layer, bytes: Buffer.from('changed') });

@@ -1,11 +1,11 @@
 import { constants, existsSync } from 'node:fs';
-import { link, mkdir, open, readdir, readFile, stat } from 'node:fs/promises';
+import { link, mkdir, open, readdir, readFile, rm, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { errorCode, errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/log.ts';
 import { writeBlob } from './blob-writer.ts';
-import { blobFile, childrenOf, manifestBytesMax, parseOciManifest } from './oci.ts';
+import { blobFile, childrenOf, hasDigest, manifestBytesMax, parseOciManifest } from './oci.ts';
 import type { Content, ContentRequest } from './registry-api.ts';
 
 type Blob = ContentRequest & { readonly registry: string };
@@ -76,6 +76,8 @@ export class LayerCache {
     for (const [key, download] of this.#downloads)
       if (key.startsWith(`${file} `) && download.store !== store && !existsSync(file))
         await this.#await(download, blob);
+    // The user's cache can be damaged, and containerd would not try another source.
+    if (existsSync(file) && !(await hasDigest(file, blob.reference))) await rm(file, { force: true });
     if (!existsSync(file)) {
       this.#watch(blob, store, true);
       return undefined;

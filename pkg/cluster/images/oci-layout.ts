@@ -19,6 +19,7 @@ import {
   parseOciManifest,
   type Descriptor,
   type OciManifest,
+  digestOfStream,
 } from './oci.ts';
 
 /** A layer whose blob is in a layout. */
@@ -255,10 +256,4 @@ export async function linkOrCopy(source: string, target: string): Promise<void> 
   await rename(temporary, target);
   // rename does nothing if both names are links to the same file.
   await rm(temporary, { force: true });
-}
-
-async function digestOfStream(stream: AsyncIterable<Buffer>): Promise<string> {
-  const hash = createHash('sha256');
-  for await (const chunk of stream) hash.update(chunk);
-  return `sha256:${hash.digest('hex')}`;
 }

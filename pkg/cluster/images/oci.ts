@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { createReadStream, existsSync } from 'node:fs';
 import path from 'node:path';
 import { isJsonObject } from '../../base/json.ts';
 
@@ -32,6 +33,16 @@ export function isDigest(text: unknown): text is string {
 
 export function digestOf(content: string | Uint8Array): string {
   return `sha256:${createHash('sha256').update(content).digest('hex')}`;
+}
+
+export async function digestOfStream(stream: AsyncIterable<Buffer>): Promise<string> {
+  const hash = createHash('sha256');
+  for await (const chunk of stream) hash.update(chunk);
+  return `sha256:${hash.digest('hex')}`;
+}
+
+export async function hasDigest(file: string, digest: string): Promise<boolean> {
+  return existsSync(file) && (await digestOfStream(createReadStream(file, { highWaterMark: 2 ** 20 }))) === digest;
 }
 
 /** Returns the file of a digest in a directory of blobs. */

@@ -1,5 +1,3 @@
-import { createHash } from 'node:crypto';
-import { createReadStream, existsSync } from 'node:fs';
 import { open, rename, rm, type FileHandle } from 'node:fs/promises';
 import path from 'node:path';
 import { addAbortSignal } from 'node:stream';
@@ -13,6 +11,7 @@ import type { DownloadStore } from './download-store.ts';
 import { HttpError, type HttpGet } from './http-get.ts';
 import type { DebianFile } from './package-list.ts';
 import { linkSignal, untilAborted } from '../../base/signals.ts';
+import { hasDigest } from '../images/oci.ts';
 
 export interface RetryPolicy extends BackoffOptions {
   /** The number of consecutive attempts without progress after which a download fails. */
@@ -126,13 +125,6 @@ export async function downloadUrl(
   }
 }
 
-async function hasChecksum(file: string, sha256: string): Promise<boolean> {
-  if (!existsSync(file)) return false;
-  const hash = createHash('sha256');
-  for await (const chunk of createReadStream(file)) hash.update(chunk as Buffer);
-  return hash.digest('hex') === sha256;
-}
-
 /** Provides a verified file of an archive in a directory. Returns false when the server does not have it. */
 export async function download(
   base: string,
@@ -141,11 +133,11 @@ export async function download(
   options: DownloadOptions,
 ): Promise<boolean> {
   const target = path.join(directory, path.basename(name));
-  if (await hasChecksum(target, sha256)) return true;
-  if ((await options.store.take(sha256, target)) && (await hasChecksum(target, sha256))) return true;
+  if (await hasDigest(target, `sha256:${sha256}`)) return true;
+  if ((await options.store.take(sha256, target)) && (await hasDigest(target, `sha256:${sha256}`))) return true;
   await rm(target, { force: true });
   const verify = async (file: string): Promise<void> => {
-    if (!(await hasChecksum(file, sha256))) throw new Error('the file has the wrong SHA-256 checksum');
+    if (!(await hasDigest(file, `sha256:${sha256}`))) throw new Error('the file has the wrong SHA-256 checksum');
   };
   if (!(await downloadUrl(`${base}/${name}`, target, verify, options))) return false;
   await options.store.keep(sha256, target);
