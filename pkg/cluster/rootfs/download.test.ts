@@ -1,10 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { getEventListeners } from 'node:events';
-import { chmodSync, mkdirSync, readdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import path from 'node:path';
 import { createCa, createCertificate } from '../../pki/certificates.ts';
+import { poll } from '../host/poll.ts';
 import { download } from './download.ts';
 import { listen, MockMirror, sha256Of, type Fault } from './mirror.fixture.ts';
 import type { PackageSources } from './package-sources.ts';
@@ -69,13 +70,17 @@ test.each<[string, Fault]>([
 
 test('resumes a transfer for as long as it makes progress', async () => {
   mirror.fault = ({ headers: { range }, socket }, response) => {
-    const rest = content.subarray(Number(/\d+/.exec(range ?? '0')?.[0]));
-    response.writeHead(range === undefined ? 200 : 206, { 'content-length': rest.length });
-    response.write(rest.subarray(0, 125_000), () => socket.end());
+    const start = Number(/\d+/.exec(range ?? '0')?.[0]);
+    const end = start + 125_000;
+    response.writeHead(range === undefined ? 200 : 206, { 'content-length': content.length - start });
+    response.write(content.subarray(start, end));
+    // Node.js discards the bytes that the client has not read when the connection ends.
+    const isStored = () => (statSync(inHome('debs/a.deb.new'), { throwIfNoEntry: false })?.size ?? end) >= end;
+    void poll(isStored, 60_000).then(() => socket.end());
     return true;
   };
   await expectDownload();
-  expect(mirror.requests.length).toBeGreaterThanOrEqual(8);
+  expect(mirror.requests).toHaveLength(8);
 });
 
 test('does not retry a request that the server forbids', async () => {
