@@ -5,7 +5,9 @@ import path from 'node:path';
 import { bootSandbox } from '../drivers/namespaces/boot.ts';
 import { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
 import { sandboxPid, nodePids, uplinkPid } from './sandbox-process.ts';
-import { completeSpec } from '../settings/resolve.ts';
+import { profiles } from '../settings/profiles.ts';
+import { completeSpec, plannedNodes, resolveSpec } from '../settings/resolve.ts';
+import { migratedRecord } from '../state/cluster-record.ts';
 
 const deployDirectory = path.resolve(__dirname, '../../../deploy');
 const scripts = path.join(deployDirectory, 'node');
@@ -45,7 +47,10 @@ test('processes that reuse the PIDs in the state files after a reboot are left a
   const driver = new NamespaceDriver({ stateDirectory, deployDirectory, bundle: '', spec: completeSpec({}) });
   expect(driver.nodes()).toEqual([]);
   writeFileSync(path.join(root, 'host-port'), '7443');
-  expect(driver.apiServer).toBe('https://127.0.0.1:7443'); // The previous port is kept.
+  writeFileSync(path.join(root, 'machines.json'), JSON.stringify(plannedNodes({})));
+  const sources = { request: {}, profile: profiles.make, host: { isOffline: true } };
+  const { spec } = resolveSpec({ ...sources, record: migratedRecord(stateDirectory), installed: driver.installed });
+  expect(spec.apiPort).toBe(7443); // The previous port is kept.
   await driver.down({ purge: false });
   expect([first, uplink].map(isAlive)).toEqual([true, true]);
   expect(existsSync(root)).toBe(false);

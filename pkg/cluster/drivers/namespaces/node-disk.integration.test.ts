@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { shellQuote } from '../../../base/shell/quote.ts';
 import { linkTestRootfs } from '../../rootfs/rootfs.fixture.ts';
 import { bootSandbox } from './boot.ts';
 import { NamespaceDriver } from './namespace-driver.ts';
@@ -56,9 +57,9 @@ afterAll(async () => {
 
 test('a node has Debian 13 and none of the files of the host', async () => {
   expect(await on(one, '. /etc/os-release; echo $VERSION_CODENAME')).toBe('trixie');
-  // -xdev skips the checkout, which is mounted at its own path.
+  // -xdev skips the cluster's commands, which are mounted at their path on the host.
   expect(await on(two, 'find /home /root /tmp -xdev -type f; ls -d /.host /usr/bin/git 2> /dev/null')).toBe('');
-  expect(await on(one, `touch '${paths.scripts}/new'`)).toContain('Read-only file system');
+  expect(await on(one, `touch ${shellQuote(paths.scripts)}/new`)).toContain('Read-only file system');
 });
 
 test('files that a node writes anywhere stay on that node, and survive a power-off', async () => {
