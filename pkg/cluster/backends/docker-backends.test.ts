@@ -1,5 +1,5 @@
 import { createServer, type Server } from 'node:http';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { LocalCluster } from '../lifecycle/local-cluster.ts';
@@ -68,4 +68,15 @@ test('a cluster of release 2.0.0 rejects the commands that it lacks', async () =
   containers = [{ Id: 'a', State: 'running', Labels: legacyLabels }];
   for (const command of [() => cluster().upgrade(), () => cluster().reset(), () => cluster().save('a.tar')])
     await expect(command()).rejects.toThrow('not supported by this cluster, which release 2.0.0 or older created');
+});
+
+test("a damaged record of the engine is an error only if the cluster's container is not found", async () => {
+  const file = path.join(directory, 'state/coxswain-engine.json');
+  await mkdir(path.dirname(file), { recursive: true });
+  await writeFile(file, '');
+  containers = [{ Id: 'a', State: 'exited', Labels: {} }];
+  expect((await cluster().status()).state).toBe('stopped');
+  containers = [];
+  await expect(cluster().status()).rejects.toThrow(`${file} is damaged`);
+  await rm(file);
 });

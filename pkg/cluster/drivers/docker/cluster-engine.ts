@@ -42,8 +42,14 @@ async function connectUnrecorded(stateDirectory: string, env: Environment): Prom
 /** Connects to the engine on which the cluster was created, whatever the current Docker context is. */
 export async function connectClusterEngine(stateDirectory: string, env: Environment): Promise<ClusterEngine> {
   const file = stateFiles.engine.pathIn(stateDirectory);
-  const record = stateFiles.engine.read(stateDirectory);
-  if (record === undefined) return { ...(await connectUnrecorded(stateDirectory, env)), label: stateDirectory };
+  const record = stateFiles.engine.readUnlessDamaged(stateDirectory);
+  if (record === undefined) {
+    const found = await connectUnrecorded(stateDirectory, env);
+    // A damaged record is an error only if the containers cannot be found without it.
+    if (stateFiles.engine.existsIn(stateDirectory) && !(await hasContainers(found, stateDirectory)))
+      stateFiles.engine.require(stateDirectory);
+    return { ...found, label: stateDirectory };
+  }
   const own = isCopyOf(stateDirectory, record.label)
     ? { label: stateDirectory }
     : { label: record.label, image: record.image };
