@@ -218,3 +218,14 @@ test.each([
   writeFileSync(userFile(), text);
   expect(clusters.impliedName()).toBe(name);
 });
+
+test('a start writes a lost kubeconfig again, unless kubectl would not read it', async () => {
+  const { clusters } = rig();
+  const temporary = path.join(home, 'ci.yaml');
+  await clusters.create('a', docker);
+  await clusters.mergeKubeconfig('a', temporary);
+  for (const file of [userFile(), temporary]) rmSync(file);
+  await clusters.start('a');
+  expect(readFileSync(userFile(), 'utf8')).toBe(clusters.kubeconfig('a'));
+  expect(existsSync(temporary)).toBe(false);
+});

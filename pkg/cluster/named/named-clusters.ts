@@ -204,9 +204,10 @@ export class NamedClusters {
         this.get(name);
         return withContextUpdate(work(cluster), () => {
           const known = cluster.record?.kubeconfigs;
-          // Do not recreate a temporary kubeconfig that the user has removed.
-          const files = known?.filter((file) => existsSync(file)) ?? kubeconfigTargets(this.#host.env);
-          return this.#addContext(name, cluster, files, known === undefined);
+          const targets = kubeconfigTargets(this.#host.env);
+          // A missing file is written only if kubectl would read it. Others were temporary.
+          const files = known?.filter((file) => existsSync(file) || targets.includes(file)) ?? targets;
+          return this.#addContext(name, cluster, files, known === undefined || !files.some((file) => existsSync(file)));
         });
       });
     } finally {
