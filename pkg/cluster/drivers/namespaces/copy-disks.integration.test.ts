@@ -6,8 +6,9 @@ import path from 'node:path';
 import { bootSandbox, cleanUpSandbox, killSandbox } from './boot.ts';
 import { addToSandboxCgroup, freezerOf } from '../../host/cgroups.ts';
 import { copyDisks } from './copy-disks.ts';
+import { installScripts } from './node-programs.ts';
 import { poll } from '../../host/poll.ts';
-import { sandboxCgroup } from '../../host/sandbox-process.ts';
+import { sandboxCgroup, sandboxPathsOf } from '../../host/sandbox-process.ts';
 
 const repository = path.resolve(__dirname, '../../../..');
 const canBoot =
@@ -17,12 +18,13 @@ const canBoot =
   'a copy of the disks is consistent, and the cluster resumes even if the copy is killed (needs root)',
   async () => {
     const state = mkdtempSync(path.join(tmpdir(), 'copy disks '));
-    const paths = { root: path.join(state, 'lab'), scripts: path.join(repository, 'deploy/node') };
+    const paths = sandboxPathsOf(state);
     const nodes = path.join(paths.root, 'nodes');
     mkdirSync(path.join(nodes, 'w1-k8s/srv'), { recursive: true });
     const size = (directory: string, name: string): number =>
       statSync(path.join(directory, 'w1-k8s/srv', name), { throwIfNoEntry: false })?.size ?? 0;
     const isWriting = (before = size(nodes, 'b')): Promise<unknown> => poll(() => size(nodes, 'b') > before, 60_000);
+    await installScripts(paths, path.join(repository, 'deploy'));
     await bootSandbox(paths);
     // It appends a byte to one file and then to the other, forever.
     const writer = spawn('bash', ['-c', 'while :; do echo >> a; echo >> b; done'], { cwd: `${nodes}/w1-k8s/srv` });
