@@ -34,7 +34,9 @@ CLUSTER := $(strip \
   $(VERSION_FLAG))
 OWN_CLUSTER := --state-dir=.coxswain $(call value_flag,NODE_DRIVER,driver)
 
-.PHONY: help
+# Every target outside dist is phony. Targets that have the same recipe get it under "Shared recipes".
+.PHONY: $(shell sed -n 's/^\([a-z][a-z0-9_-]*\):.*/\1/p' $(MAKEFILE_LIST))
+
 help:
 	@echo 'Usage: make TARGET [VARIABLE=value ...]'
 	@awk -F':.*## ' '/^##@ / {printf "\n%s:\n", substr($$0, 5)} /^[a-z0-9-]+:.*## / {printf "  %-19s%s\n", $$1, $$2}' \
@@ -42,16 +44,12 @@ help:
 
 ##@ Clusters (in .coxswain)
 
-.PHONY: demo up status stop down save reset fork upgrade load shell disconnect connect
-
 demo: check-host dist/coxswain.cjs ## Start a cluster, deploy nginx, and request it through a Service
-	@$(COXSWAIN) cluster demo $(CLUSTER)
 
 up: check-host dist/coxswain.cjs ## Create or start the cluster (KUBERNETES_VERSION, DRIVER, WORKERS, CONTROL_PLANES, PORT, QUICK=1, OFFLINE=1, FROM)
 	@$(COXSWAIN) cluster up $(CLUSTER) $(if $(FROM),--from='$(FROM)')
 
 status: dist/coxswain.cjs ## Show nodes, pods and published ports
-	@$(COXSWAIN) cluster status $(CLUSTER)
 
 stop: dist/coxswain.cjs ## Stop the cluster and keep its data (FORCE=1 does not wait for pods to exit)
 	@$(COXSWAIN) cluster stop $(CLUSTER) $(if $(filter command line,$(origin FORCE)),$(call switch_flag,FORCE,force))
@@ -63,13 +61,11 @@ save: dist/coxswain.cjs ## Save the running cluster to FILE, for "make up FROM=F
 	@$(COXSWAIN) cluster save $(if $(FILE),'$(FILE)') $(CLUSTER)
 
 reset: dist/coxswain.cjs ## Restore the cluster to its initial state
-	@$(COXSWAIN) cluster reset $(CLUSTER)
 
 fork: dist/coxswain.cjs ## Start a copy of the running cluster in the directory TO
 	@$(COXSWAIN) cluster fork $(if $(TO),'$(TO)') $(CLUSTER)
 
 upgrade: dist/coxswain.cjs ## Upgrade the running cluster to this release, or to KUBERNETES_VERSION
-	@$(COXSWAIN) cluster upgrade $(CLUSTER)
 
 load: dist/coxswain.cjs ## Copy the image, archive or OCI layout LOAD to all nodes
 	@[ -n '$(LOAD)' ] || { echo 'usage: make load LOAD=image-or-file' >&2; exit 2; }
@@ -79,14 +75,9 @@ shell: dist/coxswain.cjs ## Open a shell on NODE (default: m-k8s)
 	@$(COXSWAIN) shell $(OWN_CLUSTER) $(NODE) || [ -t 0 ]
 
 disconnect: dist/coxswain.cjs ## Disconnect NODE from the network
-	@$(COXSWAIN) cluster disconnect $(NODE) $(CLUSTER)
-
 connect: dist/coxswain.cjs ## Reconnect NODE
-	@$(COXSWAIN) cluster connect $(NODE) $(CLUSTER)
 
 ##@ Web interfaces
-
-.PHONY: dashboard playground
 
 dashboard: dist/coxswain.cjs ## Serve the dashboard for a cluster (KUBECONFIG, CONTEXT) or a RECORDING
 	@$(COXSWAIN) dashboard $(if $(RECORDING),'$(if $(findstring /,$(RECORDING)),,./)$(RECORDING)', \
@@ -96,8 +87,6 @@ playground: dist/coxswain.cjs playground-site ## Serve the playground, a simulat
 	@$(COXSWAIN) playground
 
 ##@ Contributors: build
-
-.PHONY: deps build images playground-site package release generate screenshots clean
 
 deps: ## Install npm packages and, as root, Debian packages
 	@deploy/install-dependencies.sh
@@ -110,8 +99,7 @@ images: dist/coxswain.cjs ## Build the node images, with BusyBox compiled from s
 playground-site: node_modules ## Build the playground as a static site into dist/site
 	@npx tsx deploy/build/build-site.ts
 
-package: build playground-site ## Build the Debian packages and the npm archive into dist/package
-	@$(COXSWAIN) cluster images
+package: build playground-site cached-images ## Build the Debian packages and the npm archive into dist/package
 	@deploy/package/build-package.sh .coxswain/cache dist/coxswain.cjs dist/package
 	@deploy/package/build-node-package.sh .coxswain/cache dist/coxswain.cjs dist/package
 	@archive=$$(node deploy/package/pack-archive.mjs dist/package); echo "$$archive"; \
@@ -142,26 +130,19 @@ clean: ## Remove build output; the cluster is kept
 
 ##@ Contributors: check
 
-.PHONY: verify static types lint fix-lint structure verify-generate size
-
 verify: node_modules ## Run the static checks and the unit tests
-	@npm run --silent verify
-
 static: node_modules ## Run only the static checks
-	@npm run --silent static
 
 types: node_modules ## Check types
 	@npm run --silent typecheck
 
 lint: node_modules ## Check formatting and run the linter
-	@npm run --silent lint
 
 fix-lint: node_modules ## Format the sources and apply the linter's fixes
 	@npx oxlint --fix pkg cmd test deploy proto
 	@npx biome format --write .
 
 structure: node_modules ## Check import layers, cycles, file names and file sizes
-	@npx jest --selectProjects structure
 
 verify-generate: node_modules ## Check that generated files are up to date
 	@npx tsx proto/generator/main.ts --check
@@ -171,11 +152,6 @@ size: node_modules ## Print the lines of code of each component
 
 ##@ Contributors: test
 
-.PHONY: unit test test-all test-rest test-replay test-parity test-cluster test-dashboard contract clients \
-  test-oracles \
-  examples containers runtimes hosts simulated-hosts kernel cgroup2 ipvs vagrant-test sim fuzz soak conformance \
-  differential ecosystem api-coverage line-coverage
-
 unit: node_modules ## Run the unit tests
 	@npm test
 
@@ -183,10 +159,7 @@ test: build ## Run what CI runs, or only STAGE or FILE
 	@$(TEST_BUILD) --install $(or $(strip $(STAGE) $(FILE)),test)
 
 test-all: build ## Run all stages, including the slow ones (needs root)
-	@$(TEST_BUILD) --install all
-
 test-rest: build ## Run only the stages that "make test" skips (needs root)
-	@$(TEST_BUILD) --install rest
 
 test-replay: node_modules dist/coxswain.cjs ## Replay recorded requests to an upstream API server (REPLAY_DIRS, ONLY)
 	@npx tsx test/parity/replay/run.ts
@@ -198,16 +171,12 @@ test-oracles: node_modules ## Compare CEL, server-side apply, YAML and X.509 wit
 	@npx tsx test/oracles/main.ts $(ONLY) $(call value_flag,SEED,seed) $(call value_flag,COUNT,count)
 
 test-cluster: node_modules dist/coxswain.cjs ## Run the end-to-end tests on a three-node cluster (needs root)
-	@npx jest --selectProjects cluster
-
 test-dashboard: node_modules dist/coxswain.cjs ## Test the dashboard in Chromium (CHROMIUM)
-	@npx jest --selectProjects dashboard
 
 contract: node_modules dist/coxswain.cjs ## Test the requests and stored data of upstream components
 	@npx jest test/integration/contract/
 
 clients: node_modules dist/coxswain.cjs ## Test kubectl, Helm and the JavaScript, Python and Java clients
-	@npx jest --selectProjects clients
 
 examples: build ## Run the README's examples with Jest and Vitest (CONTROL_PLANES)
 	@CONTROL_PLANES=$(or $(CONTROL_PLANES),24) npx jest --selectProjects examples
@@ -222,16 +191,13 @@ hosts: ## Run the quick start on Debian and Ubuntu root filesystems (HOSTS; need
 	@test/platforms/hosts/run.sh $(or $(HOSTS),trixie trixie-24 bookworm-22 ubuntu-24 testing)
 	@$(if $(HOSTS),,$(MAKE) --no-print-directory kernel)
 
-simulated-hosts: node_modules dist/coxswain.cjs ## Run a cluster on simulations of Fedora, WSL 2 and macOS (SIMULATE; needs root)
-	@$(COXSWAIN) cluster images
+simulated-hosts: node_modules cached-images ## Run a cluster on simulations of Fedora, WSL 2 and macOS (SIMULATE; needs root)
 	@test/platforms/hosts/simulated.sh $(SIMULATE)
 
-kernel: node_modules dist/coxswain.cjs ## Create clusters on Debian's kernel in QEMU (DRIVERS, PROJECTS, IMAGES, MANIFESTS; needs root)
-	@$(COXSWAIN) cluster images
+kernel: node_modules cached-images ## Create clusters on Debian's kernel in QEMU (DRIVERS, PROJECTS, IMAGES, MANIFESTS; needs root)
 	@test/platforms/kernel/run.sh $(DRIVERS)
 
-cgroup2: dist/coxswain.cjs ## Start a cluster on a cgroup v2 kernel in User-Mode Linux (needs root)
-	@$(COXSWAIN) cluster images
+cgroup2: cached-images ## Start a cluster on a cgroup v2 kernel in User-Mode Linux (needs root)
 	@test/platforms/cgroup2/run.sh
 
 ipvs: node_modules dist/coxswain.cjs ## Test kube-proxy's IPVS mode in a virtual machine
@@ -274,12 +240,8 @@ api-coverage: node_modules dist/coxswain.cjs ## Report which API paths and verbs
 	@npx tsx test/parity/coverage/run.ts
 
 line-coverage: node_modules ## Print the line coverage of the unit tests by package
-	@npm run --silent line-coverage
 
 ##@ Contributors: benchmark
-
-.PHONY: bench costs bench-startup bench-testing bench-etcd bench-apiserver bench-leases bench-stalls bench-memory \
-  bench-scheduler bench-controllers bench-proxy bench-dns bench-node bench-nodes bench-dashboard
 
 bench: bench-startup bench-etcd bench-apiserver bench-dns bench-scheduler bench-controllers bench-proxy bench-nodes ## Run the main benchmarks
 
@@ -288,19 +250,13 @@ costs: node_modules ## Compare the cost of hot paths with the last release (COST
 	@$(COSTS)
 
 bench-startup: node_modules dist/coxswain.cjs ## Measure cluster startup (CHECKOUT, BENCH_ROUNDS, COMMAND=up, FLAGS, QUICK=1, EMPTY_CACHE=1, PORT, IDLE=0; needs root)
-	@npx tsx test/bench/startup/main.ts
 
 bench-testing: build ## Measure the startup of test clusters (BENCH_RUNS, BENCH_PARALLEL, BENCH_CLUSTERS)
 	@TESTCONTAINERS_RYUK_DISABLED=true npx tsx test/bench/testing/main.ts
 
 bench-etcd: node_modules dist/coxswain.cjs ## Compare etcd with ETCD_BIN (BENCH_SECONDS, BENCH_ROUNDS, BENCH_MEMBERS)
-	@npx tsx test/bench/etcd/main.ts
-
 bench-apiserver: node_modules dist/coxswain.cjs ## Measure kube-apiserver (KUBE_APISERVER_BIN, BENCH_PODS, BENCH_CALLS, BENCH_ROUNDS)
-	@npx tsx test/bench/apiserver/main.ts
-
 bench-leases: node_modules dist/coxswain.cjs ## Measure the API server's CPU time for a Lease renewal (BENCH_NODES, BENCH_RATE, BENCH_OTHER)
-	@npx tsx test/bench/apiserver/leases.ts
 
 bench-stalls: node_modules dist/coxswain.cjs ## Measure the longest event-loop stalls for the worst inputs (ONLY, ETCD=1, BENCH_PODS)
 	@npx tsx test/integration/limits/stalls.ts
@@ -308,22 +264,14 @@ bench-stalls: node_modules dist/coxswain.cjs ## Measure the longest event-loop s
 	@npx tsx test/bench/apiserver/stalls.ts
 
 bench-memory: node_modules dist/coxswain.cjs ## Measure the API server's retained memory (BENCH_SHARE, BENCH_SNAPSHOTS)
-	@npx tsx test/bench/apiserver/memory.ts
-
 bench-scheduler: node_modules dist/coxswain.cjs ## Measure scheduling throughput (KUBE_SCHEDULER_BIN, BENCH_NODES, BENCH_PODS, BENCH_KINDS)
-	@npx tsx test/bench/scheduler.ts
-
 bench-controllers: node_modules dist/coxswain.cjs ## Measure controller throughput (KUBE_CONTROLLER_MANAGER_BIN, BENCH_ROUNDS)
-	@npx tsx test/bench/controllers.ts
 
 bench-proxy: node_modules dist/coxswain.cjs ## Measure kube-proxy (KUBE_PROXY_BIN, BENCH_SERVICES, BENCH_CHANGES; needs root)
 	@unshare --net npx tsx test/bench/proxy/main.ts
 
 bench-dns: node_modules dist/coxswain.cjs ## Compare cluster DNS with NSD_BIN (BENCH_SECONDS)
-	@npx tsx test/bench/dns/main.ts
-
 bench-node: node_modules dist/coxswain.cjs ## Measure the kubelet's pod startup, memory and CPU (BENCH_STARTS, BENCH_PODS, PORT)
-	@npx tsx test/bench/node/main.ts
 
 bench-nodes: node_modules dist/coxswain.cjs ## Measure the control plane with fake nodes (BENCH_NODES, BENCH_PODS, BENCH_CHURN, BENCH_SECONDS, BENCH_APISERVERS, BENCH_PRELOAD=1)
 	@node --max-old-space-size=8192 --import tsx test/bench/nodes/main.ts
@@ -331,9 +279,33 @@ bench-nodes: node_modules dist/coxswain.cjs ## Measure the control plane with fa
 bench-dashboard: node_modules dist/coxswain.cjs ## Measure the dashboard with 5,000 pods (BENCH_ROUNDS, BENCH_OTHER)
 	@npx tsx test/integration/dashboard/bench.ts
 
-# Prerequisites
+# Shared recipes
 
-.PHONY: node_modules check-host needs
+demo status reset upgrade:
+	@$(COXSWAIN) cluster $@ $(CLUSTER)
+
+disconnect connect:
+	@$(COXSWAIN) cluster $@ $(NODE) $(CLUSTER)
+
+verify static lint line-coverage:
+	@npm run --silent $@
+
+test-all test-rest:
+	@$(TEST_BUILD) --install $(@:test-%=%)
+
+structure clients test-cluster test-dashboard:
+	@npx jest --selectProjects $(@:test-%=%)
+
+bench-startup bench-etcd bench-apiserver bench-dns bench-node:
+	@npx tsx test/bench/$(@:bench-%=%)/main.ts
+
+bench-scheduler bench-controllers:
+	@npx tsx test/bench/$(@:bench-%=%).ts
+
+bench-leases bench-memory:
+	@npx tsx test/bench/apiserver/$(@:bench-%=%).ts
+
+# Prerequisites
 
 # npm writes .package-lock.json last. A build installs only the runtime dependencies, which do not include Jest.
 node_modules:
@@ -347,6 +319,9 @@ dist/coxswain.cjs: package-lock.json $(SOURCES)
 dist/index.cjs: dist/coxswain.cjs | node_modules
 	@deploy/build/step.sh 'library' node deploy/build/build.mjs library
 
+cached-images: dist/coxswain.cjs
+	@$(COXSWAIN) cluster images
+
 # Reports an unsupported host before anything is installed or built.
 check-host:
 	@$(if $(filter docker vagrant,$(NODE_DRIVER)),,deploy/build/check-host.sh .coxswain $(PORT))
@@ -355,7 +330,6 @@ needs: check-host dist/coxswain.cjs
 
 # The names of 1.36.0 and 2.0.0, kept for existing scripts.
 
-.PHONY: cut page play site oracle judge lab page-test page-shots page-bench image tidy coverage
 cut: disconnect
 page: dashboard
 play: playground
