@@ -13,6 +13,18 @@ const tables = readKubernetesTables(
   parseProtoFiles(readProtoFiles(path.join(repoRoot, 'proto'), 'kubernetes'), 'lexical'),
 );
 
+test.each([
+  ['message A { option (opt.fields_of) = "v1"; string b = 2; }', 'does not allow own fields'],
+  ['message B { option (opt.fields_of) = "v1"; }', 'version v1 declares no fields for B'],
+  ['message A { option (opt.fields_of) = "v2"; }', 'version v2 declares no fields for A'],
+])('the generator rejects %s', (message, error) => {
+  const files = [
+    { path: 'v1.proto', text: 'syntax = "proto3"; package io.k8s.a.v1; message A { string a = 1; }' },
+    { path: 'v1beta1.proto', text: `syntax = "proto3"; package io.k8s.a.v1beta1; ${message}` },
+  ];
+  expect(() => readKubernetesTables(parseProtoFiles(files, 'lexical'))).toThrow(error);
+});
+
 describe('tables read from proto/kubernetes', () => {
   test('the type of every field exists', () => {
     const scalars = new Set(['string', 'bool', 'int32', 'int64', 'uint32', 'uint64', 'double', 'bytes', 'any']);

@@ -85,11 +85,13 @@ export function readKubernetesTables(root: protobuf.Root): KubernetesTables {
       if (!(type instanceof protobuf.Type)) continue;
       const name = `${scope}.${type.name}`;
       const options = new Options(type);
-      types[name] = readType(type, options, scope, openApiNames);
+      const origin = originOfFields(type, options);
+      types[name] = readType(origin, options, scope, openApiNames);
       const kind = readKind(options);
       if (kind) kinds.push(kind);
-      if (type.comment) docs[name] = oneLine(type.comment);
-      for (const field of type.fieldsArray)
+      const comment = type.comment ?? origin.comment;
+      if (comment) docs[name] = oneLine(comment);
+      for (const field of origin.fieldsArray)
         if (field.comment) docs[`${name}.${jsonName(field)}`] = oneLine(field.comment);
     }
   }
@@ -129,6 +131,17 @@ function findPackages(namespace: protobuf.NamespaceBase): readonly protobuf.Name
     if (nested instanceof protobuf.Namespace && !(nested instanceof protobuf.Type)) found.push(...findPackages(nested));
   }
   return found;
+}
+
+/** Returns the message that declares the fields of `type`: itself, or the one that `(opt.fields_of)` names. */
+function originOfFields(type: protobuf.Type, options: Options): protobuf.Type {
+  const version = options.text('fields_of');
+  if (version === undefined) return type;
+  if (type.fieldsArray.length > 0) throw new Error(`${type.fullName}: (opt.fields_of) does not allow own fields`);
+  const origin = type.parent?.parent?.lookup([version, type.name], protobuf.Type, true);
+  if (!(origin instanceof protobuf.Type) || origin.fieldsArray.length === 0)
+    throw new Error(`${type.fullName}: (opt.fields_of): version ${version} declares no fields for ${type.name}`);
+  return origin;
 }
 
 function readType(
