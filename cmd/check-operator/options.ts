@@ -49,7 +49,7 @@ export const checkOperatorOptions: OptionTable = {
     {
       name: 'faults',
       type: 'list',
-      description: `Inject these faults. Defaults to ${defaultFaults.join(',')}. Also accepts skip, all, none, timeout for lose, and error for refuse.`,
+      description: `Inject these faults. Defaults to ${defaultFaults.join(',')}. Also accepts skip, all and none.`,
     },
     {
       name: 'only',

@@ -134,7 +134,15 @@ export const commands = {
     usage: '[NAME] NEW-NAME',
     completes: 'cluster',
     argumentsMax: 2,
-    flags: [...selection, ...settingFlags('new', (row) => row.name === 'apiPort'), kubeconfig, retain],
+    flags: [
+      ...selection,
+      ...settingFlags('new', (row) => row.name === 'apiPort').map((flag) => ({
+        ...flag,
+        description: 'Publish the API server on this port of 127.0.0.1. Default: a free port.',
+      })),
+      kubeconfig,
+      retain,
+    ],
   },
   reset: {
     group: clusters,

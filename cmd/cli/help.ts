@@ -48,7 +48,9 @@ export function commandHelp(name: string, command: CommandRow): string {
 /** How a command without a NAME selects its cluster. The first rule that applies wins. */
 export const nameRules = [
   'It uses $COXSWAIN_CLUSTER, if that is set.',
-  'Except for create, delete and reset, it uses your only cluster, or that of the current context, or the cluster in .coxswain if you have no other.',
+  'The commands create, delete and reset use the cluster "default".',
+  'If you have no named cluster, it uses the one in .coxswain.',
+  'It uses your only cluster, or that of the current context.',
   'It uses the cluster "default".',
 ];
 

@@ -263,7 +263,7 @@ export const settings = {
     field: 'nodeNetwork',
     type: types.nodeNetwork,
     default: { computed: 'a network that the host does not use' },
-    description: "Take the nodes' addresses from this /24.",
+    description: "Take the nodes' addresses from this /24. With Vagrant, use --network.",
     drivers: containerDrivers,
     withQuick: true,
   }),
