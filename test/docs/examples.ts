@@ -21,15 +21,14 @@ const operators = 'test/docs/check-operator.slow.test.ts';
  */
 export const examples: Readonly<Record<string, string | Readonly<Record<string, string | Untested>>>> = {
   'README.md': {
+    'sudo install -m 644 deploy/': { reason: 'changes the host; the workflow runs it on Ubuntu' },
     'make demo': 'test/platforms/hosts/new-user.sh',
+    'make test': { reason: 'runs these tests' },
     'coxswain create dev': clusters,
     '--install-links': installed,
     "from 'coxswain/testing'": installed,
   },
-  'docs/installation.md': {
-    'npm install --global': 'test/platforms/hosts/first-cluster.ts',
-    'sudo install -m 644 deploy/': { reason: 'changes the host; the workflow runs it on Ubuntu' },
-  },
+  'docs/installation.md': { 'npm install --global': 'test/platforms/hosts/first-cluster.ts' },
   'docs/docker.md': { 'npm run build': { reason: 'needs macOS or Windows; the workflow installs Coxswain there' } },
   'docs/clusters.md': {
     'coxswain list': clusters,
