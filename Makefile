@@ -101,7 +101,7 @@ playground-site: node_modules ## Build the playground as a static site into dist
 
 package: build playground-site cached-images ## Build the Debian packages and the npm archive into dist/package
 	@deploy/package/build-package.sh .coxswain/cache dist/coxswain.cjs dist/package
-	@deploy/package/build-node-package.sh .coxswain/cache dist/coxswain.cjs dist/package
+	@npx tsx deploy/package/build-node-package.ts .coxswain/cache dist/coxswain.cjs dist/package
 	@archive=$$(node deploy/package/pack-archive.mjs dist/package); echo "$$archive"; \
 	  ln -f "$$archive" dist/package/coxswain-1.36.0.tgz # the name that scripts for 1.36.0 use
 

@@ -50,9 +50,7 @@ export async function installRootfs(
   id: string,
   fill: (directory: string) => Promise<void>,
 ): Promise<void> {
-  const link = currentRootfs(cache);
-  const name = `rootfs-${id}`;
-  const directory = path.join(cache, name);
+  const directory = path.join(cache, `rootfs-${id}`);
   if (!(await hasRootfs(cache, id))) {
     await rm(`${directory}.new`, { recursive: true, force: true });
     await fill(`${directory}.new`);
@@ -60,6 +58,13 @@ export async function installRootfs(
     if (existsSync(directory)) await rename(directory, `${directory}.former-${Date.now()}`);
     await rename(`${directory}.new`, directory);
   }
+  await selectRootfs(cache, id);
+}
+
+/** Makes an existing root filesystem the current one. */
+export async function selectRootfs(cache: string, id: string): Promise<void> {
+  const link = currentRootfs(cache);
+  const name = `rootfs-${id}`;
   if ((await readlink(link).catch(() => undefined)) === name) return;
   await rm(`${link}.new`, { force: true });
   await symlink(name, `${link}.new`);

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { readdir, rename, rm } from 'node:fs/promises';
+import { mkdir, readdir, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { layoutHash } from './layout-index.ts';
 import { importImages } from './import-images.ts';
@@ -18,8 +18,10 @@ const snapshots = 'io.containerd.snapshotter.v1.overlayfs/snapshots';
  */
 export class ImageStore {
   readonly #directory: string;
+  readonly #stamp: string;
   constructor(directory: string) {
     this.#directory = directory;
+    this.#stamp = path.join(directory, 'digest');
   }
 
   /** The containerd root from which nodes are seeded. */
@@ -30,8 +32,7 @@ export class ImageStore {
   /** Imports the layout unless the template has exactly its images. Returns the hash that identifies them. */
   async prepare(layout: string, progress: (detail: string) => void): Promise<string> {
     const digest = layoutHash(layout);
-    const stamp = path.join(this.#directory, 'digest');
-    if (hasText(stamp, digest) && (await isIntact(this.#directory))) return digest;
+    if (hasText(this.#stamp, digest) && (await isIntact(this.#directory))) return digest;
     progress('unpacking images');
     const fresh = path.join(this.#directory, 'fresh');
     await removePath(fresh);
@@ -39,14 +40,20 @@ export class ImageStore {
     // A user's images must keep the times and extended attributes of their files.
     if (!existsSync(path.join(layout, 'loaded')))
       await linkDuplicates(path.join(fresh, 'root', snapshots), await this.#originals());
-    // The stamp is removed first and written last, so an interrupted import leaves none.
-    await rm(stamp, { force: true });
-    await removePath(this.template);
-    await rename(path.join(fresh, 'root'), this.template);
-    await removePath(fresh);
-    await recordContents(this.#directory);
-    await replaceFile(stamp, digest);
+    await this.install(path.join(fresh, 'root'), digest);
     return digest;
+  }
+
+  /** Moves a containerd root into place. It has the images that `digest` identifies, and is on the disk. */
+  async install(root: string, digest: string): Promise<void> {
+    // The stamp is removed first and written last, so an interrupted import leaves none.
+    await rm(this.#stamp, { force: true });
+    await removePath(this.template);
+    await mkdir(this.#directory, { recursive: true });
+    await rename(root, this.template);
+    await removePath(path.join(this.#directory, 'fresh'));
+    await recordContents(this.#directory);
+    await replaceFile(this.#stamp, digest);
   }
 
   /** The entries of the cache from which most files of the built-in images were copied. */

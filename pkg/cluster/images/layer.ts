@@ -2,12 +2,14 @@ import { chmod, copyFile, link, mkdir, stat, symlink, writeFile } from 'node:fs/
 import path from 'node:path';
 import { tarStream, type TarEntry } from './tar-stream.ts';
 
+type LayerEntry = Exclude<TarEntry, { readonly type: 'link' }>;
+
 /**
  * The files of an image layer. Paths are relative to the image's root. Parent directories are added as needed, and a
  * later entry replaces an earlier one. The host's umask has no effect on the result.
  */
 export class Layer {
-  readonly #entries = new Map<string, TarEntry>();
+  readonly #entries = new Map<string, LayerEntry>();
 
   has(name: string): boolean {
     return this.#entries.has(name);
@@ -48,14 +50,14 @@ export class Layer {
     }
   }
 
-  #add(name: string, entry: TarEntry): void {
+  #add(name: string, entry: LayerEntry): void {
     const parent = path.posix.dirname(name);
     if (parent !== '.' && !this.has(parent)) this.addDirectory(parent);
     this.#entries.set(name, entry);
   }
 
   /** A directory sorts before its contents. */
-  #sortedEntries(): readonly (readonly [string, TarEntry])[] {
+  #sortedEntries(): readonly (readonly [string, LayerEntry])[] {
     return [...this.#entries].sort(([a], [b]) => (a < b ? -1 : 1));
   }
 }

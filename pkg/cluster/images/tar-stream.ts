@@ -5,6 +5,8 @@ import { tarBlockBytes, tarEnd, tarPadding } from '../../base/archive/tar-header
 export type TarEntry =
   | { readonly type: 'directory'; readonly mode: number }
   | { readonly type: 'symlink'; readonly target: string }
+  /** A hard link to an earlier entry. */
+  | { readonly type: 'link'; readonly mode: number; readonly target: string }
   | { readonly type: 'file'; readonly mode: number; readonly content: string | Buffer }
   /** A regular file whose content is read from `source` on the host. */
   | { readonly type: 'copy'; readonly mode: number; readonly source: string };
@@ -21,6 +23,8 @@ export async function* tarStream(entries: Iterable<readonly [name: string, entry
     if (entry.type === 'directory') yield encodeHeader({ path: `${name}/`, type: 'Directory', mode: entry.mode });
     else if (entry.type === 'symlink')
       yield encodeHeader({ path: name, type: 'SymbolicLink', mode: 0o777, linkpath: entry.target });
+    else if (entry.type === 'link')
+      yield encodeHeader({ path: name, type: 'Link', mode: entry.mode, linkpath: entry.target });
     else if (entry.type === 'file') {
       const content = Buffer.from(entry.content);
       const header = encodeHeader({ path: name, type: 'File', mode: entry.mode, size: content.length });

@@ -100,10 +100,7 @@ export async function buildImages(build: ImageBuild): Promise<string> {
   await mkdir(cacheFiles.debs.pathIn(cache), { recursive: true });
   const nodePackage = await findNodePackage(deployDirectory, bundle);
   if (nodePackage !== undefined) {
-    await progress.phase('root filesystem and images', async () => {
-      await unpackNodePackage(nodePackage, cache);
-      await provideNodeCommands(cache, bundle);
-    });
+    await progress.phase('root filesystem and images', () => unpackNodePackage(nodePackage, cache));
     return layout;
   }
   const downgrades = new Set<string>();

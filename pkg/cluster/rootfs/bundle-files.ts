@@ -67,9 +67,20 @@ async function compileCommands(cache: string, bundle: string, target: string): P
   });
 }
 
+/** Calls `fill` with a new directory, unless the commands in `directory` are intact. Those of other builds are removed. */
+export async function replaceNodeCommands(directory: string, fill: (target: string) => Promise<void>): Promise<void> {
+  if (await isIntact(directory)) return;
+  const cache = path.dirname(directory);
+  for (const name of await readdir(cache))
+    if (name.startsWith('commands-')) await rm(path.join(cache, name), { recursive: true });
+  await fill(`${directory}.new`);
+  await recordContents(`${directory}.new`);
+  await rename(`${directory}.new`, directory);
+}
+
 /**
  * Returns the cache's copy of the commands, with code caches that the nodes' Node.js has written. Nodes and images get
- * hard links to these files. The copies of other builds are removed.
+ * hard links to these files.
  */
 export async function provideNodeCommands(cacheDirectory: string, bundle: string): Promise<NodeCommands> {
   const cache = path.resolve(cacheDirectory);
@@ -83,13 +94,7 @@ export async function provideNodeCommands(cacheDirectory: string, bundle: string
     )
     .digest('hex');
   const directory = path.join(cache, `commands-${id.slice(0, 12)}`);
-  if (!(await isIntact(directory))) {
-    for (const name of await readdir(cache))
-      if (name.startsWith('commands-')) await rm(path.join(cache, name), { recursive: true });
-    await compileCommands(cache, bundle, `${directory}.new`);
-    await recordContents(`${directory}.new`);
-    await rename(`${directory}.new`, directory);
-  }
+  await replaceNodeCommands(directory, (target) => compileCommands(cache, bundle, target));
   const copy = path.join(directory, 'coxswain.cjs');
   return { bundle: copy, files: commandFiles(copy) };
 }

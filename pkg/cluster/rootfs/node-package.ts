@@ -1,28 +1,57 @@
+/**
+ * The node package is an npm package without code. It holds everything that is the same in each host's cache, and each
+ * large file only once:
+ *
+ * - `layout` is the OCI layout of the built-in images. The cache gets hard links to its blobs.
+ * - `files-N.tar.zst` have the files of the root filesystem, of the commands and of a containerd root with the unpacked
+ *   images, unless a layer of those images has the same file.
+ * - `links.tar.zst` completes those three trees, with hard links to the extracted layers.
+ * - `tools` has BusyBox and zstd, which extract the archives. The host may have neither tar nor zstd.
+ */
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
-import { mkdir, readdir, rm } from 'node:fs/promises';
+import { mkdir, readdir, rename, rm } from 'node:fs/promises';
+import { availableParallelism } from 'node:os';
 import path from 'node:path';
+import { replaceFile } from '../../base/files/replace-file.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
-import { finishAll } from '../host/in-parallel.ts';
-import { mustRun } from '../host/run-command.ts';
-import { imageName } from '../images/layout-index.ts';
+import { inParallel } from '../host/in-parallel.ts';
+import { hasRootfs, installRootfs, selectRootfs, withOwnLibraries } from '../host/rootfs.ts';
+import { mustRun, runCommand } from '../host/run-command.ts';
+import { toolboxFor } from '../host/toolbox.ts';
+import { isComponentImage } from '../images/built-in-images.ts';
+import { ImageStore } from '../images/image-store.ts';
+import { imageName, layoutHash, loadedAnnotation } from '../images/layout-index.ts';
 import { linkOrCopy, OciLayout } from '../images/oci-layout.ts';
 import { blobFile } from '../images/oci.ts';
-import { bundleRelease } from './bundle-files.ts';
-import { baseLayerFile } from './component-images.ts';
-import { installRootfs } from '../host/rootfs.ts';
 import { cacheFiles } from '../state/layout.ts';
 import { hasContent, hasText } from '../state/stored-file.ts';
-import { replaceFile } from '../../base/files/replace-file.ts';
+import { bundleRelease, replaceNodeCommands } from './bundle-files.ts';
+import { baseLayerFile } from './component-images.ts';
 
-/** The release artifact with the nodes' root filesystem and the built-in images: an npm package without code. */
-export interface NodePackage {
-  readonly directory: string;
-  /** The release of the bundle in its images. */
-  readonly release: string;
-  readonly rootfs: string;
+export interface PackedTrees {
+  /** The digests of the images' layers, the largest first. */
+  readonly layers: readonly string[];
+  /** The names of the archives with regular files. */
+  readonly parts: readonly string[];
+  /** The extracted files whose zeros need no disk space. */
+  readonly sparseFiles: readonly string[];
 }
 
-const nodePackageName = `coxswain-node-linux-${process.arch}`;
+/** The field `coxswain` of the package's package.json. */
+export interface NodePackageManifest extends PackedTrees {
+  /** The release of the bundle in its images. */
+  readonly release: string;
+  /** The ID of the root filesystem. */
+  readonly rootfs: string;
+  /** The name of the commands' directory in a cache. */
+  readonly commands: string;
+}
+
+export interface NodePackage extends NodePackageManifest {
+  readonly directory: string;
+}
+
+export const nodePackageName = `coxswain-node-linux-${process.arch}`;
 
 /** Where npm puts a package that is installed with this one, globally or in a project. */
 function findInstalledPackage(deployDirectory: string): string | undefined {
@@ -37,10 +66,10 @@ function findInstalledPackage(deployDirectory: string): string | undefined {
 export async function findNodePackage(deployDirectory: string, bundle: string): Promise<NodePackage | undefined> {
   const directory = findInstalledPackage(deployDirectory);
   if (directory === undefined) return undefined;
-  const manifest = JSON.parse(readFileSync(path.join(directory, 'package.json'), 'utf8')) as {
-    readonly coxswain?: Omit<NodePackage, 'directory'>;
+  const { coxswain: found } = JSON.parse(readFileSync(path.join(directory, 'package.json'), 'utf8')) as {
+    readonly coxswain?: NodePackageManifest;
   };
-  const [found, release] = [manifest.coxswain, await bundleRelease(bundle)];
+  const release = await bundleRelease(bundle);
   if (found === undefined || found.release !== release)
     throw new ClusterError(
       'bad-file',
@@ -50,38 +79,72 @@ export async function findNodePackage(deployDirectory: string, bundle: string): 
   return { ...found, directory };
 }
 
-/** Extracts the package into a cache, with the static busybox that it contains. Does nothing the second time. */
-export async function unpackNodePackage({ directory, release, rootfs }: NodePackage, cache: string): Promise<void> {
-  const extract = async (archive: string, target: string): Promise<void> => {
-    await mkdir(target, { recursive: true });
-    await mustRun(path.join(directory, 'busybox'), ['tar', '-xof', path.join(directory, archive), '-C', target], {
-      fix: `check that the disk has 2 GB free, or install ${nodePackageName} again`,
-    });
+/** Writes the directories `layout`, `rootfs`, `commands` and `containerd` into `target`. */
+export async function extractNodePackage(directory: string, packed: PackedTrees, target: string): Promise<void> {
+  const { layers, parts, sparseFiles } = packed;
+  const fix = `check that the disk has 2 GB free, or install ${nodePackageName} again`;
+  const busybox = path.join(directory, 'tools/usr/bin/busybox');
+  const zstd = withOwnLibraries(path.join(directory, 'tools'), 'usr/bin/zstd');
+  const extract = async (file: string, into: string): Promise<void> => {
+    await mkdir(into, { recursive: true });
+    // zstd also reads gzip.
+    const script = 'set -o pipefail; file=$1 into=$2; shift 2; "$@" -dc < "$file" | "$0" tar -xof - -C "$into"';
+    await mustRun(busybox, ['sh', '-c', script, busybox, file, into, ...zstd], { fix });
   };
-  const extractImages = async (): Promise<void> => {
-    const stamp = path.join(cache, 'package.inputs');
-    const fresh = cacheFiles.packagedImages.pathIn(cache);
-    const layout = new OciLayout(cacheFiles.layout.pathIn(cache));
-    if ((await layout.removeDamagedRefs()) && hasText(stamp, release) && hasContent(baseLayerFile(cache))) return;
-    // Without their stamps, a later local build replaces these images.
-    for (const name of await readdir(cache)) if (/^state$|\.inputs$/.test(name)) await rm(path.join(cache, name));
-    await rm(fresh, { recursive: true, force: true });
-    await extract('images.tar', fresh);
-    await mergeLayout(new OciLayout(path.join(fresh, 'layout')), layout, cache);
-    await rm(fresh, { recursive: true });
-    await replaceFile(stamp, release);
-  };
-  await finishAll([installRootfs(cache, rootfs, (target) => extract('rootfs.tar', target)), extractImages()]);
+  const source = new OciLayout(path.join(directory, 'layout'));
+  const archives = [
+    ...parts.map((name) => () => extract(path.join(directory, name), target)),
+    ...layers.map((digest) => () => extract(blobFile(source.blobs, digest), blobFile(`${target}/layers`, digest))),
+  ];
+  await inParallel(archives, availableParallelism(), (run) => run());
+  const layout = new OciLayout(path.join(target, 'layout'));
+  await layout.copyImages(source, await source.refs());
+  await layout.writeIndex();
+  await extract(path.join(directory, 'links.tar.zst'), target);
+  // This only saves space, so a failure is ignored.
+  const [program, ...args] = withOwnLibraries(path.join(target, 'rootfs'), 'usr/bin/fallocate');
+  for (const name of sparseFiles) await runCommand(program, [...args, '--dig-holes', path.join(target, name)]);
 }
 
 /** Adds the package's images to the cache's layout, which keeps its other images, such as loaded ones. */
 async function mergeLayout(source: OciLayout, layout: OciLayout, cache: string): Promise<void> {
   const images = await source.refs();
-  await layout.copyImages(source, images);
-  await layout.withLock(() => layout.writeIndex());
+  await layout.withLock(async () => {
+    // The names of component images include their release.
+    await layout.removeRefs((image) => isComponentImage(imageName(image)) && !image.annotations?.[loadedAnnotation]);
+    await layout.copyImages(source, images);
+    await layout.writeIndex();
+    await layout.pruneBlobs();
+  });
   const controlPlane = images.find((image) => imageName(image).startsWith('docker.io/library/coxswain:'));
   const [base] = controlPlane === undefined ? [] : layout.layersOf(controlPlane);
   if (base === undefined)
     throw new ClusterError('bad-file', `${nodePackageName} lacks the control plane image`, 'install it again');
   await linkOrCopy(blobFile(layout.blobs, base.descriptor.digest), baseLayerFile(cache));
+}
+
+/** Fills a cache from the package. Does nothing the second time, unless the cache is damaged. */
+export async function unpackNodePackage(nodePackage: NodePackage, cache: string): Promise<void> {
+  const { release, rootfs, commands } = nodePackage;
+  const stamp = path.join(cache, 'package.inputs');
+  const layout = new OciLayout(cacheFiles.layout.pathIn(cache));
+  const hasImages = (await layout.removeDamagedRefs()) && hasText(stamp, release) && hasContent(baseLayerFile(cache));
+  const fresh = cacheFiles.packagedImages.pathIn(cache);
+  const isComplete = hasImages && (await hasRootfs(cache, rootfs));
+  await rm(fresh, { recursive: true, force: true });
+  if (isComplete) return selectRootfs(cache, rootfs);
+
+  // Without their stamps, a later local build replaces these images.
+  for (const name of await readdir(cache)) if (/^state$|\.inputs$/.test(name)) await rm(path.join(cache, name));
+  await extractNodePackage(nodePackage.directory, nodePackage, fresh);
+  await installRootfs(cache, rootfs, (target) => rename(path.join(fresh, 'rootfs'), target));
+  await replaceNodeCommands(path.join(cache, commands), (target) => rename(path.join(fresh, 'commands'), target));
+  const images = new OciLayout(path.join(fresh, 'layout'));
+  await mergeLayout(images, layout, cache);
+  // Nodes get hard links to the unpacked images, and never check them.
+  await toolboxFor(cache).sync(cache);
+  const store = new ImageStore(cacheFiles.containerd.pathIn(cache));
+  await store.install(path.join(fresh, 'containerd'), layoutHash(images.directory));
+  await rm(fresh, { recursive: true });
+  await replaceFile(stamp, release);
 }

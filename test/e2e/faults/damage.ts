@@ -86,8 +86,9 @@ export const withNodeArchive =
   (casesOf: (user: User) => Promise<Cases>) =>
   async (user: User): Promise<Cases> => {
     await user.laptop.root(`[ -e node-archive ] || { mkdir node-archive
-        tar -xf "$("$repository"/deploy/package/build-node-package.sh "$repository"/{.coxswain/cache,dist/coxswain.cjs} built)" \\
-          --strip-components=1 -C node-archive; }
+        archive=$("$repository"/{node_modules/.bin/tsx,deploy/package/build-node-package.ts} \\
+          "$repository"/{.coxswain/cache,dist/coxswain.cjs} built --fast)
+        tar -xf "$archive" --strip-components=1 -C node-archive; }
       mkdir -p node_modules; ln -sfn ../node-archive node_modules/coxswain-node-linux-${process.arch}`);
     await user.wipe();
     const cases = [...(await casesOf(user))];

@@ -53,7 +53,7 @@ make_home() { # make_home PART...
   mkdir -p "$home/bin" "$modules/coxswain/dist"
   cp -a deploy package.json "$modules/coxswain/"; cp -a dist/{coxswain,coxswain.cjs,package.json} "$modules/coxswain/dist/"
   if [ "$*" != docker ]; then
-    archive=$(deploy/package/build-node-package.sh .coxswain/cache dist/coxswain.cjs "$work")
+    archive=$(npx tsx deploy/package/build-node-package.ts .coxswain/cache dist/coxswain.cjs "$work" --fast)
     mkdir "$modules/coxswain-node-linux-x64"; tar -xf "$archive" --strip-components=1 -C "$modules/coxswain-node-linux-x64"
   fi
   install "$(readlink -f "$(command -v node)")" .cache/clients/kubectl "$home/bin/"

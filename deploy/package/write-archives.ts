@@ -1,0 +1,67 @@
+/** Writes the archives of the node package, and the tools that extract them. */
+import { copyFile, mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { availableParallelism } from 'node:os';
+import path from 'node:path';
+import { Readable } from 'node:stream';
+import { extract } from 'tar';
+import { hostArchitecture } from '../../pkg/cluster/host/architecture.ts';
+import { inParallel } from '../../pkg/cluster/host/in-parallel.ts';
+import { withOwnLibraries } from '../../pkg/cluster/host/rootfs.ts';
+import { mustRun } from '../../pkg/cluster/host/run-command.ts';
+import { OciLayout } from '../../pkg/cluster/images/oci-layout.ts';
+import { blobFile } from '../../pkg/cluster/images/oci.ts';
+import { tarStream } from '../../pkg/cluster/images/tar-stream.ts';
+import type { PackedTrees } from '../../pkg/cluster/rootfs/node-package.ts';
+import { librariesOf, libraryDirectory, resolveInRoot } from '../../pkg/cluster/rootfs/rootfs-files.ts';
+import { planArchives, type Entries, type Trees } from './plan-archives.ts';
+
+export interface ArchiveOptions {
+  /** The package's directory, which has its `layout` already. */
+  readonly target: string;
+  readonly trees: Trees;
+  /** The root filesystem from which the tools come. */
+  readonly rootfs: string;
+  readonly isFast: boolean;
+}
+
+async function writeArchive(name: string, entries: Entries, { target, rootfs, isFast }: ArchiveOptions): Promise<void> {
+  const [program, ...args] = withOwnLibraries(rootfs, 'usr/bin/zstd');
+  // The long window finds the code that the Go programs share.
+  const flags = ['--quiet', ...(isFast ? ['-1'] : ['-19', '--long=27']), '-o', path.join(target, name)];
+  await mustRun(program, [...args, ...flags], { input: Readable.from(tarStream(entries)) });
+}
+
+async function copyTools(rootfs: string, target: string): Promise<void> {
+  const programs = ['usr/bin/busybox', 'usr/bin/zstd'];
+  const loader = `${libraryDirectory()}/${hostArchitecture().loader}`;
+  for (const name of [...programs, loader, ...(await librariesOf(rootfs, programs))]) {
+    await mkdir(path.dirname(path.join(target, name)), { recursive: true });
+    await copyFile(resolveInRoot(rootfs, name), path.join(target, name));
+  }
+}
+
+/** Returns the digests of the layers, the largest first. */
+async function extractLayers(layout: OciLayout, target: string): Promise<readonly string[]> {
+  const all = (await layout.refs()).flatMap((image) => layout.layersOf(image)).map(({ descriptor }) => descriptor);
+  const digests = new Set(all.sort((a, b) => b.size - a.size).map(({ digest }) => digest));
+  for (const digest of digests) {
+    const cwd = blobFile(target, digest);
+    await mkdir(cwd);
+    await extract({ file: blobFile(layout.blobs, digest), cwd, chmod: true, processUmask: 0 });
+  }
+  return [...digests];
+}
+
+export async function writeArchives(options: ArchiveOptions): Promise<PackedTrees> {
+  const { target, trees, rootfs } = options;
+  const layout = new OciLayout(path.join(target, 'layout'));
+  const extracted = await mkdtemp(path.join(target, '.layers-'));
+  const layers = await extractLayers(layout, extracted);
+  const { parts, links, sparseFiles } = await planArchives({ layout: layout.directory, layers: extracted }, trees);
+  await rm(extracted, { recursive: true });
+  const archives = parts.map((entries, index) => ({ name: `files-${index}.tar.zst`, entries }));
+  await inParallel(archives, availableParallelism(), ({ name, entries }) => writeArchive(name, entries, options));
+  await writeArchive('links.tar.zst', links, options);
+  await copyTools(rootfs, path.join(target, 'tools'));
+  return { layers, parts: archives.map(({ name }) => name), sparseFiles };
+}
