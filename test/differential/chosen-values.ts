@@ -18,7 +18,7 @@ const choices: readonly Choice[] = [
   { pattern: /(?<="continue":")[\w-]+/g, placeholder: () => continueToken },
   { pattern: /[\da-f]{8}-[\da-f]{4}-4[\da-f]{3}-[\da-f]{4}-[\da-f]{12}/g, placeholder: () => storedUid },
   { pattern: /10\.96\.\d+\.\d+/g, placeholder: () => '10.96.111.111' },
-  { pattern: /(?<=[nN]odePort":|\d:)3[0-2]\d{3}\b/g, placeholder: (index) => String(39_000 + index) },
+  { pattern: /(?<=[nN]odePort\\?":|\d:)3[0-2]\d{3}\b/g, placeholder: (index) => String(39_000 + index) },
   { pattern: /kube-api-access-\w{5}/g, placeholder: () => 'kube-api-access-xxxxx' },
 ];
 

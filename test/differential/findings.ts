@@ -19,6 +19,8 @@ const samplesMax = 3;
 export class Findings {
   requests = 0;
   accepted = 0;
+  /** Requests to which upstream responded with 5xx. They are not compared, so many of them are a blind spot. */
+  failed = 0;
   settledStates = 0;
   readonly knownCounts = new Map<KnownDifference, number>();
   readonly #samples = new Map<string, Finding[]>();

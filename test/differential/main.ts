@@ -67,7 +67,7 @@ async function explore(servers: Servers, { seed, requests, minutes, only, manife
       'controllers',
       await runWorkloads(run, Math.ceil(requests / requestsPerWorkload), (minutes * 60_000) / (parts.length + 1)),
     );
-  print(`Upstream accepted ${findings.accepted} of ${findings.requests} requests.`);
+  print(`Upstream accepted ${findings.accepted} of ${findings.requests} requests, and failed on ${findings.failed}.`);
   print(`${findings.settledStates} settled states were compared. Known differences:`);
   for (const [{ reason }, times] of findings.knownCounts) print(`${String(times).padStart(6)} ${reason}`);
   if (confirmed.length > 0) print(`The cases of ${confirmed.length} new differences are in ${findingsFile}.`);

@@ -53,6 +53,7 @@ async function runCase({ catalog, findings }: Run, part: Part, origin: string, s
     const differences = compare(step, answers);
     findings.requests++;
     if (upstream.status < 300) findings.accepted++;
+    if (upstream.status >= 500) findings.failed++;
     if (differences.length > 0) findings.add(differences, origin, [...history, step], upstream);
     const isAccepted = upstream.status < 300 && differences.length === 0;
     const isAnyAccepted = upstream.status < 300 || coxswain.status < 300;

@@ -1,6 +1,6 @@
 import { at } from '../../pkg/api/behavior.ts';
 import { sleep, SystemClock } from '../../pkg/base/clock.ts';
-import type { JsonObject } from '../../pkg/base/json.ts';
+import { type JsonObject, type JsonValue } from '../../pkg/base/json.ts';
 import { jsonText } from '../../pkg/base/json-text.ts';
 import { randomName, SystemRandom } from '../../pkg/base/random.ts';
 import { firstVersion, storedVersion, withPlaceholders, withValues } from './chosen-values.ts';
@@ -14,6 +14,14 @@ const pollsMax = 100;
 
 export function newCaseName(): string {
   return `n${randomName(new SystemRandom(), caseName.length - 1)}`;
+}
+
+/** Go's way to write JSON would escape the angle brackets of this placeholder. */
+function bodyText(body: JsonValue): string {
+  return jsonText(body).replaceAll(
+    `"resourceVersion":${jsonText(storedVersion)}`,
+    `"resourceVersion":"${storedVersion}"`,
+  );
 }
 
 /** Sends the steps of one case to one server. It fills in the placeholders of requests, and puts them into answers. */
@@ -31,7 +39,7 @@ export class Session {
 
   async send(step: Step): Promise<Answer> {
     const sent = { ...step, path: this.#filled(step.path), as: step.as?.map((name) => this.#filled(name)) };
-    const body = step.body === undefined ? '' : this.#filled(jsonText(step.body));
+    const body = step.body === undefined ? '' : this.#filled(bodyText(step.body));
     let response = await this.client.send(sent, body);
     for (let polls = 0; step.until !== undefined && response.status !== step.until && polls < pollsMax; polls++) {
       await sleep(clock, pollIntervalMs);

@@ -30,19 +30,22 @@ const requestVariables: Variables = {
 function matchRule(dice: Dice, { kind }: Subject): JsonObject {
   const { group, version } = splitApiVersion(kind.apiVersion);
   const { resource } = kind;
+  const resources = dice.pick([
+    [resource],
+    [resource],
+    [`${resource}/*`],
+    [resource, `${resource}/status`],
+    ['*/*'],
+    ['*/scale'],
+  ]);
+  // A namespace selector does not exclude cluster-scoped objects, such as the configurations of other cases.
+  const isBroad = resources[0] === '*/*';
   return {
     apiGroups: [dice.pick([group, '*'])],
     apiVersions: [dice.pick([version, version, '*', 'v1'])],
-    resources: dice.pick([
-      [resource],
-      [resource],
-      [`${resource}/*`],
-      [resource, `${resource}/status`],
-      ['*/*'],
-      ['*/scale'],
-    ]),
+    resources,
     operations: dice.pick([['*'], ['*'], ['UPDATE'], ['UPDATE', 'DELETE'], ['CREATE', 'UPDATE']]),
-    ...dice.some({ scope: dice.pick(['Namespaced', '*']) }),
+    ...(isBroad ? { scope: 'Namespaced' } : dice.some({ scope: dice.pick(['Namespaced', '*']) })),
   };
 }
 

@@ -63,8 +63,9 @@ export const reads: Part = {
     const pages = `labelSelector=case%3D${caseName}&limit=${dice.pick([1, 3])}`;
     const first = await send(get(pages));
     if (at(first.body(), 'metadata', 'continue') !== undefined) await send(get(`${pages}&continue=${continueToken}`));
+    // Each patch changes its object, because upstream also has an event for some updates that change nothing.
     const changes = [0, 1, 2].map((index) =>
-      mergePatch(`${item}-${index}`, { metadata: { labels: { a: null, ...labelsOf(dice) } } }),
+      mergePatch(`${item}-${index}`, { metadata: { labels: { changed: 'yes', a: null, ...labelsOf(dice) } } }),
     );
     for (const step of changes) await send(step);
     await send({ method: 'DELETE', path: `${collection}?${selectors(dice)}` });
