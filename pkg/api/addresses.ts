@@ -144,16 +144,16 @@ function isMapped(bytes: readonly number[]): boolean {
 export function checkCidr(text: string): readonly string[] {
   const cidr = parseCidr(text);
   if (cidr === undefined)
-    return [zeroPaddedCidr(text) ? 'must not have leading 0s in IP or prefix length' : invalidCidrMessage];
+    return [
+      parseCidr(withoutLeadingZeros(text)) ? 'must not have leading 0s in IP or prefix length' : invalidCidrMessage,
+    ];
   if (isMapped(cidr.bytes)) return ['must not have an IPv4-mapped IPv6 address'];
   return cidr.masked ? [] : [hostBitsMessage];
 }
 
-function zeroPaddedCidr(text: string): boolean {
-  const [address = '', length = '', ...rest] = text.split('/');
-  if (rest.length > 0 || !/^[0-9]+$/.test(length)) return false;
-  const bare = looksZeroPadded(address) ? address.split('.').map(Number).join('.') : address;
-  return parseCidr(`${bare}/${String(Number(length))}`) !== undefined;
+/** Returns an address or a CIDR block as lenient parsers read it. */
+export function withoutLeadingZeros(text: string): string {
+  return text.replace(/(?<![\da-f])0+(?=[\da-f])/gi, '');
 }
 
 /** Like checkCidr, and the spelling must be canonical. */

@@ -83,13 +83,13 @@ class CompiledProgram implements Program {
     return estimateCost(this.#checked, this.#environment);
   }
 
-  evaluate(bindings: Readonly<Record<string, CelValue>>, options: EvaluateOptions = {}): CelValue {
+  evaluate(bindings: Readonly<Record<string, Outcome>>, options: EvaluateOptions = {}): CelValue {
     const outcome = this.tryEvaluate(bindings, options);
     if (outcome.kind === 'error') throw new CelError(outcome.code, outcome.message);
     return outcome.value;
   }
 
-  tryEvaluate(bindings: Readonly<Record<string, CelValue>>, options: EvaluateOptions = {}): EvaluationOutcome {
+  tryEvaluate(bindings: Readonly<Record<string, Outcome>>, options: EvaluateOptions = {}): EvaluationOutcome {
     const slots = new Array<Outcome | undefined>(this.#slotCount);
     for (const [name, slot] of this.#globals) slots[slot] = Object.hasOwn(bindings, name) ? bindings[name] : undefined;
     const frame: Frame = { slots, cost: 0, limit: options.costLimit ?? Number.POSITIVE_INFINITY };

@@ -1,5 +1,5 @@
 import type { CelType } from './types.ts';
-import type { CelValue } from './values.ts';
+import { type CelValue, type Outcome } from './values.ts';
 
 /** A range of estimated costs. `max` is capped at 2^64-1 and never infinite, as in upstream. */
 export interface CostEstimate {
@@ -28,9 +28,9 @@ export interface Program {
    * Evaluates the expression. Bindings are CEL values, for example from `toCel`. Throws CelError `runtime` or `cost`;
    * use `tryEvaluate` to get the cost of a failed evaluation.
    */
-  evaluate(bindings: Readonly<Record<string, CelValue>>, options?: EvaluateOptions): CelValue;
+  evaluate(bindings: Readonly<Record<string, Outcome>>, options?: EvaluateOptions): CelValue;
   /** Evaluates the expression and returns errors instead of throwing them, always with the cost. */
-  tryEvaluate(bindings: Readonly<Record<string, CelValue>>, options?: EvaluateOptions): EvaluationOutcome;
+  tryEvaluate(bindings: Readonly<Record<string, Outcome>>, options?: EvaluateOptions): EvaluationOutcome;
 }
 
 export type EvaluationOutcome =

@@ -110,30 +110,30 @@ function* objectErrors(
   object: JsonObject,
   old: JsonObject | undefined,
 ): Sliced<readonly FieldError[]> {
-  const lists = listTypeErrors(object, schema);
+  const lists = newListErrors(schema, object, old);
   yield;
-  const values = valueErrors(schema.source, object, { old: old === undefined ? undefined : { value: old } });
+  const values = valueErrors(schema.source, object, { old });
   yield;
-  return [
-    ...values,
-    ...scaleErrors(object, scale),
-    ...embeddedErrors(object, schema),
-    ...(lists.length > 0 && (old === undefined || listTypeErrors(old, schema).length === 0) ? lists : []),
-  ];
+  return [...values, ...scaleErrors(object, scale), ...embeddedErrors(object, schema), ...lists];
+}
+
+/** An object that already has a duplicate in a list may have any. */
+function newListErrors(schema: StructuralSchema, object: JsonObject, old?: JsonObject): readonly FieldError[] {
+  const errors = listTypeErrors(object, schema);
+  return errors.length > 0 && old !== undefined && listTypeErrors(old, schema).length > 0 ? [] : errors;
 }
 
 /**
  * Validates the status as a separate document, as upstream does: its path is part of the field, but not of the message.
  */
 function statusErrors({ schema, scale }: CustomVersion, object: JsonObject, old: JsonObject): readonly FieldError[] {
-  const [status, before] = [object['status'], old['status']];
+  const { status } = object;
   const own = schema.properties.get('status');
   if (status === undefined || own === undefined) return scaleErrors(object, scale, true);
-  const lists = listTypeErrors(status, own, 'status');
   return [
-    ...valueErrors(own.source, status, { old: before === undefined ? undefined : { value: before }, path: 'status' }),
+    ...valueErrors(own.source, status, { old: old['status'] ?? null, path: 'status' }),
     ...scaleErrors(object, scale, true),
-    ...(lists.length > 0 && listTypeErrors(before ?? null, own, 'status').length === 0 ? lists : []),
+    ...newListErrors(schema, object, old),
   ];
 }
 

@@ -5,8 +5,9 @@
 import { readSchemaDuration } from '../../base/duration.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { checkDns1123Label, checkDns1123Subdomain } from '../names.ts';
-import { ipFamily, parseCidr } from '../addresses.ts';
+import { ipFamily, parseCidr, parseIp, withoutLeadingZeros } from '../addresses.ts';
 import { textOrEmpty } from './schema.ts';
+import { parseRequestUri, UrlParseError } from '../../cel/library/url-parts.ts';
 
 type Check = (text: string) => boolean;
 
@@ -19,11 +20,10 @@ const hex = '[0-9a-f]';
 const uuidOf = (version: string, variant = hex): Check =>
   matches(new RegExp(`^${hex}{8}-?${hex}{4}-?${version}${hex}{3}-?${variant}${hex}{3}-?${hex}{12}$`, 'i'));
 
+/** Upstream ignores what follows a second `T`, and takes any character for the decimal point. */
 function isDateTime(text: string): boolean {
-  const parts = /^(\d{4})-(\d\d)-(\d\d)[Tt ](\d\d):(\d\d):(\d\d)(?:\.\d+)?(?:[Zz]|[+-]\d\d:?\d\d)?$/.exec(text);
-  if (parts === null) return false;
-  const [hour, minute, second] = [Number(parts[4]), Number(parts[5]), Number(parts[6])];
-  return hour <= 23 && minute <= 59 && second <= 59 && isDay(Number(parts[1]), Number(parts[2]), Number(parts[3]));
+  const [date = '', time = ''] = text.toLowerCase().split('t');
+  return isDate(date) && /^(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:.\d+)?(?:z|[+-]\d\d:\d\d)$/.test(time);
 }
 
 function isDay(year: number, month: number, day: number): boolean {
@@ -43,12 +43,6 @@ function isEmail(text: string): boolean {
     bare,
   )?.[1];
   return user !== undefined && !/^\.|\.\.|\.$/.test(user);
-}
-
-/** Accepts a request URI as in an HTTP request line: an absolute URI, or a path. */
-function isUri(text: string): boolean {
-  if (/[\s\p{Cc}]/u.test(text) || /%(?![0-9A-Fa-f]{2})/.test(text)) return false;
-  return text === '*' || text.startsWith('/') || /^[A-Za-z][A-Za-z0-9+.-]*:./.test(text);
 }
 
 const hostLetter = '[a-zA-Z0-9\\p{S}\\p{L}]';
@@ -116,12 +110,12 @@ function isMac(text: string): boolean {
 
 const checks: ReadonlyMap<string, Check> = new Map<string, Check>([
   ['bsonobjectid', matches(/^[0-9a-f]{24}$/i)],
-  ['uri', isUri],
+  ['uri', (text) => !(parseRequestUri(text) instanceof UrlParseError)],
   ['email', isEmail],
   ['hostname', isHostname],
-  ['ipv4', (text) => ipFamily(text) === 'IPv4'],
+  ['ipv4', (text) => text.includes('.') && parseIp(withoutLeadingZeros(text)) !== undefined],
   ['ipv6', (text) => ipFamily(text) === 'IPv6'],
-  ['cidr', (text) => parseCidr(text) !== undefined],
+  ['cidr', (text) => parseCidr(withoutLeadingZeros(text)) !== undefined],
   ['mac', isMac],
   ['uuid', uuidOf(hex)],
   ['uuid3', uuidOf('3')],

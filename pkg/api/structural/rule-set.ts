@@ -5,17 +5,16 @@
  * oldSelf.
  */
 import { perCallCostLimit, runtimeCostBudget } from '../../cel/compile.ts';
-import { toCel } from '../../cel/schema/to-cel.ts';
-import { CelOptional, type CelValue } from '../../cel/values.ts';
+import { toOutcome } from '../../cel/schema/to-cel.ts';
+import { CelOptional, Failure, type Outcome } from '../../cel/values.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import type { FieldError } from '../behavior.ts';
 import { countedError, duplicate, fieldErrorsMax, forbidden, invalid, required } from '../field-errors.ts';
 import type { ValidationRules } from './custom-kind.ts';
 import { compileNodeSteps, type CompiledRule, type CompiledRules, type RuleOptions } from './rule-compiler.ts';
 import { anySchema, elementSchema, type StructuralSchema } from './schema.ts';
-import { itemKey } from './validate-value.ts';
-import { sameJson } from '../../base/same-json.ts';
 import { runSliced, shouldYield, spend, type Sliced } from '../../base/work.ts';
+import { correlatedItems, correlatedMember, isUnchanged, type Correlated } from './correlation.ts';
 
 /** Returns the rules of a schema; undefined when it has none. They are compiled at first use. */
 export function compileRules(schema: StructuralSchema, options: RuleOptions): ValidationRules | undefined {
@@ -25,7 +24,7 @@ export function compileRules(schema: StructuralSchema, options: RuleOptions): Va
     root ??= yield* nodeOf(schema, true, options);
     if (root === undefined) return [];
     const run = new RuleEvaluation();
-    yield* run.visit(root, object, old, '');
+    yield* run.visit(root, object, old && { value: old, schema: schema.source }, '', () => false);
     return run.errors;
   }
   return { errorsInSteps, errors: (object, old) => runSliced(errorsInSteps(object, old)) };
@@ -69,26 +68,31 @@ class RuleEvaluation {
   #budget = runtimeCostBudget;
   #ended = false;
 
-  *visit(node: RuleNode, value: JsonValue | undefined, old: JsonValue | undefined, path: string): Sliced<void> {
+  /** A value that cannot be matched counts as unchanged if the nearest one above it that can be matched is. */
+  *visit(
+    node: RuleNode,
+    value: JsonValue | undefined,
+    old: Correlated | undefined,
+    path: string,
+    isParentKept: () => boolean,
+  ): Sliced<void> {
     if (value === undefined || value === null || this.#ended) return;
+    let wasKept: boolean | undefined;
+    const isKept = old === undefined ? isParentKept : () => (wasKept ??= isUnchanged(value, old));
     if (node.own !== undefined)
-      yield* this.#evaluate(node.own, value, old ?? undefined, path, node.schema.source['type'] ?? '');
-    if (Array.isArray(value)) {
-      if (node.items === undefined) return;
-      const before = oldItems(node.schema, old);
+      yield* this.#evaluate(node.own, value, old?.value ?? undefined, path, node.schema.source['type'] ?? '', isKept);
+    if (Array.isArray(value) && node.items !== undefined) {
+      const before = correlatedItems(old);
       for (const [index, item] of (value as readonly JsonValue[]).entries())
-        yield* this.visit(node.items, item, before(item), `${path}[${String(index)}]`);
-    } else if (isJsonObject(value))
-      yield* this.#members(node, value, node.schema.mapType !== 'atomic' && isJsonObject(old) ? old : undefined, path);
-  }
-
-  *#members(node: RuleNode, map: JsonObject, old: JsonObject | undefined, path: string): Sliced<void> {
-    for (const key of Object.keys(map).sort()) {
-      const before = old !== undefined && Object.hasOwn(old, key) ? old[key] : undefined;
-      const own = node.properties.get(key);
-      if (own !== undefined) yield* this.visit(own, map[key], before, path === '' ? key : `${path}.${key}`);
-      else if (node.element !== undefined && !node.schema.properties.has(key))
-        yield* this.visit(node.element, map[key], before, `${path}[${key}]`);
+        yield* this.visit(node.items, item, before(item), `${path}[${String(index)}]`, isKept);
+    }
+    if (!isJsonObject(value)) return;
+    for (const key of Object.keys(value).sort()) {
+      const isDeclared = node.schema.properties.has(key);
+      const below = isDeclared ? node.properties.get(key) : node.element;
+      if (below === undefined) continue;
+      const field = !isDeclared ? `${path}[${key}]` : path === '' ? key : `${path}.${key}`;
+      yield* this.visit(below, value[key], correlatedMember(old, key), field, isKept);
     }
   }
 
@@ -98,19 +102,19 @@ class RuleEvaluation {
     old: JsonValue | undefined,
     path: string,
     schemaType: JsonValue,
+    isKept: () => boolean,
   ): Sliced<void> {
     const field = path === '' ? '<nil>' : path;
-    const self = toCel(value, type);
-    const oldSelf = old === undefined ? undefined : toCel(old, type);
-    const unchanged = old !== undefined && sameJson(old, value);
+    const self = toOutcome(value, type);
+    const oldSelf = old === undefined ? undefined : toOutcome(old, type);
     for (const rule of rules) {
       if (this.#ended || this.errors.length >= fieldErrorsMax) return;
       if (shouldYield()) yield;
       spend(10);
       if (rule.fault !== undefined) this.errors.push(invalid(field, schemaType, `rule compile error: ${rule.fault}`));
       if (rule.program === undefined || (rule.usesOldSelf && !rule.optionalOldSelf && oldSelf === undefined)) continue;
-      const bindings: Record<string, CelValue> = { self };
-      if (rule.optionalOldSelf) bindings['oldSelf'] = new CelOptional(oldSelf);
+      const bindings: Record<string, Outcome> = { self };
+      if (rule.optionalOldSelf && !(oldSelf instanceof Failure)) bindings['oldSelf'] = new CelOptional(oldSelf);
       else if (oldSelf !== undefined) bindings['oldSelf'] = oldSelf;
       const outcome = rule.program.tryEvaluate(bindings, { costLimit: Math.min(perCallCostLimit, this.#budget + 1) });
       this.#budget -= outcome.cost;
@@ -134,7 +138,7 @@ class RuleEvaluation {
               : `${outcome.message} evaluating rule: ${nameOf(rule)}`,
           ),
         );
-      } else if (outcome.value !== true && !(unchanged && !rule.usesOldSelf))
+      } else if (outcome.value !== true && (rule.usesOldSelf || !isKept()))
         this.errors.push(failure(rule, value, path, this.#message(rule, bindings)));
     }
   }
@@ -145,7 +149,7 @@ class RuleEvaluation {
   }
 
   /** Returns the result of the message expression if it is a valid message, else the fixed message. */
-  #message(rule: CompiledRule, bindings: Readonly<Record<string, CelValue>>): string {
+  #message(rule: CompiledRule, bindings: Readonly<Record<string, Outcome>>): string {
     const fixed = rule.message === '' ? `failed rule: ${rule.rule}` : rule.message;
     if (rule.messageProgram === undefined) return fixed;
     const outcome = rule.messageProgram.tryEvaluate(bindings, {
@@ -177,10 +181,4 @@ function failure(rule: CompiledRule, value: JsonValue, path: string, detail: str
     default:
       return invalidValue(field, value, detail);
   }
-}
-
-function oldItems(schema: StructuralSchema, old: JsonValue | undefined): (item: JsonValue) => JsonValue | undefined {
-  if (schema.listType !== 'map' || !Array.isArray(old)) return () => undefined;
-  const byKey = new Map((old as readonly JsonValue[]).map((item) => [itemKey(item, schema.mapKeys), item]));
-  return (item) => byKey.get(itemKey(item, schema.mapKeys));
 }

@@ -179,12 +179,12 @@ describe('values', () => {
     expect(texts(valueErrors({ properties: { s: schema } }, { s: value }))).toEqual(errors);
   });
 
-  test('an unchanged value causes no errors', () => {
+  test('an unchanged list causes no errors', () => {
     fc.assert(
-      fc.property(fc.jsonValue(), (value) => {
-        expect(
-          valueErrors({ type: 'string', maxLength: 1 }, value as JsonValue, { old: { value: value as JsonValue } }),
-        ).toEqual([]);
+      fc.property(fc.array(fc.jsonValue()), (value) => {
+        expect(valueErrors({ type: 'string', maxLength: 1 }, value as JsonValue, { old: value as JsonValue })).toEqual(
+          [],
+        );
       }),
     );
   });
@@ -194,10 +194,10 @@ describe('values', () => {
   });
 
   test.each([
-    ['ipv4', '1.2.3.4', '01.2.3.4'],
+    ['ipv4', '01.2.3.4', '1.2.3.256'],
     ['ipv6', '::1', '1::2::3'],
     ['ipv6', '::ffff:1.2.3.4', ':::'],
-    ['cidr', '10.0.0.0/8', '10.0.0.0/33'],
+    ['cidr', '010.0.0.0/08', '10.0.0.0/33'],
     ['mac', '00:11:22:33:44:55', '00:11'],
     ['uuid', 'a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11', 'x'],
     ['date', '2024-02-29', '2023-02-29'],
@@ -210,6 +210,9 @@ describe('values', () => {
     ['isbn', '978-3-16-148410-0', '978'],
     ['creditcard', '4111 1111 1111 1111', '4111111111111112'],
     ['hostname', 'a.io', 'a.b'],
+    ['date-time', '2024-01-01t10:00:00z', '2024-01-01T10:00:00'],
+    ['date-time', '2024-01-01T10:00:00-02:00', '2024-01-01 10:00:00Z'],
+    ['uri', '/a b', 'https://a:b'],
     ['uri', 'https://a/b?c', 'a b'],
     ['bsonobjectid', '507f1f77bcf86cd799439011', 'x'],
   ])('%s: %s, but not %s', (format, good, bad) => {

@@ -13,13 +13,10 @@ import { numberProblems } from './number-limits.ts';
 import { membersOf, textOrEmpty, textsOf } from './schema.ts';
 import { sameJson } from '../../base/same-json.ts';
 import { spend } from '../../base/work.ts';
-
-export interface Correlated {
-  readonly value: JsonValue;
-}
+import { correlatedItems, correlatedMember, isUnchanged, type Correlated } from './correlation.ts';
 
 export interface ValueOptions {
-  readonly old?: Correlated | undefined;
+  readonly old?: JsonValue | undefined;
   /** A prefix of the fields, but not of the messages. */
   readonly path?: string;
   /**
@@ -36,7 +33,8 @@ export function valueErrors(
   { old, path = '', isDefault = false }: ValueOptions = {},
 ): readonly FieldError[] {
   const seen = new Set<string>();
-  return new ValueCheck(path, isDefault).node(schema, value, '', old).errors.filter(({ field, message }) => {
+  const correlated = old === undefined ? undefined : { value: old, schema };
+  return new ValueCheck(path, isDefault).node(schema, value, '', correlated).errors.filter(({ field, message }) => {
     const text = `${field}: ${message}`;
     return !seen.has(text) && seen.add(text);
   });
@@ -122,7 +120,7 @@ class ValueCheck {
   }
 
   node(schema: JsonObject, value: JsonValue, name: string, old: Correlated | undefined): Outcome {
-    if (old !== undefined && sameJson(old.value, value)) return noErrors;
+    if (isUnchanged(value, old)) return noErrors;
     spend(8 + (typeof value === 'string' ? value.length / 32 : 0));
     if (value === null) {
       const { errors, matches } = mergeOutcomes([this.#type(schema, value, name), this.#enum(schema, value, name)]);
@@ -231,7 +229,7 @@ class ValueCheck {
     const below: Outcome[] = [];
     const itemSchema = schema['items'];
     if (isJsonObject(itemSchema)) {
-      const before = correlatedItems(schema, old);
+      const before = correlatedItems(old);
       for (const [index, item] of items.entries())
         below.push(this.node(itemSchema, item, `${name}[${String(index)}]`, before(item)));
     }
@@ -259,15 +257,14 @@ class ValueCheck {
     if (max !== undefined && keys.length > max) errors.push(tooMany(this.#field(name), keys.length, max));
     spend(keys.length);
     const properties = propertiesOf(schema);
-    const before = correlatedMember(schema, old);
     const additional = schema['additionalProperties'];
     for (const key of keys) {
       const own = properties.get(key);
-      if (own !== undefined) below.push(this.node(own, map[key] as JsonValue, inner(key), before(key)));
+      if (own !== undefined) below.push(this.node(own, map[key] as JsonValue, inner(key), correlatedMember(old, key)));
       else if (additional === false)
         errors.push(invalid(this.#field(name), key, `${undeclared(key)} in body is a forbidden property`));
       else if (isJsonObject(additional))
-        below.push(this.node(additional, map[key] as JsonValue, undeclared(key), before(key)));
+        below.push(this.node(additional, map[key] as JsonValue, undeclared(key), correlatedMember(old, key)));
     }
     const needed = textsOf(schema['required']);
     spend(needed.length / 2);
@@ -325,29 +322,4 @@ class ValueCheck {
       outcomes.push(complain('must not validate the schema (not)'));
     return mergeOutcomes(outcomes);
   }
-}
-
-function correlatedMember(schema: JsonObject, old: Correlated | undefined): (key: string) => Correlated | undefined {
-  const map = old?.value;
-  if (!isJsonObject(map) || schema['x-kubernetes-map-type'] === 'atomic') return () => undefined;
-  return (key) => {
-    const value = Object.hasOwn(map, key) ? map[key] : undefined;
-    return value === undefined ? undefined : { value };
-  };
-}
-
-/** Returns a function that finds the old value of an item. Only lists of type map can match items. */
-function correlatedItems(schema: JsonObject, old: Correlated | undefined): (item: JsonValue) => Correlated | undefined {
-  const items = old?.value;
-  if (schema['x-kubernetes-list-type'] !== 'map' || !Array.isArray(items)) return () => undefined;
-  const keys = textsOf(schema['x-kubernetes-list-map-keys']);
-  const byKey = new Map((items as readonly JsonValue[]).map((item) => [itemKey(item, keys), item]));
-  return (item) => {
-    const value = byKey.get(itemKey(item, keys));
-    return value === undefined ? undefined : { value };
-  };
-}
-
-export function itemKey(item: JsonValue, keys: readonly string[]): string {
-  return isJsonObject(item) ? jsonText(keys.map((key) => (Object.hasOwn(item, key) ? (item[key] ?? null) : null))) : '';
 }

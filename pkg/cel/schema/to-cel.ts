@@ -23,9 +23,14 @@ import { escapeFieldName } from './field-names.ts';
  * when an expression reads them; a value that does not match as a whole throws CelError `runtime`.
  */
 export function toCel(value: unknown, type: CelType = dynType): CelValue {
-  const converted = converterOf(type)(value);
+  const converted = toOutcome(value, type);
   if (converted instanceof Failure) throw new CelError('runtime', converted.message);
   return converted;
+}
+
+/** Like `toCel`, but a value that does not match is an error only when an expression reads it. */
+export function toOutcome(value: unknown, type: CelType): Outcome {
+  return converterOf(type)(value);
 }
 
 function wrong(expected: string, value: unknown): Failure {
