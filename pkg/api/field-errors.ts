@@ -7,8 +7,8 @@ import { jsonText } from '../base/json-text.ts';
 import type { FieldError } from './behavior.ts';
 import { checkDomainPath } from './names.ts';
 import { quoteAsGo } from './text.ts';
-import { sameTyped } from '../base/same-json.ts';
 import { spend } from '../base/work.ts';
+import { sameMeaning } from './same-meaning.ts';
 
 /** The first errors of the validation that `noteErrors` runs. */
 let noted: FieldError[] | undefined;
@@ -177,5 +177,5 @@ export const immutableMessage = 'field is immutable';
 
 /** Returns an error, which shows the new value, when the two values differ. Both are canonical JSON. */
 export function immutable(field: string, value: unknown, old: unknown): readonly FieldError[] {
-  return sameTyped(value, old) ? [] : [invalid(field, value, immutableMessage)];
+  return sameMeaning(value, old) ? [] : [invalid(field, value, immutableMessage)];
 }

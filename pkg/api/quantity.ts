@@ -131,6 +131,12 @@ export function quantityToMilli(text: string | number): bigint {
   return amountIn(-3, parseQuantity(text));
 }
 
+/** Returns the amount that upstream's validation sees. It overflows if the quantity has more than 18 digits. */
+export function validatedAmount(text: string, exponent: 0 | -3): bigint {
+  const amount = amountIn(exponent, parseQuantity(text));
+  return /\d{19}/.test(text) ? BigInt.asIntN(64, amount) : amount;
+}
+
 /** Returns the canonical text, rounded away from zero to thousandths, as resource lists are stored. */
 export function roundUpToMilli(text: string): string {
   const value = parseQuantity(text);

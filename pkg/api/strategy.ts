@@ -3,6 +3,7 @@ import { isJsonObject, type JsonObject, type JsonValue } from '../base/json.ts';
 import type { KindBehavior } from './behavior.ts';
 import { metadataOf } from './meta/accessors.ts';
 import { sameTyped } from '../base/same-json.ts';
+import { sameMeaning } from './same-meaning.ts';
 
 type Strategy = Pick<KindBehavior, 'prepareForCreate' | 'prepareForUpdate' | 'prepareForStatusUpdate'>;
 
@@ -80,7 +81,7 @@ export function generationOf(object: JsonObject): number {
 export function specChanged(object: JsonObject, old: JsonObject): boolean {
   const bare = (value: JsonObject): JsonObject =>
     withMembers(value, { metadata: undefined, status: undefined, kind: undefined, apiVersion: undefined });
-  return !sameTyped(bare(object), bare(old));
+  return !sameMeaning(bare(object), bare(old));
 }
 
 /** Returns the metadata after a write to a subresource that cannot change it. Validation still sees the other fields. */

@@ -9,12 +9,12 @@ import type { FieldRow } from '../generated/schema-types.ts';
 import { jsonPlanOf } from './decode/json-plan.ts';
 import { unifiedDiff } from './line-diff.ts';
 import { sortedKeys } from './text.ts';
-import { sameTyped } from '../base/same-json.ts';
+import { sameMeaning } from './same-meaning.ts';
 
 /** Returns the unified diff of two specs of one type; empty when they print the same. */
 export function structDiff(typeName: string, before: unknown, after: unknown): string {
   // Most updates leave these specs unchanged, and printing two specs costs more than the rest of the update.
-  if (sameTyped((before ?? {}) as JsonObject, (after ?? {}) as JsonObject)) return '';
+  if (sameMeaning((before ?? {}) as JsonObject, (after ?? {}) as JsonObject)) return '';
   return unifiedDiff(structText(typeName, before), structText(typeName, after));
 }
 

@@ -23,7 +23,7 @@ const knownDifferences: readonly KnownDifference[] = [
   },
   {
     reason: "Go's zero time is always treated as absent. Upstream stores it as null in an optional field.",
-    difference: /^(returns|accepts) .*(Time|Timestamp|time|managedFields)\b/,
+    difference: /^(returns|accepts|rejects) .*(Time|Timestamp|time|timeAdded|managedFields|event\.namespace|taints)\b/s,
     steps: /"0001-01-01T00:00:00/,
   },
   {
@@ -37,7 +37,7 @@ const knownDifferences: readonly KnownDifference[] = [
   },
   {
     reason: "Upstream 1.34 writes a ResourceSlice's empty `devices` as null. Coxswain omits it, as 1.36 does.",
-    difference: /^returns .*(devices|managedFields|isWritten)/,
+    difference: /^returns .*(devices|managedFields|isWritten)/s,
     upstream: /"ResourceSlice(?!.*"devices":\[)/,
   },
   {
@@ -62,9 +62,26 @@ const knownDifferences: readonly KnownDifference[] = [
     steps: /"app":"other"/,
   },
   {
-    reason: 'Validation treats an empty map as absent, so adding one does not change an immutable field.',
-    difference: /^accepts 422 (data|binaryData|parameters): Forbidden/,
-    steps: /"(data|binaryData|parameters)":\{\}/,
+    reason: 'A toleration of a device can have the effect None, which 1.35 introduced.',
+    difference: /^accepts 422 .*tolerations\.effect: .*\n.*Unsupported value: "None"/,
+  },
+  {
+    reason:
+      'A resize can add only CPU and memory, as in 1.36. In 1.34, it can add anything to a container without any.',
+    difference: /^rejects 422 spec\S*: Forbidden: only cpu and memory resources/,
+    steps: /\/resize.*"(limits|requests)":\{([^}]*,)?"(?!cpu"|memory")/,
+  },
+  {
+    reason:
+      'If upstream takes the old object from its cache, any write modifies a list with a quantity such as 64Mi, ' +
+      'because only the old quantity has been formatted.',
+    difference: /^(returns HorizontalPodAutoscaler .*(owner of|managedFields|isWritten)|\w+ 409 .*\n.*\.metrics)/,
+    steps: /"(value|averageValue)":"(?!(1|2|100m|1Gi|2Mi)")/,
+  },
+  {
+    reason: "The kernel version in a node's row includes the architecture, as in 1.36.",
+    difference: /^returns (Table|watch) with other .*\n.*cells\[8\]: ".* \(.*\)", but/s,
+    upstream: /"Kernel-Version"/,
   },
 ];
 

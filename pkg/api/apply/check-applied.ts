@@ -14,6 +14,15 @@ export function appliedProblem(shape: Shape, object: JsonObject): string | undef
   return ['errors:', ...problems.map((problem) => `  ${problem}`)].join('\n');
 }
 
+const duplicateText = 'duplicate entries for key';
+
+/** Reports whether the fields of an update can be tracked. It may have duplicates in keyed lists. */
+export function hasShape(shape: Shape, object: JsonObject): boolean {
+  const problems: string[] = [];
+  check(problems, '', shape, object);
+  return problems.every((problem) => problem.includes(duplicateText));
+}
+
 function check(problems: string[], path: string, open: Shape, value: JsonValue): void {
   const shape = shapeFor(open, value);
   const report = (text: string): void => void problems.push(path === '' ? text : `${path}: ${text}`);
@@ -71,7 +80,7 @@ function checkItems(problems: string[], path: string, list: ListShape, items: re
       return;
     }
     const text = elementText(made.element);
-    if (seen.has(made.element)) problems.push(`${path}: duplicate entries for key ${text}`);
+    if (seen.has(made.element)) problems.push(`${path}: ${duplicateText} ${text}`);
     seen.add(made.element);
     check(problems, `${path}${text}`, list.item(), item);
   }

@@ -10,7 +10,7 @@
  */
 import { type JsonObject, type JsonValue, isJsonObject } from '../../base/json.ts';
 import { metadataOf, splitApiVersion } from '../meta/accessors.ts';
-import { appliedProblem } from './check-applied.ts';
+import { appliedProblem, hasShape } from './check-applied.ts';
 import { conflictError, pathsOfConflicts, withoutAllowed } from './conflicts.ts';
 import { ApplyError } from './errors.ts';
 import { difference, hasNoFields } from './field-set.ts';
@@ -26,6 +26,7 @@ import {
 import { applyOwnership, updateOwnership, type FieldFilter, type Versions, type WriteContext } from './ownership.ts';
 import type { Shape } from './schema.ts';
 import type { Sliced } from '../../base/work.ts';
+import { sameJson } from '../../base/same-json.ts';
 
 /** The writer, the kind and the request's subresource. */
 export interface WriteScope {
@@ -92,7 +93,7 @@ export function* trackUpdate(
 ): Sliced<ManagedFields> {
   const managers = startingManagers(scope, fields.stored, fields.sent);
   const exists = typeof metadataOf(before)['uid'] === 'string';
-  if (managers.size === 0 && exists) return undefined;
+  if ((managers.size === 0 && exists) || hasMistypedPart(scope, before, after)) return undefined;
   yield;
   const writing = contextOf(scope, writerOf(scope, 'Update'));
   try {
@@ -112,9 +113,16 @@ export function* trackUpdate(
   }
 }
 
+function hasMistypedPart({ filter, shape }: WriteScope, before: JsonObject, after: JsonObject): boolean {
+  const part = filter?.unvalidated;
+  return part !== undefined && !sameJson(before[part], after[part]) && !hasShape(shape, { [part]: after[part] });
+}
+
 export interface AppliedResult {
   /** Not decoded yet: emptied fields are null. Absent when the live object does not change. */
   readonly object?: JsonObject;
+  /** The configuration has changed the object. kubectl's annotation can also change without that. */
+  readonly isMerged: boolean;
   readonly managedFields: ManagedFields;
 }
 
@@ -157,7 +165,7 @@ export function* applyConfiguration(
   yield;
   const object =
     scope.manager === migratingManager ? withLastApplied(result.object ?? before, applied) : (result.object ?? before);
-  return object === before ? { managedFields } : { object, managedFields };
+  return { managedFields, isMerged: result.object !== undefined, ...(object !== before && { object }) };
 }
 
 function checkApplied({ kind, apiVersion, shape }: WriteScope, applied: JsonObject): void {

@@ -36,8 +36,8 @@ export function fieldsOfLastApplied(shape: Shape, live: JsonObject, apiVersion: 
   } catch {
     return noFields;
   }
-  if (!isJsonObject(last) || last['apiVersion'] !== apiVersion || appliedProblem(shape, last) !== undefined)
-    return noFields;
+  if (!isJsonObject(last) || last['apiVersion'] !== apiVersion) return noFields;
+  if ((appliedProblem(shape, last) ?? appliedProblem(shape, live)) !== undefined) return noFields;
   const { modified, added, removed } = compareObjects(shape, last, live);
   return difference(difference(difference(fieldsOfObject(shape, last), modified), added), removed);
 }

@@ -1,6 +1,7 @@
 /** Fields that a write of the object, or of one of its subresources, cannot change and therefore does not own. */
 import { fieldSetOf } from './field-set.ts';
 import type { FieldFilter } from './ownership.ts';
+import { defaultFeatures, type Features } from '../features/features.ts';
 
 const status = ['f:status'];
 const spec = ['f:spec'];
@@ -38,21 +39,30 @@ const subresources: Readonly<Record<string, FieldFilter>> = {
 const statusReset: FieldFilter = { without: fieldSetOf(status) };
 const specReset: FieldFilter = { without: fieldSetOf(spec) };
 
-const customStatusReset: FieldFilter = { ...statusReset, isForOwnVersion: true };
-const customSpecReset: FieldFilter = { without: fieldSetOf(spec, metadata), isForOwnVersion: true };
-
 /** Returns the filter of a custom kind, whose status writes change nothing but the status. */
-export function customFieldFilterOf(subresource: string, hasStatus: boolean): FieldFilter | undefined {
-  if (subresource === '') return hasStatus ? customStatusReset : undefined;
-  return subresource === 'status' ? customSpecReset : undefined;
+export function customFieldFilterOf(
+  subresource: string,
+  hasStatus: boolean,
+  features: Features,
+): FieldFilter | undefined {
+  if (!hasStatus || subresource === 'scale') return undefined;
+  if (subresource === '') return { ...statusReset, unvalidated: 'status', isForOwnVersion: true };
+  const without = features.atLeast('1.36') ? fieldSetOf(spec, metadata) : specReset.without;
+  return { without, unvalidated: 'spec', isForOwnVersion: !features.atLeast('1.35') };
 }
 
 /** Returns the filter of a built-in kind. `qualified` is `pods` or `deployments.apps`. */
-export function fieldFilterOf(qualified: string, subresource: string, hasStatus: boolean): FieldFilter | undefined {
+export function fieldFilterOf(
+  qualified: string,
+  subresource: string,
+  hasStatus: boolean,
+  features = defaultFeatures,
+): FieldFilter | undefined {
   if (subresource === '' && qualified === 'certificatesigningrequests.certificates.k8s.io')
     return { without: fieldSetOf(spec, status) };
   if (subresource === '') return hasStatus ? statusReset : undefined;
   if (subresource !== 'status') return subresources[`${qualified}/${subresource}`];
+  if (qualified === 'resourceclaims.resource.k8s.io' && !features.atLeast('1.36')) return specReset;
   const more = alsoResetByStatus[qualified];
   return more === undefined ? specReset : { without: fieldSetOf(spec, ...more) };
 }

@@ -167,8 +167,8 @@ function readForm(reader: WireReader, field: WireFieldPlan, depth: number): Json
       return formatWireTime(readTimestamp(reader), field.form === 'date-time-micro');
     }
     case 'quantity': {
-      const text = textOf(readScalars(reader).get(1));
-      return text === '' ? '0' : text;
+      const text = readScalars(reader).get(1);
+      return text === undefined ? '0' : textOf(text);
     }
     case 'int-or-string': {
       const scalars = readScalars(reader);

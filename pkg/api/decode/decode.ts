@@ -36,7 +36,7 @@ export interface Decoded {
 }
 
 export interface DecodeOptions {
-  /** Truncates what overflows an int32, as upstream does in the result of an apply or a strategic merge patch. */
+  /** Truncates what overflows an int32, as upstream does in protobuf, an apply or a strategic merge patch. */
   readonly wrapsIntegers?: boolean | undefined;
   /** Keeps the nulls that a custom resource's schema forbids, so that validation rejects them. */
   readonly keepsNulls?: boolean | undefined;
@@ -327,10 +327,10 @@ class Decoder {
     return text === undefined ? plain : keepText(plain, text);
   }
 
-  /** Reads the schema types of CustomResourceDefinitions: one schema, a list of schemas, or a list of names. */
-  private schemas(field: JsonFieldPlan, value: unknown): JsonValue {
+  /** Reads the schema types of CustomResourceDefinitions: one schema, a list of schemas or names, or nothing. */
+  private schemas(field: JsonFieldPlan, value: unknown): JsonValue | undefined {
     const plan = jsonPlanOf(`${field.row.type.slice(0, field.row.type.lastIndexOf('.'))}.JSONSchemaProps`);
-    if (Array.isArray(value)) {
+    if (Array.isArray(value) && value.length > 0) {
       return value.map((item: unknown, index) => {
         this.path.push(index);
         const read = isObject(item) ? this.struct(plan, item) : plainValue(item);
@@ -338,7 +338,7 @@ class Decoder {
         return read;
       });
     }
-    return isObject(value) ? this.struct(plan, value) : plainValue(value);
+    return isObject(value) ? this.struct(plan, value) : undefined;
   }
 
   private mismatch(value: unknown, goType: string, described?: string): undefined {

@@ -20,6 +20,27 @@ export function withEmptyFields(object: JsonObject, fields: readonly EmptyField[
   return fields.reduce((result, { path, value }) => restored(result, path, value) as JsonObject, object);
 }
 
+/** Restores the fields that field managers see. A LimitRange's defaults for containers are never nil upstream. */
+export function withTrackedEmptyFields(object: JsonObject, fields: readonly EmptyField[] | undefined): JsonObject {
+  const isDefaulted = ({ path }: EmptyField): boolean =>
+    String(path.at(-1)).startsWith('default') && at(object, ...path.slice(0, -1), 'type') === 'Container';
+  return withEmptyFields(
+    object,
+    fields?.filter((field) => field.isTracked && !isDefaulted(field)),
+  );
+}
+
+/** Upstream's rules compare these with nil, or with the stored value, in which an empty field is nil. */
+const checkedWhenEmpty = /^(data|binaryData|parameters|spec\.overhead)$|\bspec\.resources\.claims$/;
+
+/** Restores the fields that validation and validating admission tell from absent ones. */
+export function withCheckedEmptyFields(object: JsonObject, fields: readonly EmptyField[] | undefined): JsonObject {
+  return withEmptyFields(
+    object,
+    fields?.filter(({ path }) => checkedWhenEmpty.test(path.join('.'))),
+  );
+}
+
 function restored(
   parent: JsonValue | undefined,
   [key, ...rest]: EmptyField['path'],

@@ -66,10 +66,11 @@ export function checkSetElementOrder(
   order: readonly JsonValue[],
   mergeKey: string,
 ): void {
-  const kept =
-    mergeKey === '' ? patchList : patchList.filter((item) => !isJsonObject(item) || item['$patch'] !== 'delete');
+  if (order.length === 0) return;
+  const kept = patchList.filter((item) => !isJsonObject(item) || item['$patch'] !== 'delete');
   let place = 0;
   for (const item of kept) {
+    if (place < order.length && isJsonObject(item) && Object.hasOwn(item, '$patch')) continue;
     while (place < order.length && elementIdentity(order[place] ?? null, mergeKey) !== elementIdentity(item, mergeKey))
       place++;
     if (place >= order.length) {

@@ -123,10 +123,7 @@ function applyElementOrders(
     else if (original === undefined) merged = withoutDirectives(change) ?? [];
     else merged = mergeList(original, change, member);
     changes.delete(name);
-    result.set(
-      name,
-      orderItems(merged as readonly JsonValue[], wanted, original ?? (change as readonly JsonValue[]), member.mergeKey),
-    );
+    result.set(name, orderItems(merged as readonly JsonValue[], wanted, original ?? [], member.mergeKey));
   }
 }
 

@@ -16,6 +16,8 @@ export interface RuleScope {
   /** How many values of one object the schema may apply to; undefined when no bound is declared. */
   readonly cardinality: number | undefined;
   readonly isRoot: boolean;
+  /** Below a schema with rules, the type of `self` is a part of that schema's type, which may lack it. */
+  readonly inheritedType?: 'present' | 'missing' | undefined;
   /** The path of the schema part in which new values cannot be matched with old ones; undefined outside of one. */
   readonly uncorrelatable: string | undefined;
   readonly tally: CostTally;
@@ -60,6 +62,10 @@ export function validationRuleErrors(schema: JsonObject, path: string, scope: Ru
   if (compiled === undefined) return [];
   if ('fault' in compiled)
     return [internalFieldError(`${path}.x-kubernetes-validations`, `internal error: ${compiled.fault}`)];
+  if (scope.inheritedType === 'missing')
+    return [
+      internalFieldError(`${path}.x-kubernetes-validations`, 'failed to convert to declType for CEL validation rules'),
+    ];
   const often = scope.cardinality ?? compiled.cardinalityMax;
   return compiled.rules.flatMap((rule, index) =>
     errorsOfRule(rule, `${path}.x-kubernetes-validations[${String(index)}]`, scope, often),

@@ -21,3 +21,12 @@ export const defaultYamlLimits: YamlLimits = {
   valuesMax: 4_000_000,
   aliasBytesMax: 16 * 2 ** 20,
 };
+
+/** A longer key, with its quotes, must follow a question mark. */
+export const keyLengthMax = 1024;
+const longJsonKey = new RegExp(`"[^"]{${keyLengthMax - 1},}":`);
+
+/** Reports whether a JSON parser may take the place of the YAML parser. */
+export function mayBeJson(text: string): boolean {
+  return /^\s*[{[]/.test(text) && !longJsonKey.test(text);
+}

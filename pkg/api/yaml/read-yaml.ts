@@ -10,7 +10,7 @@ import { endOfString } from '../../base/json-text.ts';
 import { DecodeError } from '../decode/errors.ts';
 import { parseJson, plainValue } from '../decode/json-text.ts';
 import { YamlError } from './errors.ts';
-import { defaultYamlLimits, type YamlLimits } from './limits.ts';
+import { defaultYamlLimits, type YamlLimits, mayBeJson } from './limits.ts';
 import { syntaxTree } from './syntax-tree.ts';
 import { notUtf8, TreeReader } from './tree-reader.ts';
 import { type Conversion, type ConversionOptions, TreeToJson } from './tree-to-json.ts';
@@ -40,7 +40,7 @@ export function readYaml(input: Uint8Array | string, options: YamlOptions = {}):
 /** As `readYaml`, but yields every few milliseconds, so that a server can serve other requests in between. */
 export function* readYamlSteps(input: Uint8Array | string, options: YamlOptions = {}): Generator<void, JsonValue> {
   const { text, conversion } = prepare(input, options);
-  const json = /^\s*[{[]/.test(text) ? tryJson(text, conversion) : undefined;
+  const json = mayBeJson(text) ? tryJson(text, conversion) : undefined;
   if (json !== undefined && 'value' in json) return json.value;
   return yield* yamlDocument(text, conversion, 0);
 }

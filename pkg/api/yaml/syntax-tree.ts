@@ -1,6 +1,6 @@
 import { Composer, CST, Lexer, LineCounter, type ParsedNode, Parser } from 'yaml';
 import { errorAtLine, YamlError } from './errors.ts';
-import type { YamlLimits } from './limits.ts';
+import { type YamlLimits, keyLengthMax } from './limits.ts';
 import { upstreamSyntaxError } from './syntax-messages.ts';
 import { LargeCollections } from './large-collections.ts';
 
@@ -98,6 +98,7 @@ function* parseFirstDocument(
   let count = 0;
   let pauseAt = tokensPerStep;
   let isPlain = false;
+  let previous = '';
   for (const lexeme of new LenientLexer().lex(text)) {
     count += lexeme === ',' ? costlyTokens : lexeme.length > 2 ? 1 + costlyTokens * lineBreaks(lexeme) : 1;
     if (count > limits.tokensMax || found.length > directivesMax)
@@ -107,6 +108,9 @@ function* parseFirstDocument(
     // The lexer takes these for the end of the document even after the header of a block scalar.
     if (!isPlain && (lexeme === '---' || lexeme === '...') && (text[parser.offset - 1] ?? '\n') !== '\n')
       return [{ type: 'error', offset: parser.offset, source: lexeme, message: 'Unexpected document marker' }];
+    if (lexeme === ':' && previous.length > keyLengthMax)
+      return [{ type: 'error', offset: parser.offset, source: lexeme, message: 'The key is too long' }];
+    previous = lexeme;
     const source = !isPlain && lexeme.startsWith('"') ? withStandardEscapes(lexeme) : lexeme;
     if (!isPlain) aliases.add(lexeme, parser.offset);
     isPlain = lexeme === CST.SCALAR;

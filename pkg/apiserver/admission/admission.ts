@@ -115,7 +115,8 @@ export function buildAdmission(
   const wanted = order
     .filter((row) => (row.default || config.enable.includes(row.name)) && !config.disable.includes(row.name))
     .map((row) => row.name)
-    .filter((name) => gatedPlugins.every(({ plugin, gate }) => plugin !== name || deps.features.enabled(gate)));
+    .filter((name) => gatedPlugins.every(({ plugin, gate }) => plugin !== name || deps.features.enabled(gate)))
+    .filter((name) => name !== 'PodResizeValidator' || deps.features.atLeast('1.36'));
   const missing = wanted.filter((name) => !built.has(name));
   if (missing.length > 0) deps.logger.info({ missing }, 'default admission plugins are not implemented');
   const plugins = wanted.flatMap((name) => built.get(name) ?? []);

@@ -8,9 +8,9 @@ import { type ServerDeps } from '../contracts/server-deps.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../contracts/admission-plugin.ts';
 import { forResource, podOf, forbid } from './plugin.ts';
-import { sameTyped } from '../../base/same-json.ts';
 import { textsOf } from '../../api/structural/schema.ts';
 import { withMetadata } from '../../api/strategy.ts';
+import { sameMeaning } from '../../api/same-meaning.ts';
 
 type Deps = Pick<ServerDeps, 'storage'>;
 
@@ -81,14 +81,15 @@ const updateFeatures: readonly { readonly name: string; readonly needed: (old: P
   {
     name: 'InPlacePodLevelResourcesVerticalScaling',
     needed: (old, next) =>
-      (isSet(old.spec.resources) || isSet(next.spec.resources)) && !sameTyped(old.spec.resources, next.spec.resources),
+      (isSet(old.spec.resources) || isSet(next.spec.resources)) &&
+      !sameMeaning(old.spec.resources, next.spec.resources),
   },
   {
     name: 'InPlacePodVerticalScalingInitContainers',
     needed: (old, next) =>
       (old.spec.initContainers ?? []).some(
         (container, index) =>
-          !isSidecar(container) && !sameTyped(container.resources, next.spec.initContainers?.[index]?.resources),
+          !isSidecar(container) && !sameMeaning(container.resources, next.spec.initContainers?.[index]?.resources),
       ),
   },
 ];

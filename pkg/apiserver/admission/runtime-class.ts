@@ -48,8 +48,8 @@ export function runtimeClassPlugin({ storage }: Pick<ServerDeps, 'storage'>): Ad
       return withSpec(attributes.object, changes);
     },
     validate: async (attributes) => {
-      const { overhead = {}, runtimeClassName = '' } = podOf(attributes.object ?? {}).spec;
-      if (Object.keys(overhead).length === 0) return;
+      const { overhead, runtimeClassName = '' } = podOf(attributes.object ?? {}).spec;
+      if (overhead === undefined) return;
       const fixed = runtimeClassName === '' ? undefined : (await find(runtimeClassName))?.overhead?.podFixed;
       if (fixed === undefined)
         throw forbid(attributes, 'pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead');

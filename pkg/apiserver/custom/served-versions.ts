@@ -15,7 +15,6 @@ import type { VersionConverter } from './converter.ts';
 import { isTrue, type Definition, type VersionSpec } from '../../api/kinds/apiextensions/definition.ts';
 import { createTranslator } from './translator.ts';
 import { compareVersions } from '../../api/compare-versions.ts';
-import { dropForbiddenNulls } from '../../api/structural/defaulting.ts';
 
 export interface ServingParts {
   readonly converter: (definition: Definition) => VersionConverter;
@@ -134,7 +133,6 @@ function schemaOf(schema: StructuralSchema): KindSchema {
   let shape: Shape | undefined;
   return {
     decode: (parsed, options) => decodeCustom(schema, parsed, options),
-    hasForbiddenNulls: (object) => dropForbiddenNulls(object, schema) !== object,
     canonical: canonicalCustom,
     get shape() {
       return (shape ??= resourceShape(schema));

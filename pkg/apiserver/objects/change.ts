@@ -38,7 +38,7 @@ import type { ServedResource } from '../resources/served-resource.ts';
 import { setChangedTimes } from './timestamps.ts';
 import { inSlices, isHeavy, pause } from '../responses/slices.ts';
 import type { Sliced } from '../../base/work.ts';
-import { withEmptyFields } from '../../api/decode/empty-fields.ts';
+import { withEmptyFields, withCheckedEmptyFields } from '../../api/decode/empty-fields.ts';
 
 /**
  * An update as a function of the current object. `compute` runs again after each conflict, so it must have no side
@@ -49,7 +49,7 @@ export interface ObjectChange {
   /** Returns the object to create when none exists; absent: 404. */
   readonly createAbsent?: () => JsonObject | Promise<JsonObject>;
   readonly options: WriteOptions;
-  /** `compute` and `createAbsent` return objects whose managedFields are already up to date. */
+  /** `compute` and `createAbsent` return objects whose defaults and managedFields are already up to date. */
   readonly hasManagedFields?: boolean;
   /** Prepares and validates the part of the object behind a subresource; absent: the whole object. */
   readonly rules?: ChangeRules;
@@ -227,7 +227,8 @@ async function changeAttempt(
   const allocating = target.subresource === '' ? hooks?.beforeUpdate?.(prepared, old, options) : undefined;
   const reservation = (allocating && (await allocating)) ?? unreserved(prepared);
   try {
-    await runValidation(exchange, served, reservation.object, () => rules.validate(served, reservation.object, old));
+    const checked = withCheckedEmptyFields(reservation.object, change.rules ? undefined : exchange.emptyFields);
+    await runValidation(exchange, served, checked, () => rules.validate(served, checked, old));
     const warnings = change.rules === undefined ? served.behavior.warnings : served.behavior.statusWarnings;
     const texts = await warningsOf(exchange, () => warnings?.(validationForm(served, reservation.object), old));
     for (const text of texts) warn(exchange, text);

@@ -17,6 +17,7 @@ import { inSlice, inSlices, isHeavy, pause } from '../responses/slices.ts';
 import type { Sliced } from '../../base/work.ts';
 import { checkSize, exceededLimit } from './check-size.ts';
 import { metadataOf } from '../../api/meta/accessors.ts';
+import { withCheckedEmptyFields } from '../../api/decode/empty-fields.ts';
 
 const generatedNameTriesMax = 8;
 
@@ -38,7 +39,7 @@ export function optionsObject(
   };
 }
 
-/** Sets the defaults, checks the size of the result, and updates its managedFields unless it `isTracked`. */
+/** Checks the size of an object. Unless it `isTracked`, sets its defaults before, and its managedFields after. */
 export function* defaultAndTrack(
   target: Target,
   given: JsonObject,
@@ -47,7 +48,7 @@ export function* defaultAndTrack(
   isTracked: boolean,
 ): Sliced<JsonObject> {
   const { server, served, exchange } = target;
-  const defaulted = setTaintTimes(served, setDefaults(served, given), server.clock.nowMs());
+  const defaulted = setTaintTimes(served, isTracked ? given : setDefaults(served, given), server.clock.nowMs());
   yield;
   // An object near the limits marks its request as heavy. Only custom resource defaults can enlarge an object cheaply.
   if (isHeavy(exchange) || served.custom !== undefined) checkSize(defaulted, old);
@@ -132,13 +133,15 @@ export async function checkNew(
   authorize?: () => Promise<void>,
 ): Promise<Reservation> {
   const { server, served, exchange } = target;
-  const reserved = await server.hooks(storageOf(target).group, served.resource)?.beforeCreate?.(prepared, options);
+  // A Service that a write to its status creates gets no address, as upstream.
+  const hooks = target.subresource === '' ? server.hooks(storageOf(target).group, served.resource) : undefined;
+  const reserved = await hooks?.beforeCreate?.(prepared, options);
   const reservation =
     reserved === undefined
       ? unreserved(prepared)
       : { ...reserved, object: served.storedSchema.canonical(reserved.object) };
   try {
-    const { object } = reservation;
+    const object = withCheckedEmptyFields(reservation.object, exchange.emptyFields);
     await runValidation(exchange, served, object, () => validateNew(served, object));
     const warnings = await warningsOf(exchange, () => served.behavior.warnings?.(validationForm(served, object)));
     for (const text of warnings) warn(exchange, text);
@@ -154,7 +157,7 @@ export async function checkNew(
         name,
         dryRun: options.dryRun,
         options: optionsObject('CreateOptions', target, options),
-        object: reservation.object,
+        object,
       }),
     );
     exchange.stages?.mark('admission');

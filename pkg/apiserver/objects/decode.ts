@@ -87,7 +87,7 @@ function decodeParsed(
   validation: FieldValidation,
 ): JsonObject {
   try {
-    const { object, strict, emptyFields } = expected.schema.decode(body.parsed);
+    const { object, strict, emptyFields } = expected.schema.decode(body.parsed, { wrapsIntegers: body.binary });
     exchange.emptyFields = emptyFields;
     reportStrictErrors(exchange, expected, body.strict, strict, validation);
     return withKind(object, expected);

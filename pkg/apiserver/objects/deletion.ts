@@ -250,11 +250,13 @@ export function planDeletion(served: ServedResource, object: JsonObject, options
   if (finalizers.length === 0 && (marked || !isGraceful)) return { object, remove: true };
   if (marked)
     return { object: setMeta(withFinalizers(object, finalizers), { deletionGracePeriodSeconds: 0 }), remove: false };
-  const generation = metadata['generation'];
+  const generation = (metadata['generation'] ?? 0) as number | bigint;
   const next = setMeta(withFinalizers(object, finalizers), {
     deletionTimestamp: formatTime(nowMs + spanMs(grace)),
     deletionGracePeriodSeconds: grace,
-    ...(typeof generation === 'number' && generation > 0 ? { generation: generation + 1 } : {}),
+    ...(generation > 0 && {
+      generation: typeof generation === 'bigint' ? BigInt.asIntN(64, generation + 1n) : generation + 1,
+    }),
   });
   return { object: next, remove: grace === 0 && finalizers.length === 0, isGraceful };
 }

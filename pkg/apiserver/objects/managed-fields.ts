@@ -23,8 +23,9 @@ import { isPlainManager, type WriteOptions } from './request-options.ts';
 import { subresourceRow, type ResourceTable, type ServedResource } from '../resources/served-resource.ts';
 import { runSliced, type Sliced } from '../../base/work.ts';
 import type { Exchange } from '../responses/exchange.ts';
-import { withEmptyFields } from '../../api/decode/empty-fields.ts';
+import { withTrackedEmptyFields } from '../../api/decode/empty-fields.ts';
 import { orderFields } from '../../api/codec/canonical.ts';
+import { setDefaults } from './write-steps.ts';
 
 /**
  * Tracks which writer owns which field of an object. The algorithm is in pkg/api/apply; this file gives it the versions
@@ -90,8 +91,8 @@ function scopeOf(target: WriterTarget, manager: string): WriteScope {
     subresource,
     filter:
       served.custom === undefined
-        ? fieldFilterOf(served.qualified, subresource, hasStatus)
-        : customFieldFilterOf(subresource, hasStatus),
+        ? fieldFilterOf(served.qualified, subresource, hasStatus, server.table.features)
+        : customFieldFilterOf(subresource, hasStatus, server.table.features),
     manager,
     now: formatTime(server.clock.nowMs()),
   };
@@ -131,8 +132,10 @@ export function* withManagedFields(
   const { served } = target;
   // The managed fields are not compared, so they need no canonical form.
   const compared = served.custom === undefined ? withoutManagedFields(object) : object;
-  const emptyFields = target.exchange.emptyFields?.filter(({ isTracked }) => isTracked);
-  const after = withEmptyFields(inVersion(served, served.storedSchema.canonical(compared)), emptyFields);
+  const after = withTrackedEmptyFields(
+    inVersion(served, served.storedSchema.canonical(compared)),
+    target.exchange.emptyFields,
+  );
   yield;
   const before = old === undefined ? emptyOf(served) : inVersion(served, old);
   const fields = {
@@ -159,8 +162,8 @@ export function withOwnedStatus(
 }
 
 /**
- * Returns the result of a server-side apply to the current object, or to none; in the stored version, with
- * managedFields.
+ * Returns the result of a server-side apply to the current object, or to none; in the stored version, with defaults
+ * and managedFields.
  */
 export function* applyConfig(
   target: WriterTarget,
@@ -179,16 +182,17 @@ export function* applyConfig(
     throw responseFor(err);
   }
   yield;
-  const object = result.object === undefined ? live : decodeApplied(target, config, result.object);
-  return setMeta(toStored(served, object), { managedFields: result.managedFields });
+  const stored =
+    result.object === undefined ? (current ?? empty) : toStored(served, decodeApplied(target, config, result.object));
+  // An unchanged custom resource does not get the defaults of this version, if it is stored in another.
+  return setMeta(result.isMerged ? setDefaults(served, stored) : stored, { managedFields: result.managedFields });
 }
 
 function decodeApplied({ served, exchange }: WriterTarget, config: JsonObject, merged: JsonObject): JsonObject {
   try {
-    const { schema } = served;
-    // Validation rejects the nulls of a configuration, but not those where the apply has emptied a field.
-    const keepsNulls = schema.hasForbiddenNulls?.(config);
-    const { object, emptyFields } = schema.decode(parsedValue(merged), { keepsNulls, wrapsIntegers: true });
+    // Validation also rejects the null that is left where an apply has emptied a field of a custom resource.
+    const options = { keepsNulls: true, wrapsIntegers: true };
+    const { object, emptyFields } = served.schema.decode(parsedValue(merged), options);
     exchange.emptyFields = emptyFields;
     return withKind(object, served);
   } catch (err) {

@@ -9,6 +9,7 @@ import { checkSize } from './check-size.ts';
 import { bodyBytesMax } from './read-body.ts';
 import type { WireFormat } from '../responses/negotiate.ts';
 import { sortKeysDeep } from '../../api/structural/custom-object.ts';
+import { mayBeJson } from '../../api/yaml/limits.ts';
 
 /** A parsed body whose kind has not been checked yet. */
 export interface ParsedBody {
@@ -109,7 +110,7 @@ export async function parseYaml(body: Buffer | string, load: Workload = {}): Pro
 
 /** Returns undefined for other YAML, and for JSON with repeated keys, whose lines only the YAML parser knows. */
 function asJson(text: string): JsonValue | undefined {
-  if (!/^\s*[{[]/.test(text)) return undefined;
+  if (!mayBeJson(text)) return undefined;
   try {
     const { value, duplicates, hasRawNumbers } = parseJson(text);
     if (duplicates !== undefined) return undefined;

@@ -41,7 +41,6 @@ const unprefixedFinalizers: ReadonlySet<string> = new Set([
   'apiextensions.k8s.io',
   'apiregistration.k8s.io',
   'coordination.k8s.io',
-  'events.k8s.io',
   'events',
   'runtimeclasses.node.k8s.io',
   'poddisruptionbudgets.policy',

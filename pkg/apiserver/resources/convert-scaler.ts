@@ -57,7 +57,7 @@ export function scalerFromV2(object: JsonObject): JsonObject {
   const metrics = listAt(objectAt(object, 'spec'), 'metrics');
   const current = listAt(objectAt(object, 'status'), 'currentMetrics');
   const target = metrics.find((metric) => isCpuUtilization(metric, 'target'));
-  const now = current.find((metric) => isCpuUtilization(metric, 'current'));
+  const now = current.findLast((metric) => isCpuUtilization(metric, 'current'));
   const notes = annotations(object);
   store(notes, annotationKeys.metrics, metrics.filter((metric) => !isCpuUtilization(metric, 'target')).map(flatMetric));
   // The v1 field holds only the percentage of the CPU metric, so the annotation repeats the whole metric.

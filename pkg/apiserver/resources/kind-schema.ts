@@ -12,8 +12,6 @@ import type { JsonObject } from '../../base/json.ts';
 export interface KindSchema {
   /** Throws DecodeError. */
   decode(parsed: ParsedJson, options?: DecodeOptions): Decoded;
-  /** Reports whether `decode` would drop or default a null in a custom resource. */
-  hasForbiddenNulls?(object: JsonObject): boolean;
   /** Returns the object in the form that is stored and sent. */
   canonical(object: JsonObject): JsonObject;
   readonly shape: Shape;

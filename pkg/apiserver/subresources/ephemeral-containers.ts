@@ -10,17 +10,17 @@ import { validatePart } from '../objects/write-steps.ts';
 import { setMeta } from '../contracts/object-meta.ts';
 import { partOfObject } from './partial-update.ts';
 import type { Subresource } from './subresource.ts';
-import { sameTyped } from '../../base/same-json.ts';
 import { searched } from '../../api/list-search.ts';
 import type { Features } from '../../api/features/features.ts';
 import { podOptions } from '../../api/kinds/core/pod-options.ts';
 import { generationOf, keptMetadata } from '../../api/strategy.ts';
 import { gatedFieldDropper } from '../../api/kinds/gated-fields.ts';
+import { sameMeaning } from '../../api/same-meaning.ts';
 
 /** Returns the old pod with the spec that a write to a subresource has given it, and with its generation. */
 export function withNewSpec(object: JsonObject, old: JsonObject, spec: JsonObject, features: Features): JsonObject {
   const next = gatedFieldDropper('Pod', features)({ ...old, metadata: keptMetadata(object, old), spec }, old);
-  return sameTyped(next['spec'], old['spec']) ? next : setMeta(next, { generation: generationOf(old) + 1 });
+  return sameMeaning(next['spec'], old['spec']) ? next : setMeta(next, { generation: generationOf(old) + 1 });
 }
 
 /** Ephemeral containers can only be added, not changed or removed. */
@@ -31,7 +31,7 @@ function keptErrors({ spec }: Pod, old: Pod): readonly FieldError[] {
       return [
         forbidden('spec.ephemeralContainers', `existing ephemeral containers "${before.name}" may not be removed\n`),
       ];
-    return sameTyped(same, before)
+    return sameMeaning(same, before)
       ? []
       : [
           forbidden(

@@ -19,8 +19,9 @@ export function partOfObject(rules: ChangeRules): Required<Pick<Subresource, 'ge
       const decoded = await withExpected(target, options.fieldValidation);
       checkName(decoded, name);
       const object = toStored(served, checkNamespace(decoded, served.namespaced, namespace));
-      const { written } = await changeObject(target, { options, compute: () => object, rules });
-      return writeResult(target, 200, written);
+      const creation = served.behavior.allowCreateOnUpdate === true && { createAbsent: () => object };
+      const { written, created } = await changeObject(target, { options, compute: () => object, rules, ...creation });
+      return writeResult(target, created ? 201 : 200, written);
     },
   };
 }

@@ -11,7 +11,7 @@ import type { JsonObject } from '../../base/json.ts';
 import { writeResult } from './write-result.ts';
 import { inSlices } from '../responses/slices.ts';
 
-/** Handles PATCH as a server-side apply. Creates a missing object, but not through a subresource. */
+/** Handles PATCH as a server-side apply. Creates a missing object; through a subresource only if a PUT would. */
 export async function apply(target: Target, options: WriteOptions, rules?: ChangeRules): Promise<ApiResponse> {
   const { served, exchange, name, namespace } = target;
   const body = await readRequestBody(exchange);
@@ -27,7 +27,8 @@ export async function apply(target: Target, options: WriteOptions, rules?: Chang
     options,
     hasManagedFields: true,
     compute: async ({ object }) => placed(await inSlices(exchange, applyConfig(target, config, object, options))),
-    ...(rules === undefined
+    ...(rules && { rules }),
+    ...(rules === undefined || served.behavior.allowCreateOnUpdate === true
       ? {
           createAbsent: async () => {
             const object = await inSlices(exchange, applyConfig(target, config, undefined, options));
@@ -41,7 +42,7 @@ export async function apply(target: Target, options: WriteOptions, rules?: Chang
             return placed(object);
           },
         }
-      : { rules }),
+      : {}),
   });
   return writeResult(target, created ? 201 : 200, written);
 }

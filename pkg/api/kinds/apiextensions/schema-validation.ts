@@ -185,7 +185,10 @@ function* propertyWalks(
   const below =
     rules === undefined
       ? undefined
-      : { ...rules, isRoot: false, uncorrelatable: rules.uncorrelatable ?? (ofKnownType ? undefined : path) };
+      : {
+          ...scopeBelow(schema, rules, true),
+          uncorrelatable: rules.uncorrelatable ?? (ofKnownType ? undefined : path),
+        };
   const found: Found[] = [];
   for (const [name, property] of membersOf(schema['properties'])) {
     if (shouldYield()) yield;
@@ -197,6 +200,11 @@ function* propertyWalks(
     found.push(yield* walk(property, `${path}.properties[${name}]`, own, below));
   }
   return found;
+}
+
+function scopeBelow(schema: JsonObject, rules: RuleScope, hasType: boolean): RuleScope {
+  const isInherited = (rules.inheritedType ?? schema['x-kubernetes-validations']) !== undefined;
+  return { ...rules, isRoot: false, inheritedType: !isInherited ? undefined : hasType ? 'present' : 'missing' };
 }
 
 function times(cardinality: number | undefined, max: unknown): number | undefined {
@@ -221,7 +229,10 @@ function* elementWalks(
       own,
       rules === undefined
         ? undefined
-        : { ...rules, isRoot: false, cardinality: times(rules.cardinality, schema['maxProperties']) },
+        : {
+            ...scopeBelow(schema, rules, ['object', 'array'].includes(String(schema['type']))),
+            cardinality: times(rules.cardinality, schema['maxProperties']),
+          },
     ),
   ];
 }
@@ -243,7 +254,11 @@ function* itemWalks(
       scope,
       rules === undefined
         ? undefined
-        : { ...rules, isRoot: false, uncorrelatable, cardinality: times(rules.cardinality, schema['maxItems']) },
+        : {
+            ...scopeBelow(schema, rules, schema['type'] === 'array'),
+            uncorrelatable,
+            cardinality: times(rules.cardinality, schema['maxItems']),
+          },
     ),
   ];
 }

@@ -18,9 +18,9 @@ import { validateLabelSelector } from '../../selectors/validate-selector.ts';
 import { setAbsent, strategy, withMetadata, mapMember } from '../../strategy.ts';
 import { countErrors, isZeroCount, notOver100Percent, displayRollingUpdate } from './counts.ts';
 import { statusCountErrors } from './status-counts.ts';
-import { sameTyped } from '../../../base/same-json.ts';
-import { perFeatures } from '../../features/features.ts';
+import { perFeatures, type Features } from '../../features/features.ts';
 import { podOptions, type PodOptions } from '../core/pod-options.ts';
+import { sameMeaning } from '../../same-meaning.ts';
 
 const generationNote = 'deprecated.daemonset.template.generation';
 
@@ -40,12 +40,12 @@ function withNote(object: JsonObject, generation: bigint): JsonObject {
 }
 
 function followTemplate(object: DaemonSet, old: DaemonSet): JsonObject {
-  return withNote(object, noteOf(old, 1n) + (sameTyped(object.spec.template, old.spec.template) ? 0n : 1n));
+  return withNote(object, noteOf(old, 1n) + (sameMeaning(object.spec.template, old.spec.template) ? 0n : 1n));
 }
 
-function defaults(object: JsonObject): JsonObject {
+function defaults(object: JsonObject, features: Features): JsonObject {
   return mapMember(withNote(object, noteOf(object)), 'spec', (spec) => {
-    const own = templateDefaults(setAbsent(spec, { updateStrategy: {}, revisionHistoryLimit: 10 }));
+    const own = templateDefaults(setAbsent(spec, { updateStrategy: {}, revisionHistoryLimit: 10 }), features);
     return mapMember(own, 'updateStrategy', (given) => {
       const typed = setAbsent(given, { type: 'RollingUpdate' });
       return typed['type'] === 'RollingUpdate'
@@ -56,7 +56,7 @@ function defaults(object: JsonObject): JsonObject {
               maxSurge: 0,
             }),
           }
-        : typed;
+        : mapMember(typed, 'rollingUpdate', (unused) => setAbsent(unused, { maxUnavailable: 0, maxSurge: 0 }));
     });
   });
 }
@@ -128,7 +128,7 @@ export const daemonSet = perFeatures((features) =>
     generation: true,
     allowUnconditionalUpdate: true,
     defaultPropagation: 'Background',
-    defaults,
+    defaults: (object) => defaults(object, features),
     validate: (object) => validate(object, podOptions(features)),
     validateUpdate: (object, old) => [
       ...validate(object, podOptions(features, old.spec.template.spec)),
@@ -149,7 +149,7 @@ export const daemonSet = perFeatures((features) =>
         ],
       }),
     warnings: (object, old) =>
-      sameTyped(at(object, 'spec', 'template'), at(old, 'spec', 'template'))
+      sameMeaning(at(object, 'spec', 'template'), at(old, 'spec', 'template'))
         ? []
         : podWarnings(object.spec.template, 'spec.template.'),
     columns: columnsOf(

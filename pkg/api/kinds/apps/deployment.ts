@@ -14,13 +14,14 @@ import { formatLabelSelector } from '../../selectors/label-selector.ts';
 import { setAbsent, strategy, mapMember } from '../../strategy.ts';
 import { countErrors, isZeroCount, notOver100Percent, displayRollingUpdate } from './counts.ts';
 import { statusCountErrors } from './status-counts.ts';
-import { perFeatures } from '../../features/features.ts';
+import { perFeatures, type Features } from '../../features/features.ts';
 import { podOptions, type PodOptions } from '../core/pod-options.ts';
 
-function defaults(object: JsonObject): JsonObject {
+function defaults(object: JsonObject, features: Features): JsonObject {
   return mapMember(object, 'spec', (spec) => {
     const own = templateDefaults(
       setAbsent(spec, { replicas: 1, strategy: {}, revisionHistoryLimit: 10, progressDeadlineSeconds: 600 }),
+      features,
     );
     return mapMember(own, 'strategy', (given) => {
       const typed = setAbsent(given, { type: 'RollingUpdate' });
@@ -84,7 +85,7 @@ export const deployment = perFeatures((features) =>
     generation: true,
     allowUnconditionalUpdate: true,
     defaultPropagation: 'Background',
-    defaults,
+    defaults: (object) => defaults(object, features),
     validate: (object) => validate(object, podOptions(features)),
     validateUpdate: (object, old) => [
       ...validate(object, podOptions(features, old.spec.template.spec)),

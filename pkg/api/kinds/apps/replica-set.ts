@@ -33,7 +33,8 @@ export const replicaSet = perFeatures((features) =>
     generation: true,
     allowUnconditionalUpdate: true,
     defaultPropagation: 'Background',
-    defaults: (object) => mapMember(object, 'spec', (spec) => templateDefaults(setAbsent(spec, { replicas: 1 }))),
+    defaults: (object) =>
+      mapMember(object, 'spec', (spec) => templateDefaults(setAbsent(spec, { replicas: 1 }), features)),
     validate: (object) => validate(object, podOptions(features)),
     validateUpdate: (object, old) => [
       ...validate(object, podOptions(features, old.spec.template?.spec)),

@@ -30,9 +30,9 @@ import { mapItems, setAbsent, strategy, mapMember } from '../../strategy.ts';
 import { structValue } from '../../struct-text.ts';
 import { countErrors, isZeroCount, notOver100Percent } from './counts.ts';
 import { statusCountErrors } from './status-counts.ts';
-import { sameTyped } from '../../../base/same-json.ts';
 import { type Features, perFeatures } from '../../features/features.ts';
 import { podOptions, type PodOptions } from '../core/pod-options.ts';
+import { sameMeaning } from '../../same-meaning.ts';
 
 /** Sets an empty `rollingUpdate` only when the type is a default as well, like upstream. */
 function updateStrategyDefaults(given: JsonObject, features: Features): JsonObject {
@@ -58,6 +58,7 @@ function defaults(object: JsonObject, features: Features): JsonObject {
         revisionHistoryLimit: 10,
         persistentVolumeClaimRetentionPolicy: {},
       }),
+      features,
     );
     own = mapMember(own, 'persistentVolumeClaimRetentionPolicy', (policy) =>
       setAbsent(policy, { whenDeleted: 'Retain', whenScaled: 'Retain' }),
@@ -208,7 +209,7 @@ function forbiddenChangeErrors(spec: StatefulSetSpec, old: StatefulSetSpec): rea
     ...Object.fromEntries(mutableFields.map((name) => [name, undefined])),
     volumeClaimTemplates: comparedClaims(each),
   });
-  return sameTyped(immutablePart(spec), immutablePart(old)) ? [] : [forbidden('spec', updateMessage)];
+  return sameMeaning(immutablePart(spec), immutablePart(old)) ? [] : [forbidden('spec', updateMessage)];
 }
 
 function immutableFieldErrors(spec: StatefulSetSpec, old: StatefulSetSpec): readonly FieldError[] {
@@ -220,7 +221,7 @@ function immutableFieldErrors(spec: StatefulSetSpec, old: StatefulSetSpec): read
     });
   return [
     ...immutable('spec.selector', spec.selector, old.selector),
-    ...(sameTyped(comparedClaims(spec), comparedClaims(old))
+    ...(sameMeaning(comparedClaims(spec), comparedClaims(old))
       ? []
       : [invalid('spec.volumeClaimTemplates', shownClaims() ?? null, immutableMessage)]),
     ...immutable('spec.serviceName', spec.serviceName ?? '', old.serviceName ?? ''),

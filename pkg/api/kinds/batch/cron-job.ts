@@ -8,13 +8,13 @@ import { formatLabelSelector } from '../../selectors/label-selector.ts';
 import { setAbsent, strategy, mapMember } from '../../strategy.ts';
 import { jobWarnings, nestedJobDefaults, validateJobSpec } from './job.ts';
 import { isTimeZone, scheduleError } from '../../cron.ts';
-import { perFeatures } from '../../features/features.ts';
+import { perFeatures, type Features } from '../../features/features.ts';
 import { podOptions, type PodOptions } from '../core/pod-options.ts';
 
 /** The controller appends eleven characters to the name of each Job. */
 const nameMax = 52;
 
-function defaults(object: JsonObject): JsonObject {
+function defaults(object: JsonObject, features: Features): JsonObject {
   return mapMember(object, 'spec', (spec) =>
     mapMember(
       setAbsent(spec, {
@@ -24,7 +24,7 @@ function defaults(object: JsonObject): JsonObject {
         failedJobsHistoryLimit: 1,
       }),
       'jobTemplate',
-      (template) => mapMember(template, 'spec', nestedJobDefaults),
+      (template) => mapMember(template, 'spec', (job) => nestedJobDefaults(job, features)),
     ),
   );
 }
@@ -105,7 +105,7 @@ export const cronJob = perFeatures((features) =>
     ...strategy({ generation: true, status: true, initialStatus: {} }),
     generation: true,
     allowUnconditionalUpdate: true,
-    defaults,
+    defaults: (object) => defaults(object, features),
     validate: (object) => validate(object, podOptions(features)),
     validateUpdate: (object, old) =>
       specErrors(object, podOptions(features, old.spec.jobTemplate.spec?.template.spec), old.spec),

@@ -26,12 +26,12 @@ import { sortedKeys } from '../../text.ts';
 import { structValue } from '../../struct-text.ts';
 import { podFailurePolicyErrors, successPolicyErrors } from './job-policies.ts';
 import { jobStatusErrors } from './job-status.ts';
-import { sameTyped } from '../../../base/same-json.ts';
-import { perFeatures } from '../../features/features.ts';
+import { perFeatures, type Features } from '../../features/features.ts';
 import { podOptions, type PodOptions } from '../core/pod-options.ts';
+import { sameMeaning } from '../../same-meaning.ts';
 
 /** Sets the defaults of a Job. A CronJob's template gets them only when a Job is made from it. */
-function jobSpecDefaults(given: JsonObject): JsonObject {
+function jobSpecDefaults(given: JsonObject, features: Features): JsonObject {
   let spec = given;
   if (spec['completions'] === undefined && spec['parallelism'] === undefined)
     spec = { ...spec, completions: 1, parallelism: 1 };
@@ -49,12 +49,12 @@ function jobSpecDefaults(given: JsonObject): JsonObject {
       podReplacementPolicy: spec['podFailurePolicy'] === undefined ? 'TerminatingOrFailed' : 'Failed',
     },
   );
-  return nestedJobDefaults(spec);
+  return nestedJobDefaults(spec, features);
 }
 
 /** Sets the defaults of the types inside a Job's spec, which also apply in a CronJob's template. */
-export function nestedJobDefaults(spec: JsonObject): JsonObject {
-  return mapMember(templateDefaults(spec), 'podFailurePolicy', (policy) =>
+export function nestedJobDefaults(spec: JsonObject, features: Features): JsonObject {
+  return mapMember(templateDefaults(spec, features), 'podFailurePolicy', (policy) =>
     mapItems(policy, 'rules', (rule) =>
       mapItems(rule, 'onPodConditions', (pattern) =>
         (pattern['status'] ?? '') === '' ? { ...pattern, status: 'True' } : pattern,
@@ -331,7 +331,7 @@ function immutablePolicy(
   policy: object | undefined,
   before: object | undefined,
 ): readonly FieldError[] {
-  return sameTyped(policy, before)
+  return sameMeaning(policy, before)
     ? []
     : [invalid(field, policy && structValue(`io.k8s.api.batch.v1.${type}`, policy), immutableMessage)];
 }
@@ -363,7 +363,7 @@ function validateUpdate(object: Job, old: Job, options: PodOptions): readonly Fi
     ...selectorErrors(spec),
     ...completionsErrors(spec, before),
     ...immutable('spec.selector', spec.selector, before.selector),
-    ...(sameTyped(next, current)
+    ...(sameMeaning(next, current)
       ? []
       : [
           invalid(
@@ -442,7 +442,8 @@ export const job = perFeatures((features) =>
     prepareForCreate: (object) => generateSelector((base.prepareForCreate?.(object) ?? object) as Job),
     whenStored: withTemplateLabels,
     generation: true,
-    defaults: (object) => withTemplateLabels(mapMember(object, 'spec', jobSpecDefaults) as Job),
+    defaults: (object) =>
+      withTemplateLabels(mapMember(object, 'spec', (spec) => jobSpecDefaults(spec, features)) as Job),
     validate: (object) => validate(object, podOptions(features)),
     validateUpdate: (object, old) => validateUpdate(object, old, podOptions(features, old.spec.template.spec)),
     validateStatusUpdate: jobStatusErrors,

@@ -4,7 +4,7 @@ import type { FieldError } from '../../behavior.ts';
 import { forbidden, invalid, invalidAll, notSupported, required } from '../../field-errors.ts';
 import { validateAnnotations, validateLabels } from '../../meta/validate.ts';
 import { checkDns1123Label, checkDns1123Subdomain, checkQualifiedName } from '../../names.ts';
-import { isNegativeQuantity, isZeroQuantity, quantityToNumber } from '../../quantity.ts';
+import { isNegativeQuantity, isZeroQuantity, quantityToNumber, validatedAmount } from '../../quantity.ts';
 import { validateLabelSelector } from '../../selectors/validate-selector.ts';
 import { isNativeResource } from './resource-names.ts';
 import { sameTyped } from '../../../base/same-json.ts';
@@ -115,7 +115,7 @@ function resizedNameErrors(name: string, field: string): readonly FieldError[] {
 }
 
 const amountErrors = (value: string, field: string): readonly FieldError[] =>
-  isNegativeQuantity(value)
+  validatedAmount(value, 0) < 0
     ? [invalid(field, Math.ceil(quantityToNumber(value)), 'must be a valid resource quantity')]
     : [];
 

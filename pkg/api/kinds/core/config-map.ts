@@ -35,8 +35,9 @@ function validateUpdate(object: ConfigMap, old: ConfigMap): readonly FieldError[
   if (old['immutable'] === true) {
     const message = 'field is immutable when `immutable` is set';
     if (object['immutable'] !== true) errors.push(forbidden('immutable', message));
-    for (const field of ['data', 'binaryData'] as const)
-      if (!sameTyped(object[field], old[field])) errors.push(forbidden(field, message));
+    // Upstream defaults only `data` to an empty map.
+    if (!sameTyped(object['data'] ?? {}, old['data'] ?? {})) errors.push(forbidden('data', message));
+    if (!sameTyped(object['binaryData'], old['binaryData'])) errors.push(forbidden('binaryData', message));
   }
   return [...errors, ...validate(object)];
 }

@@ -13,7 +13,7 @@ import {
   toleratingOld,
 } from '../../field-errors.ts';
 import { checkDns1123Label, checkDns1123Subdomain } from '../../names.ts';
-import { isNegativeQuantity, isZeroQuantity, quantityToNumber } from '../../quantity.ts';
+import { isNegativeQuantity, isZeroQuantity, quantityToNumber, validatedAmount } from '../../quantity.ts';
 import { setAbsent, strategy, mapMember } from '../../strategy.ts';
 import { membersDiff, structValue } from '../../struct-text.ts';
 import { accessModeErrors } from './claim-validation.ts';
@@ -146,7 +146,7 @@ function capacityErrors(capacity: Readonly<Record<string, string>> | undefined):
     errors.push(notSupported('spec.capacity', capacity ?? null, ['storage']));
   for (const name of names) {
     const value = capacity?.[name] ?? '0';
-    if (isNegativeQuantity(value))
+    if (validatedAmount(value, 0) < 0)
       errors.push(
         invalid(`spec.capacity[${name}]`, Math.ceil(quantityToNumber(value)), 'must be a valid resource quantity'),
       );

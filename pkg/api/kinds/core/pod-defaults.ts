@@ -1,6 +1,6 @@
 /** Defaults of pods and pod templates that are not in the schema. */
 import type { JsonObject, JsonValue } from '../../../base/json.ts';
-import { defaultFeatures } from '../../features/features.ts';
+import { defaultFeatures, type Features } from '../../features/features.ts';
 import { mapItems, setAbsent, withMembers, mapMember } from '../../strategy.ts';
 import { defaultPodResources } from './pod-level-defaults.ts';
 import { spend } from '../../../base/work.ts';
@@ -92,10 +92,6 @@ const volumeDefaults: Readonly<Record<string, (source: JsonObject) => JsonObject
   downwardAPI: downwardDefaults,
   projected: projectedDefaults,
   hostPath: (source) => setAbsent(source, { type: '' }),
-  image: (source) =>
-    setAbsent(source, {
-      pullPolicy: defaultPullPolicy(typeof source['reference'] === 'string' ? source['reference'] : ''),
-    }),
   ephemeral: (source) =>
     mapMember(source, 'volumeClaimTemplate', (template) => mapMember(template, 'spec', claimSpecDefaults)),
 };
@@ -105,11 +101,14 @@ export function claimSpecDefaults(spec: JsonObject): JsonObject {
   return setAbsent(spec, { volumeMode: 'Filesystem' });
 }
 
-function volumeSourceDefaults(volume: JsonObject): JsonObject {
+function volumeSourceDefaults(volume: JsonObject, features: Features): JsonObject {
   if (Object.keys(volume).every((key) => key === 'name')) return { ...volume, emptyDir: {} };
   let result = volume;
   for (const [source, change] of Object.entries(volumeDefaults)) result = mapMember(result, source, change);
-  return result;
+  if (!features.enabled('ImageVolume')) return result;
+  return mapMember(result, 'image', (image) =>
+    setAbsent(image, { pullPolicy: defaultPullPolicy(String(image['reference'] ?? '')) }),
+  );
 }
 
 /** Sets serviceAccountName and its deprecated name serviceAccount to the same value. */
@@ -119,7 +118,7 @@ function serviceAccountAlias(spec: JsonObject): JsonObject {
 }
 
 /** Sets the defaults of a pod spec in a pod or a template. */
-export function podSpecDefaults(spec: JsonObject): JsonObject {
+function podSpecDefaults(spec: JsonObject, features: Features): JsonObject {
   let result = setAbsent(serviceAccountAlias(spec), {
     dnsPolicy: 'ClusterFirst',
     restartPolicy: 'Always',
@@ -129,12 +128,14 @@ export function podSpecDefaults(spec: JsonObject): JsonObject {
   });
   for (const list of ['initContainers', 'containers', 'ephemeralContainers'])
     result = mapItems(result, list, containerDefaults);
-  return mapItems(result, 'volumes', volumeSourceDefaults);
+  return mapItems(result, 'volumes', (volume) => volumeSourceDefaults(volume, features));
 }
 
 /** Sets the defaults of the template in {template: {spec}}. */
-export function templateDefaults(holder: JsonObject): JsonObject {
-  return mapMember(holder, 'template', (template) => mapMember(template, 'spec', podSpecDefaults));
+export function templateDefaults(holder: JsonObject, features: Features): JsonObject {
+  return mapMember(holder, 'template', (template) =>
+    mapMember(template, 'spec', (spec) => podSpecDefaults(spec, features)),
+  );
 }
 
 function resourceDefaults(container: JsonObject): JsonObject {
@@ -162,7 +163,7 @@ function hostPortDefaults(container: JsonObject): JsonObject {
 /** Sets the defaults of a pod, including those that templates do not get. */
 export function podDefaults(pod: JsonObject, features = defaultFeatures): JsonObject {
   return mapMember(pod, 'spec', (spec) => {
-    let result = setAbsent(podSpecDefaults(spec), { enableServiceLinks: true });
+    let result = setAbsent(podSpecDefaults(spec, features), { enableServiceLinks: true });
     for (const list of ['initContainers', 'containers']) {
       result = mapItems(result, list, resourceDefaults);
       if (result['hostNetwork'] === true) result = mapItems(result, list, hostPortDefaults);

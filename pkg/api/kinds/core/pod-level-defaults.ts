@@ -34,11 +34,17 @@ function withResources(spec: JsonObject, limits: ResourceList): JsonObject {
   };
 }
 
+/** Returns the containers' limits of the huge pages that the pod does not request itself. */
+function hugePageLimits(spec: JsonObject): ResourceList {
+  const { requests } = ownResources(spec);
+  return only(podLimits(containersOf(spec)), (name) => isHugePages(name) && !Object.hasOwn(requests, name));
+}
+
 /** The defaults without PodLevelResourcesFixDefaulting: limits for huge pages, and requests if there are limits. */
 export function defaultPodResources(spec: JsonObject): JsonObject {
   const own = ownResources(spec);
   if (isEmpty(own.limits) && isEmpty(own.requests)) return spec;
-  const limits = { ...only(podLimits(containersOf(spec)), isHugePages), ...own.limits };
+  const limits = { ...hugePageLimits(spec), ...own.limits };
   return isEmpty(limits) ? spec : withResources(spec, limits);
 }
 
@@ -51,7 +57,7 @@ export function completePodResources(spec: JsonObject): JsonObject {
   if (isEmpty(own.limits) && isEmpty(own.requests)) return spec;
   const pod = containersOf(spec);
   const sums = podLimits(pod);
-  const hugePages = only(sums, (name) => isHugePages(name) && !Object.hasOwn(own.requests, name));
+  const hugePages = hugePageLimits(spec);
   const { requests } = ownResources(withResources(spec, { ...hugePages, ...own.limits }));
   const { containers = [], initContainers = [], ephemeralContainers = [] } = pod.spec;
   const all = [...containers, ...initContainers, ...ephemeralContainers];

@@ -7,10 +7,10 @@ import { isMirrorPod, isSidecar } from '../../pod.ts';
 import { computeQosClass, qosClass, type ResourceList } from '../../resources.ts';
 import { withMembers } from '../../strategy.ts';
 import { validatePod } from './pod-validation.ts';
-import { sameTyped } from '../../../base/same-json.ts';
 import type { Features } from '../../features/features.ts';
 import { completePodResources, keepPodResources } from './pod-level-defaults.ts';
 import { podOptions } from './pod-options.ts';
+import { sameMeaning } from '../../same-meaning.ts';
 
 const lists = ['initContainers', 'containers'] as const;
 const mutableMessage = 'only cpu and memory resources are mutable';
@@ -64,7 +64,7 @@ function withOldCompute(
 }
 
 const sameContainer = (next: Container, old: Container): boolean =>
-  sameTyped(
+  sameMeaning(
     { ...next, resources: withOldCompute(next.resources, old.resources) },
     { ...old, resources: withOldCompute(old.resources, old.resources, old.resources?.claims) },
   );
@@ -89,7 +89,7 @@ function podLevelErrors({ spec: { resources: next } }: Pod, { spec: { resources:
   if (!isSet(next) && !isSet(old)) return [];
   if (old !== undefined && next === undefined)
     return [forbidden('spec.resources', 'pod-level resources cannot be removed')];
-  const same = sameTyped(withOldCompute(next, old, next?.claims), withOldCompute(old, old, old?.claims));
+  const same = sameMeaning(withOldCompute(next, old, next?.claims), withOldCompute(old, old, old?.claims));
   return [
     ...(old === undefined ? [] : removedErrors(next, old, 'spec.resources', 'pod-level ')),
     ...(same ? [] : [forbidden('spec', `${mutableMessage} at pod-level`)]),
@@ -119,11 +119,11 @@ function initContainerErrors(
   features: Features,
 ): readonly FieldError[] {
   if (!isResizable(next, features))
-    return sameTyped(next, old) ? [] : [forbidden('spec', 'resources for non-sidecar init containers are immutable')];
+    return sameMeaning(next, old) ? [] : [forbidden('spec', 'resources for non-sidecar init containers are immutable')];
   const errors: FieldError[] = sameContainer(next, old)
     ? []
     : [forbidden(field, 'only cpu and memory resources for init or sidecar containers are mutable')];
-  if (isSidecar(next) || sameTyped(next, old)) return errors;
+  if (isSidecar(next) || sameMeaning(next, old)) return errors;
   const restarting = (next.resizePolicy ?? []).filter(({ restartPolicy }) => restartPolicy === 'RestartContainer');
   return [
     ...errors,

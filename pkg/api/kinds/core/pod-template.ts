@@ -18,7 +18,7 @@ export const podTemplate = perFeatures((features) =>
     ...strategy({ generation: true }),
     generation: true,
     allowUnconditionalUpdate: true,
-    defaults: templateDefaults,
+    defaults: (object) => templateDefaults(object, features),
     validate: (object) => validate(object, podOptions(features)),
     validateUpdate: (object, old) => validate(object, podOptions(features, templateOf(old).spec)),
     warnings: (object, old) => (sameGeneration(object, old) ? [] : podWarnings(templateOf(object), 'template.')),

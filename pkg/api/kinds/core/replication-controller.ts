@@ -9,15 +9,15 @@ import { strategy, mapMember } from '../../strategy.ts';
 import { templateDefaults } from './pod-defaults.ts';
 import { validateAlwaysTemplate, workloadWarnings } from './template-validation.ts';
 import { statusCountErrors } from '../apps/status-counts.ts';
-import { perFeatures } from '../../features/features.ts';
+import { perFeatures, type Features } from '../../features/features.ts';
 import { podOptions, type PodOptions } from './pod-options.ts';
 
 type LabelMap = Readonly<Record<string, string>>;
 
 /** Uses the template's labels when the selector or the labels are missing. */
-function defaults(object: JsonObject): JsonObject {
+function defaults(object: JsonObject, features: Features): JsonObject {
   const withSpec = mapMember(object, 'spec', (spec) => {
-    const own = templateDefaults(spec);
+    const own = templateDefaults(spec, features);
     const labels = metadataOf((own['template'] ?? {}) as JsonObject)['labels'];
     return labels !== undefined && Object.keys((own['selector'] ?? {}) as object).length === 0
       ? { ...own, selector: labels }
@@ -50,7 +50,7 @@ export const replicationController = perFeatures((features) =>
     generation: true,
     allowUnconditionalUpdate: true,
     defaultPropagation: 'Orphan',
-    defaults,
+    defaults: (object) => defaults(object, features),
     validate: (object) => validate(object, podOptions(features)),
     validateUpdate: (object, old) => validate(object, podOptions(features, old.spec.template?.spec)),
     validateStatusUpdate: (object, old) =>

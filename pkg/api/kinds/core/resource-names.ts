@@ -2,7 +2,7 @@
 import type { FieldError } from '../../behavior.ts';
 import { invalid, invalidAll } from '../../field-errors.ts';
 import { checkQualifiedName } from '../../names.ts';
-import { isNegativeQuantity, parseQuantity } from '../../quantity.ts';
+import { isNegativeQuantity, validatedAmount } from '../../quantity.ts';
 
 const standardContainerResources = new Set(['cpu', 'memory', 'ephemeral-storage']);
 const standardResources = new Set([
@@ -101,7 +101,7 @@ const integerResources = new Set([
 export function resourceValueErrors(name: string, value: string, field: string): readonly FieldError[] {
   const errors: FieldError[] = [];
   if (isNegativeQuantity(value)) errors.push(invalid(field, value, 'must be greater than or equal to 0'));
-  if ((integerResources.has(name) || isExtendedResource(name)) && parseQuantity(value).nano % 1_000_000_000n !== 0n)
+  if ((integerResources.has(name) || isExtendedResource(name)) && validatedAmount(value, -3) % 1000n !== 0n)
     errors.push(invalid(field, value, 'must be an integer'));
   return errors;
 }

@@ -120,7 +120,7 @@ export function validatePodLevelResources(
   const path = `${field}.resources`;
   if (spec.os?.name === 'windows') return [forbidden(path, 'may not be set for a windows pod')];
   return [
-    ...((resources.claims ?? []).length > 0
+    ...(resources.claims !== undefined
       ? [forbidden(`${path}.claims`, 'claims may not be set for Resources at pod-level')]
       : []),
     ...requirementErrors(resources, path, podResourceNameErrors),

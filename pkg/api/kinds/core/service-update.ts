@@ -70,7 +70,10 @@ function droppedMembers(spec: ServiceSpec, before: ServiceSpec): Members {
     nodePorts(spec).every((port) => isListed(nodePorts(before), port));
   const balanced = ({ type }: ServiceSpec): boolean => type === 'LoadBalancer';
   return {
-    ...lost(needsClusterIp, 'clusterIP', 'clusterIPs'),
+    // An older client sends only clusterIP.
+    ...(spec.clusterIPs === undefined
+      ? lost(needsClusterIp, 'clusterIP')
+      : lost(needsClusterIp, 'clusterIP', 'clusterIPs')),
     ...lost(needsClusterIp, 'ipFamilies'),
     ...lost(needsClusterIp, 'ipFamilyPolicy'),
     ...(bare ? { ports: spec.ports?.map(({ nodePort: _, ...port }) => port) } : {}),

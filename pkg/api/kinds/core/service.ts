@@ -4,7 +4,7 @@ import { ipWarnings } from '../../addresses.ts';
 import { behaviorFor } from '../../behavior.ts';
 import { age, cells, columnsOf, nameOf, stringAt } from '../../columns.ts';
 import { formatLabels } from '../../selectors/label-selector.ts';
-import { mapItems, setAbsent, strategy, withMembers, mapMember } from '../../strategy.ts';
+import { mapItems, setAbsent, strategy, withMembers, mapMember, withSpec } from '../../strategy.ts';
 import { dropUnneeded, isExposed } from './service-update.ts';
 import {
   serviceWarnings,
@@ -62,12 +62,11 @@ function defaults(object: JsonObject): JsonObject {
 
 const base = strategy({ status: true, initialStatus: { loadBalancer: {} } });
 
-/** An ExternalName Service has no internalTrafficPolicy, but upstream stores one that the client has sent. */
-function withoutInternalPolicy(object: Service): JsonObject {
-  const { type, internalTrafficPolicy } = object.spec;
-  return type === 'ExternalName' && internalTrafficPolicy !== undefined
-    ? mapMember(object, 'spec', (spec) => withMembers(spec, { internalTrafficPolicy: undefined }))
-    : object;
+/** Upstream stores an internalTrafficPolicy and a lone clusterIP that a client has given an ExternalName Service. */
+function whenRead(object: Service): JsonObject {
+  const { type, internalTrafficPolicy, clusterIP } = object.spec;
+  if (type !== 'ExternalName' || (internalTrafficPolicy ?? clusterIP) === undefined) return object;
+  return withSpec(object, { internalTrafficPolicy: undefined, clusterIPs: clusterIP && [clusterIP] });
 }
 
 function externalIps(service: Service): string {
@@ -98,7 +97,7 @@ function portsCell(spec: ServiceSpec): string {
 const common = behaviorFor<Service>({
   ...base,
   prepareForUpdate: (object, old) => dropUnneeded((base.prepareForUpdate?.(object, old) ?? object) as Service, old),
-  whenRead: withoutInternalPolicy,
+  whenRead,
   allowUnconditionalUpdate: true,
   allowCreateOnUpdate: true,
   defaults,

@@ -159,7 +159,7 @@ function addressWarnings({ metadata, endpoints = [] }: EndpointSlice): readonly 
 
 export const endpointSlice = behaviorFor<EndpointSlice>({
   prepareForCreate: (object) => dropEmpty(dropTopology(base.prepareForCreate?.(object) ?? object)),
-  prepareForUpdate: (object, old) => base.prepareForUpdate?.(dropEmpty(dropTopology(object, old)), old) ?? object,
+  prepareForUpdate: (object, old) => dropEmpty(dropTopology(base.prepareForUpdate?.(object, old) ?? object, old)),
   generation: true,
   allowUnconditionalUpdate: true,
   defaults: (object) => mapItems(object, 'ports', (port) => setAbsent(port, { name: '', protocol: 'TCP' })),

@@ -24,8 +24,8 @@ import {
 } from './checks.ts';
 import { requestNameErrors, requestNamesOf, deviceTolerationErrors, type RequestNames } from './claim-validation.ts';
 import { bindingConditionErrors } from './slice-validation.ts';
-import { sameTyped } from '../../../base/same-json.ts';
 import { searched } from '../../list-search.ts';
+import { sameMeaning } from '../../same-meaning.ts';
 
 const consumersMax = 256;
 const conditionsMax = 8;
@@ -38,7 +38,7 @@ export function resourceClaimStatusErrors(object: JsonObject, old: JsonObject): 
     (claim) => at(claim, 'status', 'allocation') as JsonObject | undefined,
   );
   const names = requestNamesOf(at(object, 'spec', 'devices') as JsonObject | undefined);
-  const changed = allocation !== undefined && oldAllocation !== undefined && !sameTyped(allocation, oldAllocation);
+  const changed = allocation !== undefined && oldAllocation !== undefined && !sameMeaning(allocation, oldAllocation);
   return [
     ...consumerErrors(object, old),
     ...deviceErrors(object),
@@ -76,7 +76,7 @@ function consumerErrors(object: JsonObject, old: JsonObject): readonly FieldErro
   if (consumers.length === 0) return errors;
   if (at(object, 'status', 'allocation') === undefined)
     return [...errors, forbidden(field, 'may not be specified when `allocated` is not set')];
-  const added = consumers.some((consumer) => !searched(before).some((known) => sameTyped(known, consumer)));
+  const added = consumers.some((consumer) => !searched(before).some((known) => sameMeaning(known, consumer)));
   const goes = stringAt(object, 'metadata', 'deletionTimestamp') !== '';
   return added && goes
     ? [

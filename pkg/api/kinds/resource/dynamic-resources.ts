@@ -15,7 +15,7 @@ import { resourceClaimStatusErrors, withoutReleasedDevices } from './claim-statu
 import { claimSpecErrors } from './claim-validation.ts';
 import { selectorErrors } from './device-selectors.ts';
 import { deviceTaintErrors, sliceSpecErrors, sliceUpdateErrors } from './slice-validation.ts';
-import { sameTyped } from '../../../base/same-json.ts';
+import { sameMeaning } from '../../same-meaning.ts';
 
 function exactDefaults(request: JsonObject): JsonObject {
   const own = setAbsent(request, { allocationMode: 'ExactCount' });
@@ -45,7 +45,7 @@ const claimSpecDefaults = (spec: JsonObject): JsonObject =>
 const immutableSpec =
   (type: string) =>
   (object: JsonObject, old: JsonObject): readonly FieldError[] => {
-    if (sameTyped(object['spec'], old['spec'])) return [];
+    if (sameMeaning(object['spec'], old['spec'])) return [];
     const { Metadata: metadata, ...shown } = structValue(`io.k8s.api.resource.v1.${type}`, object['spec']);
     return [invalid('spec', { ...(metadata as JsonObject | undefined), ...shown }, 'field is immutable')];
   };

@@ -27,6 +27,7 @@ import { structValue } from '../../struct-text.ts';
 import { byteLength } from '../../text.ts';
 import { sameTyped } from '../../../base/same-json.ts';
 import { firstIndex } from '../../list-search.ts';
+import { sameMeaning } from '../../same-meaning.ts';
 
 const tokenSecondsMin = 600;
 const updatePeriodMin = 10;
@@ -283,7 +284,7 @@ export const volumeAttachment = perFeatures((features) =>
     validate: validateAttachment,
     validateUpdate: (object, old) => [
       ...validateAttachment(object),
-      ...(sameTyped(object['spec'], old['spec'])
+      ...(sameMeaning(object['spec'], old['spec'])
         ? []
         : [
             invalid(
