@@ -3,26 +3,22 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { version as coxswainVersion } from '../../../package.json';
-import { SystemClock } from '../../../pkg/base/clock.ts';
 import { readDuration } from '../../../pkg/base/duration.ts';
 import { OptionError } from '../../../pkg/base/option-error.ts';
-import { writesToHost } from '../../../pkg/cluster/backends/backend.ts';
 import { ClusterError } from '../../../pkg/cluster/contracts/cluster-error.ts';
 import { apiPort, isControlPlane, kindHostname } from '../../../pkg/cluster/contracts/topology.ts';
 import { archivePrefix, enginePrefix } from '../../../pkg/cluster/images/image-source.ts';
-import type { LocalCluster } from '../../../pkg/cluster/lifecycle/local-cluster.ts';
 import type { NamedClusters } from '../../../pkg/cluster/named/named-clusters.ts';
 import { readConfigFile } from '../../../pkg/cluster/settings/config-file.ts';
 import { kindConfig } from '../../../pkg/cluster/settings/kind-config.ts';
 import { choiceOf, withSource } from '../../../pkg/cluster/settings/spec-values.ts';
-import { stopWorkloads } from '../../../pkg/cluster/shutdown/stop-workloads.ts';
 import { readManifest } from '../../../pkg/cluster/snapshot/open-cluster.ts';
 import { CommandLine } from '../command-line.ts';
 import { shells } from '../commands.ts';
 import { completionScripts } from '../completion.ts';
 import { load, logs } from '../inspection.ts';
 import { checkRequest, createNamed } from '../lifecycle.ts';
-import { Session, type Action } from '../session.ts';
+import type { Action, Session } from '../session.ts';
 import { kindClusters } from './clusters.ts';
 import type { KindCommand } from './commands.ts';
 import { EngineCommand } from './docker/engine-command.ts';
@@ -34,7 +30,8 @@ import { profiles } from '../../../pkg/cluster/settings/profiles.ts';
 /** The release of kind whose command line and config file are accepted. */
 export const kindVersion = '0.32.0';
 
-const stopPodsMsMax = 5_000;
+/** kind kills the pods at once. Those that can write to the host get a few seconds, instead of their grace periods. */
+const podsMsMax = 5_000;
 
 const output = (line: string): void => void process.stdout.write(`${line}\n`);
 const givenName = (line: CommandLine): string | undefined =>
@@ -98,23 +95,13 @@ async function createCluster(line: CommandLine, session: Session): Promise<void>
   if (docker !== undefined) await joinKindNetwork(new EngineCommand(docker), clusters.directoryOf(name));
 }
 
-/** kind kills the pods at once. Those that can write to the host get a few seconds, instead of their grace periods. */
-async function stopPodsBriefly(cluster: LocalCluster, session: Session): Promise<void> {
-  if (cluster.record?.isComplete !== true || !writesToHost(cluster.spec)) return;
-  const nodes = (await cluster.status()).nodes.filter(({ isUp }) => isUp);
-  const quiet = new Session(session.reports, 'none').host();
-  await stopWorkloads(nodes, { ...quiet, clock: new SystemClock() }, AbortSignal.timeout(stopPodsMsMax));
-}
-
 async function deleteNamed(wanted: readonly string[], line: CommandLine, session: Session): Promise<void> {
   const { clusters, names } = kindClusters(session);
   for (const name of wanted) {
     session.selector = { name, isAmbiguous: true };
     session.print(`Deleting cluster "${name}" ...`);
-    if (names.includes(name)) {
-      await stopPodsBriefly(clusters.get(name), session);
-      await clusters.delete(name, fileOf(line), { force: true });
-    } else if (clusters.names().includes(name))
+    if (names.includes(name)) await clusters.delete(name, fileOf(line), { podsMsMax });
+    else if (clusters.names().includes(name))
       session.warn(`keeping the cluster "${name}", which kind did not create; "coxswain delete" deletes it`);
   }
 }

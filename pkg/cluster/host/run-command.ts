@@ -8,6 +8,11 @@ import { onAbort } from '../../base/signals.ts';
 
 type Outputs = Readonly<Record<'stdout' | 'stderr', Readable>>;
 
+/** Returns the exit code that a shell would report for a process that has ended: 128 + n after signal n. */
+export function exitCodeOf({ exitCode, signalCode }: ChildProcess): number {
+  return exitCode ?? 128 + (signalCode === null ? 0 : constants.signals[signalCode]);
+}
+
 /**
  * Runs a command on the host and waits for it to exit. Throws only if it cannot be started. Unlike `signal`, `interrupt`
  * lets the command clean up: it sends SIGINT and keeps waiting.
@@ -41,9 +46,9 @@ export function runCommand(
         new ClusterError('missing-program', `cannot run ${program}: ${cause.message}`, `install ${program}`, { cause }),
       );
     });
-    child.on('close', (code, signal) => {
+    child.on('close', () => {
       resolve({
-        code: code ?? 128 + (signal === null ? 0 : constants.signals[signal]),
+        code: exitCodeOf(child),
         stdout: Buffer.concat(stdout).toString(),
         stderr: Buffer.concat(stderr).toString(),
       });

@@ -6,6 +6,7 @@ import type { CompleteSpec } from '../settings/cluster-spec.ts';
 import { plannedNodes } from '../settings/resolve.ts';
 import { layoutOf, sandboxFiles, sandboxOf, stateFiles } from '../state/layout.ts';
 import { fakeBackend, quietHost, startedCluster } from '../testing/fake-backend.ts';
+import { FakeNode } from '../testing/fake-node.ts';
 import { LocalCluster } from './local-cluster.ts';
 
 let directory = '';
@@ -79,4 +80,18 @@ test('an upgrade applies the settings of its command', async () => {
   await new LocalCluster(directory, host, { offline: true }).upgrade();
   expect(upgraded).toEqual([true]);
   expect(new LocalCluster(directory, host).spec.offline).toBe(true);
+});
+
+test('a deletion with a time limit stops only the pods that can write to the host, and prints nothing', async () => {
+  for (const readOnly of [true, false]) {
+    const node = new FakeNode('m-k8s', () => ({ code: 1 }));
+    const stop = jest.fn();
+    const print = jest.fn();
+    const host = hostWith(() => ({ stop, status: async () => ({ state: 'running', nodes: [node], installed: {} }) }));
+    const spec = { driver: 'namespaces', mounts: [{ hostPath: directory, nodePath: '/src', readOnly }] } as const;
+    await stateFiles.record.write(directory, { version: 1, isComplete: true, spec });
+    await new LocalCluster(directory, { ...host, print }).delete({ podsMsMax: 5_000 });
+    expect(node.commands).toEqual(readOnly ? [] : ['coxswain cluster stop-pods']);
+    expect([stop.mock.calls, print.mock.calls]).toEqual([[], []]);
+  }
 });

@@ -1,7 +1,9 @@
 import { existsSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { SystemClock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
+import { Progress } from '../contracts/progress.ts';
 import { hostnameOfNode } from '../contracts/topology.ts';
 import type { DriverFeature } from '../contracts/driver-features.ts';
 import type { DownOptions, StopOptions } from '../contracts/node.ts';
@@ -15,6 +17,7 @@ import {
   type CompleteSpec,
 } from '../settings/cluster-spec.ts';
 import { type ShutdownResult, throwIfInterrupted } from '../shutdown/shut-down.ts';
+import { stopWorkloads } from '../shutdown/stop-workloads.ts';
 import { observeCluster } from './observe.ts';
 import { planCluster, type ClusterRequest } from './plan.ts';
 import { runPlan } from './run-plan.ts';
@@ -44,7 +47,10 @@ export type StartOptions = Partial<
   Pick<ClusterRequest, 'profile' | 'from' | 'source' | 'hasImages' | 'reservedPorts' | 'cleansUp'>
 >;
 
-export type DeleteOptions = StopOptions & Pick<DownOptions, 'keepsSharedImages'>;
+export interface DeleteOptions extends StopOptions, Pick<DownOptions, 'keepsSharedImages'> {
+  /** Gives the pods only this long to exit, and reports nothing about them. */
+  readonly podsMsMax?: number;
+}
 
 export interface RunningCluster extends Pick<StartedCluster, 'nodes' | 'dashboardUrl' | 'notice'> {
   readonly stateDirectory: string;
@@ -63,6 +69,13 @@ function requireWritable(file: string): void {
     );
   if (existsSync(file) && !statSync(file).isFile())
     throw new ClusterError('bad-file', `${file} is not a file`, 'specify the path of a regular file');
+}
+
+async function stopPodsWithin(limitMs: number, backend: ClusterBackend, { bundle }: ClusterHost): Promise<void> {
+  const nodes = (await backend.status()).nodes.filter(({ isUp }) => isUp);
+  const print = (): void => undefined;
+  const options = { bundle, print, progress: new Progress(print, () => 0, false), clock: new SystemClock() };
+  await stopWorkloads(nodes, options, AbortSignal.timeout(limitMs));
 }
 
 /**
@@ -192,7 +205,7 @@ export class LocalCluster {
   }
 
   /** Removes the nodes and their data. With `purge`, it also removes the built images and the kubeconfig file. */
-  async delete({ purge = false, force = false, keepsSharedImages }: DeleteOptions = {}): Promise<void> {
+  async delete({ purge = false, force = false, keepsSharedImages, podsMsMax }: DeleteOptions = {}): Promise<void> {
     const { stateDirectory } = this;
     await this.locked(async () => {
       await checkRemovable(stateDirectory, purge ? 'everything' : 'nodes');
@@ -202,7 +215,9 @@ export class LocalCluster {
       // Neither a full disk nor a damaged file may keep the cluster from being deleted.
       const warn = (err: unknown): void => this.#host.print(`Warning: cannot stop the pods: ${errorMessage(err)}`);
       if (own?.isComplete === true && writesToHost(spec) && !force)
-        await backend.stop(false).then(throwIfInterrupted, warn);
+        await (podsMsMax === undefined
+          ? backend.stop(false).then(throwIfInterrupted, warn)
+          : stopPodsWithin(podsMsMax, backend, this.#host).catch(warn));
       await this.#host.progress.phase('nodes deleted', () => backend.delete({ purge, keepsSharedImages }));
       if (purge) await removeKubeconfig(stateDirectory);
       if (own === undefined || own.spec.driver === spec.driver) await removeRecord(stateDirectory);
@@ -211,10 +226,10 @@ export class LocalCluster {
   }
 
   /** Removes the nodes and all of the cluster's files. Images in the user's cache and in Docker are kept. */
-  async remove(force = false): Promise<void> {
+  async remove(options: DeleteOptions = {}): Promise<void> {
     const { stateDirectory } = this;
     if (hasRecord(stateDirectory) || driverOfFiles(stateDirectory) !== undefined)
-      await this.delete({ purge: true, keepsSharedImages: true, force });
+      await this.delete({ ...options, purge: true, keepsSharedImages: true });
     await removeClusterFiles(stateDirectory, 'everything');
   }
 

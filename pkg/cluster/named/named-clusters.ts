@@ -11,7 +11,12 @@ import { checkSpec, type ClusterSpec, hasSetting } from '../settings/cluster-spe
 import { currentContext } from './current-context.ts';
 import { clustersDirectory } from './home-directories.ts';
 import { entriesOf, entryNames, withContext, withoutContext, type EntryNames } from './kubeconfig-text.ts';
-import { LocalCluster, type RunningCluster, type StartOptions } from '../lifecycle/local-cluster.ts';
+import {
+  LocalCluster,
+  type DeleteOptions,
+  type RunningCluster,
+  type StartOptions,
+} from '../lifecycle/local-cluster.ts';
 import { checkUpdatable, kubeconfigFiles, kubeconfigTargets, updateKubeconfig } from './user-kubeconfig.ts';
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
 import { lockHolder } from '../state/cluster-lock.ts';
@@ -258,18 +263,18 @@ export class NamedClusters {
   }
 
   /** Deletes a cluster and its context. Returns false when there was no such cluster. */
-  delete(name: string, kubeconfig?: string, { force = false } = {}): Promise<boolean> {
-    return this.#delete(name, kubeconfig === undefined ? [] : [kubeconfig], () => true, force);
+  delete(name: string, kubeconfig?: string, options?: DeleteOptions): Promise<boolean> {
+    return this.#delete(name, kubeconfig === undefined ? [] : [kubeconfig], () => true, options);
   }
 
-  async #delete(name: string, extra: readonly string[], isDue: () => boolean, force = false): Promise<boolean> {
+  async #delete(name: string, extra: readonly string[], isDue: () => boolean, how?: DeleteOptions): Promise<boolean> {
     const cluster = new LocalCluster(this.directoryOf(name), this.#host);
     if (!existsSync(cluster.stateDirectory)) return false;
     const existed = await cluster.locked(async () => {
       if (!isDue()) return false;
       const had = hasCluster(cluster.stateDirectory);
       const record = this.#readableRecord(name);
-      await cluster.remove(force);
+      await cluster.remove(how);
       if (had) await this.#removeContext(name, record, extra);
       return had;
     });

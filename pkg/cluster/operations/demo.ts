@@ -4,6 +4,7 @@ import { builtInKubectl } from '../host/built-in-kubectl.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import type { Progress } from '../contracts/progress.ts';
+import { checkResult } from '../host/run-command.ts';
 import { type ClusterSpec, hasSetting } from '../settings/cluster-spec.ts';
 import type { ClusterBackend } from '../backends/backend.ts';
 import type { Installation } from '../host/package-directory.ts';
@@ -22,12 +23,9 @@ export interface DemoOptions extends Installation {
 export async function runDemo(options: DemoOptions): Promise<void> {
   const { backend, nodes, deployDirectory, progress, write } = options;
   const run = builtInKubectl(options);
-  const mustRun = async (args: readonly string[], input?: string): Promise<string> => {
-    const { code, stdout, stderr } = await run(args, input === undefined ? {} : { input });
-    if (code === 0) return stdout;
-    const cause = `kubectl ${args.join(' ')} exited with code ${code}: ${stderr.trim()}`;
-    throw new ClusterError('command-failed', cause, 'check the nodes and pods with "coxswain status"');
-  };
+  const fix = 'check the nodes and pods with "coxswain status"';
+  const mustRun = async (args: readonly string[], input?: string): Promise<string> =>
+    checkResult(['kubectl', ...args], await run(args, input === undefined ? {} : { input }), fix);
   const kubectl = (...args: string[]): Promise<string> => mustRun(args);
   // Passed on stdin, because kubectl would split a path that contains a comma.
   const input = readFileSync(path.join(deployDirectory, 'demo', 'nginx-deployment.yaml'), 'utf8');

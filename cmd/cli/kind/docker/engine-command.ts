@@ -1,17 +1,13 @@
 import { spawn, type StdioOptions } from 'node:child_process';
 import { once } from 'node:events';
-import { constants } from 'node:os';
 import type { CommandResult } from '../../../../pkg/cluster/contracts/node.ts';
-import { runCommand } from '../../../../pkg/cluster/host/run-command.ts';
+import { exitCodeOf, runCommand } from '../../../../pkg/cluster/host/run-command.ts';
 
 /** Starts a program, and passes this process's termination on to it. */
 export function startProgram([program = '', ...args]: readonly string[], stdio: StdioOptions) {
   const child = spawn(program, args, { stdio });
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => child.kill(signal));
-  const exitCode = once(child, 'exit').then(
-    ([code, signal]) => (code as number | null) ?? 128 + constants.signals[signal as NodeJS.Signals],
-  );
-  return { child, exitCode };
+  return { child, exitCode: once(child, 'exit').then(() => exitCodeOf(child)) };
 }
 
 const missing: CommandResult = { code: 127, stdout: '', stderr: 'docker: command not found\n' };

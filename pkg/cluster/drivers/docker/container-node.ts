@@ -1,13 +1,12 @@
 import type { Container } from 'dockerode';
-import { ClusterError } from '../../contracts/cluster-error.ts';
 import { hostnameOfNode } from '../../contracts/topology.ts';
 import type { ClusterNode, CommandOptions, CommandResult } from '../../contracts/node.ts';
-import { writeFileCommand } from '../../host/write-file-command.ts';
+import { RemoteNode } from '../../host/remote-node.ts';
 import type { NodeAction, NodeState } from './agent-protocol.ts';
 import { attachCommand, execCommand, type ExecOptions } from './container-exec.ts';
 
 /** A node whose commands run through `docker exec`. */
-export abstract class ContainerNode implements ClusterNode {
+export abstract class ContainerNode extends RemoteNode implements ClusterNode {
   readonly name: string;
   readonly hostname: string | undefined;
   readonly ip: string;
@@ -18,9 +17,11 @@ export abstract class ContainerNode implements ClusterNode {
   isUp: boolean;
   notice: string | undefined;
   readonly container: Container;
+  protected readonly fix = 'check the nodes with "coxswain status"';
   /** The command that enters the node from its container. */
   readonly #enter: readonly string[];
   constructor(state: NodeState, container: Container, enter: readonly string[] = []) {
+    super();
     ({ name: this.name, hostname: this.hostname, ip: this.ip, ipv6: this.ipv6 } = state);
     ({ isUp: this.isUp, notice: this.notice } = state);
     this.container = container;
@@ -41,24 +42,8 @@ export abstract class ContainerNode implements ClusterNode {
     return execCommand(this.container, [...this.#enter, ...env, ...command], options);
   }
 
-  /** Returns the command's output. Throws if it fails. */
-  async mustExec(command: readonly string[], options?: ExecOptions): Promise<string> {
-    const result = await this.exec(command, options);
-    if (result.code === 0) return result.stdout;
-    const problem = `${command.join(' ')} on ${this.name} exited with code ${result.code}: ${result.stderr.trim()}`;
-    throw new ClusterError('command-failed', problem, 'check the nodes with "coxswain status"');
-  }
-
   shell(command: readonly string[] = []): Promise<number> {
     return attachCommand(this.container, [...this.#enter, ...(command.length === 0 ? ['bash'] : command)]);
-  }
-
-  async writeFile(file: string, content: string, mode = 0o644): Promise<void> {
-    await this.mustExec(writeFileCommand(file, mode), { input: content });
-  }
-
-  readFile(file: string): Promise<string> {
-    return this.mustExec(['cat', file]);
   }
 
   abstract powerOff(): Promise<void>;

@@ -2,15 +2,14 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { lstat, mkdir, readdir, readFile } from 'node:fs/promises';
-import { constants } from 'node:os';
 import path from 'node:path';
 import { replaceFile } from '../../../base/files/replace-file.ts';
 import { isDualStack, rangesOf, type ClusterRanges } from '../../config/address-ranges.ts';
 import { notRunningError } from '../../contracts/cluster-error.ts';
 import type { CommandOptions, CommandResult, ClusterNode } from '../../contracts/node.ts';
-import { checkResult, runCommand } from '../../host/run-command.ts';
+import { writeFileCommand } from '../../host/remote-node.ts';
+import { checkResult, exitCodeOf, runCommand } from '../../host/run-command.ts';
 import { hostnameOfNode, ipv6AddressOf, type NodeSpec } from '../../contracts/topology.ts';
-import { writeFileCommand } from '../../host/write-file-command.ts';
 import { bootNode, killNode } from './boot.ts';
 import { delegatedScope, isBelowUserManager } from '../../host/cgroup-support.ts';
 import { poll } from '../../host/poll.ts';
@@ -140,11 +139,6 @@ export class NamespaceNode implements ClusterNode {
     return `read /var/log/kubelet.log on ${hostnameOfNode(this)} ("coxswain shell ${hostnameOfNode(this)}")`;
   }
 
-  /** Returns the nsenter arguments that run a command on this node from the host. */
-  enter(command: readonly string[]): readonly string[] {
-    return enter(this.#paths.scripts, this.#runningPids, command);
-  }
-
   async exec(command: readonly string[], options: CommandOptions = {}): Promise<CommandResult> {
     await this.#booting;
     return this.#run(this.#runningPids, command, options);
@@ -158,8 +152,8 @@ export class NamespaceNode implements ClusterNode {
     const hasAdmin = existsSync(this.pathFromHere(adminKubeconfig));
     const KUBECONFIG = hasAdmin ? `${home}/.kube/config:${adminKubeconfig}` : undefined;
     const child = spawn(program, args, { stdio: 'inherit', env: { ...environment(this.#paths.bin), KUBECONFIG } });
-    const [code, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals];
-    return code ?? 128 + constants.signals[signal];
+    await once(child, 'exit');
+    return exitCodeOf(child);
   }
 
   #run(pids: readonly number[], command: readonly string[], options: CommandOptions = {}): Promise<CommandResult> {

@@ -1,8 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { writeFileCommand } from '../../host/write-file-command.ts';
-import { ClusterError } from '../../contracts/cluster-error.ts';
 import type { CommandOptions, CommandResult, ClusterNode } from '../../contracts/node.ts';
+import { RemoteNode } from '../../host/remote-node.ts';
 import { runCommand } from '../../host/run-command.ts';
 import { shellQuote } from '../../../base/shell/quote.ts';
 
@@ -17,22 +16,20 @@ export interface VagrantNodeOptions {
 }
 
 /** One of Vagrant's virtual machines, reached by SSH. Commands run as root. */
-export class VagrantNode implements ClusterNode {
+export class VagrantNode extends RemoteNode implements ClusterNode {
   readonly name: string;
   readonly ip: string;
   readonly readyTimeoutMs = 30 * 60_000;
-  #isUp: boolean;
+  /** The state at the last listing or the last power operation. */
+  isUp: boolean;
+  protected readonly fix = 'check that the VM is running with "vagrant status" in vagrant/';
   readonly #options: VagrantNodeOptions;
   constructor(options: VagrantNodeOptions) {
+    super();
     this.name = options.name;
     this.ip = options.ip;
-    this.#isUp = options.isUp;
+    this.isUp = options.isUp;
     this.#options = options;
-  }
-
-  /** The state at the last listing or the last power operation. */
-  get isUp(): boolean {
-    return this.#isUp;
   }
 
   get kubeletLog(): string {
@@ -53,31 +50,13 @@ export class VagrantNode implements ClusterNode {
     return code ?? 1;
   }
 
-  async #must(command: readonly string[], options?: CommandOptions): Promise<string> {
-    const result = await this.exec(command, options);
-    if (result.code === 0) return result.stdout;
-    throw new ClusterError(
-      'command-failed',
-      `${command.join(' ')} on ${this.name} exited with code ${result.code}: ${result.stderr.trim()}`,
-      `check that the VM is running with "vagrant status" in vagrant/`,
-    );
-  }
-
-  async writeFile(file: string, content: string, mode = 0o644): Promise<void> {
-    await this.#must(writeFileCommand(file, mode), { input: content });
-  }
-
-  readFile(file: string): Promise<string> {
-    return this.#must(['cat', file]);
-  }
-
   async powerOff(): Promise<void> {
     await this.#options.vagrant(['halt', '--force', this.name]);
-    this.#isUp = false;
+    this.isUp = false;
   }
 
   async powerOn(): Promise<void> {
     await this.#options.vagrant(['up', this.name]);
-    this.#isUp = true;
+    this.isUp = true;
   }
 }
