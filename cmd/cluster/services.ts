@@ -9,20 +9,20 @@ import { runMain } from '../../pkg/base/main.ts';
 import type { Options } from '../../pkg/base/options.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
 import { containerUrl } from '../../pkg/cluster/drivers/docker/container-address.ts';
+import { hostAccess } from '../../pkg/cluster/drivers/namespaces/host-access.ts';
+import { uplink } from '../../pkg/cluster/drivers/namespaces/uplink.ts';
+import { socketForwarder } from '../../pkg/cluster/forwarding/forward.ts';
+import { layoutRegistry } from '../../pkg/cluster/images/layout-registry.ts';
 import { LocalRegistry } from '../../pkg/cluster/images/local-registry.ts';
 import { hostNetworkFd, openHostPorts } from '../../pkg/cluster/forwarding/forward-listen.ts';
 import { ServiceForwarder } from '../../pkg/cluster/forwarding/forward-services.ts';
 import { uplinkForwarder } from '../../pkg/cluster/drivers/namespaces/forward-uplink.ts';
-import { SocketForwarder } from '../../pkg/cluster/forwarding/forward.ts';
 import {
   nodeImagesOptions,
   pullsFromOutside,
   readRegistryConfig,
   gatewayRegistryPort,
 } from '../../pkg/cluster/drivers/namespaces/registry-config.ts';
-import { LayoutRegistry } from '../../pkg/cluster/images/layout-registry.ts';
-import { HostAccess } from '../../pkg/cluster/drivers/namespaces/host-access.ts';
-import { Uplink } from '../../pkg/cluster/drivers/namespaces/uplink.ts';
 import { findDashboardBundle, StaticFiles } from '../../pkg/dashboard/server/static-files.ts';
 import { KubeconfigBackend } from '../../pkg/dashboard/server/kubeconfig-backend.ts';
 import { DashboardServer } from '../../pkg/dashboard/server/dashboard-server.ts';
@@ -67,7 +67,7 @@ function forwardedRegistries(root: string): readonly Runnable[] {
   return [
     pullsFromOutside(network)
       ? uplinkForwarder(gateway)
-      : new LayoutRegistry(layout, gateway, gatewayRegistryPort, nodeImagesOptions(root, config)),
+      : layoutRegistry(layout, { host: gateway, port: gatewayRegistryPort }, nodeImagesOptions(root, config)),
     ...(network.localRegistryPort === undefined
       ? []
       : [new LocalRegistry(sandboxFiles.localRegistry.pathIn(root), pushes)]),
@@ -79,7 +79,7 @@ function servicesOf(name: string, options: Options, logger: Logger): readonly Ru
   if (name === 'forward') {
     const [host = '', port = ''] = options.required('target').split(':');
     return [
-      new SocketForwarder(3, host, Number(port)),
+      socketForwarder(3, { host, port: Number(port) }),
       ...serviceForwarders(options, logger),
       ...dashboardServers(options, hostNetworkFd + 1),
       ...(options.optional('lab-dir') === undefined ? [] : forwardedRegistries(options.required('lab-dir'))),
@@ -89,7 +89,7 @@ function servicesOf(name: string, options: Options, logger: Logger): readonly Ru
   const config = must(readRegistryConfig(root), 'the driver writes the registry configuration first');
   const key = must(config.key, 'a cluster with an uplink has a key');
   return [
-    new Uplink({
+    uplink({
       root,
       config: { ...config, key },
       socket: options.required('listen'),
@@ -97,6 +97,6 @@ function servicesOf(name: string, options: Options, logger: Logger): readonly Ru
       logger,
       containerUrl: (target) => containerUrl(target, process.env),
     }),
-    new HostAccess(root, config, { clock: new SystemClock(), logger }),
+    hostAccess(root, config, logger),
   ];
 }

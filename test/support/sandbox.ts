@@ -5,6 +5,7 @@
 //   node --import tsx test/support/sandbox.ts resolver ROOT PID
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
+import { rangesOf } from '../../pkg/cluster/config/address-ranges.ts';
 import { bootSandbox, cleanUpSandbox, killSandbox } from '../../pkg/cluster/drivers/namespaces/boot.ts';
 import { sweepCgroups } from '../../pkg/cluster/host/cgroups.ts';
 import { whilePaused } from '../../pkg/cluster/drivers/namespaces/copy-disks.ts';
@@ -33,7 +34,11 @@ const commands: Readonly<Record<string, () => Promise<void>>> = {
   sweep: () => sweepCgroups(),
   'boot-node': () => new NamespaceNode({ name, ip, role: 'worker' }, paths, () => Promise.resolve()).powerOn(),
   'outbound-access': () =>
-    startOutboundAccess(root, Number(name), { gateway: '192.168.1.1', clusterRanges: [], loopbackPorts: [] }),
+    startOutboundAccess(root, Number(name), {
+      gateway: '192.168.1.1',
+      ranges: rangesOf({}),
+      network: { offline: false, mirrors: [], caFiles: [] },
+    }),
   resolver: () => serveNodeResolver(root, Number(name)).then(() => void process.stdout.write('serving\n')),
   /** `resolver` runs this script as `coxswain cluster listen`. */
   cluster: () => handOverPorts(process.argv.slice(4)),

@@ -1,5 +1,5 @@
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram';
-import type { Target } from './forward.ts';
+import type { Target } from './forward-plan.ts';
 
 /** A flow expires after this much idle time, like an established UDP entry in conntrack. */
 const idleMs = 120_000;

@@ -121,7 +121,7 @@ export function openHostPorts(requests: readonly PortRequest[]): Promise<readonl
 }
 
 /** Opens ports in the network namespace that the command `enter` runs its arguments in. `fds` start at descriptor 3. */
-export function openPortsThrough(
+export async function openPortsThrough(
   [program, ...flags]: readonly [string, ...string[]],
   requests: readonly PortRequest[],
   fds: readonly ('ignore' | number)[] = [],
@@ -133,19 +133,12 @@ export function openPortsThrough(
     stdio: ['ignore', 'inherit', 'inherit', ...fds, 'ipc'],
   });
   const opened = requests.map((): HostListener | undefined => undefined);
-  return new Promise((resolve, reject) => {
-    child.on('message', (message, handle) => {
-      const { index, port } = message as Opened;
-      if (handle !== undefined) opened[index] = { port, server: handle as Server | Socket };
-    });
-    child.on('error', reject);
-    child.on('close', (code) => {
-      if (code === 0) {
-        resolve(opened);
-        return;
-      }
-      for (const listener of opened) listener?.server.close();
-      reject(new Error(`failed to open ports: the helper process exited with code ${code}`));
-    });
+  child.on('message', (message, handle) => {
+    const { index, port } = message as Opened;
+    if (handle !== undefined) opened[index] = { port, server: handle as Server | Socket };
   });
+  await once(child, 'close');
+  if (child.exitCode === 0) return opened;
+  for (const listener of opened) listener?.server.close();
+  throw new Error(`failed to open ports: the helper process exited with code ${child.exitCode}`);
 }

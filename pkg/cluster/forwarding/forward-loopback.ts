@@ -1,8 +1,6 @@
-import { Socket } from 'node:dgram';
 import type { Logger } from '../../base/log.ts';
-import { forwardDatagrams } from './forward-datagrams.ts';
 import type { HostListener, PortRequest } from './forward-listen.ts';
-import { forwardConnections, type Target } from './forward.ts';
+import { forwardTraffic } from './forward.ts';
 
 /** A server that listens on "localhost" may have bound either address. */
 export const loopbackAddresses = ['127.0.0.1', '::1'];
@@ -26,9 +24,6 @@ export function forwardToLoopback(
       logger.warn({ address, port: candidates[0], protocol }, "cannot listen; not forwarding to the host's loopback");
       continue;
     }
-    const { server, port } = listener;
-    const targets = (): readonly Target[] => loopbackAddresses.map((host) => ({ host, port }));
-    if (server instanceof Socket) forwardDatagrams(server, targets);
-    else forwardConnections(server, targets);
+    forwardTraffic(listener.server, () => loopbackAddresses.map((host) => ({ host, port: listener.port })));
   }
 }

@@ -1,59 +1,20 @@
+import type { Service } from '../../generated/types/core-v1.ts';
+import type { IngressClass } from '../../generated/types/networking-v1.ts';
 import type { PortMapping } from '../config/port-mappings.ts';
+import type { ForwardedPort } from '../contracts/node.ts';
 import { addressOfNode, ipv6AddressOf } from '../contracts/topology.ts';
 
-type Labels = Readonly<Record<string, string>> | undefined;
-
-/** The fields of an IngressClass that the forwarder reads. */
-export interface ClassFields {
-  readonly metadata: { readonly labels?: Labels };
-}
-
-/** The fields of a Service that the forwarder reads. */
-export interface ServiceFields {
-  readonly metadata: {
-    readonly name?: string | undefined;
-    readonly namespace?: string | undefined;
-    readonly creationTimestamp?: string | undefined;
-    readonly labels?: Labels;
-  };
-  readonly spec: {
-    readonly type?: string | undefined;
-    readonly ipFamilies?: readonly string[] | undefined;
-    readonly ports?: readonly PortRow[] | undefined;
-  };
-  readonly status?:
-    | {
-        readonly loadBalancer?: { readonly ingress?: readonly BalancerAddress[] | undefined } | undefined;
-      }
-    | undefined;
-}
-
-interface BalancerAddress {
-  readonly ip?: string | undefined;
-  readonly hostname?: string | undefined;
-}
-
-interface PortRow {
+export interface Target {
+  readonly host: string;
   readonly port: number;
-  readonly nodePort?: number | undefined;
-  readonly protocol?: string | undefined;
 }
 
 /** A port of a Service or a node to publish on the host. */
-export interface PlannedPort {
-  /** The Service, as NAMESPACE/NAME, or the node of a mapping. */
-  readonly service: string;
-  readonly servicePort: number;
-  readonly protocol: 'TCP' | 'UDP';
-  readonly kind: 'NodePort' | 'LoadBalancer' | 'Mapping';
-  /** The host address of a mapping. Other ports are published on 127.0.0.1. */
-  readonly address?: string;
-  /** See `PortMapping`. */
-  readonly relayPort?: number | undefined;
+export interface PlannedPort extends Omit<ForwardedPort, 'wanted' | 'port' | 'usedBy'> {
   /** Host ports in order of preference. 0 means any free port. */
   readonly candidates: readonly number[];
   /** Traffic goes to the first target that accepts it. */
-  readonly targets: readonly { readonly host: string; readonly port: number }[];
+  readonly targets: readonly Target[];
 }
 
 export const idOf = ({ service, servicePort, protocol, kind, address, candidates }: PlannedPort): string =>
@@ -81,7 +42,7 @@ export function withMappings(
       ({ listenAddress, hostPort, node, containerPort, protocol, relayPort }): PlannedPort => ({
         ...{ service: node, servicePort: containerPort, protocol, address: listenAddress, candidates: [hostPort] },
         kind: 'Mapping',
-        relayPort,
+        ...(relayPort !== undefined && { relayPort }),
         targets: [{ host: addressOf(node, protocol, containerPort), port: containerPort }],
       }),
     ),
@@ -96,17 +57,17 @@ const ingressName = 'ingress';
 /** Added to a port that is taken, so 80 becomes 8080 and 443 becomes 8443. */
 const fallbackOffset = 8000;
 
-const nameOf = ({ metadata }: ServiceFields): string => `${metadata.namespace}/${metadata.name}`;
+const nameOf = ({ metadata }: Service): string => `${metadata.namespace}/${metadata.name}`;
 
-function oldestFirst(services: readonly ServiceFields[]): ServiceFields[] {
-  const order = (service: ServiceFields): string => `${service.metadata.creationTimestamp} ${nameOf(service)}`;
+function oldestFirst(services: readonly Service[]): Service[] {
+  const order = (service: Service): string => `${service.metadata.creationTimestamp} ${nameOf(service)}`;
   return [...services].sort((a, b) => (order(a) < order(b) ? -1 : 1));
 }
 
 /** Returns the next `serving` for `planPorts`. Services that get endpoints at the same time are ordered by age. */
 export function servingOrder(
   before: readonly string[],
-  services: readonly ServiceFields[],
+  services: readonly Service[],
   withEndpoints: ReadonlySet<string>,
 ): readonly string[] {
   const published = services.filter(({ spec }) => spec.type === 'LoadBalancer' || spec.type === 'NodePort');
@@ -127,15 +88,15 @@ export function servingOrder(
  * idle built-in controller is last.
  */
 export function planPorts(
-  services: readonly ServiceFields[],
+  services: readonly Service[],
   nodes: readonly string[],
-  classes: readonly ClassFields[] = [],
+  classes: readonly IngressClass[] = [],
   serving: readonly string[] = [],
 ): readonly PlannedPort[] {
   const controllers = new Set(classes.flatMap(({ metadata }) => metadata.labels?.[appLabel] ?? []));
-  const isInstalled = ({ metadata, spec }: ServiceFields): boolean =>
+  const isInstalled = ({ metadata, spec }: Service): boolean =>
     spec.type === 'LoadBalancer' && controllers.has(metadata.labels?.[appLabel] ?? '');
-  const rank = (service: ServiceFields): number => {
+  const rank = (service: Service): number => {
     const position = serving.indexOf(nameOf(service));
     if (position >= 0) return isInstalled(service) ? -1 : position;
     return serving.length + (service.metadata.name === ingressName ? 1 : 0);
@@ -166,7 +127,7 @@ export function planPorts(
  */
 export function portsOfKindCluster(
   ports: readonly PlannedPort[],
-  services: readonly ServiceFields[],
+  services: readonly Service[],
 ): readonly PlannedPort[] {
   const byName = new Map(services.map((service) => [nameOf(service), service]));
   return ports.filter(({ kind, service: name }) => {

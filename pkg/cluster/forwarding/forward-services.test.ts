@@ -5,14 +5,23 @@ import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
 import { SeededRandom } from '../../base/random.ts';
+import type { Service } from '../../generated/types/core-v1.ts';
+import type { IngressClass } from '../../generated/types/networking-v1.ts';
 import type { ForwardedPort } from '../contracts/node.ts';
 import type { HostListener, PortRequest } from './forward-listen.ts';
-import type { ServiceFields } from './forward-plan.ts';
 import { ServiceForwarder } from './forward-services.ts';
 
 const labels = { 'app.kubernetes.io/name': 'nginx' };
+const ingressClass: IngressClass = {
+  apiVersion: 'networking.k8s.io/v1',
+  kind: 'IngressClass',
+  metadata: { labels },
+  spec: {},
+};
 const services = ['ingress', 'mesh', 'nginx'].map(
-  (name, age): ServiceFields => ({
+  (name, age): Service => ({
+    apiVersion: 'v1',
+    kind: 'Service',
     metadata: { name, namespace: 'a', creationTimestamp: String(age), labels: name === 'nginx' ? labels : {} },
     spec: { type: 'LoadBalancer', ports: [{ port: 80 }] },
     status: { loadBalancer: { ingress: [{ ip: `192.0.2.${age}` }] } },
@@ -40,7 +49,7 @@ test.each([
   const rows = (): ForwardedPort[] => JSON.parse(readFileSync(stateFile, 'utf8')) as ForwardedPort[];
   const holderWith = async (count: number, ...withEndpoints: string[]): Promise<string | undefined> => {
     const serving = new Set(withEndpoints.map((name) => `a/${name}`));
-    await forwarder.sync(services.slice(0, count), [{ metadata: { labels } }], [], serving);
+    await forwarder.sync(services.slice(0, count), [ingressClass], [], serving);
     return rows().find(({ port }) => port === best)?.service;
   };
   expect(await holderWith(1)).toBe('a/ingress');

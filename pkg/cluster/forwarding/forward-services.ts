@@ -1,8 +1,8 @@
-import { Socket } from 'node:dgram';
 import { existsSync, unwatchFile, watchFile } from 'node:fs';
 import { rename, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { sleep } from '../../base/clock.ts';
+import { attempt } from '../../base/errors.ts';
 import { type Runnable, runServices } from '../../base/lifecycle.ts';
 import { WorkQueue } from '../../base/workqueue.ts';
 import type { ClientDependencies } from '../../client/api-client.ts';
@@ -10,23 +10,15 @@ import { connectClient } from '../../client/connect-client.ts';
 import { Informer, keepLabels } from '../../client/informer.ts';
 import { loadKubeconfig, type ClientConfig } from '../../client/kubeconfig.ts';
 import { endpointSlices, ingressClasses, services } from '../../client/resources.ts';
+import type { Service } from '../../generated/types/core-v1.ts';
 import type { EndpointSlice } from '../../generated/types/discovery-v1.ts';
+import type { IngressClass } from '../../generated/types/networking-v1.ts';
 import type { PortMapping } from '../config/port-mappings.ts';
 import type { ForwardedPort } from '../contracts/node.ts';
-import { forwardConnections } from './forward.ts';
-import { forwardDatagrams } from './forward-datagrams.ts';
 import type { HostListener, PortRequest } from './forward-listen.ts';
-import {
-  planPorts,
-  idOf,
-  portsOfKindCluster,
-  servingOrder,
-  withMappings,
-  type ClassFields,
-  type PlannedPort,
-  type ServiceFields,
-} from './forward-plan.ts';
+import { planPorts, idOf, portsOfKindCluster, servingOrder, withMappings, type PlannedPort } from './forward-plan.ts';
 import { stateFiles } from '../state/layout.ts';
+import { forwardTraffic } from './forward.ts';
 
 export interface ServiceForwarderOptions {
   /** The administrator's kubeconfig on the control plane node. It may not exist yet. */
@@ -38,7 +30,7 @@ export interface ServiceForwarderOptions {
   readonly nodes: readonly string[];
   readonly open: (requests: readonly PortRequest[]) => Promise<readonly (HostListener | undefined)[]>;
   /** Overrides how traffic is forwarded, for a process that cannot reach the targets directly. */
-  readonly pass?: (server: HostListener['server'], targets: () => PlannedPort['targets']) => void;
+  readonly pass?: typeof forwardTraffic;
 }
 
 interface Open {
@@ -132,16 +124,12 @@ export class ServiceForwarder implements Runnable {
   /** Returns undefined until kubeadm has finished, because the API server rejects the administrator until then. */
   #config(): ClientConfig | undefined {
     if (existsSync(path.join(path.dirname(this.#options.kubeconfig), 'tmp/kubeadm-progress.json'))) return undefined;
-    try {
-      return loadKubeconfig(this.#options.kubeconfig);
-    } catch {
-      return undefined;
-    }
+    return attempt(() => loadKubeconfig(this.#options.kubeconfig));
   }
 
   async sync(
-    rows: readonly ServiceFields[],
-    classes: readonly ClassFields[],
+    rows: readonly Service[],
+    classes: readonly IngressClass[],
     mappings: readonly PortMapping[] = [],
     withEndpoints: ReadonlySet<string> = new Set(),
   ): Promise<void> {
@@ -196,14 +184,12 @@ export class ServiceForwarder implements Runnable {
 
   async #listen(fresh: readonly PlannedPort[], closed: readonly Open[]): Promise<void> {
     const reported = new Set(closed.filter(({ listener }) => listener === undefined).map(({ plan }) => idOf(plan)));
+    const { pass = forwardTraffic } = this.#options;
     const listeners = await this.#options.open(fresh.map(requestOf));
     for (const [index, plan] of fresh.entries()) {
       const open: Open = { plan, listener: listeners[index] };
       this.#open.set(idOf(plan), open);
-      const server = open.listener?.server;
-      if (server !== undefined && this.#options.pass !== undefined) this.#options.pass(server, () => open.plan.targets);
-      else if (server instanceof Socket) forwardDatagrams(server, () => open.plan.targets);
-      else if (server !== undefined) forwardConnections(server, () => open.plan.targets);
+      if (open.listener !== undefined) pass(open.listener.server, () => open.plan.targets);
       const { service, servicePort, protocol, candidates } = plan;
       const fields = { service, servicePort, protocol, port: open.listener?.port };
       if (open.listener !== undefined && [open.listener.port, 0].includes(plan.relayPort ?? candidates[0] ?? 0))

@@ -1,14 +1,17 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { connect, createServer, type AddressInfo, type Server } from 'node:net';
+import type { Service, ServiceSpec } from '../../generated/types/core-v1.ts';
 import { forwardConnections } from './forward.ts';
 import { forwardDatagrams } from './forward-datagrams.ts';
-import { planPorts, portsOfKindCluster, withMappings, type ServiceFields } from './forward-plan.ts';
+import { planPorts, portsOfKindCluster, withMappings } from './forward-plan.ts';
 
 const nodes = ['192.168.1.10', '192.168.1.101'];
-const service = (name: string, spec: ServiceFields['spec'], ip?: string): ServiceFields => ({
+const service = (name: string, spec: ServiceSpec, ip?: string): Service => ({
+  apiVersion: 'v1',
+  kind: 'Service',
   metadata: { name, namespace: 'default', creationTimestamp: `2026-01-01T00:00:0${name.length}Z` },
   spec,
-  ...(ip !== undefined && { status: { loadBalancer: { ingress: [{ ip }] } } }),
+  status: ip === undefined ? {} : { loadBalancer: { ingress: [{ ip }] } },
 });
 
 test('node ports go to the nodes, load balancers to their address, and a Service with endpoints has priority', () => {
@@ -118,14 +121,16 @@ test('a mapping goes to its node, comes first, and replaces the node port that i
 });
 
 test('a kind cluster publishes no port of a pending load balancer, except the built-in ingress controller', () => {
-  const rows: readonly ServiceFields[] = [
+  const rows: readonly Service[] = [
     ['a', 'pending', 'LoadBalancer'],
     ['a', 'ingress', 'NodePort'],
     ['a', 'announced', 'LoadBalancer', '192.0.2.1'],
     ['kube-system', 'ingress', 'LoadBalancer'],
   ].map(([namespace, name, type, ip], at) => ({
+    apiVersion: 'v1',
+    kind: 'Service',
     metadata: { namespace, name, creationTimestamp: String(at) },
-    spec: { type, ports: [{ port: 80, nodePort: 30_000 + at }] },
+    spec: { type: type as ServiceSpec['type'], ports: [{ port: 80, nodePort: 30_000 + at }] },
     status: { loadBalancer: { ingress: ip === undefined ? [] : [{ ip }] } },
   }));
   const published = portsOfKindCluster(planPorts(rows, ['192.0.2.10']), rows);

@@ -1,11 +1,9 @@
+import { Socket as DatagramSocket } from 'node:dgram';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import type { Runnable } from '../../base/lifecycle.ts';
-import { aborted } from '../../base/signals.ts';
-
-export interface Target {
-  readonly host: string;
-  readonly port: number;
-}
+import { serveUntil } from '../host/serve-until.ts';
+import { forwardDatagrams } from './forward-datagrams.ts';
+import type { Target } from './forward-plan.ts';
 
 /** A node that is off does not respond at all, so the next one is tried after this timeout. */
 const connectTimeoutMs = 1_000;
@@ -57,23 +55,15 @@ export function forwardConnections(server: Server, targets: () => readonly Targe
   });
 }
 
-/** Forwards TCP connections from an inherited socket in another network namespace to `host:port` in this one. */
-export class SocketForwarder implements Runnable {
-  readonly name = 'forward';
-  readonly #fd: number;
-  readonly #target: Target;
-  constructor(fd: number, host: string, port: number) {
-    this.#fd = fd;
-    this.#target = { host, port };
-  }
+/** Forwards the connections of a TCP server, or the datagrams of a UDP socket. */
+export function forwardTraffic(server: Server | DatagramSocket, targets: () => readonly Target[]): void {
+  if (server instanceof DatagramSocket) forwardDatagrams(server, targets);
+  else forwardConnections(server, targets);
+}
 
-  async run(signal: AbortSignal): Promise<void> {
-    const server = createServer();
-    forwardConnections(server, () => [this.#target]);
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', reject).listen({ fd: this.#fd }, resolve);
-    });
-    await aborted(signal);
-    server.close();
-  }
+/** Forwards TCP connections from an inherited socket in another network namespace to a target in this one. */
+export function socketForwarder(fd: number, target: Target): Runnable {
+  const server = createServer();
+  forwardConnections(server, () => [target]);
+  return { name: 'forward', run: (signal) => serveUntil(server, { fd }, signal) };
 }

@@ -1,9 +1,7 @@
-import { Socket } from 'node:dgram';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { PortMapping } from '../config/port-mappings.ts';
-import { forwardDatagrams } from './forward-datagrams.ts';
 import { openPort } from './forward-listen.ts';
-import { forwardConnections } from './forward.ts';
+import { forwardTraffic } from './forward.ts';
 
 /** What the relay prints once it has opened its ports. */
 export const relayReady = 'ready';
@@ -28,9 +26,7 @@ export async function relayPorts(mappings: readonly PortMapping[], onReady: () =
     for (const { protocol, hostPort, listenAddress, relayPort = 0 } of mappings) {
       const server = await openPort(protocol, hostPort, listenAddress);
       servers.push(server);
-      const targets = [{ host: '127.0.0.1', port: relayPort }];
-      if (server instanceof Socket) forwardDatagrams(server, () => targets);
-      else forwardConnections(server, () => targets);
+      forwardTraffic(server, () => [{ host: '127.0.0.1', port: relayPort }]);
     }
     onReady();
     while (await isNeeded()) await delay(checkIntervalMs);

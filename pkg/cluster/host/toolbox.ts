@@ -40,6 +40,13 @@ export class Toolbox {
     return rootfs === undefined ? ['nsenter', ...args] : [...withOwnLibraries(rootfs, 'usr/bin/nsenter'), ...args];
   }
 
+  /** Wraps a command so that it runs in the user namespace of a process, and in the given other ones. */
+  enter(pid: number, kinds: readonly ('mount' | 'net' | 'pid')[], command: readonly string[]): Command {
+    // The flags name each file, because with --target, nsenter would try to enter the others before the user namespace.
+    const others = kinds.map((kind) => `--${kind}=/proc/${pid}/ns/${kind === 'mount' ? 'mnt' : kind}`);
+    return this.nsenter([...joinUserNamespaceFlags(pid), ...others, '--', ...command]);
+  }
+
   /**
    * Wraps a command so that it sees the host's files, processes and network, but the root filesystem's /usr. For an
    * ordinary user it runs as root of a user namespace: the cluster's if that is running, otherwise a new one.
@@ -58,7 +65,7 @@ export class Toolbox {
     if (isRoot()) return unshare([]);
     const pid = sandboxPid(sandboxOf(this.#stateDirectory));
     if (pid === undefined) return unshare(newUserNamespaceFlags());
-    return this.nsenter([...joinUserNamespaceFlags(pid), '--', ...unshare([])]);
+    return this.enter(pid, [], unshare([]));
   }
 
   /** `prefix` is a command of the host that starts the toolbox. */

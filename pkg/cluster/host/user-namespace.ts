@@ -75,15 +75,6 @@ export function joinUserNamespaceFlags(pid: number): readonly string[] {
   return [`--user=${namespace}`, '--preserve-credentials'];
 }
 
-/**
- * Flags of nsenter for the user namespace of a process and the given other ones. They name each file, because with
- * --target, nsenter would try to enter the others before the user namespace.
- */
-export function joinNamespaceFlags(pid: number, kinds: readonly ('mount' | 'net' | 'pid')[]): readonly string[] {
-  const others = kinds.map((kind) => `--${kind}=/proc/${pid}/ns/${kind === 'mount' ? 'mnt' : kind}`);
-  return [...joinUserNamespaceFlags(pid), ...others];
-}
-
 /** Whether the user namespace of a process maps only one ID. */
 export function hasSingleId(pid: number): boolean {
   const file = `/proc/${pid}/uid_map`;

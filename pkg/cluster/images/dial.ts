@@ -73,8 +73,9 @@ async function ready<Kind extends Socket>(socket: Kind, event: string, signal: A
   }
 }
 
-/** Starts TLS on a connection to `target`. */
+/** Starts TLS on a connection to `target`, if that is an https: URL. */
 export function secure(socket: Socket, target: URL, signal: AbortSignal, options: ConnectionOptions): Promise<Socket> {
+  if (target.protocol !== 'https:') return Promise.resolve(socket);
   const host = hostnameOf(target);
   const name = isIP(host) === 0 ? { servername: host } : {};
   return ready(connectTls({ socket, host, ...name, ...options }), 'secureConnect', signal);
@@ -101,8 +102,7 @@ export async function dial(
   if (!isTrusted && isHostOnly(hostnameOf(target))) throw forbidden(hostnameOf(target));
   const proxy = proxyFor(target, env);
   if (proxy === undefined) return { socket: await connectTo(target, signal, isTrusted ? lookup : guardedLookup) };
-  const plain = await connectTo(proxy, signal, lookup);
-  const socket = proxy.protocol === 'https:' ? await secure(plain, proxy, signal, { ca }) : plain;
+  const socket = await secure(await connectTo(proxy, signal, lookup), proxy, signal, { ca });
   const isSocks = proxy.protocol.startsWith('socks');
   if (!isSocks && target.protocol === 'http:') return { socket, via: proxy };
   await openTunnel(socket, proxy, { host: hostnameOf(target), port: portOf(target) }, signal).catch((err: unknown) => {

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { freePort } from '../../base/testing/free-ports.ts';
 import { listening } from '../../base/testing/listening.ts';
 import { sampleImage, writeSampleLayout } from '../testing/sample-images.ts';
-import { LayoutRegistry } from './layout-registry.ts';
+import { layoutRegistry } from './layout-registry.ts';
 
 const directory = mkdtempSync(path.join(tmpdir(), 'registry-'));
 const stop = new AbortController();
@@ -28,12 +28,16 @@ beforeAll(async () => {
     writeSampleLayout(path.join(directory, from), Object.fromEntries(names.map((name) => [name, imageOf(from, name)])));
   writeFileSync(path.join(directory, 'here/loaded'), here.slice(3).join('\n'));
   port = await freePort();
-  running = new LayoutRegistry(path.join(directory, 'here'), '127.0.0.1', port, {
-    key: 'k1',
-    saved: path.join(directory, 'saved'),
-    isReachable: () => Promise.resolve(isReachable),
-    advice: (registry) => (registry === 'docker.io' ? 'load it' : undefined),
-  }).run(stop.signal);
+  running = layoutRegistry(
+    path.join(directory, 'here'),
+    { host: '127.0.0.1', port },
+    {
+      key: 'k1',
+      saved: path.join(directory, 'saved'),
+      isReachable: () => Promise.resolve(isReachable),
+      advice: (registry) => (registry === 'docker.io' ? 'load it' : undefined),
+    },
+  ).run(stop.signal);
   await listening(port);
 });
 beforeEach(() => (isReachable = false));
@@ -92,7 +96,7 @@ test('the status line for an absent tag or digest lists the images and gives adv
 test('containerd is redirected to the registry of a missing image, whose error it then reports', async () => {
   const other = await freePort();
   const layout = path.join(directory, 'here');
-  const served = new LayoutRegistry(layout, '127.0.0.1', other, { redirects: true }).run(stop.signal);
+  const served = layoutRegistry(layout, { host: '127.0.0.1', port: other }, { redirects: true }).run(stop.signal);
   running = Promise.all([running, served]).then(() => undefined);
   await listening(other);
   const urls = [

@@ -2,6 +2,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { serveInOrder } from '../../base/http/http-order.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { RegistryMirror } from '../config/cluster-settings.ts';
+import { serveUntil, type ListenAddress } from '../host/serve-until.ts';
 import { mirrorApi, registryApi } from './hosts-files.ts';
 import { ImageCatalog } from './image-catalog.ts';
 import { isDigest } from './oci.ts';
@@ -11,7 +12,6 @@ import {
   RegistryError,
   registryListener,
   sendContent,
-  serveUntil,
   type Content,
   type ContentRequest,
 } from './registry-api.ts';
@@ -146,24 +146,11 @@ export interface LayoutRegistryOptions extends NodeImagesOptions {
 }
 
 /** A read-only registry for the images of one OCI layout. Nodes try it first for images of any registry. */
-export class LayoutRegistry implements Runnable {
-  readonly name = 'registry';
-  readonly #images: NodeImages;
-  readonly #place: { readonly host: string; readonly port: number };
-  readonly #redirects: boolean;
-  constructor(layout: string, host: string, port: number, options: LayoutRegistryOptions = {}) {
-    this.#images = new NodeImages(layout, options);
-    this.#place = { host, port };
-    this.#redirects = options.redirects === true;
-  }
-
-  run(signal: AbortSignal): Promise<void> {
-    const network = { offline: !this.#redirects, mirrors: [] };
-    const listener = registryListener((request, response) =>
-      this.#images.handle(request, response, () => Promise.resolve(redirectToNextHost(request, response, network))),
-    );
-    const server = createServer(listener);
-    serveInOrder(server);
-    return serveUntil(server, this.#place, signal);
-  }
+export function layoutRegistry(layout: string, place: ListenAddress, options: LayoutRegistryOptions = {}): Runnable {
+  const images = new NodeImages(layout, options);
+  const network = { offline: options.redirects !== true, mirrors: [] };
+  const listener = registryListener((request, response) =>
+    images.handle(request, response, () => Promise.resolve(redirectToNextHost(request, response, network))),
+  );
+  return { name: 'registry', run: (signal) => serveUntil(serveInOrder(createServer(listener)), place, signal) };
 }

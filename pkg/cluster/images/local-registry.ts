@@ -4,17 +4,11 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import path from 'node:path';
 import { serveInOrder } from '../../base/http/http-order.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
+import { serveUntil, type ListenAddress } from '../host/serve-until.ts';
 import { hostnameOf, isLoopback } from './host-proxy.ts';
 import { blobFile, isDigest, manifestBytesMax } from './oci.ts';
 import { PushedImages } from './pushed-images.ts';
-import {
-  isRepositoryName,
-  RegistryError,
-  registryListener,
-  sendContent,
-  serveUntil,
-  type ListenAddress,
-} from './registry-api.ts';
+import { isRepositoryName, RegistryError, registryListener, sendContent } from './registry-api.ts';
 
 /** One request, with its URL in parts. */
 interface Call {

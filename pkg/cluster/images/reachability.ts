@@ -62,7 +62,7 @@ export class Reachability {
     const slow = AbortSignal.timeout(handshakeMsMax);
     try {
       // An untrusted certificate is left for the pull to report.
-      if (target.protocol === 'https:') (await secure(socket, target, slow, { rejectUnauthorized: false })).destroy();
+      (await secure(socket, target, slow, { rejectUnauthorized: false })).destroy();
     } catch (err) {
       if (!slow.aborted) throw err;
     } finally {

@@ -1,9 +1,7 @@
 import { open } from 'node:fs/promises';
-import type { IncomingMessage, OutgoingHttpHeaders, RequestListener, Server, ServerResponse } from 'node:http';
-import type { ListenOptions } from 'node:net';
+import type { IncomingMessage, OutgoingHttpHeaders, RequestListener, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
 import { errorMessage } from '../../base/errors.ts';
-import { aborted } from '../../base/signals.ts';
 
 /** A request that a registry rejects. `code` is an error code of the OCI distribution specification. */
 export class RegistryError extends Error {
@@ -83,17 +81,4 @@ export async function sendContent(request: IncomingMessage, response: ServerResp
   } finally {
     await file.close();
   }
-}
-
-/** An address, the path of a socket, or an inherited socket. */
-export type ListenAddress = ListenOptions | { readonly fd: number };
-
-/** Runs a server until the signal aborts. */
-export async function serveUntil(server: Server, place: ListenAddress, signal: AbortSignal): Promise<void> {
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', reject).listen(place, resolve);
-  });
-  await aborted(signal);
-  server.close();
-  server.closeAllConnections();
 }

@@ -7,7 +7,7 @@ import path from 'node:path';
 import { freePort } from '../../base/testing/free-ports.ts';
 import { listening } from '../../base/testing/listening.ts';
 import { sampleImage, sampleLayoutFiles, tarOf, writeSampleLayout } from '../testing/sample-images.ts';
-import { LayoutRegistry } from './layout-registry.ts';
+import { layoutRegistry } from './layout-registry.ts';
 import { loadImages } from './load-images.ts';
 import { digestOf } from './oci.ts';
 import { absentTag, registryDigest } from './registry-digest.ts';
@@ -51,7 +51,7 @@ test.each([undefined, digestOf('old')])('the later of a load and a push wins, if
   const load = (): Promise<unknown> => loadImages({ sources: [archive], nodes: [], delivery: { layout }, ...options });
   const port = await freePort();
   const stop = new AbortController();
-  const running = new LayoutRegistry(layout, '127.0.0.1', port, options).run(stop.signal);
+  const running = layoutRegistry(layout, { host: '127.0.0.1', port }, options).run(stop.signal);
   await listening(port);
   const isServed = async (): Promise<boolean> =>
     (await fetch(`http://127.0.0.1:${port}/v2/app/manifests/dev?ns=${host}`, { method: 'HEAD' })).ok;

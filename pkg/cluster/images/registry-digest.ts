@@ -34,7 +34,7 @@ async function send(method: string, url: URL, query: Query, authorization?: stri
   const { env, network, signal, isTrusted } = query;
   const ca = url.protocol === 'https:' ? await hostCaBundle(env, network.caFiles) : undefined;
   const { socket: plain, via } = await dial(url, { env, signal, isTrusted, ca });
-  const socket = url.protocol === 'https:' ? await secure(plain, url, signal, { ca }) : plain;
+  const socket = await secure(plain, url, signal, { ca });
   const headers = { host: url.host, accept, ...(authorization && { authorization }), ...(via && proxyHeaders(via)) };
   const path = via === undefined ? url.pathname + url.search : url.href;
   return responseTo(request({ createConnection: () => socket, method, path, headers, signal }));

@@ -10,7 +10,7 @@ import { atimeOptions } from '../host/atime-options.ts';
 import { poll } from '../host/poll.ts';
 import { childPids, readValue, signalProcess } from '../host/proc.ts';
 import { standardPath, type Toolbox } from '../host/toolbox.ts';
-import { hasSingleId, joinNamespaceFlags } from '../host/user-namespace.ts';
+import { hasSingleId } from '../host/user-namespace.ts';
 
 export interface DaemonOptions {
   readonly toolbox: Toolbox;
@@ -71,9 +71,8 @@ export async function withTemporaryDaemon(
 ): Promise<void> {
   const { holder, pid } = await createNamespaces(toolbox);
   const start = (wanted: readonly string[], stdio: StdioOptions): ChildProcess => {
-    const flags = joinNamespaceFlags(pid, ['mount', 'net', 'pid']);
     const filter = hasSingleId(pid) ? ['setpriv', '--seccomp-filter', '/usr/lib/coxswain/single-id.bpf'] : [];
-    const [program, ...args] = toolbox.nsenter([...flags, '--', ...filter, ...wanted]);
+    const [program, ...args] = toolbox.enter(pid, ['mount', 'net', 'pid'], [...filter, ...wanted]);
     return spawn(program, args, { stdio, env: { PATH: searchPath, LC_ALL: 'C.UTF-8' } });
   };
   const run: RunBesideDaemon = (wanted, input) =>

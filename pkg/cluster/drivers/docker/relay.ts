@@ -2,7 +2,8 @@ import { Socket as DatagramSocket } from 'node:dgram';
 import type { Server, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { Flow, forwardDatagrams } from '../../forwarding/forward-datagrams.ts';
-import { connectFirst, type Target } from '../../forwarding/forward.ts';
+import type { Target } from '../../forwarding/forward-plan.ts';
+import { connectFirst } from '../../forwarding/forward.ts';
 import { Multiplexer } from './multiplexer.ts';
 
 /*

@@ -3,14 +3,14 @@ import { connect, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
-import { DashboardPort } from './dashboard-port.ts';
+import { sandboxFiles } from '../../state/layout.ts';
+import { dashboardUrl, listenForDashboard } from './dashboard-port.ts';
 
 let directory = '';
-let dashboard: DashboardPort;
+const port = (): number | undefined => sandboxFiles.dashboard.read(directory)?.port;
 const open: Server[] = [];
 beforeEach(() => {
   directory = mkdtempSync(path.join(tmpdir(), 'page-port-'));
-  dashboard = new DashboardPort(directory);
 });
 afterEach(() => {
   for (const server of open.splice(0)) server.close();
@@ -18,37 +18,38 @@ afterEach(() => {
 });
 
 async function listen(): Promise<Server> {
-  const server = await dashboard.listen();
+  const server = await listenForDashboard(directory);
   open.push(server);
   return server;
 }
 
 test('the dashboard keeps its address when the cluster restarts', async () => {
-  expect([dashboard.port, dashboard.address]).toEqual([undefined, undefined]);
+  expect([port(), dashboardUrl(directory)]).toEqual([undefined, undefined]);
   const server = await listen();
-  const { address } = dashboard;
+  const address = dashboardUrl(directory);
   expect(address).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/dashboard\/#token=[-\w]{32}$/);
   expect(statSync(path.join(directory, 'page.json')).mode & 0o777).toBe(0o600);
   await new Promise((resolve) => server.close(resolve));
   await listen();
-  expect(dashboard.address).toBe(address);
+  expect(dashboardUrl(directory)).toBe(address);
 });
 
 test('the dashboard moves to another port if its port is taken, and keeps its token', async () => {
   await listen();
-  const [first, token] = [dashboard.port, dashboard.address?.split('#')[1]];
+  const first = port();
+  const token = dashboardUrl(directory)?.split('#')[1];
   await listen();
-  expect(dashboard.port).not.toBe(first);
-  expect(dashboard.address).toContain(token);
+  expect(port()).not.toBe(first);
+  expect(dashboardUrl(directory)).toContain(token);
 });
 
 test('there is no address if the state file is unreadable', () => {
   writeFileSync(path.join(directory, 'page.json'), '{');
   chmodSync(path.join(directory, 'page.json'), 0o600);
-  expect(dashboard.address).toBeUndefined();
+  expect(dashboardUrl(directory)).toBeUndefined();
 });
 
 test('a client that connects before the forwarder runs is disconnected', async () => {
   await listen();
-  expect(await text(connect(dashboard.port ?? 0, '127.0.0.1'))).toBe('');
+  expect(await text(connect(port() ?? 0, '127.0.0.1'))).toBe('');
 });

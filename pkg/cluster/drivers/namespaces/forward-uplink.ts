@@ -1,40 +1,32 @@
 import { once } from 'node:events';
-import { connect, createServer, type Socket } from 'node:net';
-import { setTimeout as delay } from 'node:timers/promises';
+import { connect, createServer, Socket } from 'node:net';
 import type { Runnable } from '../../../base/lifecycle.ts';
-import { aborted } from '../../../base/signals.ts';
+import { poll } from '../../host/poll.ts';
+import { serveUntil } from '../../host/serve-until.ts';
 import { splice } from '../../images/dial.ts';
 import { gatewayRegistryPort, uplinkSocket } from './registry-config.ts';
 
 /** The uplink process starts at the same time as the nodes. */
 const startMsMax = 20_000;
 
-async function connectToUplink(client: Socket): Promise<Socket> {
-  const deadline = Date.now() + startMsMax;
-  for (;;)
-    try {
-      const socket = connect(uplinkSocket);
-      await once(socket, 'connect');
-      return socket;
-    } catch (err) {
-      if (client.destroyed || Date.now() > deadline) throw err;
-      await delay(50);
-    }
+async function connectToUplink(): Promise<Socket> {
+  const socket = connect(uplinkSocket);
+  await once(socket, 'connect');
+  return socket;
+}
+
+async function forward(client: Socket): Promise<void> {
+  client.on('error', () => client.destroy());
+  const uplink = await poll(async () => client.destroyed || connectToUplink().catch(() => false), startMsMax, 50);
+  if (uplink instanceof Socket) splice(client, uplink);
+  else client.destroy();
 }
 
 /** Forwards the nodes' registry connections to the uplink process, which runs on the host's network. */
 export const uplinkForwarder = (gateway: string): Runnable => ({
   name: 'forward to the uplink',
-  async run(signal) {
-    const server = createServer({ noDelay: true }, (client) => {
-      client.on('error', () => client.destroy());
-      connectToUplink(client).then(
-        (uplink) => splice(client, uplink),
-        () => client.destroy(),
-      );
-    });
-    await once(server.listen(gatewayRegistryPort, gateway), 'listening');
-    await aborted(signal);
-    server.close();
+  run(signal) {
+    const server = createServer({ noDelay: true }, (client) => void forward(client));
+    return serveUntil(server, { host: gateway, port: gatewayRegistryPort }, signal);
   },
 });

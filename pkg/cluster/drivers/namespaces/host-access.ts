@@ -1,25 +1,26 @@
-import { sleep, type Clock } from '../../../base/clock.ts';
+import { setTimeout as delay } from 'node:timers/promises';
 import { errorMessage } from '../../../base/errors.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/log.ts';
 import { aborted } from '../../../base/signals.ts';
 import { hostAddressOf } from '../../contracts/topology.ts';
-import { openPortsThrough, type HostListener } from '../../forwarding/forward-listen.ts';
+import { openPortsThrough, type HostListener, type PortRequest } from '../../forwarding/forward-listen.ts';
 import { forwardToLoopback, loopbackRequests } from '../../forwarding/forward-loopback.ts';
 import { sandboxPid } from '../../host/sandbox-process.ts';
 import { toolboxFor } from '../../host/toolbox.ts';
-import { uplinkFirewallOf } from './registry-config.ts';
-import {
-  applyFirewall,
-  firewallRules,
-  runInSandboxNetwork,
-  uplinkNetwork,
-  type UplinkFirewall,
-} from './uplink-firewall.ts';
+import { applyFirewall, firewallRules, runInSandboxNetwork, uplinkNetwork } from './uplink-firewall.ts';
 import { hostNameServers, relayQueries } from './uplink-resolver.ts';
 import type { RegistryConfig } from '../../state/formats.ts';
 
 const checkIntervalMs = 2_000;
+
+function openInSandbox(
+  root: string,
+  sandbox: number,
+  requests: readonly PortRequest[],
+): ReturnType<typeof openPortsThrough> {
+  return openPortsThrough(toolboxFor(root).nsenter([`--net=/proc/${sandbox}/ns/net`, '--']), requests);
+}
 
 /**
  * Takes over the nodes' resolver address from slirp4netns, which asks only the host's first IPv4 name server. Returns
@@ -29,8 +30,7 @@ export async function serveNodeResolver(root: string, sandbox: number): Promise<
   const change = (verb: string): Promise<void> =>
     runInSandboxNetwork(root, sandbox, ['ip', 'addr', verb, `${uplinkNetwork.resolver}/32`, 'dev', 'lo'], '');
   await change('replace');
-  const enter = toolboxFor(root).nsenter([`--net=/proc/${sandbox}/ns/net`, '--']);
-  const opened = await openPortsThrough(enter, loopbackRequests([53], uplinkNetwork.resolver)).catch(() => []);
+  const opened = await openInSandbox(root, sandbox, loopbackRequests([53], uplinkNetwork.resolver)).catch(() => []);
   const listeners = opened.flatMap((listener) => listener ?? []);
   if (listeners.length < 2) {
     for (const { server } of listeners) server.close();
@@ -48,57 +48,39 @@ export async function serveNodeResolver(root: string, sandbox: number): Promise<
  * computers could, and never appear as loopback clients. The ports that the user has allowed are forwarded to the
  * loopback interface instead.
  */
-export class HostAccess implements Runnable {
-  readonly name = 'host access';
-  readonly #root: string;
-  readonly #firewall: UplinkFirewall;
-  readonly #isOffline: boolean;
-  readonly #clock: Clock;
-  readonly #logger: Logger;
-  constructor(
-    root: string,
-    config: RegistryConfig,
-    { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
-  ) {
-    this.#root = root;
-    this.#firewall = uplinkFirewallOf(config);
-    this.#isOffline = config.network.offline;
-    this.#clock = clock;
-    this.#logger = logger;
-  }
-
-  async run(signal: AbortSignal): Promise<void> {
-    const sandbox = sandboxPid(this.#root);
-    if (sandbox === undefined) throw new Error('the cluster is not running');
-    const requests = loopbackRequests(this.#firewall.loopbackPorts, hostAddressOf(this.#firewall.gateway));
-    const enter = toolboxFor(this.#root).nsenter([`--net=/proc/${sandbox}/ns/net`, '--']);
-    const listeners = requests.length === 0 ? [] : await openPortsThrough(enter, requests);
-    forwardToLoopback(requests, listeners, this.#logger);
-    const resolvers = this.#isOffline
-      ? []
-      : await serveNodeResolver(this.#root, sandbox).catch((err: unknown) => {
-          this.#logger.warn({ err }, "cannot answer the nodes' DNS queries; slirp4netns answers them");
-          return [];
-        });
-    await (this.#isOffline ? aborted(signal) : this.#followHostAddress(sandbox, signal));
-    for (const listener of [...listeners, ...resolvers]) listener?.server.close();
-  }
+export function hostAccess(root: string, config: RegistryConfig, logger: Logger): Runnable {
+  const { offline, hostLoopbackPorts = [] } = config.network;
 
   /** A laptop's address changes with its network. The former one may then belong to another computer. */
-  async #followHostAddress(sandbox: number, signal: AbortSignal): Promise<void> {
+  async function followHostAddress(sandbox: number, signal: AbortSignal): Promise<void> {
     let applied: string | undefined;
     let failure: string | undefined;
-    for (;;) {
-      await sleep(this.#clock, checkIntervalMs, { signal }).catch(() => undefined);
-      if (signal.aborted) return;
+    while (await delay(checkIntervalMs, true, { signal }).catch(() => false))
       try {
-        const rules = firewallRules(this.#firewall);
-        if (rules !== applied) await applyFirewall(this.#root, sandbox, rules);
-        [applied, failure] = [rules, undefined];
+        const rules = firewallRules(config);
+        if (rules !== applied) await applyFirewall(root, sandbox, rules);
+        applied = rules;
+        failure = undefined;
       } catch (err) {
-        if (errorMessage(err) !== failure) this.#logger.warn({ err }, "cannot route to the host's address");
+        if (errorMessage(err) !== failure) logger.warn({ err }, "cannot route to the host's address");
         failure = errorMessage(err);
       }
-    }
   }
+
+  async function run(signal: AbortSignal): Promise<void> {
+    const sandbox = sandboxPid(root);
+    if (sandbox === undefined) throw new Error('the cluster is not running');
+    const requests = loopbackRequests(hostLoopbackPorts, hostAddressOf(config.gateway));
+    const listeners = requests.length === 0 ? [] : await openInSandbox(root, sandbox, requests);
+    forwardToLoopback(requests, listeners, logger);
+    const resolvers = offline
+      ? []
+      : await serveNodeResolver(root, sandbox).catch((err: unknown) => {
+          logger.warn({ err }, "cannot answer the nodes' DNS queries; slirp4netns answers them");
+          return [];
+        });
+    await (offline ? aborted(signal) : followHostAddress(sandbox, signal));
+    for (const listener of [...listeners, ...resolvers]) listener?.server.close();
+  }
+  return { name: 'host access', run };
 }

@@ -1,7 +1,5 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { allRanges } from '../../config/address-ranges.ts';
-import type { UplinkFirewall } from './uplink-firewall.ts';
 import type { NetworkSettings, RegistryMirror } from '../../config/cluster-settings.ts';
 import { hostnameOf, isLoopback } from '../../images/host-proxy.ts';
 import { PushedImages } from '../../images/pushed-images.ts';
@@ -48,10 +46,6 @@ export function pullsFromOutside({ offline, mirrors }: NetworkSettings): boolean
 /** Whether the cluster needs the uplink process, which runs on the host's network. */
 export function needsUplink(network: NetworkSettings): boolean {
   return pullsFromOutside(network) || (network.hostLoopbackPorts ?? []).length > 0;
-}
-
-export function uplinkFirewallOf({ gateway, ranges, network, engineHost }: RegistryConfig): UplinkFirewall {
-  return { gateway, clusterRanges: allRanges(ranges), loopbackPorts: network.hostLoopbackPorts ?? [], engineHost };
 }
 
 export function nodeImagesOptions(root: string, { network, runtime, key }: RegistryConfig): NodeImagesOptions {

@@ -4,7 +4,6 @@ import { mountPoints, type MountPoint } from '../../host/mount-points.ts';
 import { runCommand } from '../../host/run-command.ts';
 import { moduleMounts, savedMounts } from './host-mounts.ts';
 import { Toolbox } from '../../host/toolbox.ts';
-import { joinNamespaceFlags } from '../../host/user-namespace.ts';
 import { cacheOf, binOf } from '../../state/layout.ts';
 import { isAtOrBelow } from '../../config/cluster-settings.ts';
 
@@ -38,9 +37,12 @@ export async function releaseHostMounts(root: string, pid: number, needed: reado
   if (points.length === 0) return;
   // umount reads /proc/self, which exists only in the PID namespace of the process's /proc.
   const joinsPids = readlinkSync(`/proc/${pid}/ns/pid`) !== readlinkSync('/proc/self/ns/pid');
-  const flags = [...joinNamespaceFlags(pid, joinsPids ? ['mount', 'pid'] : ['mount']), '--'];
   const umount = ['/usr/bin/umount', '--lazy', '--no-canonicalize', ...points];
-  const [program, ...args] = new Toolbox(path.dirname(root)).nsenter([...flags, ...umount]);
+  const [program, ...args] = new Toolbox(path.dirname(root)).enter(
+    pid,
+    joinsPids ? ['mount', 'pid'] : ['mount'],
+    umount,
+  );
   // A user namespace cannot unmount a file system that is below a needed directory.
   await runCommand(program, args);
 }

@@ -1,12 +1,13 @@
 import { randomBytes } from 'node:crypto';
 import { closeSync, openSync } from 'node:fs';
-import { get } from 'node:http';
+import { request } from 'node:http';
 import type { Server } from 'node:net';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { isDeepStrictEqual } from 'node:util';
 import { errorMessage } from '../../../base/errors.ts';
 import { canConnect } from '../../../base/http/can-connect.ts';
+import { responseTo } from '../../../base/http/client-response.ts';
 import type { ClusterRanges } from '../../config/address-ranges.ts';
 import type { NetworkSettings, EngineHost } from '../../config/cluster-settings.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
@@ -19,8 +20,8 @@ import { keyHeader } from '../../images/layout-registry.ts';
 import { isListening } from './is-listening.ts';
 import { startOutboundAccess } from './outbound-access.ts';
 import { sandboxPid, uplinkPid, type SandboxPaths } from '../../host/sandbox-process.ts';
-import { DashboardPort, listenForForwarder } from './dashboard-port.ts';
-import { needsUplink, readRegistryConfig, uplinkFirewallOf, uplinkSocket } from './registry-config.ts';
+import { dashboardUrl, listenForDashboard, listenForForwarder } from './dashboard-port.ts';
+import { needsUplink, readRegistryConfig, uplinkSocket } from './registry-config.ts';
 import { checkNetworkSettings, withUplink, writeRegistryFiles } from './registry-node-files.ts';
 import { spawnInSandbox, spawnOnHost } from './spawn-service.ts';
 import type { RegistryConfig } from '../../state/formats.ts';
@@ -62,9 +63,11 @@ interface Listeners {
 export class SandboxNetwork {
   readonly #options: SandboxNetworkOptions;
   readonly #paths: SandboxPaths;
+  readonly #wanted: NetworkSettings;
   constructor(options: SandboxNetworkOptions) {
     this.#options = options;
     this.#paths = options.paths;
+    this.#wanted = options.settings;
   }
 
   get #sandboxPid(): number | undefined {
@@ -79,14 +82,6 @@ export class SandboxNetwork {
     return { offline: uplinkPid(root) === undefined, mirrors: [], caFiles: [] };
   }
 
-  get #wanted(): NetworkSettings {
-    return this.#options.settings;
-  }
-
-  get #dashboard(): DashboardPort {
-    return new DashboardPort(this.#paths.root);
-  }
-
   /** Says why pods have no outbound access although the cluster is not offline. */
   get notice(): string | undefined {
     return sandboxFiles.networkNotice.read(this.#paths.root);
@@ -98,15 +93,14 @@ export class SandboxNetwork {
     if (this.#wanted.offline || key === undefined) return false;
     const socketPath = this.#uplinkSocket;
     await poll(() => canConnect({ path: socketPath }), uplinkStartMsMax, 50);
-    const answer = await new Promise<string>((resolve, reject) => {
-      const options = { socketPath, path: '/docker-hub', headers: { [keyHeader]: key }, agent: false };
-      get(options, (response) => resolve(text(response))).on('error', reject);
-    }).catch(() => 'unknown');
-    return answer === 'unreachable';
+    const asking = responseTo(
+      request({ socketPath, path: '/docker-hub', headers: { [keyHeader]: key }, agent: false }),
+    );
+    return (await asking.then(text).catch(() => 'unknown')) === 'unreachable';
   }
 
   get dashboardUrl(): string | undefined {
-    return this.#sandboxPid === undefined ? undefined : this.#dashboard.address;
+    return this.#sandboxPid === undefined ? undefined : dashboardUrl(this.#paths.root);
   }
 
   hostPorts(): readonly ForwardedPort[] {
@@ -151,8 +145,8 @@ export class SandboxNetwork {
   async start(images: string, createNamespaces: () => Promise<void>): Promise<void> {
     const network = this.#wanted;
     await this.check();
-    await this.#withListeners(network, async (listeners) => {
-      const config = await this.#writeConfig(network, images, {
+    await this.#withListeners(async (listeners) => {
+      const config = await this.#writeConfig(images, {
         key: randomBytes(16).toString('hex'),
         encryptionKey: randomBytes(32).toString('hex'),
       });
@@ -185,21 +179,17 @@ export class SandboxNetwork {
   async repair(images: string, progress: (detail: string) => void): Promise<void> {
     const network = this.#wanted;
     const key = sandboxFiles.registryKey.read(this.#paths.root);
-    const config = readRegistryConfig(this.#paths.root) ?? (await this.#writeConfig(network, images, { key }));
+    const config = readRegistryConfig(this.#paths.root) ?? (await this.#writeConfig(images, { key }));
     if (needsUplink(network) && !(await canConnect({ path: this.#uplinkSocket }))) this.#startUplink();
     if (!network.offline && uplinkPid(this.#paths.root) === undefined) await this.#startOutboundAccess(config);
     if (await isListening(this.#options.cluster().hostPort)) return this.#repairDashboard();
     progress('restarting the port forwarder');
-    await this.#withListeners(network, (listeners) => Promise.resolve(this.#startForwarder(listeners)));
+    await this.#withListeners((listeners) => Promise.resolve(this.#startForwarder(listeners)));
   }
 
-  async #writeConfig(
-    network: NetworkSettings,
-    layout: string,
-    keys: Pick<RegistryConfig, 'key' | 'encryptionKey'>,
-  ): Promise<RegistryConfig> {
+  async #writeConfig(layout: string, keys: Pick<RegistryConfig, 'key' | 'encryptionKey'>): Promise<RegistryConfig> {
     const { gateway, ranges, runtime } = this.#options.cluster();
-    const { engineHost } = this.#options;
+    const { settings: network, engineHost } = this.#options;
     const config: RegistryConfig = { network, gateway, ranges, layout, runtime, engineHost, ...keys };
     await sandboxFiles.registry.write(this.#paths.root, config);
     return config;
@@ -214,7 +204,7 @@ export class SandboxNetwork {
       );
     const problem = tunProblem();
     if (problem !== undefined) return report(`${problem}; ${tunFix}`);
-    await startOutboundAccess(this.#paths.root, sandboxPid(this.#paths.root) ?? 0, uplinkFirewallOf(config)).then(
+    await startOutboundAccess(this.#paths.root, sandboxPid(this.#paths.root) ?? 0, config).then(
       () => sandboxFiles.networkNotice.remove(this.#paths.root),
       (err: unknown) => report(errorMessage(err)),
     );
@@ -226,7 +216,7 @@ export class SandboxNetwork {
     if (pid !== undefined) signalProcess(pid, 'SIGTERM');
   }
 
-  async #withListeners(network: NetworkSettings, use: (listeners: Listeners) => Promise<void>): Promise<void> {
+  async #withListeners(use: (listeners: Listeners) => Promise<void>): Promise<void> {
     const opened: (Server | undefined)[] = [];
     const keep = <Opened extends Server | undefined>(server: Opened): Opened => {
       opened.push(server);
@@ -234,8 +224,8 @@ export class SandboxNetwork {
     };
     try {
       const api = keep(await listenOn(this.#options.cluster().hostPort, '--api-port', this.#options.listenAddress));
-      const registry = keep(await listenForRegistry(network.localRegistryPort, this.#options.listenAddress));
-      await use({ api, registry, dashboard: keep(await this.#dashboard.listen()) });
+      const registry = keep(await listenForRegistry(this.#wanted.localRegistryPort, this.#options.listenAddress));
+      await use({ api, registry, dashboard: keep(await listenForDashboard(this.#paths.root)) });
     } finally {
       for (const server of opened) server?.close();
     }
@@ -243,10 +233,10 @@ export class SandboxNetwork {
 
   /** The forwarder of release 1.36.0 does not serve the dashboard. */
   async #repairDashboard(): Promise<void> {
-    const { port } = this.#dashboard;
+    const port = sandboxFiles.dashboard.read(this.#paths.root)?.port;
     const file = sandboxFiles.dashboard.pathIn(this.#paths.root);
     if (port !== undefined && (await isListening(port))) return;
-    const dashboard = await this.#dashboard.listen();
+    const dashboard = await listenForDashboard(this.#paths.root);
     const flags = ['--kubeconfig', this.#options.cluster().adminFile, '--page-file', file];
     spawnInSandbox(this.#paths, 'page', ['cluster', 'page', ...flags], [fileDescriptor(dashboard)]);
     dashboard.close();

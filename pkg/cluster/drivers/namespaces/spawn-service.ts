@@ -5,7 +5,7 @@ import { enterCommand } from './namespace-node.ts';
 import { currentRootfs } from '../../host/rootfs.ts';
 import { sandboxPid, type SandboxPaths } from '../../host/sandbox-process.ts';
 import { standardPath, Toolbox, type Command } from '../../host/toolbox.ts';
-import { isRoot, joinNamespaceFlags } from '../../host/user-namespace.ts';
+import { isRoot } from '../../host/user-namespace.ts';
 import { binFiles, cacheOf, sandboxLog, type SandboxLog } from '../../state/layout.ts';
 
 function spawnDetached(
@@ -51,9 +51,8 @@ export function spawnOnHost(paths: SandboxPaths, name: SandboxLog, args: readonl
   const pid = sandboxPid(paths.root) ?? 0;
   const start = path.join(binFiles.programs.pathIn(paths.bin), 'start.cjs');
   const program = [process.execPath, existsSync(start) ? start : binFiles.bundle.pathIn(paths.bin), ...args];
-  const flags = joinNamespaceFlags(pid, ['pid']);
   const stateDirectory = path.dirname(paths.root);
   const busybox = path.join(realpathSync(currentRootfs(cacheOf(stateDirectory))), 'usr/bin/busybox');
   const service = [busybox, 'sh', path.join(paths.scripts, 'restart.sh'), ...program];
-  spawnDetached(paths, name, new Toolbox(stateDirectory).nsenter([...flags, '--', ...service]));
+  spawnDetached(paths, name, new Toolbox(stateDirectory).enter(pid, ['pid'], service));
 }

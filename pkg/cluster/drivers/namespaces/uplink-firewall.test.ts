@@ -1,6 +1,11 @@
+import { rangesOf } from '../../config/address-ranges.ts';
 import { firewallRules } from './uplink-firewall.ts';
 
-const firewall = { gateway: '192.168.1.1', clusterRanges: [], loopbackPorts: [] };
+const firewall = {
+  gateway: '192.168.1.1',
+  ranges: rangesOf({}),
+  network: { offline: false, mirrors: [], caFiles: [] },
+};
 const rulesAbout = (address: string, isLoopback: boolean): readonly string[] =>
   firewallRules({ ...firewall, engineHost: { address, isLoopback } })
     .split('\n')

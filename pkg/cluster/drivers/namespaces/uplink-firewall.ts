@@ -1,11 +1,11 @@
-import { rangesOverlap } from '../../config/address-ranges.ts';
+import { allRanges, rangesOverlap } from '../../config/address-ranges.ts';
 import { hostAddressOf, networkOf } from '../../contracts/topology.ts';
 import { hostAddresses } from '../../host/host-networks.ts';
 import { checkResult, runCommand } from '../../host/run-command.ts';
 import { standardPath, toolboxFor } from '../../host/toolbox.ts';
-import { joinNamespaceFlags } from '../../host/user-namespace.ts';
 import { isHostOnly } from '../../images/dial.ts';
 import type { EngineHost } from '../../config/cluster-settings.ts';
+import type { RegistryConfig } from '../../state/formats.ts';
 
 /** The network between the sandbox and slirp4netns. It is link-local, so it hides no network of the host or cluster. */
 export const uplinkNetwork = { cidr: '169.254.53.0/24', gateway: '169.254.53.2', resolver: '169.254.53.3' } as const;
@@ -15,15 +15,7 @@ const loopbackRanges = ['127.0.0.0/8', '0.0.0.0/8'];
 /** Cloud metadata services, which hand out the host's credentials. The first range also covers `uplinkNetwork`. */
 const metadataRanges = ['169.254.0.0/16', '100.100.100.200/32', '168.63.129.16/32'];
 
-export interface UplinkFirewall {
-  /** Any address on the node network. */
-  readonly gateway: string;
-  /** The pod and Service ranges. Packets for them never leave the cluster. */
-  readonly clusterRanges: readonly string[];
-  /** The ports of host.coxswain.internal that are served in the sandbox. See host-access.ts. */
-  readonly loopbackPorts: readonly number[];
-  readonly engineHost?: EngineHost | undefined;
-}
+export type UplinkFirewall = Pick<RegistryConfig, 'gateway' | 'ranges' | 'network' | 'engineHost'>;
 
 /** Returns the address to which host.coxswain.internal leads. A host without a network has none. */
 function currentHostAddress(engine: EngineHost | undefined): string | undefined {
@@ -32,9 +24,13 @@ function currentHostAddress(engine: EngineHost | undefined): string | undefined 
 }
 
 /** Returns the input of iptables-restore for the sandbox, with the host's current address. */
-export function firewallRules({ gateway, clusterRanges, loopbackPorts, engineHost: engine }: UplinkFirewall): string {
-  const [alias, host] = [hostAddressOf(gateway), currentHostAddress(engine)];
-  const ipv4Ranges = clusterRanges.filter((cidr) => !cidr.includes(':'));
+export function firewallRules({ gateway, ranges, network, engineHost: engine }: UplinkFirewall): string {
+  const alias = hostAddressOf(gateway);
+  const host = currentHostAddress(engine);
+  // These ports of host.coxswain.internal are served in the sandbox. See host-access.ts.
+  const loopbackPorts = network.hostLoopbackPorts ?? [];
+  // Packets for the pod and Service ranges never leave the cluster.
+  const ipv4Ranges = allRanges(ranges).filter((cidr) => !cidr.includes(':'));
   const hostLoopback = [...loopbackRanges, ...(engine?.isLoopback && engine.address ? [`${engine.address}/32`] : [])];
   const rejected = [networkOf(gateway), ...ipv4Ranges, ...hostLoopback, ...metadataRanges];
   const toPort = (address: string, port: number): readonly string[] =>
@@ -68,8 +64,7 @@ export async function runInSandboxNetwork(
   command: readonly string[],
   input: string,
 ): Promise<void> {
-  const flags = [...joinNamespaceFlags(sandbox, ['net', 'mount']), '--'];
-  const [program, ...args] = toolboxFor(root).nsenter([...flags, ...command]);
+  const [program, ...args] = toolboxFor(root).enter(sandbox, ['net', 'mount'], command);
   checkResult(command, await runCommand(program, args, { input, env: { PATH: standardPath } }));
 }
 

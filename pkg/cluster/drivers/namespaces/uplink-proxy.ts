@@ -21,37 +21,34 @@ const endpointOf = (url: URL): string => `${url.hostname}:${portOf(url)}`;
 /** Returns the URL at which the host reaches the container that a URL names, if there is one. */
 export type ContainerLookup = (target: URL) => Promise<URL | undefined>;
 
+interface ProxyOptions {
+  readonly network: NetworkSettings;
+  readonly env: Environment;
+  readonly ca: string;
+  readonly containerUrl?: ContainerLookup;
+}
+
 /**
  * The HTTP proxy of the nodes' container runtimes. It opens their connections from the host, so the host's resolver,
  * routes and proxy apply. TLS and authentication stay between the runtime and the registry.
  */
 export class UplinkProxy {
-  readonly #offline: boolean;
+  readonly #options: ProxyOptions;
   readonly #mirrors: ReadonlySet<string>;
-  readonly #env: Environment;
-  readonly #ca: string;
-  readonly #containerUrl: ContainerLookup | undefined;
-  constructor(
-    { offline, mirrors }: Pick<NetworkSettings, 'offline' | 'mirrors'>,
-    env: Environment,
-    ca: string,
-    containerUrl?: ContainerLookup,
-  ) {
-    this.#containerUrl = containerUrl;
-    this.#offline = offline;
-    this.#mirrors = new Set(mirrors.map(mirrorApi).map(endpointOf));
-    this.#env = env;
-    this.#ca = ca;
+  constructor(options: ProxyOptions) {
+    this.#options = options;
+    this.#mirrors = new Set(options.network.mirrors.map(mirrorApi).map(endpointOf));
   }
 
   async #dial(target: URL, isTrusted = this.#mirrors.has(endpointOf(target))): ReturnType<typeof dial> {
-    if (this.#offline && !this.#mirrors.has(endpointOf(target)))
+    const { network, env, ca, containerUrl } = this.#options;
+    if (network.offline && !this.#mirrors.has(endpointOf(target)))
       throw new DialError('forbidden', `the cluster is offline, and ${target.host} is not a mirror`);
     const signal = AbortSignal.timeout(dialMsMax);
-    const container = isHostOnly(hostnameOf(target)) ? undefined : await this.#containerUrl?.(target);
+    const container = isHostOnly(hostnameOf(target)) ? undefined : await containerUrl?.(target);
     // The user's proxy cannot reach a container.
     if (container !== undefined) return dial(container, { env: {}, isTrusted: true, signal });
-    return dial(target, { env: this.#env, ca: this.#ca, isTrusted, signal });
+    return dial(target, { env, ca, isTrusted, signal });
   }
 
   /** Handles CONNECT. Go clients report the text of the status line as the error. */
@@ -78,7 +75,7 @@ export class UplinkProxy {
     try {
       const { socket: plain, via } = await this.#dial(target, isTrusted);
       const signal = AbortSignal.timeout(dialMsMax);
-      const socket = target.protocol === 'https:' ? await secure(plain, target, signal, { ca: this.#ca }) : plain;
+      const socket = await secure(plain, target, signal, { ca: this.#options.ca });
       if (response.destroyed) socket.destroy();
       response.once('close', () => socket.destroy());
       const passed = Object.entries(request.headers).filter(([name]) => passedHeaders.test(name));

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { Target } from '../../forwarding/forward.ts';
+import type { Target } from '../../forwarding/forward-plan.ts';
 import { hostNameServers, relayQueries } from './uplink-resolver.ts';
 
 const sockets: Socket[] = [];

@@ -2,7 +2,8 @@
 import { createSocket, Socket } from 'node:dgram';
 import { isIP } from 'node:net';
 import type { HostListener } from '../../forwarding/forward-listen.ts';
-import { forwardConnections, type Target } from '../../forwarding/forward.ts';
+import type { Target } from '../../forwarding/forward-plan.ts';
+import { forwardConnections } from '../../forwarding/forward.ts';
 import { readValue } from '../../host/proc.ts';
 
 /** The next server is asked after this time. An answer from an earlier one still counts. */

@@ -7,6 +7,7 @@ import { encryptText, nonceBytes } from '../../../base/crypto/aes-gcm.ts';
 import { serveInOrder } from '../../../base/http/http-order.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/log.ts';
+import { serveUntil } from '../../host/serve-until.ts';
 import { hostCaBundle } from '../../images/host-cas.ts';
 import { hostCredentials } from '../../images/host-credentials.ts';
 import { hostnameOf, isLoopback } from '../../images/host-proxy.ts';
@@ -15,18 +16,12 @@ import { mirrorApi } from '../../images/hosts-files.ts';
 import { LayerCache } from '../../images/layer-cache.ts';
 import { isDigest } from '../../images/oci.ts';
 import { Reachability } from '../../images/reachability.ts';
-import {
-  RegistryError,
-  registryListener,
-  sendContent,
-  serveUntil,
-  type ContentRequest,
-} from '../../images/registry-api.ts';
+import { RegistryError, registryListener, sendContent, type ContentRequest } from '../../images/registry-api.ts';
 import { mirrorsForNodes, nodeHeader, nodeImagesOptions, proxiedRegistry } from './registry-config.ts';
 import { keyHeader, NodeImages, redirectToNextHost } from '../../images/layout-registry.ts';
 import { UplinkProxy, type ContainerLookup } from './uplink-proxy.ts';
 import type { RegistryConfig } from '../../state/formats.ts';
-import { userCacheFiles } from '../../state/layout.ts';
+import { nodeDirectory, userCacheFiles } from '../../state/layout.ts';
 
 export interface UplinkOptions {
   /** The directory of the cluster's namespaces and nodes. */
@@ -54,7 +49,7 @@ class UplinkRoutes {
     void isReachable('docker.io');
     this.#options = options;
     this.#images = new NodeImages(config.layout, { ...nodeImagesOptions(root, config), isReachable });
-    this.#proxy = new UplinkProxy(config.network, env, ca, options.containerUrl);
+    this.#proxy = new UplinkProxy({ ...options, network: config.network, ca });
     this.#cache = new LayerCache(userCacheFiles.layers.pathIn(cacheDirectory(env)), logger);
   }
 
@@ -128,12 +123,8 @@ class UplinkRoutes {
       config.runtime === 'containerd' &&
       typeof node === 'string'
     ) {
-      const store = path.join(
-        root,
-        'nodes',
-        path.basename(node),
-        'var-lib/containerd/io.containerd.content.v1.content',
-      );
+      const disk = nodeDirectory(root, path.basename(node));
+      const store = path.join(disk, 'var-lib/containerd/io.containerd.content.v1.content');
       const cached = await this.#cache.get({ ...wanted, registry }, store);
       if (cached !== undefined) return sendContent(request, response, cached).then(() => true);
     }
@@ -156,22 +147,16 @@ class UplinkRoutes {
  * The process that serves a cluster's nodes from the host's network, with the user's environment. It is their first
  * registry, the proxy through which they pull, and the source of the user's registry logins.
  */
-export class Uplink implements Runnable {
-  readonly name = 'uplink';
-  readonly #options: UplinkOptions;
-  constructor(options: UplinkOptions) {
-    this.#options = options;
-  }
-
-  async run(signal: AbortSignal): Promise<void> {
-    const { socket, config, env } = this.#options;
-    const routes = new UplinkRoutes(this.#options, await hostCaBundle(env, config.network.caFiles));
-    const server = createServer(registryListener((request, response) => routes.handle(request, response)));
-    serveInOrder(server);
-    server.on('connect', (request: IncomingMessage, client: Duplex, head: Buffer) =>
-      routes.connect(request, client, head),
+export const uplink = (options: UplinkOptions): Runnable => ({
+  name: 'uplink',
+  async run(signal) {
+    const { socket, config, env } = options;
+    const routes = new UplinkRoutes(options, await hostCaBundle(env, config.network.caFiles));
+    const server = serveInOrder(
+      createServer(registryListener((request, response) => routes.handle(request, response))),
     );
+    server.on('connect', routes.connect.bind(routes));
     await rm(socket, { force: true });
     await serveUntil(server, { path: socket }, signal);
-  }
-}
+  },
+});

@@ -8,9 +8,9 @@ import { certificateUser } from '../../../base/crypto/certificate-user.ts';
 import { attempt, errorMessage } from '../../../base/errors.ts';
 import { serveInOrder } from '../../../base/http/http-order.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
-import { aborted } from '../../../base/signals.ts';
 import type { Identity } from '../../../embedded/identity.ts';
 import { peerCertificate } from '../../../pki/verify-peer.ts';
+import { serveUntil } from '../../host/serve-until.ts';
 import type { ImageIndex } from '../../images/image-index.ts';
 import type { SnapshotStore } from './snapshot-store.ts';
 
@@ -93,14 +93,10 @@ export class ControlServer implements Runnable {
     serveInOrder(server);
     // An image upload can take arbitrarily long.
     server.requestTimeout = 0;
+    const address = this.#address;
     // A killed process leaves its socket behind.
-    if (typeof this.#address === 'string') await rm(this.#address, { force: true });
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', reject).listen(this.#address, resolve);
-    });
-    await aborted(signal);
-    server.closeAllConnections();
-    server.close();
+    if (typeof address === 'string') await rm(address, { force: true });
+    await serveUntil(server, typeof address === 'string' ? { path: address } : { port: address }, signal);
   }
 
   async #respond(request: IncomingMessage, response: ServerResponse): Promise<void> {

@@ -19,8 +19,8 @@ import { nthAddress } from '../../../kubeadm/plan/control-plane-node.ts';
 import { NodeFiles } from '../../../kubeadm/node/files.ts';
 import { kubeadmPaths } from '../../../kubeadm/config/constants.ts';
 import { isOfflineEnvironment } from '../../config/cluster-settings.ts';
+import { layoutRegistry } from '../../images/layout-registry.ts';
 import { Reachability, unreachableHubWarning } from '../../images/reachability.ts';
-import { LayoutRegistry } from '../../images/layout-registry.ts';
 import { ControlServer, type ControlHandlers } from './control-server.ts';
 import { dnsCorefile, dnsReadyUrl } from './dns.ts';
 import { initialObjects } from './initial-objects.ts';
@@ -55,7 +55,7 @@ export interface FirstNodeOptions extends NodeSettings {
 
 const corefilePath = '/etc/coredns/Corefile';
 /** Must match /etc/containerd/certs.d/_default/hosts.toml in the node image. */
-const registryPort = 5000;
+const registryAddress = { host: '127.0.0.1', port: 5000 };
 
 async function writeCorefile(files: NodeFiles, address: string): Promise<void> {
   const hostsFile = (await files.readIfExists('/etc/hosts')) ?? '';
@@ -151,7 +151,7 @@ export async function runFirstNode(
   const running = [
     runServices(
       [
-        new LayoutRegistry(images.layout, '127.0.0.1', registryPort, {
+        layoutRegistry(images.layout, registryAddress, {
           isReachable: (name) => reachability.check(name),
           redirects: pulls,
         }),
