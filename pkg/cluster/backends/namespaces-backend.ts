@@ -15,7 +15,7 @@ import { missingBridgeFilter } from '../host/namespace-checks.ts';
 import { removeLeftovers } from '../host/removal.ts';
 import { checkResult } from '../host/run-command.ts';
 import { Toolbox } from '../host/toolbox.ts';
-import { importCommand, loadImages, type LoadedImage } from '../images/load-images.ts';
+import { importCommand, loadImages, type ImportArchive, type LoadedImage } from '../images/load-images.ts';
 import { unreachableHubWarning } from '../images/reachability.ts';
 import { registryDigest } from '../images/registry-digest.ts';
 import { flushState, type NamespacesOptions } from '../quick/quick-cluster.ts';
@@ -244,11 +244,7 @@ export class NamespacesBackend implements ClusterBackend {
     await this.#requireRootfs();
     const { stateDirectory, spec, host } = this.#context;
     const nodes = this.driver.nodes();
-    const importArchive = async (name: string, file: string): Promise<void> => {
-      const node = must(
-        nodes.find((each) => each.name === name),
-        'images go to the nodes of this cluster',
-      );
+    const importArchive: ImportArchive = async (node, file) => {
       const run = (command: readonly string[]) => node.exec(command, { input: createReadStream(file) });
       // Otherwise a power cut leaves layers with empty files. This fails on containerd 1, and for other architectures.
       if ((await run(importCommand.toSpliced(-1, 0, '--local', '--sync-fs'))).code === 0) return;

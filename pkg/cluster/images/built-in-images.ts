@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { attempt } from '../../base/errors.ts';
 import { imageName, layoutImages, loadedAnnotation, loadedNames, type LayoutImage } from './layout-index.ts';
 import { blobFile, parseOciManifest } from './oci.ts';
 
@@ -30,17 +31,12 @@ export interface NodeImageOptions {
   readonly previous?: string | undefined;
 }
 
-function previousIds(text = '{}'): Readonly<Record<string, readonly string[]>> {
-  try {
-    return (JSON.parse(text) as { readonly builtIn?: Record<string, readonly string[]> }).builtIn ?? {};
-  } catch {
-    return {};
-  }
-}
+/** The part of the settings that a later boot keeps. */
+type StoredSettings = { readonly builtIn?: Readonly<Record<string, readonly string[]>> } | null;
 
 /** Returns the text that tells a kubelet which of its node's images are built in. pkg/kubelet/images reads it. */
-export function nodeImageSettings({ layout, offline, credentials, previous }: NodeImageOptions): string {
-  const builtIn = { ...previousIds(previous) };
+export function nodeImageSettings({ layout, offline, credentials, previous = '' }: NodeImageOptions): string {
+  const builtIn = { ...attempt(() => JSON.parse(previous) as StoredSettings)?.builtIn };
   for (const image of layoutImages(layout).filter(builtInTest(layout))) {
     const manifest = parseOciManifest(readFileSync(blobFile(path.join(layout, 'blobs/sha256'), image.digest), 'utf8'));
     const [name, id] = [imageName(image), manifest?.config?.digest];

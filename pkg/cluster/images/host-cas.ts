@@ -1,11 +1,12 @@
 import { X509Certificate } from 'node:crypto';
-import { readdir, readFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import tls from 'node:tls';
 import { errorMessage } from '../../base/errors.ts';
 import { certificateBlocks, pemText } from '../../base/x509/pem.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { invokingUser, type Environment } from '../host/host-user.ts';
+import { listDirectory } from '../host/proc.ts';
 
 /** The system's bundle on Debian and Arch, Fedora, openSUSE, and Alpine and macOS. */
 const systemBundles = [
@@ -21,11 +22,8 @@ function certificatesIn(text: string): readonly string[] {
   return certificateBlocks(text.replaceAll('\ufeff', '')).map((der) => pemText('CERTIFICATE', der).trim());
 }
 
-const namesIn = (directory: string): Promise<readonly string[]> =>
-  readdir(directory).then(
-    (names) => names.map((name) => path.join(directory, name)),
-    () => [],
-  );
+const pathsIn = (directory: string): readonly string[] =>
+  listDirectory(directory).map((name) => path.join(directory, name));
 
 /** Reads a file that the user named, in PEM or DER form. Throws when it holds no certificate. */
 async function readCaFile(file: string): Promise<readonly string[]> {
@@ -50,15 +48,13 @@ async function readCaFile(file: string): Promise<readonly string[]> {
 export async function hostCaBundle(env: Environment, caFiles: readonly string[] = []): Promise<string> {
   const { home } = invokingUser(env);
   const engines = ['/etc/docker', '/etc/containers', `${home}/.docker`, `${home}/.config/containers`];
-  const registries = await Promise.all(engines.map((directory) => namesIn(path.join(directory, 'certs.d'))));
-  const ofRegistries = await Promise.all(registries.flat().map(namesIn));
-  const ofDirectories = await Promise.all((env['SSL_CERT_DIR']?.split(path.delimiter) ?? []).map(namesIn));
+  const registries = engines.flatMap((directory) => pathsIn(path.join(directory, 'certs.d')));
   const files = [
     ...systemBundles,
     ...[env['SSL_CERT_FILE'], env['NODE_EXTRA_CA_CERTS']].filter((file) => file !== undefined),
-    ...ofDirectories.flat(),
+    ...(env['SSL_CERT_DIR']?.split(path.delimiter) ?? []).flatMap(pathsIn),
     // Client certificates end in .cert.
-    ...ofRegistries.flat().filter((file) => file.endsWith('.crt')),
+    ...registries.flatMap(pathsIn).filter((file) => file.endsWith('.crt')),
   ];
   const texts = await Promise.all(files.map((file) => readFile(file, 'utf8').catch(() => '')));
   // Node.js 22.15 and later read the stores of macOS and Windows.

@@ -1,6 +1,7 @@
 import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
+import { attempt } from '../../base/errors.ts';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
 import type { HostUser } from '../host/host-user.ts';
 
@@ -18,12 +19,8 @@ const hubServer = 'https://index.docker.io/v1/';
 const helperMsMax = 30_000;
 
 function parseObject(text: string): JsonObject {
-  try {
-    const value: unknown = JSON.parse(text.replace(/^\uFEFF/, ''));
-    return isJsonObject(value) ? value : {};
-  } catch {
-    return {};
-  }
+  const value = attempt((): unknown => JSON.parse(text.replace(/^\uFEFF/, '')));
+  return isJsonObject(value) ? value : {};
 }
 
 /** The logins of a CI job, then Docker's configuration, then Podman's. */

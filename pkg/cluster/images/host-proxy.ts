@@ -1,4 +1,5 @@
-import { BlockList, isIP } from 'node:net';
+import { isIP } from 'node:net';
+import { cidrContains, parseCidr } from '../../api/addresses.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import type { Environment } from '../host/host-user.ts';
 
@@ -39,14 +40,8 @@ function parseProxy(name: string, value: string): URL {
 function matchesEntry(entry: string, target: URL): boolean {
   if (entry === '*') return true;
   const hostname = hostnameOf(target);
-  const [, range, bits] = /^(.+)\/(\d+)$/.exec(entry) ?? [];
-  if (range !== undefined) {
-    const family = isIP(range);
-    if (family === 0 || family !== isIP(hostname) || Number(bits) > (family === 4 ? 32 : 128)) return false;
-    const list = new BlockList();
-    list.addSubnet(range, Number(bits), family === 4 ? 'ipv4' : 'ipv6');
-    return list.check(hostname, family === 4 ? 'ipv4' : 'ipv6');
-  }
+  const range = parseCidr(entry);
+  if (range !== undefined) return cidrContains(range, hostname);
   if (isIP(entry) !== 0) return entry === hostname;
   const [, host = '', port] = /^\[?(.*?)\]?(?::(\d+))?$/.exec(entry.replace(/^\*\./, '.')) ?? [];
   if (host === '' || (port !== undefined && Number(port) !== portOf(target))) return false;

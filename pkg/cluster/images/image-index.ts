@@ -1,13 +1,19 @@
-import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import type { Readable } from 'node:stream';
+import { PassThrough, type Readable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
-import { errorMessage } from '../../base/errors.ts';
 import { replaceFile } from '../../base/files/replace-file.ts';
-import { listedImages, markLoaded } from './served-images.ts';
-import { encodeIndex, imageName, layoutImages, loadedAnnotation, type LayoutImage } from './layout-index.ts';
+import { runCommand } from '../host/run-command.ts';
+import { listedImages, partialImages } from './ctr-tables.ts';
+import {
+  encodeIndex,
+  imageName,
+  layoutImages,
+  loadedAnnotation,
+  markLoaded,
+  type LayoutImage,
+} from './layout-index.ts';
 
 const blobs = '/var/lib/containerd/io.containerd.content.v1.content/blobs';
 
@@ -34,7 +40,8 @@ export class ImageIndex {
 
   /** Waits for containerd and lists its images. On the first start, they are recorded as built in. */
   async start(): Promise<void> {
-    const [link, noted] = [path.join(this.layout, 'blobs'), path.join(this.layout, 'built-in.json')];
+    const link = path.join(this.layout, 'blobs');
+    const noted = path.join(this.layout, 'built-in.json');
     await mkdir(this.layout, { recursive: true });
     // The link exists if this container has run before.
     await rm(link, { force: true });
@@ -118,16 +125,6 @@ async function list(): Promise<readonly LayoutImage[]> {
   return listedImages(await mustCtr(['ls']));
 }
 
-/** Returns the incomplete images in the output of `ctr images check`, whose columns are REF TYPE DIGEST STATUS. */
-export function partialImages(table: string): readonly string[] {
-  return table
-    .split('\n')
-    .slice(1)
-    .map((line) => line.split(/\s+/))
-    .filter(([, , digest = '', status]) => digest.startsWith('sha256:') && status !== 'complete')
-    .map(([name = '']) => name);
-}
-
 /** Runs `ctr images` and returns its output. Throws with the output if it fails. */
 async function mustCtr(args: readonly string[]): Promise<string> {
   const { ok, text } = await ctr(args);
@@ -135,16 +132,10 @@ async function mustCtr(args: readonly string[]): Promise<string> {
   return text;
 }
 
-function ctr(args: readonly string[], input?: Readable): Promise<Outcome> {
-  return new Promise((resolve) => {
-    const child = spawn('ctr', ['--namespace', 'k8s.io', 'images', ...args], { stdio: ['pipe', 'pipe', 'pipe'] });
-    let text = '';
-    for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => (text += chunk.toString()));
-    child.on('error', (err) => resolve({ ok: false, text: errorMessage(err) }));
-    child.on('close', (code) => resolve({ ok: code === 0, text: text.trim() }));
-    // ctr exits early with an error message if the input is not an archive.
-    child.stdin.on('error', () => input?.resume());
-    if (input === undefined) child.stdin.end();
-    else input.pipe(child.stdin);
-  });
+async function ctr(args: readonly string[], archive?: Readable): Promise<Outcome> {
+  const input = archive?.pipe(new PassThrough()) ?? '';
+  const { code, stdout, stderr } = await runCommand('ctr', ['--namespace', 'k8s.io', 'images', ...args], { input });
+  // ctr exits early with an error message if the input is not an archive.
+  archive?.unpipe().resume();
+  return { ok: code === 0, text: (stdout + stderr).trim() };
 }

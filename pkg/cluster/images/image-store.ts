@@ -4,7 +4,7 @@ import path from 'node:path';
 import { layoutHash } from './layout-index.ts';
 import { importImages } from './import-images.ts';
 import { linkDuplicates } from './link-duplicates.ts';
-import { isSeeded, seedImages } from './seed-images.ts';
+import { isSeeded } from './seed-images.ts';
 import { removePath } from '../host/removal.ts';
 import { isIntact, recordContents } from '../state/tree-contents.ts';
 import { hasText } from '../state/stored-file.ts';
@@ -12,19 +12,37 @@ import { replaceFile } from '../../base/files/replace-file.ts';
 
 const snapshots = 'io.containerd.snapshotter.v1.overlayfs/snapshots';
 
+/** Unpacks the images of a layout into a runtime's new root, `directory/root`. `directory` is in the store. */
+export type Unpack = (directory: string, layout: string, progress: (detail: string) => void) => Promise<void>;
+
+const unpackForContainerd: Unpack = async (directory, layout, progress) => {
+  progress('unpacking images');
+  await importImages(directory, { layout });
+  // A user's images must keep the times and extended attributes of their files.
+  if (existsSync(path.join(layout, 'loaded'))) return;
+  const cache = path.join(directory, '../..');
+  // Most files of the built-in images were copied from these entries.
+  const originals = (await readdir(cache))
+    .filter((name) => /^rootfs$|^commands-|^busybox-/.test(name))
+    .map((name) => path.join(cache, name));
+  await linkDuplicates(path.join(directory, 'root', snapshots), originals);
+};
+
 /**
- * A containerd root with every image imported and unpacked, made once for each set of images. Each
- * node's own root starts as a copy of it.
+ * A container runtime's root with every image imported and unpacked, made once for each set of images. Each node's own
+ * root starts as a copy of it.
  */
 export class ImageStore {
   readonly #directory: string;
   readonly #stamp: string;
-  constructor(directory: string) {
+  readonly #unpack: Unpack;
+  constructor(directory: string, unpack = unpackForContainerd) {
     this.#directory = directory;
+    this.#unpack = unpack;
     this.#stamp = path.join(directory, 'digest');
   }
 
-  /** The containerd root from which nodes are seeded. */
+  /** The root from which nodes are seeded. */
   get template(): string {
     return path.join(this.#directory, 'root');
   }
@@ -33,18 +51,14 @@ export class ImageStore {
   async prepare(layout: string, progress: (detail: string) => void): Promise<string> {
     const digest = layoutHash(layout);
     if (hasText(this.#stamp, digest) && (await isIntact(this.#directory))) return digest;
-    progress('unpacking images');
     const fresh = path.join(this.#directory, 'fresh');
     await removePath(fresh);
-    await importImages(fresh, { layout });
-    // A user's images must keep the times and extended attributes of their files.
-    if (!existsSync(path.join(layout, 'loaded')))
-      await linkDuplicates(path.join(fresh, 'root', snapshots), await this.#originals());
+    await this.#unpack(fresh, layout, progress);
     await this.install(path.join(fresh, 'root'), digest);
     return digest;
   }
 
-  /** Moves a containerd root into place. It has the images that `digest` identifies, and is on the disk. */
+  /** Moves a root into place. It has the images that `digest` identifies, and is on the disk. */
   async install(root: string, digest: string): Promise<void> {
     // The stamp is removed first and written last, so an interrupted import leaves none.
     await rm(this.#stamp, { force: true });
@@ -56,25 +70,8 @@ export class ImageStore {
     await replaceFile(this.#stamp, digest);
   }
 
-  /** The entries of the cache from which most files of the built-in images were copied. */
-  async #originals(): Promise<readonly string[]> {
-    const cache = path.dirname(this.#directory);
-    return (await readdir(cache))
-      .filter((name) => /^rootfs$|^commands-|^busybox-/.test(name))
-      .map((name) => path.join(cache, name));
-  }
-
-  /** Like `prepare`, but only if one of these containerd roots needs the template. Loading an image outdates it. */
+  /** Like `prepare`, but only if one of these roots needs the template. Loading an image outdates it. */
   async prepareFor(roots: readonly string[], layout: string, progress: (detail: string) => void): Promise<string> {
     return roots.every(isSeeded) ? layoutHash(layout) : this.prepare(layout, progress);
-  }
-
-  /** `template` is called only if the node has no images yet. */
-  async seed(
-    root: string,
-    digest: string,
-    template = (): Promise<string> => Promise.resolve(this.template),
-  ): Promise<void> {
-    await seedImages(template, root, digest);
   }
 }

@@ -3,6 +3,7 @@ import { link, mkdir, readdir, rename, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { containerdConfig } from '../config/containerd-config.ts';
+import { unusableImages } from './ctr-tables.ts';
 import { ociArchive } from './image-archives.ts';
 import { layoutImages, type LayoutImage } from './layout-index.ts';
 import { OciLayout } from './oci-layout.ts';
@@ -24,16 +25,6 @@ const socket = `${state}/containerd.sock`;
 const ctr = ['ctr', '--address', socket, '--namespace', 'k8s.io'];
 /** One import uses a single CPU, and often waits for the disk. */
 const importsMax = 4;
-
-/** Returns the images that are incomplete or not unpacked, from the table that `ctr images check` prints. */
-export function unusableImages(table: string): readonly string[] {
-  return table
-    .split('\n')
-    .slice(1)
-    .map((line) => line.trim().split(/\s+/))
-    .filter((columns) => columns[0] !== '' && !(columns.includes('complete') && columns.at(-1) === 'true'))
-    .map(([name = '']) => name);
-}
 
 /** Replaces containerd's copies of the layout's blobs with hard links. Neither side modifies a blob. */
 async function shareBlobs(layout: OciLayout, root: string): Promise<void> {

@@ -25,6 +25,10 @@ export function imageName({ annotations }: LayoutImage): string {
   return annotations?.[nameAnnotation] ?? '';
 }
 
+export function markLoaded(image: LayoutImage): LayoutImage {
+  return { ...image, annotations: { ...image.annotations, [loadedAnnotation]: 'true' } };
+}
+
 /** Returns the text of an index.json that lists these images. */
 export function encodeIndex(manifests: readonly LayoutImage[]): string {
   return JSON.stringify({ schemaVersion: 2, mediaType: indexType, manifests });

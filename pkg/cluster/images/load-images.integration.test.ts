@@ -133,11 +133,11 @@ test('a load fails and names each node that did not receive an image', async () 
 test('nodes without a registry get an OCI archive that also names each image by its digest', async () => {
   const image = sampleImage('own');
   const source = write('oci.tar', tarOf(sampleLayoutFiles({ 'r.test:5000/app:1': image }, 'index')));
-  const importArchive = async (_: string, file: string): Promise<void> => void (await load([file]));
+  const importArchive = async (_: unknown, file: string): Promise<void> => void (await load([file]));
   const node = nodeOf('a');
   const delivery = {
-    importArchive: (name: string, file: string) =>
-      importArchive(name, file).then(async () => void (await node.exec(['crictl', 'pull', 'r.test:5000/app:1']))),
+    importArchive: (target: unknown, file: string) =>
+      importArchive(target, file).then(async () => void (await node.exec(['crictl', 'pull', 'r.test:5000/app:1']))),
   };
   await load([source], { nodes: [node], delivery });
   expect(layoutImages(layout).map(imageName).slice(1)).toEqual([

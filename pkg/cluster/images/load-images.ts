@@ -25,7 +25,7 @@ import { fullImageName, readImages, type StagedImage } from './read-images.ts';
 type Node = Pick<ClusterNode, 'name' | 'hostname' | 'isUp' | 'exec'>;
 
 /** Feeds a tar file of the host to `importCommand` on a node. */
-type ImportArchive = (nodeName: string, file: string) => Promise<void>;
+export type ImportArchive = (node: Node, file: string) => Promise<void>;
 
 /** Unlike a pull, it does not depend on the node's registry settings. */
 export const importCommand = ['ctr', '--namespace', 'k8s.io', 'images', 'import', '-'];
@@ -170,7 +170,7 @@ async function loadStaged(options: LoadOptions, work: string): Promise<readonly 
   const { importArchive } = delivery;
   const file = importArchive === undefined ? '' : await writeArchive(staging, images);
   const send = async (node: Node): Promise<void> => {
-    if (importArchive !== undefined) await importArchive(node.name, file);
+    if (importArchive !== undefined) await importArchive(node, file);
     else for (const { name } of images) await crictl(node, 'pull', name);
   };
   const hostnames = nodes.map(hostnameOfNode);

@@ -44,8 +44,8 @@ export interface ContainerConfig {
 /** The content of the file `oci-layout`. */
 export const layoutMarker = '{"imageLayoutVersion":"1.0.0"}\n';
 
-const configType = 'application/vnd.oci.image.config.v1+json';
-const layerType = 'application/vnd.oci.image.layer.v1.tar';
+export const configType = 'application/vnd.oci.image.config.v1+json';
+export const layerType = 'application/vnd.oci.image.layer.v1.tar';
 /** The lock covers a few small files, so an older one was left by a process that was killed. */
 const lockAgeMsMax = 30_000;
 const chunkSize = 2 ** 20;

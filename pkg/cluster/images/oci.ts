@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { createReadStream, existsSync } from 'node:fs';
 import path from 'node:path';
+import { attempt } from '../../base/errors.ts';
 import { isJsonObject } from '../../base/json.ts';
 
 export interface Descriptor {
@@ -52,12 +53,7 @@ export function blobFile(directory: string, digest: string): string {
 
 /** Returns undefined unless the text is a manifest or an index whose descriptors all have a SHA-256 digest. */
 export function parseOciManifest(text: string): OciManifest | undefined {
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    return undefined;
-  }
+  const value = attempt((): unknown => JSON.parse(text));
   if (!isJsonObject(value)) return undefined;
   const { manifests, config, layers = [] } = value;
   const parts = manifests ?? (Array.isArray(layers) ? [config, ...(layers as readonly unknown[])] : undefined);

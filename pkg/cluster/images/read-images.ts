@@ -1,8 +1,6 @@
-import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import path from 'node:path';
-import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
@@ -20,9 +18,11 @@ import {
   type OpenedSource,
   type SourceFiles,
 } from './image-source.ts';
+import { configType, layerType } from './oci-layout.ts';
 import {
   blobFile,
   childrenOf,
+  digestOfStream,
   manifestBytesMax,
   manifestType,
   mediaTypeOf,
@@ -56,7 +56,6 @@ export interface ReadOptions {
 }
 
 type Unnamed = Omit<StagedImage, 'name'>;
-const layerType = 'application/vnd.oci.image.layer.v1.tar';
 const indexDepthMax = 8;
 /** A runtime keeps only images that have a name. Pods use such an image by its ID. */
 const namelessRepository = 'docker.io/library/imported';
@@ -253,7 +252,7 @@ class SourceReader {
     const stored = isJsonObject(settings['rootfs'])
       ? await this.#store(configFile)
       : await write({ os: 'linux', ...settings, rootfs: { type: 'layers', diff_ids: await diffIds() } });
-    const config = { mediaType: 'application/vnd.oci.image.config.v1+json', ...stored };
+    const config = { mediaType: configType, ...stored };
     const manifest = await write({ schemaVersion: 2, mediaType: manifestType, config, layers });
     const parts = [config, ...layers].map(({ digest }) => digest);
     const { architecture } = settings;
@@ -263,13 +262,9 @@ class SourceReader {
   /** Returns the digest of a layer's uncompressed content. */
   async #diffId({ mediaType, digest }: Descriptor): Promise<string> {
     if (mediaType === layerType) return digest;
-    const [file, hash] = [blobFile(this.#options.blobs, digest), createHash('sha256')];
-    const sum = async (content: AsyncIterable<Buffer> | Readable): Promise<void> => {
-      for await (const chunk of content) hash.update(chunk as Buffer);
-    };
-    if (mediaType?.endsWith('gzip') === true) await pipeline(createReadStream(file), createGunzip(), sum);
-    else await readOutput(['zstd', '-dc', '--', file], this.#options.env, sum);
-    return `sha256:${hash.digest('hex')}`;
+    const file = blobFile(this.#options.blobs, digest);
+    if (mediaType?.endsWith('gzip') === true) return pipeline(createReadStream(file), createGunzip(), digestOfStream);
+    return readOutput(['zstd', '-dc', '--', file], this.#options.env, digestOfStream);
   }
 }
 

@@ -18,28 +18,22 @@ async function databases(directory: string): Promise<readonly string[]> {
   return (await Promise.all(below)).flat();
 }
 
+/** A seeded root must be kept, because its pods may use images that the template lacks. It pulls missing images. */
 export function isSeeded(root: string): boolean {
   return existsSync(root) && existsSync(`${root}.images`);
 }
 
 /**
- * Seeds a node's container runtime root from a template, and returns whether the root is new. Layers and blobs are
- * immutable, so they are hard links. Databases are modified in place, so they are copied. An existing root is kept,
- * because its pods may use images that the template lacks. It pulls missing images from the cluster's registry.
+ * Replaces a node's container runtime root with a copy of a template. Layers and blobs are immutable, so they are hard
+ * links. Databases are modified in place, so they are copied.
  */
-export async function seedImages(
-  template: string | (() => Promise<string>),
-  root: string,
-  digest: string,
-): Promise<boolean> {
+export async function seedImages(template: string, root: string, digest: string): Promise<void> {
   const stamp = `${root}.images`;
-  if (isSeeded(root)) return false;
   await rm(stamp, { force: true });
   const toolbox = toolboxFor(root);
   await removePath(root);
   await mkdir(path.dirname(root), { recursive: true });
-  await toolbox.mustRun(['cp', '-al', typeof template === 'string' ? template : await template(), root]);
+  await toolbox.mustRun(['cp', '-al', template, root]);
   for (const file of await databases(root)) await replaceFile(file, await readFile(file), { mode: 0o600 });
   await replaceFile(stamp, digest);
-  return true;
 }

@@ -1,23 +1,28 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { listedImages } from '../images/ctr-tables.ts';
+import type { LayoutImage } from '../images/layout-index.ts';
 import { blobFile, digestOf } from '../images/oci.ts';
-import { userImages, isBuiltImage, parseImageList, writeLayout } from './node-images.ts';
+import { userImages, isBuiltImage, writeLayout } from './node-images.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'machine-images-'));
 afterAll(() => rmSync(folder, { recursive: true }));
+
+const row = (name: string, digest: string): LayoutImage => ({
+  digest,
+  annotations: { 'io.containerd.image.name': name },
+});
 
 test("containerd's image list is parsed without the names that it generates", () => {
   const list = `REF TYPE DIGEST SIZE PLATFORMS LABELS
 docker.io/own/app:1 application/vnd.oci.image.manifest.v1+json sha256:aa 1.2 MiB linux/amd64 io.cri-containerd.image=managed
 sha256:bb           application/vnd.oci.image.manifest.v1+json sha256:aa 1.2 MiB linux/amd64 -
 `;
-  expect(parseImageList(list)).toEqual([
-    { name: 'docker.io/own/app:1', type: 'application/vnd.oci.image.manifest.v1+json', digest: 'sha256:aa' },
+  expect(listedImages(list)).toEqual([
+    { ...row('docker.io/own/app:1', 'sha256:aa'), mediaType: 'application/vnd.oci.image.manifest.v1+json' },
   ]);
 });
-
-const row = (name: string, digest: string): object => ({ digest, annotations: { 'io.containerd.image.name': name } });
 
 test('only the images that every installation builds are omitted from a snapshot', () => {
   const layout = path.join(folder, 'layout');
@@ -26,35 +31,30 @@ test('only the images that every installation builds are omitted from a snapshot
   writeFileSync(path.join(layout, 'index.json'), JSON.stringify({ manifests }));
   writeFileSync(path.join(layout, 'loaded'), 'docker.io/own/app:1\n');
   const isBuilt = isBuiltImage(layout);
-  expect(isBuilt({ name: 'docker.io/library/nginx:1.22', digest: 'sha256:n' })).toBe(true);
-  expect(isBuilt({ name: 'docker.io/library/nginx@sha256:n', digest: 'sha256:n' })).toBe(true);
-  expect(isBuilt({ name: 'docker.io/library/nginx:1.22', digest: 'sha256:other' })).toBe(false);
-  expect(isBuilt({ name: 'docker.io/own/app:1', digest: 'sha256:a' })).toBe(false);
+  expect(isBuilt(row('docker.io/library/nginx:1.22', 'sha256:n'))).toBe(true);
+  expect(isBuilt(row('docker.io/library/nginx@sha256:n', 'sha256:n'))).toBe(true);
+  expect(isBuilt(row('docker.io/library/nginx:1.22', 'sha256:other'))).toBe(false);
+  expect(isBuilt(row('docker.io/own/app:1', 'sha256:a'))).toBe(false);
   // The image of the release that first started the node.
-  expect(isBuilt({ name: 'docker.io/library/coxswain:1.36.0-7b74a416f0', digest: 'sha256:old' })).toBe(true);
+  expect(isBuilt(row('docker.io/library/coxswain:1.36.0-7b74a416f0', 'sha256:old'))).toBe(true);
   // Release 1.36.0 did not record names.
   writeFileSync(path.join(layout, 'loaded'), '');
-  expect(isBuiltImage(layout)({ name: 'docker.io/library/nginx:1.22', digest: 'sha256:n' })).toBe(false);
+  expect(isBuiltImage(layout)(row('docker.io/library/nginx:1.22', 'sha256:n'))).toBe(false);
 });
 
 test('loaded images are saved before any node has pulled them, including those of a restored snapshot', () => {
   const [layout, saved] = [path.join(folder, 'brought'), path.join(folder, 'opened')];
-  const type = 'application/vnd.oci.image.manifest.v1+json';
   mkdirSync(layout);
   const manifests = [row('docker.io/library/nginx:1.22', 'sha256:n'), row('docker.io/own/app:1', 'sha256:a')];
   writeFileSync(path.join(layout, 'index.json'), JSON.stringify({ manifests }));
   expect(userImages(layout, saved)).toEqual([]);
   // A copy of this directory may share the list but lack the images that were loaded later.
   writeFileSync(path.join(layout, 'loaded'), 'docker.io/own/app:1\ndocker.io/own/app:2\n');
-  expect(userImages(layout, saved)).toEqual([{ name: 'docker.io/own/app:1', digest: 'sha256:a', type }]);
+  expect(userImages(layout, saved)).toEqual([row('docker.io/own/app:1', 'sha256:a')]);
   mkdirSync(saved);
   const index = { ...row('docker.io/own/test:1', 'sha256:t'), mediaType: 'index' };
   writeFileSync(path.join(saved, 'index.json'), JSON.stringify({ manifests: [index] }));
-  expect(userImages(layout, saved)).toContainEqual({
-    name: 'docker.io/own/test:1',
-    digest: 'sha256:t',
-    type: 'index',
-  });
+  expect(userImages(layout, saved)).toContainEqual(index);
 });
 
 const fileName = (name: string): string => blobFile('', digestOf(name));
@@ -71,7 +71,8 @@ test('a layout has all blobs of its images, and of a multi-platform image those 
   };
   for (const [name, content] of Object.entries(parts))
     writeFileSync(blobFile(store, digestOf(name)), JSON.stringify(content));
-  await writeLayout(layout, [{ name: 'own/app:1', type: 'index', digest: digestOf('index') }], ['/nowhere', store]);
+  const image = { ...row('own/app:1', digestOf('index')), mediaType: 'index' };
+  await writeLayout(layout, [image], ['/nowhere', store]);
   expect(readdirSync(path.join(layout, 'blobs/sha256')).sort()).toEqual(
     ['config', 'index', 'layer', 'manifest'].map(fileName).sort(),
   );
@@ -84,10 +85,9 @@ test('a layout has all blobs of its images, and of a multi-platform image those 
   const built = path.join(folder, 'built');
   mkdirSync(built);
   renameSync(path.join(store, fileName('layer')), path.join(built, fileName('layer')));
-  const image = { name: 'own/app:1', type: 'index', digest: digestOf('index') };
   await writeLayout(path.join(folder, 'shared'), [image], [store, built]);
   expect(readdirSync(path.join(folder, 'shared/blobs/sha256'))).toContain(fileName('layer'));
-  await expect(
-    writeLayout(path.join(folder, 'half'), [{ name: 'own/app:1', type: 'index', digest: digestOf('index') }], [store]),
-  ).rejects.toThrow('of the image own/app:1 is missing');
+  await expect(writeLayout(path.join(folder, 'half'), [image], [store])).rejects.toThrow(
+    'of the image own/app:1 is missing',
+  );
 });

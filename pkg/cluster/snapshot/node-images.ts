@@ -1,34 +1,16 @@
 import { existsSync, statSync } from 'node:fs';
 import { isComponentImage } from '../images/built-in-images.ts';
-import { imageName, layoutImages, loadedNames, nameAnnotation } from '../images/layout-index.ts';
+import { listedImages } from '../images/ctr-tables.ts';
+import { imageName, layoutImages, loadedNames, nameAnnotation, type LayoutImage } from '../images/layout-index.ts';
 import { OciLayout } from '../images/oci-layout.ts';
 import { blobFile, manifestType } from '../images/oci.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { hostnameOfNode } from '../contracts/topology.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 
-/** An image reference in a node's containerd, and its target. */
-export interface ImageName {
-  readonly name: string;
-  readonly digest: string;
-  readonly type: string;
-}
-
-/** Parses the output of "ctr images ls", whose columns are REF TYPE DIGEST SIZE PLATFORMS LABELS. */
-export function parseImageList(text: string): readonly ImageName[] {
-  return text
-    .split('\n')
-    .slice(1)
-    .flatMap((line) => {
-      const [name = '', type = '', digest = ''] = line.split(/\s+/);
-      // The runtime generates a sha256: name for every image.
-      return digest.startsWith('sha256:') && !name.startsWith('sha256:') ? [{ name, type, digest }] : [];
-    });
-}
-
-export async function imagesOf(node: ClusterNode): Promise<readonly ImageName[]> {
+export async function imagesOf(node: ClusterNode): Promise<readonly LayoutImage[]> {
   const { code, stdout, stderr } = await node.exec(['ctr', '-n', 'k8s.io', 'images', 'ls']);
-  if (code === 0) return parseImageList(stdout);
+  if (code === 0) return listedImages(stdout);
   throw new ClusterError(
     'command-failed',
     `cannot list the images on ${hostnameOfNode(node)}: ${stderr.trim()}`,
@@ -40,7 +22,7 @@ export async function imagesOf(node: ClusterNode): Promise<readonly ImageName[]>
  * Returns a predicate for the images that every installation builds, as opposed to those that the user loaded. `layout`
  * contains both; see `loadedNames`.
  */
-export function isBuiltImage(layout: string): (image: Pick<ImageName, 'name' | 'digest'>) => boolean {
+export function isBuiltImage(layout: string): (image: LayoutImage) => boolean {
   const digests = new Map(layoutImages(layout).map((image) => [imageName(image), image.digest]));
   const loaded = loadedNames(layout);
   const isBuilt = (name: string, digest: string): boolean =>
@@ -48,24 +30,20 @@ export function isBuiltImage(layout: string): (image: Pick<ImageName, 'name' | '
     (digests.get(name) === digest && (loaded === undefined || (loaded.size > 0 && !loaded.has(name))));
   const builtDigests = new Set([...digests].flatMap(([name, digest]) => (isBuilt(name, digest) ? digest : [])));
   // Each pull also adds a digest reference.
-  return ({ name, digest }) => isBuilt(name, digest) || (name.includes('@') && builtDigests.has(digest));
+  return (image) =>
+    isBuilt(imageName(image), image.digest) || (imageName(image).includes('@') && builtDigests.has(image.digest));
 }
 
 /**
  * Returns the images that the user loaded, which pods may need even if no node has pulled them yet. `saved` is the
  * layout of the snapshot that the cluster was restored from, if any.
  */
-export function userImages(layout: string, saved: string): readonly ImageName[] {
+export function userImages(layout: string, saved: string): readonly LayoutImage[] {
   const loaded = loadedNames(layout);
-  const images = [
+  return [
     ...(existsSync(saved) ? layoutImages(saved) : []),
     ...layoutImages(layout).filter((image) => loaded?.has(imageName(image)) === true),
   ];
-  return images.map((image) => ({
-    name: imageName(image),
-    digest: image.digest,
-    type: image.mediaType ?? manifestType,
-  }));
 }
 
 /**
@@ -74,7 +52,7 @@ export function userImages(layout: string, saved: string): readonly ImageName[] 
  */
 export async function writeLayout(
   directory: string,
-  images: readonly ImageName[],
+  images: readonly LayoutImage[],
   stores: readonly string[],
 ): Promise<void> {
   const layout = new OciLayout(directory);
@@ -94,13 +72,13 @@ export async function writeLayout(
     for (const blob of [...(config === undefined ? [] : [config]), ...layers]) await copy(blob.digest, name);
     for (const child of manifests) if (find(child.digest) !== undefined) await copyTree(child.digest, name);
   };
-  for (const { name, digest } of images) await copyTree(digest, name);
+  for (const image of images) await copyTree(image.digest, imageName(image));
   await layout.writeIndex(
-    images.map(({ name, type, digest }) => ({
-      mediaType: type,
-      digest,
-      size: statSync(blobFile(layout.blobs, digest)).size,
-      annotations: { [nameAnnotation]: name },
+    images.map((image) => ({
+      mediaType: image.mediaType ?? manifestType,
+      digest: image.digest,
+      size: statSync(blobFile(layout.blobs, image.digest)).size,
+      annotations: { [nameAnnotation]: imageName(image) },
     })),
   );
 }

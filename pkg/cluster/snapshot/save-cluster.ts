@@ -13,8 +13,9 @@ import { currentRootfs } from '../host/rootfs.ts';
 import { rangesOf } from '../config/address-ranges.ts';
 import { installedRanges } from '../drivers/namespaces/installed-ranges.ts';
 import { isControlPlane, networkOf, nodeNetworkCidr, type NodeSpec } from '../contracts/topology.ts';
+import { imageName } from '../images/layout-index.ts';
 import { hasOnlyHostLines, writtenAtBoot } from './host-files.ts';
-import { userImages, imagesOf, isBuiltImage, writeLayout, type ImageName } from './node-images.ts';
+import { userImages, imagesOf, isBuiltImage, writeLayout } from './node-images.ts';
 import { formatVersionFor, type Compression, type ClusterManifest } from '../../snapshot/cluster-file.ts';
 import { removePath } from '../host/removal.ts';
 import { partialName, writeClusterFile } from '../../snapshot/cluster-directory.ts';
@@ -73,7 +74,7 @@ export async function copyCluster(
     const opened = path.join(sandboxFiles.saved.pathIn(root), 'images');
     // Later entries win, because pods run with the images that the nodes have.
     const all = [...userImages(layout, opened), ...onNodes.filter((image) => !isBuilt(image))];
-    const own = new Map(all.map((image): [string, ImageName] => [image.name, image]));
+    const own = new Map(all.map((image) => [imageName(image), image]));
     const stores = nodes.map(({ name }) => path.join(nodeDirectory(root, name), contentStore));
     const layouts = [layout, opened].map((name) => path.join(name, 'blobs/sha256'));
     await reportFullDisk(root, writeLayout(path.join(folder, 'images'), [...own.values()], [...stores, ...layouts]));
@@ -96,12 +97,9 @@ export async function copyCluster(
       ),
       ...(quick !== undefined && { quick }),
       diskBytes: 1024 * Number.parseInt(await toolboxFor(root).mustRun(['du', '-sk', disks])),
-      builtImages: [...new Set(onNodes.map(({ name }) => name))].filter((name) => !own.has(name)).sort(),
+      builtImages: [...new Set(onNodes.map(imageName))].filter((name) => !own.has(name)).sort(),
       ownImages: Object.fromEntries(
-        nodes.map(({ name }, index) => [
-          name,
-          (lists[index] ?? []).map((image) => image.name).filter((image) => own.has(image)),
-        ]),
+        nodes.map(({ name }, index) => [name, (lists[index] ?? []).map(imageName).filter((image) => own.has(image))]),
       ),
     };
     await writeFile(path.join(folder, 'manifest.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);

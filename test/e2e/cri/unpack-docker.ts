@@ -2,10 +2,10 @@
 // CACHE/../bin.
 import { mkdirSync } from 'node:fs';
 import path from 'node:path';
-import { DockerEngine } from '../../../pkg/cluster/drivers/namespaces/docker-engine.ts';
+import { installDocker } from '../../../pkg/cluster/drivers/namespaces/docker-engine.ts';
 
 const cache = path.resolve(process.argv[2] ?? '');
 const bin = path.resolve(cache, '../bin');
 mkdirSync(bin, { recursive: true });
 const deployDirectory = path.resolve(__dirname, '../../../deploy');
-void new DockerEngine({ deployDirectory, cache, bin }).installPrograms(() => undefined);
+void installDocker({ deployDirectory, cache, progress: () => undefined }, bin);

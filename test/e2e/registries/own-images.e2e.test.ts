@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { DockerEngine } from '../../../pkg/cluster/drivers/namespaces/docker-engine.ts';
+import { installDocker } from '../../../pkg/cluster/drivers/namespaces/docker-engine.ts';
 import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
 import { sampleImage, sampleLayoutFiles, tarOf } from '../../../pkg/cluster/testing/sample-images.ts';
 import { blockOf, repository } from '../../docs/code-blocks.ts';
@@ -50,7 +50,7 @@ beforeAll(async () => {
   // The mock host cannot reach Debian's packages, so the nodes' Docker Engine is downloaded here.
   mkdirSync(file('node-bin'));
   const deployDirectory = path.join(repository, 'deploy');
-  await new DockerEngine({ deployDirectory, cache, bin: file('node-bin') }).installPrograms(() => undefined);
+  await installDocker({ deployDirectory, cache, progress: () => undefined }, file('node-bin'));
   const start = `exec ${process.execPath} ${repository}/dist/coxswain/start.cjs`;
   writeFileSync(file('bin/coxswain'), `#!/bin/sh\n${start} "$@"\n`, { mode: 0o755 });
   writeFileSync(file('bin/kubectl'), `#!/bin/sh\n${start} kubectl "$@"\n`, { mode: 0o755 });

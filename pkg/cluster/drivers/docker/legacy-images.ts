@@ -1,9 +1,15 @@
 import { createReadStream } from 'node:fs';
-import { importCommand, loadImages, type LoadedImage, type LoadOptions } from '../../images/load-images.ts';
-import { decodeIndex, encodeIndex, imageName, type LayoutImage } from '../../images/layout-index.ts';
+import { listedImages } from '../../images/ctr-tables.ts';
+import {
+  importCommand,
+  loadImages,
+  type ImportArchive,
+  type LoadedImage,
+  type LoadOptions,
+} from '../../images/load-images.ts';
+import { decodeIndex, encodeIndex, imageName, markLoaded, type LayoutImage } from '../../images/layout-index.ts';
 import { isControlPlane } from '../../contracts/topology.ts';
 import type { LegacyNode } from './legacy-node.ts';
-import { listedImages, markLoaded } from '../../images/served-images.ts';
 
 /** The index of the control plane's registry, which serves blobs from that node's containerd. */
 const servedIndex = '/var/lib/coxswain/served/index.json';
@@ -28,7 +34,7 @@ export async function loadIntoNodes(
   nodes: readonly LegacyNode[],
   options: Omit<LoadOptions, 'nodes' | 'delivery'>,
 ): Promise<readonly LoadedImage[]> {
-  const importArchive = async (name: string, file: string): Promise<void> => {
+  const importArchive: ImportArchive = async ({ name }, file) => {
     await nodes.find((node) => node.name === name)?.mustExec(importCommand, { input: createReadStream(file) });
   };
   const loaded = await loadImages({ ...options, nodes, delivery: { importArchive } });

@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { unusableImages } from '../../images/ctr-tables.ts';
 import { loadBridgeFilter, unloadBridgeFilter, type BridgeFilterHost } from './bridge-filter.ts';
 import { persistentPaths } from './copy-disks.ts';
-import { unusableImages } from '../../images/import-images.ts';
 import { encodeFstab, legacyDiskPaths, readCgroupLayout, systemMounts } from './mount-table.ts';
 import { listDirectory, readValue } from '../../host/proc.ts';
 

@@ -8,6 +8,8 @@ import { checkResult } from '../../host/run-command.ts';
 import type { ClusterNode, NodeDriver } from '../../contracts/node.ts';
 import { checkRemovable, removeClusterFiles, removeEmpty, removePath, requireUnmounted } from '../../host/removal.ts';
 import { claimDirectories } from '../../host/state-directory.ts';
+import { restoredTemplates } from '../../images/restored-images.ts';
+import { isSeeded, seedImages } from '../../images/seed-images.ts';
 import { buildRootfs } from '../../rootfs/build-rootfs.ts';
 import { currentRootfs, hasUsableRootfs, removeUnusedRootfs } from '../../host/rootfs.ts';
 import { keepSharedCache } from '../../rootfs/shared-cache.ts';
@@ -22,7 +24,7 @@ import {
   type NodeSpec,
 } from '../../contracts/topology.ts';
 import { bootSandbox, cleanUpSandbox, killSandbox, type SandboxAddresses, writeStateFile } from './boot.ts';
-import { DockerEngine, dockerCriSocket, dockerServices } from './docker-engine.ts';
+import { dockerCriSocket, dockerImageStore, dockerServices, installDocker, seedDocker } from './docker-engine.ts';
 import { requireUsableHost } from '../../host/namespace-checks.ts';
 import { checkedMounts, savedMounts } from './host-mounts.ts';
 import { ImageStore } from '../../images/image-store.ts';
@@ -45,7 +47,6 @@ import { type CompleteSpec, type ClusterSpec, specOfNodes } from '../../settings
 import { installScripts, installCommands } from './node-programs.ts';
 import { provideCniPlugins, hasExtraCniPlugins } from './cni-plugins.ts';
 import { type SandboxConfig, sandboxConfigOf } from './sandbox-config.ts';
-import { RestoredImages } from '../../images/restored-images.ts';
 import type { Installation } from '../../host/package-directory.ts';
 
 export interface NamespaceDriverOptions extends Installation {
@@ -64,25 +65,15 @@ export class NamespaceDriver implements NodeDriver {
   readonly #config: SandboxConfig;
   readonly #paths: SandboxPaths;
   readonly #cache: string;
-  readonly #images: ImageStore;
-  readonly #docker: DockerEngine;
   constructor(options: NamespaceDriverOptions) {
-    const { stateDirectory, deployDirectory, listenAddress, engineHost } = options;
+    const { stateDirectory, listenAddress, engineHost } = options;
     this.#options = options;
     this.#config = sandboxConfigOf(options.spec);
     this.#paths = sandboxPathsOf(stateDirectory);
     this.#cache = cacheOf(stateDirectory);
-    this.#images = new ImageStore(cacheFiles.containerd.pathIn(this.#cache));
-    const { network } = this.#config;
-    this.#docker = new DockerEngine({
-      deployDirectory,
-      cache: this.#cache,
-      bin: this.#paths.bin,
-      caFiles: network.caFiles,
-    });
     this.network = new SandboxNetwork({
       paths: this.#paths,
-      settings: network,
+      settings: this.#config.network,
       listenAddress,
       engineHost,
       cluster: () => {
@@ -239,12 +230,14 @@ export class NamespaceDriver implements NodeDriver {
     await installScripts(this.#paths, deployDirectory);
     const plugins = await provideCniPlugins(this.#config, this.#paths.bin, build);
     const { runtime } = this;
-    if (runtime === 'docker') await this.#docker.installPrograms(progress);
+    if (runtime === 'docker') await installDocker(build, this.#paths.bin);
     const diskOf = ({ name }: Pick<NodeSpec, 'name'>): string =>
       path.join(nodeDirectory(this.#paths.root, name), 'var-lib', runtime);
-    const digest = await (runtime === 'docker'
-      ? this.#docker.prepare(images, progress)
-      : this.#images.prepareFor(this.#wantedSpecs.map(diskOf), images, progress));
+    const store =
+      runtime === 'docker'
+        ? dockerImageStore(this.#cache, this.#paths.bin)
+        : new ImageStore(cacheFiles.containerd.pathIn(this.#cache));
+    const digest = await store.prepareFor(this.#wantedSpecs.map(diskOf), images, progress);
     // Mounts and network settings are applied at boot, so a change restarts the nodes. Their disks are kept.
     const hasOtherMounts = JSON.stringify(mounts) !== JSON.stringify(savedMounts(this.#paths.root));
     const needsRestart = this.network.needsRestart || hasOtherMounts || this.#needsNewerSandbox;
@@ -255,13 +248,13 @@ export class NamespaceDriver implements NodeDriver {
     const hostLine = `${hostAddressOf(this.#addresses.gateway)} ${hostNames.join(' ')}\n`;
     const hosts = this.#specs.map((node) => `${node.ip} ${hostnameOfNode(node)}\n`).join('') + hostLine;
     await writeStateFile(sandboxFiles.hosts.pathIn(this.#paths.root), hosts);
-    const restored = new RestoredImages(sandboxFiles.saved.pathIn(this.#paths.root), this.#images.template, images);
+    const base = { root: store.template, layout: images, digest };
+    const templateOf = restoredTemplates(sandboxFiles.saved.pathIn(this.#paths.root), base);
+    const seed = runtime === 'docker' ? seedDocker : seedImages;
     const boot = async (node: NamespaceNode): Promise<void> => {
       if (node.isUp) return node.repair(hosts);
       progress(`booting ${hostnameOfNode(node)}`);
-      const disk = diskOf(node);
-      if (runtime === 'docker') await this.#docker.seed(disk, digest);
-      else await this.#images.seed(disk, digest, () => restored.templateFor(node.name, digest));
+      if (!isSeeded(diskOf(node))) await seed(await templateOf(node.name), diskOf(node), digest);
       await node.powerOn();
     };
     const start = (node: NamespaceNode): Promise<void> => boot(node).then(() => node.addCniPlugins(plugins));

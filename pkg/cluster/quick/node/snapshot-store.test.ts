@@ -1,7 +1,6 @@
 import { VirtualClock } from '../../../base/clock.ts';
 import type { Snapshot } from '../../../embedded/control-plane.ts';
-import { listedImages } from '../../images/served-images.ts';
-import { partialImages } from '../../images/image-index.ts';
+import { listedImages, partialImages } from '../../images/ctr-tables.ts';
 import { podGroups } from './pod-processes.ts';
 import { SnapshotStore } from './snapshot-store.ts';
 import { snapshotOf } from '../../../snapshot/testing/snapshot-of.ts';

@@ -1,0 +1,32 @@
+/** Parses the tables that `ctr images` prints. Their first columns are REF TYPE DIGEST. */
+import { nameAnnotation, type LayoutImage } from './layout-index.ts';
+
+function rowsOf(table: string): readonly (readonly string[])[] {
+  const lines = table.split('\n').slice(1);
+  return lines.map((line) => line.trim().split(/\s+/)).filter(([name]) => name !== '');
+}
+
+/** Parses `ctr images ls`, without the sha256: name that the runtime generates for every image. */
+export function listedImages(table: string): readonly LayoutImage[] {
+  return rowsOf(table)
+    .filter(([name = '', , digest = '']) => digest.startsWith('sha256:') && !name.startsWith('sha256:'))
+    .map(([name = '', mediaType = '', digest = '']) => ({
+      mediaType,
+      digest,
+      annotations: { [nameAnnotation]: name },
+    }));
+}
+
+/** Returns the incomplete images in the output of `ctr images check`. */
+export function partialImages(table: string): readonly string[] {
+  return rowsOf(table)
+    .filter(([, , digest = '', status]) => digest.startsWith('sha256:') && status !== 'complete')
+    .map(([name = '']) => name);
+}
+
+/** Returns the images in the output of `ctr images check` that are incomplete or not unpacked. */
+export function unusableImages(table: string): readonly string[] {
+  return rowsOf(table)
+    .filter((columns) => !(columns.includes('complete') && columns.at(-1) === 'true'))
+    .map(([name = '']) => name);
+}
