@@ -10,7 +10,7 @@ import { isControlPlane } from '../contracts/topology.ts';
 import { checkedMounts } from '../drivers/namespaces/host-mounts.ts';
 import { NamespaceDriver, type NamespaceDriverOptions } from '../drivers/namespaces/namespace-driver.ts';
 import { checkNetworkSettings } from '../drivers/namespaces/registry-node-files.ts';
-import { copyFlagFiles, lostFileError, withoutGonePaths, type UsableSettings } from '../host/host-paths.ts';
+import { copyFlagFiles, withoutGonePaths, type UsableSettings } from '../host/host-paths.ts';
 import { missingBridgeFilter } from '../host/namespace-checks.ts';
 import { removeLeftovers } from '../host/removal.ts';
 import { checkResult } from '../host/run-command.ts';
@@ -92,7 +92,7 @@ export class NamespacesBackend implements ClusterBackend {
 
   async check(): Promise<readonly string[]> {
     const { spec, warnings, lost } = this.#usable;
-    if (lost !== undefined) throw lostFileError(lost);
+    if (lost !== undefined) throw lost;
     await checkNetworkSettings(clusterSettingsOf(spec).network, spec.runtime);
     const { stateDirectory } = this.#context;
     checkedMounts(spec.mounts, binOf(stateDirectory));

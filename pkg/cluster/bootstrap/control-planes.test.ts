@@ -58,7 +58,7 @@ test('the taint is removed from the nodes that have it, and a failure to list th
 });
 
 test('keepalived prefers a node whose API server is ready, and a returning node does not preempt', () => {
-  const text = keepalivedConfig({ name: 'm2-k8s', address: '192.168.1.100', device: 'eth0' });
+  const text = keepalivedConfig('m2-k8s', '192.168.1.100');
   expect(text).toMatch(/192\.168\.1\.100\/24/);
   expect(text.match(/priority \d+/g)).toEqual(['priority 100']);
   expect(text).toMatch(/readyz"[^}]*weight 50/);

@@ -1,5 +1,3 @@
-import { existsSync } from 'node:fs';
-import path from 'node:path';
 import { pauseImage } from '../contracts/topology.ts';
 
 export interface ContainerdConfigOptions {
@@ -11,14 +9,6 @@ export interface ContainerdConfigOptions {
   readonly ociRuntime?: string;
   /** For a node that cannot create cgroups. containerd 2 ignores this, and leaves it to the OCI runtime. */
   readonly disableCgroups?: boolean;
-}
-
-/**
- * Prefers crun if it is installed: it is smaller than runc, and a three-node cluster calls it a hundred times on start.
- */
-export function installedOciRuntime(): string {
-  const directories = (process.env['PATH'] ?? '').split(':');
-  return directories.some((directory) => existsSync(path.join(directory, 'crun'))) ? 'crun' : 'runc';
 }
 
 /**

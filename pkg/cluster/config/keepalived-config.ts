@@ -5,15 +5,7 @@ import { apiPort } from '../contracts/topology.ts';
  * to decide which one holds the virtual IP. A node with a ready API server is preferred, but some node always holds the
  * address. A node that returns does not preempt the holder.
  */
-export function keepalivedConfig({
-  name,
-  address,
-  device,
-}: {
-  readonly name: string;
-  readonly address: string;
-  readonly device: string;
-}): string {
+export function keepalivedConfig(name: string, address: string): string {
   return `global_defs {
   router_id ${name}
   vrrp_version 3
@@ -28,7 +20,7 @@ vrrp_script api_server {
 }
 vrrp_instance control_plane {
   state BACKUP
-  interface ${device}
+  interface eth0
   virtual_router_id 51
   priority 100
   advert_int 0.25

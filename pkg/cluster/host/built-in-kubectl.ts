@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { CommandOptions, CommandResult } from '../contracts/node.ts';
-import { kubectlEnvironment } from './state-directory.ts';
+import { kubeconfigOf, transientFiles } from '../state/layout.ts';
 import { runCommand } from './run-command.ts';
 
 /** The command line that runs `coxswain ARGS` of an installation. start.cjs loads only the subcommand's code. */
@@ -14,8 +14,11 @@ export type Kubectl = (args: readonly string[], options?: Pick<CommandOptions, '
 
 /** Runs `coxswain kubectl` as the administrator of a cluster. The host may have no kubectl, or an old one. */
 export function builtInKubectl(cluster: { readonly bundle: string; readonly stateDirectory: string }): Kubectl {
+  // The discovery cache stays out of ~/.kube.
+  const KUBECACHEDIR = transientFiles.kubectlCache.pathIn(cluster.stateDirectory);
+  const env = { KUBECONFIG: kubeconfigOf(cluster.stateDirectory), KUBECACHEDIR };
   return (args, options = {}) => {
     const [program, ...words] = builtInCommand(cluster.bundle, ['kubectl', ...args]);
-    return runCommand(program, words, { ...options, env: kubectlEnvironment(cluster.stateDirectory) });
+    return runCommand(program, words, { ...options, env });
   };
 }

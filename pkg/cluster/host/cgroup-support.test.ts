@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { delegationProblem, requireControllers } from './cgroup-support.ts';
+import { controllerProblem, delegationProblem } from './cgroup-support.ts';
 
 let root = '';
 beforeEach(() => {
@@ -11,24 +11,13 @@ afterEach(() => {
   rmSync(root, { recursive: true });
 });
 
-/** Returns the error of `requireControllers`, or undefined if nothing is missing. */
-function controllerError(): { readonly message: string; readonly fix: string } | undefined {
-  try {
-    requireControllers(root);
-    return undefined;
-  } catch (err) {
-    const { message, fix } = err as { readonly message: string; readonly fix: string };
-    return { message, fix };
-  }
-}
-
 test('a cgroup v2 host is accepted if it has the required controllers', () => {
   const file = path.join(root, 'cgroup.controllers');
   writeFileSync(file, 'cpuset cpu io memory hugetlb pids rdma misc\n');
-  expect(controllerError()).toBeUndefined();
+  expect(controllerProblem(root)).toBeUndefined();
   // As on a Raspberry Pi.
   writeFileSync(file, 'cpuset cpu io pids\n');
-  expect(controllerError()).toEqual({
+  expect(controllerProblem(root)).toEqual({
     message: 'cannot enforce pod limits: this host has no cgroup controller for memory',
     fix: 'boot with cgroup_enable=memory on the kernel command line; in a container, check that it has all controllers',
   });
@@ -36,13 +25,13 @@ test('a cgroup v2 host is accepted if it has the required controllers', () => {
 
 test('a cgroup v1 host is accepted if no hierarchy is missing', () => {
   for (const name of ['cpu', 'memory', 'unified']) mkdirSync(path.join(root, name));
-  expect(controllerError()?.message).toContain('no cgroup controller for pids');
+  expect(controllerProblem(root)?.message).toContain('no cgroup controller for pids');
   mkdirSync(path.join(root, 'pids'));
-  expect(controllerError()).toBeUndefined();
+  expect(controllerProblem(root)).toBeUndefined();
 });
 
 test('a host without cgroups gets instructions for mounting them', () => {
-  expect(controllerError()).toEqual({
+  expect(controllerProblem(root)).toEqual({
     message: `no cgroups are mounted at ${root}`,
     fix: `run "mount -t cgroup2 cgroup2 ${root}" as root`,
   });

@@ -1,32 +1,34 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { cgroupRoot, isUnified } from './cgroups.ts';
 import { findExecutable } from './find-executable.ts';
 import { readValue } from './proc.ts';
-import { ClusterError } from '../contracts/cluster-error.ts';
 
 /** The controllers that enforce pod limits. */
 const needed = ['cpu', 'memory', 'pids'];
 
-/** Throws if no cgroups are mounted below `root`, or if the kernel lacks a controller that pods need. */
-export function requireControllers(root = '/sys/fs/cgroup'): void {
-  const unified = path.join(root, 'cgroup.controllers');
-  const present = existsSync(unified)
-    ? readFileSync(unified, 'utf8').trim().split(' ')
-    : needed.filter((name) => existsSync(path.join(root, name)));
-  const missing = needed.filter((name) => !present.includes(name));
-  if (missing.length === 0) return;
-  if (!existsSync(unified) && present.length === 0)
-    throw new ClusterError(
-      'boot-failed',
-      `no cgroups are mounted at ${root}`,
-      `run "mount -t cgroup2 cgroup2 ${root}" as root`,
-    );
-  throw new ClusterError(
-    'boot-failed',
-    `cannot enforce pod limits: this host has no cgroup controller for ${missing.join(', ')}`,
-    `boot with ${missing.map((name) => `cgroup_enable=${name}`).join(' ')} on the kernel command line; in a container, check that it has all controllers`,
-  );
+export interface CgroupProblem {
+  readonly message: string;
+  readonly fix?: string;
+}
+
+/** Returns the needed controllers that a cgroup v2 lacks. */
+function missingControllers(cgroup: string): readonly string[] {
+  const present = readFileSync(path.join(cgroup, 'cgroup.controllers'), 'utf8').trim().split(' ');
+  return needed.filter((name) => !present.includes(name));
+}
+
+/** Returns a problem if no cgroups are mounted below `root`, or if the kernel lacks a controller that pods need. */
+export function controllerProblem(root = cgroupRoot): CgroupProblem | undefined {
+  const missing = isUnified(root) ? missingControllers(root) : needed.filter((name) => !existsSync(`${root}/${name}`));
+  if (missing.length === 0) return undefined;
+  if (!isUnified(root) && missing.length === needed.length)
+    return { message: `no cgroups are mounted at ${root}`, fix: `run "mount -t cgroup2 cgroup2 ${root}" as root` };
+  return {
+    message: `cannot enforce pod limits: this host has no cgroup controller for ${missing.join(', ')}`,
+    fix: `boot with ${missing.map((name) => `cgroup_enable=${name}`).join(' ')} on the kernel command line; in a container, check that it has all controllers`,
+  };
 }
 
 const runtimeDirectory = (): string => `/run/user/${process.getuid?.()}`;
@@ -46,16 +48,12 @@ function userManager(proc: string): string {
 }
 
 /** Returns why systemd cannot delegate a cgroup with all controllers to this user, or undefined if it can. */
-export function delegationProblem(
-  root = '/sys/fs/cgroup',
-  proc = '/proc',
-  runtime = runtimeDirectory(),
-): string | undefined {
-  if (!existsSync(path.join(root, 'cgroup.controllers'))) return 'the host does not use cgroup v2';
-  const file = path.join(root, userManager(proc), 'cgroup.controllers');
-  const isManaged = existsSync(file) && existsSync(`${runtime}/systemd/private`);
+export function delegationProblem(root = cgroupRoot, proc = '/proc', runtime = runtimeDirectory()): string | undefined {
+  if (!isUnified(root)) return 'the host does not use cgroup v2';
+  const manager = path.join(root, userManager(proc));
+  const isManaged = isUnified(manager) && existsSync(`${runtime}/systemd/private`);
   if (!isManaged || findExecutable('systemd-run') === undefined) return 'systemd runs no service manager for this user';
-  const missing = needed.filter((name) => !readFileSync(file, 'utf8').trim().split(' ').includes(name));
+  const missing = missingControllers(manager);
   return missing.length === 0 ? undefined : `systemd does not delegate these controllers: ${missing.join(', ')}`;
 }
 

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { accessSync, constants, existsSync, readdirSync, rmdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { attempt } from '../../base/errors.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { poll } from './poll.ts';
 import { isRunning, listDirectory, readValue, signalProcess } from './proc.ts';
@@ -50,18 +51,15 @@ export function addToSandboxCgroup(name: string, pid: number, root = cgroupRoot)
 
 /** Lists a cgroup and its descendants, children before their parents. */
 function* cgroupTree(directory: string): Generator<string> {
-  try {
-    for (const entry of readdirSync(directory, { withFileTypes: true }))
-      if (entry.isDirectory()) yield* cgroupTree(path.join(directory, entry.name));
-  } catch {
-    // It was removed meanwhile.
-    return;
-  }
+  // It may have been removed meanwhile.
+  const entries = attempt(() => readdirSync(directory, { withFileTypes: true }));
+  if (entries === undefined) return;
+  for (const entry of entries) if (entry.isDirectory()) yield* cgroupTree(path.join(directory, entry.name));
   yield directory;
 }
 
 /** A process in another PID namespace is listed as 0 by cgroup v2, and not at all by cgroup v1. */
-function* processesIn(directory: string): Generator<number> {
+export function* processesIn(directory: string): Generator<number> {
   for (const cgroup of cgroupTree(directory))
     yield* readValue(path.join(cgroup, 'cgroup.procs')).split('\n').filter(Boolean).map(Number);
 }
@@ -69,12 +67,8 @@ function* processesIn(directory: string): Generator<number> {
 /** Removes a cgroup and its descendants. Waits up to three seconds for processes that are exiting. */
 export async function removeCgroupTree(directory: string): Promise<void> {
   const tryToRemove = (): boolean => {
-    for (const cgroup of cgroupTree(directory))
-      try {
-        rmdirSync(cgroup);
-      } catch {
-        // It is still in use.
-      }
+    // This fails for a cgroup that is still in use.
+    for (const cgroup of cgroupTree(directory)) attempt(() => rmdirSync(cgroup));
     return !existsSync(directory);
   };
   await poll(tryToRemove, 3000, 30);
@@ -85,13 +79,10 @@ export async function removeCgroupTree(directory: string): Promise<void> {
  * exit, and runc leaves a container frozen if it is killed while it signals or updates that container.
  */
 export function thawKilled(cgroup: string, root = cgroupRoot): void {
+  // A cgroup may have been removed meanwhile, or belong to another user. The caller reports processes that remain.
   for (const directory of cgroupTree(path.join(root, 'freezer', cgroup)))
     if (readValue(path.join(directory, 'freezer.self_freezing')) === '1')
-      try {
-        writeFileSync(path.join(directory, 'freezer.state'), 'THAWED');
-      } catch {
-        // It was removed meanwhile, or belongs to another user. The caller reports processes that remain.
-      }
+      attempt(() => writeFileSync(path.join(directory, 'freezer.state'), 'THAWED'));
 }
 
 async function killProcessesIn(directory: string, thaw: () => void): Promise<void> {
@@ -116,7 +107,7 @@ async function killProcessesIn(directory: string, thaw: () => void): Promise<voi
  */
 export async function sweepCgroups(own?: string, root = cgroupRoot): Promise<void> {
   if (!canCreateCgroups(root)) return;
-  const hierarchies = isUnified(root) ? [root] : listDirectory(root).map((name) => path.join(root, name));
+  const hierarchies = directoriesOf('', root);
   const names = new Set(hierarchies.flatMap(listDirectory).filter((name) => name.startsWith(sandboxCgroupPrefix)));
   for (const name of names) {
     const parts = name.split('.');
@@ -153,16 +144,18 @@ export function freezerOf(cgroup: string, root = cgroupRoot): Freezer {
   };
 }
 
+/** Waits until processes have stopped. `subject` names them in the error. */
+export async function waitUntilPaused(subject: string, isPaused: () => boolean, intervalMs: number): Promise<void> {
+  if (await poll(isPaused, 30_000, intervalMs)) return;
+  const fix = 'check with "ps" for processes in state D, which are waiting for a disk';
+  throw new ClusterError('timeout', `${subject} could not be paused`, fix);
+}
+
 /** Pauses all processes in a cgroup and its descendants, and resolves once they have stopped. */
 export async function freezeCgroup(cgroup: string, root = cgroupRoot): Promise<void> {
   const freezer = freezerOf(cgroup, root);
   writeFileSync(freezer.controlFile, freezer.freezeValue);
-  if (await poll(() => freezer.isFrozen(), 30_000, 5)) return;
-  throw new ClusterError(
-    'timeout',
-    `the processes in cgroup ${cgroup} could not be paused`,
-    'check with "ps" for processes in state D, which are waiting for a disk',
-  );
+  await waitUntilPaused(`the processes in cgroup ${cgroup}`, () => freezer.isFrozen(), 5);
 }
 
 /** Resumes a cgroup. Descendants that were frozen on their own stay frozen. */

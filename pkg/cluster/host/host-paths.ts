@@ -97,7 +97,13 @@ export interface UsableSettings<Spec> {
   readonly spec: Spec;
   readonly warnings: readonly string[];
   /** Says which file a flag needs, if it has gone and has no copy. */
-  readonly lost?: string;
+  readonly lost?: ClusterError | undefined;
+}
+
+const remountFix = 'restore the file, or mount another one in its place with "coxswain start --mount"';
+
+function lostFileError({ arg, hostPath }: FlagFile, fix: string): ClusterError {
+  return new ClusterError('bad-file', `${flagOf(arg)} needs ${hostPath}, which no longer exists`, fix);
 }
 
 const copyOf = (stateDirectory: string, { nodePath }: FlagFile): string =>
@@ -132,17 +138,17 @@ export function withoutGonePaths<Spec extends ClusterSpec>(stored: Spec, stateDi
     return gone === undefined;
   });
   const single = new Map<string, HostMount>();
-  let lost: string | undefined;
+  let lost: ClusterError | undefined;
   for (const file of files.filter(({ mount }) => mount === undefined || !kept.includes(mount))) {
     const { arg, nodePath, hostPath } = file;
     const source = [hostPath, copyOf(stateDirectory, file)].find(isThere);
     if (source !== undefined) single.set(nodePath, { hostPath: source, nodePath, readOnly: true });
-    else if (hostPath !== undefined) lost = `${flagOf(arg)} needs ${hostPath}, which no longer exists`;
+    else if (hostPath !== undefined) lost = lostFileError(file, remountFix);
     if (source !== undefined && source !== hostPath)
       warnings.push(`${flagOf(arg)} uses a copy of the file from an earlier start`);
   }
   const mounts = spec.mounts && [...kept, ...single.values()];
-  return { spec: { ...spec, mounts }, warnings, ...(lost !== undefined && { lost }) };
+  return { spec: { ...spec, mounts }, warnings, lost };
 }
 
 /** A configuration file is far smaller. */
@@ -158,23 +164,10 @@ export async function copyFlagFiles(spec: ClusterSpec, stateDirectory: string): 
   }
 }
 
-export function lostFileError(lost: string): ClusterError {
-  return new ClusterError(
-    'bad-file',
-    lost,
-    'restore the file, or mount another one in its place with "coxswain start --mount"',
-  );
-}
-
 /** A container does not start without the sources of its mounts, so those that have gone are created again, empty. */
 export async function recreateMountSources(spec: ClusterSpec): Promise<readonly string[]> {
   const lost = flagFiles(spec).find(({ hostPath }) => hostPath !== undefined && !existsSync(hostPath));
-  if (lost !== undefined)
-    throw new ClusterError(
-      'bad-file',
-      `${flagOf(lost.arg)} needs ${lost.hostPath}, which no longer exists`,
-      'restore the file',
-    );
+  if (lost !== undefined) throw lostFileError(lost, 'restore the file');
   const gone = (spec.mounts ?? []).filter(({ hostPath }) => !existsSync(hostPath));
   for (const { hostPath, isFile = false } of gone) {
     await mkdir(isFile ? path.dirname(hostPath) : hostPath, { recursive: true });

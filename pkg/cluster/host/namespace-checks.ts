@@ -1,12 +1,13 @@
 import { spawnSync } from 'node:child_process';
 import { closeSync, existsSync, openSync } from 'node:fs';
 import { release, userInfo } from 'node:os';
+import { attempt } from '../../base/errors.ts';
 import type { HostCheck } from './host-check.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
-import { requireControllers, delegationProblem } from './cgroup-support.ts';
+import { controllerProblem, delegationProblem, type CgroupProblem } from './cgroup-support.ts';
 import { packageDirectory } from './package-directory.ts';
 import { explainFailure, type FailureFacts } from './probe/explain-failure.ts';
-import { probeHost, probeSteps, type ProbeResult, type ProbeStep } from './probe/probe-host.ts';
+import { probeHost, probeResults, probeSteps, type ProbeResult } from './probe/probe-host.ts';
 import { hasIdMapTools, isInContainer, isRoot, mayLoadModules, subordinateRanges, userName } from './user-namespace.ts';
 import { readValue } from './proc.ts';
 
@@ -21,7 +22,7 @@ export interface HostFacts extends FailureFacts {
   /** Whether a start would succeed in loading br_netfilter. */
   readonly canLoadBridgeFilter: () => boolean;
   /** Undefined when nodes can have cgroups. */
-  readonly cgroupProblem: { readonly message: string; readonly fix?: string } | undefined;
+  readonly cgroupProblem: CgroupProblem | undefined;
   /** Undefined when /dev/net/tun can be opened. */
   readonly tunProblem: string | undefined;
 }
@@ -37,27 +38,10 @@ export function tunProblem(): string | undefined {
 }
 export const tunFix = 'as root, run "modprobe tun; chmod 666 /dev/net/tun"';
 
-function cgroupProblem(): HostFacts['cgroupProblem'] {
-  if (!isRoot()) {
-    const message = delegationProblem();
-    return message === undefined ? undefined : { message };
-  }
-  try {
-    requireControllers();
-    return undefined;
-  } catch (err) {
-    if (err instanceof ClusterError) return err;
-    throw err;
-  }
-}
-
-function hasOtherGroup(): boolean {
-  try {
-    return userInfo().gid !== process.getgid?.();
-  } catch {
-    // The user is not in the password database.
-    return false;
-  }
+function cgroupProblem(): CgroupProblem | undefined {
+  if (isRoot()) return controllerProblem();
+  const message = delegationProblem();
+  return message === undefined ? undefined : { message };
 }
 
 function canLoadBridgeFilter(): boolean {
@@ -76,7 +60,8 @@ function hostFacts(): HostFacts {
     packageDirectory: packageDirectory(),
     sysctl: (name) => readValue(`/proc/sys/${name}`) || undefined,
     isConfined: isInContainer() || /^Seccomp:\s*2$/m.test(readValue('/proc/self/status')),
-    hasOtherGroup: hasOtherGroup(),
+    // The user may be missing from the password database.
+    hasOtherGroup: attempt(() => userInfo().gid !== process.getgid?.()) ?? false,
     hasSubordinateIds: subordinateRanges() !== undefined,
     hasIdMapTools: hasIdMapTools(),
     canLoadBridgeFilter,
@@ -103,17 +88,6 @@ function kernel({ platform, architecture, kernel: version }: HostFacts): HostChe
   return { name, status: 'failed', detail: `Linux ${version} is older than 5.12`, fix };
 }
 
-const passed: Readonly<Record<ProbeStep, string>> = {
-  'state directory': 'executables can run there',
-  'user namespaces': 'this user may create them',
-  'ID maps': 'this user is root in its namespace',
-  namespaces: 'mount, cgroup, UTS, IPC, PID and network namespaces work',
-  overlay: 'the state directory can hold the disks of nodes',
-  '/proc and /sys': 'nodes can mount their own, and set sysctls',
-  'network devices': 'bridges and veth pairs work',
-  'packet rules': 'nftables and the iptables extensions work',
-};
-
 function missingRules(missing: NonNullable<ProbeResult['missing']>): HostCheck {
   return {
     name: 'packet rules',
@@ -131,7 +105,7 @@ function probeChecks({ directory, failure, missing = [] }: ProbeResult, facts: H
       if (name === failure?.step) return { name, status: 'failed', ...explainFailure(failure, directory, facts) };
       return name === 'packet rules' && missing.length > 0
         ? missingRules(missing)
-        : { name, status: 'ok', detail: passed[name] };
+        : { name, status: 'ok', detail: probeResults[name] };
     });
 }
 
@@ -220,11 +194,7 @@ export async function hostFailure(
   stateDirectory: string,
 ): Promise<ClusterError> {
   const cause = errorOf(await namespaceHostChecks(stateDirectory));
-  return cause === undefined
-    ? new ClusterError(
-        code,
-        message,
-        'this host passes all checks, so run the command again, and report a bug if it fails',
-      )
-    : new ClusterError(code, `${cause.message}; ${message}`, cause.fix);
+  if (cause !== undefined) return new ClusterError(code, `${cause.message}; ${message}`, cause.fix);
+  const fix = 'this host passes all checks, so run the command again, and report a bug if it fails';
+  return new ClusterError(code, message, fix);
 }

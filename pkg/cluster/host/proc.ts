@@ -1,22 +1,14 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { errorCode } from '../../base/errors.ts';
+import { attempt, errorCode } from '../../base/errors.ts';
 
 /** Returns the trimmed text of a small file, or '' if it cannot be read, as when its process has exited. */
 export function readValue(file: string): string {
-  try {
-    return readFileSync(file, 'utf8').trim();
-  } catch {
-    return '';
-  }
+  return attempt(() => readFileSync(file, 'utf8').trim()) ?? '';
 }
 
 /** Lists a directory, or returns nothing if it cannot be read. */
 export function listDirectory(directory: string): readonly string[] {
-  try {
-    return readdirSync(directory);
-  } catch {
-    return [];
-  }
+  return attempt(() => readdirSync(directory)) ?? [];
 }
 
 export function allPids(): readonly number[] {

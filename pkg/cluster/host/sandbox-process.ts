@@ -1,5 +1,6 @@
 import { realpathSync } from 'node:fs';
 import path from 'node:path';
+import { attempt } from '../../base/errors.ts';
 import { sandboxCgroupPrefix } from './cgroups.ts';
 import { allPids, childPids, processState, readValue, signalProcess } from './proc.ts';
 import { sandboxFiles, binFiles, sandboxOf, binOf, nodeDirectory } from '../state/layout.ts';
@@ -32,11 +33,7 @@ export function enclosingCgroup(processDirectory: string, name: string): string 
 }
 
 function isSameDirectory(a: string, b: string): boolean {
-  try {
-    return a === b || realpathSync(a) === realpathSync(b);
-  } catch {
-    return false;
-  }
+  return a === b || attempt(() => realpathSync(a) === realpathSync(b)) === true;
 }
 
 /** Returns the directory of the init script that a node's PID 1 runs. `processDirectory` is a directory in a proc file system. */

@@ -2,14 +2,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { errorCode } from '../../base/errors.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
-import {
-  ownedDirectories,
-  type DirectoryName,
-  type OwnedDirectory,
-  transientFiles,
-  kubeconfigOf,
-  isDeclared,
-} from '../state/layout.ts';
+import { ownedDirectories, type DirectoryName, type OwnedDirectory, isDeclared } from '../state/layout.ts';
 
 /** Lists a directory, or returns nothing if there is none. */
 export async function namesIn(directory: string): Promise<readonly string[]> {
@@ -51,12 +44,4 @@ export function isOwnKubeconfig(text: string, server?: string): boolean {
   return (
     found === server || (/^https:\/\/127\.0\.0\.1:\d+$/.test(found) && /kubernetes-admin|admin@embedded/.test(text))
   );
-}
-
-/** Returns the environment for kubectl on the host: the cluster's kubeconfig, and a discovery cache outside ~/.kube. */
-export function kubectlEnvironment(stateDirectory: string): Readonly<Record<string, string>> {
-  return {
-    KUBECONFIG: kubeconfigOf(stateDirectory),
-    KUBECACHEDIR: transientFiles.kubectlCache.pathIn(stateDirectory),
-  };
 }

@@ -1,6 +1,8 @@
 import { existsSync, readFileSync, readlinkSync } from 'node:fs';
 import { userInfo } from 'node:os';
+import { attempt } from '../../base/errors.ts';
 import { findExecutable } from './find-executable.ts';
+import { readValue } from './proc.ts';
 
 export interface IdRange {
   readonly start: number;
@@ -36,11 +38,7 @@ export function parseIdRange(text: string, owners: readonly string[]): IdRange |
 
 /** The ID stands in for the name of a user who is not in the password database. */
 export function userName(): string {
-  try {
-    return userInfo().username;
-  } catch {
-    return String(process.getuid?.());
-  }
+  return attempt(() => userInfo().username) ?? String(process.getuid?.());
 }
 
 export function subordinateRanges(): { readonly users: IdRange; readonly groups: IdRange } | undefined {
@@ -77,8 +75,7 @@ export function joinUserNamespaceFlags(pid: number): readonly string[] {
 
 /** Whether the user namespace of a process maps only one ID. */
 export function hasSingleId(pid: number): boolean {
-  const file = `/proc/${pid}/uid_map`;
-  return existsSync(file) && /^\s*\d+\s+\d+\s+1\s*$/.test(readFileSync(file, 'utf8'));
+  return /^\d+\s+\d+\s+1$/.test(readValue(`/proc/${pid}/uid_map`));
 }
 
 /** Whether a process is in a user namespace other than the initial one, which maps all IDs. */

@@ -1,5 +1,5 @@
 import { readYaml } from '../../api/yaml/read-yaml.ts';
-import { checkKubeconfig, entriesOf, entryNames, withContext, withoutContext } from './kubeconfig-text.ts';
+import { entriesOf, entryNames, parseEditable, withContext, withoutContext } from './kubeconfig-text.ts';
 
 const server = 'https://127.0.0.1:7443';
 const names = entryNames('dev');
@@ -91,6 +91,6 @@ test.each([
   ['kind: Pod', 'its kind is not Config'],
   ['clusters: secret', '"clusters" is not a list'],
 ])('%j is rejected without being quoted', (text, message) => {
-  expect(() => checkKubeconfig(text)).toThrow(message);
-  expect(() => checkKubeconfig(text)).not.toThrow('secret');
+  expect(() => parseEditable(text)).toThrow(message);
+  expect(() => parseEditable(text)).not.toThrow('secret');
 });

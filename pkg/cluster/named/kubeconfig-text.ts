@@ -1,6 +1,7 @@
 /** Edits the text of a kubeconfig. Comments, unknown fields and the order of entries stay as they are. */
 import { isMap, isScalar, isSeq, parseDocument, YAMLSeq, type Document, type YAMLMap } from 'yaml';
 import { readYaml } from '../../api/yaml/read-yaml.ts';
+import { attempt } from '../../base/errors.ts';
 import { isJsonObject, jsonObjects, type JsonObject } from '../../base/json.ts';
 
 /** The context, cluster and user entries for one cluster. */
@@ -47,7 +48,8 @@ export function entriesOf(kubeconfig: string, names: EntryNames, server?: string
 
 const lists = ['cluster', 'user', 'context'] as const;
 
-function parse(text: string): Document {
+/** Throws a KubeconfigTextError unless entries can be added to this text. */
+export function parseEditable(text: string): Document {
   const document: Document = parseDocument(text, { version: '1.1', uniqueKeys: false, intAsBigInt: true });
   const [error] = document.errors;
   if (error !== undefined) throw new KubeconfigTextError(`line ${error.linePos?.[0].line ?? 1} is not valid YAML`);
@@ -62,17 +64,9 @@ function parse(text: string): Document {
   return document;
 }
 
-function isJson(text: string): boolean {
-  try {
-    return isJsonObject(JSON.parse(text));
-  } catch {
-    return false;
-  }
-}
-
 /** Writes the document in the style of the text that it was read from. */
 function print(document: Document, original: string): string {
-  const text = isJson(original)
+  const text = isJsonObject(attempt(() => JSON.parse(original)))
     ? `${JSON.stringify(document.toJS(), (_, value: unknown) => (typeof value === 'bigint' ? Number(value) : value), 2)}\n`
     : document.toString({
         lineWidth: 0,
@@ -115,14 +109,9 @@ function removeEntry(document: Document, kind: string, name: string): void {
   else list.comment = joined(list.comment);
 }
 
-/** Throws a KubeconfigTextError unless entries can be added to this text. */
-export function checkKubeconfig(text: string): void {
-  parse(text);
-}
-
 /** Adds or updates the entries. With `select`, the context becomes the current one. */
 export function withContext(text: string, { names, cluster, user }: ContextEntries, select: boolean): string {
-  const document = parse(text);
+  const document = parseEditable(text);
   setEntry(document, 'cluster', names.cluster, cluster);
   setEntry(document, 'context', names.context, { cluster: names.cluster, user: names.user });
   setEntry(document, 'user', names.user, user);
@@ -140,7 +129,7 @@ export function withContext(text: string, { names, cluster, user }: ContextEntri
  * the same name. No other context is selected, because the next command would then reach the wrong cluster.
  */
 export function withoutContext(text: string, names: EntryNames, server: string | undefined): string {
-  const document = parse(text);
+  const document = parseEditable(text);
   const found = named(document, 'cluster', names.cluster)?.getIn(['cluster', 'server']);
   if (server !== undefined && found !== undefined && found !== server) return text;
   const isCurrent = document.get('current-context') === names.context;

@@ -8,7 +8,6 @@ import { ClusterError } from '../contracts/cluster-error.ts';
 import { removeEmpty } from '../host/removal.ts';
 import { namesIn } from '../host/state-directory.ts';
 import { checkSpec, type ClusterSpec, hasSetting } from '../settings/cluster-spec.ts';
-import { currentContext } from './current-context.ts';
 import { clustersDirectory } from './home-directories.ts';
 import { entriesOf, entryNames, withContext, withoutContext, type EntryNames } from './kubeconfig-text.ts';
 import {
@@ -17,7 +16,13 @@ import {
   type RunningCluster,
   type StartOptions,
 } from '../lifecycle/local-cluster.ts';
-import { checkUpdatable, kubeconfigFiles, kubeconfigTargets, updateKubeconfig } from './user-kubeconfig.ts';
+import {
+  checkUpdatable,
+  currentContext,
+  kubeconfigFiles,
+  kubeconfigTargets,
+  updateKubeconfig,
+} from './user-kubeconfig.ts';
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
 import { lockHolder } from '../state/cluster-lock.ts';
 import { hasCluster, hasRecord, writeRecord } from '../state/cluster-record.ts';

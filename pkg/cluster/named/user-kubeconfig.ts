@@ -2,13 +2,15 @@ import * as fs from 'node:fs';
 import { devNull, homedir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { errorCode, errorMessage, isNotFound } from '../../base/errors.ts';
+import { readYaml } from '../../api/yaml/read-yaml.ts';
+import { attempt, errorCode, errorMessage, isNotFound } from '../../base/errors.ts';
 import { replaceFile, syncDirectory } from '../../base/files/replace-file.ts';
 import { readTextFile } from '../../base/files/text-file.ts';
+import { isJsonObject } from '../../base/json.ts';
 import type { Environment, HostUser } from '../host/host-user.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { ownHome, sudoUser } from './home-directories.ts';
-import { checkKubeconfig, KubeconfigTextError } from './kubeconfig-text.ts';
+import { KubeconfigTextError, parseEditable } from './kubeconfig-text.ts';
 
 /** Returns the files that kubectl reads. Under sudo, these are root's and the invoking user's. */
 export function kubeconfigFiles(env: Environment): readonly string[] {
@@ -27,6 +29,14 @@ export function kubeconfigTargets(env: Environment): readonly string[] {
   if ((env['KUBECONFIG'] ?? '').replaceAll(path.delimiter, '') === '') return files;
   const first = files.find((file) => fs.statSync(file, { throwIfNoEntry: false })?.isFile());
   return first === undefined ? files.slice(-1) : [first];
+}
+
+/** As in kubectl, the first file that has a current context wins. Missing and damaged files are skipped. */
+export function currentContext(env: Environment): unknown {
+  return kubeconfigFiles(env)
+    .map((file) => attempt(() => readYaml(readTextFile(file))))
+    .map((config) => (isJsonObject(config) ? config['current-context'] : undefined))
+    .find((context) => typeof context === 'string' && context !== '');
 }
 
 /** Resolves symbolic links, including one whose target does not exist yet. */
@@ -61,7 +71,7 @@ function failure(file: string, cause: unknown): ClusterError {
 export function checkUpdatable(file: string): void {
   if (file === devNull) return;
   try {
-    checkKubeconfig(readText(file));
+    parseEditable(readText(file));
     let nearest = realFile(file);
     if (fs.existsSync(nearest)) fs.accessSync(nearest, fs.constants.W_OK);
     do nearest = path.dirname(nearest);

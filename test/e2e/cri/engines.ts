@@ -3,8 +3,9 @@ import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, write
 import path from 'node:path';
 import { SystemClock } from '../../../pkg/base/clock.ts';
 import { until } from '../../../pkg/base/testing/until.ts';
+import { findExecutable } from '../../../pkg/cluster/host/find-executable.ts';
 import { CriClient } from '../../../pkg/cri/client/cri-client.ts';
-import { containerdConfig, installedOciRuntime } from '../../../pkg/cluster/config/containerd-config.ts';
+import { containerdConfig } from '../../../pkg/cluster/config/containerd-config.ts';
 
 export const work = process.env['CRI_WORK'] ?? '';
 const repository = path.resolve(__dirname, '../../..');
@@ -92,7 +93,7 @@ async function start(name: string, socket: string, daemons: readonly Daemon[]): 
 async function startContainerd(): Promise<Engine> {
   writeNetwork();
   const config = path.join(work, 'containerd.toml');
-  const ociRuntime = installedOciRuntime();
+  const ociRuntime = findExecutable('crun') === undefined ? 'runc' : 'crun';
   const options = { restrictOomScoreAdjust: true, state: '/run/containerd', ociRuntime };
   writeFileSync(config, containerdConfig(options));
   const daemon = new Daemon('containerd', ['containerd', '-c', config]);

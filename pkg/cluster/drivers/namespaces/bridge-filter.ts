@@ -1,7 +1,8 @@
 import { existsSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { attempt } from '../../../base/errors.ts';
 import { runCommand } from '../../host/run-command.ts';
-import { listDirectory, readValue } from '../../host/proc.ts';
+import { allPids, listDirectory, readValue } from '../../host/proc.ts';
 import { standardPath, type Toolbox } from '../../host/toolbox.ts';
 
 // The kernel module br_netfilter passes bridged pod traffic through iptables. Loading it also turns filtering on in the
@@ -21,12 +22,9 @@ export interface BridgeFilterHost {
 /** Returns one path for each network namespace other than this process's. */
 function otherNetworkNamespaces(): readonly string[] {
   const namespaces = new Map<string, string>();
-  for (const file of listDirectory('/proc').map((pid) => `/proc/${pid}/ns/net`))
-    try {
-      namespaces.set(readlinkSync(file), file);
-    } catch {
-      // The entry is not a process, or the process has exited.
-    }
+  // A process may have exited meanwhile.
+  for (const file of allPids().map((pid) => `/proc/${pid}/ns/net`))
+    attempt(() => namespaces.set(readlinkSync(file), file));
   namespaces.delete(readlinkSync('/proc/self/ns/net'));
   return [...namespaces.values()];
 }

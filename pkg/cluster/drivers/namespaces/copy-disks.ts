@@ -4,9 +4,8 @@ import { createReadStream, existsSync, lstatSync, readdirSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { extractTar, tarCreateFlags } from '../../../base/archive/extract-tar.ts';
-import { ClusterError, notRunningError } from '../../contracts/cluster-error.ts';
-import { freezeCgroup, freezerOf } from '../../host/cgroups.ts';
-import { poll } from '../../host/poll.ts';
+import { notRunningError } from '../../contracts/cluster-error.ts';
+import { freezeCgroup, freezerOf, waitUntilPaused } from '../../host/cgroups.ts';
 import { childPids, processState, signalProcess } from '../../host/proc.ts';
 import { enclosingCgroup, sandboxCgroup, sandboxPid, type SandboxPaths } from '../../host/sandbox-process.ts';
 import { toolboxFor } from '../../host/toolbox.ts';
@@ -30,14 +29,9 @@ function stopDescendants(pid: number, beforeStop: (pid: number) => void): boolea
   return hadStopped;
 }
 
-async function stopProcessTree(pid: number, beforeStop: (pid: number) => void): Promise<void> {
+function stopProcessTree(pid: number, beforeStop: (pid: number) => void): Promise<void> {
   // A process stops when it next leaves the kernel, and may have forked by then.
-  if (await poll(() => stopDescendants(pid, beforeStop), 30_000, 1)) return;
-  throw new ClusterError(
-    'timeout',
-    "the cluster's processes could not be paused",
-    'check with "ps" for processes in state D, which are waiting for a disk',
-  );
+  return waitUntilPaused("the cluster's processes", () => stopDescendants(pid, beforeStop), 1);
 }
 
 /** Runs `work` while all processes of a sandbox are paused. They resume even if this process is killed. */

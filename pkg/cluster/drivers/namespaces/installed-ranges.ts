@@ -1,6 +1,7 @@
 import { lstatSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { parseCidr } from '../../../api/addresses.ts';
+import { attempt } from '../../../base/errors.ts';
 import { rangesOf, type ClusterRanges } from '../../config/address-ranges.ts';
 import { sandboxFiles, nodeDirectory } from '../../state/layout.ts';
 
@@ -14,12 +15,8 @@ function rangeFlag(text: string, names: string): string | undefined {
 }
 
 function readManifest(file: string): string | undefined {
-  try {
-    const stats = lstatSync(file);
-    return stats.isFile() && stats.size <= manifestBytesMax ? readFileSync(file, 'utf8') : undefined;
-  } catch {
-    return undefined;
-  }
+  const stats = attempt(() => lstatSync(file));
+  return stats?.isFile() && stats.size <= manifestBytesMax ? attempt(() => readFileSync(file, 'utf8')) : undefined;
 }
 
 /**

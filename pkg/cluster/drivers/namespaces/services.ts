@@ -81,8 +81,7 @@ export async function prepareBoot(disk: string, node: NodeSpec, options: BootOpt
   const settings: Readonly<Record<string, string | false>> = {
     'containerd/config.toml': criSocket === undefined && runtimeConfig(options),
     'crictl.yaml': criSocket !== undefined && `runtime-endpoint: ${criSocket}\n`,
-    'keepalived/keepalived.conf':
-      shares && keepalivedConfig({ name: node.name, address: sharedAddress, device: 'eth0' }),
+    'keepalived/keepalived.conf': shares && keepalivedConfig(node.name, sharedAddress),
   };
   for (const [name, text] of Object.entries(settings)) {
     if (text === false) continue;

@@ -16,18 +16,19 @@ import {
 } from './probe-network.ts';
 import { ProbeProcess } from './probe-process.ts';
 
-/** The steps of the probe, in order. Root skips the two that concern a user namespace. */
-export const probeSteps = [
-  'state directory',
-  'user namespaces',
-  'ID maps',
-  'namespaces',
-  'overlay',
-  '/proc and /sys',
-  'network devices',
-  'packet rules',
-] as const;
-export type ProbeStep = (typeof probeSteps)[number];
+/** The steps of the probe in order, and what each shows if it passes. Root skips the two about a user namespace. */
+export const probeResults = {
+  'state directory': 'executables can run there',
+  'user namespaces': 'this user may create them',
+  'ID maps': 'this user is root in its namespace',
+  namespaces: 'mount, cgroup, UTS, IPC, PID and network namespaces work',
+  overlay: 'the state directory can hold the disks of nodes',
+  '/proc and /sys': 'nodes can mount their own, and set sysctls',
+  'network devices': 'bridges and veth pairs work',
+  'packet rules': 'nftables and the iptables extensions work',
+};
+export type ProbeStep = keyof typeof probeResults;
+export const probeSteps = Object.keys(probeResults) as readonly ProbeStep[];
 
 export interface ProbeFailure {
   readonly step: ProbeStep;

@@ -1,19 +1,10 @@
-import { accessSync, constants, readFileSync } from 'node:fs';
-
-function isWritable(file: string): boolean {
-  try {
-    accessSync(file, constants.W_OK);
-    return true;
-  } catch {
-    return false;
-  }
-}
+import { canCreateCgroups } from '../../host/cgroups.ts';
+import { isInUserNamespace } from '../../host/user-namespace.ts';
 
 /**
  * Detects the node's capabilities. They can differ between starts, so they are not flags that a snapshot would store.
  */
 export function nodeCapabilities(): { readonly inUserNamespace: boolean; readonly hasCgroups: boolean } {
-  const inUserNamespace = !readFileSync('/proc/self/uid_map', 'utf8').includes('4294967295');
-  const files = ['/sys/fs/cgroup/cgroup.procs', '/sys/fs/cgroup/memory/tasks'];
-  return { inUserNamespace, hasCgroups: !inUserNamespace || files.some(isWritable) };
+  const inUserNamespace = isInUserNamespace('self');
+  return { inUserNamespace, hasCgroups: !inUserNamespace || canCreateCgroups() };
 }

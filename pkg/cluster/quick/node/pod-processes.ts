@@ -1,12 +1,13 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { qosClass } from '../../../api/resources.ts';
-import { errorCode } from '../../../base/errors.ts';
 import type { Snapshot } from '../../../embedded/control-plane.ts';
 import type { Pod } from '../../../generated/types/core-v1.ts';
 import { parseCgroupMounts } from '../../../kubelet/cgroups/cgroup-tree.ts';
 import { podCgroupName } from '../../../kubelet/cgroups/pod-cgroups.ts';
 import { containerProcesses, podUidOf } from '../../../kubelet/cgroups/process-groups.ts';
+import { processesIn } from '../../host/cgroups.ts';
+import { isRunning, signalProcess } from '../../host/proc.ts';
 import { nodeCapabilities } from './node-capabilities.ts';
 
 /** The processes of pods, found by their cgroups. */
@@ -32,32 +33,13 @@ export function podGroups(state: Snapshot): ReadonlyMap<string, string> {
   );
 }
 
-const goneCodes = new Set(['ENOENT', 'ENODEV', 'ESRCH']);
-
-/** Returns `fallback` if the process or cgroup no longer exists. */
-function unlessGone<T>(read: () => T, fallback: T): T {
-  try {
-    return read();
-  } catch (err) {
-    if (goneCodes.has(errorCode(err) ?? '')) return fallback;
-    throw err;
-  }
-}
-
-function processesBelow(folder: string): readonly number[] {
-  const own = readFileSync(path.join(folder, 'cgroup.procs'), 'utf8').split('\n').filter(Boolean).map(Number);
-  const children = readdirSync(folder, { withFileTypes: true }).filter((entry) => entry.isDirectory());
-  return [...own, ...children.flatMap(({ name }) => unlessGone(() => processesBelow(path.join(folder, name)), []))];
-}
-
 function processesOfPod(group: string): readonly number[] {
   return containerProcesses().flatMap(({ podUid, pids }) => (podUid === podUidOf(group) ? pids : []));
 }
 
 const signals: Pick<PodProcesses, 'kill' | 'isRunning'> = {
-  kill: (pid) => unlessGone(() => void process.kill(pid, 'SIGKILL'), undefined),
-  // PID (NAME) STATE ...
-  isRunning: (pid) => !/\) [ZX] /.test(unlessGone(() => readFileSync(`/proc/${pid}/stat`, 'utf8'), ') X ')),
+  kill: (pid) => signalProcess(pid, 'SIGKILL'),
+  isRunning: (pid) => isRunning(pid),
 };
 
 /** Reads a single cgroup hierarchy, because the runtime adds each process to all of them. */
@@ -68,7 +50,7 @@ export function systemPodProcesses(): PodProcesses {
   const root = mounts.find(({ controllers }) => controllers.includes('memory')) ?? mounts[0];
   if (root === undefined) throw new Error('no cgroup file system is mounted');
   return {
-    list: (group) => unlessGone(() => processesBelow(path.join(root.path, group)), []),
+    list: (group) => [...processesIn(path.join(root.path, group))],
     exists: (group) => existsSync(path.join(root.path, group)),
     ...signals,
   };

@@ -1,24 +1,12 @@
-import { sleep, type Clock } from '../../../base/clock.ts';
+import { sleep, SystemClock } from '../../../base/clock.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
-
-export interface ReadinessChecks {
-  readonly client: ApiClient;
-  readonly clock: Clock;
-  readonly nodeName: string;
-  readonly dnsReadyUrl: string;
-}
-
-interface NodeStatus {
-  readonly status?: { readonly conditions?: readonly { readonly type: string; readonly status: string }[] };
-}
+import type { Node } from '../../../generated/types/core-v1.ts';
+import { dnsReadyUrl } from './dns.ts';
 
 const pollMs = 20;
 
 /** Resolves when a new pod would get a node, a service account, networking and DNS. */
-export async function waitUntilUsable(
-  { client, clock, nodeName, dnsReadyUrl }: ReadinessChecks,
-  signal: AbortSignal,
-): Promise<void> {
+export async function waitUntilUsable(client: ApiClient, nodeName: string, signal: AbortSignal): Promise<void> {
   const exists = (path: string): Promise<boolean> =>
     client.raw('GET', path).then(
       () => true,
@@ -28,7 +16,7 @@ export async function waitUntilUsable(
     () => exists('/api/v1/namespaces/default/serviceaccounts/default'),
     () => exists('/api/v1/namespaces/default/configmaps/kube-root-ca.crt'),
     async () => {
-      const node = await client.raw<NodeStatus>('GET', `/api/v1/nodes/${nodeName}`).catch(() => undefined);
+      const node = await client.raw<Node>('GET', `/api/v1/nodes/${nodeName}`).catch(() => undefined);
       return node?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
     },
     () =>
@@ -37,5 +25,5 @@ export async function waitUntilUsable(
         () => false,
       ),
   ];
-  for (const holds of checks) while (!(await holds())) await sleep(clock, pollMs, { signal });
+  for (const holds of checks) while (!(await holds())) await sleep(new SystemClock(), pollMs, { signal });
 }

@@ -22,7 +22,7 @@ import { isOfflineEnvironment } from '../../config/cluster-settings.ts';
 import { layoutRegistry } from '../../images/layout-registry.ts';
 import { Reachability, unreachableHubWarning } from '../../images/reachability.ts';
 import { ControlServer, type ControlHandlers } from './control-server.ts';
-import { dnsCorefile, dnsReadyUrl } from './dns.ts';
+import { dnsCorefile } from './dns.ts';
 import { initialObjects } from './initial-objects.ts';
 import { ImageIndex } from '../../images/image-index.ts';
 import { grantNodeNetwork, nodeKubeconfig, splitKubeconfig } from './node-credentials.ts';
@@ -126,7 +126,7 @@ export async function runFirstNode(
   ]);
   const client = connectClient(loadKubeconfig(kubeadmPaths.adminConf), { clock, random: new SystemRandom(), logger });
   // A restored cluster already has these objects.
-  const objects = saved === undefined ? initialObjects({ address, serviceCidr, balancerAddresses }) : [];
+  const objects = saved === undefined ? initialObjects(address, serviceCidr, balancerAddresses) : [];
   for (const [path, object] of objects) await client.raw('POST', path, object);
   await grantNodeNetwork(client);
   const parts = {
@@ -165,7 +165,7 @@ export async function runFirstNode(
     mains.dns([`-conf=${corefilePath}`]),
   ];
   try {
-    await waitUntilUsable({ client, clock, nodeName, dnsReadyUrl }, signal);
+    await waitUntilUsable(client, nodeName, signal);
     await (disks ?? images.start());
     const notReady = saved === undefined ? [] : await waitForExpected(client, saved.expected, target, signal);
     client.close();
