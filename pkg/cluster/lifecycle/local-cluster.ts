@@ -41,7 +41,6 @@ import { profiles } from '../settings/profiles.ts';
 import { isOfflineEnvironment } from '../config/cluster-settings.ts';
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
 import type { LoadedImage } from '../images/load-images.ts';
-import { ClusterSteps } from './steps.ts';
 
 export type StartOptions = Partial<
   Pick<ClusterRequest, 'profile' | 'from' | 'source' | 'hasImages' | 'reservedPorts' | 'cleansUp'>
@@ -184,10 +183,8 @@ export class LocalCluster {
     const observed = await observeCluster(stateDirectory, await present.status(), record, request, host.env);
     const plan = planCluster(record, request, observed);
     const backend = await this.open(plan.spec);
-    const remove = (): Promise<void> => this.remove();
-    const executor = new ClusterSteps({ stateDirectory, plan, request, observed, backend, host, remove });
-    await runPlan(plan, executor, host.signal);
-    const { nodes, dashboardUrl, notice, notReady } = executor.started;
+    const run = { stateDirectory, plan, request, observed, backend, host };
+    const { nodes, dashboardUrl, notice, notReady } = await runPlan(run, () => this.remove());
     if (notReady !== undefined) throw new WorkloadsNotReadyError(notReady);
     return { stateDirectory, backend, spec: plan.spec, nodes, dashboardUrl, notice };
   }

@@ -8,17 +8,6 @@ import { completeSpec, resolveSpec, type HostConditions } from '../settings/reso
 import type { Profile } from '../settings/profiles.ts';
 import type { ClusterStatus, StartRequest } from '../backends/backend.ts';
 
-/** The steps of every plan. The back end gets the plan's name, which says where the nodes' disks come from. */
-export const stepNames = [
-  'check settings',
-  'write record',
-  'start cluster',
-  'publish ports',
-  'complete record',
-  'change version',
-] as const;
-export type StepName = (typeof stepNames)[number];
-
 export interface ClusterRequest extends Pick<StartRequest, 'changes' | 'from' | 'source' | 'hasImages' | 'force'> {
   /** `start` creates the cluster unless it exists. */
   readonly action: 'start' | 'fork' | 'reset';

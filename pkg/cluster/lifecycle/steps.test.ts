@@ -4,28 +4,23 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fakeBackend, quietHost } from '../testing/fake-backend.ts';
 import { LocalCluster } from './local-cluster.ts';
-import { stepNames, type Plan, type StepName } from './plan.ts';
-import type { PlanExecutor, runPlan } from './run-plan.ts';
+import type { Plan } from './plan.ts';
+import { steps } from './steps.ts';
 
 type PlanName = Plan['name'];
+type StepName = keyof typeof steps;
+
+const stepNames = Object.keys(steps) as readonly StepName[];
 
 let root = '';
 /** Called after each step has done its work. */
 let afterStep = (_step: StepName): void => undefined;
 const running = new Map<string, 'running' | 'stopped'>();
 
-jest.mock('./run-plan.ts', () => {
-  const actual = jest.requireActual<{ runPlan: typeof runPlan }>('./run-plan.ts');
-  const observed: typeof runPlan = (plan, executor, signal) => {
-    const entries = Object.entries(executor.steps).map(([name, step]) => [
-      name,
-      () => step().then(() => afterStep(name as StepName)),
-    ]);
-    const steps = Object.fromEntries(entries) as PlanExecutor['steps'];
-    return actual.runPlan(plan, { steps, deleteCluster: (cause) => executor.deleteCluster(cause) }, signal);
-  };
-  return { runPlan: observed };
-});
+for (const name of stepNames) {
+  const step = steps[name];
+  steps[name] = (run) => step(run).then(() => afterStep(name));
+}
 jest.mock('../snapshot/open-cluster.ts', () => ({
   readManifest: () => Promise.resolve({ machines: [{ name: 'm-k8s' }] }),
   openedManifest: () => Promise.resolve(undefined),
@@ -92,7 +87,7 @@ test.each(casesOf('start', 'reset'))('%s keeps the cluster after a %s at "%s"', 
   await cluster.start();
   const { record } = cluster;
   await runWithFault(name, fault, step, 'old', true);
-  const isRecorded = name === 'start' && ['complete record', 'change version'].includes(step);
+  const isRecorded = name === 'start' && ['completeRecord', 'changeVersion'].includes(step);
   expect(cluster.record).toEqual(isRecorded ? { ...record, spec: { ...record?.spec, offline: true } } : record);
   expect([existsSync(cluster.stateDirectory), running.size]).toEqual([true, 1]);
 });
