@@ -11,12 +11,13 @@ import * as types from './setting-types.ts';
 import { boolean, integer, listOf, ofKindFile, oneOf, scalar, setting } from './setting.ts';
 import { caFile, parsePort } from './spec-values.ts';
 
-const containerDrivers = ['namespaces', 'docker'] as const;
+/** The drivers that support a setting, unless its row names others. */
+const drivers = ['namespaces', 'docker'] as const;
 
 /** A part of the cluster itself, which is fixed when the cluster is created. */
-const ofCluster = { isSaved: true, isChangeable: false, isForked: true } as const;
+const ofCluster = { drivers, isSaved: true, isChangeable: false, isForked: true } as const;
 /** Fits the cluster to the host that it runs on. */
-const ofHost = { isSaved: false, isChangeable: true, isForked: true, withQuick: true } as const;
+const ofHost = { drivers, isSaved: false, isChangeable: true, isForked: true, withQuick: true } as const;
 /** Can change, and a fork gets its own. */
 const ofInstance = { ...ofHost, isForked: false } as const;
 
@@ -48,7 +49,6 @@ export const settings = {
     type: types.controlPlaneCount,
     default: 1,
     description: 'Run up to 5 control-plane nodes. It takes 3 to tolerate a failure.',
-    drivers: containerDrivers,
     withQuick: false,
     isForked: false,
   }),
@@ -59,7 +59,6 @@ export const settings = {
     type: types.etcdMemberCount,
     default: { computed: '1, or 3 for an unnamed cluster' },
     description: 'Run 1 or 3 etcd members on the only control-plane node. Three show Raft replication.',
-    drivers: containerDrivers,
     withQuick: false,
   }),
   quick: setting({
@@ -69,7 +68,6 @@ export const settings = {
     type: boolean,
     default: false,
     description: 'Run each node as one process, without kubeadm. Starts faster; intended for tests.',
-    drivers: containerDrivers,
     withQuick: true,
   }),
   mounts: setting({
@@ -80,7 +78,6 @@ export const settings = {
     type: types.mountList,
     default: [],
     description: 'Mount a host directory on all nodes.',
-    drivers: containerDrivers,
   }),
   ports: setting({
     ...ofInstance,
@@ -90,7 +87,6 @@ export const settings = {
     type: listOf({ value: 'HOST:NODE' }, 'List of port mappings', parsePort),
     default: [],
     description: 'Forward a host port to a port of m-k8s. The full form is [ADDRESS:]HOST:NODE[/udp][@NAME].',
-    drivers: containerDrivers,
   }),
   hostLoopbackPorts: setting({
     ...ofHost,
@@ -99,7 +95,6 @@ export const settings = {
     type: types.portList,
     default: [],
     description: "Let pods reach this port of the host's 127.0.0.1 as host.coxswain.internal.",
-    drivers: containerDrivers,
   }),
   offline: setting({
     ...ofHost,
@@ -108,7 +103,6 @@ export const settings = {
     type: boolean,
     default: { computed: '$COXSWAIN_OFFLINE' },
     description: 'Block outbound network access from nodes and pods.',
-    drivers: containerDrivers,
   }),
   registryPort: setting({
     ...ofHost,
@@ -117,7 +111,6 @@ export const settings = {
     type: types.registryPort,
     default: { computed: 'no registry' },
     description: `Run a registry for "docker push" at localhost:PORT, or at port ${types.defaultRegistryPort}.`,
-    drivers: containerDrivers,
   }),
   mirrors: setting({
     ...ofHost,
@@ -126,7 +119,6 @@ export const settings = {
     type: types.mirrorMap,
     default: [],
     description: 'Pull the images of a registry from a mirror.',
-    drivers: containerDrivers,
   }),
   caFiles: setting({
     ...ofHost,
@@ -135,7 +127,6 @@ export const settings = {
     type: listOf({ value: 'FILE', completes: 'file' }, 'List of PEM or DER files', caFile),
     default: [],
     description: "Trust this CA in addition to the host's.",
-    drivers: containerDrivers,
   }),
   extraCniPlugins: setting({
     ...ofHost,
@@ -144,7 +135,6 @@ export const settings = {
     type: boolean,
     default: false,
     description: 'Give the nodes ten more CNI plugins, such as macvlan, ipvlan, static and tuning.',
-    drivers: containerDrivers,
   }),
   disable: setting({
     ...ofCluster,
@@ -153,7 +143,6 @@ export const settings = {
     type: types.addOnList,
     default: [],
     description: `Disable add-ons: ${types.addOnNames.join(', ')}.`,
-    drivers: containerDrivers,
     withQuick: false,
   }),
   featureGates: setting({
@@ -163,7 +152,6 @@ export const settings = {
     type: types.gateMap,
     default: {},
     description: 'Set feature gates of the control plane and the kubelets.',
-    drivers: containerDrivers,
     withQuick: true,
   }),
   extraArgs: setting({
@@ -173,7 +161,6 @@ export const settings = {
     type: types.argList,
     default: [],
     description: 'Pass a flag to a component, for example kube-apiserver:--event-ttl=10m.',
-    drivers: containerDrivers,
     withQuick: true,
   }),
   extraVolumes: setting({
@@ -183,7 +170,6 @@ export const settings = {
     type: ofKindFile<readonly ComponentVolume[]>(),
     default: [],
     description: 'Mount a path of the node in a control-plane pod.',
-    drivers: containerDrivers,
     withQuick: true,
   }),
   kubeadmPatches: setting({
@@ -193,7 +179,6 @@ export const settings = {
     type: ofKindFile<readonly KubeadmPatch[]>(),
     default: [],
     description: "Merge fields into kubeadm's configuration. A quick cluster ignores them, with a warning.",
-    drivers: containerDrivers,
     withQuick: true,
   }),
   kindName: setting({
@@ -203,7 +188,6 @@ export const settings = {
     type: ofKindFile<string>(),
     default: { computed: 'none' },
     description: 'Name the nodes and the context as kind does for a cluster of this name.',
-    drivers: containerDrivers,
     withQuick: false,
   }),
   driver: setting({
@@ -224,7 +208,6 @@ export const settings = {
     default: { computed: 'a free port, or 6443 for an unnamed cluster' },
     description: 'Publish the API server on this port of 127.0.0.1.',
     changeDescription: 'Move the API server of a stopped cluster to this port of 127.0.0.1.',
-    drivers: containerDrivers,
     isIgnorable: true,
   }),
   podNetworkCidr: setting({
@@ -234,7 +217,6 @@ export const settings = {
     type: types.podRange,
     default: podNetworkCidr,
     description: 'Set the pod CIDR. For dual-stack, add an IPv6 CIDR.',
-    drivers: containerDrivers,
     withQuick: true,
   }),
   serviceCidr: setting({
@@ -244,7 +226,6 @@ export const settings = {
     type: types.serviceRange,
     default: defaultServiceCidr,
     description: 'Set the Service CIDR. For dual-stack, add an IPv6 CIDR.',
-    drivers: containerDrivers,
     withQuick: true,
   }),
   ipFamily: setting({
@@ -254,7 +235,6 @@ export const settings = {
     type: types.ipFamily,
     default: { computed: 'ipv4, or dual if an IPv6 CIDR is given' },
     description: 'Give nodes, pods and Services ipv4 addresses, or dual for IPv6 too.',
-    drivers: containerDrivers,
     withQuick: true,
   }),
   nodeNetwork: setting({
@@ -264,7 +244,6 @@ export const settings = {
     type: types.nodeNetwork,
     default: { computed: 'a network that the host does not use' },
     description: "Take the nodes' addresses from this /24. With Vagrant, use --network.",
-    drivers: containerDrivers,
     withQuick: true,
   }),
   allInOne: setting({
@@ -275,7 +254,6 @@ export const settings = {
     type: boolean,
     default: false,
     description: 'Run the control plane in two processes, to save memory. Prefer --quick.',
-    drivers: containerDrivers,
     withQuick: false,
   }),
   runtime: setting({
