@@ -10,8 +10,8 @@ import type { ClusterBackend, BackendContext } from './backend.ts';
 import { NamespacesBackend } from './namespaces-backend.ts';
 import { DockerBackend } from './docker-backend.ts';
 import { LegacyDockerBackend } from './legacy-docker-backend.ts';
-import { VagrantBackend } from './vagrant-backend.ts';
-import { requireFeatures, supports, type DriverName } from '../contracts/driver-features.ts';
+import { driverTraits, requireFeatures, type DriverName } from '../contracts/driver-features.ts';
+import { vagrantBackend } from './vagrant-backend.ts';
 
 export async function openBackend(context: BackendContext): Promise<ClusterBackend> {
   switch (context.spec.driver) {
@@ -22,7 +22,7 @@ export async function openBackend(context: BackendContext): Promise<ClusterBacke
       return objects.isLegacy ? new LegacyDockerBackend(context, objects) : new DockerBackend(context, objects);
     }
     case 'vagrant':
-      return new VagrantBackend(context);
+      return vagrantBackend(context);
   }
 }
 
@@ -53,7 +53,7 @@ export async function chooseDriver(
   checkSpec(spec);
   if (spec.driver !== undefined && spec.from !== undefined) requireFeatures(spec.driver, '--from');
   const fits = (driver: DriverName): boolean =>
-    supportsSettings(driver, spec) && (spec.from === undefined || supports(driver, '--from'));
+    supportsSettings(driver, spec) && (spec.from === undefined || driverTraits[driver].hasFeatures);
   const candidates = spec.driver === undefined ? automaticDrivers.filter(fits) : [spec.driver];
   const skipped: string[] = [];
   const fixes: string[] = [];

@@ -6,22 +6,14 @@ export const driverNames = ['namespaces', 'docker', 'vagrant'] as const;
 export type DriverName = (typeof driverNames)[number];
 
 /** Commands, as the user types them. */
-const features = [
-  'load',
-  '--from',
-  'save',
-  'fork',
-  'reset',
-  'upgrade',
-  'upgrade --kubernetes-version',
-  'disconnect',
-] as const;
-export type DriverFeature = (typeof features)[number];
+export type DriverFeature =
+  '--from' | 'save' | 'fork' | 'reset' | 'load' | 'upgrade' | 'upgrade --kubernetes-version' | 'disconnect';
 
 interface DriverTraits {
   /** Describes the driver's nodes. */
   readonly nodeKind: string;
-  readonly features: readonly DriverFeature[];
+  /** A driver has either all features or none. */
+  readonly hasFeatures: boolean;
   /** Nodes, disks and images are all in the state directory. Other drivers keep them in Docker or a hypervisor. */
   readonly isSelfContained: boolean;
   /** Address ranges that the driver itself uses. */
@@ -34,11 +26,11 @@ const upgradeByHand =
   'install the new package on each node, then run "kubeadm upgrade apply" on m-k8s and "kubeadm upgrade node" on the others';
 
 export const driverTraits: Readonly<Record<DriverName, DriverTraits>> = {
-  namespaces: { nodeKind: 'Linux namespaces', features, isSelfContained: true },
-  docker: { nodeKind: 'in a container', features, isSelfContained: false },
+  namespaces: { nodeKind: 'Linux namespaces', hasFeatures: true, isSelfContained: true },
+  docker: { nodeKind: 'in a container', hasFeatures: true, isSelfContained: false },
   vagrant: {
     nodeKind: 'virtual machines',
-    features: [],
+    hasFeatures: false,
     isSelfContained: false,
     ownRanges: [{ cidr: '10.0.2.0/24', use: "VirtualBox's NAT network" }],
     alternatives: {
@@ -62,10 +54,6 @@ export function parseDriver(name: string): DriverName {
   return driver;
 }
 
-export function supports(driver: DriverName, feature: DriverFeature): boolean {
-  return driverTraits[driver].features.includes(feature);
-}
-
 /** `others` are the drivers that support the flag or command. */
 export function unsupportedError(what: string, driver: DriverName, others: readonly DriverName[]): OptionError {
   const flags = others.map((other) => `--driver=${other}`).join(' or ');
@@ -83,11 +71,11 @@ export function legacyClusterError(what: string): ClusterError {
 }
 
 export function missingFeatureError(driver: DriverName, feature: DriverFeature): OptionError {
-  const others = driverNames.filter((other) => supports(other, feature));
+  const others = driverNames.filter((other) => driverTraits[other].hasFeatures);
   return unsupportedError(feature, driver, others);
 }
 
 /** Throws an OptionError if the driver lacks the feature. */
 export function requireFeatures(driver: DriverName, feature: DriverFeature): void {
-  if (!supports(driver, feature)) throw missingFeatureError(driver, feature);
+  if (!driverTraits[driver].hasFeatures) throw missingFeatureError(driver, feature);
 }

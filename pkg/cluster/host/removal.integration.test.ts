@@ -10,6 +10,7 @@ import path from 'node:path';
 import { SeededRandom } from '../../base/random.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { connectClusterEngine, recordEngine } from '../drivers/docker/cluster-engine.ts';
+import { VagrantDriver } from '../drivers/vagrant/vagrant-driver.ts';
 import { withContext } from '../named/kubeconfig-text.ts';
 import { LocalCluster } from '../lifecycle/local-cluster.ts';
 import { NamedClusters } from '../named/named-clusters.ts';
@@ -18,7 +19,6 @@ import { pruneCache } from './removal.ts';
 import { quietHost, startedCluster } from '../testing/fake-backend.ts';
 import { plannedNodes } from '../settings/resolve.ts';
 import type { ClusterBackend, BackendContext } from '../backends/backend.ts';
-import { VagrantBackend } from '../backends/vagrant-backend.ts';
 import { openBackend } from '../backends/drivers.ts';
 import { resetDisks } from '../snapshot/open-cluster.ts';
 
@@ -80,8 +80,8 @@ const vmId = (name: string): string => path.join(root, 'package/vagrant/.vagrant
 const vms = (): string[] => ['m-k8s', 'w1-k8s', 'w2-k8s'].filter((name) => fs.existsSync(vmId(name)));
 
 /** Does what the real bring-up does to the host, without booting anything. */
-async function bringUp(backend: ClusterBackend, { spec, stateDirectory }: BackendContext): Promise<void> {
-  if (backend instanceof VagrantBackend) await backend.driver.up('', () => undefined);
+async function bringUp({ spec, stateDirectory, host }: BackendContext): Promise<void> {
+  if (spec.driver === 'vagrant') await new VagrantDriver({ ...host, stateDirectory, spec }).up('', () => undefined);
   else if (spec.driver === 'docker') {
     const engine = await connectClusterEngine(stateDirectory, env);
     await recordEngine(stateDirectory, engine);
@@ -106,7 +106,7 @@ function hostWith(afterStart = (): void => undefined) {
     backend.start = async ({ plan }) => {
       if (plan === 'reset')
         await resetDisks(path.join(context.stateDirectory, 'lab'), async () => {}, context.host.progress);
-      await bringUp(backend, context);
+      await bringUp(context);
       afterStart();
       return startedCluster(context);
     };

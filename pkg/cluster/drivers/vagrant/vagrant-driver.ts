@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { ClusterError } from '../../contracts/cluster-error.ts';
@@ -17,8 +16,6 @@ import type { Installation } from '../../host/package-directory.ts';
 export interface VagrantDriverOptions extends Installation {
   /** Where the SSH settings are kept. */
   readonly stateDirectory: string;
-  /** The directory of the Vagrantfile. */
-  readonly directory: string;
   readonly spec: CompleteSpec;
 }
 
@@ -39,15 +36,13 @@ export class VagrantDriver implements NodeDriver {
   readonly apiServer = undefined;
   readonly sharedAddress = undefined;
   readonly #options: VagrantDriverOptions;
+  /** The directory of the Vagrantfile. */
+  readonly #directory: string;
   readonly #vms: OwnedVms;
   constructor(options: VagrantDriverOptions) {
     this.#options = options;
-    this.#vms = new OwnedVms(options.stateDirectory, options.directory);
-  }
-
-  get #env(): Readonly<Record<string, string>> {
-    const { directory, spec } = this.#options;
-    return { VAGRANT_CWD: directory, VAGRANT_DOTFILE_PATH: this.#vms.data, ...vagrantVariables(spec, this.#vms.known) };
+    this.#directory = path.join(options.deployDirectory, '..', 'vagrant');
+    this.#vms = new OwnedVms(options.stateDirectory, this.#directory);
   }
 
   get #sshConfig(): string {
@@ -61,7 +56,7 @@ export class VagrantDriver implements NodeDriver {
     signal?: AbortSignal,
   ): Promise<readonly ClusterNode[]> {
     const { deployDirectory, stateDirectory, bundle, spec } = this.#options;
-    const existing = this.#existing();
+    const existing = await this.#existing();
     this.#rejectForeign(existing);
     progress('building the Debian package');
     const cache = cacheOf(stateDirectory);
@@ -72,22 +67,18 @@ export class VagrantDriver implements NodeDriver {
       plannedNodes(spec).map(({ name }) => name),
     );
     await this.#vms.adopt();
-    await this.#vagrant(['up'], progress, signal).finally(() => this.#vms.record(this.#existing()));
+    await this.#vagrant(['up'], progress, signal).finally(async () => this.#vms.record(await this.#existing()));
     await stateFiles.sshConfig.write(stateDirectory, await this.#vagrant(['ssh-config']));
     return this.nodes();
   }
 
   /** The VMs in the Vagrant directory, whatever created them. */
-  #states(): ReturnType<typeof vagrantStates> {
-    const [args, env] = [['status', '--machine-readable'], { ...process.env, ...this.#env }];
-    const { stdout, stderr, status, error } = spawnSync('vagrant', args, { env, encoding: 'utf8' });
-    if (error !== undefined) throw missing(error);
-    if (status !== 0) throw vagrantFailure(args, stdout, stderr);
-    return vagrantStates(stdout);
+  async #states(): Promise<ReturnType<typeof vagrantStates>> {
+    return vagrantStates(await this.#vagrant(['status', '--machine-readable']));
   }
 
-  #existing(): readonly string[] {
-    return this.#states().map(({ name }) => name);
+  async #existing(): Promise<readonly string[]> {
+    return (await this.#states()).map(({ name }) => name);
   }
 
   #rejectForeign(existing: readonly string[]): void {
@@ -97,13 +88,13 @@ export class VagrantDriver implements NodeDriver {
       throw new ClusterError(
         'boot-failed',
         `the vagrant driver runs one cluster at a time, and these VMs belong to another: ${foreign.join(', ')}`,
-        `delete that cluster (see "coxswain list"), or run "vagrant destroy" in ${this.#options.directory} if you created them there`,
+        `delete that cluster (see "coxswain list"), or run "vagrant destroy" in ${this.#directory} if you created them there`,
       );
   }
 
-  nodes(): readonly VagrantNode[] {
+  async nodes(): Promise<readonly VagrantNode[]> {
     if (!existsSync(this.#sshConfig)) return [];
-    const states = this.#states();
+    const states = await this.#states();
     const own = this.#vms.select(states.map(({ name }) => name));
     return states
       .filter(({ name }) => own.includes(name))
@@ -120,9 +111,11 @@ export class VagrantDriver implements NodeDriver {
   }
 
   async #vagrant(args: readonly string[], onLine?: (line: string) => void, interrupt?: AbortSignal): Promise<string> {
-    const options = { env: this.#env, ...(onLine && { onLine: (line: string) => onLine(line.trim()) }) };
-    const result = await runCommand('vagrant', args, { ...options, interrupt }).catch((err: unknown) => {
-      throw missing(err);
+    const variables = vagrantVariables(this.#options.spec, this.#vms.known);
+    const env = { VAGRANT_CWD: this.#directory, VAGRANT_DOTFILE_PATH: this.#vms.data, ...variables };
+    const options = { env, interrupt, ...(onLine && { onLine: (line: string) => onLine(line.trim()) }) };
+    const result = await runCommand('vagrant', args, options).catch((cause: unknown) => {
+      throw new ClusterError('missing-program', 'vagrant is not installed', vagrantInstallFix, { cause });
     });
     if (result.code !== 0) throw vagrantFailure(args, result.stdout, result.stderr);
     return result.stdout;
@@ -130,7 +123,7 @@ export class VagrantDriver implements NodeDriver {
 
   /** Without the names of VMs, Vagrant would apply the command to all of them. */
   async #runForOwnVms(...args: readonly string[]): Promise<void> {
-    const own = this.#vms.mayExist ? this.#vms.select(this.#existing()) : [];
+    const own = this.#vms.mayExist ? this.#vms.select(await this.#existing()) : [];
     if (own.length > 0) await this.#vagrant([...args, ...own]);
   }
 
@@ -151,10 +144,6 @@ export class VagrantDriver implements NodeDriver {
 function workerNumber(name: string): number | undefined {
   const digits = /^w(\d+)-k8s$/.exec(name)?.[1];
   return digits === undefined ? undefined : Number(digits);
-}
-
-function missing(cause: unknown): ClusterError {
-  return new ClusterError('missing-program', 'vagrant is not installed', vagrantInstallFix, { cause });
 }
 
 /**
