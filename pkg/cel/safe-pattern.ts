@@ -9,6 +9,7 @@ import { spend } from '../base/work.ts';
 
 /** The limit of a pattern's size with its repetitions written out: `[a-z]{1,253}` has about 500 instructions. */
 export const patternInstructionsMax = 20_000;
+/** The limit of the compiled patterns that are kept. The oldest are evicted. */
 export const patternCacheBytesMax = 32 * 1024 * 1024;
 const bytesPerInstruction = 200;
 const bytesPerPattern = 4096;

@@ -6,6 +6,7 @@ import { messageBuffer } from '../../base/http/web-socket.ts';
 
 /** The first byte of every WebSocket message. */
 const channels = { stdin: 0, stdout: 1, stderr: 2, error: 3, resize: 4, close: 255 } as const;
+/** The limit of output that the client has not received. Above it, the kubelet's stream is paused. */
 const bufferedBytesMax = 1024 * 1024;
 
 /** The WebSocket subprotocols that are translated; v5 adds the close message to v4. */

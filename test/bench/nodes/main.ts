@@ -7,7 +7,8 @@
 // BENCH_PRELOAD=1 stores the nodes and pods in etcd instead of growing to them. It starts a new cluster for each size,
 // from the largest down, until one meets the SLOs.
 // KUBE_APISERVER_BIN, KUBE_CONTROLLER_MANAGER_BIN, KUBE_SCHEDULER_BIN and ETCD_BIN add a run with those components, and
-// BENCH_COXSWAIN=0 skips the run without them.
+// BENCH_COXSWAIN=0 skips the run without them. With etcd 3.4, give upstream one size per run: its API server then lists
+// pods from etcd, and cannot add 500 nodes to a cluster that has 15,000 pods.
 import { setTimeout as delay } from 'node:timers/promises';
 import { SystemClock } from '../../../pkg/base/clock.ts';
 import { createLogger } from '../../../pkg/base/create-logger.ts';
