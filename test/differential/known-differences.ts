@@ -79,6 +79,10 @@ const knownDifferences: readonly KnownDifference[] = [
     steps: /"(value|averageValue)":"(?!(1|2|100m|1Gi|2Mi)")/,
   },
   {
+    reason: 'Upstream rounds an integer above 2^53 in a managed set when it reads the managed fields back.',
+    difference: /^returns Thing .*\n.*\.v:9223372036854\d+:/,
+  },
+  {
     reason: "The kernel version in a node's row includes the architecture, as in 1.36.",
     difference: /^returns (Table|watch) with other .*\n.*cells\[8\]: ".* \(.*\)", but/s,
     upstream: /"Kernel-Version"/,

@@ -3,7 +3,7 @@ import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.t
 import { jsonText } from '../../base/json-text.ts';
 import { sameJson } from '../../base/same-json.ts';
 import { spend } from '../../base/work.ts';
-import { keysOf, memberOf } from '../apply/values.ts';
+import { keysOf, memberOf, asMap } from '../apply/values.ts';
 import { textsOf } from './schema.ts';
 
 /** An old value and its schema. */
@@ -29,11 +29,14 @@ export function correlatedItems(old: Correlated | undefined): (item: JsonValue) 
   const schema = old.schema['items'] as JsonObject;
   const keys = textsOf(old.schema['x-kubernetes-list-map-keys']);
   const byKey = new Map((old.value as readonly JsonValue[]).map((value) => [itemKey(value, keys), { value, schema }]));
+  byKey.delete(undefined);
   return (item) => byKey.get(itemKey(item, keys));
 }
 
-export function itemKey(item: JsonValue, keys: readonly string[]): string {
-  return isJsonObject(item) ? jsonText(keys.map((key) => memberOf(item, key) ?? null)) : '';
+/** An item that lacks a key is not matched. */
+function itemKey(item: JsonValue, keys: readonly string[]): string | undefined {
+  const values = keys.map((key) => memberOf(asMap(item), key) ?? null);
+  return values.some((value) => typeof value === 'object') ? undefined : jsonText(values);
 }
 
 /** The order of a keyed list does not count. A map with a field that cannot be matched counts as changed. */

@@ -6,7 +6,6 @@ import { elementSchema, type StructuralSchema } from './schema.ts';
 const stringShape: Shape = { scalar: 'string' };
 const metaShape = (): Shape => shapeOfType('io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta');
 const scalars: Readonly<Record<string, ScalarShape>> = {
-  string: 'string',
   integer: 'number',
   number: 'number',
   boolean: 'boolean',
@@ -36,6 +35,9 @@ function makeShape(schema: StructuralSchema, isPreserved: boolean): Shape {
       return { list: listShape(schema, isPreserved) };
     case '':
       return { scalar: 'any', list: listShape(schema, isPreserved), map: mapShape(schema, isPreserved) };
+    case 'string':
+      // Only validation checks the type of a string that has a format.
+      return { scalar: (schema.source['format'] ?? 'byte') === 'byte' ? 'string' : 'any' };
     default:
       return { scalar: scalars[schema.type] ?? 'any' };
   }
