@@ -83,6 +83,15 @@ const knownDifferences: readonly KnownDifference[] = [
     difference: /^returns Thing .*\n.*\.v:9223372036854\d+:/,
   },
   {
+    reason: 'An init container that is not a sidecar cannot have the resize policy RestartContainer, as in 1.36.',
+    difference: /^rejects 422 .*for non-sidecar initContainers/,
+  },
+  {
+    reason: "The root's `metadata` in a schema cannot have an example or external documentation, as in 1.36.",
+    difference: /^rejects 422 schema: Forbidden: must not specify anything other than name/,
+    steps: /"metadata":\{[^{}]*"(example|externalDocs)":/,
+  },
+  {
     reason: "The kernel version in a node's row includes the architecture, as in 1.36.",
     difference: /^returns (Table|watch) with other .*\n.*cells\[8\]: ".* \(.*\)", but/s,
     upstream: /"Kernel-Version"/,

@@ -1,5 +1,5 @@
 /** The kind CustomResourceDefinition. The defined kinds are served by pkg/apiserver/custom. */
-import { isJsonObject, type JsonObject } from '../../../base/json.ts';
+import { isJsonObject, type JsonObject, jsonObjects } from '../../../base/json.ts';
 import { clientConfigDefaults } from '../admissionregistration/webhooks.ts';
 import { at, type KindBehavior } from '../../behavior.ts';
 import { defaultColumns, defaultRow } from '../../columns.ts';
@@ -16,11 +16,12 @@ import { perFeatures, type Features } from '../../features/features.ts';
 import { libraryVersionFor } from '../../features/library-version.ts';
 import { definitionTable } from './definition-table.ts';
 import { withDecodedDefaults } from '../../structural/custom-object.ts';
+import { jsonText } from '../../../base/json-text.ts';
 
 function defaults(object: JsonObject): JsonObject {
   const next = mapMember(object, 'spec', (spec) =>
     mapMember(
-      mapMember(setAbsent(spec, { conversion: { strategy: 'None' } }), 'names', nameDefaults),
+      mapMember(setAbsent(withSharedSchema(spec), { conversion: { strategy: 'None' } }), 'names', nameDefaults),
       'conversion',
       (conversion) =>
         mapMember(conversion, 'webhook', (webhook) => mapMember(webhook, 'clientConfig', clientConfigDefaults)),
@@ -29,6 +30,16 @@ function defaults(object: JsonObject): JsonObject {
   return mapMember(next, 'status', (status) =>
     textsOf(status['storedVersions']).length > 0 ? status : { ...status, storedVersions: storageNames(object) },
   );
+}
+
+/** Upstream keeps only the first schema if the others are equal to it, and counts an empty map as absent for that. */
+function withSharedSchema(spec: JsonObject): JsonObject {
+  const versions = jsonObjects(spec['versions']);
+  if (versions.length < 2) return spec;
+  const texts = versions.map(({ schema }) => jsonText(schema).replace(/,"dependencies":\{\}/g, ''));
+  return new Set(texts).size > 1
+    ? spec
+    : mapItems(spec, 'versions', (each) => ({ ...each, schema: versions[0]?.['schema'] }));
 }
 
 function nameDefaults(names: JsonObject): JsonObject {

@@ -181,14 +181,7 @@ function* propertyWalks(
   rules: RuleScope | undefined,
 ): Sliced<readonly Found[]> {
   const inner = { ...scope, isRoot: false };
-  const ofKnownType = ['atomic', 'granular', undefined].includes(schema['x-kubernetes-map-type'] as string | undefined);
-  const below =
-    rules === undefined
-      ? undefined
-      : {
-          ...scopeBelow(schema, rules, true),
-          uncorrelatable: rules.uncorrelatable ?? (ofKnownType ? undefined : path),
-        };
+  const below = scopeBelow(schema, rules, 'property');
   const found: Found[] = [];
   for (const [name, property] of membersOf(schema['properties'])) {
     if (shouldYield()) yield;
@@ -202,13 +195,26 @@ function* propertyWalks(
   return found;
 }
 
-function scopeBelow(schema: JsonObject, rules: RuleScope, hasType: boolean): RuleScope {
-  const isInherited = (rules.inheritedType ?? schema['x-kubernetes-validations']) !== undefined;
-  return { ...rules, isRoot: false, inheritedType: !isInherited ? undefined : hasType ? 'present' : 'missing' };
+/** Returns how many values each schema below this one describes; undefined if there is no limit. */
+function elementsMax({ type, additionalProperties, maxItems, maxProperties }: JsonObject): number | undefined {
+  if (type !== 'array' && (type !== 'object' || additionalProperties === undefined)) return 1;
+  const max = type === 'array' ? maxItems : maxProperties;
+  return max === undefined ? undefined : Math.max(0, Number(max));
 }
 
-function times(cardinality: number | undefined, max: unknown): number | undefined {
-  return cardinality === undefined || typeof max !== 'number' ? undefined : cardinality * max;
+function scopeBelow(
+  schema: JsonObject,
+  rules: RuleScope | undefined,
+  part: 'property' | 'element',
+): RuleScope | undefined {
+  if (rules === undefined) return undefined;
+  const max = elementsMax(schema);
+  const cardinality = rules.cardinality === undefined || max === undefined ? undefined : rules.cardinality * max;
+  const isInherited = (rules.inheritedType ?? schema['x-kubernetes-validations']) !== undefined;
+  const isCollection =
+    schema['type'] === 'array' || (schema['type'] === 'object' && isJsonObject(schema['additionalProperties']));
+  const inheritedType = part === 'property' || isCollection ? 'present' : 'missing';
+  return { ...rules, isRoot: false, cardinality, inheritedType: isInherited ? inheritedType : undefined };
 }
 
 function* elementWalks(
@@ -222,19 +228,7 @@ function* elementWalks(
   const own = scope.insideMeta
     ? { ...scope, noDefaults: 'inside additionalProperties applying to object metadata' }
     : scope;
-  return [
-    yield* walk(
-      additionalProperties,
-      `${path}.additionalProperties`,
-      own,
-      rules === undefined
-        ? undefined
-        : {
-            ...scopeBelow(schema, rules, ['object', 'array'].includes(String(schema['type']))),
-            cardinality: times(rules.cardinality, schema['maxProperties']),
-          },
-    ),
-  ];
+  return [yield* walk(additionalProperties, `${path}.additionalProperties`, own, scopeBelow(schema, rules, 'element'))];
 }
 
 function* itemWalks(
@@ -247,20 +241,8 @@ function* itemWalks(
   if (!isJsonObject(items)) return [];
   // `oldSelf` errors name the outermost list whose items cannot be matched.
   const uncorrelatable = rules?.uncorrelatable ?? (schema['x-kubernetes-list-type'] === 'map' ? undefined : path);
-  return [
-    yield* walk(
-      items,
-      `${path}.items`,
-      scope,
-      rules === undefined
-        ? undefined
-        : {
-            ...scopeBelow(schema, rules, schema['type'] === 'array'),
-            uncorrelatable,
-            cardinality: times(rules.cardinality, schema['maxItems']),
-          },
-    ),
-  ];
+  const below = scopeBelow(schema, rules, 'element');
+  return [yield* walk(items, `${path}.items`, scope, below && { ...below, uncorrelatable })];
 }
 
 function combinationWalks(schema: JsonObject, path: string, scope: NodeScope): readonly Found[] {

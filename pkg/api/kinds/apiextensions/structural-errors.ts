@@ -91,7 +91,7 @@ function extensionErrors(schema: JsonObject, properties: number, path: string): 
 }
 
 const nameKeys: ReadonlySet<string> = new Set(['name', 'generateName']);
-const metadataKeys: ReadonlySet<string> = new Set(['type', 'properties', 'default', 'description', 'title']);
+const metadataKeys: ReadonlySet<string> = new Set(['type', 'properties', 'default']);
 
 function metaErrors(
   properties: readonly (readonly [string, JsonObject])[],
@@ -122,11 +122,9 @@ function metaErrors(
 
 /** Detects the two spellings of `integer or string` that are allowed alongside x-kubernetes-int-or-string. */
 function intOrStringForms(schema: JsonObject): readonly [plainAnyOf: boolean, firstOfAllOf: boolean] {
-  if (schema['x-kubernetes-int-or-string'] !== true) return [false, false];
   const isForm = (value: JsonValue | undefined): boolean =>
     jsonText(jsonObjects(value)) === '[{"type":"integer"},{"type":"string"}]';
-  if (isForm(schema['anyOf'])) return [true, false];
-  return [false, isForm(jsonObjects(schema['allOf'])[0]?.['anyOf'])];
+  return [isForm(schema['anyOf']), isForm(jsonObjects(schema['allOf'])[0]?.['anyOf'])];
 }
 
 const noForms = { plainAnyOf: false, firstOfAllOf: false };
@@ -184,7 +182,8 @@ function nestedErrors(schema: JsonObject, skipAnyOf: boolean, path: string): rea
     errors.push(...nestedErrors(property, false, `${path}.properties[${name}]`));
   for (const [key, detail] of misplaced) {
     const value = schema[key];
-    if (value !== undefined && value !== false && value !== '') errors.push(forbidden(`${path}.${key}`, detail));
+    if (value !== undefined && (key === 'default' || (value !== false && value !== '')))
+      errors.push(forbidden(`${path}.${key}`, detail));
   }
   if (membersOf(schema['properties']).some(([name]) => name === 'metadata'))
     errors.push(forbidden(`${path}.properties[metadata]`, 'must not be specified in a nested context'));
