@@ -2,7 +2,7 @@ import { assert, must } from '../../base/assert.ts';
 import { Configuration } from './configuration.ts';
 import { Inflights } from './inflights.ts';
 import { RaftLog } from './log.ts';
-import { neverLeased, Progress } from './progress.ts';
+import { Progress } from './progress.ts';
 import { ReadOnlyQueue } from './read-only.ts';
 import {
   noMember,
@@ -32,8 +32,6 @@ const noEntries: readonly Entry[] = [];
 export const noResponseContext = 'news';
 /** Context of vote requests after timeoutNow, which are granted in spite of the present leader's lease. */
 export const transferContext = 'transfer';
-/** Prefix of the context of a heartbeat that renews the lease; the leader's tick follows. */
-const leasePrefix = 'lease:';
 /** Prefix of the context of a retiring leader's heartbeat; the commit index that it carries follows. */
 const commitPrefix = 'commit:';
 
@@ -66,15 +64,9 @@ export class RaftCore {
   electionTimeout = 0;
   /** Ticks since this member started, and since it became leader. */
   ticks = 0;
-  leaderTicks = 0;
   /** Consecutive quorum checks without responses from a majority. */
   failedQuorumChecks = 0;
   transferee: MemberId = noMember;
-  /**
-   * Set when a member was told to campaign in this term despite our lease. It may do so at any later time, so the lease
-   * is void for the rest of the term.
-   */
-  leaseVoid = false;
   /** Index of the last configuration change in the log. No other may be proposed before it is applied. */
   pendingConfIndex = 0;
   /**
@@ -101,10 +93,6 @@ export class RaftCore {
   unsavedSnapshot: SnapshotMark | undefined;
 
   constructor(options: RaftOptions, restored: RestoredState) {
-    assert(
-      options.leaseReads !== true || (options.checkQuorum && options.electionTicks >= 4),
-      'leaseReads needs checkQuorum and at least 4 electionTicks',
-    );
     this.options = options;
     this.id = options.id;
     this.log = new RaftLog(restored.snapshot, restored.entries);
@@ -147,10 +135,8 @@ export class RaftCore {
     this.leader = noMember;
     this.electionElapsed = 0;
     this.heartbeatElapsed = 0;
-    this.leaderTicks = 0;
     this.failedQuorumChecks = 0;
     this.transferee = noMember;
-    this.leaseVoid = false;
     this.retireAt = 0;
     this.pendingConfIndex = 0;
     this.uncommittedBytes = 0;
@@ -247,13 +233,9 @@ export class RaftCore {
     );
   }
 
-  /**
-   * True while vote requests must be ignored: there is an active leader, or, with leaseReads, there may be one whose
-   * lease we extended before a restart.
-   */
+  /** True while vote requests must be ignored, because there is an active leader. */
   get inLease(): boolean {
     if (!this.options.checkQuorum) return false;
-    if (this.options.leaseReads === true && this.term > 0 && this.ticks < this.options.electionTicks) return true;
     return this.leader !== noMember && this.electionElapsed < this.options.electionTicks;
   }
 
@@ -388,38 +370,16 @@ export class RaftCore {
 
   // --- leader: reads
 
-  /**
-   * The context of the regular heartbeat: that of the newest read, which repeats a round whose messages were lost, or
-   * that of the lease.
-   */
-  get heartbeatContext(): string {
-    if (this.reads.size > 0 || this.options.leaseReads !== true) return this.reads.lastContext;
-    return `${leasePrefix}${this.leaderTicks}`;
-  }
-
-  /**
-   * Records the response to a heartbeat for the lease or for retiring. Returns false when the heartbeat was for a read.
-   */
+  /** Records the response to a heartbeat for retiring. Returns false when the heartbeat was for a read. */
   countHeartbeat(context: string, progress: Progress): boolean {
-    if (context.startsWith(leasePrefix))
-      progress.leaseTick = Math.max(progress.leaseTick, Number(context.slice(leasePrefix.length)));
-    else if (context.startsWith(commitPrefix))
-      progress.knownCommit = Math.max(progress.knownCommit, Number(context.slice(commitPrefix.length)));
-    else return context === '';
+    if (!context.startsWith(commitPrefix)) return context === '';
+    progress.knownCommit = Math.max(progress.knownCommit, Number(context.slice(commitPrefix.length)));
     return true;
   }
 
-  /**
-   * True while no other leader can be elected. A majority has responded to heartbeats sent at tick `renewed` or later,
-   * and will not vote for another member for electionTicks of its own ticks, the first of which may be short. The lease
-   * ends one tick earlier still, in case our clock is slower.
-   */
-  get holdsLease(): boolean {
-    if (this.options.leaseReads !== true || this.leaseVoid || this.transferee !== noMember) return false;
-    const renewed = this.conf.committedIndex((member) =>
-      member === this.id ? this.leaderTicks : (this.progress.get(member)?.leaseTick ?? neverLeased),
-    );
-    return this.leaderTicks - renewed < this.options.electionTicks - 2;
+  /** Then no other leader can be elected, and a read needs no round of heartbeats. */
+  get isOwnQuorum(): boolean {
+    return this.conf.hasQuorum((member) => member === this.id);
   }
 
   // --- configuration

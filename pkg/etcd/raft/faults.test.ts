@@ -110,7 +110,7 @@ const faults: readonly Fault[] = [
   {
     name: 'a read is served without a round of heartbeats',
     install: () => {
-      jest.spyOn(RaftCore.prototype, 'holdsLease', 'get').mockReturnValue(true);
+      jest.spyOn(RaftCore.prototype, 'isOwnQuorum', 'get').mockReturnValue(true);
     },
     seen: /stale read/,
   },
@@ -118,16 +118,6 @@ const faults: readonly Fault[] = [
     name: 'a read is served before the leader has committed in its term',
     install: () => {
       jest.spyOn(RaftCore.prototype, 'committedInTerm', 'get').mockReturnValue(true);
-    },
-    seen: /stale read/,
-  },
-  {
-    name: 'a lease is used after a leadership transfer',
-    options: { leases: true, conditions: 'moving' },
-    install: () => {
-      jest.spyOn(RaftCore.prototype, 'holdsLease', 'get').mockImplementation(function holdsLease(this: RaftCore) {
-        return true;
-      });
     },
     seen: /stale read/,
   },

@@ -1,7 +1,5 @@
 import type { Inflights } from './inflights.ts';
 
-export const neverLeased = Number.MIN_SAFE_INTEGER;
-
 /**
  * The leader's view of one member's log.
  *
@@ -30,11 +28,7 @@ export class Progress {
   sentCommit = 0;
   /** The commit index that it has confirmed; only a retiring leader asks for it. */
   knownCommit = 0;
-  /**
-   * The leader's tick when it sent the latest heartbeat with a response. The member votes for no other for an election
-   * timeout after it.
-   */
-  leaseTick = neverLeased;
+
   readonly inflights: Inflights;
   constructor(next: number, inflights: Inflights) {
     this.next = next;

@@ -85,7 +85,6 @@ export class Raft {
     core.ticks += ticks;
     core.electionElapsed += ticks;
     if (core.role !== 'leader') return;
-    core.leaderTicks += ticks;
     core.heartbeatElapsed += ticks;
   }
 
@@ -155,17 +154,11 @@ export class Raft {
 
   /**
    * Reports that a member's process has definitely exited. If it was the leader and has missed a heartbeat, this member
-   * forgets the leader, `hastenElection` takes effect, and the call returns true once. With leaseReads this does
-   * nothing, because the lease must expire first.
+   * forgets the leader, `hastenElection` takes effect, and the call returns true once.
    */
   reportGone(member: MemberId): boolean {
     const core = this.#core;
-    if (
-      core.role !== 'follower' ||
-      core.leader !== member ||
-      core.options.leaseReads === true ||
-      core.electionElapsed <= core.options.heartbeatTicks
-    )
+    if (core.role !== 'follower' || core.leader !== member || core.electionElapsed <= core.options.heartbeatTicks)
       return false;
     core.leader = noMember;
     return true;
@@ -365,7 +358,6 @@ export class Raft {
 
   #tickLeader(): void {
     const core = this.#core;
-    core.leaderTicks++;
     core.heartbeatElapsed++;
     core.electionElapsed++;
     if (core.electionElapsed >= core.options.electionTicks) {
@@ -379,7 +371,8 @@ export class Raft {
     }
     if (core.heartbeatElapsed >= core.options.heartbeatTicks) {
       core.heartbeatElapsed = 0;
-      core.broadcastHeartbeat(core.heartbeatContext);
+      // The context of the newest read repeats a round whose messages were lost.
+      core.broadcastHeartbeat(core.reads.lastContext);
       // It may have been postponed by a leadership transfer.
       core.maybeLeaveJoint();
     }

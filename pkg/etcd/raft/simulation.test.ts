@@ -11,7 +11,6 @@ const variants: readonly (readonly [name: string, options: Omit<SimulationOption
   ['five voters', { voters: 5, membership: false }],
   ['changing members', { voters: 3 }],
   ['changing members without pre-vote', { voters: 4, raft: { preVote: false } }],
-  ['leases', { voters: 3, leases: true }],
 ];
 
 describe('seeded simulation', () => {

@@ -49,7 +49,7 @@ function readIndex(core: RaftCore, message: Message): void {
 }
 
 function startRead(core: RaftCore, message: Message): void {
-  if (core.holdsLease || core.conf.hasQuorum((member) => member === core.id)) {
+  if (core.isOwnQuorum) {
     respondToRead(core, message.from, message.context, core.log.committed);
     return;
   }
@@ -138,7 +138,6 @@ export function transferLeader(core: RaftCore, target: bigint): boolean {
 }
 
 function handOver(core: RaftCore): void {
-  core.leaseVoid = true;
   core.send({ type: 'timeoutNow', to: core.transferee });
 }
 

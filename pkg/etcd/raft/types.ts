@@ -147,12 +147,7 @@ export interface RaftOptions {
    * Safety does not depend on it.
    */
   readonly quorumPatience?: number;
-  /**
-   * Serves reads without a round of heartbeats while the leader's lease lasts. Off by default, because it relies on
-   * clocks: no member's ticks may run faster than another's by a factor of electionTicks / (electionTicks - 1). Needs
-   * checkQuorum.
-   */
-  readonly leaseReads?: boolean;
+
   /** Returns a random integer in [low, high). */
   readonly randomInt: (low: number, high: number) => number;
 }

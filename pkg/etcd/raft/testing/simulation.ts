@@ -123,8 +123,7 @@ interface Member {
 export interface SimulationOptions {
   readonly random: Random;
   readonly voters: number;
-  /** All clocks run at the same rate, and leaders serve reads by their lease. */
-  readonly leases?: boolean;
+
   readonly membership?: boolean;
   readonly raft?: Partial<RaftOptions>;
   /** Chosen at random by default. */
@@ -186,7 +185,6 @@ export class Simulation {
         uncommittedBytesMax: 4096,
         preVote: true,
         checkQuorum: true,
-        leaseReads: this.#options.leases === true,
         randomInt: (low, high) => randomInt(this.#random, low, high),
         ...this.#options.raft,
       },
@@ -245,15 +243,12 @@ export class Simulation {
 
   /** Moves the member's clock forward, so that it campaigns if it may. */
   #jump(member: Member): void {
-    if (this.#options.leases !== true && !member.paused)
-      for (let i = 0; i < 2 * electionTicks; i++) this.#tickOne(member);
+    if (!member.paused) for (let i = 0; i < 2 * electionTicks; i++) this.#tickOne(member);
   }
   #tick(member: Member): void {
     for (const one of this.#members.values()) {
-      // With leases all clocks run at the same rate. Otherwise an isolated member may have a slow one too, so that it
-      // considers itself leader for longer.
-      if (this.#options.leases === true || (!one.paused && this.#chance(one.id === this.#slow ? 0.1 : 0.9)))
-        this.#tickOne(one);
+      // An isolated member may have a slow clock, so that it considers itself leader for longer.
+      if (!one.paused && this.#chance(one.id === this.#slow ? 0.1 : 0.9)) this.#tickOne(one);
       this.#check(one);
     }
     this.#turn(member);
