@@ -37,8 +37,6 @@ import { localControllers } from './cloud/controllers.ts';
 import { AddressAnnouncer, addressesAnnotation } from './cloud/local/address-announcer.ts';
 import { poolName } from './cloud/local/local-provider.ts';
 import { NodeController } from './cloud/node-controller.ts';
-import type { Route } from './cloud/provider.ts';
-import { RouteController } from './cloud/route-controller.ts';
 import { ClusterState } from './ingress/cluster/cluster-state.ts';
 import { gatewayControllerName } from './ingress/gateway/attach-routes.ts';
 import { GatewayApi } from './ingress/gateway/gateway-api.ts';
@@ -90,16 +88,6 @@ const pool = create(configMaps, poolName, {
   metadata: { namespace: 'kube-system' },
   data: { addresses: '192.0.2.0/28' },
 });
-const routing = (isRefused: (route: Route) => boolean = () => false): Component =>
-  cloud((context) => {
-    const routes = new Set<Route>();
-    return new RouteController(context, {
-      list: () => Promise.resolve([...routes]),
-      create: (route) =>
-        isRefused(route) ? Promise.reject(new Error('quota')) : Promise.resolve(void routes.add(route)),
-      delete: (route) => Promise.resolve(void routes.delete(route)),
-    });
-  });
 
 /** The last configuration of the proxy. */
 let model: ProxyModel | undefined;
@@ -213,7 +201,6 @@ const trials = {
     cloud((context) => new NodeController(context, { find: () => Promise.resolve(undefined) })),
     { start: node(1, {}, 'Unknown') },
   ],
-  'node-route-controller': [routing(), { start: inOrder(node(1), node(2)) }],
   'ingress controller': [
     ingressController,
     {
@@ -406,12 +393,6 @@ describe('an object that always fails does not stop the others', () => {
     const trial = trials['load-balancer-address-controller'];
     const server = await run(trial, () => undefined, inOrder(deny(/^PATCH .*\/nodes\/w1/), fail));
     expect(server.get(nodes, 'w2')?.metadata.annotations?.[addressesAnnotation]).toMatch(/^192\.0\.2\.\d$/);
-  });
-
-  test('a route that the provider rejects', async () => {
-    const [, trial] = trials['node-route-controller'];
-    const server = await run([routing(({ nodeName }) => nodeName === 'w1'), trial], () => undefined);
-    expect(server.all(nodes).map(({ status }) => status.conditions?.length)).toEqual([1, 2]);
   });
 
   test('the status of a VerticalPodAutoscaler', async () => {

@@ -15,8 +15,7 @@ import { allocateAddresses, parsePool, type AddressClaim } from './local/address
 import { assignAddresses } from './local/assignment.ts';
 import { LocalProvider, poolName } from './local/local-provider.ts';
 import { NodeController } from './node-controller.ts';
-import type { InstanceMetadata, Route } from './provider.ts';
-import { RouteController } from './route-controller.ts';
+import type { InstanceMetadata } from './provider.ts';
 import { ServiceController } from './service-controller.ts';
 
 describe('the pool', () => {
@@ -314,25 +313,6 @@ test('initializes a waiting node from the provider, and deletes a node without a
     metadata: { labels: { 'topology.kubernetes.io/zone': 'a' } },
     spec: { providerID: 'test://new', taints: [{ key: 'mine' }] },
   });
-  stop.abort(new Error('test over'));
-  await done;
-});
-
-test("each pod CIDR has one route in the provider's network", async () => {
-  const { clock, server, context } = rig();
-  let routes: readonly Route[] = [{ name: 'old', nodeName: 'gone', destination: '172.16.9.0/24' }];
-  const stop = new AbortController();
-  const controller = new RouteController(context, {
-    list: () => Promise.resolve(routes),
-    create: (route) => Promise.resolve(void (routes = [...routes, route])),
-    delete: (route) => Promise.resolve(void (routes = routes.filter((row) => row !== route))),
-  });
-  server.seed(nodes, node('w1', '10.0.0.1', { podCIDRs: ['172.16.1.0/24'] }));
-  const done = runServices([context.informers, controller], stop.signal);
-  await advanceSeconds(clock, 1);
-  expect(routes).toMatchObject([{ nodeName: 'w1', destination: '172.16.1.0/24' }]);
-  const conditions = server.get(nodes, 'w1')?.status.conditions;
-  expect(conditions).toContainEqual(expect.objectContaining({ type: 'NetworkUnavailable', status: 'False' }));
   stop.abort(new Error('test over'));
   await done;
 });

@@ -14,19 +14,6 @@ export interface Instances {
   find(node: Node): Promise<InstanceMetadata | undefined>;
 }
 
-export interface Route {
-  readonly name: string;
-  readonly nodeName: string;
-  readonly destination: string;
-}
-
-/** Routes between nodes, which the provider's network needs to carry pod traffic. */
-export interface Routes {
-  list(): Promise<readonly Route[]>;
-  create(route: Route): Promise<void>;
-  delete(route: Route): Promise<void>;
-}
-
 export interface Balancers {
   /** Recorded in the Services that this provider serves. */
   readonly name: string;
@@ -43,14 +30,6 @@ export interface Balancers {
   waitUntilReady(signal: AbortSignal): Promise<void>;
   /** Reports that other Services may need to be synced again, for example after a pool has grown. */
   onChange(listener: () => void): void;
-}
-
-/** The interface that controllers use to access a cloud. If a provider omits a part, its controller does not run. */
-export interface CloudProvider {
-  readonly name: string;
-  readonly instances?: Instances;
-  readonly routes?: Routes;
-  readonly balancers?: Balancers;
 }
 
 export class BalancerError extends Error {

@@ -2,7 +2,7 @@ import type { Logger } from '../../../base/log.ts';
 import type { Informer } from '../../../client/informer.ts';
 import { keyOf } from '../../../client/resource.ts';
 import type { ConfigMap, LoadBalancerStatus, Service } from '../../../generated/types/core-v1.ts';
-import { BalancerError, type Balancers, type CloudProvider } from '../provider.ts';
+import { BalancerError, type Balancers } from '../provider.ts';
 import { allocateAddresses, parsePool, type PoolRange } from './address-pool.ts';
 
 /** The ConfigMap in kube-system whose key `addresses` is the pool. Without it, Services without a class are left alone. */
@@ -20,9 +20,9 @@ function isOfMetalLb({ metadata: { name, namespace } }: Service): boolean {
  * A provider for networks without a load balancer. Services get addresses from a pool, and one node announces each (see
  * AddressAnnouncer).
  */
-export class LocalProvider implements CloudProvider, Balancers {
+export class LocalProvider implements Balancers {
   readonly name = localName;
-  readonly balancers = this;
+
   readonly #services: Informer<Service>;
   readonly #logger: Logger;
   readonly #listeners: (() => void)[] = [];
