@@ -1,8 +1,9 @@
 import { constants } from 'node:fs';
 import { access, mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { formatIp, ipFamily, parseCidr } from '../../pkg/api/addresses.ts';
+import { parseCidr } from '../../pkg/api/addresses.ts';
 import { errorCode } from '../../pkg/base/errors.ts';
+import { formatIp, ipFamily } from '../../pkg/base/ip-address.ts';
 import { OptionError, type Options } from '../../pkg/base/options.ts';
 import { createCa, createCertificate } from '../../pkg/pki/certificates.ts';
 

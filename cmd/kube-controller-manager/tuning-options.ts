@@ -1,5 +1,5 @@
 /** The flags that each set one number or switch of the controllers. */
-import { formatGoDuration } from '../../pkg/api/codec/time.ts';
+import { formatGoDuration } from '../../pkg/base/duration.ts';
 import type { OptionRow, Options } from '../../pkg/base/options.ts';
 import { defaultOptions } from '../../pkg/controller/default-options.ts';
 import type { ControllerOptions } from '../../pkg/controller/registry.ts';

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { availableParallelism, hostname, networkInterfaces } from 'node:os';
+import type { IpFamily } from '../../pkg/base/ip-address.ts';
 import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
-import type { IpFamily } from '../../pkg/api/addresses.ts';
 import { readEmulatedVersion } from '../../pkg/api/features/emulated-version.ts';
 import { featureMetrics } from '../../pkg/api/features/feature-metrics.ts';
 import { loadMetricsFormat } from '../../pkg/api/features/metrics-format.ts';

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
 import { SystemClock } from '../../pkg/base/clock.ts';
+import { attempt } from '../../pkg/base/errors.ts';
 import { errorText } from '../../pkg/kubectl/error-text.ts';
 import { splitConnectionFlags } from '../../pkg/kubectl/connection-flags.ts';
 import { complete } from '../../pkg/kubectl/complete.ts';
@@ -81,9 +82,5 @@ function missingContextOf(files: KubeconfigFiles, name: string | undefined): str
 
 /** Falls back to `default`: offline commands need no context, and the others report the error when they connect. */
 function namespaceOf(...chosen: Parameters<typeof chooseContext>): string {
-  try {
-    return chooseContext(...chosen).namespace;
-  } catch {
-    return 'default';
-  }
+  return attempt(() => chooseContext(...chosen).namespace) ?? 'default';
 }

@@ -10,8 +10,8 @@ import { syntaxes } from './flag-values.ts';
 function fieldRow([name, syntax, field, description, limits]: FieldFlag): OptionRow {
   const rule = fieldRules[field];
   const row = { name, type: syntaxes[syntax].type, group: 'Flags that override a field of --config', ...limits };
-  if (typeof rule === 'object' && 'why' in rule) return { ...row, description: `${field}: Ignored: ${rule.why}.` };
-  if (typeof rule === 'object' && description === '')
+  if (rule !== undefined && 'why' in rule) return { ...row, description: `${field}: Ignored: ${rule.why}.` };
+  if (rule !== undefined && description === '')
     return { ...row, description: `${field}: Not supported: ${rule.instead}.` };
   return { ...row, description: `${field}: ${description}` };
 }

@@ -26,7 +26,7 @@ test('every flag names a field, and has a description if that field has an effec
   for (const [name, , path, description] of fieldFlags) {
     const [field = ''] = path.split('.');
     expect([name, Object.hasOwn(configFieldTypes, field)]).toEqual([name, true]);
-    if (fieldRules[field] === 'done') expect([name, description]).not.toEqual([name, '']);
+    if (fieldRules[field] === undefined) expect([name, description]).not.toEqual([name, '']);
   }
 });
 

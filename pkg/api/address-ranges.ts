@@ -1,4 +1,5 @@
-import { formatIp, parseCidr, parseIp, type IpFamily } from './addresses.ts';
+import { formatIp, type IpFamily, parseIp } from '../base/ip-address.ts';
+import { parseCidr } from './addresses.ts';
 
 /** Addresses from `first` to `last`, both included. */
 export interface AddressRange {

@@ -1,4 +1,5 @@
-import { canonicalIp, checkCidrStrict, parseCidr, parseIp } from './addresses.ts';
+import { parseIp } from '../base/ip-address.ts';
+import { canonicalIp, checkCidrStrict, parseCidr } from './addresses.ts';
 
 test('an IPv4 part may only end an IPv6 address', () => {
   expect(parseIp('::ffff:1.2.3.4')).toEqual([...new Array<number>(10).fill(0), 255, 255, 1, 2, 3, 4]);

@@ -6,6 +6,7 @@ import type { Logger } from '../base/log.ts';
 import type { MemoryPressure } from '../base/memory/memory-pressure.ts';
 import type { Random } from '../base/random.ts';
 import type { Registry } from '../base/metrics/registry.ts';
+import { aborted } from '../base/signals.ts';
 import { buildAggregation } from './aggregation/aggregation.ts';
 import { readAdmissionConfig, type AdmissionSettings } from './admission/admission-config.ts';
 import type { AdmissionManifests } from './admission/manifests/load-manifests.ts';
@@ -437,10 +438,7 @@ class HealthState implements Runnable {
     void Promise.all([authorization.waitForSync(), dynamic.waitForSync(), guards.waitForSync()]).then(() => {
       this.#synced = true;
     });
-    await new Promise<void>((resolve) => {
-      if (signal.aborted) resolve();
-      else signal.addEventListener('abort', () => resolve(), { once: true });
-    });
+    await aborted(signal);
     this.#stopping = true;
     // Load balancers notice the failing check and use other servers, while requests are still served.
     if (shutdownDelayMs > 0) await sleep(this.#clock, shutdownDelayMs);

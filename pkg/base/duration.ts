@@ -89,3 +89,24 @@ export function parseDurationMs(text: string): number {
   if (ms === undefined) throw new OptionError(`invalid duration "${text}"`);
   return ms;
 }
+
+/** Formats nanoseconds as Go does: 0s, 1.5ms, 1h0m30s. */
+export function formatGoDuration(nanos: number): string {
+  if (nanos === 0) return '0s';
+  const sign = nanos < 0 ? '-' : '';
+  const value = Math.abs(nanos);
+  if (value < 1e3) return `${sign}${value}ns`;
+  if (value < 1e6) return `${sign}${trimFraction(value / 1e3)}µs`;
+  if (value < 1e9) return `${sign}${trimFraction(value / 1e6)}ms`;
+  const hours = Math.floor(value / 3600e9);
+  const minutes = Math.floor((value % 3600e9) / 60e9);
+  const seconds = `${trimFraction((value % 60e9) / 1e9)}s`;
+  if (hours > 0) return `${sign}${hours}h${minutes}m${seconds}`;
+  return minutes > 0 ? `${sign}${minutes}m${seconds}` : sign + seconds;
+}
+
+function trimFraction(value: number): string {
+  return value.toFixed(9).replace(/\.?0+$/, '');
+}
+
+export const formatGoDurationMs = (ms: number): string => formatGoDuration(Math.round(ms * 1e6));

@@ -30,3 +30,20 @@ export function attempt<T>(parse: () => T): T | undefined {
 export function isNotFound(thrown: unknown): boolean {
   return errorCode(thrown) === 'ENOENT';
 }
+
+/** Returns a `catch` handler that returns `fallback` if a file does not exist, and throws any other error. */
+export function ifMissing<const T>(fallback: T): (thrown: unknown) => T {
+  return (thrown) => {
+    if (isNotFound(thrown)) return fallback;
+    throw thrown;
+  };
+}
+
+/** The base of errors that callers tell apart by `code`. */
+export class CodedError<Code extends string | number> extends Error {
+  readonly code: Code;
+  constructor(code: Code, message: string, options?: ErrorOptions) {
+    super(message, options);
+    this.code = code;
+  }
+}

@@ -1,3 +1,5 @@
+import { attempt } from './errors.ts';
+
 /**
  * A parsed JSON document. It is never mutated once it is stored or cached; a change makes a new object. An integer is a
  * bigint only where a double cannot hold it exactly, so equal numbers are `===`.
@@ -18,4 +20,10 @@ export function isJsonObject(value: unknown): value is JsonObject {
 /** Returns the objects in an array, or an empty array if the value is not one. */
 export function jsonObjects(value: JsonValue | undefined): readonly JsonObject[] {
   return Array.isArray(value) ? (value as readonly JsonValue[]).filter(isJsonObject) : [];
+}
+
+/** Returns undefined unless the text is a JSON object. Large integers lose precision: see `readJson`. */
+export function parseJsonObject(text: string): JsonObject | undefined {
+  const value = attempt((): unknown => JSON.parse(text));
+  return isJsonObject(value) ? value : undefined;
 }

@@ -56,8 +56,6 @@ export interface ObjectType {
   readonly name: string;
   /** Keyed by the name in expressions (already escaped). With `undefined`, every field is accepted as dyn. */
   readonly fields: ReadonlyMap<string, ObjectField> | undefined;
-  /** Expressions can construct a value of this type: `Object{...}`. */
-  readonly constructible?: true;
 }
 
 export interface ObjectField {

@@ -22,7 +22,7 @@ import {
   type ObjectKey,
   type Resource,
 } from './resource.ts';
-import type { Transport, TransportResponse } from './transport.ts';
+import { readText, type Transport, type TransportResponse } from './transport.ts';
 import { decodeWatch, type WatchEvent } from './watch-stream.ts';
 
 const requestTimes = published(
@@ -197,6 +197,20 @@ export class ApiClient {
     };
   }
 
+  /** Yields the pages of a list, each with at most `query.limit` items. */
+  async *pages<T extends ApiObject>(
+    resource: Resource<T>,
+    query: ListQuery,
+    options?: RequestOptions,
+  ): AsyncGenerator<ListResponse<T>> {
+    let token: string | undefined;
+    do {
+      const page = await this.list(resource, { ...query, continue: token }, options);
+      yield page;
+      token = page.continue;
+    } while (token !== undefined);
+  }
+
   /** Creates the object in the namespace of its metadata. */
   async create<T extends ApiObject>(
     resource: Resource<T>,
@@ -257,12 +271,10 @@ export class ApiClient {
     deleteOptions?: Partial<DeleteOptions>,
     options?: RequestOptions,
   ): Promise<JsonObject> {
-    const body =
-      deleteOptions === undefined ? undefined : jsonText({ apiVersion: 'v1', kind: 'DeleteOptions', ...deleteOptions });
     return (await this.#json({
       method: 'DELETE',
       path: objectPath(resource, key),
-      ...(body === undefined ? {} : { body }),
+      ...deleteBody(deleteOptions),
       options,
     })) as JsonObject;
   }
@@ -273,13 +285,11 @@ export class ApiClient {
     deleteOptions?: Partial<DeleteOptions>,
     options?: RequestOptions,
   ): Promise<JsonObject> {
-    const body =
-      deleteOptions === undefined ? undefined : jsonText({ apiVersion: 'v1', kind: 'DeleteOptions', ...deleteOptions });
     return (await this.#json({
       method: 'DELETE',
       path: collectionPath(resource, namespace),
       query,
-      ...(body === undefined ? {} : { body }),
+      ...deleteBody(deleteOptions),
       options,
     })) as JsonObject;
   }
@@ -311,7 +321,7 @@ export class ApiClient {
   ): AsyncGenerator<WatchEvent<T>> {
     const link = linkSignal(signal);
     // The headers of a watch arrive immediately; only the body is long-lived.
-    const timer = this.#clock.after(this.config.requestDeadlineMs ?? defaultDeadlineMs, () =>
+    const timer = this.#clock.after(defaultDeadlineMs, () =>
       link.abort(connectionError('timed out waiting for the watch to start')),
     );
     try {
@@ -392,7 +402,7 @@ export class ApiClient {
 
   async #once(call: Call): Promise<unknown> {
     const link = linkSignal(call.options?.signal);
-    const deadlineMs = call.options?.deadlineMs ?? this.config.requestDeadlineMs ?? defaultDeadlineMs;
+    const deadlineMs = call.options?.deadlineMs ?? defaultDeadlineMs;
     const timer = afterIoTimeout(this.#clock, deadlineMs, () =>
       link.abort(connectionError(`${call.method} ${call.path}: no response within ${deadlineMs} ms`)),
     );
@@ -464,8 +474,6 @@ function requireNamespace(resource: Resource, namespace: string | undefined): st
   return namespace;
 }
 
-async function readText(response: TransportResponse): Promise<string> {
-  let text = '';
-  for await (const chunk of response.body) text += chunk;
-  return text;
+function deleteBody(options: Partial<DeleteOptions> | undefined): { readonly body?: string } {
+  return options === undefined ? {} : { body: jsonText({ apiVersion: 'v1', kind: 'DeleteOptions', ...options }) };
 }

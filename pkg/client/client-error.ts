@@ -117,12 +117,17 @@ export function isNamespaceTerminating(err: unknown): boolean {
   );
 }
 
+/** Returns a `catch` handler that returns undefined for an error with one of these codes, and throws any other. */
+export function ignoreCodes(...codes: readonly ClientErrorCode[]): (thrown: unknown) => undefined {
+  return (thrown) => {
+    if (hasCode(thrown, ...codes)) return undefined;
+    throw thrown;
+  };
+}
+
 /** Returns undefined if the object does not exist. */
 export async function readOrUndefined<T>(request: Promise<T>): Promise<T | undefined> {
-  return request.catch((err: unknown) => {
-    if (hasCode(err, 'notFound')) return undefined;
-    throw err;
-  });
+  return request.catch(ignoreCodes('notFound'));
 }
 
 function parseStatus(body: string): Status | undefined {

@@ -2,6 +2,7 @@ import type { ConnectionOptions, TLSSocket } from 'node:tls';
 import { connect, isIP } from 'node:net';
 import type { Clock, Timer } from '../base/clock.ts';
 import { errorMessage } from '../base/errors.ts';
+import { untilAborted } from '../base/signals.ts';
 import { connectVerified } from '../pki/verify-peer.ts';
 import { connectionError } from './client-error.ts';
 import type { CredentialFiles } from './credentials.ts';
@@ -72,7 +73,8 @@ export class TlsTransport implements Transport {
     this.#opening ??= this.#open().finally(() => {
       this.#opening = undefined;
     });
-    return abortable(this.#opening, signal);
+    // Other callers keep waiting for the shared connection.
+    return untilAborted(this.#opening, signal);
   }
 
   async #open(): Promise<Http2Session | Http1Transport> {
@@ -144,14 +146,5 @@ function dial(server: URL, options: ConnectionOptions, clock: Clock): Promise<TL
         resolve(socket);
       });
     });
-  });
-}
-
-/** Stops waiting for a shared promise when the signal aborts; other callers keep waiting. */
-function abortable<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const stop = (): void => reject(signal.reason as Error);
-    signal.addEventListener('abort', stop, { once: true });
-    promise.then(resolve, reject).finally(() => signal.removeEventListener('abort', stop));
   });
 }

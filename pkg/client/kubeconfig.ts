@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { shapeProblem, type FileShape } from '../api/file-shape.ts';
 import { readYaml } from '../api/yaml/read-yaml.ts';
-import { withoutSourceExcerpt } from '../base/errors.ts';
+import { CodedError, withoutSourceExcerpt } from '../base/errors.ts';
 import { isJsonObject } from '../base/json.ts';
 
 /** The source of a PEM text or a token. Files are read again when they change. */
@@ -22,19 +22,12 @@ export interface ClientConfig {
   /** Default namespace of the context. */
   readonly namespace?: string;
   readonly userAgent?: string;
-  /** The default deadline of a request. */
-  readonly requestDeadlineMs?: number;
   /** Whether informers get the existing objects from their first watch, instead of from a list. */
   readonly streamsLists?: boolean;
 }
 
-export class KubeconfigError extends Error {
+export class KubeconfigError extends CodedError<'unreadable' | 'malformed' | 'unsupported'> {
   override readonly name = 'KubeconfigError';
-  readonly code: 'unreadable' | 'malformed' | 'unsupported';
-  constructor(code: KubeconfigError['code'], message: string, options?: ErrorOptions) {
-    super(message, options);
-    this.code = code;
-  }
 }
 
 const texts = (names: string): Record<string, FileShape> =>

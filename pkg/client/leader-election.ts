@@ -3,7 +3,7 @@ import { errorMessage } from '../base/errors.ts';
 import { linkSignal } from '../base/signals.ts';
 import type { Lease, LeaseSpec } from '../generated/types/coordination-v1.ts';
 import type { ApiClient, ClientDependencies } from './api-client.ts';
-import { hasCode } from './client-error.ts';
+import { ignoreCodes } from './client-error.ts';
 import { leases } from './resources.ts';
 
 export interface LeaderElectionOptions {
@@ -145,11 +145,7 @@ class Candidate {
     ): Promise<T> => allowance.spend(Math.max(1000, renewDeadlineMs / 2), (deadlineMs) => send({ signal, deadlineMs }));
     try {
       const current =
-        this.#held ??
-        (await call((options) => client.get(leases, key, options)).catch((err: unknown) => {
-          if (hasCode(err, 'notFound')) return undefined;
-          throw err;
-        }));
+        this.#held ?? (await call((options) => client.get(leases, key, options)).catch(ignoreCodes('notFound')));
       if (current === undefined) {
         const metadata = { namespace: key.namespace, name: key.name };
         const lease: Lease = {

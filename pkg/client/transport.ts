@@ -34,3 +34,9 @@ export interface Transport {
   send(request: TransportRequest): Promise<TransportResponse>;
   close(): void;
 }
+
+export async function readText({ body }: TransportResponse): Promise<string> {
+  let text = '';
+  for await (const chunk of body) text += chunk;
+  return text;
+}

@@ -1,5 +1,5 @@
 import type { ApiClient } from '../client/api-client.ts';
-import { hasCode } from '../client/client-error.ts';
+import { ignoreCodes } from '../client/client-error.ts';
 import type { APIResourceList } from '../generated/types/meta-v1.ts';
 
 export interface ServedKind {
@@ -23,10 +23,7 @@ export async function servedKind(
 ): Promise<ServedKind | undefined> {
   const [group] = apiVersion.includes('/') ? apiVersion.split('/') : [''];
   const root = group === '' ? `/api/${apiVersion}` : `/apis/${apiVersion}`;
-  const list = await client.raw<APIResourceList>('GET', root, undefined, { signal }).catch((err: unknown) => {
-    if (hasCode(err, 'notFound')) return undefined;
-    throw err;
-  });
+  const list = await client.raw<APIResourceList>('GET', root, undefined, { signal }).catch(ignoreCodes('notFound'));
   const plural = list?.resources.find((resource) => resource.kind === kind && !resource.name.includes('/'))?.name;
   if (plural === undefined) return undefined;
   const scales = list?.resources.some((resource) => resource.name === `${plural}/scale`) ?? false;

@@ -1,6 +1,7 @@
 import type { Clock } from '../base/clock.ts';
+import { getOrCompute } from '../base/collections/get-or-compute.ts';
 import type { ApiClient, TokenSource } from '../client/api-client.ts';
-import { hasCode } from '../client/client-error.ts';
+import { hasCode, ignoreCodes } from '../client/client-error.ts';
 import { serviceAccounts } from '../client/resources.ts';
 import { parseTime } from '../api/meta/time.ts';
 import type { TokenRequest } from '../generated/types/authentication-v1.ts';
@@ -30,11 +31,7 @@ export class ServiceAccountClients {
   }
 
   clientOf(account: string): ApiClient {
-    const existing = this.#clients.get(account);
-    if (existing !== undefined) return existing;
-    const client = this.#anonymous.withToken(this.#tokenSource(account));
-    this.#clients.set(account, client);
-    return client;
+    return getOrCompute(this.#clients, account, () => this.#anonymous.withToken(this.#tokenSource(account)));
   }
 
   #tokenSource(account: string): TokenSource {
@@ -85,9 +82,7 @@ export class ServiceAccountClients {
     }
     await this.#manager
       .create(serviceAccounts, { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { namespace, name: account } })
-      .catch((err: unknown) => {
-        if (!hasCode(err, 'alreadyExists')) throw err;
-      });
+      .catch(ignoreCodes('alreadyExists'));
     existing?.add(account);
     return request();
   }

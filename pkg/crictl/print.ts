@@ -1,4 +1,5 @@
 import { stringify } from 'yaml';
+import { paddedColumns } from '../base/padded-columns.ts';
 
 const idCharacters = 13;
 
@@ -9,11 +10,7 @@ export function shortId(id: string): string {
 
 /** Formats columns with three spaces of padding and a minimum width of ten, as upstream does. */
 export function formatTable(titles: readonly string[], rows: readonly (readonly string[])[]): string {
-  const all = [titles, ...rows];
-  const widths = titles.map((_, column) => Math.max(10, ...all.map((row) => (row[column] ?? '').length + 3)));
-  const line = (row: readonly string[]): string =>
-    row.map((cell, column) => (column === row.length - 1 ? cell : cell.padEnd(widths[column] as number))).join('');
-  return `${all.map(line).join('\n')}\n`;
+  return paddedColumns([titles, ...rows]);
 }
 
 const units: readonly (readonly [name: string, seconds: number, until: number])[] = [

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { attempt } from '../base/errors.ts';
 
 /**
  * Returns true while a process of upstream's etcd uses the log in a directory. It locks the segments, and the kernel lists
@@ -17,12 +18,7 @@ export function isUsedByUpstream(walDirectory: string, locks = kernelLocks()): b
 
 /** The locked files, as device:inode. Empty where the system has no such list. */
 function kernelLocks(): ReadonlySet<string> {
-  let text: string;
-  try {
-    text = readFileSync('/proc/locks', 'utf8');
-  } catch {
-    return new Set();
-  }
+  const text = attempt(() => readFileSync('/proc/locks', 'utf8')) ?? '';
   // 2: OFDLCK ADVISORY  WRITE -1 fe:00:2188245 0 EOF
   return new Set([...text.matchAll(/OFDLCK +\S+ +WRITE +\S+ +(\S+)/g)].map(([, file = '']) => file));
 }

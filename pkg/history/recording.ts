@@ -1,3 +1,4 @@
+import { CodedError } from '../base/errors.ts';
 import type { Step } from '../base/tracing/step.ts';
 import type { ApiObject } from '../client/resource.ts';
 import { partsOf, type ObjectId } from './change.ts';
@@ -59,13 +60,8 @@ export function recordingText(history: History, steps: Steps, { title, savedAt }
   return JSON.stringify(file);
 }
 
-export class RecordingError extends Error {
+export class RecordingError extends CodedError<'not-one' | 'newer' | 'damaged'> {
   override readonly name = 'RecordingError';
-  readonly code: 'not-one' | 'newer' | 'damaged';
-  constructor(code: RecordingError['code'], message: string, options?: ErrorOptions) {
-    super(message, options);
-    this.code = code;
-  }
 }
 
 function parsed(text: string): RecordingFile {

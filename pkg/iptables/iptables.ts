@@ -1,3 +1,4 @@
+import { CodedError } from '../base/errors.ts';
 import { PersistentShell, type ShellResult } from '../base/shell/persistent-shell.ts';
 import { splitTransaction } from './split-transaction.ts';
 
@@ -11,13 +12,8 @@ export type IptablesTable = 'nat' | 'filter' | 'mangle';
 
 export type IptablesErrorCode = 'restore-failed' | 'command-failed' | 'missing-program';
 
-export class IptablesError extends Error {
+export class IptablesError extends CodedError<IptablesErrorCode> {
   override readonly name = 'IptablesError';
-  readonly code: IptablesErrorCode;
-  constructor(code: IptablesErrorCode, message: string, options?: ErrorOptions) {
-    super(message, options);
-    this.code = code;
-  }
 }
 
 /** Runs an iptables command. Tests replace it with recorded results. */

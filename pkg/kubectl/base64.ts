@@ -1,3 +1,5 @@
+import { attempt } from '../base/errors.ts';
+
 /** Encodes bytes, or the UTF-8 form of a text. */
 export function toBase64(content: Uint8Array | string): string {
   const bytes = typeof content === 'string' ? new TextEncoder().encode(content) : content;
@@ -13,9 +15,5 @@ export function fromBase64(text: string): Uint8Array {
 
 /** Returns the text of valid UTF-8, with its byte-order mark if it has one. */
 export function utf8Text(bytes: Uint8Array): string | undefined {
-  try {
-    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
-  } catch {
-    return undefined;
-  }
+  return attempt(() => new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes));
 }

@@ -1,3 +1,4 @@
+import { editDistance } from '../base/edit-distance.ts';
 import type { Command, CommandTable } from './command.ts';
 import { Failure, usageFailure } from './failure.ts';
 import { connectionFlags, globalFlags } from './flags/flag-sets.ts';
@@ -61,25 +62,9 @@ export function named(commands: CommandTable, arg: string): readonly [string, Co
 }
 
 function unknownCommand(arg: string, commands: CommandTable): string {
-  const near = Object.keys(commands).filter((name) => distance(arg, name) <= 2 || name.startsWith(arg));
+  const near = Object.keys(commands).filter(
+    (name) => editDistance(arg.toLowerCase(), name) <= 2 || name.startsWith(arg),
+  );
   const hint = near.length === 0 ? '' : `\n\nDid you mean this?\n${near.map((name) => `\t${name}\n`).join('')}`;
   return `error: unknown command ${JSON.stringify(arg)} for "kubectl"${hint}`;
-}
-
-/** Returns the Levenshtein distance, ignoring case. */
-function distance(from: string, to: string): number {
-  let row = Array.from({ length: to.length + 1 }, (_, at) => at);
-  for (let a = 1; a <= from.length; a++) {
-    const next = [a];
-    for (let b = 1; b <= to.length; b++)
-      next.push(
-        Math.min(
-          (row[b] ?? 0) + 1,
-          (next[b - 1] ?? 0) + 1,
-          (row[b - 1] ?? 0) + (from[a - 1]?.toLowerCase() === to[b - 1]?.toLowerCase() ? 0 : 1),
-        ),
-      );
-    row = next;
-  }
-  return row[to.length] ?? 0;
 }

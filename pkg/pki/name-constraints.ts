@@ -1,4 +1,4 @@
-import { parseIp } from '../api/addresses.ts';
+import { parseIp } from '../base/ip-address.ts';
 import { isDomainName, mailboxOf, unmapped, uriHostOf, type AlternativeNames } from '../base/x509/alternative-names.ts';
 import type { NameConstraints } from '../base/x509/constraints.ts';
 

@@ -1,6 +1,6 @@
 import type { ConnectionOptions, PeerCertificate } from 'node:tls';
-import { formatIp, parseIp } from '../api/addresses.ts';
 import { attempt } from '../base/errors.ts';
+import { formatIp, parseIp } from '../base/ip-address.ts';
 import { unmapped } from '../base/x509/alternative-names.ts';
 import { certificateDetails, type CertificateDetails } from '../base/x509/certificate-details.ts';
 

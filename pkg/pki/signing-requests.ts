@@ -1,4 +1,4 @@
-import { formatIp } from '../api/addresses.ts';
+import { formatIp } from '../base/ip-address.ts';
 import { unmapped } from '../base/x509/alternative-names.ts';
 import { derInteger, numberedList, oid, sequence, setOf } from '../base/x509/der.ts';
 import { oids, writeExtensions } from '../base/x509/extensions.ts';

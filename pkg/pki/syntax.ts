@@ -1,6 +1,6 @@
 /** Encodes the structures shared by certificates (RFC 5280) and CSRs (RFC 2986). */
 import type { KeyObject } from 'node:crypto';
-import { parseIp } from '../api/addresses.ts';
+import { parseIp } from '../base/ip-address.ts';
 import { nameCount, writeAlternativeNames, type AlternativeNames } from '../base/x509/alternative-names.ts';
 import { bits, nothing, oid, sequence } from '../base/x509/der.ts';
 import { oids, type Extension } from '../base/x509/extensions.ts';

@@ -2,6 +2,7 @@ import { createServer, type Server, type ServerResponse } from 'node:http';
 import { errorMessage } from '../base/errors.ts';
 import { endStalledClients, httpLimits } from '../base/http/http-limits.ts';
 import { serveInOrder } from '../base/http/http-order.ts';
+import { listen } from '../base/http/listen.ts';
 import type { Logger } from '../base/log.ts';
 
 /** The number of backends that a Service has on this node. */
@@ -48,15 +49,7 @@ export class HealthPorts {
     servers.forEach(serveInOrder);
     servers.forEach(endStalledClients);
     try {
-      await Promise.all(
-        servers.map(
-          (server, i) =>
-            new Promise<void>((resolve, reject) => {
-              server.once('error', reject);
-              server.listen({ port, host: addresses[i], ipv6Only: true }, resolve);
-            }),
-        ),
-      );
+      await Promise.all(servers.map((server, i) => listen(server, { port, host: addresses[i], ipv6Only: true })));
       this.#open.set(port, { servers, state });
     } catch (err) {
       for (const server of servers) server.close();

@@ -1,4 +1,4 @@
-import type { IpFamily } from '../api/addresses.ts';
+import type { IpFamily } from '../base/ip-address.ts';
 import type { Node } from '../generated/types/core-v1.ts';
 
 /** Whether the rules of one address family are in the kernel. */

@@ -1,4 +1,5 @@
-import { cidrContains, ipFamily, parseCidr, type IpFamily } from '../api/addresses.ts';
+import { cidrContains, parseCidr } from '../api/addresses.ts';
+import { type IpFamily, ipFamily } from '../base/ip-address.ts';
 import type { Node } from '../generated/types/core-v1.ts';
 import type { PodTraffic, RenderOptions } from './render-options.ts';
 import type { Viewpoint } from './service-model.ts';

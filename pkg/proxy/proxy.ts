@@ -1,12 +1,12 @@
 import type { Clock } from '../base/clock.ts';
 import { errorMessage } from '../base/errors.ts';
+import { type IpFamily, ipFamily } from '../base/ip-address.ts';
 import type { Runnable } from '../base/lifecycle.ts';
 import { Counter, Histogram, published } from '../base/metrics/instruments.ts';
 import type { Logger } from '../base/log.ts';
 import type { StepRecorder } from '../base/tracing/step.ts';
 import { WorkQueue } from '../base/workqueue.ts';
 import type { Informer, InformerEvent } from '../client/informer.ts';
-import { ipFamily, type IpFamily } from '../api/addresses.ts';
 import type { Features } from '../api/features/features.ts';
 import type { Node, Service } from '../generated/types/core-v1.ts';
 import type { EndpointSlice } from '../generated/types/discovery-v1.ts';

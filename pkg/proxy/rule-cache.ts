@@ -1,3 +1,4 @@
+import { getOrCompute } from '../base/collections/get-or-compute.ts';
 import type { RenderOptions } from './render-options.ts';
 import type { ServicePortModel } from './service-model.ts';
 
@@ -16,12 +17,6 @@ export class RuleCache<T extends object> {
     if (text !== this.#options) this.#rules = new WeakMap();
     this.#options = text;
     const rules = this.#rules;
-    return (port, make) => {
-      const known = rules.get(port);
-      if (known !== undefined) return known;
-      const made = make();
-      rules.set(port, made);
-      return made;
-    };
+    return (port, make) => getOrCompute(rules, port, make);
   }
 }

@@ -1,4 +1,3 @@
-import type { IpFamily } from '../../pkg/api/addresses.ts';
 import { OptionError } from '../../pkg/base/options.ts';
 import { Iptables, runSystemCommand, type IptablesBackend } from '../../pkg/iptables/iptables.ts';
 import { IptablesWriter } from '../../pkg/proxy/iptables/iptables-writer.ts';
@@ -7,6 +6,7 @@ import { missingParts, setConnectionTimeouts } from '../../pkg/proxy/ipvs/kernel
 import { NftablesWriter } from '../../pkg/proxy/nftables/nftables-writer.ts';
 import type { RuleWriter } from '../../pkg/proxy/rule-writer.ts';
 import type { ProxySettings } from '../../pkg/proxy/settings.ts';
+import type { IpFamily } from '../base/ip-address.ts';
 
 export interface RuleWriters {
   readonly families: readonly IpFamily[];

@@ -1,6 +1,6 @@
+import { type IpFamily, ipFamily } from '../base/ip-address.ts';
 import type { Service, ServicePort } from '../generated/types/core-v1.ts';
 import type { EndpointConditions, EndpointHints, EndpointSlice } from '../generated/types/discovery-v1.ts';
-import { ipFamily, type IpFamily } from '../api/addresses.ts';
 import { headlessLabel, isReadyEndpoint, isServingEndpoint, trafficEndpoints } from '../api/service-backends.ts';
 import { nearest, type ProxyLocation } from './topology.ts';
 

@@ -1,6 +1,7 @@
-import { ipFamily, parseCidr } from '../api/addresses.ts';
+import { parseCidr } from '../api/addresses.ts';
 import { proxyFields, type FieldType } from '../api/componentconfig/proxy-fields.ts';
 import { readYaml } from '../api/yaml/read-yaml.ts';
+import { ipFamily } from '../base/ip-address.ts';
 import { isJsonObject, type JsonObject } from '../base/json.ts';
 import { parseDurationMs } from '../base/duration.ts';
 import { OptionError } from '../base/options.ts';

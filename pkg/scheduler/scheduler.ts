@@ -161,10 +161,6 @@ export class Scheduler implements Runnable {
     return this.#deps.informers.pods.list();
   }
 
-  get queueSizes(): SchedulingQueue['sizes'] {
-    return this.#queue.sizes;
-  }
-
   async run(signal: AbortSignal): Promise<void> {
     const { informers } = this.#deps;
     this.#follow();

@@ -1,5 +1,5 @@
 import type { Clock } from '../base/clock.ts';
-import { linkSignal } from '../base/signals.ts';
+import { linkSignal, untilAborted } from '../base/signals.ts';
 import { CommandError } from './command-error.ts';
 import type { Files } from './files.ts';
 import type { PodNetwork } from './network.ts';
@@ -129,11 +129,8 @@ export async function runInterruptible(
 
 /** Blocks until SIGTERM, SIGINT or SIGQUIT, and then returns `code`. */
 export function runUntilSignaled({ system }: Process, code = 0): Promise<number> {
-  return new Promise((resolve, reject) => {
-    const end = (): void => resolve(code);
-    for (const name of ['TERM', 'INT', 'QUIT']) system.onSignal(name, end);
-    const fail = (): void => reject(system.killed.reason as Error);
-    if (system.killed.aborted) fail();
-    else system.killed.addEventListener('abort', fail, { once: true });
+  const signaled = new Promise<number>((resolve) => {
+    for (const name of ['TERM', 'INT', 'QUIT']) system.onSignal(name, () => resolve(code));
   });
+  return untilAborted(signaled, system.killed);
 }

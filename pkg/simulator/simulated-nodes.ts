@@ -5,7 +5,7 @@ import type { KubernetesVersion } from '../base/kubernetes-version.ts';
 import { type Runnable, runServices } from '../base/lifecycle.ts';
 import { WorkQueue } from '../base/workqueue.ts';
 import type { ApiClient, ClientDependencies } from '../client/api-client.ts';
-import { hasCode } from '../client/client-error.ts';
+import { ignoreCodes } from '../client/client-error.ts';
 import { EventRecorder } from '../client/event-recorder.ts';
 import { Informer } from '../client/informer.ts';
 import { endpointSlices, leases, namespaces, networkPolicies, nodes, pods, services } from '../client/resources.ts';
@@ -260,9 +260,7 @@ export class SimulatedNodes implements Runnable {
 
   async #delete({ metadata: { namespace, name = '', uid } }: Pod): Promise<void> {
     const options = { gracePeriodSeconds: 0, preconditions: { uid } };
-    await this.#client.delete(pods, { namespace, name }, options).catch((err: unknown) => {
-      if (!hasCode(err, 'notFound', 'conflict')) throw err;
-    });
+    await this.#client.delete(pods, { namespace, name }, options).catch(ignoreCodes('notFound', 'conflict'));
   }
 
   #stop(): void {

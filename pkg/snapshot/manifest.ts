@@ -1,4 +1,4 @@
-import { isJsonObject, type JsonObject, type JsonValue } from '../base/json.ts';
+import { parseJsonObject } from '../base/json.ts';
 import {
   kubernetesVersions,
   unrecordedVersion,
@@ -38,18 +38,9 @@ export function requireArchitecture(file: string, { processor }: ManifestHeader)
   );
 }
 
-function parseObject(text: string): JsonObject {
-  try {
-    const value = JSON.parse(text) as JsonValue;
-    return isJsonObject(value) ? value : {};
-  } catch {
-    return {};
-  }
-}
-
 /** Parses and validates a manifest. Unknown fields are kept. Throws a SavedFileError that names `file`. */
 export function parseManifest<T extends ManifestHeader>(text: string, file: string, schema: ManifestSchema<T>): T {
-  const found: Readonly<Record<string, unknown>> = parseObject(text);
+  const found: Readonly<Record<string, unknown>> = parseJsonObject(text) ?? {};
   const { format, version, kubernetesVersion = unrecordedVersion } = found;
   if (format !== schema.format || !Number.isInteger(version)) throw damaged(file, 'it has no valid manifest');
   if (Number(version) > schema.version)

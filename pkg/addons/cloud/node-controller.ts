@@ -1,6 +1,6 @@
 import type { Runnable } from '../../base/lifecycle.ts';
 import { WorkQueue } from '../../base/workqueue.ts';
-import { hasCode } from '../../client/client-error.ts';
+import { ignoreCodes } from '../../client/client-error.ts';
 import { nodes } from '../../client/resources.ts';
 import type { Persisted } from '../../client/resource.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
@@ -62,9 +62,9 @@ export class NodeController implements Runnable {
     this.#context
       .recorder('cloud-node-lifecycle-controller')
       .record(node, { type: 'Normal', reason: 'DeletingNode', message });
-    await this.#context.client.delete(nodes, { name }, { preconditions: { uid } }).catch((err: unknown) => {
-      if (!hasCode(err, 'notFound', 'conflict')) throw err;
-    });
+    await this.#context.client
+      .delete(nodes, { name }, { preconditions: { uid } })
+      .catch(ignoreCodes('notFound', 'conflict'));
   }
 }
 

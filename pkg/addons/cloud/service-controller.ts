@@ -3,7 +3,7 @@ import { errorMessage } from '../../base/errors.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import { sameJson } from '../../base/same-json.ts';
 import { WorkQueue } from '../../base/workqueue.ts';
-import { hasCode } from '../../client/client-error.ts';
+import { ignoreCodes } from '../../client/client-error.ts';
 import { services } from '../../client/resources.ts';
 import { keyOf } from '../../client/resource.ts';
 import type { LoadBalancerStatus, Service } from '../../generated/types/core-v1.ts';
@@ -138,8 +138,6 @@ export class ServiceController implements Runnable {
     };
     await this.#context.client
       .patch(services, { namespace, name }, { type: 'merge', body: guarded, subresource: 'status' })
-      .catch((err: unknown) => {
-        if (!hasCode(err, 'notFound')) throw err;
-      });
+      .catch(ignoreCodes('notFound'));
   }
 }

@@ -1,4 +1,5 @@
-import { parseCidr, parseIp } from '../../api/addresses.ts';
+import { parseCidr } from '../../api/addresses.ts';
+import { parseIp } from '../../base/ip-address.ts';
 
 /** Returns the canonical form of a domain name: lower case without the trailing dot; the root is the empty string. */
 

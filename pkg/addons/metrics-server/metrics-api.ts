@@ -1,10 +1,10 @@
-import { formatGoDuration } from '../../api/codec/time.ts';
 import { formatTime } from '../../api/meta/time.ts';
 import { metricsResources } from '../../api/metrics-resources.ts';
 import { addQuantities, formatQuantity } from '../../api/quantity.ts';
 import { matchesFields, parseFieldSelector } from '../../api/selectors/field-selector.ts';
 import { matchesLabels } from '../../api/selectors/label-selector.ts';
 import { parseLabelSelector } from '../../api/selectors/parse-label-selector.ts';
+import { formatGoDurationMs } from '../../base/duration.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { ObjectMeta } from '../../generated/types/meta-v1.ts';
@@ -57,7 +57,7 @@ function measured(kind: string, { name, namespace, labels, creationTimestamp }: 
       creationTimestamp: creationTimestamp ?? null,
     },
     timestamp: formatTime(usage.atMs),
-    window: formatGoDuration(Math.round(usage.windowMs) * 1e6),
+    window: formatGoDurationMs(Math.round(usage.windowMs)),
   };
 }
 

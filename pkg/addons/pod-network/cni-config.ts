@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { cidrContains, parseCidr } from '../../api/addresses.ts';
-import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../base/json.ts';
+import { jsonObjects, type JsonObject, parseJsonObject } from '../../base/json.ts';
 
 export const bridgeName = 'cni0';
 export const cniConfigName = '10-coxswain.conflist';
@@ -37,21 +37,12 @@ export function cniConfig(podRanges: readonly string[], mtu: number, gate: strin
   };
 }
 
-function parseConfig(text: string): JsonObject {
-  try {
-    const config = JSON.parse(text) as JsonValue;
-    return isJsonObject(config) ? config : {};
-  } catch {
-    return {};
-  }
-}
-
 /**
  * Returns the text of a configuration that has our settings, and keeps the plugins and fields that other programs added
  * to `currentText`. Returns `currentText` itself if nothing is missing from it.
  */
 export function mergedCniConfig(own: JsonObject, currentText: string): string {
-  const current = parseConfig(currentText);
+  const current = parseJsonObject(currentText) ?? {};
   const plugins = [...jsonObjects(current['plugins'])];
   let index = -1;
   for (const plugin of jsonObjects(own['plugins'])) {

@@ -1,7 +1,8 @@
-import { parseCidr, type IpFamily } from '../../api/addresses.ts';
+import { parseCidr } from '../../api/addresses.ts';
 import { formatTime } from '../../api/meta/time.ts';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
+import type { IpFamily } from '../../base/ip-address.ts';
 import { jsonText } from '../../base/json-text.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';

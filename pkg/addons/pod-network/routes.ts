@@ -1,4 +1,5 @@
-import { ipFamily, parseCidr, type IpFamily } from '../../api/addresses.ts';
+import { parseCidr } from '../../api/addresses.ts';
+import { type IpFamily, ipFamily } from '../../base/ip-address.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 
 export interface NodeRoute {

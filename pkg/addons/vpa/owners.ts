@@ -1,8 +1,8 @@
 import { controllerOf, splitApiVersion, type MetaObject } from '../../api/meta/accessors.ts';
 import { BoundedCache } from '../../base/collections/bounded-cache.ts';
 import type { ApiClient, RequestOptions } from '../../client/api-client.ts';
-import { hasCode } from '../../client/client-error.ts';
-import { apiVersionOf, type ApiObject, type Resource } from '../../client/resource.ts';
+import { readOrUndefined } from '../../client/client-error.ts';
+import { apiVersionOf, type Resource } from '../../client/resource.ts';
 import {
   cronJobs,
   daemonSets,
@@ -53,7 +53,7 @@ export class Owners {
     if (resource === undefined) return direct;
     const known = this.#tops.get(direct.uid);
     if (known !== undefined) return known;
-    const owner = await this.#read(resource, namespace, direct.name, options);
+    const owner = await readOrUndefined(this.#client.get(resource, { namespace, name: direct.name }, options));
     // If the controller is gone or its name was reused, the reference is all that is known.
     if (owner?.metadata.uid !== direct.uid) return direct;
     const top = controllerOf(owner) ?? direct;
@@ -70,25 +70,11 @@ export class Owners {
     const resource = workloadOf({ kind, apiVersion });
     // Other kinds cannot be checked directly, only through their pods.
     if (resource === undefined) return undefined;
-    const found = await this.#read(resource, namespace, name, options);
+    const found = await readOrUndefined(this.#client.get(resource, { namespace, name }, options));
     if (found === undefined) return `Cannot read targetRef. Reason: ${kind} ${namespace}/${name} does not exist`;
     return controllerOf(found) === undefined
       ? undefined
       : `The target ${kind} ${namespace}/${name} has a parent controller but it should point to a topmost well-known or scalable controller`;
-  }
-
-  async #read(
-    resource: Resource,
-    namespace: string,
-    name: string,
-    options: RequestOptions,
-  ): Promise<ApiObject | undefined> {
-    try {
-      return await this.#client.get(resource, { namespace, name }, options);
-    } catch (err) {
-      if (hasCode(err, 'notFound')) return undefined;
-      throw err;
-    }
   }
 }
 

@@ -9,7 +9,7 @@ import { rowIn } from '../../generated/versioned-schema.ts';
 import { type JsonValue, isJsonObject } from '../../base/json.ts';
 import { types } from '../../generated/schema.ts';
 import type { FieldRow, JsonForm } from '../../generated/schema-types.ts';
-import { type JsonFieldPlan, type Scalar, jsonPlanOf } from '../decode/json-plan.ts';
+import { isAtomicListType, type JsonFieldPlan, type Scalar, jsonPlanOf } from '../decode/json-plan.ts';
 
 export type ScalarShape = 'string' | 'number' | 'boolean' | 'any';
 
@@ -144,7 +144,7 @@ function listShape(row: FieldRow, item: () => Shape): ListShape {
   const keys = row.listType === 'map' ? (row.mapKeys ?? []) : [];
   const itemFields = keys.length === 0 ? undefined : jsonPlanOf(row.type).byName;
   return {
-    atomic: row.listType !== 'set' && row.listType !== 'map',
+    atomic: isAtomicListType(row),
     keys: [...keys].sort().map((name) => ({ name, default: keyDefault(itemFields?.get(name)) })),
     item,
   };

@@ -1,10 +1,11 @@
+import { formatGoDuration } from '../../base/duration.ts';
 import { type JsonObject, type JsonValue, isJsonNumber, isJsonObject } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { canonicalQuantity } from '../quantity.ts';
 import { CodecError } from './codec-error.ts';
 import { sortedKeys } from '../text.ts';
 import { wrongType, setKey, zeroForm } from './special-forms.ts';
-import { formatGoDuration, formatWireTime, parseGoDuration, parseWireTime } from './time.ts';
+import { formatWireTime, parseGoDuration, parseWireTime } from './time.ts';
 import { type WireFieldPlan, type WirePlan, wirePlanOf } from './wire-plan.ts';
 
 const zeroMessages = new Map<string, JsonObject>();

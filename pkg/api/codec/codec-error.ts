@@ -1,3 +1,5 @@
+import { CodedError } from '../../base/errors.ts';
+
 export type CodecErrorCode =
   /** The tables have no such kind or type. */
   | 'unknown-type'
@@ -10,11 +12,6 @@ export type CodecErrorCode =
   /** The message is nested deeper than messageDepthMax. */
   | 'too-deep';
 
-export class CodecError extends Error {
+export class CodecError extends CodedError<CodecErrorCode> {
   override readonly name = 'CodecError';
-  readonly code: CodecErrorCode;
-  constructor(code: CodecErrorCode, message: string, options?: ErrorOptions) {
-    super(message, options);
-    this.code = code;
-  }
 }

@@ -1,3 +1,4 @@
+import { formatGoDuration } from '../../base/duration.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { keepText } from '../../base/json-text.ts';
 import { readJson } from '../decode/json-text.ts';
@@ -5,7 +6,7 @@ import { finishField, isEmpty, zeroMessage, zeroValue } from './canonical.ts';
 import { CodecError } from './codec-error.ts';
 import { messageDepthMax } from './encode.ts';
 import { setKey } from './special-forms.ts';
-import { formatGoDuration, formatWireTime, type WireTime } from './time.ts';
+import { formatWireTime, type WireTime } from './time.ts';
 import { type WireFieldPlan, type WirePlan, wirePlanOf } from './wire-plan.ts';
 import type { WireReader, WireType } from './wire-reader.ts';
 import { spend } from '../../base/work.ts';

@@ -1,5 +1,5 @@
 import type { JsonObject } from '../../base/json.ts';
-import { varint } from '../../base/varints.ts';
+import { varint, varintBytes, writeVarint } from '../../base/varints.ts';
 import { CodecError } from './codec-error.ts';
 import { decodeObject, encodeMessage, encodeObject, magic } from './codec.ts';
 import { WireReader } from './wire-reader.ts';
@@ -10,6 +10,9 @@ const listMetaType = 'io.k8s.apimachinery.pkg.apis.meta.v1.ListMeta';
 export const frameBytesMax = 16 * 1024 * 1024;
 
 export type WatchEventType = 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK' | 'ERROR';
+
+/** Field 2, which has the items of every list. */
+const itemTag = 0x12;
 
 /** Returns tag and length of a length-delimited field. */
 function header(number: number, length: number): Buffer {
@@ -75,22 +78,6 @@ export function decodeWatchEvent(frame: Uint8Array): { readonly type: string; re
   return { type, object };
 }
 
-/** Returns the number of bytes of a length as a varint. */
-function varintLength(value: number): number {
-  let bytes = 1;
-  for (let rest = value; rest >= 0x80; rest = Math.floor(rest / 0x80)) bytes++;
-  return bytes;
-}
-
-/** Writes tag 2 (the items of every list) and a length; returns the position after them. */
-function writeItemHeader(target: Buffer, at: number, length: number): number {
-  target[at++] = 0x12;
-  let rest = length;
-  for (; rest >= 0x80; rest = Math.floor(rest / 0x80)) target[at++] = (rest % 0x80) | 0x80;
-  target[at++] = rest;
-  return at;
-}
-
 /**
  * Yields a list in an envelope, built from encoded items (the `raw` of their envelopes), in slices of about
  * `sliceBytes`. Only one slice is in memory at a time.
@@ -105,7 +92,7 @@ export function* listSlices(
   const meta = encodeMessage(listMetaType, metadata);
   const metaHeader = header(1, meta.length);
   let length = meta.length + metaHeader.length;
-  for (const item of items) length += 1 + varintLength(item.length) + item.length;
+  for (const item of items) length += 1 + varintBytes(item.length) + item.length;
   const typeMeta = Buffer.concat([
     header(1, Buffer.byteLength(apiVersion)),
     Buffer.from(apiVersion),
@@ -124,12 +111,13 @@ export function* listSlices(
     let end = start;
     let size = head?.length ?? 0;
     for (; end < items.length && (end === start || size < sliceBytes); end++)
-      size += 1 + varintLength((items[end] as Uint8Array).length) + (items[end] as Uint8Array).length;
+      size += 1 + varintBytes((items[end] as Uint8Array).length) + (items[end] as Uint8Array).length;
     const slice: Buffer = Buffer.allocUnsafe(end === items.length ? size + emptyContent.length : size);
     let at = head?.copy(slice) ?? 0;
     for (; start < end; start++) {
       const item = items[start] as Uint8Array;
-      at = writeItemHeader(slice, at, item.length);
+      slice[at++] = itemTag;
+      at = writeVarint(slice, at, item.length);
       slice.set(item, at);
       at += item.length;
     }

@@ -19,7 +19,7 @@ import { type ParsedJson, plainValue, strictMessagesMax } from './json-text.ts';
 import { memberText } from './member-text.ts';
 import { RawNumber } from './raw-number.ts';
 import { jsonKind, numberText, readBase64, readInteger, readQuantity, readTime, readByteList } from './scalars.ts';
-import { type JsonFieldPlan, type JsonPlan, type Scalar, jsonPlanOf } from './json-plan.ts';
+import { isAtomicListType, type JsonFieldPlan, type JsonPlan, type Scalar, jsonPlanOf } from './json-plan.ts';
 import { spend } from '../../base/work.ts';
 import { mapOfKeys, setMember } from '../map-of.ts';
 import { isAtLeast } from '../../base/kubernetes-version.ts';
@@ -192,7 +192,7 @@ class Decoder {
     if (field.scalar !== undefined && field.shape === 'single')
       return this.scalar(field.scalar, value, field.itemGoType);
     const { isInAtomicList } = this;
-    this.isInAtomicList ||= field.isAtomicList;
+    this.isInAtomicList ||= field.shape === 'list' && isAtomicListType(field.row);
     const read =
       field.shape === 'single'
         ? this.item(field, value)

@@ -1,3 +1,5 @@
+import { CodedError } from '../../base/errors.ts';
+
 /**
  * syntax: invalid JSON. type: wrong type for the field. value: invalid time, quantity or base64. depth: nested too
  * deeply.
@@ -11,11 +13,6 @@ export class TooLargeError extends Error {
 }
 
 /** A body that cannot be decoded. The message is upstream's; the API server sends it with status 400. */
-export class DecodeError extends Error {
+export class DecodeError extends CodedError<DecodeErrorCode> {
   override readonly name = 'DecodeError';
-  readonly code: DecodeErrorCode;
-  constructor(code: DecodeErrorCode, message: string) {
-    super(message);
-    this.code = code;
-  }
 }

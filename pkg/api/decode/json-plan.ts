@@ -12,7 +12,6 @@ export interface JsonFieldPlan {
   /** Some Kubernetes versions do not have the field. */
   readonly isVersioned: boolean;
   readonly shape: 'single' | 'list' | 'map';
-  readonly isAtomicList: boolean;
   /** Upstream's defaults round the resource lists of the core group up to thousandths. */
   readonly isRounded: boolean;
   readonly scalar: Scalar | undefined;
@@ -104,7 +103,6 @@ function fieldPlan(row: FieldRow, position: number, typeName: string, structName
     name: row.name,
     isVersioned: (row.since ?? row.removedIn) !== undefined,
     shape: row.repeated === true ? 'list' : row.map === true ? 'map' : 'single',
-    isAtomicList: row.repeated === true && row.listType !== 'set' && row.listType !== 'map',
     isRounded: row.map === true && typeName.startsWith('io.k8s.api.core.'),
     scalar,
     form: scalar === undefined ? types[row.type]?.json : undefined,
@@ -112,6 +110,9 @@ function fieldPlan(row: FieldRow, position: number, typeName: string, structName
     goType,
   };
 }
+
+/** Reports whether a list field is one value for server-side apply, whose items have no owners. */
+export const isAtomicListType = ({ listType }: FieldRow): boolean => listType !== 'set' && listType !== 'map';
 
 function mapGoType(item: string): string {
   return item === 'resource.Quantity' ? 'v1.ResourceList' : `map[string]${item}`;

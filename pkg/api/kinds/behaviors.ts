@@ -1,3 +1,4 @@
+import { getOrCompute } from '../../base/collections/get-or-compute.ts';
 import { defaultFeatures, perFeatures, type Features } from '../features/features.ts';
 import type { KindBehavior } from '../behavior.ts';
 import {
@@ -165,12 +166,10 @@ export function behaviorOf(
   const entry = byVersion[`${group}/${version}/${kind}`] ?? byKind[`${group}/${kind}`];
   if (entry === undefined) return undefined;
   const built = builtBehaviors(features);
-  const known = built.get(entry);
-  if (known !== undefined) return known;
-  const own = droppingGatedFields(kind, typeof entry === 'function' ? entry(features) : entry, features);
-  const behavior = withCidrFields.has(kind) ? allowingLegacyCidrs(own, features) : own;
-  built.set(entry, behavior);
-  return behavior;
+  return getOrCompute(built, entry, () => {
+    const own = droppingGatedFields(kind, typeof entry === 'function' ? entry(features) : entry, features);
+    return withCidrFields.has(kind) ? allowingLegacyCidrs(own, features) : own;
+  });
 }
 
 /**

@@ -1,3 +1,4 @@
+import { CodedError } from '../../base/errors.ts';
 import type { LabelSelector } from '../../generated/types/meta-v1.ts';
 import { checkLabelKey, checkLabelValue } from '../names.ts';
 import { compareUtf8 } from '../../base/bytes.ts';
@@ -18,13 +19,8 @@ export type Labels = Readonly<Record<string, string>>;
 export type SelectorErrorCode = 'syntax' | 'requirement' | 'operator';
 
 /** An invalid selector. The message is upstream's; the API server sends it with status 400. */
-export class SelectorError extends Error {
+export class SelectorError extends CodedError<SelectorErrorCode> {
   override readonly name = 'SelectorError';
-  readonly code: SelectorErrorCode;
-  constructor(code: SelectorErrorCode, message: string) {
-    super(message);
-    this.code = code;
-  }
 }
 
 const emptyLabels: Labels = Object.freeze({});

@@ -3,9 +3,10 @@
  * format. Unknown formats are not validated.
  */
 import { readSchemaDuration } from '../../base/duration.ts';
+import { ipFamily, parseIp } from '../../base/ip-address.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { checkDns1123Label, checkDns1123Subdomain } from '../names.ts';
-import { ipFamily, parseCidr, parseIp, withoutLeadingZeros } from '../addresses.ts';
+import { parseCidr, withoutLeadingZeros } from '../addresses.ts';
 import { textOrEmpty } from './schema.ts';
 import { parseRequestUri, UrlParseError } from '../../cel/library/url-parts.ts';
 

@@ -1,6 +1,7 @@
 /** Returns errors for duplicate items in lists of the types set and map. */
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
+import { withSortedKeys } from '../../base/sort-keys.ts';
 import type { FieldError } from '../behavior.ts';
 import { duplicate, invalid } from '../field-errors.ts';
 import { elementSchema, type StructuralSchema } from './schema.ts';
@@ -47,7 +48,7 @@ function duplicateErrors(
   const counts = new Map<string, number>();
   return items.flatMap((item, index) => {
     const value = listType === 'set' ? item : keysOf(item, mapKeys);
-    const text = jsonText(sortKeysDeep(value));
+    const text = jsonText(withSortedKeys(value));
     spend(10 + text.length / 8);
     const count = (counts.get(text) ?? 0) + 1;
     counts.set(text, count);
@@ -64,16 +65,5 @@ function keysOf(item: JsonValue, mapKeys: readonly string[]): JsonObject {
       .sort()
       .filter((key) => map[key] !== undefined)
       .map((key) => [key, map[key]]),
-  );
-}
-
-/** Sorts the keys of every map, so that equal values have the same string. */
-function sortKeysDeep(value: JsonValue): JsonValue {
-  if (Array.isArray(value)) return (value as readonly JsonValue[]).map(sortKeysDeep);
-  if (!isJsonObject(value)) return value;
-  return Object.fromEntries(
-    Object.keys(value)
-      .sort()
-      .map((key) => [key, sortKeysDeep(value[key] ?? null)]),
   );
 }

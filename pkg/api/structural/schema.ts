@@ -19,7 +19,6 @@ export interface StructuralSchema {
   readonly additionalProperties: StructuralSchema | boolean | undefined;
   readonly preserveUnknownFields: boolean;
   readonly embeddedResource: boolean;
-  readonly intOrString: boolean;
   /** atomic, set or map; '' when not set. */
   readonly listType: string;
   readonly mapKeys: readonly string[];
@@ -39,7 +38,6 @@ export function structuralOf(source: JsonObject): StructuralSchema {
     additionalProperties: additionalOf(source['additionalProperties']),
     preserveUnknownFields: source['x-kubernetes-preserve-unknown-fields'] === true,
     embeddedResource: source['x-kubernetes-embedded-resource'] === true,
-    intOrString: source['x-kubernetes-int-or-string'] === true,
     listType: textOrEmpty(source['x-kubernetes-list-type']),
     mapKeys: textsOf(source['x-kubernetes-list-map-keys']),
     mapType: textOrEmpty(source['x-kubernetes-map-type']),
@@ -65,14 +63,12 @@ export function membersOf(value: JsonValue | undefined): readonly (readonly [str
     .sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0));
 }
 
-export function textOrEmpty(value: JsonValue | undefined): string {
+export function textOrEmpty(value: unknown): string {
   return typeof value === 'string' ? value : '';
 }
 
-export function textsOf(value: JsonValue | undefined): readonly string[] {
-  return Array.isArray(value)
-    ? (value as readonly JsonValue[]).filter((item): item is string => typeof item === 'string')
-    : [];
+export function textsOf(value: unknown): readonly string[] {
+  return Array.isArray(value) ? value.filter((item): item is string => typeof item === 'string') : [];
 }
 
 /** Reports whether `found` is true for the schema or one below it. */

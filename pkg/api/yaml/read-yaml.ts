@@ -7,6 +7,7 @@ import { compareUtf8 } from '../../base/bytes.ts';
 import { decodeText } from '../../base/files/decode-text.ts';
 import { isJsonObject, type JsonValue } from '../../base/json.ts';
 import { endOfString } from '../../base/json-text.ts';
+import { runSliced } from '../../base/work.ts';
 import { DecodeError } from '../decode/errors.ts';
 import { parseJson, plainValue } from '../decode/json-text.ts';
 import { YamlError } from './errors.ts';
@@ -34,7 +35,7 @@ export const rejectRepeatedKeys: YamlOptions = {
 
 /** Returns the first document, or null if the input is empty. Throws YamlError. */
 export function readYaml(input: Uint8Array | string, options: YamlOptions = {}): JsonValue {
-  return finish(readYamlSteps(input, options));
+  return runSliced(readYamlSteps(input, options));
 }
 
 /** As `readYaml`, but yields every few milliseconds, so that a server can serve other requests in between. */
@@ -71,7 +72,7 @@ export function* readYamlDocuments(input: Uint8Array | string, options: YamlOpti
   }
   try {
     for (const { document, linesBefore } of splitDocuments(text, at)) {
-      const value = finish(yamlDocument(document, conversion, linesBefore));
+      const value = runSliced(yamlDocument(document, conversion, linesBefore));
       jsonError = undefined;
       if (value !== null) yield value;
     }
@@ -83,15 +84,8 @@ export function* readYamlDocuments(input: Uint8Array | string, options: YamlOpti
 /** Returns the first document as go-yaml v3 decodes it into a type. Throws YamlError. */
 export function readTypedYaml(input: Uint8Array | string, type: YamlType): JsonValue {
   const { text, conversion } = prepare(input, {});
-  const reader = new TreeReader(finish(syntaxTree(text, conversion.limits, 0)), conversion, 0);
+  const reader = new TreeReader(runSliced(syntaxTree(text, conversion.limits, 0)), conversion, 0);
   return decodeNode(reader, reader.root, type, '');
-}
-
-function finish<T>(steps: Generator<void, T>): T {
-  for (;;) {
-    const step = steps.next();
-    if (step.done === true) return step.value;
-  }
 }
 
 function* yamlDocument(text: string, conversion: Conversion, linesBefore: number): Generator<void, JsonValue> {

@@ -1,5 +1,5 @@
 import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../base/json.ts';
-import { errorMessage } from '../../base/errors.ts';
+import { CodedError, errorMessage } from '../../base/errors.ts';
 import { readUsers, type ClientCredentials } from '../outgoing/kubeconfig.ts';
 import type { EventLimit, EventLimitType } from './event-rate-limit.ts';
 import type { LimitedResource } from './limited-resources.ts';
@@ -38,13 +38,8 @@ export interface PodSecuritySettings {
 
 export type AdmissionConfigErrorCode = 'unreadable' | 'invalid' | 'notBuilt';
 
-export class AdmissionConfigError extends Error {
+export class AdmissionConfigError extends CodedError<AdmissionConfigErrorCode> {
   override readonly name = 'AdmissionConfigError';
-  readonly code: AdmissionConfigErrorCode;
-  constructor(code: AdmissionConfigErrorCode, message: string, options?: ErrorOptions) {
-    super(message, options);
-    this.code = code;
-  }
 }
 
 interface Reader {

@@ -1,10 +1,11 @@
 import { at } from '../../api/behavior.ts';
-import { isJsonObject, type JsonObject } from '../../base/json.ts';
+import type { JsonObject } from '../../base/json.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { parseRequestPem } from '../../base/x509/request-details.ts';
 import type { SubjectName } from '../../base/x509/subject.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../contracts/admission-plugin.ts';
 import type { Authorizer } from '../contracts/authorizer.ts';
+import { withoutMaintenanceFields } from '../contracts/object-meta.ts';
 import { type User, mastersGroup } from '../contracts/user.ts';
 import { forResource, forbid } from './plugin.ts';
 import { sameJson } from '../../base/same-json.ts';
@@ -44,17 +45,6 @@ export function requestedSubject(object: JsonObject | undefined): SubjectName {
 
 function signerOf({ oldObject, object }: AdmissionAttributes): string {
   return String(at(oldObject ?? object, 'spec', 'signerName') ?? '');
-}
-
-/** Removes the fields that the garbage collector and storage migration may change without permission to attest. */
-function withoutMaintenanceFields(object: JsonObject | undefined): JsonObject {
-  const {
-    ownerReferences: _owners,
-    finalizers: _finalizers,
-    managedFields: _fields,
-    ...metadata
-  } = isJsonObject(object?.['metadata']) ? object['metadata'] : {};
-  return { ...object, metadata };
 }
 
 /**

@@ -1,5 +1,5 @@
 import { isExcludedResource } from '../../api/kinds/admissionregistration/excluded-resources.ts';
-import type { Clock } from '../../base/clock.ts';
+import { type Clock, endsWithin } from '../../base/clock.ts';
 import type { AdmissionAttributes } from '../contracts/admission-plugin.ts';
 import { forbid } from './plugin.ts';
 
@@ -44,21 +44,12 @@ export class Configurations<T> {
   async for(attributes: AdmissionAttributes): Promise<readonly T[]> {
     const { stored, manifests } = this.#options;
     if (this.#isExempt(attributes)) return manifests?.all ?? [];
-    if (!stored.synced && !(await this.#waitForSync())) throw forbid(attributes, 'not yet ready to handle request');
+    if (!stored.synced && !(await endsWithin(this.#options.clock, waitMsMax, this.#options.stored.waitForSync())))
+      throw forbid(attributes, 'not yet ready to handle request');
     return manifests === undefined ? stored.all : [...manifests.all, ...stored.all];
   }
 
   #isExempt({ group, resource }: Target): boolean {
     return group === 'admissionregistration.k8s.io' && this.#options.exempt.includes(resource);
-  }
-
-  #waitForSync(): Promise<boolean> {
-    return new Promise((resolve) => {
-      const timer = this.#options.clock.after(waitMsMax, () => resolve(false));
-      void this.#options.stored.waitForSync().then(() => {
-        timer.cancel();
-        resolve(true);
-      });
-    });
   }
 }

@@ -2,6 +2,7 @@ import { DecodeError } from '../../api/decode/errors.ts';
 import { parsedValue } from '../../api/decode/json-text.ts';
 import { at } from '../../api/behavior.ts';
 import { valueAt, withValueAt } from '../../api/structural/scale.ts';
+import { getOrCompute } from '../../base/collections/get-or-compute.ts';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
 import type { AdmissionAttributes } from '../contracts/admission-plugin.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
@@ -15,7 +16,6 @@ import { typeNameOf } from '../../api/codec/find-type.ts';
 import { userInfo } from '../contracts/user.ts';
 import type { Storage } from '../storage/storage.ts';
 import { scaleOf } from '../objects/scale-of.ts';
-import { nameFor } from './plugin.ts';
 
 export interface KindName {
   readonly group: string;
@@ -133,9 +133,7 @@ export class ReviewedRequest {
   }
 
   view(match: ReviewedResource): Promise<View> {
-    let view = this.#views.get(match);
-    if (view === undefined) this.#views.set(match, (view = this.#view(match)));
-    return view;
+    return getOrCompute(this.#views, match, () => this.#view(match));
   }
 
   async #view(match: ReviewedResource): Promise<View> {
@@ -184,11 +182,6 @@ export class ReviewedRequest {
             kind,
           }),
         );
-  }
-
-  /** The name for error messages. */
-  get shownName(): string {
-    return nameFor(this.attributes);
   }
 }
 

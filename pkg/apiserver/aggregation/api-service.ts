@@ -1,4 +1,5 @@
 import { at } from '../../api/behavior.ts';
+import { stringAt } from '../../api/columns.ts';
 import { optionalAnnotation } from '../../api/metrics-v1-api-service.ts';
 import { isJsonObject, jsonObjects, type JsonObject } from '../../base/json.ts';
 import type { ServiceReference } from '../contracts/service-reference.ts';
@@ -25,30 +26,25 @@ export interface Registration {
   readonly markedLocal: boolean;
 }
 
-function text(object: JsonObject, ...path: readonly string[]): string {
-  const value = at(object, ...path);
-  return typeof value === 'string' ? value : '';
-}
-
 function number(object: JsonObject, fallback: number, ...path: readonly string[]): number {
   const value = at(object, ...path);
   return typeof value === 'number' ? value : fallback;
 }
 
 export function registrationOf(object: JsonObject): Registration {
-  const bundle = text(object, 'spec', 'caBundle');
+  const bundle = stringAt(object, 'spec', 'caBundle');
   return {
-    name: text(object, 'metadata', 'name'),
-    uid: text(object, 'metadata', 'uid'),
-    group: text(object, 'spec', 'group'),
-    version: text(object, 'spec', 'version'),
+    name: stringAt(object, 'metadata', 'name'),
+    uid: stringAt(object, 'metadata', 'uid'),
+    group: stringAt(object, 'spec', 'group'),
+    version: stringAt(object, 'spec', 'version'),
     groupPriority: number(object, 0, 'spec', 'groupPriorityMinimum'),
     versionPriority: number(object, 0, 'spec', 'versionPriority'),
     ...(isJsonObject(at(object, 'spec', 'service'))
       ? {
           service: {
-            namespace: text(object, 'spec', 'service', 'namespace'),
-            name: text(object, 'spec', 'service', 'name'),
+            namespace: stringAt(object, 'spec', 'service', 'namespace'),
+            name: stringAt(object, 'spec', 'service', 'name'),
             port: number(object, 443, 'spec', 'service', 'port'),
           },
         }
@@ -57,7 +53,7 @@ export function registrationOf(object: JsonObject): Registration {
     insecure: at(object, 'spec', 'insecureSkipTLSVerify') === true,
     available: availableCondition(object)?.['status'] === 'True',
     onDemand: availableCondition(object)?.['reason'] === onDemandAvailability.reason,
-    ...(text(object, 'metadata', 'annotations', optionalAnnotation) === 'true' && { optional: true }),
+    ...(stringAt(object, 'metadata', 'annotations', optionalAnnotation) === 'true' && { optional: true }),
     markedLocal: withAvailability(object, localAvailability, '') === object,
   };
 }

@@ -2,23 +2,16 @@ import { createReadStream, createWriteStream } from 'node:fs';
 import { appendFile, mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
-import { isNotFound } from '../../base/errors.ts';
+import { ifMissing } from '../../base/errors.ts';
 import type { AuditDisk } from './rotating-file.ts';
-
-function unlessMissing<T>(fallback: T): (err: unknown) => T {
-  return (err) => {
-    if (isNotFound(err)) return fallback;
-    throw err as Error;
-  };
-}
 
 /** Implements AuditDisk with the file system and standard output. */
 export const nodeDisk: AuditDisk = {
   append: (file, bytes) => appendFile(file, bytes, { mode: 0o600 }),
-  size: (file) => stat(file).then(({ size }) => size, unlessMissing(0)),
+  size: (file) => stat(file).then(({ size }) => size, ifMissing(0)),
   rename,
   remove: (file) => rm(file, { force: true }),
-  names: (directory) => readdir(directory === '' ? '.' : directory).catch(unlessMissing<readonly string[]>([])),
+  names: (directory) => readdir(directory === '' ? '.' : directory).catch(ifMissing([])),
   makeDirectory: async (directory) => {
     await mkdir(directory === '' ? '.' : directory, { recursive: true, mode: 0o700 });
   },

@@ -1,6 +1,6 @@
-import { ipFamily } from '../../api/addresses.ts';
-import { formatGoDuration } from '../../api/codec/time.ts';
 import { readJson } from '../../api/decode/json-text.ts';
+import { formatGoDurationMs } from '../../base/duration.ts';
+import { ipFamily } from '../../base/ip-address.ts';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { RequestAttributes } from '../contracts/request-attributes.ts';
@@ -152,7 +152,7 @@ export class AuditRecord {
     if (this.#coverage.omitStages.has(stage)) return;
     const tookMs = this.#clock.nowMs() - this.#request.receivedAtMs;
     if (stage === 'ResponseComplete' && tookMs > slowMs)
-      this.annotate('apiserver.latency.k8s.io/total', formatGoDuration(Math.round(tookMs * 1e6)));
+      this.annotate('apiserver.latency.k8s.io/total', formatGoDurationMs(tookMs));
     eventsMade.add();
     const event = this.#event(stage);
     await Promise.all(this.#sinks.map((sink) => sink.record(event)));

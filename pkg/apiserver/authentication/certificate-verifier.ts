@@ -1,5 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import { BoundedCache } from '../../base/collections/bounded-cache.ts';
+import { getOrCompute } from '../../base/collections/get-or-compute.ts';
 import { sentIssuers, validChains, type ChainValidity } from '../../pki/chains.ts';
 
 const clientAuthUsage = '1.3.6.1.5.5.7.3.2';
@@ -49,18 +50,14 @@ export class CertificateVerifier {
   }
 
   #chains(certificate: X509Certificate): readonly ChainValidity[] {
-    let chains = this.#ofConnections.get(certificate);
-    if (chains === undefined) this.#ofConnections.set(certificate, (chains = this.#byFingerprint(certificate)));
-    return chains;
+    return getOrCompute(this.#ofConnections, certificate, () => this.#byFingerprint(certificate));
   }
 
   #byFingerprint(certificate: X509Certificate): readonly ChainValidity[] {
     // A client may reconnect with an intermediate that it omitted before.
     const key = [certificate, ...sentIssuers(certificate, chainMax)].map(({ fingerprint256 }) => fingerprint256).join();
-    const known = this.#verified.get(key);
-    if (known !== undefined) return known;
-    const chains = validChains(certificate, this.#cas, { usage: clientAuthUsage, chainMax });
-    this.#verified.set(key, chains);
-    return chains;
+    return getOrCompute(this.#verified, key, () =>
+      validChains(certificate, this.#cas, { usage: clientAuthUsage, chainMax }),
+    );
   }
 }

@@ -1,3 +1,4 @@
+import { getOrCompute } from '../../base/collections/get-or-compute.ts';
 import { compile, perCallCostLimit } from '../../cel/compile.ts';
 import { declareEnvironment, type Environment } from '../../cel/environment.ts';
 import { toCel } from '../../cel/schema/to-cel.ts';
@@ -17,10 +18,7 @@ const types: Readonly<Record<'claims' | 'user', CelType>> = { claims: claimsType
 const environments = new Map<string, Environment>();
 
 function environmentOf(over: 'claims' | 'user'): Environment {
-  let environment = environments.get(over);
-  if (environment === undefined)
-    environments.set(over, (environment = declareEnvironment({ variables: { [over]: types[over] } })));
-  return environment;
+  return getOrCompute(environments, over, () => declareEnvironment({ variables: { [over]: types[over] } }));
 }
 
 /** Reports whether a result type is allowed for the use of an expression. */

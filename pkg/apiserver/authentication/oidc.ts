@@ -1,4 +1,5 @@
 import { decodeJwt } from 'jose';
+import { attempt } from '../../base/errors.ts';
 import { checkRules, userOfClaims, type Claims, type ClaimMappings, type ValidationRule } from './claim-mappings.ts';
 import { DistributedClaim } from './distributed-claims.ts';
 import { issuerOf, OpenIdProvider, type ProviderDeps, type ProviderOptions } from './openid-provider.ts';
@@ -54,9 +55,5 @@ export class OidcAuthenticator implements TokenAuthenticator {
 
 function unverifiedIssuer(token: string): string | undefined {
   if (token.split('.').length !== 3) return undefined;
-  try {
-    return issuerOf(decodeJwt(token));
-  } catch {
-    return undefined;
-  }
+  return attempt(() => issuerOf(decodeJwt(token)));
 }

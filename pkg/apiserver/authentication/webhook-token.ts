@@ -1,3 +1,4 @@
+import { textsOf } from '../../api/structural/schema.ts';
 import { hmacSha256 } from '../../base/digest.ts';
 import { isJsonObject } from '../../base/json.ts';
 import type { Random } from '../../base/random.ts';
@@ -71,7 +72,7 @@ export class WebhookTokenAuthenticator implements TokenAuthenticator {
       const error = text(status['error']);
       return { identity: undefined, expiresMs, ...(error === '' ? {} : { error }) };
     }
-    const held = strings(status['audiences']);
+    const held = textsOf(status['audiences']);
     const granted =
       held.length > 0
         ? audiences.filter((audience) => isListed(held, audience))
@@ -84,8 +85,8 @@ export class WebhookTokenAuthenticator implements TokenAuthenticator {
         user: {
           name: text(user['username']),
           uid: text(user['uid']),
-          groups: strings(user['groups']),
-          extra: Object.fromEntries(Object.entries(extra).map(([name, value]) => [name, strings(value)])),
+          groups: textsOf(user['groups']),
+          extra: Object.fromEntries(Object.entries(extra).map(([name, value]) => [name, textsOf(value)])),
         },
         audiences: granted,
       },
@@ -96,8 +97,4 @@ export class WebhookTokenAuthenticator implements TokenAuthenticator {
 
 function text(value: unknown): string {
   return typeof value === 'string' ? value : '';
-}
-
-function strings(value: unknown): readonly string[] {
-  return Array.isArray(value) ? value.filter((item): item is string => typeof item === 'string') : [];
 }

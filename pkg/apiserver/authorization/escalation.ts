@@ -1,8 +1,9 @@
 import { at } from '../../api/behavior.ts';
-import { isJsonObject, type JsonObject } from '../../base/json.ts';
+import type { JsonObject } from '../../base/json.ts';
 import { ApiError, forbiddenRequest, notFound, resourceName } from '../contracts/api-error.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../contracts/admission-plugin.ts';
 import { type Authorizer } from '../contracts/authorizer.ts';
+import { withoutMaintenanceFields } from '../contracts/object-meta.ts';
 import { type User, mastersGroup } from '../contracts/user.ts';
 import { parseBinding } from './rbac-index.ts';
 import { aggregate, type RbacAuthorizer } from './rbac.ts';
@@ -123,14 +124,4 @@ function isAggregated(role: JsonObject): boolean {
 function nameOf(object: JsonObject): string {
   const name = at(object, 'metadata', 'name');
   return typeof name === 'string' ? name : '';
-}
-
-function withoutMaintenanceFields(object: JsonObject): JsonObject {
-  const {
-    ownerReferences: _owners,
-    finalizers: _finalizers,
-    managedFields: _fields,
-    ...metadata
-  } = isJsonObject(object['metadata']) ? object['metadata'] : {};
-  return { ...object, metadata };
 }

@@ -1,6 +1,6 @@
 import { formatTime } from '../../api/meta/time.ts';
 import { metadataOf } from '../../api/meta/accessors.ts';
-import { isJsonNumber, type JsonObject, type JsonValue } from '../../base/json.ts';
+import { isJsonNumber, isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import type { Clock } from '../../base/clock.ts';
 import { randomName, type Random } from '../../base/random.ts';
 import { badRequest } from './api-error.ts';
@@ -96,4 +96,15 @@ export function carryMeta(object: JsonObject, old: JsonObject): JsonObject {
   carried['deletionGracePeriodSeconds'] =
     secondsOf(now['deletionGracePeriodSeconds']) ?? before['deletionGracePeriodSeconds'];
   return setMeta(object, { ...carried, resourceVersion: before['resourceVersion'] });
+}
+
+/** Removes the fields that the garbage collector and storage migration may change without further permissions. */
+export function withoutMaintenanceFields(object: JsonObject | undefined): JsonObject {
+  const {
+    ownerReferences: _owners,
+    finalizers: _finalizers,
+    managedFields: _fields,
+    ...metadata
+  } = isJsonObject(object?.['metadata']) ? object['metadata'] : {};
+  return { ...object, metadata };
 }

@@ -1,3 +1,4 @@
+import { paddedColumns } from '../../base/padded-columns.ts';
 import type { RequestInfo } from '../contracts/request-info.ts';
 import type { RouteHandler } from '../routes/routes.ts';
 import type { FlowController, PriorityLevel } from './flow-controller.ts';
@@ -122,12 +123,7 @@ function detailsOf({ about }: QueuedRequest): readonly string[] {
   ];
 }
 
-/** Pads each column to its widest cell, and to at least eight characters; the last one is not padded. */
 function padded(rows: readonly (readonly string[])[]): string {
-  const widths = (rows[0] ?? []).map((_, column) => Math.max(8, ...rows.map((row) => (row[column] ?? '').length + 2)));
-  return rows
-    .map(
-      (row) => `${row.map((cell, i) => (i === row.length - 1 ? cell : `${cell},`.padEnd(widths[i] ?? 8))).join('')}\n`,
-    )
-    .join('');
+  const withCommas = rows.map((row) => row.map((cell, i) => (i === row.length - 1 ? cell : `${cell},`)));
+  return paddedColumns(withCommas, { widthMin: 8, padding: 1 });
 }

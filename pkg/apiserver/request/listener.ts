@@ -1,3 +1,4 @@
+import { listen } from '../../base/http/listen.ts';
 import { Histogram, published } from '../../base/metrics/instruments.ts';
 import { setMaxListeners } from 'node:events';
 import { ServerResponse, type IncomingMessage } from 'node:http';
@@ -162,14 +163,8 @@ export class Listener implements Runnable {
   async run(signal: AbortSignal): Promise<void> {
     const server = this.#create();
     this.#server = server;
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', reject);
-      const { socket, port, address } = this.#options;
-      if (socket === undefined) server.listen(port, address, resolve);
-      else server.listen(socket, resolve);
-    });
-    const address = server.address();
-    this.#resolveListening(typeof address === 'object' && address !== null ? address.port : this.#options.port);
+    const { socket, port, address: host } = this.#options;
+    this.#resolveListening((await listen(server, socket ?? { port, host })) || port);
     this.#deps.logger.info({ address: this.#options.address, port: this.#options.port }, 'serving');
     await aborted(signal);
     await this.#drain(server);

@@ -1,7 +1,7 @@
 import { createSecureContext, type SecureContext } from 'node:tls';
-import { parseIp } from '../../api/addresses.ts';
 import { firstCertificate } from '../../base/crypto/parse-certificates.ts';
 import type { TlsLimits } from '../../base/crypto/tls-limits.ts';
+import { parseIp } from '../../base/ip-address.ts';
 
 export interface NamedCertificate {
   readonly cert: string;

@@ -1,5 +1,6 @@
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
+import { drained } from '../../base/drained.ts';
 import { httpDate } from '../../base/http/http-date.ts';
 import type { HttpResponse } from '../contracts/http.ts';
 import { acceptsGzip } from './accept-encoding.ts';
@@ -25,16 +26,7 @@ export function writeHead(
 export function writeChunk(response: HttpResponse, chunk: Buffer): Promise<void> | undefined {
   if (response.destroyed || response.writableEnded) return undefined;
   response.bodyBytes = (response.bodyBytes ?? 0) + chunk.length;
-  if (response.write(chunk)) return undefined;
-  return new Promise<void>((resolve) => {
-    const done = (): void => {
-      response.off('drain', done);
-      response.off('close', done);
-      resolve();
-    };
-    response.on('drain', done);
-    response.on('close', done);
-  });
+  return response.write(chunk) ? undefined : drained(response);
 }
 
 export interface BodyResponse {

@@ -4,6 +4,7 @@ import { checkLabelKey, checkLabelValue } from '../../api/names.ts';
 import { formatFieldSelector, parseFieldSelector } from '../../api/selectors/field-selector.ts';
 import { SelectorError } from '../../api/selectors/label-selector.ts';
 import { parseLabelSelector } from '../../api/selectors/parse-label-selector.ts';
+import { textOrEmpty, textsOf } from '../../api/structural/schema.ts';
 import { isJsonObject, jsonObjects, type JsonObject } from '../../base/json.ts';
 import type { RequestAttributes } from '../contracts/request-attributes.ts';
 import type { User } from '../contracts/user.ts';
@@ -35,7 +36,7 @@ export function checkReview(
         ),
       );
   }
-  if (rules.needsSubject && (spec['user'] ?? '') === '' && strings(spec['groups']).length === 0) {
+  if (rules.needsSubject && (spec['user'] ?? '') === '' && textsOf(spec['groups']).length === 0) {
     errors.push(invalid('spec.user', '', 'at least one of user or group must be specified'));
   }
   if (isJsonObject(resource)) {
@@ -63,7 +64,9 @@ export function checkReview(
 
 /** Upstream's messages show the field names of its internal type. */
 function shownPath(attributes: unknown): JsonObject | undefined {
-  return isJsonObject(attributes) ? { Path: textOf(attributes['path']), Verb: textOf(attributes['verb']) } : undefined;
+  return isJsonObject(attributes)
+    ? { Path: textOrEmpty(attributes['path']), Verb: textOrEmpty(attributes['verb']) }
+    : undefined;
 }
 
 function checkSelector(selector: unknown, path: string, ofLabels: boolean): readonly FieldError[] {
@@ -88,8 +91,8 @@ function checkRequirement(
   path: string,
   ofLabels: boolean,
 ): readonly FieldError[] {
-  const key = textOf(given);
-  const values = strings(listed);
+  const key = textOrEmpty(given);
+  const values = textsOf(listed);
   const counted =
     (operator === 'In' || operator === 'NotIn') && values.length === 0
       ? [required(`${path}.values`, "must be specified when `operator` is 'In' or 'NotIn'")]
@@ -107,13 +110,13 @@ function checkRequirement(
 /** Returns the attributes to authorize for a validated spec and a user. */
 export function attributesFrom(spec: JsonObject, user: User): RequestAttributes {
   const resource = spec['resourceAttributes'];
-  const text = (field: string): string => textOf(at(resource, field));
+  const text = (field: string): string => textOrEmpty(at(resource, field));
   if (!isJsonObject(resource)) {
     return {
       user,
-      verb: textOf(at(spec, 'nonResourceAttributes', 'verb')),
+      verb: textOrEmpty(at(spec, 'nonResourceAttributes', 'verb')),
       resourceRequest: false,
-      path: textOf(at(spec, 'nonResourceAttributes', 'path')),
+      path: textOrEmpty(at(spec, 'nonResourceAttributes', 'path')),
       group: '',
       version: '',
       resource: '',
@@ -153,14 +156,14 @@ export function selectorProblems(spec: JsonObject): readonly string[] {
 }
 
 function countRead(selector: JsonObject, ofLabels: boolean): { readonly read: number; readonly unread: number } {
-  const raw = textOf(selector['rawSelector']);
+  const raw = textOrEmpty(selector['rawSelector']);
   if (raw !== '') return isReadable(raw, ofLabels) ? { read: 1, unread: 0 } : { read: 0, unread: 1 };
   const requirements = selector['requirements'];
   const list = jsonObjects(requirements);
   const read = list.filter(({ operator, values }) =>
     ofLabels
-      ? labelOperators.has(textOf(operator))
-      : fieldOperators.has(textOf(operator)) && strings(values).length === 1,
+      ? labelOperators.has(textOrEmpty(operator))
+      : fieldOperators.has(textOrEmpty(operator)) && textsOf(values).length === 1,
   ).length;
   return { read, unread: list.length - read };
 }
@@ -182,36 +185,36 @@ function isReadable(raw: string, ofLabels: boolean): boolean {
 export function subjectOf(spec: JsonObject): User {
   const extra = isJsonObject(spec['extra']) ? spec['extra'] : {};
   return {
-    name: textOf(spec['user']),
-    uid: textOf(spec['uid']),
-    groups: strings(spec['groups']),
-    extra: Object.fromEntries(Object.entries(extra).map(([key, value]) => [key.toLowerCase(), strings(value)])),
+    name: textOrEmpty(spec['user']),
+    uid: textOrEmpty(spec['uid']),
+    groups: textsOf(spec['groups']),
+    extra: Object.fromEntries(Object.entries(extra).map(([key, value]) => [key.toLowerCase(), textsOf(value)])),
   };
 }
 
 /** Like upstream, omits requirements that field selectors cannot express, which makes the check broader. */
 function fieldSelectorText(selector: unknown): string {
   if (!isJsonObject(selector)) return '';
-  const raw = textOf(selector['rawSelector']);
+  const raw = textOrEmpty(selector['rawSelector']);
   if (raw !== '') return raw;
   return formatFieldSelector(
     jsonObjects(selector['requirements']).flatMap(({ key, operator, values: listed }) => {
-      const [value, ...more] = strings(listed);
-      if (value === undefined || more.length > 0 || !fieldOperators.has(textOf(operator))) return [];
-      return [{ field: textOf(key), operator: operator === 'In' ? '=' : '!=', value }];
+      const [value, ...more] = textsOf(listed);
+      if (value === undefined || more.length > 0 || !fieldOperators.has(textOrEmpty(operator))) return [];
+      return [{ field: textOrEmpty(key), operator: operator === 'In' ? '=' : '!=', value }];
     }),
   );
 }
 
 function labelSelectorText(selector: unknown): string {
   if (!isJsonObject(selector)) return '';
-  const raw = textOf(selector['rawSelector']);
+  const raw = textOrEmpty(selector['rawSelector']);
   if (raw !== '') return raw;
   const requirements = selector['requirements'];
   return jsonObjects(requirements)
     .flatMap((requirement) => {
-      const key = textOf(requirement['key']);
-      const values = strings(requirement['values']);
+      const key = textOrEmpty(requirement['key']);
+      const values = textsOf(requirement['values']);
       switch (requirement['operator']) {
         case 'In':
           return values.length === 1 ? `${key}=${values[0]}` : `${key} in (${values.join(',')})`;
@@ -226,12 +229,4 @@ function labelSelectorText(selector: unknown): string {
       }
     })
     .join(',');
-}
-
-function textOf(value: unknown): string {
-  return typeof value === 'string' ? value : '';
-}
-
-function strings(value: unknown): readonly string[] {
-  return Array.isArray(value) ? value.filter((item): item is string => typeof item === 'string') : [];
 }

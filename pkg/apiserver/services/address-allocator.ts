@@ -1,8 +1,10 @@
-import { canonicalIp, type IpFamily } from '../../api/addresses.ts';
+import { canonicalIp } from '../../api/addresses.ts';
 import { at } from '../../api/behavior.ts';
 import { formatTime } from '../../api/meta/time.ts';
 import { must } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
+import { CodedError } from '../../base/errors.ts';
+import type { IpFamily } from '../../base/ip-address.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { Random } from '../../base/random.ts';
 import { metaText } from '../contracts/object-meta.ts';
@@ -14,13 +16,8 @@ import { ServiceNetworks } from './service-networks.ts';
 
 export type AllocationErrorCode = 'taken' | 'outside' | 'full';
 
-export class AllocationError extends Error {
+export class AllocationError extends CodedError<AllocationErrorCode> {
   override readonly name = 'AllocationError';
-  readonly code: AllocationErrorCode;
-  constructor(code: AllocationErrorCode, message: string) {
-    super(message);
-    this.code = code;
-  }
 }
 
 export interface ServiceName {

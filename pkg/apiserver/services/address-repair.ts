@@ -1,7 +1,8 @@
-import { canonicalIp, ipFamily } from '../../api/addresses.ts';
+import { canonicalIp } from '../../api/addresses.ts';
 import { at } from '../../api/behavior.ts';
 import { metadataOf } from '../../api/meta/accessors.ts';
 import type { Clock } from '../../base/clock.ts';
+import { ipFamily } from '../../base/ip-address.ts';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
 import type { Storage, Stored } from '../storage/storage.ts';
 import {

@@ -1,9 +1,9 @@
-import { ipFamily, type IpFamily } from '../../api/addresses.ts';
 import type { FieldError } from '../../api/behavior.ts';
 import { clusterIpErrors } from '../../api/kinds/core/service-validation.ts';
 import { invalid } from '../../api/field-errors.ts';
 import { isHeadless } from '../../api/service-backends.ts';
 import { withSpec } from '../../api/strategy.ts';
+import { type IpFamily, ipFamily } from '../../base/ip-address.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { ServiceSpec } from '../../generated/types/core-v1.ts';
 import { asService, sameItems } from './service-shape.ts';

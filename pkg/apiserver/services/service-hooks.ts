@@ -1,4 +1,3 @@
-import type { IpFamily } from '../../api/addresses.ts';
 import type { FieldError } from '../../api/behavior.ts';
 import {
   keepAllocatedValues,
@@ -9,6 +8,7 @@ import {
 import { isHeadless } from '../../api/service-backends.ts';
 import { withoutNulls } from '../../api/without-nulls.ts';
 import { withSpec } from '../../api/strategy.ts';
+import type { IpFamily } from '../../base/ip-address.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { ServicePort, ServiceSpec } from '../../generated/types/core-v1.ts';
 import { internalError, invalidObject, plainError } from '../contracts/api-error.ts';

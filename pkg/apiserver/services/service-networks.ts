@@ -1,6 +1,7 @@
-import { ipFamily, parseCidr, type IpFamily } from '../../api/addresses.ts';
+import { parseCidr } from '../../api/addresses.ts';
 import { at } from '../../api/behavior.ts';
 import { must } from '../../base/assert.ts';
+import { type IpFamily, ipFamily } from '../../base/ip-address.ts';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
 import { storageResource } from '../contracts/stored-resources.ts';
 import type { Storage } from '../storage/storage.ts';

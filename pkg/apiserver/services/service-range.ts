@@ -1,5 +1,6 @@
-import { parseCidr, parseIp, canonicalIp, type IpFamily } from '../../api/addresses.ts';
+import { parseCidr, canonicalIp } from '../../api/addresses.ts';
 import { must } from '../../base/assert.ts';
+import { type IpFamily, parseIp } from '../../base/ip-address.ts';
 import { randomInt, type Random } from '../../base/random.ts';
 
 const prefixMinIpv6 = 64;

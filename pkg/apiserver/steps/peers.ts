@@ -1,5 +1,6 @@
 import { at } from '../../api/behavior.ts';
 import type { Clock } from '../../base/clock.ts';
+import { attempt } from '../../base/errors.ts';
 import { linkSignal } from '../../base/signals.ts';
 import type { TraceEvent } from '../../base/tracing/step.ts';
 import { remoteHeaders, type ProxyIdentity } from '../aggregation/remote-server.ts';
@@ -130,11 +131,10 @@ async function rejection({ status, body }: OutgoingResponse): Promise<Error> {
 }
 
 function messageOf(text: string): string {
-  try {
-    return String((JSON.parse(text) as { readonly message?: unknown }).message);
-  } catch {
-    return text.slice(0, errorLengthMax).trim();
-  }
+  return (
+    attempt(() => String((JSON.parse(text) as { readonly message?: unknown }).message)) ??
+    text.slice(0, errorLengthMax).trim()
+  );
 }
 
 /** Yields the complete lines of each chunk. Throws if a line is too long or truncated. */

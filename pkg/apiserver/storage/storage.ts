@@ -1,3 +1,4 @@
+import { CodedError } from '../../base/errors.ts';
 import type { JsonObject } from '../../base/json.ts';
 
 /** Describes where the objects of one resource are stored, and in which version. */
@@ -122,13 +123,8 @@ export interface WatchOptions {
 export type StorageErrorCode =
   'exists' | 'notFound' | 'conflict' | 'compacted' | 'tooNew' | 'tooLarge' | 'unavailable' | 'corrupt';
 
-export class StorageError extends Error {
+export class StorageError extends CodedError<StorageErrorCode> {
   override readonly name = 'StorageError';
-  readonly code: StorageErrorCode;
-  constructor(code: StorageErrorCode, message: string, options?: ErrorOptions) {
-    super(message, options);
-    this.code = code;
-  }
 }
 
 export interface UpdateOptions {

@@ -1,5 +1,6 @@
-import { ipFamily, parseLooseIp, specialIpMessages } from '../../api/addresses.ts';
+import { parseLooseIp, specialIpMessages } from '../../api/addresses.ts';
 import { errorMessage } from '../../base/errors.ts';
+import { ipFamily } from '../../base/ip-address.ts';
 import { badRequest } from '../contracts/api-error.ts';
 import type { Outgoing } from '../contracts/outgoing.ts';
 

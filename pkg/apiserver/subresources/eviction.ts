@@ -1,4 +1,5 @@
 import { at } from '../../api/behavior.ts';
+import { numberAt } from '../../api/columns.ts';
 import { invalid } from '../../api/field-errors.ts';
 import { formatTime } from '../../api/meta/time.ts';
 import { findCondition, isConditionTrue, setCondition, type ConditionLike } from '../../api/meta/conditions.ts';
@@ -46,11 +47,6 @@ const unreadable = 'ignoreStoreReadErrorWithClusterBreakingPotential';
 /** Matches upstream. An attempt fails only if another client has changed the pod. */
 const attemptsMax = 20;
 const rejection = "Cannot evict pod as it would violate the pod's disruption budget.";
-
-function numberAt(object: JsonObject, ...path: readonly string[]): number {
-  const value = at(object, ...path);
-  return typeof value === 'number' ? value : 0;
-}
 
 /** Pods that are not running can be evicted regardless of the budget. */
 function needsNoBudget(pod: JsonObject): boolean {

@@ -2,6 +2,7 @@ import { createServer, type Server } from 'node:https';
 import type { IncomingHttpHeaders } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { TLSSocket } from 'node:tls';
+import { listen } from '../../base/http/listen.ts';
 import { createCa, createCertificate, type KeyPair } from '../../pki/certificates.ts';
 
 export interface PeerRequest {
@@ -48,9 +49,7 @@ export class HttpsPeer {
       requestCert: true,
       rejectUnauthorized: false,
     });
-    await new Promise<void>((resolve) => {
-      server.listen(0, '127.0.0.1', resolve);
-    });
+    await listen(server, { host: '127.0.0.1', port: 0 });
     const peer = new HttpsPeer(ca, server);
     server.on('request', (request, response) => {
       const chunks: Buffer[] = [];

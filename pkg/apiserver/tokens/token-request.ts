@@ -1,6 +1,7 @@
 import { formatTime } from '../../api/meta/time.ts';
 import { at } from '../../api/behavior.ts';
 import { invalid } from '../../api/field-errors.ts';
+import { textsOf } from '../../api/structural/schema.ts';
 import { isJsonNumber, isJsonObject, type JsonObject } from '../../base/json.ts';
 import type { HandlerRequest, VirtualResource } from '../contracts/handlers.ts';
 import { type ApiError, badRequest, conflict, invalidObject, notFound, resourceName } from '../contracts/api-error.ts';
@@ -55,7 +56,7 @@ export class TokenRequestResource implements VirtualResource {
     const granted =
       this.#config.maxExpirationSeconds > 0 ? Math.min(seconds, this.#config.maxExpirationSeconds) : seconds;
     if (granted < seconds) warn(`requested expiration of ${seconds} seconds shortened to ${granted} seconds`);
-    const requestedAudiences = strings(at(body, 'spec', 'audiences'));
+    const requestedAudiences = textsOf(at(body, 'spec', 'audiences'));
     const audiences = requestedAudiences.length === 0 ? this.#config.audiences : requestedAudiences;
     const issuedMs = this.#deps.clock.nowMs();
     const token = await this.#sign(
@@ -172,10 +173,6 @@ function checkLifetime(seconds: number): void {
 
 function identity(object: JsonObject): { readonly name: string; readonly uid: string } {
   return { name: String(at(object, 'metadata', 'name')), uid: String(at(object, 'metadata', 'uid')) };
-}
-
-function strings(value: unknown): readonly string[] {
-  return Array.isArray(value) ? value.filter((item): item is string => typeof item === 'string') : [];
 }
 
 /** Returns `group/version, Kind=K` as upstream prints it, with an empty group for core. */

@@ -1,13 +1,15 @@
 import { randomInt } from 'node:crypto';
-import { createServer } from 'node:net';
+import { createServer, type ListenOptions } from 'node:net';
 
-export function isFreePort(port: number): Promise<boolean> {
+export function canListen(at: ListenOptions): Promise<boolean> {
   return new Promise((resolve) => {
     const server = createServer();
     server.once('error', () => resolve(false));
-    server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
+    server.listen(at, () => server.close(() => resolve(true)));
   });
 }
+
+export const isFreePort = (port: number): Promise<boolean> => canListen({ port, host: '127.0.0.1' });
 
 /**
  * Returns a free, unreserved port of 127.0.0.1, or undefined after 100 attempts. It is random, so that concurrent

@@ -14,6 +14,7 @@ import { serveInOrder } from './http-order.ts';
 import type { Runnable } from '../lifecycle.ts';
 import type { MetricsPage, Registry } from '../metrics/registry.ts';
 import { aborted } from '../signals.ts';
+import { listen } from './listen.ts';
 
 /**
  * How long a server keeps an idle connection open. Clients such as metrics-server return every 15 seconds, which
@@ -71,10 +72,7 @@ export class HealthServer implements Runnable {
         : createTls({ ...kept, ...tls, requestCert: admission !== undefined, rejectUnauthorized: false }, listener);
     serveInOrder(server);
     endStalledClients(server);
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', reject);
-      server.listen(port, address, resolve);
-    });
+    await listen(server, { port, host: address });
     await aborted(signal);
     server.closeAllConnections();
     await new Promise<void>((resolve) => {

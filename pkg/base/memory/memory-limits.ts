@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
+import { attempt } from '../errors.ts';
 
 export interface MemoryLimits {
   /** The limit of V8's old generation. The process crashes when its live objects exceed it. */
@@ -53,9 +54,5 @@ export function cgroupLimitBytes(read: (file: string) => string): number {
 }
 
 function readIfPresent(file: string): string {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch {
-    return '';
-  }
+  return attempt(() => readFileSync(file, 'utf8')) ?? '';
 }

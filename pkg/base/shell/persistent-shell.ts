@@ -1,9 +1,11 @@
 import { spawn } from 'node:child_process';
-import { accessSync, constants, mkdtempSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { Writable } from 'node:stream';
+import { attempt } from '../errors.ts';
+import { canAccess } from '../files/can-access.ts';
 import { shellQuote } from './quote.ts';
 
 export interface ShellResult {
@@ -67,7 +69,7 @@ export class PersistentShell {
     const known = this.#paths.get(command);
     if (known !== undefined || command.includes('/')) return known ?? command;
     const files = (process.env['PATH'] ?? '').split(':').map((directory) => path.join(directory, command));
-    const found = files.find(isExecutable);
+    const found = files.find((file) => canAccess(file, 'execute'));
     if (found !== undefined) this.#paths.set(command, found);
     return found ?? command;
   }
@@ -112,23 +114,10 @@ export class PersistentShell {
   }
 }
 
-function isExecutable(file: string): boolean {
-  try {
-    accessSync(file, constants.X_OK);
-    return true;
-  } catch {
-    return false;
-  }
-}
-
 /**
  * Prefers /run, which is in memory and so leaves nothing behind after a power loss. It is writable only by root, and
  * not in every container.
  */
 function privateDirectory(): string {
-  try {
-    return mkdtempSync('/run/commands-');
-  } catch {
-    return mkdtempSync(path.join(tmpdir(), 'commands-'));
-  }
+  return attempt(() => mkdtempSync('/run/commands-')) ?? mkdtempSync(path.join(tmpdir(), 'commands-'));
 }

@@ -1,15 +1,8 @@
+import { formatIp, isMappedIpv4 } from '../../base/ip-address.ts';
 import { type Library, declare, memberOverload, overload } from '../functions.ts';
 import { boolType, intType, opaqueType, stringType } from '../types.ts';
 import { CelOpaque, type CelValue, Failure, type Outcome } from '../values.ts';
-import {
-  type Prefix,
-  formatAddress,
-  isMappedV4,
-  maskAddress,
-  parseAddress,
-  parsePrefix,
-  prefixContains,
-} from './addresses.ts';
+import { type Prefix, maskAddress, parseAddress, parsePrefix, prefixContains } from './addresses.ts';
 
 export const ipType = opaqueType('net.IP');
 export const cidrType = opaqueType('net.CIDR');
@@ -27,7 +20,7 @@ class Address {
   }
 
   equals(other: unknown): boolean {
-    return other instanceof Address && formatAddress(this.bytes) === formatAddress(other.bytes);
+    return other instanceof Address && formatIp(this.bytes) === formatIp(other.bytes);
   }
 }
 
@@ -43,7 +36,7 @@ class Network {
   }
 
   get text(): string {
-    return `${formatAddress(this.prefix.address)}/${this.prefix.length}`;
+    return `${formatIp(this.prefix.address)}/${this.prefix.length}`;
   }
 
   equals(other: unknown): boolean {
@@ -57,7 +50,7 @@ function ip(text: string): Outcome {
     return new Failure(
       `IP Address "${text}" parse error during conversion from string: ParseAddr("${text}"): unable to parse IP`,
     );
-  if (isMappedV4(bytes)) return new Failure(`IPv4-mapped IPv6 address ${JSON.stringify(text)} is not allowed`);
+  if (isMappedIpv4(bytes)) return new Failure(`IPv4-mapped IPv6 address ${JSON.stringify(text)} is not allowed`);
   return new CelOpaque(ipType.name, new Address(bytes));
 }
 
@@ -67,7 +60,7 @@ function cidr(text: string): Outcome {
     return new Failure(
       `network address parse error during conversion from string: netip.ParsePrefix("${text}"): invalid CIDR address`,
     );
-  if (isMappedV4(prefix.address)) return new Failure('IPv4-mapped IPv6 address is not allowed');
+  if (isMappedIpv4(prefix.address)) return new Failure('IPv4-mapped IPv6 address is not allowed');
   return new CelOpaque(cidrType.name, new Network(prefix));
 }
 
@@ -110,7 +103,7 @@ function isGlobalUnicast(bytes: Uint8Array): boolean {
 
 function isCanonical(text: string): Outcome {
   const parsed = ip(text);
-  return parsed instanceof Failure ? parsed : formatAddress(bytesOf(parsed as CelValue)) === text;
+  return parsed instanceof Failure ? parsed : formatIp(bytesOf(parsed as CelValue)) === text;
 }
 
 function containsIp(network: CelValue, other: CelValue): Outcome {
@@ -135,7 +128,7 @@ function test(name: string, holds: (bytes: Uint8Array) => boolean): Library[numb
 
 function show(value: CelValue): string {
   const content = value instanceof CelOpaque ? value.content : undefined;
-  return content instanceof Network ? content.text : formatAddress(bytesOf(value));
+  return content instanceof Network ? content.text : formatIp(bytesOf(value));
 }
 
 /** IP addresses and networks. */

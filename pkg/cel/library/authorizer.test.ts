@@ -1,11 +1,13 @@
 import { describe, expect, test } from '@jest/globals';
-import { evaluateAuthorized } from '../authorized-evaluation.ts';
+
 import { compile } from '../compile.ts';
 import { declareEnvironment } from '../environment.ts';
 import {
   type AuthorizationCheck,
+  type AuthorizationDecision,
   authorizerType,
   authorizerValue,
+  PendingAuthorization,
   requestResourceValue,
   resourceCheckType,
 } from './authorizer.ts';
@@ -68,28 +70,21 @@ describe('authorizer', () => {
     ).toMatchObject({ code: 'cost' });
   });
 
-  test('an asynchronous authorizer is called once per check', async () => {
-    const requested: string[] = [];
+  test('an evaluation stops at each check without a result, and continues once it has one', () => {
+    const known = new Map<string, AuthorizationDecision>();
     const program = compile(
       "authorizer.requestResource.check('update').allowed() && authorizer.path('/a').check('get').reason() == 'no' && authorizer.path('/a').check('get').errored()",
       environment,
     );
-    const outcome = await evaluateAuthorized({
-      program,
-      bindings: (host) => ({
-        authorizer: authorizerValue(host),
-        'authorizer.requestResource': requestResourceValue(host, { group: '', resource: 'pods' }),
-      }),
-      authorize: (question) => {
-        requested.push(question.path ?? question.resource?.resource ?? '');
-        return Promise.resolve(
-          question.path === undefined
-            ? { allowed: true, reason: '' }
-            : { allowed: false, reason: 'no', error: 'broken' },
-        );
-      },
-    });
-    expect(outcome).toMatchObject({ kind: 'value', value: true });
-    expect(requested).toEqual(['pods', '/a']);
+    const host = (question: AuthorizationCheck) => known.get(question.path ?? question.resource?.resource ?? '');
+    const bindings = {
+      authorizer: authorizerValue(host),
+      'authorizer.requestResource': requestResourceValue(host, { group: '', resource: 'pods' }),
+    };
+    expect(() => program.tryEvaluate(bindings)).toThrow(PendingAuthorization);
+    known.set('pods', { allowed: true, reason: '' });
+    expect(() => program.tryEvaluate(bindings)).toThrow(PendingAuthorization);
+    known.set('/a', { allowed: false, reason: 'no', error: 'broken' });
+    expect(program.tryEvaluate(bindings)).toMatchObject({ kind: 'value', value: true });
   });
 });

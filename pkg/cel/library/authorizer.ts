@@ -36,7 +36,7 @@ export interface AuthorizationDecision {
 
 /**
  * Returns the result of a check, or undefined when it is not known yet. The evaluation then throws
- * `PendingAuthorization`, and `evaluateAuthorized` starts it again with the result.
+ * `PendingAuthorization`, and the caller starts it again with the result.
  */
 export type AuthorizationHost = (question: AuthorizationCheck) => AuthorizationDecision | undefined;
 
@@ -45,7 +45,7 @@ export class PendingAuthorization extends Error {
   readonly question: AuthorizationCheck;
 
   constructor(question: AuthorizationCheck) {
-    super('an authorization check has to be awaited: evaluate with evaluateAuthorized');
+    super('an authorization check has to be awaited');
     this.question = question;
   }
 }

@@ -1,26 +1,4 @@
-const reserved = new Set([
-  'true',
-  'false',
-  'null',
-  'in',
-  'as',
-  'break',
-  'const',
-  'continue',
-  'else',
-  'for',
-  'function',
-  'if',
-  'import',
-  'let',
-  'loop',
-  'package',
-  'namespace',
-  'return',
-  'var',
-  'void',
-  'while',
-]);
+import { reservedWords } from '../syntax/reserved-words.ts';
 
 const sequences: Readonly<Record<string, string>> = {
   __: '__underscores__',
@@ -36,6 +14,6 @@ const sequences: Readonly<Record<string, string>> = {
  */
 export function escapeFieldName(property: string): string | undefined {
   if (property === '' || /^[0-9]/.test(property) || !/^[A-Za-z0-9_.\-/]+$/.test(property)) return undefined;
-  if (reserved.has(property)) return `__${property}__`;
+  if (reservedWords.has(property)) return `__${property}__`;
   return property.replace(/__|[.\-/]/g, (sequence) => sequences[sequence] ?? sequence);
 }

@@ -55,27 +55,7 @@ const keywords = new Map<string, TokenKind>([
   ['null', 'null'],
   ['in', 'in'],
 ]);
-const twoCharacters = new Set<string>(['==', '!=', '<=', '>=', '&&', '||']);
-const oneCharacter = new Set<string>([
-  '<',
-  '>',
-  '[',
-  ']',
-  '{',
-  '}',
-  '(',
-  ')',
-  '.',
-  ',',
-  '-',
-  '!',
-  '?',
-  ':',
-  '+',
-  '*',
-  '/',
-  '%',
-]);
+const symbols = new Set<string>(tokenKinds.filter((kind) => !/\w/.test(kind)));
 
 /** Characters that are always a token of their own. */
 const lonePunctuation = new Set<string>(['[', ']', '{', '}', '(', ')', ',', '-', '?', ':', '+', '*', '/', '%']);
@@ -131,9 +111,9 @@ function readToken(source: string, at: number): Token | number {
   const escaped = matchAt(escapedIdentifier, source, at);
   if (escaped !== undefined) return make('ESC_IDENTIFIER', escaped);
   const two = source.slice(at, at + 2);
-  if (twoCharacters.has(two)) return make(two as TokenKind, two);
+  if (symbols.has(two)) return make(two as TokenKind, two);
   const one = source.charAt(at);
-  if (oneCharacter.has(one)) return make(one as TokenKind, one);
+  if (symbols.has(one)) return make(one as TokenKind, one);
   return afterUnknown(source, at);
 }
 

@@ -3,6 +3,7 @@ import { type Token, type TokenKind, tokenize } from './lexer.ts';
 import { parseDoubleLiteral, parseIntLiteral, parseUintLiteral, unquoteBytes, unquoteString } from './literals.ts';
 import { type MacroSet, expandMacro } from './macros.ts';
 import { Problems } from './problems.ts';
+import { reservedWords } from './reserved-words.ts';
 import { SyntaxStop, TokenStream } from './token-stream.ts';
 import { CelUint, type CelValue } from '../values.ts';
 
@@ -68,30 +69,6 @@ const relations: Readonly<Partial<Record<TokenKind, string>>> = {
 };
 const products: Readonly<Partial<Record<TokenKind, string>>> = { '*': '_*_', '/': '_/_', '%': '_%_' };
 const sums: Readonly<Partial<Record<TokenKind, string>>> = { '+': '_+_', '-': '_-_' };
-
-const reserved = new Set([
-  'as',
-  'break',
-  'const',
-  'continue',
-  'else',
-  'false',
-  'for',
-  'function',
-  'if',
-  'import',
-  'in',
-  'let',
-  'loop',
-  'package',
-  'namespace',
-  'null',
-  'return',
-  'true',
-  'var',
-  'void',
-  'while',
-]);
 
 /** Parses an expression and expands its macros. Throws CelError `syntax`. */
 export function parse(source: string, macros: MacroSet): Expr {
@@ -310,7 +287,7 @@ class Parser {
     const message = this.#messageName();
     if (message !== undefined) return this.#struct(message);
     const name = this.#tokens.take();
-    if (reserved.has(name.text)) this.#problems.report(first.start, `reserved identifier: ${name.text}`);
+    if (reservedWords.has(name.text)) this.#problems.report(first.start, `reserved identifier: ${name.text}`);
     const text = (dot === undefined ? '' : '.') + name.text;
     if (!this.#tokens.is('(')) return { kind: 'ident', position: name.start, name: text };
     const open = this.#tokens.take();

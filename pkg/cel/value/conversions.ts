@@ -1,3 +1,4 @@
+import { attempt } from '../../base/errors.ts';
 import { fitsInt64, fitsUint64 } from '../numbers.ts';
 import { runtimeTypeName } from '../type-names.ts';
 import { CelDuration, CelTimestamp, CelTypeValue, CelUint, type CelValue, Failure, type Outcome } from '../values.ts';
@@ -95,11 +96,7 @@ function objectToText(value: CelValue): Outcome {
   if (value instanceof CelDuration) return formatDuration(value.nanos);
   if (value instanceof CelTypeValue) return value.name;
   if (!(value instanceof Uint8Array)) return impossible(value, 'string');
-  try {
-    return utf8.decode(value);
-  } catch {
-    return new Failure('invalid UTF-8 in bytes, cannot convert to string');
-  }
+  return attempt(() => utf8.decode(value)) ?? new Failure('invalid UTF-8 in bytes, cannot convert to string');
 }
 
 export function toBytes(value: CelValue): Outcome {

@@ -1,7 +1,8 @@
 import { createServer, type Server } from 'node:http';
-import type { AddressInfo, Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { readJson } from '../../api/decode/json-text.ts';
 import type { Clock } from '../../base/clock.ts';
+import { listen } from '../../base/http/listen.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import type { Random } from '../../base/random.ts';
@@ -93,11 +94,7 @@ export class FakeApiServer {
       this.#sockets.add(socket);
       socket.once('close', () => this.#sockets.delete(socket));
     });
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', reject);
-      server.listen(this.#port, '127.0.0.1', resolve);
-    });
-    this.#port = (server.address() as AddressInfo).port;
+    this.#port = await listen(server, { port: this.#port, host: '127.0.0.1' });
     this.#server = server;
   }
 

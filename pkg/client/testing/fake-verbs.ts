@@ -1,3 +1,6 @@
+import { applyJsonPatch } from '../../api/patch/json-patch.ts';
+import { applyMergePatch } from '../../api/patch/merge-patch.ts';
+import { errorMessage } from '../../base/errors.ts';
 import type { JsonObject, JsonValue } from '../../base/json.ts';
 import { formatFieldErrors } from '../../api/field-errors.ts';
 import { event } from '../../api/kinds/core/event.ts';
@@ -6,8 +9,9 @@ import { applyStrategicMergePatch } from '../../api/patch/strategic-merge.ts';
 import { matchesFields, parseFieldSelector } from '../../api/selectors/field-selector.ts';
 import { matchesLabels } from '../../api/selectors/label-selector.ts';
 import { parseLabelSelector } from '../../api/selectors/parse-label-selector.ts';
+import type { KindRow } from '../../generated/schema-types.ts';
+import { typeNames } from '../../generated/schema.ts';
 import type { DeleteOptions, LabelSelector } from '../../generated/types/meta-v1.ts';
-import { jsonPatch, mergePatch, typeOfKind } from './fake-patch.ts';
 import { qualified, FakeStatusError, type FakeCollection, type FakeStore, type StoredObject } from './fake-store.ts';
 
 export interface Target {
@@ -159,18 +163,7 @@ function selectParts(
 export function patchObject(store: FakeStore, target: Target, contentType: string, body: JsonValue): StoredObject {
   const { collection, subresource } = target;
   const old = store.get(collection, keyOf(target));
-  const { group, version, kind } = collection.row;
-  const next = contentType.startsWith('application/json-patch')
-    ? jsonPatch(old, body as never)
-    : // With one field manager that never removes fields, apply is the same as merge.
-      contentType.startsWith('application/merge-patch') || contentType.startsWith('application/apply-patch')
-      ? mergePatch(old, body)
-      : contentType.startsWith('application/strategic-merge-patch')
-        ? strategicPatch(typeOfKind(group, version, kind), old, body)
-        : undefined;
-  if (next === undefined)
-    throw new FakeStatusError(415, 'UnsupportedMediaType', `the fake API server does not support ${contentType}`);
-  const object = next as StoredObject;
+  const object = patched(old, collection.row, contentType, body) as StoredObject;
   if (object.metadata.uid !== old.metadata.uid)
     throw new FakeStatusError(
       409,
@@ -186,7 +179,24 @@ export function patchObject(store: FakeStore, target: Target, contentType: strin
   return store.put(collection, keyOf(target), selectParts(collection, subresource, old, object));
 }
 
-function strategicPatch(type: string | undefined, old: StoredObject, patch: JsonValue): JsonObject {
+function patched(
+  old: StoredObject,
+  { group, version, kind }: KindRow,
+  contentType: string,
+  patch: JsonValue,
+): JsonObject {
+  // With one field manager that never removes fields, apply is the same as merge.
+  if (/^application\/(merge|apply)-patch/.test(contentType)) return applyMergePatch(old, patch);
+  if (contentType.startsWith('application/json-patch')) {
+    try {
+      return applyJsonPatch(old, patch);
+    } catch (err) {
+      throw new FakeStatusError(422, 'Invalid', errorMessage(err));
+    }
+  }
+  if (!contentType.startsWith('application/strategic-merge-patch'))
+    throw new FakeStatusError(415, 'UnsupportedMediaType', `the fake API server does not support ${contentType}`);
+  const type = typeNames[`${group}/${version}/${kind}`];
   if (type === undefined)
     throw new FakeStatusError(415, 'UnsupportedMediaType', 'custom objects have no strategic merge patch');
   return applyStrategicMergePatch(old, patch, type);

@@ -1,4 +1,5 @@
-import { cidrContains, formatIp, formatNetwork, parseCidr } from '../../api/addresses.ts';
+import { cidrContains, formatNetwork, parseCidr } from '../../api/addresses.ts';
+import { formatIp } from '../../base/ip-address.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { podNetworkCidr } from '../contracts/topology.ts';
 import { lastArg, type ComponentSettings } from './component-settings.ts';

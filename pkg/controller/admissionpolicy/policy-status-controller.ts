@@ -1,6 +1,6 @@
 import { customVersions, typeCheck } from '../../api/kinds/admissionregistration/type-check.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { ClientError } from '../../client/client-error.ts';
+import { readOrUndefined } from '../../client/client-error.ts';
 import { validatingAdmissionPolicies } from '../../client/resources.ts';
 import type { ControllerFactory } from '../contracts.ts';
 import { ControllerLoop, enqueueChanges } from '../loop.ts';
@@ -13,14 +13,8 @@ import { ControllerLoop, enqueueChanges } from '../loop.ts';
 export const policyStatusController: ControllerFactory = (context) => {
   const informer = context.informers.informer(validatingAdmissionPolicies);
   /** Undefined if the group version is not served. */
-  const published = async (version: string, signal: AbortSignal): Promise<JsonObject | undefined> => {
-    try {
-      return await context.client.raw<JsonObject>('GET', `/openapi/v3/apis/${version}`, undefined, { signal });
-    } catch (err) {
-      if (err instanceof ClientError && err.code === 'notFound') return undefined;
-      throw err;
-    }
-  };
+  const published = (version: string, signal: AbortSignal): Promise<JsonObject | undefined> =>
+    readOrUndefined(context.client.raw<JsonObject>('GET', `/openapi/v3/apis/${version}`, undefined, { signal }));
   const loop = new ControllerLoop(context, {
     name: 'validatingadmissionpolicy-status-controller',
     waitFor: [informer],

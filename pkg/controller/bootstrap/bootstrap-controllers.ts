@@ -1,13 +1,12 @@
-import { hasCode } from '../../client/client-error.ts';
 import type { Informer } from '../../client/informer.ts';
 import { keyOf } from '../../client/resource.ts';
 import { configMaps, secrets } from '../../client/resources.ts';
 import type { Secret } from '../../generated/types/core-v1.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
+import { expiryLoop } from '../expiry-loop.ts';
 import { ControllerLoop, enqueueChanges } from '../loop.ts';
 import { bootstrapToken, bootstrapTokenType, expirationMs, signedClusterInfo } from './bootstrap-tokens.ts';
 import { sameTyped } from '../../base/same-json.ts';
-import { splitKey } from '../../api/meta/accessors.ts';
 
 const tokenSecrets = { namespace: 'kube-system', fieldSelector: `type=${bootstrapTokenType}` };
 const clusterInfo = 'kube-public/cluster-info';
@@ -49,25 +48,5 @@ export const bootstrapSignerController: ControllerFactory = (context) => {
 };
 
 /** Removes bootstrap tokens that have expired. */
-export const tokenCleanerController: ControllerFactory = (context) => {
-  const tokens = tokenInformer(context);
-  const loop = new ControllerLoop(context, {
-    name: 'token-cleaner-controller',
-    waitFor: [tokens],
-    reconcile: async (key, signal) => {
-      const secret = tokens.get(key);
-      const expiresMs = secret === undefined ? undefined : expirationMs(secret);
-      if (secret === undefined || expiresMs === undefined) return undefined;
-      const leftMs = expiresMs - context.clock.nowMs();
-      if (leftMs > 0) return { requeueAfterMs: leftMs };
-      await context.client
-        .delete(secrets, splitKey(key), { preconditions: { uid: secret.metadata.uid } }, { signal })
-        .catch((err: unknown) => {
-          if (!hasCode(err, 'notFound')) throw err;
-        });
-      return undefined;
-    },
-  });
-  enqueueChanges(tokens, loop.queue, keyOf);
-  return loop;
-};
+export const tokenCleanerController: ControllerFactory = (context) =>
+  expiryLoop(context, tokenInformer(context), { name: 'token-cleaner-controller', expiresAtMs: expirationMs });

@@ -1,9 +1,9 @@
 import { controllerOf, isControlledBy, splitKey } from '../../api/meta/accessors.ts';
 import { isConditionTrue } from '../../api/meta/conditions.ts';
 import { formatTime, parseTime } from '../../api/meta/time.ts';
-import { errorMessage } from '../../base/errors.ts';
+import { attempt, errorMessage } from '../../base/errors.ts';
 import type { ReconcileResult } from '../../base/workqueue.ts';
-import { hasCode, isNamespaceTerminating } from '../../client/client-error.ts';
+import { hasCode, ignoreCodes, isNamespaceTerminating } from '../../client/client-error.ts';
 import { type EventRecorder, referenceTo } from '../../client/event-recorder.ts';
 import { keyOf, type NewObject, type Persisted } from '../../client/resource.ts';
 import { cronJobs, jobs } from '../../client/resources.ts';
@@ -57,11 +57,7 @@ export const cronJobController: ControllerFactory = (context) => {
  */
 function waitOf({ metadata, spec, status }: Persisted<CronJob>, nowMs: number): number | undefined {
   const lastMs = parseTime(status?.lastScheduleTime ?? metadata.creationTimestamp) ?? 0;
-  try {
-    return nextSyncMs(parseSchedule(spec.schedule, spec.timeZone), lastMs, nowMs);
-  } catch {
-    return 0;
-  }
+  return attempt(() => nextSyncMs(parseSchedule(spec.schedule, spec.timeZone), lastMs, nowMs)) ?? 0;
 }
 
 function finishedCondition({ status }: Persisted<Job>): 'Complete' | 'Failed' | undefined {
@@ -195,10 +191,7 @@ class CronJobSync {
     key: { readonly namespace?: string | undefined; readonly name: string },
     signal: AbortSignal,
   ): Promise<Persisted<Job> | undefined> {
-    return this.#context.client.get(jobs, key, { signal }).catch((err: unknown) => {
-      if (hasCode(err, 'notFound')) return undefined;
-      throw err;
-    });
+    return this.#context.client.get(jobs, key, { signal }).catch(ignoreCodes('notFound'));
   }
 
   /** Returns the oldest jobs with this outcome beyond the history limit. */

@@ -1,3 +1,5 @@
+import { getOrCompute } from '../../base/collections/get-or-compute.ts';
+
 export interface LocalTime {
   readonly year: number;
   /** 1 is January. */
@@ -28,13 +30,11 @@ export class ZoneClock {
 
   /** `zone` is an IANA name; undefined means this process's own time zone. Throws RangeError when it is unknown. */
   static of(zone: string | undefined): ZoneClock {
-    const known = this.#known.get(zone);
-    if (known !== undefined) return known;
-    const clock = new ZoneClock(
-      zone === undefined ? (ms) => -new Date(ms).getTimezoneOffset() * 60_000 : offsetReader(zone),
+    return getOrCompute(
+      this.#known,
+      zone,
+      () => new ZoneClock(zone === undefined ? (ms) => -new Date(ms).getTimezoneOffset() * 60_000 : offsetReader(zone)),
     );
-    this.#known.set(zone, clock);
-    return clock;
   }
 
   offsetMs(ms: number): number {

@@ -13,6 +13,7 @@ import type {
   CertificateSigningRequestCondition,
 } from '../../generated/types/certificates-v1.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
+import { expiryLoop } from '../expiry-loop.ts';
 import { ControllerLoop, enqueueChanges } from '../loop.ts';
 import { grantFor } from './grant.ts';
 import { expiryMs, isDecided, isIssued, pemOf, requestCondition } from './csr-state.ts';
@@ -201,24 +202,8 @@ function failedCondition(message: string, nowMs: number): CertificateSigningRequ
 }
 
 /** Removes requests one hour after they were decided, and undecided ones after a day. */
-export const csrCleaningController: ControllerFactory = (context) => {
-  const requests = context.informers.informer(certificateSigningRequests);
-  const loop = new ControllerLoop(context, {
+export const csrCleaningController: ControllerFactory = (context) =>
+  expiryLoop(context, context.informers.informer(certificateSigningRequests), {
     name: 'certificatesigningrequest-cleaner-controller',
-    waitFor: [requests],
-    reconcile: async (name, signal) => {
-      const csr = requests.get(name);
-      if (csr === undefined) return undefined;
-      const leftMs = expiryMs(csr) - context.clock.nowMs();
-      if (leftMs > 0) return { requeueAfterMs: leftMs };
-      await context.client
-        .delete(certificateSigningRequests, { name }, { preconditions: { uid: csr.metadata.uid } }, { signal })
-        .catch((err: unknown) => {
-          if (!hasCode(err, 'notFound')) throw err;
-        });
-      return undefined;
-    },
+    expiresAtMs: expiryMs,
   });
-  enqueueChanges(requests, loop.queue, keyOf);
-  return loop;
-};

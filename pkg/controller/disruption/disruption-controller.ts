@@ -3,7 +3,7 @@ import { formatTime } from '../../api/meta/time.ts';
 import { selectorMatches } from '../../api/selectors/label-selector.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { runServices } from '../../base/lifecycle.ts';
-import { hasCode } from '../../client/client-error.ts';
+import { ignoreCodes } from '../../client/client-error.ts';
 import { keyOf } from '../../client/resource.ts';
 import { podDisruptionBudgets, pods } from '../../client/resources.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
@@ -118,10 +118,8 @@ async function write(
   signal: AbortSignal,
 ): Promise<void> {
   if (equalStatus(budget.status, status)) return;
-  try {
-    // Carries the resourceVersion that was read, so that an eviction granted in the meantime is not overwritten.
-    await context.client.update(podDisruptionBudgets, { ...budget, status }, { subresource: 'status', signal });
-  } catch (err) {
-    if (!hasCode(err, 'notFound')) throw err;
-  }
+  // Carries the resourceVersion that was read, so that an eviction granted in the meantime is not overwritten.
+  await context.client
+    .update(podDisruptionBudgets, { ...budget, status }, { subresource: 'status', signal })
+    .catch(ignoreCodes('notFound'));
 }

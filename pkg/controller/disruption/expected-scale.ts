@@ -1,6 +1,6 @@
 import { controllerOf } from '../../api/meta/accessors.ts';
 import type { ApiClient } from '../../client/api-client.ts';
-import { hasCode } from '../../client/client-error.ts';
+import { ignoreCodes } from '../../client/client-error.ts';
 import type { AnyInformer } from '../../client/informer.ts';
 import type { ApiObject } from '../../client/resource.ts';
 import { deployments, replicaSets, replicationControllers, statefulSets } from '../../client/resources.ts';
@@ -72,10 +72,7 @@ export class ExpectedScale {
     if (served === undefined) throw new Error(`no matches for kind "${kind}" in version "${apiVersion}"`);
     if (!served.scales) throw new Error(`${served.resource} does not implement the scale subresource`);
     const path = scalePath(served, namespace, name);
-    const scale = await this.#client.raw<Scale>('GET', path, undefined, { signal }).catch((err: unknown) => {
-      if (hasCode(err, 'notFound')) return undefined;
-      throw err;
-    });
+    const scale = await this.#client.raw<Scale>('GET', path, undefined, { signal }).catch(ignoreCodes('notFound'));
     return scale?.metadata?.uid === uid ? { uid, replicas: scale.spec.replicas ?? 0 } : undefined;
   }
 }

@@ -1,6 +1,6 @@
 import { headlessLabel, isHeadless } from '../../api/service-backends.ts';
 import { errorMessage } from '../../base/errors.ts';
-import { hasCode, isNamespaceTerminating } from '../../client/client-error.ts';
+import { hasCode, ignoreCodes, isNamespaceTerminating } from '../../client/client-error.ts';
 import { keyOf, type NewObject } from '../../client/resource.ts';
 import { endpoints, pods, services } from '../../client/resources.ts';
 import type { Endpoints, Service } from '../../generated/types/core-v1.ts';
@@ -139,7 +139,5 @@ async function remove(context: ControllerContext, current: Endpoints | undefined
   if (current === undefined) return;
   await context.client
     .delete(endpoints, splitKey(keyOf(current)), { preconditions: { uid: current.metadata.uid } }, { signal })
-    .catch((err: unknown) => {
-      if (!hasCode(err, 'notFound')) throw err;
-    });
+    .catch(ignoreCodes('notFound'));
 }

@@ -3,7 +3,7 @@ import type { Runnable } from '../../base/lifecycle.ts';
 import { runServices } from '../../base/lifecycle.ts';
 import { type Reconcile, type ReconcileResult, WorkQueue } from '../../base/workqueue.ts';
 import type { ApiClient } from '../../client/api-client.ts';
-import { ClientError, hasCode } from '../../client/client-error.ts';
+import { ClientError, ignoreCodes } from '../../client/client-error.ts';
 import type { EventRecorder } from '../../client/event-recorder.ts';
 import type { ApiObject, ObjectKey, Resource } from '../../client/resource.ts';
 import type { OwnerReference } from '../../generated/types/meta-v1.ts';
@@ -264,16 +264,11 @@ class GarbageCollector implements Runnable {
   }
 
   async #read(resource: Resource, key: ObjectKey, signal: AbortSignal): Promise<ApiObject | undefined> {
-    return this.#client.get(resource, key, { signal }).catch((err: unknown) => {
-      if (hasCode(err, 'notFound')) return undefined;
-      throw err;
-    });
+    return this.#client.get(resource, key, { signal }).catch(ignoreCodes('notFound'));
   }
 
   async #ignoreNotFound(request: Promise<unknown>): Promise<void> {
-    await request.catch((err: unknown) => {
-      if (!hasCode(err, 'notFound')) throw err;
-    });
+    await request.catch(ignoreCodes('notFound'));
   }
 }
 

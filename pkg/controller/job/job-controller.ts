@@ -2,7 +2,7 @@ import type { Runnable } from '../../base/lifecycle.ts';
 import type { ReconcileResult } from '../../base/workqueue.ts';
 import { controllerOf, splitKey } from '../../api/meta/accessors.ts';
 import { requirementsOfSelector } from '../../api/selectors/label-selector.ts';
-import { hasCode, readOrUndefined, isNamespaceTerminating } from '../../client/client-error.ts';
+import { hasCode, ignoreCodes, readOrUndefined, isNamespaceTerminating } from '../../client/client-error.ts';
 import type { EventRecorder } from '../../client/event-recorder.ts';
 import type { Informer } from '../../client/informer.ts';
 import { keyOf, type NewObject, type Persisted } from '../../client/resource.ts';
@@ -234,10 +234,7 @@ class JobController implements Runnable {
         ? undefined
         : await this.#context.client
             .get(jobs, { namespace: pod.metadata.namespace, name: owner.name }, { signal })
-            .catch((err: unknown) => {
-              if (hasCode(err, 'notFound')) return undefined;
-              throw err;
-            });
+            .catch(ignoreCodes('notFound'));
     // Guarded by the resourceVersion: a job may be adopting the pod right now, and would never count it without the
     // finalizer.
     if (job === undefined || job.metadata.uid !== owner?.uid)

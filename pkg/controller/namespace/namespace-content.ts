@@ -1,6 +1,6 @@
 import { errorMessage } from '../../base/errors.ts';
 import type { ApiClient } from '../../client/api-client.ts';
-import { ClientError, hasCode } from '../../client/client-error.ts';
+import { ClientError, hasCode, ignoreCodes } from '../../client/client-error.ts';
 import { discoverResources, type ListedResource } from '../../client/discovery.ts';
 import type { ApiObject } from '../../client/resource.ts';
 import { slowestGrace } from './grace.ts';
@@ -83,9 +83,7 @@ async function deleteCollection(
     } of before) {
       await client
         .delete(resource, { namespace, name }, { propagationPolicy: 'Background' }, { signal })
-        .catch((err: unknown) => {
-          if (!hasCode(err, 'notFound')) throw err;
-        });
+        .catch(ignoreCodes('notFound'));
     }
   }
   return list();

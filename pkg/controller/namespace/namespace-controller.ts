@@ -1,5 +1,5 @@
 import type { ReconcileResult } from '../../base/workqueue.ts';
-import { hasCode } from '../../client/client-error.ts';
+import { ignoreCodes } from '../../client/client-error.ts';
 import { namespaces, pods } from '../../client/resources.ts';
 import type { Persisted } from '../../client/resource.ts';
 import type { Namespace } from '../../generated/types/core-v1.ts';
@@ -41,10 +41,7 @@ async function reconcile(
 ): Promise<ReconcileResult | void> {
   if (cached?.metadata.deletionTimestamp === undefined) return undefined;
   const name = cached.metadata.name;
-  const namespace = await context.client.get(namespaces, { name }, { signal }).catch((err: unknown) => {
-    if (hasCode(err, 'notFound')) return undefined;
-    throw err;
-  });
+  const namespace = await context.client.get(namespaces, { name }, { signal }).catch(ignoreCodes('notFound'));
   if (namespace?.metadata.uid !== cached.metadata.uid || !(namespace?.spec?.finalizers ?? []).includes(finalizer))
     return undefined;
   const progress = await deleteContent(context.client, name, signal);
@@ -61,9 +58,7 @@ async function reconcile(
   const finalizers = (updated.spec?.finalizers ?? []).filter((other) => other !== finalizer);
   await context.client
     .update(namespaces, { ...updated, spec: { ...updated.spec, finalizers } }, { subresource: 'finalize', signal })
-    .catch((err: unknown) => {
-      if (!hasCode(err, 'notFound')) throw err;
-    });
+    .catch(ignoreCodes('notFound'));
   return undefined;
 }
 
@@ -78,8 +73,5 @@ async function writeConditions(
   const status = { ...namespace.status, phase: 'Terminating' as const, conditions };
   return context.client
     .update(namespaces, { ...namespace, status }, { subresource: 'status', signal })
-    .catch((err: unknown) => {
-      if (hasCode(err, 'notFound')) return undefined;
-      throw err;
-    });
+    .catch(ignoreCodes('notFound'));
 }

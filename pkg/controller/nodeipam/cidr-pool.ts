@@ -1,4 +1,5 @@
-import { formatIp, parseCidr } from '../../api/addresses.ts';
+import { parseCidr } from '../../api/addresses.ts';
+import { formatIp } from '../../base/ip-address.ts';
 
 /** A range of addresses as a number and a prefix length. */
 export interface CidrBlock {

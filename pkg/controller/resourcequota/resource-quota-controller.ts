@@ -2,7 +2,7 @@ import { jsonText } from '../../base/json-text.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import { linkSignal } from '../../base/signals.ts';
 import type { ReconcileResult } from '../../base/workqueue.ts';
-import { hasCode } from '../../client/client-error.ts';
+import { ignoreCodes } from '../../client/client-error.ts';
 import type { Informer, InformerEvent } from '../../client/informer.ts';
 import type { ApiObject, Resource, Persisted } from '../../client/resource.ts';
 import {
@@ -158,9 +158,7 @@ class ResourceQuotaController implements Runnable {
       // charge.
       await this.#context.client
         .update(resourceQuotas, { ...quota, status } as ResourceQuota, { subresource: 'status', signal })
-        .catch((err: unknown) => {
-          if (!hasCode(err, 'notFound')) throw err;
-        });
+        .catch(ignoreCodes('notFound'));
     }
     const requeueAfterMs = unlisted.length > 0 ? listWaitMs : this.#context.tuning.quotaPeriodMs;
     return requeueAfterMs > 0 ? { requeueAfterMs } : undefined;

@@ -1,4 +1,4 @@
-import { hasCode } from '../../client/client-error.ts';
+import { ignoreCodes } from '../../client/client-error.ts';
 import { configMaps, namespaces } from '../../client/resources.ts';
 import type { ConfigMap } from '../../generated/types/core-v1.ts';
 import type { ControllerFactory } from '../contracts.ts';
@@ -31,9 +31,7 @@ export const rootCaPublisher =
               { apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace, name, annotations }, data } as ConfigMap,
               { signal },
             )
-            .catch((err: unknown) => {
-              if (!hasCode(err, 'notFound')) throw err;
-            });
+            .catch(ignoreCodes('notFound'));
         } else if (
           !sameTyped(current.data, data) ||
           (current.metadata.annotations?.['kubernetes.io/description'] ?? '') === ''

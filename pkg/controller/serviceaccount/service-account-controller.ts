@@ -1,4 +1,4 @@
-import { hasCode } from '../../client/client-error.ts';
+import { ignoreCodes } from '../../client/client-error.ts';
 import { namespaces, serviceAccounts } from '../../client/resources.ts';
 import type { ControllerFactory } from '../contracts.ts';
 import { ControllerLoop, enqueueChanges } from '../loop.ts';
@@ -22,9 +22,7 @@ export const serviceAccountController: ControllerFactory = (context) => {
           { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { namespace, name: 'default' } },
           { signal },
         )
-        .catch((err: unknown) => {
-          if (!hasCode(err, 'alreadyExists', 'notFound')) throw err;
-        });
+        .catch(ignoreCodes('alreadyExists', 'notFound'));
     },
   });
   enqueueChanges(namespaceInformer, loop.queue, (namespace) => namespace.metadata.name);

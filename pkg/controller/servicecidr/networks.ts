@@ -1,4 +1,5 @@
-import { cidrContains, parseCidr, parseIp } from '../../api/addresses.ts';
+import { cidrContains, parseCidr } from '../../api/addresses.ts';
+import { parseIp } from '../../base/ip-address.ts';
 import type { IPAddress, ServiceCIDR } from '../../generated/types/networking-v1.ts';
 
 /** Label of addresses that the API server's allocator manages; others are ignored here. */

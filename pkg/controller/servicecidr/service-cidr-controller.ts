@@ -1,5 +1,5 @@
 import { formatTime } from '../../api/meta/time.ts';
-import { hasCode } from '../../client/client-error.ts';
+import { ignoreCodes } from '../../client/client-error.ts';
 import { ipAddresses, serviceCidrs } from '../../client/resources.ts';
 import type { Condition } from '../../generated/types/meta-v1.ts';
 import type { ServiceCIDR } from '../../generated/types/networking-v1.ts';
@@ -29,11 +29,7 @@ export const serviceCidrController: ControllerFactory = (context) => {
   const addresses = context.informers.informer(ipAddresses);
 
   const write = async (run: () => Promise<unknown>): Promise<void> => {
-    try {
-      await run();
-    } catch (err) {
-      if (!hasCode(err, 'notFound')) throw err;
-    }
+    await run().catch(ignoreCodes('notFound'));
   };
 
   const setCondition = async (

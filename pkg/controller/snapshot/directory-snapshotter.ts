@@ -8,7 +8,7 @@ import {
 } from '../../api/directory-copies.ts';
 import { quantityToInteger } from '../../api/quantity.ts';
 import { type Runnable, runServices } from '../../base/lifecycle.ts';
-import { hasCode } from '../../client/client-error.ts';
+import { ignoreCodes } from '../../client/client-error.ts';
 import type { EventRecorder } from '../../client/event-recorder.ts';
 import type { AnyInformer, Informer } from '../../client/informer.ts';
 import { nodes, persistentVolumes } from '../../client/resources.ts';
@@ -235,9 +235,7 @@ export const directorySnapshotterController: ControllerFactory = (context): Runn
     reconcile: async (key, signal) => {
       const [kind, rest] = [key.slice(0, 2), key.slice(2)];
       await (kind === 'c:' ? snapshotter.syncContent(rest, signal) : snapshotter.syncDirectory(rest, signal)).catch(
-        (err: unknown) => {
-          if (!hasCode(err, 'notFound')) throw err;
-        },
+        ignoreCodes('notFound'),
       );
     },
   });

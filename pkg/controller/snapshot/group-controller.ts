@@ -1,5 +1,5 @@
 import { type Runnable, runServices } from '../../base/lifecycle.ts';
-import { hasCode } from '../../client/client-error.ts';
+import { ignoreCodes } from '../../client/client-error.ts';
 import type { AnyInformer, Informer } from '../../client/informer.ts';
 import { keyOf } from '../../client/resource.ts';
 import { persistentVolumeClaims, persistentVolumes } from '../../client/resources.ts';
@@ -184,10 +184,10 @@ class GroupBinder {
       await this.#writer.fail(group, 'GroupSnapshotContentCreationFailed', message, signal);
       return;
     }
-    await this.#context.client.create(volumeGroupSnapshotContents, desired, { signal }).catch((err: unknown) => {
-      // The cache does not have it yet.
-      if (!hasCode(err, 'alreadyExists')) throw err;
-    });
+    // The cache does not have it yet.
+    await this.#context.client
+      .create(volumeGroupSnapshotContents, desired, { signal })
+      .catch(ignoreCodes('alreadyExists'));
     const message = `Waiting for a group snapshot ${keyOf(group)} to be created by the CSI driver.`;
     this.#objects.record(group, { type: 'Normal', reason: 'CreatingGroupSnapshot', message });
   }

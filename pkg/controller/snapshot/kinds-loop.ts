@@ -1,4 +1,4 @@
-import { hasCode } from '../../client/client-error.ts';
+import { ignoreCodes } from '../../client/client-error.ts';
 import type { ControllerContext } from '../contracts.ts';
 import { ControllerLoop, type LoopOptions } from '../loop.ts';
 
@@ -20,9 +20,7 @@ export function kindsLoop<Kind extends string>(
     waitFor,
     reconcile: async (item, signal) => {
       const at = item.indexOf(':');
-      await syncs[item.slice(0, at) as Kind](item.slice(at + 1), signal).catch((err: unknown) => {
-        if (!hasCode(err, 'notFound')) throw err;
-      });
+      await syncs[item.slice(0, at) as Kind](item.slice(at + 1), signal).catch(ignoreCodes('notFound'));
     },
   });
   watch((kind, key) => loop.queue.add(`${kind}:${key}`));

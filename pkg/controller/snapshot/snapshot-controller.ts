@@ -1,6 +1,6 @@
 import { directoryProvisioner } from '../../api/claim-directories.ts';
 import { type Runnable, runServices } from '../../base/lifecycle.ts';
-import { hasCode } from '../../client/client-error.ts';
+import { ignoreCodes } from '../../client/client-error.ts';
 import { referenceTo } from '../../client/event-recorder.ts';
 import type { AnyInformer, Informer } from '../../client/informer.ts';
 import { keyOf, type NewObject } from '../../client/resource.ts';
@@ -207,10 +207,8 @@ class SnapshotBinder {
     content: NewObject<VolumeSnapshotContent>,
     signal: AbortSignal,
   ): Promise<void> {
-    await this.#context.client.create(volumeSnapshotContents, content, { signal }).catch((err: unknown) => {
-      // The cache does not have it yet.
-      if (!hasCode(err, 'alreadyExists')) throw err;
-    });
+    // The cache does not have it yet.
+    await this.#context.client.create(volumeSnapshotContents, content, { signal }).catch(ignoreCodes('alreadyExists'));
     const message = `Waiting for a snapshot ${keyOf(snapshot)} to be created by the CSI driver.`;
     this.#writer.record(snapshot, { type: 'Normal', reason: 'CreatingSnapshot', message });
   }

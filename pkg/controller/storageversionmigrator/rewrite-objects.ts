@@ -35,20 +35,13 @@ async function listCandidates(
 ): Promise<{ readonly candidates: readonly Candidate[]; readonly total: number }> {
   const candidates: Candidate[] = [];
   let total = 0;
-  let token: string | undefined;
-  do {
-    const page = await client.list(
-      { ...resource, metadataOnly: true },
-      { limit: pageSize, continue: token },
-      { signal },
-    );
+  for await (const page of client.pages({ ...resource, metadataOnly: true }, { limit: pageSize }, { signal })) {
     total += page.items.length;
     for (const { metadata } of page.items) {
       const { namespace, name, resourceVersion = '0' } = metadata;
       if (BigInt(resourceVersion) <= checkpoint) candidates.push({ namespace, name, resourceVersion });
     }
-    token = page.continue;
-  } while (token !== undefined);
+  }
   return { candidates, total };
 }
 

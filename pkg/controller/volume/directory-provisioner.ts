@@ -9,7 +9,7 @@ import { compareQuantities } from '../../api/quantity.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { bindCompleted, classOf, selectedNodeAnnotation } from '../../api/volumes.ts';
 import type { EventRecorder } from '../../client/event-recorder.ts';
-import { hasCode, readOrUndefined } from '../../client/client-error.ts';
+import { hasCode, ignoreCodes, readOrUndefined } from '../../client/client-error.ts';
 import type { AnyInformer, Informer } from '../../client/informer.ts';
 import { keyOf, type Persisted } from '../../client/resource.ts';
 import { nodes, persistentVolumeClaims, persistentVolumes, storageClasses } from '../../client/resources.ts';
@@ -127,9 +127,7 @@ class DirectoryProvisioner {
   ): Promise<void> {
     await this.#context.client
       .create(persistentVolumes, directoryVolume(claim, storageClass, node), { signal })
-      .catch((err: unknown) => {
-        if (!hasCode(err, 'alreadyExists')) throw err;
-      });
+      .catch(ignoreCodes('alreadyExists'));
     this.#events.record(claim, {
       type: 'Normal',
       reason: 'ProvisioningSucceeded',

@@ -1,7 +1,7 @@
 import { isControlledBy } from '../../api/meta/accessors.ts';
 import { findCondition, setCondition } from '../../api/meta/conditions.ts';
 import { volumeClaimKeys } from '../../api/volumes.ts';
-import { hasCode } from '../../client/client-error.ts';
+import { ignoreCodes } from '../../client/client-error.ts';
 import { keyOf, type ApiObject, type Resource } from '../../client/resource.ts';
 import { persistentVolumeClaims, persistentVolumes, pods, volumeAttributesClasses } from '../../client/resources.ts';
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../../generated/types/core-v1.ts';
@@ -27,15 +27,9 @@ async function protect<T extends ApiObject>(
   const deleted = object.metadata.deletionTimestamp !== undefined;
   if (deleted ? !has || (await inUse()) : has) return;
   const next = deleted ? finalizers.filter((one) => one !== finalizer) : [...finalizers, finalizer];
-  try {
-    await context.client.update(
-      resource,
-      { ...object, metadata: { ...object.metadata, finalizers: next } },
-      { signal },
-    );
-  } catch (err) {
-    if (!hasCode(err, 'notFound')) throw err;
-  }
+  await context.client
+    .update(resource, { ...object, metadata: { ...object.metadata, finalizers: next } }, { signal })
+    .catch(ignoreCodes('notFound'));
 }
 
 /** Reports whether the pod exists only because of its finalizers. */

@@ -1,4 +1,5 @@
 import type {
+  AuthConfig,
   ContainerStatusResponse,
   CreateContainerResponse,
   ExecResponse,
@@ -23,7 +24,6 @@ import { CriChannel, type CallOptions } from './cri-channel.ts';
 import { CriError, isCriError } from './cri-error.ts';
 import { ListCache } from './list-cache.ts';
 import type {
-  AuthConfig,
   Container,
   ContainerConfig,
   ContainerStats,

@@ -3,7 +3,16 @@
  * are not transmitted: an absent field means "", 0, false, [] or the first value of its enum. 64-bit numbers are
  * JavaScript numbers: times in nanoseconds are rounded to 256 ns.
  */
-export type NamespaceMode = 'POD' | 'CONTAINER' | 'NODE' | 'TARGET';
+import type {
+  Device,
+  DNSConfig,
+  IDMapping,
+  LinuxContainerSecurityContext,
+  LinuxSandboxSecurityContext,
+  MountPropagation,
+  PortMapping,
+} from '../../generated/grpc/cri.ts';
+
 /** SANDBOX_NOTREADY: the sandbox was stopped, or has lost its network or its pause process. */
 export type SandboxState = 'SANDBOX_READY' | 'SANDBOX_NOTREADY';
 /**
@@ -11,68 +20,7 @@ export type SandboxState = 'SANDBOX_READY' | 'SANDBOX_NOTREADY';
  * until it has stopped it.
  */
 export type ContainerState = 'CONTAINER_CREATED' | 'CONTAINER_RUNNING' | 'CONTAINER_EXITED' | 'CONTAINER_UNKNOWN';
-export type MountPropagation = 'PROPAGATION_PRIVATE' | 'PROPAGATION_HOST_TO_CONTAINER' | 'PROPAGATION_BIDIRECTIONAL';
 type StringMap = Readonly<Record<string, string>>;
-
-/** Maps a range of container IDs, starting at `container_id`, to host IDs. */
-export interface IdMapping {
-  readonly host_id: number;
-  readonly container_id: number;
-  readonly length: number;
-}
-
-export interface UserNamespace {
-  readonly mode: 'POD' | 'NODE';
-  readonly uids?: readonly IdMapping[];
-  readonly gids?: readonly IdMapping[];
-}
-
-export interface NamespaceOption {
-  readonly network?: NamespaceMode;
-  readonly pid?: NamespaceMode;
-  readonly ipc?: NamespaceMode;
-  readonly target_id?: string;
-  readonly userns_options?: UserNamespace;
-}
-
-export interface SecurityProfile {
-  readonly profile_type: 'RuntimeDefault' | 'Unconfined' | 'Localhost';
-  readonly localhost_ref?: string;
-}
-
-interface IdValue {
-  readonly value: number;
-}
-
-export interface SandboxSecurityContext {
-  readonly namespace_options?: NamespaceOption;
-  readonly run_as_user?: IdValue;
-  readonly run_as_group?: IdValue;
-  readonly readonly_rootfs?: boolean;
-  readonly supplemental_groups?: readonly number[];
-  /** Whether to merge the groups that the image defines for the user. Only for runtimes that report the feature. */
-  readonly supplemental_groups_policy?: 'Merge' | 'Strict';
-  readonly privileged?: boolean;
-  readonly seccomp?: SecurityProfile;
-  readonly selinux_options?: {
-    readonly user?: string | undefined;
-    readonly role?: string | undefined;
-    readonly type?: string | undefined;
-    readonly level?: string | undefined;
-  };
-}
-
-export interface ContainerSecurityContext extends SandboxSecurityContext {
-  readonly capabilities?: {
-    readonly add_capabilities?: readonly string[];
-    readonly drop_capabilities?: readonly string[];
-  };
-  readonly run_as_username?: string;
-  readonly apparmor?: SecurityProfile;
-  readonly no_new_privs?: boolean;
-  readonly masked_paths?: readonly string[];
-  readonly readonly_paths?: readonly string[];
-}
 
 export interface LinuxResources {
   readonly cpu_period?: number;
@@ -100,22 +48,13 @@ export interface SandboxConfig {
   readonly metadata: SandboxMetadata;
   readonly hostname?: string;
   readonly log_directory: string;
-  readonly dns_config?: {
-    readonly servers: readonly string[];
-    readonly searches: readonly string[];
-    readonly options: readonly string[];
-  };
-  readonly port_mappings?: readonly {
-    readonly protocol: 'TCP' | 'UDP' | 'SCTP';
-    readonly container_port: number;
-    readonly host_port: number;
-    readonly host_ip: string;
-  }[];
+  readonly dns_config?: DNSConfig;
+  readonly port_mappings?: readonly PortMapping[];
   readonly labels: StringMap;
   readonly annotations: StringMap;
   readonly linux: {
     readonly cgroup_parent: string;
-    readonly security_context: SandboxSecurityContext;
+    readonly security_context: LinuxSandboxSecurityContext;
     readonly sysctls?: StringMap;
     readonly resources?: LinuxResources;
     /** The resources of the sandbox itself, from the pod's RuntimeClass. */
@@ -133,8 +72,8 @@ export interface Mount {
   /** Mounts this image instead of host_path. Older runtimes ignore this field. */
   readonly image?: ImageSpec;
   readonly image_sub_path?: string;
-  readonly uidMappings?: readonly IdMapping[];
-  readonly gidMappings?: readonly IdMapping[];
+  readonly uidMappings?: readonly IDMapping[];
+  readonly gidMappings?: readonly IDMapping[];
 }
 
 export interface ImageSpec {
@@ -151,11 +90,7 @@ export interface ContainerConfig {
   readonly working_dir?: string;
   readonly envs: readonly { readonly key: string; readonly value: string | Buffer }[];
   readonly mounts: readonly Mount[];
-  readonly devices?: readonly {
-    readonly container_path: string;
-    readonly host_path: string;
-    readonly permissions: string;
-  }[];
+  readonly devices?: readonly Device[];
   /** Devices that the runtime resolves from the node's CDI specs. */
   readonly CDI_devices?: readonly { readonly name: string }[];
   readonly labels: StringMap;
@@ -166,7 +101,7 @@ export interface ContainerConfig {
   readonly tty?: boolean;
   /** Older runtimes ignore this field: see ContainerStatus.stopSignal. */
   readonly stop_signal?: string;
-  readonly linux: { readonly resources: LinuxResources; readonly security_context: ContainerSecurityContext };
+  readonly linux: { readonly resources: LinuxResources; readonly security_context: LinuxContainerSecurityContext };
 }
 
 /** A sandbox in a list; it has no addresses. */
@@ -228,14 +163,6 @@ export interface Image {
   readonly uid: number | undefined;
   readonly username: string;
   readonly pinned: boolean;
-}
-
-export interface AuthConfig {
-  readonly username?: string;
-  readonly password?: string;
-  readonly auth?: string;
-  readonly server_address?: string;
-  readonly identity_token?: string;
 }
 
 export interface RuntimeVersion {

@@ -1,8 +1,10 @@
 import { chmod, mkdir, rm } from 'node:fs/promises';
-import { connect, createServer } from 'node:net';
+import { createServer } from 'node:net';
 import path from 'node:path';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
+import { canConnect } from '../../base/http/can-connect.ts';
+import { listen } from '../../base/http/listen.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import { aborted } from '../../base/signals.ts';
@@ -99,12 +101,11 @@ export class CriServer implements Runnable {
 
   async run(signal: AbortSignal): Promise<void> {
     await mkdir(path.dirname(this.#socket), { recursive: true });
-    if (await isListening(this.#socket)) throw new Error(`another process is already listening on ${this.#socket}`);
+    if (await canConnect({ path: this.#socket }))
+      throw new Error(`another process is already listening on ${this.#socket}`);
     await rm(this.#socket, { force: true });
     const server = createServer((socket) => this.#grpc.serve(socket));
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', reject).listen(this.#socket, resolve);
-    });
+    await listen(server, { path: this.#socket });
     await chmod(this.#socket, 0o660);
     this.#logger.info({ socket: this.#socket }, 'serving CRI');
     await aborted(signal);
@@ -114,14 +115,4 @@ export class CriServer implements Runnable {
       server.close((err) => (err === undefined ? resolve() : reject(new Error(errorMessage(err)))));
     });
   }
-}
-
-function isListening(socket: string): Promise<boolean> {
-  return new Promise((resolve) => {
-    const client = connect(socket, () => {
-      client.destroy();
-      resolve(true);
-    });
-    client.on('error', () => resolve(false));
-  });
 }

@@ -1,4 +1,4 @@
-import { errorMessage } from '../../base/errors.ts';
+import { CodedError, errorMessage } from '../../base/errors.ts';
 
 /** gRPC's status codes, by the reason for which a call failed. */
 export const statusCodes = {
@@ -15,13 +15,8 @@ export const statusCodes = {
 export type RuntimeErrorCode = keyof typeof statusCodes;
 
 /** An error that is returned to the CRI client. */
-export class RuntimeError extends Error {
+export class RuntimeError extends CodedError<RuntimeErrorCode> {
   override readonly name = 'RuntimeError';
-  readonly code: RuntimeErrorCode;
-  constructor(code: RuntimeErrorCode, message: string, options?: ErrorOptions) {
-    super(message, options);
-    this.code = code;
-  }
 }
 
 interface EngineFailure extends Error {

@@ -1,3 +1,4 @@
+import { getOrCompute } from '../../base/collections/get-or-compute.ts';
 import { partsOf, type Change } from '../../history/change.ts';
 import type { Text } from '../../diagnosis/model/language.ts';
 import { describeDisruptionBudget, describeQuota, describeVolumeClaim } from './describe/storage-and-policy.ts';
@@ -37,13 +38,11 @@ const routineResources = /^(leases\.coordination\.k8s\.io|ipaddresses\.networkin
 const known = new WeakMap<Change, Description>();
 
 function described(change: Change): Description {
-  const before = known.get(change);
-  if (before !== undefined) return before;
-  const { resource } = partsOf(change.id);
-  const description = describers[resource]?.(change) ?? describeGeneric(change);
-  const result = routineResources.test(resource) ? routine(description) : description;
-  known.set(change, result);
-  return result;
+  return getOrCompute(known, change, () => {
+    const { resource } = partsOf(change.id);
+    const description = describers[resource]?.(change) ?? describeGeneric(change);
+    return routineResources.test(resource) ? routine(description) : description;
+  });
 }
 
 /** Describes a change as a sentence whose subject, the author, is left out: "scheduled `web-…7cw` on `worker-2`". */

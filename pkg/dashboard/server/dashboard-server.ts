@@ -4,6 +4,7 @@ import type { Duplex } from 'node:stream';
 import { errorMessage } from '../../base/errors.ts';
 import { endStalledClients, httpLimits } from '../../base/http/http-limits.ts';
 import { serveInOrder } from '../../base/http/http-order.ts';
+import { listen } from '../../base/http/listen.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import { aborted } from '../../base/signals.ts';
 import { contextPath, type KubeContext } from '../model/kube-context.ts';
@@ -60,9 +61,7 @@ export class DashboardServer implements Runnable {
     const upgraded = this.#acceptUpgrades(server);
     serveInOrder(server);
     endStalledClients(server);
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', reject).listen(this.#options.socket, resolve);
-    });
+    await listen(server, this.#options.socket);
     await aborted(signal);
     const closed = new Promise((resolve) => {
       server.close(resolve);

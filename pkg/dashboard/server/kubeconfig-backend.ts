@@ -4,6 +4,7 @@ import path from 'node:path';
 import type { Duplex } from 'node:stream';
 import { readYaml } from '../../api/yaml/read-yaml.ts';
 import type { Clock } from '../../base/clock.ts';
+import { attempt } from '../../base/errors.ts';
 import { KubeconfigError, loadKubeconfig } from '../../client/kubeconfig.ts';
 import type { KubeContext } from '../model/kube-context.ts';
 import { ApiProxy } from './api-proxy.ts';
@@ -89,10 +90,6 @@ export class KubeconfigBackend implements DashboardBackend {
   }
 
   #tryOpen(): ApiProxy | undefined {
-    try {
-      return this.open();
-    } catch {
-      return undefined;
-    }
+    return attempt(() => this.open());
   }
 }

@@ -1,15 +1,6 @@
-const lengthMax = 100;
+import { editDistance } from '../../base/edit-distance.ts';
 
-function editDistance(a: string, b: string): number {
-  let row = Array.from({ length: b.length + 1 }, (_, index) => index);
-  for (let i = 0; i < a.length; i++) {
-    const next = [i + 1];
-    for (let j = 0; j < b.length; j++)
-      next.push(Math.min((next[j] ?? 0) + 1, (row[j + 1] ?? 0) + 1, (row[j] ?? 0) + (a[i] === b[j] ? 0 : 1)));
-    row = next;
-  }
-  return row[b.length] ?? 0;
-}
+const lengthMax = 100;
 
 const wordsOf = (name: string): string => name.slice(0, lengthMax).toLowerCase().replace(/[_.]/g, '-');
 

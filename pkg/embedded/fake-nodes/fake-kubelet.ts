@@ -5,7 +5,7 @@ import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { type Runnable, runServices } from '../../base/lifecycle.ts';
 import { aborted } from '../../base/signals.ts';
 import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
-import { hasCode } from '../../client/client-error.ts';
+import { ignoreCodes } from '../../client/client-error.ts';
 import { Informer } from '../../client/informer.ts';
 import { microTime } from '../../client/leader-election.ts';
 import { leases, nodes, pods } from '../../client/resources.ts';
@@ -87,9 +87,7 @@ export class FakeKubelet implements Runnable {
   /** Keeps a node that already exists, such as one from a restored state. */
   async #register(name: string, index: number): Promise<void> {
     const node = fakeNode(name, index, this.#deps.clock.nowMs(), this.#options.version);
-    await this.#client.create(nodes, node).catch((err: unknown) => {
-      if (!hasCode(err, 'alreadyExists')) throw err;
-    });
+    await this.#client.create(nodes, node).catch(ignoreCodes('alreadyExists'));
   }
 
   #syncNode(node: Node, isDeleted: boolean, signal: AbortSignal): void {

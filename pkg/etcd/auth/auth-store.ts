@@ -1,3 +1,4 @@
+import { getOrCompute } from '../../base/collections/get-or-compute.ts';
 import { covers, intervalOf, isPermissionRange, mergeIntervals, type Interval } from './key-ranges.ts';
 import { rootRole, type AuthState, type Key, type Permission, type Role, type User } from './types.ts';
 import { AuthError, rootUser, type Caller, type AccessRules } from '../server/access-rules.ts';
@@ -192,15 +193,13 @@ export class AuthStore implements AccessRules {
     return user;
   }
   #grantsOf(user: User): Grants {
-    const known = this.#grants.get(user.name);
-    if (known !== undefined) return known;
-    const permissions = user.roles.flatMap((role) => this.#roles.get(role)?.permissions ?? []);
-    const grants = {
-      read: mergeIntervals(permissions.filter(({ kind }) => kind !== 'WRITE')),
-      write: mergeIntervals(permissions.filter(({ kind }) => kind !== 'READ')),
-    };
-    this.#grants.set(user.name, grants);
-    return grants;
+    return getOrCompute(this.#grants, user.name, () => {
+      const permissions = user.roles.flatMap((role) => this.#roles.get(role)?.permissions ?? []);
+      return {
+        read: mergeIntervals(permissions.filter(({ kind }) => kind !== 'WRITE')),
+        write: mergeIntervals(permissions.filter(({ kind }) => kind !== 'READ')),
+      };
+    });
   }
   #changed(): void {
     this.#revision++;

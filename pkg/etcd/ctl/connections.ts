@@ -1,8 +1,9 @@
-import { accessSync, constants, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Etcd3, type IOptions } from 'etcd3';
 import { errorMessage } from '../../base/errors.ts';
+import { canAccess } from '../../base/files/can-access.ts';
 import { badArguments, EtcdctlError, serverMessage } from './errors.ts';
 import type { Flags } from './flags.ts';
 
@@ -19,15 +20,6 @@ const noRetries = { execute: (attempt: () => unknown) => attempt() } as unknown 
 export function isConnectionFailure(err: unknown): boolean {
   const text = errorMessage(err);
   return /^(1 CANCELLED|4 DEADLINE_EXCEEDED|14 UNAVAILABLE): /.test(text) && !text.includes('etcdserver:');
-}
-
-function isReadable(file: string): boolean {
-  try {
-    accessSync(file, constants.R_OK);
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 function readPem(file: string): Buffer | undefined {
@@ -59,7 +51,8 @@ export class Connections {
   constructor(flags: Flags, pkiDirectory: string) {
     const local = ['ca.crt', 'server.crt', 'server.key'].map((name) => path.join(pkiDirectory, name));
     const isLocal =
-      !['endpoints', 'cacert', 'cert', 'key', 'user'].some((name) => flags.has(name)) && local.every(isReadable);
+      !['endpoints', 'cacert', 'cert', 'key', 'user'].some((name) => flags.has(name)) &&
+      local.every((file) => canAccess(file, 'read'));
     this.#flags = flags;
     this.#tlsFiles = isLocal ? local : ['cacert', 'cert', 'key'].map((name) => flags.string(name));
     this.endpoints = isLocal ? ['https://127.0.0.1:2379'] : flags.list('endpoints');

@@ -55,11 +55,6 @@ export function goQuote(text: Buffer | string): string {
   return `"${quoted}"`;
 }
 
-export function goDuration(ms: number): string {
-  const [value, unit] = ms < 1 ? [ms * 1000, 'µs'] : ms < 1000 ? [ms, 'ms'] : [ms / 1000, 's'];
-  return `${Number(value.toFixed(3))}${unit}`;
-}
-
 /** Formats a size in units of 1000, with one decimal below ten. Halves are rounded to even, as in Go. */
 export function humanBytes(bytes: number): string {
   if (bytes < 10) return `${bytes} B`;

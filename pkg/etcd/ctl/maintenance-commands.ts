@@ -5,10 +5,11 @@ import {
   type ICallable,
   type IHashKVResponse,
 } from 'etcd3';
+import { formatGoDurationMs } from '../../base/duration.ts';
 import type { CommandTable, Invocation } from './command.ts';
 import { badArguments, EtcdctlError, serverMessage } from './errors.ts';
 import type { FlagTable } from './flags.ts';
-import { goDuration, goQuote, humanBytes, omitEmpty } from './go-format.ts';
+import { goQuote, humanBytes, omitEmpty } from './go-format.ts';
 import { fieldLines, headerFields, headerJson, hexId } from './printer.ts';
 
 async function selectedEndpoints({ flags, connections }: Invocation): Promise<readonly string[]> {
@@ -58,7 +59,12 @@ async function health(invocation: Invocation): Promise<void> {
     (await selectedEndpoints(invocation)).map(async (endpoint) => {
       const start = performance.now();
       const error = await healthProblem(invocation, endpoint);
-      return { endpoint, health: error === '', took: goDuration(performance.now() - start), error };
+      return {
+        endpoint,
+        health: error === '',
+        took: formatGoDurationMs(Number((performance.now() - start).toFixed(3))),
+        error,
+      };
     }),
   );
   const unhealthy = results.filter((result) => !result.health);

@@ -1,13 +1,9 @@
 import type { IKeyValue, IResponseHeader } from 'etcd3';
+import { boxedTable, type Table } from './boxed-table.ts';
 import { EtcdctlError } from './errors.ts';
 import { goJson, goQuote, omitEmpty, type GoStruct, type GoValue } from './go-format.ts';
 
 export type Line = string | Buffer;
-
-export interface Table {
-  readonly titles: readonly string[];
-  readonly rows: readonly (readonly string[])[];
-}
 
 /** A response in each format that upstream has for it. Without `simple`, that format prints the table's rows. */
 export interface Views {
@@ -49,7 +45,7 @@ export class Printer {
       case 'fields':
         return fields?.();
       case 'table':
-        return table && tableLines(table());
+        return table && boxedTable(table());
     }
   }
 
@@ -58,22 +54,6 @@ export class Printer {
     if (kv === null) return [];
     return [kv.key, kv.value].map((bytes) => (this.isHex ? bytes.toString('hex').replace(/../g, '\\x$&') : bytes));
   }
-}
-
-function tableLines({ titles, rows }: Table): readonly string[] {
-  const widths = titles.map((title, i) => Math.max(title.length, ...rows.map((row) => row[i]?.length ?? 0)));
-  const rule = `+${widths.map((width) => '-'.repeat(width + 2)).join('+')}+`;
-  const line = (cells: readonly string[], pad: (text: string, width: number) => string): string =>
-    `| ${widths.map((width, i) => pad(cells[i] ?? '', width)).join(' | ')} |`;
-  const center = (text: string, width: number): string =>
-    text.padStart(Math.floor((width + text.length) / 2)).padEnd(width);
-  return [
-    rule,
-    line(titles, (text, width) => center(text.toUpperCase(), width)),
-    rule,
-    ...rows.map((row) => line(row, (text, width) => text.padStart(width))),
-    rule,
-  ];
 }
 
 export function hexId(decimal: string): string {

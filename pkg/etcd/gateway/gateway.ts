@@ -2,6 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { status } from '@grpc/grpc-js';
 import { must } from '../../base/assert.ts';
+import { drained } from '../../base/drained.ts';
 import { readBounded } from '../../base/http/read-bounded.ts';
 import type { LeaderRequest, LeaseKeepAliveRequest, WatchRequest } from '../../generated/grpc/etcd.ts';
 import { noMember } from '../raft/types.ts';
@@ -202,10 +203,7 @@ async function writeResult(response: ServerResponse, result: unknown): Promise<v
   if (!response.headersSent)
     response.writeHead(200, { 'content-type': 'application/json', 'grpc-metadata-content-type': 'application/grpc' });
   if (response.write(`${JSON.stringify({ result })}\n`)) return;
-  await new Promise<void>((resolve) => {
-    response.once('drain', resolve);
-    response.once('close', resolve);
-  });
+  await drained(response);
 }
 
 function sendFailure(response: ServerResponse, cause: unknown): void {

@@ -13,6 +13,7 @@ import type { Clock, Timer } from '../../base/clock.ts';
 import { relaxed } from '../../base/coalescing-clock.ts';
 import { certificateUser } from '../../base/crypto/certificate-user.ts';
 import { attempt, errorMessage } from '../../base/errors.ts';
+import { listen } from '../../base/http/listen.ts';
 import type { Logger } from '../../base/log.ts';
 import type { PeerCertRule } from '../cluster-config.ts';
 import type { TlsFiles } from '../config.ts';
@@ -99,12 +100,8 @@ export class PeerPort {
     this.#server = server;
     this.#renewLater(server);
   }
-  listen(): Promise<void> {
-    const { host, port } = urlAddress(this.#options.url);
-    return new Promise((resolve, reject) => {
-      this.#server.once('error', reject);
-      this.#server.listen(port, host, () => resolve());
-    });
+  async listen(): Promise<void> {
+    await listen(this.#server, urlAddress(this.#options.url));
   }
   async close(): Promise<void> {
     this.#timer?.cancel();

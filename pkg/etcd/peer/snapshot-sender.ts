@@ -1,5 +1,6 @@
 import type { Client } from '@grpc/grpc-js';
 import type { Clock } from '../../base/clock.ts';
+import { drained } from '../../base/drained.ts';
 import type { Logger } from '../../base/log.ts';
 import type { Message as WireMessage, SnapshotChunk } from '../../generated/grpc/raft.ts';
 import type { Message } from '../raft/types.ts';
@@ -45,16 +46,7 @@ export function streamSnapshot({
       },
     );
     const write = async (chunk: SnapshotChunk): Promise<void> => {
-      if (call.write(chunk) || ended) return;
-      await new Promise<void>((next) => {
-        const go = (): void => {
-          call.off('drain', go);
-          call.off('close', go);
-          next();
-        };
-        call.on('drain', go);
-        call.on('close', go);
-      });
+      if (!call.write(chunk) && !ended) await drained(call);
     };
     const pump = async (): Promise<void> => {
       const progress = new SnapshotProgress('sending a snapshot', message.to, clock, logger);

@@ -6,6 +6,7 @@ import { relaxed } from '../../base/coalescing-clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { endStalledClients, httpLimits } from '../../base/http/http-limits.ts';
 import { serveInOrder } from '../../base/http/http-order.ts';
+import { listen } from '../../base/http/listen.ts';
 import type { Logger } from '../../base/log.ts';
 import type { GrpcServer } from '../../transport/grpc/grpc-server.ts';
 import { connectionLimits, endIfSilent } from '../connection-limits.ts';
@@ -79,13 +80,7 @@ export class ClientPort {
   /** Resolves with the port that was bound. */
   listen(): Promise<number> {
     const { host, port } = this.#options.address;
-    return new Promise((resolve, reject) => {
-      this.#server.once('error', reject);
-      this.#server.listen(port, host, () => {
-        const bound = this.#server.address();
-        resolve(typeof bound === 'object' && bound !== null ? bound.port : port);
-      });
-    });
+    return listen(this.#server, { host, port });
   }
   /** Stops accepting connections; existing ones continue. */
   stopListening(): void {

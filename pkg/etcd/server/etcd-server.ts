@@ -126,7 +126,6 @@ export class EtcdServer implements NodeListener {
   readonly #ids: Required<Pick<ResponseHeader, 'cluster_id' | 'member_id'>>;
   readonly #proposals: Proposals;
   readonly #reads: LinearizableReads;
-  readonly #stateListeners = new Set<(status: RaftStatus) => void>();
   #appliedIndex: number;
   #appliedTerm: number;
   readonly #schedule: SnapshotSchedule;
@@ -313,10 +312,6 @@ export class EtcdServer implements NodeListener {
   get unansweredReads(): { readonly slow: number; readonly failed: number } {
     return this.#reads;
   }
-  onState(listener: (status: RaftStatus) => void): () => void {
-    this.#stateListeners.add(listener);
-    return () => this.#stateListeners.delete(listener);
-  }
   /** Lets watchers that are behind catch up, in slices that yield to the event loop. */
   scheduleCatchUp(): void {
     if (this.#catchUpScheduled || this.#stopped) return;
@@ -397,7 +392,6 @@ export class EtcdServer implements NodeListener {
       this.#proposals.offerAgain();
       this.#reads.retryRound();
     }
-    for (const listener of this.#stateListeners) listener(status);
   }
 
   // --- internals

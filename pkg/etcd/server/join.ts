@@ -1,3 +1,4 @@
+import { CodedError } from '../../base/errors.ts';
 import type { Member } from '../snapshot/membership.ts';
 
 /** A cluster, as reported by one of its members. */
@@ -11,13 +12,8 @@ export interface RemoteCluster {
 /**
  * Thrown when a member cannot start in its cluster. The message tells the operator what does not match and what to do.
  */
-export class JoinError extends Error {
+export class JoinError extends CodedError<'unreachable' | 'mismatch' | 'bootstrapped' | 'uncertain'> {
   override readonly name = 'JoinError';
-  readonly code: 'unreachable' | 'mismatch' | 'bootstrapped' | 'uncertain';
-  constructor(code: JoinError['code'], message: string, options?: ErrorOptions) {
-    super(message, options);
-    this.code = code;
-  }
 }
 
 const replaceIt =

@@ -1,3 +1,4 @@
+import { CodedError } from '../../base/errors.ts';
 import type { SnapshotMark } from '../raft/types.ts';
 import type { StoreState } from '../mvcc/store.ts';
 import type { Member } from './membership.ts';
@@ -54,11 +55,6 @@ export interface SnapshotSource {
  */
 export type SnapshotErrorCode = 'corrupt' | 'foreign' | 'notEmpty';
 
-export class SnapshotError extends Error {
+export class SnapshotError extends CodedError<SnapshotErrorCode> {
   override readonly name = 'SnapshotError';
-  readonly code: SnapshotErrorCode;
-  constructor(code: SnapshotErrorCode, message: string, options?: ErrorOptions) {
-    super(message, options);
-    this.code = code;
-  }
 }

@@ -1,11 +1,8 @@
+import { CodedError } from '../../base/errors.ts';
+
 /** badOption: --auth-token cannot be used. verifyOnly: it has no key to sign with. */
 export type TokenErrorCode = 'badOption' | 'verifyOnly';
 
-export class TokenError extends Error {
+export class TokenError extends CodedError<TokenErrorCode> {
   override readonly name = 'TokenError';
-  readonly code: TokenErrorCode;
-  constructor(code: TokenErrorCode, message: string, options?: ErrorOptions) {
-    super(message, options);
-    this.code = code;
-  }
 }

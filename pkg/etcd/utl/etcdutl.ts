@@ -1,5 +1,6 @@
 import { errorMessage } from '../../base/errors.ts';
 import { parseOptions, type OptionRow, type Options } from '../../base/options.ts';
+import { runSliced } from '../../base/work.ts';
 import { hashRevisions } from '../mvcc/hash.ts';
 import { decodeDatabase, openDatabase } from '../snapshot/database-format.ts';
 import { databaseStatus } from '../snapshot/database-status.ts';
@@ -181,12 +182,10 @@ function printHash(options: Options): void {
     throw new CommandError(
       `mvcc: required revision has been compacted (${revision}; the file begins at ${store.compactRevision})`,
     );
-  const steps = hashRevisions(store, revision);
-  let step = steps.next();
-  while (step.done !== true) step = steps.next();
+  const hash = runSliced(hashRevisions(store, revision));
   process.stdout.write(
     formatColumns(format, [
-      { json: 'hash', field: 'Hash', title: 'hash', value: step.value },
+      { json: 'hash', field: 'Hash', title: 'hash', value: hash },
       { json: 'hashRevision', field: 'Hash revision', title: 'hash revision', value: revision },
       { json: 'compactRevision', field: 'Compact revision', title: 'compact revision', value: store.compactRevision },
     ]),

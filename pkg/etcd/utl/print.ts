@@ -1,3 +1,5 @@
+import { boxedTable } from '../ctl/boxed-table.ts';
+
 /** One value of the output, with its name in each format. */
 export interface PrintedValue {
   readonly json: string;
@@ -21,22 +23,10 @@ export function formatColumns(format: OutputFormat, columns: readonly PrintedVal
     case 'fields':
       return columns.map((column) => `"${column.field}" : ${column.value}\n`).join('');
     case 'table': {
-      const titles = columns.map((column) => column.title.toUpperCase());
-      const widths = columns.map((_, i) => Math.max((titles[i] as string).length, (texts[i] as string).length));
-      const line = `+${widths.map((width) => '-'.repeat(width + 2)).join('+')}+\n`;
-      const head = titles.map((title, i) => ` ${centered(title, widths[i] as number)} `).join('|');
-      const body = texts
-        .map(
-          (text, i) =>
-            ` ${/^-?[\d.]+( [kMGTPE]?B)?$/.test(text) ? text.padStart(widths[i] as number) : text.padEnd(widths[i] as number)} `,
-        )
-        .join('|');
-      return `${line}|${head}|\n${line}|${body}|\n${line}`;
+      const titles = columns.map(({ title }) => title);
+      const align = (text: string, width: number): string =>
+        /^-?[\d.]+( [kMGTPE]?B)?$/.test(text) ? text.padStart(width) : text.padEnd(width);
+      return `${boxedTable({ titles, rows: [texts] }, align).join('\n')}\n`;
     }
   }
-}
-
-function centered(text: string, width: number): string {
-  const left = Math.floor((width - text.length) / 2);
-  return text.padStart(text.length + left).padEnd(width);
 }

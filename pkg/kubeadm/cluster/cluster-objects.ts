@@ -5,9 +5,7 @@ import { clusterText } from '../config/print.ts';
 import { commonEndpoint, type ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { kubeconfig } from '../pki/kubeconfigs.ts';
 import { adminGroup, defaultNodeTokenGroup, kubeletClientUser } from '../config/constants.ts';
-
-const rbac = 'rbac.authorization.k8s.io';
-const apiGroup = rbac;
+import { bindingObject, boundRole, rbacGroup, roleObject } from './rbac-objects.ts';
 
 type Subject = readonly [kind: 'User' | 'Group', name: string];
 
@@ -17,17 +15,11 @@ const joining: readonly Subject[] = [
 ];
 
 function subjects(rows: readonly Subject[]): JsonObject[] {
-  return rows.map(([kind, name]) => ({ kind, name, apiGroup }));
+  return rows.map(([kind, name]) => ({ kind, name, apiGroup: rbacGroup }));
 }
 
 function clusterRoleBinding(name: string, role: string, rows: readonly Subject[]): JsonObject {
-  return {
-    apiVersion: `${rbac}/v1`,
-    kind: 'ClusterRoleBinding',
-    metadata: { name },
-    roleRef: { apiGroup, kind: 'ClusterRole', name: role },
-    subjects: subjects(rows),
-  };
+  return bindingObject({ name }, role, subjects(rows));
 }
 
 /** Returns a Role that can read one object in a namespace, and its RoleBinding. */
@@ -36,22 +28,9 @@ export function reader(
   name: string,
   [resource, object]: readonly [resource: 'configmaps' | 'secrets', name: string],
   rows: readonly Subject[],
-): JsonObject[] {
-  return [
-    {
-      apiVersion: `${rbac}/v1`,
-      kind: 'Role',
-      metadata: { name, namespace },
-      rules: [{ apiGroups: [''], resources: [resource], resourceNames: [object], verbs: ['get'] }],
-    },
-    {
-      apiVersion: `${rbac}/v1`,
-      kind: 'RoleBinding',
-      metadata: { name, namespace },
-      roleRef: { apiGroup, kind: 'Role', name },
-      subjects: subjects(rows),
-    },
-  ];
+): readonly JsonObject[] {
+  const rule = { apiGroups: [''], resources: [resource], resourceNames: [object], verbs: ['get'] };
+  return boundRole({ name, namespace }, [rule], subjects(rows));
 }
 
 function configMap(namespace: string, name: string, data: Readonly<Record<string, string>>): JsonObject {
@@ -110,12 +89,7 @@ export function bootstrapRbac(): readonly JsonObject[] {
       'system:certificates.k8s.io:certificatesigningrequests:selfnodeclient',
       [['Group', 'system:nodes']],
     ),
-    {
-      apiVersion: `${rbac}/v1`,
-      kind: 'ClusterRole',
-      metadata: { name: 'kubeadm:get-nodes' },
-      rules: [{ apiGroups: [''], resources: ['nodes'], verbs: ['get'] }],
-    },
+    roleObject({ name: 'kubeadm:get-nodes' }, [{ apiGroups: [''], resources: ['nodes'], verbs: ['get'] }]),
     clusterRoleBinding('kubeadm:get-nodes', 'kubeadm:get-nodes', [['Group', defaultNodeTokenGroup]]),
   ];
 }

@@ -17,7 +17,7 @@ import { kubeadmConfigObjects } from './cluster-objects.ts';
 import { dnsAddonObjects } from './dns-addon.ts';
 import { keepChanges } from './preserve-changes.ts';
 import { ClusterSession } from './session.ts';
-import { shortDuration } from '../node/table-text.ts';
+import { shortDuration } from '../node/short-duration.ts';
 import { randomToken, tokenCells, tokenFrom, tokenSecret } from './tokens.ts';
 import { standardSnapshotClass } from './volume-snapshots.ts';
 

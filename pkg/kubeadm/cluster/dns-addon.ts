@@ -3,9 +3,9 @@ import type { ClusterConfiguration } from '../config/kinds.ts';
 import { nthAddress } from '../plan/control-plane-node.ts';
 import { coreDnsImage } from '../plan/images.ts';
 import { controlPlaneLabel, sharedShim } from '../config/constants.ts';
+import { serviceAccountRbac } from './rbac-objects.ts';
 import { readyProbes } from './readiness-probes.ts';
 
-const rbac = 'rbac.authorization.k8s.io';
 const namespace = 'kube-system';
 export const dnsLabels = { 'k8s-app': 'kube-dns' };
 
@@ -133,26 +133,13 @@ export function dnsAddonObjects(
   { networking, ...cluster }: ClusterConfiguration,
   hostsFile = '',
 ): readonly JsonObject[] {
-  const role = 'system:coredns';
   const reads = ['list', 'watch'];
   return [
     { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'coredns', namespace } },
-    {
-      apiVersion: `${rbac}/v1`,
-      kind: 'ClusterRole',
-      metadata: { name: role },
-      rules: [
-        { apiGroups: [''], resources: ['endpoints', 'services', 'pods', 'namespaces', 'nodes'], verbs: reads },
-        { apiGroups: ['discovery.k8s.io'], resources: ['endpointslices'], verbs: reads },
-      ],
-    },
-    {
-      apiVersion: `${rbac}/v1`,
-      kind: 'ClusterRoleBinding',
-      metadata: { name: role },
-      roleRef: { apiGroup: rbac, kind: 'ClusterRole', name: role },
-      subjects: [{ kind: 'ServiceAccount', name: 'coredns', namespace }],
-    },
+    ...serviceAccountRbac('system:coredns', 'coredns', [
+      { apiGroups: [''], resources: ['endpoints', 'services', 'pods', 'namespaces', 'nodes'], verbs: reads },
+      { apiGroups: ['discovery.k8s.io'], resources: ['endpointslices'], verbs: reads },
+    ]),
     {
       apiVersion: 'v1',
       kind: 'ConfigMap',

@@ -1,9 +1,9 @@
 import type { JsonObject } from '../../base/json.ts';
 import type { ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { ingressAddonImage } from '../plan/images.ts';
+import { boundRole } from './rbac-objects.ts';
 import { readyProbes } from './readiness-probes.ts';
 
-const rbac = 'rbac.authorization.k8s.io';
 const name = 'ingress';
 const namespace = 'kube-system';
 const labels = { 'k8s-app': name };
@@ -82,41 +82,18 @@ function container({ cluster }: ControlPlaneNode): JsonObject {
 export function ingressObjects(node: ControlPlaneNode): readonly JsonObject[] {
   return [
     { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name, namespace } },
-    { apiVersion: `${rbac}/v1`, kind: 'ClusterRole', metadata: { name: role }, rules: clusterRules },
-    {
-      apiVersion: `${rbac}/v1`,
-      kind: 'ClusterRoleBinding',
-      metadata: { name: role },
-      roleRef: { apiGroup: rbac, kind: 'ClusterRole', name: role },
-      subjects: [subject, activator],
-    },
-    {
-      apiVersion: `${rbac}/v1`,
-      kind: 'Role',
-      metadata: { name: role, namespace },
-      // Each Gateway gets a Service in the proxy's namespace.
-      rules: [{ apiGroups: [''], resources: ['services'], verbs: ['create', 'patch', 'delete'] }],
-    },
-    {
-      apiVersion: `${rbac}/v1`,
-      kind: 'RoleBinding',
-      metadata: { name: role, namespace },
-      roleRef: { apiGroup: rbac, kind: 'Role', name: role },
-      subjects: [subject],
-    },
-    {
-      apiVersion: `${rbac}/v1`,
-      kind: 'Role',
-      metadata: { name: activatorRole, namespace },
-      rules: [{ apiGroups: ['apps'], resources: ['deployments'], resourceNames: [name], verbs: ['patch'] }],
-    },
-    {
-      apiVersion: `${rbac}/v1`,
-      kind: 'RoleBinding',
-      metadata: { name: activatorRole, namespace },
-      roleRef: { apiGroup: rbac, kind: 'Role', name: activatorRole },
-      subjects: [activator],
-    },
+    ...boundRole({ name: role }, clusterRules, [subject, activator]),
+    // Each Gateway gets a Service in the proxy's namespace.
+    ...boundRole(
+      { name: role, namespace },
+      [{ apiGroups: [''], resources: ['services'], verbs: ['create', 'patch', 'delete'] }],
+      [subject],
+    ),
+    ...boundRole(
+      { name: activatorRole, namespace },
+      [{ apiGroups: ['apps'], resources: ['deployments'], resourceNames: [name], verbs: ['patch'] }],
+      [activator],
+    ),
     {
       apiVersion: 'networking.k8s.io/v1',
       kind: 'IngressClass',

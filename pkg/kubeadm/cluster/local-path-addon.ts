@@ -3,8 +3,8 @@ import type { JsonObject } from '../../base/json.ts';
 import { controlPlaneLabel } from '../config/constants.ts';
 import type { ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { controlPlaneImage } from '../plan/images.ts';
+import { bindingObject, roleObject } from './rbac-objects.ts';
 
-const rbac = 'rbac.authorization.k8s.io';
 const name = 'local-path-provisioner';
 const namespace = 'local-path-storage';
 const account = `${name}-service-account`;
@@ -15,14 +15,10 @@ export const localPathKey = { namespace, name };
 function role(kind: 'Role' | 'ClusterRole', rules: readonly JsonObject[]): readonly JsonObject[] {
   const scope = kind === 'Role' ? { namespace } : {};
   return [
-    { apiVersion: `${rbac}/v1`, kind, metadata: { name: `${name}-role`, ...scope }, rules },
-    {
-      apiVersion: `${rbac}/v1`,
-      kind: `${kind}Binding`,
-      metadata: { name: `${name}-bind`, ...scope },
-      roleRef: { apiGroup: rbac, kind, name: `${name}-role` },
-      subjects: [{ kind: 'ServiceAccount', name: account, namespace }],
-    },
+    roleObject({ name: `${name}-role`, ...scope }, rules),
+    bindingObject({ name: `${name}-bind`, ...scope }, `${name}-role`, [
+      { kind: 'ServiceAccount', name: account, namespace },
+    ]),
   ];
 }
 

@@ -1,6 +1,6 @@
 import { directoryProvisioner } from '../../api/claim-directories.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { serviceAccountRbac } from './service-account-rbac.ts';
+import { serviceAccountRbac } from './rbac-objects.ts';
 
 /** Lets the controller manager have nodes copy and remove volume directories, and look up the data of a snapshot. */
 export const localStorageRbac = serviceAccountRbac('coxswain:local-storage', 'persistent-volume-binder', [

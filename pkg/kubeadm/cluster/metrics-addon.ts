@@ -14,6 +14,7 @@ import {
 import type { ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { controlPlaneImage } from '../plan/images.ts';
 import { keepChanges } from './preserve-changes.ts';
+import { bindingObject, rbacGroup, roleObject } from './rbac-objects.ts';
 import { readyProbes } from './readiness-probes.ts';
 import type { ClusterSession } from './session.ts';
 
@@ -23,26 +24,11 @@ const command = 'metrics-server';
 const role = 'coxswain:metrics-server';
 const namespace = 'kube-system';
 const labels = { 'k8s-app': name };
-const rbac = 'rbac.authorization.k8s.io';
-
-function binding(kind: 'ClusterRoleBinding' | 'RoleBinding', bindingName: string, roleName: string): JsonObject {
-  return {
-    apiVersion: `${rbac}/v1`,
-    kind,
-    metadata: { name: bindingName, labels, ...(kind === 'RoleBinding' && { namespace }) },
-    roleRef: { apiGroup: rbac, kind: kind === 'RoleBinding' ? 'Role' : 'ClusterRole', name: roleName },
-    subjects: [{ kind: 'ServiceAccount', name, namespace }],
-  };
-}
+const subjects = [{ kind: 'ServiceAccount', name, namespace }];
 
 function clusterRole(roleName: string, rules: readonly JsonObject[], aggregatedTo: readonly string[] = []): JsonObject {
-  const aggregation = aggregatedTo.map((other) => [`${rbac}/aggregate-to-${other}`, 'true'] as const);
-  return {
-    apiVersion: `${rbac}/v1`,
-    kind: 'ClusterRole',
-    metadata: { name: roleName, labels: { ...labels, ...Object.fromEntries(aggregation) } },
-    rules,
-  };
+  const aggregation = aggregatedTo.map((other) => [`${rbacGroup}/aggregate-to-${other}`, 'true'] as const);
+  return roleObject({ name: roleName, labels: { ...labels, ...Object.fromEntries(aggregation) } }, rules);
 }
 
 const page = (path: string): JsonObject => ({ path, port: 'https', scheme: 'HTTPS' });
@@ -100,9 +86,13 @@ export function metricsServerObjects(node: ControlPlaneNode): readonly JsonObjec
         verbs: [...reads, 'create', 'patch'],
       },
     ]),
-    binding('RoleBinding', `${role}:auth-reader`, 'extension-apiserver-authentication-reader'),
-    binding('ClusterRoleBinding', `${role}:auth-delegator`, 'system:auth-delegator'),
-    binding('ClusterRoleBinding', role, role),
+    bindingObject(
+      { name: `${role}:auth-reader`, labels, namespace },
+      'extension-apiserver-authentication-reader',
+      subjects,
+    ),
+    bindingObject({ name: `${role}:auth-delegator`, labels }, 'system:auth-delegator', subjects),
+    bindingObject({ name: role, labels }, role, subjects),
     {
       apiVersion: 'v1',
       kind: 'Service',

@@ -8,8 +8,7 @@ import { commonEndpoint, type ControlPlaneNode } from '../plan/control-plane-nod
 import { controlPlaneImage } from '../plan/images.ts';
 import { kubeconfig } from '../pki/kubeconfigs.ts';
 import { sharedShim } from '../config/constants.ts';
-
-const rbac = 'rbac.authorization.k8s.io';
+import { bindingObject, boundRole } from './rbac-objects.ts';
 
 /** `given` holds the user's overrides. */
 export function kubeProxyConfiguration(
@@ -51,7 +50,6 @@ interface NodeDaemon {
 function daemon(row: NodeDaemon): readonly JsonObject[] {
   const { name, labels } = row;
   const subject = { kind: 'ServiceAccount', name, namespace: 'kube-system' };
-  const role = row.rules === 'system:node-proxier' ? row.rules : `coxswain:${name}`;
   const volumes = [
     { name: 'config', configMap: { name } },
     ...row.hostPaths.map(([volume, path, , type]) => ({ name: volume, hostPath: { path, type } })),
@@ -75,15 +73,8 @@ function daemon(row: NodeDaemon): readonly JsonObject[] {
   return [
     { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name, namespace: 'kube-system' } },
     ...(row.rules === 'system:node-proxier'
-      ? []
-      : [{ apiVersion: `${rbac}/v1`, kind: 'ClusterRole', metadata: { name: role }, rules: row.rules }]),
-    {
-      apiVersion: `${rbac}/v1`,
-      kind: 'ClusterRoleBinding',
-      metadata: { name: row.rules === 'system:node-proxier' ? 'kubeadm:node-proxier' : role },
-      roleRef: { apiGroup: rbac, kind: 'ClusterRole', name: role },
-      subjects: [subject],
-    },
+      ? [bindingObject({ name: 'kubeadm:node-proxier' }, row.rules, [subject])]
+      : boundRole({ name: `coxswain:${name}` }, row.rules, [subject])),
     { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, namespace: 'kube-system', labels }, data: row.config },
     {
       apiVersion: 'apps/v1',

@@ -4,7 +4,7 @@ import { parseDurationMs } from '../../base/duration.ts';
 import type { Random } from '../../base/random.ts';
 import type { Secret } from '../../generated/types/core-v1.ts';
 import type { BootstrapToken } from '../config/kinds.ts';
-import { shortDuration } from '../node/table-text.ts';
+import { shortDuration } from '../node/short-duration.ts';
 import { parseToken } from '../plan/control-plane-node.ts';
 
 const alphabet = 'abcdefghijklmnopqrstuvwxyz0123456789';

@@ -1,6 +1,6 @@
 import { directoryProvisioner } from '../../api/claim-directories.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { serviceAccountRbac } from './service-account-rbac.ts';
+import { serviceAccountRbac } from './rbac-objects.ts';
 
 const group = 'snapshot.storage.k8s.io';
 const groups = 'groupsnapshot.storage.k8s.io';

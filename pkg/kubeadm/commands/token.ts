@@ -1,6 +1,7 @@
 import { parseTime } from '../../api/meta/time.ts';
 import { parseDurationMs } from '../../base/duration.ts';
 import { OptionError } from '../../base/options.ts';
+import { paddedColumns } from '../../base/padded-columns.ts';
 import { hasCode } from '../../client/client-error.ts';
 import { secrets } from '../../client/resources.ts';
 import { ClusterSession } from '../cluster/session.ts';
@@ -11,7 +12,6 @@ import { checkBootstrapToken, checkCertificateKey, throwFieldErrors } from '../c
 import { joinCommandLine } from '../init/join-command.ts';
 import { KubeadmError } from '../config/kubeadm-error.ts';
 import { NodeFiles } from '../node/files.ts';
-import { tableText } from '../node/table-text.ts';
 import type { Invocation } from './invocation.ts';
 import { given, GivenOptions, readConfigFile } from './config-source.ts';
 import { outputVersion, printOutput } from './print-output.ts';
@@ -114,7 +114,8 @@ export async function listTokens(invocation: Invocation): Promise<void> {
   const nowMs = clock.nowMs();
   printOutput(
     options,
-    () => (tokens.length === 0 ? '' : tableText([tokenColumns, ...tokens.map((token) => tokenCells(token, nowMs))])),
+    () =>
+      tokens.length === 0 ? '' : paddedColumns([tokenColumns, ...tokens.map((token) => tokenCells(token, nowMs))]),
     () => tokens.map((token) => ({ apiVersion: outputVersion, kind: 'BootstrapToken', ...token })),
   );
   const ended = tokens.filter(({ expires }) => (parseTime(expires) ?? Infinity) < nowMs).length;

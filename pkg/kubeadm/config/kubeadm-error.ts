@@ -1,3 +1,5 @@
+import { CodedError } from '../../base/errors.ts';
+
 /**
  * - bad-input: a flag, configuration file or patch is invalid
  * - preflight: the node failed a preflight check
@@ -9,13 +11,8 @@
 export type KubeadmErrorCode = 'bad-input' | 'preflight' | 'timeout' | 'discovery' | 'api' | 'failed';
 
 /** An error whose message names the cause and the fix. */
-export class KubeadmError extends Error {
+export class KubeadmError extends CodedError<KubeadmErrorCode> {
   override readonly name = 'KubeadmError';
-  readonly code: KubeadmErrorCode;
-  constructor(code: KubeadmErrorCode, message: string, options?: ErrorOptions) {
-    super(message, options);
-    this.code = code;
-  }
 }
 
 /** Returns the message of an error, followed by those of its causes unless it already includes them. */

@@ -1,7 +1,7 @@
 import type { FieldError } from '../../api/behavior.ts';
-import { parseIp } from '../../api/addresses.ts';
 import { formatFieldErrors, invalid, invalidAll, required } from '../../api/field-errors.ts';
 import { checkDns1123Subdomain, checkWildcardSubdomain } from '../../api/names.ts';
+import { parseIp } from '../../base/ip-address.ts';
 import { isAtLeast, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { versionOf } from './cluster-version.ts';
 import { KubeadmError } from './kubeadm-error.ts';

@@ -5,7 +5,7 @@ import { silentLogger } from '../../base/log.ts';
 import { SystemRandom } from '../../base/random.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { connectClient } from '../../client/connect-client.ts';
-import { hasCode, type ClientErrorCode } from '../../client/client-error.ts';
+import { hasCode, type ClientErrorCode, ignoreCodes } from '../../client/client-error.ts';
 import type { ClientConfig } from '../../client/kubeconfig.ts';
 import { kinds } from '../../generated/schema.ts';
 import { releaseFields } from '../../client/release-fields.ts';
@@ -45,9 +45,7 @@ async function collection(client: ApiClient, object: JsonObject, signal?: AbortS
 }
 
 export async function createIfMissing(client: ApiClient, object: JsonObject): Promise<void> {
-  await client.raw('POST', await collection(client, object), object).catch((err: unknown) => {
-    if (!hasCode(err, 'alreadyExists')) throw err;
-  });
+  await client.raw('POST', await collection(client, object), object).catch(ignoreCodes('alreadyExists'));
 }
 
 /**

@@ -5,7 +5,7 @@ import type { JsonObject } from '../../base/json.ts';
 import { parseDurationMs } from '../../base/duration.ts';
 import { stringify } from 'yaml';
 import type { ApiClient } from '../../client/api-client.ts';
-import { hasCode } from '../../client/client-error.ts';
+import { ignoreCodes } from '../../client/client-error.ts';
 import { parseKubeconfig } from '../../client/kubeconfig.ts';
 import { nodes } from '../../client/resources.ts';
 import { connectToApi as connectOverNetwork, readWithRetries, waitFor } from '../connections/api.ts';
@@ -69,10 +69,9 @@ export class Discovery {
   /** A second node with the same name would take over the first node and its pods. */
   async rejectDuplicateName(): Promise<void> {
     const { name } = this.#join.nodeRegistration;
-    const node = await this.read(`Node ${name}`, (client) => client.get(nodes, { name })).catch((err: unknown) => {
-      if (hasCode(err, 'notFound', 'forbidden')) return undefined;
-      throw err;
-    });
+    const node = await this.read(`Node ${name}`, (client) => client.get(nodes, { name })).catch(
+      ignoreCodes('notFound', 'forbidden'),
+    );
     if (node?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true)
       throw new KubeadmError(
         'preflight',

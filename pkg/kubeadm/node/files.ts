@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { cp, lstat, mkdir, readdir, readFile, realpath, rm } from 'node:fs/promises';
 import path from 'node:path';
-import { errorCode } from '../../base/errors.ts';
+import { errorCode, ifMissing } from '../../base/errors.ts';
 import { isTemporaryName, replaceFile } from '../../base/files/replace-file.ts';
 
 /** Whether the path does not exist, or one of its parent directories is a file. */
@@ -30,10 +30,7 @@ export class NodeFiles {
    * Resolves the symlinks of a directory, which often point to a larger disk. Returns undefined if it does not exist.
    */
   async realPath(directory: string): Promise<string | undefined> {
-    return realpath(this.resolve(directory)).catch((err: NodeJS.ErrnoException) => {
-      if (err.code === 'ENOENT') return undefined;
-      throw err;
-    });
+    return realpath(this.resolve(directory)).catch(ifMissing(undefined));
   }
   /** Files that this process wrote, in order. */
   get written(): readonly string[] {

@@ -1,10 +1,13 @@
 import { createSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
-import { accessSync, constants, readdirSync, readFileSync, readlinkSync } from 'node:fs';
-import { connect, createServer } from 'node:net';
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { connect } from 'node:net';
 import { availableParallelism, hostname, networkInterfaces, totalmem } from 'node:os';
 import path from 'node:path';
 import { type Clock, sleep } from '../../base/clock.ts';
+import { attempt } from '../../base/errors.ts';
+import { canAccess } from '../../base/files/can-access.ts';
+import { canListen } from '../../base/http/free-port.ts';
 import { explain, KubeadmError } from '../config/kubeadm-error.ts';
 import { checkHealth } from './health.ts';
 import type { ShellResult } from '../../base/shell/persistent-shell.ts';
@@ -77,11 +80,7 @@ export class SystemHost implements Host {
   }
 
   isPortFree(port: number): Promise<boolean> {
-    return new Promise((resolve) => {
-      const server = createServer();
-      server.once('error', () => resolve(false));
-      server.listen(port, () => server.close(() => resolve(true)));
-    });
+    return canListen({ port });
   }
 
   async socketError(path: string, waitMs: number): Promise<string | undefined> {
@@ -110,14 +109,7 @@ export class SystemHost implements Host {
   }
 
   hasCommand(name: string): boolean {
-    return (process.env['PATH'] ?? '').split(':').some((directory) => {
-      try {
-        accessSync(path.join(directory, name), constants.X_OK);
-        return true;
-      } catch {
-        return false;
-      }
-    });
+    return (process.env['PATH'] ?? '').split(':').some((directory) => canAccess(path.join(directory, name), 'execute'));
   }
 
   processes(): readonly HostProcess[] {
@@ -153,14 +145,8 @@ function connectError(path: string): Promise<string | undefined> {
 
 /** Returns the interface of the default route. The kernel's table has the columns name, destination, ..., mask. */
 function defaultInterface(): string | undefined {
-  let table: string;
-  try {
-    table = readFileSync('/proc/net/route', 'utf8');
-  } catch {
-    return undefined;
-  }
-  return table
-    .split('\n')
+  return attempt(() => readFileSync('/proc/net/route', 'utf8'))
+    ?.split('\n')
     .map((line) => line.split('\t'))
     .find((fields) => fields[1] === '00000000' && fields[7] === '00000000')?.[0];
 }

@@ -10,7 +10,6 @@ const note = (name: string): Phase<string[]> => ({
 const phases: readonly Phase<string[]>[] = [
   note('first'),
   { ...note('group'), phases: [note('a'), note('b')] },
-  { ...note('rare'), explicitOnly: true },
   note('last'),
 ];
 
@@ -21,7 +20,6 @@ describe('phases', () => {
     [{ skip: ['group'] }, ['first', 'last']],
     [{ only: ['group'] }, ['group', 'a', 'b']],
     [{ only: ['group/b'] }, ['b']],
-    [{ only: ['rare'] }, ['rare']],
   ])('%j run %j', async (options, expected) => {
     const log: string[] = [];
     await runPhases(phases, log, options);
@@ -31,7 +29,7 @@ describe('phases', () => {
   test('an invalid name is rejected before any phase runs', async () => {
     const log: string[] = [];
     await expect(runPhases(phases, log, { skip: ['grup'] })).rejects.toThrow(
-      'invalid phase name: grup; valid phases: first, group, group/a, group/b, rare, last',
+      'invalid phase name: grup; valid phases: first, group, group/a, group/b, last',
     );
     expect(log).toEqual([]);
   });

@@ -8,8 +8,6 @@ export interface Phase<C> {
   readonly description: string;
   readonly run?: (context: C) => Promise<void> | void;
   readonly phases?: readonly Phase<C>[];
-  /** Runs only when it is requested by name. */
-  readonly explicitOnly?: true;
 }
 
 export interface PhaseRow<C> {
@@ -52,7 +50,7 @@ export async function runPhases<C>(
   const skipped = skip.map((name) => name.toLowerCase());
   checkNames(rows, [...skipped, ...(only ?? [])]);
   for (const { path, phase } of rows) {
-    const requested = only === undefined ? phase.explicitOnly !== true : isWithin(path, only);
+    const requested = only === undefined || isWithin(path, only);
     if (requested && !isWithin(path, skipped)) await runNamed(path, phase, context);
   }
 }

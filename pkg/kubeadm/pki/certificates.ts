@@ -1,9 +1,9 @@
 import { createPublicKey, type X509Certificate } from 'node:crypto';
-import { parseIp } from '../../api/addresses.ts';
 import { keyPairErrors } from '../../base/crypto/key-pair.ts';
 import { firstCertificate, parseCertificates } from '../../base/crypto/parse-certificates.ts';
 import { parsePrivateKey } from '../../base/crypto/parse-keys.ts';
 import { parseDurationMs } from '../../base/duration.ts';
+import { parseIp } from '../../base/ip-address.ts';
 import { createCa, createCertificate, type CertificateRequest, type KeyPair } from '../../pki/certificates.ts';
 import { generateKeys, privateKeyPem, type KeyObjects } from '../../pki/keys.ts';
 import { hostMismatch } from '../../pki/server-checks.ts';

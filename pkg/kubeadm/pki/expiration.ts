@@ -1,7 +1,8 @@
 import { firstCertificate } from '../../base/crypto/parse-certificates.ts';
+import { paddedColumns } from '../../base/padded-columns.ts';
 import type { ClusterConfiguration } from '../config/kinds.ts';
 import type { NodeFiles } from '../node/files.ts';
-import { shortDuration, tableText } from '../node/table-text.ts';
+import { shortDuration } from '../node/short-duration.ts';
 import { caSpecs, neededRows } from './certificates.ts';
 import { isExternal, currentCertificate, renewableOf } from './renew.ts';
 
@@ -73,5 +74,5 @@ export function expirationText(
 ): string {
   const rows = certificates.map((row) => cells(row, nowMs));
   const caRows = signers.map((row) => cells(row, nowMs));
-  return `${tableText([['CERTIFICATE', 'EXPIRES', 'RESIDUAL TIME', 'CERTIFICATE AUTHORITY', 'EXTERNALLY MANAGED'], ...rows])}\n${tableText([['CERTIFICATE AUTHORITY', 'EXPIRES', 'RESIDUAL TIME', 'EXTERNALLY MANAGED'], ...caRows])}`;
+  return `${paddedColumns([['CERTIFICATE', 'EXPIRES', 'RESIDUAL TIME', 'CERTIFICATE AUTHORITY', 'EXTERNALLY MANAGED'], ...rows])}\n${paddedColumns([['CERTIFICATE AUTHORITY', 'EXPIRES', 'RESIDUAL TIME', 'EXTERNALLY MANAGED'], ...caRows])}`;
 }

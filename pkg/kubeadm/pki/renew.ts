@@ -1,4 +1,4 @@
-import { formatIp } from '../../api/addresses.ts';
+import { formatIp } from '../../base/ip-address.ts';
 import { createCertificate, type KeyPair } from '../../pki/certificates.ts';
 import type { ClusterConfiguration } from '../config/kinds.ts';
 import type { NodeFiles } from '../node/files.ts';

@@ -1,4 +1,5 @@
-import { formatIp, parseCidr } from '../../api/addresses.ts';
+import { parseCidr } from '../../api/addresses.ts';
+import { formatIp } from '../../base/ip-address.ts';
 import type { ApiEndpoint, ClusterConfiguration } from '../config/kinds.ts';
 import { tokenPattern } from '../config/token-pattern.ts';
 import { KubeadmError } from '../config/kubeadm-error.ts';

@@ -1,9 +1,9 @@
 import { unifiedDiff } from '../../api/line-diff.ts';
 import type { JsonObject } from '../../base/json.ts';
+import { paddedColumns } from '../../base/padded-columns.ts';
 import { nodes } from '../../client/resources.ts';
 import { currentEtcdPlan, renderManifest } from '../control-plane/manifests.ts';
 import { components, manifestFile, type Component } from '../control-plane/static-pods.ts';
-import { tableText } from '../node/table-text.ts';
 import { dnsImage, image, kubernetesVersion } from '../config/constants.ts';
 import type { UpgradeContext } from './upgrade-context.ts';
 import { sameManifest } from './upgrade-static-pods.ts';
@@ -74,7 +74,7 @@ export async function upgradePlan(context: UpgradeContext, clusterVersion: strin
       changed ? 'yes' : 'no',
     ]);
   }
-  const kubeletTable = tableText([
+  const kubeletTable = paddedColumns([
     ['COMPONENT', 'NODE', 'CURRENT', 'TARGET'],
     ...late.map(({ metadata, status }) => [
       'kubelet',
@@ -87,7 +87,7 @@ export async function upgradePlan(context: UpgradeContext, clusterVersion: strin
     "Components that must be upgraded manually after you have upgraded the control plane with 'kubeadm upgrade apply':",
     kubeletTable,
   ];
-  const componentTable = tableText([
+  const componentTable = paddedColumns([
     ['COMPONENT', 'NODE', 'CURRENT', 'TARGET', 'MANIFEST CHANGES'],
     ...rows,
     ['kube-proxy', '', clusterVersion, target, ''],

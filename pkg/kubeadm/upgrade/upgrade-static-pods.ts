@@ -2,7 +2,7 @@ import { readYaml } from '../../api/yaml/read-yaml.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { parseDurationMs } from '../../base/duration.ts';
 import { isAtLeast } from '../../base/kubernetes-version.ts';
-import { hasCode } from '../../client/client-error.ts';
+import { ignoreCodes } from '../../client/client-error.ts';
 import { pods } from '../../client/resources.ts';
 import { versionOf } from '../config/cluster-version.ts';
 import { waitFor } from '../connections/api.ts';
@@ -44,10 +44,7 @@ interface RunningPod {
 
 async function runningPod(component: Component, { session, node }: UpgradeContext): Promise<RunningPod> {
   const name = `${component}-${node.nodeName}`;
-  const pod = await session.client.get(pods, { namespace: 'kube-system', name }).catch((err: unknown) => {
-    if (hasCode(err, 'notFound')) return undefined;
-    throw err;
-  });
+  const pod = await session.client.get(pods, { namespace: 'kube-system', name }).catch(ignoreCodes('notFound'));
   return {
     hash: pod?.metadata.annotations?.['kubernetes.io/config.hash'],
     isReady: pod?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true,

@@ -1,4 +1,5 @@
 import { formatLabelSelector } from '../../api/selectors/label-selector.ts';
+import { attempt } from '../../base/errors.ts';
 import {
   type PodSpec,
   type PodTemplateSpec,
@@ -25,11 +26,7 @@ export function tolerationLines(lines: Lines, level: number, tolerations: readon
 }
 
 function selectorText(selector: LabelSelector): string {
-  try {
-    return formatLabelSelector(selector);
-  } catch {
-    return '<error>';
-  }
+  return attempt(() => formatLabelSelector(selector)) ?? '<error>';
 }
 
 export function spreadLines(

@@ -1,7 +1,7 @@
-import { formatIp } from '../../api/addresses.ts';
 import { humanDuration } from '../../api/meta/time.ts';
 import { formatLabels } from '../../api/selectors/label-selector.ts';
 import { errorMessage } from '../../base/errors.ts';
+import { formatIp } from '../../base/ip-address.ts';
 import { nameCount, unmapped } from '../../base/x509/alternative-names.ts';
 import { parseRequestPem, type RequestDetails } from '../../base/x509/request-details.ts';
 import type { CertificateSigningRequest } from '../../generated/types/certificates-v1.ts';

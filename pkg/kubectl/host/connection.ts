@@ -3,7 +3,7 @@ import http, { type ClientRequest, type OutgoingHttpHeaders } from 'node:http';
 import https from 'node:https';
 import type { ConnectionOptions } from 'node:tls';
 import type { Clock } from '../../base/clock.ts';
-import { errorMessage } from '../../base/errors.ts';
+import { attempt, errorMessage } from '../../base/errors.ts';
 import { verifyingAgent } from '../../pki/verify-peer.ts';
 import { CredentialFiles } from '../../client/credentials.ts';
 import { Http1Transport } from '../../client/http1-transport.ts';
@@ -214,11 +214,7 @@ export class LazyTransport implements Transport {
 
   /** The URL of the server, or undefined if the configuration is unusable. */
   get address(): string | undefined {
-    try {
-      return this.#choose().server;
-    } catch {
-      return undefined;
-    }
+    return attempt(() => this.#choose().server);
   }
 
   openSocket(path: string, protocol: string, signal: AbortSignal): Promise<MessageSocket> {

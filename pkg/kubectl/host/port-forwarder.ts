@@ -3,6 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { errorMessage } from '../../base/errors.ts';
+import { listen } from '../../base/http/listen.ts';
 import type { Status } from '../../generated/types/meta-v1.ts';
 import { Failure } from '../failure.ts';
 import type { ForwardingListener, PortPair, ExtendedTerminal } from '../terminal.ts';
@@ -91,7 +92,7 @@ async function openAll(
         accept({ local: chosen, remote }, connection),
       );
       try {
-        await listen(server, chosen, host);
+        await listen(server, { port: chosen, host });
       } catch (err) {
         problems.push(`unable to create listener: ${errorMessage(err)}`);
         continue;
@@ -112,13 +113,6 @@ async function openAll(
     throw new Failure(
       `error: unable to listen on any of the requested ports: [${ports.map(({ local, remote }) => `{${local} ${remote}}`).join(' ')}]`,
     );
-}
-
-function listen(server: Server, port: number, host: string): Promise<void> {
-  return new Promise((resolve, reject) => {
-    server.once('error', reject);
-    server.listen(port, host, () => resolve());
-  });
 }
 
 let requests = 0;

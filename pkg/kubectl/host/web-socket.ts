@@ -2,6 +2,7 @@ import { on } from 'node:events';
 import type { Agent, IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { WebSocket } from 'ws';
+import { attempt } from '../../base/errors.ts';
 import { verifyingAgent } from '../../pki/verify-peer.ts';
 import type { CredentialFiles } from '../../client/credentials.ts';
 import type { ClientConfig } from '../../client/kubeconfig.ts';
@@ -24,11 +25,10 @@ const waitingMax = 64;
 
 async function statusErrorOf(response: IncomingMessage): Promise<StatusError> {
   const body = await text(response);
-  try {
-    return new StatusError(JSON.parse(body) as Partial<Status>);
-  } catch {
-    return new StatusError({ code: response.statusCode ?? 0, message: body.trim() });
-  }
+  return (
+    attempt(() => new StatusError(JSON.parse(body) as Partial<Status>)) ??
+    new StatusError({ code: response.statusCode ?? 0, message: body.trim() })
+  );
 }
 
 async function* messagesOf(events: AsyncIterable<unknown>): AsyncGenerator<Uint8Array> {

@@ -1,6 +1,7 @@
 import { typeNameOf } from '../../api/codec/find-type.ts';
 import { splitApiVersion } from '../../api/meta/accessors.ts';
 import { type MemberSchema, type PatchSchema, patchSchemaOf } from '../../api/patch/patch-schema.ts';
+import { attempt } from '../../base/errors.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { BuildError } from './build-error.ts';
 
@@ -19,11 +20,7 @@ export function mergePatch(object: JsonObject, patch: JsonObject): JsonObject | 
 
 /** Unknown fields have no schema, so their maps are merged and their lists replaced. */
 function memberOf(schema: PatchSchema | undefined, name: string): MemberSchema | undefined {
-  try {
-    return schema?.member(name);
-  } catch {
-    return undefined;
-  }
+  return attempt(() => schema?.member(name));
 }
 
 function mergeMaps(target: JsonObject, patch: JsonObject, schema: PatchSchema | undefined): JsonObject | undefined {

@@ -5,8 +5,8 @@ import type { ExtendedTerminal } from '../terminal.ts';
 import { alignColumns, type ColumnLayout } from './align-columns.ts';
 import { escapeTerminal } from './escape-terminal.ts';
 import { goValue } from '../../api/jsonpath/go-values.ts';
-import { type JsonPathTemplate, relaxedPath } from '../../api/jsonpath/template.ts';
-import { JsonPathSyntaxError } from '../../api/jsonpath/parse.ts';
+import type { JsonPathTemplate } from '../../api/jsonpath/template.ts';
+import { pathOfFlag } from './path-of-flag.ts';
 
 interface Column {
   readonly header: string;
@@ -46,7 +46,7 @@ function columnsOf(spec: string): readonly Column[] {
   return spec.split(',').map((part) => {
     const at = part.indexOf(':');
     if (at < 0) throw new Failure(`error: unexpected custom-columns spec: ${part}, expected <header>:<json-path-expr>`);
-    return { header: part.slice(0, at), path: pathOf(part.slice(at + 1)) };
+    return { header: part.slice(0, at), path: pathOfFlag(part.slice(at + 1)) };
   });
 }
 
@@ -56,16 +56,7 @@ function columnsOfFile(text: string): readonly Column[] {
     throw new Failure(
       `error: number of headers (${headers.length}) and field specifications (${paths.length}) don't match`,
     );
-  return headers.map((header, at) => ({ header, path: pathOf(paths[at] ?? '') }));
-}
-
-function pathOf(text: string): JsonPathTemplate {
-  try {
-    return relaxedPath(text);
-  } catch (err) {
-    if (err instanceof JsonPathSyntaxError) throw new Failure(`error: ${err.message}`);
-    throw err;
-  }
+  return headers.map((header, at) => ({ header, path: pathOfFlag(paths[at] ?? '') }));
 }
 
 function cell(path: JsonPathTemplate, object: KubeObject): string {

@@ -2,18 +2,7 @@ import { compareQuantities, isQuantity } from '../../api/quantity.ts';
 import { compareUtf8 } from '../../base/bytes.ts';
 import { isJsonNumber, type JsonValue } from '../../base/json.ts';
 import { Failure } from '../failure.ts';
-import { type JsonPathTemplate, relaxedPath } from '../../api/jsonpath/template.ts';
-import { JsonPathSyntaxError } from '../../api/jsonpath/parse.ts';
-
-/** Throws Failure for an invalid path. */
-export function sortPath(text: string): JsonPathTemplate {
-  try {
-    return relaxedPath(text);
-  } catch (err) {
-    if (err instanceof JsonPathSyntaxError) throw new Failure(`error: ${err.message}`);
-    throw err;
-  }
-}
+import type { JsonPathTemplate } from '../../api/jsonpath/template.ts';
 
 /** Sorts by the value at the path, with missing values first. Returns undefined if no item has a value. */
 export function sortedBy<T>(

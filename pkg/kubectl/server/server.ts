@@ -3,7 +3,7 @@ import { checkPathSegment } from '../../api/names.ts';
 import { jsonText } from '../../base/json-text.ts';
 import type { APIGroupDiscoveryList } from '../../generated/types/apidiscovery-v2.ts';
 import type { Status } from '../../generated/types/meta-v1.ts';
-import type { TransportResponse } from '../../client/transport.ts';
+import { readText, type TransportResponse } from '../../client/transport.ts';
 import { Failure, StatusError } from '../failure.ts';
 import { escapeTerminal } from '../output/escape-terminal.ts';
 import type { Terminal } from '../terminal.ts';
@@ -196,10 +196,9 @@ function withQuery(path: string, query: Query): string {
   return pairs.length === 0 ? path : `${path}${path.includes('?') ? '&' : '?'}${pairs.join('&')}`;
 }
 
-async function readAll({ body, isBinary }: TransportResponse): Promise<string> {
-  let text = '';
-  for await (const chunk of body) text += chunk;
-  return isBinary === true ? new TextDecoder().decode(bytesOf(text)) : text;
+async function readAll(response: TransportResponse): Promise<string> {
+  const text = await readText(response);
+  return response.isBinary === true ? new TextDecoder().decode(bytesOf(text)) : text;
 }
 
 /** Converts a chunk of a binary body, in which each character is one byte. */

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import path from 'node:path';
 import type { Clock } from '../../base/clock.ts';
+import { attempt } from '../../base/errors.ts';
 import type { Pressures } from '../host/pressure.ts';
 import type { CgroupDetails } from './cgroup-details.ts';
 import type { CgroupLimits, ContainerCgroup, ReadableLimits } from './cgroup-tree.ts';
@@ -21,15 +22,6 @@ export interface ContainerProcesses {
   readonly pids: readonly number[];
 }
 
-/** Processes and containers can exit at any time. */
-function unlessGone<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
-}
-
 function processIds(proc: string): readonly number[] {
   return readdirSync(proc)
     .filter((name) => /^\d+$/.test(name))
@@ -38,14 +30,14 @@ function processIds(proc: string): readonly number[] {
 
 /** Finds each running container's processes by its unique mount namespace. */
 export function containerProcesses({ proc, tasks }: ProcessPaths = systemPaths): readonly ContainerProcesses[] {
-  const namespaceOf = (pid: number): string | undefined => unlessGone(() => readlinkSync(`${proc}/${pid}/ns/mnt`));
+  const namespaceOf = (pid: number): string | undefined => attempt(() => readlinkSync(`${proc}/${pid}/ns/mnt`));
   const members = new Map<string | undefined, number[]>();
   for (const pid of processIds(proc)) {
     const namespace = namespaceOf(pid);
     if (namespace !== undefined) members.set(namespace, [...(members.get(namespace) ?? []), pid]);
   }
-  return (unlessGone(() => readdirSync(tasks)) ?? []).flatMap((id) => {
-    const read = (name: string): string => unlessGone(() => readFileSync(path.join(tasks, id, name), 'utf8')) ?? '';
+  return (attempt(() => readdirSync(tasks)) ?? []).flatMap((id) => {
+    const read = (name: string): string => attempt(() => readFileSync(path.join(tasks, id, name), 'utf8')) ?? '';
     const pids = members.get(namespaceOf(Number(read('init.pid'))));
     const podUid = /"io\.kubernetes\.cri\.sandbox-uid": *"([^"]+)"/.exec(read('config.json'))?.[1];
     return pids === undefined || podUid === undefined ? [] : [{ id, podUid, pids }];
@@ -180,7 +172,7 @@ export class ProcessGroups implements ManagedCgroups {
     const sum = { cpuNs: 0, userNs: 0, memoryBytes: 0, rssBytes: 0, swapBytes: 0, pageFaults: 0, majorPageFaults: 0 };
     for (const pid of pids) {
       const read = (file: string): string =>
-        unlessGone(() => readFileSync(`${this.#paths.proc}/${pid}/${file}`, 'utf8')) ?? '';
+        attempt(() => readFileSync(`${this.#paths.proc}/${pid}/${file}`, 'utf8')) ?? '';
       const [stat, status] = [read('stat'), read('status')];
       const fields = stat.slice(stat.lastIndexOf(') ') + 2).split(' ');
       // Field numbers from proc(5). Each value is followed by the same value for reaped children.

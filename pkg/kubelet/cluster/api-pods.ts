@@ -1,6 +1,6 @@
 import { isMirrorPod, isStaticPod } from '../../api/pod.ts';
 import type { ApiClient } from '../../client/api-client.ts';
-import { hasCode } from '../../client/client-error.ts';
+import { ignoreCodes } from '../../client/client-error.ts';
 import type { Informer } from '../../client/informer.ts';
 import { pods } from '../../client/resources.ts';
 import type { Pod, PodStatus } from '../../generated/types/core-v1.ts';
@@ -47,14 +47,12 @@ export class ApiPods {
 
   /** Deletes a terminated pod from the API server. Rejects if the API server is unreachable. */
   async deleteNow(pod: Pod): Promise<void> {
-    try {
-      await this.#client?.delete(
+    await this.#client
+      ?.delete(
         pods,
         { namespace: podNamespace(pod), name: podName(pod) },
         { gracePeriodSeconds: 0, preconditions: { uid: podUid(pod) } },
-      );
-    } catch (err) {
-      if (!hasCode(err, 'notFound', 'conflict')) throw err;
-    }
+      )
+      .catch(ignoreCodes('notFound', 'conflict'));
   }
 }

@@ -1,6 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
-import type { ApiClient, RequestOptions } from '../../client/api-client.ts';
-import { hasCode } from '../../client/client-error.ts';
+import type { ApiClient } from '../../client/api-client.ts';
+import { hasCode, ignoreCodes } from '../../client/client-error.ts';
+import type { ApiObject, ObjectKey, Resource } from '../../client/resource.ts';
 import {
   configMaps,
   csiDrivers,
@@ -75,25 +76,18 @@ export class ClusterObjects {
     this.#followed = followed;
   }
 
-  get connected(): boolean {
-    return this.#client !== undefined;
-  }
   services(): readonly Service[] {
     return this.#services?.() ?? [];
   }
 
   async configMap(namespace: string, name: string, ageMsMax = objectAgeMsMax): Promise<ConfigMap | undefined> {
     return this.#follow('configMaps', namespace, name, ageMsMax, async () =>
-      this.#get(`configmap/${namespace}/${name}`, ageMsMax, async (client, options) =>
-        client.get(configMaps, { namespace, name }, options),
-      ),
+      this.#get(configMaps, { namespace, name }, ageMsMax),
     );
   }
   async secret(namespace: string, name: string, ageMsMax = objectAgeMsMax): Promise<Secret | undefined> {
     return this.#follow('secrets', namespace, name, ageMsMax, async () =>
-      this.#get(`secret/${namespace}/${name}`, ageMsMax, async (client, options) =>
-        client.get(secrets, { namespace, name }, options),
-      ),
+      this.#get(secrets, { namespace, name }, ageMsMax),
     );
   }
 
@@ -109,39 +103,23 @@ export class ClusterObjects {
     return found === undefined ? fetch() : (found.object as T | undefined);
   }
   claim(namespace: string, name: string): Promise<PersistentVolumeClaim | undefined> {
-    return this.#get(`claim/${namespace}/${name}`, objectFreshMs, async (client, options) =>
-      client.get(persistentVolumeClaims, { namespace, name }, options),
-    );
+    return this.#get(persistentVolumeClaims, { namespace, name }, objectFreshMs);
   }
   volume(name: string): Promise<PersistentVolume | undefined> {
-    return this.#get(`volume/${name}`, objectFreshMs, async (client, options) =>
-      client.get(persistentVolumes, { name }, options),
-    );
+    return this.#get(persistentVolumes, { name }, objectFreshMs);
   }
 
   csiDriver(name: string, ageMsMax = objectAgeMsMax): Promise<CSIDriver | undefined> {
-    return this.#get(`csidriver/${name}`, ageMsMax, async (client, options) =>
-      client.get(csiDrivers, { name }, options),
-    );
+    return this.#get(csiDrivers, { name }, ageMsMax);
   }
   /** Bypasses the cache, because the claim may have just been allocated. */
   async resourceClaim(namespace: string, name: string): Promise<ResourceClaim | undefined> {
-    return this.#api()
-      .get(resourceClaims, { namespace, name })
-      .catch((err: unknown) => {
-        if (hasCode(err, 'notFound')) return undefined;
-        throw err;
-      });
+    return this.#api().get(resourceClaims, { namespace, name }).catch(ignoreCodes('notFound'));
   }
   /** Bypasses the cache, because the caller is waiting for the object to change. */
   async attachment(name: string): Promise<VolumeAttachment | undefined> {
-    return this.#api()
-      .get(volumeAttachments, { name })
-      .catch((err: unknown) => {
-        // The node may read it only as long as its pod's volume is attached here.
-        if (hasCode(err, 'notFound', 'forbidden')) return undefined;
-        throw err;
-      });
+    // The node may read it only as long as its pod's volume is attached here.
+    return this.#api().get(volumeAttachments, { name }).catch(ignoreCodes('notFound', 'forbidden'));
   }
   async setClaimStatus(claim: PersistentVolumeClaim): Promise<PersistentVolumeClaim> {
     return this.#api().update(persistentVolumeClaims, claim, { subresource: 'status' });
@@ -153,26 +131,22 @@ export class ClusterObjects {
   }
 
   runtimeClass(name: string): Promise<RuntimeClass | undefined> {
-    return this.#get(`runtimeclass/${name}`, objectFreshMs, async (client, options) =>
-      client.get(runtimeClasses, { name }, options),
-    );
+    return this.#get(runtimeClasses, { name }, objectFreshMs);
   }
 
   /**
    * Shares one fetch between all callers while it is pending or recent enough. If the API is unreachable, the last
    * known object is used, however old, like in upstream's kubelet, which watches the objects.
    */
-  #get<T>(
-    key: string,
-    ageMsMax: number,
-    fetch: (client: ApiClient, options: RequestOptions) => Promise<T>,
-  ): Promise<T | undefined> {
+  #get<T extends ApiObject>(resource: Resource<T>, object: ObjectKey, ageMsMax: number): Promise<T | undefined> {
+    const key = `${resource.plural}/${object.namespace ?? ''}/${object.name}`;
     const client = this.#client;
     if (client === undefined) return Promise.reject(new KubeletError('configError', 'no API server is configured'));
     const nowMs = this.#clock.monotonicMs();
     const kept = this.#kept.get(key) as Kept<T> | undefined;
     if (kept !== undefined && nowMs - kept.atMs <= ageMsMax) return kept.value;
-    const value = fetch(client, kept?.last === undefined ? {} : { deadlineMs: refetchMsMax }).catch((err: unknown) => {
+    const options = kept?.last === undefined ? {} : { deadlineMs: refetchMsMax };
+    const value = client.get(resource, object, options).catch((err: unknown) => {
       if (!hasCode(err, 'notFound') && kept?.last !== undefined) return kept.last;
       if (this.#kept.get(key) === entry) this.#kept.delete(key);
       if (hasCode(err, 'notFound')) return undefined;

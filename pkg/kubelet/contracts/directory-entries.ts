@@ -1,17 +1,12 @@
 import { access, readdir, rmdir } from 'node:fs/promises';
-import { errorCode, isNotFound } from '../../base/errors.ts';
+import { errorCode, ifMissing, isNotFound } from '../../base/errors.ts';
 
 /**
  * Lists a directory, or returns nothing if it does not exist. Rejects on any other error, because callers clean up
  * whatever is missing from the result.
  */
 export async function entriesIn(directory: string): Promise<readonly string[]> {
-  try {
-    return await readdir(directory);
-  } catch (err) {
-    if (isNotFound(err)) return [];
-    throw err;
-  }
+  return readdir(directory).catch(ifMissing([]));
 }
 
 /** Reports whether the path exists. Rejects if that cannot be determined. */

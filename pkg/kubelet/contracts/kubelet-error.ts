@@ -1,3 +1,5 @@
+import { CodedError } from '../../base/errors.ts';
+
 /**
  *   badConfig     a setting is invalid or not supported by this kubelet
  *   badManifest   a static pod manifest is invalid
@@ -10,13 +12,8 @@
 export type KubeletErrorCode =
   'badConfig' | 'badManifest' | 'volume' | 'configError' | 'unsupported' | 'timeout' | 'command';
 
-export class KubeletError extends Error {
+export class KubeletError extends CodedError<KubeletErrorCode> {
   override readonly name = 'KubeletError';
-  readonly code: KubeletErrorCode;
-  constructor(code: KubeletErrorCode, message: string, options?: ErrorOptions) {
-    super(message, options);
-    this.code = code;
-  }
 }
 
 /** The error for a setting that is invalid or not supported. */

@@ -1,7 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { readYaml } from '../../api/yaml/read-yaml.ts';
-import { errorMessage, isNotFound } from '../../base/errors.ts';
+import { errorMessage, ifMissing, isNotFound } from '../../base/errors.ts';
 
 /** The directories of CDI specs. A device in the second overrides one with the same name in the first. */
 export const cdiDirectories: readonly string[] = ['/etc/cdi', '/var/run/cdi'];
@@ -69,10 +69,7 @@ export async function cdiEdits(
 
 /** Skips unreadable files, because a driver may be writing one. */
 async function filesIn(directory: string, damaged: string[]): Promise<readonly CdiFile[]> {
-  const names = await readdir(directory).catch((err: unknown) => {
-    if (isNotFound(err)) return [];
-    throw err;
-  });
+  const names = await readdir(directory).catch(ifMissing([]));
   const files: CdiFile[] = [];
   for (const name of names.filter((each) => /\.(json|yaml)$/.test(each)).sort())
     try {

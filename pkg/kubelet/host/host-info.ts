@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync, readlinkSync, statfsSync, statSy
 import { arch, cpus, networkInterfaces, release, totalmem } from 'node:os';
 import path from 'node:path';
 import type { Features } from '../../api/features/features.ts';
+import { attempt } from '../../base/errors.ts';
 import { gitVersionOf } from '../../base/kubernetes-version.ts';
 import type { NodeSystemInfo } from '../../generated/types/core-v1.ts';
 import { type Pressures, readPressures } from './pressure.ts';
@@ -132,7 +133,6 @@ export interface HostUsage {
 export interface DiskUse {
   /** The device ID, which differs between file systems. */
   readonly device: number;
-  readonly usedShare: number;
   /** The inode capacity, or 0 if the file system allocates inodes dynamically. */
   readonly inodes: number;
   readonly freeInodes: number;
@@ -165,11 +165,7 @@ export function processIds(): { readonly available: number; readonly capacity: n
 
 /** Falls back to the device numbers if the device was removed. */
 export function blockDeviceName(device: string): string {
-  try {
-    return `/dev/${path.basename(readlinkSync(`/sys/dev/block/${device}`))}`;
-  } catch {
-    return device;
-  }
+  return attempt(() => `/dev/${path.basename(readlinkSync(`/sys/dev/block/${device}`))}`) ?? device;
 }
 
 export function hostPressures(): Pressures {
@@ -183,13 +179,12 @@ export function diskUse(directory: string): DiskUse {
     const total = found.blocks * found.bsize;
     return {
       device: statSync(directory).dev,
-      usedShare: found.blocks === 0 ? 0 : 1 - found.bavail / found.blocks,
       inodes: found.files,
       freeInodes: found.ffree,
       capacityBytes: total,
       availableBytes: found.bavail * found.bsize,
     };
   } catch {
-    return { device: 0, usedShare: 0, inodes: 0, freeInodes: 0, capacityBytes: 0, availableBytes: 0 };
+    return { device: 0, inodes: 0, freeInodes: 0, capacityBytes: 0, availableBytes: 0 };
   }
 }

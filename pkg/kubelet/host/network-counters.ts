@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { attempt } from '../../base/errors.ts';
 
 /** The cumulative counters of a network interface. */
 export interface NetworkCounters {
@@ -33,9 +34,5 @@ export function parseNetDev(text: string): readonly NetworkCounters[] {
 
 /** Returns the interfaces in a process's network namespace, or none if it has exited. */
 export function networkCounters(pid: number | 'self'): readonly NetworkCounters[] {
-  try {
-    return parseNetDev(readFileSync(`/proc/${pid}/net/dev`, 'utf8'));
-  } catch {
-    return [];
-  }
+  return attempt(() => parseNetDev(readFileSync(`/proc/${pid}/net/dev`, 'utf8'))) ?? [];
 }

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { attempt } from '../../base/errors.ts';
 
 /** The cgroups of the kubelet and the runtime. Absent if the process has no cgroup of its own. */
 export interface SystemCgroupNames {
@@ -40,10 +41,6 @@ export class SystemCgroups {
 
   /** A process that has exited has no name. */
   #read(pid: string, file: string): string {
-    try {
-      return readFileSync(path.join(this.#procDir, pid, file), 'utf8');
-    } catch {
-      return '';
-    }
+    return attempt(() => readFileSync(path.join(this.#procDir, pid, file), 'utf8')) ?? '';
   }
 }

@@ -1,11 +1,11 @@
 import { execFile } from 'node:child_process';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
-import { isJsonObject, type JsonValue } from '../../base/json.ts';
+import { type JsonValue, parseJsonObject } from '../../base/json.ts';
 import type { Logger } from '../../base/log.ts';
 import { parseDurationMs } from '../../base/duration.ts';
-import type { AuthConfig } from '../../cri/client/messages.ts';
 import { withoutTag } from '../../cri/client/image-name.ts';
+import type { AuthConfig } from '../../generated/grpc/cri.ts';
 import { keyringEntries, lookUp, matchesImage } from './docker-config.ts';
 import type { CredentialProvider } from './provider-config.ts';
 
@@ -98,8 +98,8 @@ function run({ program, args, env, apiVersion }: CredentialProvider, image: stri
         reject(new Error(`${why}: ${stderr.trim()}`));
         return;
       }
-      const answer = parsed(stdout);
-      if (!isJsonObject(answer) || answer['kind'] !== 'CredentialProviderResponse')
+      const answer = parseJsonObject(stdout);
+      if (answer?.['kind'] !== 'CredentialProviderResponse')
         reject(new Error('the output is not a CredentialProviderResponse'));
       else if (answer['apiVersion'] !== apiVersion)
         reject(new Error(`the response has apiVersion ${String(answer['apiVersion'])}, expected ${apiVersion}`));
@@ -109,12 +109,4 @@ function run({ program, args, env, apiVersion }: CredentialProvider, image: stri
     child.stdin?.on('error', () => undefined);
     child.stdin?.end(JSON.stringify({ kind: 'CredentialProviderRequest', apiVersion, image }));
   });
-}
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

@@ -1,6 +1,6 @@
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { withoutTag } from '../../cri/client/image-name.ts';
-import type { AuthConfig } from '../../cri/client/messages.ts';
+import type { AuthConfig } from '../../generated/grpc/cri.ts';
 
 export interface KeyringEntry {
   /** The key in a Docker configuration, such as https://index.docker.io/v1/ or *.example.io/team. */

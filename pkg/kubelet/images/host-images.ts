@@ -4,7 +4,7 @@ import { text } from 'node:stream/consumers';
 import { decryptText } from '../../base/crypto/aes-gcm.ts';
 import { errorMessage, isNotFound } from '../../base/errors.ts';
 import type { Logger } from '../../base/log.ts';
-import type { AuthConfig } from '../../cri/client/messages.ts';
+import type { AuthConfig } from '../../generated/grpc/cri.ts';
 import { dockerConfigEntries, lookUp } from './docker-config.ts';
 
 /** The file that a local cluster's driver writes to each node (pkg/cluster/images/built-in-images.ts). */

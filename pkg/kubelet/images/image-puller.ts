@@ -1,15 +1,17 @@
 import type { Clock, Timer } from '../../base/clock.ts';
+import { formatGoDurationMs } from '../../base/duration.ts';
 import { errorMessage } from '../../base/errors.ts';
+import { untilAborted } from '../../base/signals.ts';
+import type { AuthConfig } from '../../generated/grpc/cri.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import { CriError } from '../../cri/client/cri-error.ts';
 import { normalizeImage } from '../../cri/client/image-name.ts';
 import type { PullClient } from '../../cri/client/pull-client.ts';
-import type { AuthConfig, Image, SandboxConfig } from '../../cri/client/messages.ts';
+import type { Image, SandboxConfig } from '../../cri/client/messages.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
-import { CrashBackoff, goDuration } from '../pod/crash-backoff.ts';
+import { CrashBackoff } from '../pod/crash-backoff.ts';
 import { podUid } from '../contracts/labels.ts';
 import type { PodEvents } from '../contracts/events.ts';
-import { unlessAborted } from '../contracts/unless-aborted.ts';
 import type { HostImages } from './host-images.ts';
 import type { PullRecords } from './pull-records.ts';
 import type { PullCredential } from './pull-secrets.ts';
@@ -231,7 +233,7 @@ export class ImagePuller {
       const { ref, used, tookMs } = await this.#shared(full, credentials, sandbox, signal).finally(stop);
       pulled = { id: ref, used };
       const totalMs = this.#clock.monotonicMs() - startedMs;
-      const [took, total] = [Math.min(tookMs, totalMs), totalMs].map((ms) => goDuration(Math.round(ms)));
+      const [took, total] = [Math.min(tookMs, totalMs), totalMs].map((ms) => formatGoDurationMs(Math.round(ms)));
       const now = (await this.#cri.imageStatus(ref)) ?? (await this.#cri.imageStatus(full));
       pulled = { id: now?.id ?? ref, used };
       const size = now === undefined ? '' : ` Image size: ${now.sizeBytes} bytes.`;
@@ -298,7 +300,7 @@ export class ImagePuller {
     this.#pulling.set(key, pulling);
     pulling.pods++;
     try {
-      return await unlessAborted(pulling.result, signal);
+      return await untilAborted(pulling.result, signal);
     } finally {
       pulling.pods--;
       if (pulling.pods === 0) {

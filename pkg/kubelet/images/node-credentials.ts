@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
-import type { AuthConfig } from '../../cri/client/messages.ts';
+import type { AuthConfig } from '../../generated/grpc/cri.ts';
 import { dockerConfigEntries, lookUp } from './docker-config.ts';
 
 /**

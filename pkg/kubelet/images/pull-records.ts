@@ -2,12 +2,13 @@ import { createHash } from 'node:crypto';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import path from 'node:path';
 import type { Clock } from '../../base/clock.ts';
-import { errorMessage, isNotFound } from '../../base/errors.ts';
+import { errorMessage, ifMissing } from '../../base/errors.ts';
 import { isJsonObject } from '../../base/json.ts';
 import type { Logger } from '../../base/log.ts';
 import { formatTime } from '../../api/meta/time.ts';
 import { normalizeImage, withoutTag } from '../../cri/client/image-name.ts';
-import type { AuthConfig, Image } from '../../cri/client/messages.ts';
+import type { Image } from '../../cri/client/messages.ts';
+import type { AuthConfig } from '../../generated/grpc/cri.ts';
 import { readStateFile, writeStateFile } from '../contracts/state-file.ts';
 import { KeyedMutex } from '../contracts/keyed-mutex.ts';
 import type { PullCredential } from './pull-secrets.ts';
@@ -200,10 +201,7 @@ export class PullRecords {
   }
   async #all(kind: 'pulling' | 'pulled'): Promise<readonly object[]> {
     const directory = path.join(this.#directory, kind);
-    const names = await readdir(directory).catch((err: unknown) => {
-      if (isNotFound(err)) return [];
-      throw err;
-    });
+    const names = await readdir(directory).catch(ifMissing([]));
     const rows = names.filter((name) => name.startsWith('sha256-') && !name.endsWith('.new'));
     const read = rows.map((name) => readStateFile(path.join(directory, name)).catch(() => undefined));
     return (await Promise.all(read)).filter(isJsonObject);

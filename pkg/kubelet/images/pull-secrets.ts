@@ -1,6 +1,6 @@
 import type { Features } from '../../api/features/features.ts';
-import type { AuthConfig } from '../../cri/client/messages.ts';
 import { normalizeImage } from '../../cri/client/image-name.ts';
+import type { AuthConfig } from '../../generated/grpc/cri.ts';
 import type { Pod, Secret } from '../../generated/types/core-v1.ts';
 import type { ClusterObjects } from '../cluster/cluster-objects.ts';
 import type { PodEvents } from '../contracts/events.ts';

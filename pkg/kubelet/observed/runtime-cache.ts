@@ -1,5 +1,5 @@
 import { pollDelayMs } from '../../base/backoff.ts';
-import type { Clock, Timer } from '../../base/clock.ts';
+import { type Clock, endsWithin, type Timer } from '../../base/clock.ts';
 import { relaxed } from '../../base/coalescing-clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
@@ -259,17 +259,7 @@ export class RuntimeCache implements Runnable {
       this.#reading.set(uid, reading);
       started.push(reading);
     }
-    if (started.length > 0) await this.#atMost(Promise.all(started));
-  }
-
-  async #atMost(work: Promise<unknown>): Promise<void> {
-    await new Promise<void>((resolve) => {
-      const timer = this.#clock.after(inspectMsMax, resolve);
-      void work.then(() => {
-        timer.cancel();
-        resolve();
-      });
-    });
+    if (started.length > 0) await endsWithin(this.#clock, inspectMsMax, Promise.all(started));
   }
 
   /** Never rejects. */

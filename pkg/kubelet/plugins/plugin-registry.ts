@@ -2,7 +2,7 @@ import { watch } from 'node:fs';
 import { mkdir, readdir, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { type Clock, sleep } from '../../base/clock.ts';
-import { errorMessage, isNotFound } from '../../base/errors.ts';
+import { errorMessage, ifMissing } from '../../base/errors.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import { aborted } from '../../base/signals.ts';
@@ -106,10 +106,7 @@ export class PluginRegistry implements Runnable {
   }
 
   async #sync(socket: string, signal: AbortSignal): Promise<void> {
-    const found = await stat(socket).catch((err: unknown) => {
-      if (isNotFound(err)) return undefined;
-      throw err;
-    });
+    const found = await stat(socket).catch(ifMissing(undefined));
     const known = this.#registered.get(socket);
     if (found !== undefined) {
       // File systems reuse the inode of a removed socket. A socket's mtime is the time of its creation.

@@ -2,7 +2,8 @@ import { chmod, mkdir, rm } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import path from 'node:path';
 import type { Clock } from '../../base/clock.ts';
-import { errorMessage } from '../../base/errors.ts';
+import { CodedError, errorMessage } from '../../base/errors.ts';
+import { listen } from '../../base/http/listen.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import { aborted } from '../../base/signals.ts';
 import { kubeletDescriptor } from '../../generated/grpc/kubelet.ts';
@@ -23,13 +24,8 @@ export type UnaryHandler = (request: never) => object | Promise<object>;
 type StreamHandler = (signal: AbortSignal) => AsyncIterable<object>;
 
 /** Fails a call with a gRPC status code. */
-export class CallError extends Error {
+export class CallError extends CodedError<number> {
   override readonly name = 'CallError';
-  readonly code: number;
-  constructor(code: number, message: string) {
-    super(message);
-    this.code = code;
-  }
 }
 
 export interface SocketService {
@@ -88,9 +84,7 @@ export class SocketServer implements Runnable {
     await rm(this.#socket, { force: true });
     // `unref`: an open socket alone does not keep the process alive.
     const server = createServer((socket) => this.#grpc.serve(socket)).unref();
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', reject).listen(this.#socket, resolve);
-    });
+    await listen(server, { path: this.#socket });
     await chmod(this.#socket, 0o660);
     await aborted(signal);
     this.#grpc.destroy();

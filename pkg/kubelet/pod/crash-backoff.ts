@@ -52,14 +52,3 @@ export class CrashBackoff {
     return endedMs - entry.sinceMs > this.#healthyMs;
   }
 }
-
-/** Formats a duration like Go: 10s, 1m20s, 5m0s. */
-export function goDuration(ms: number): string {
-  if (ms < 1000) return ms === 0 ? '0s' : `${ms}ms`;
-  const seconds = ms / 1000;
-  const hours = Math.floor(seconds / 3600);
-  const minutes = Math.floor((seconds % 3600) / 60);
-  const rest = Number((seconds % 60).toFixed(3));
-  if (hours > 0) return `${hours}h${minutes}m${rest}s`;
-  return minutes > 0 ? `${minutes}m${rest}s` : `${rest}s`;
-}

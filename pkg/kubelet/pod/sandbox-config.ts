@@ -1,13 +1,12 @@
-import { KubeletError } from '../contracts/kubelet-error.ts';
-import type { Pod } from '../../generated/types/core-v1.ts';
 import type {
-  ContainerConfig,
+  LinuxSandboxSecurityContext,
   NamespaceOption,
-  SandboxConfig,
-  SandboxSecurityContext,
   SecurityProfile,
   UserNamespace,
-} from '../../cri/client/messages.ts';
+} from '../../generated/grpc/cri.ts';
+import { KubeletError } from '../contracts/kubelet-error.ts';
+import type { Pod } from '../../generated/types/core-v1.ts';
+import type { ContainerConfig, SandboxConfig } from '../../cri/client/messages.ts';
 import { podLabels, podName, podNamespace, podUid } from '../contracts/labels.ts';
 import { type QuotaRules, sandboxResources } from './resources.ts';
 import { dotted } from './sysctls.ts';
@@ -60,7 +59,7 @@ export function seccompProfile(
 /** Returns the pod's supplemental groups, and whether the image's groups are merged in. */
 export function supplementalGroups({
   spec: { securityContext },
-}: Pod): Pick<SandboxSecurityContext, 'supplemental_groups' | 'supplemental_groups_policy'> {
+}: Pod): Pick<LinuxSandboxSecurityContext, 'supplemental_groups' | 'supplemental_groups_policy'> {
   const { fsGroup, supplementalGroups: groups = [], supplementalGroupsPolicy: policy } = securityContext ?? {};
   return {
     supplemental_groups: [...new Set([...(fsGroup === undefined ? [] : [fsGroup]), ...groups])],

@@ -1,5 +1,5 @@
+import type { LinuxContainerSecurityContext, SecurityProfile } from '../../generated/grpc/cri.ts';
 import type { AppArmorProfile, Container, EphemeralContainer, Pod } from '../../generated/types/core-v1.ts';
-import type { ContainerSecurityContext, SecurityProfile } from '../../cri/client/messages.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 import { formatPod } from '../contracts/labels.ts';
 import { latestContainer, type PodRuntimeState } from './runtime-state.ts';
@@ -52,7 +52,7 @@ export function containerSecurity(
   container: Container,
   image: ImageUser,
   { seccompRoot, seccompDefault, hostMaskedPaths = [], missingCapabilities = [] }: SecurityRules,
-): ContainerSecurityContext {
+): LinuxContainerSecurityContext {
   const own = container.securityContext;
   const whole = pod.spec.securityContext;
   const runAsUser = own?.runAsUser ?? whole?.runAsUser;
@@ -93,10 +93,10 @@ export function containerSecurity(
  * `configError` if the target does not exist.
  */
 export function shareTargetProcesses(
-  security: ContainerSecurityContext,
+  security: LinuxContainerSecurityContext,
   container: Container & Partial<EphemeralContainer>,
   state: PodRuntimeState,
-): ContainerSecurityContext {
+): LinuxContainerSecurityContext {
   const { targetContainerName: name = '' } = container;
   if (name === '' || security.namespace_options?.pid !== 'CONTAINER') return security;
   const target = latestContainer(state, name);
@@ -109,7 +109,7 @@ function labels({
   appArmorProfile: profile,
   seLinuxOptions: options,
 }: Pick<NonNullable<Container['securityContext']>, 'appArmorProfile' | 'seLinuxOptions'>): Pick<
-  ContainerSecurityContext,
+  LinuxContainerSecurityContext,
   'apparmor' | 'selinux_options'
 > {
   return {
@@ -135,7 +135,7 @@ function appArmor({ type, localhostProfile = '' }: AppArmorProfile): SecurityPro
   return { profile_type: type === 'RuntimeDefault' ? 'RuntimeDefault' : 'Unconfined' };
 }
 
-function imageUser(image: ImageUser): Partial<ContainerSecurityContext> {
+function imageUser(image: ImageUser): Partial<LinuxContainerSecurityContext> {
   if (image.uid === undefined && image.username !== '') return { run_as_username: image.username };
   // Set the user even for root, because runtimes reject a group without a user.
   return { run_as_user: { value: image.uid ?? 0 } };

@@ -1,5 +1,6 @@
+import { formatGoDurationMs } from '../../base/duration.ts';
 import type { Container, Pod, Service } from '../../generated/types/core-v1.ts';
-import { CrashBackoff, goDuration } from './crash-backoff.ts';
+import { CrashBackoff } from './crash-backoff.ts';
 import { hostsFile, parseResolvConf, podDns, podHostname } from './dns.ts';
 import { podFieldValue, resourceValue } from './downward.ts';
 import { expand, expandSubPath } from './expand.ts';
@@ -101,7 +102,7 @@ test.each([
   [1234, '1.234s'],
   [3_600_000, '1h0m0s'],
 ])('%i ms reads %s', (ms, text) => {
-  expect(goDuration(ms)).toBe(text);
+  expect(formatGoDurationMs(ms)).toBe(text);
 });
 
 test('downward values', () => {

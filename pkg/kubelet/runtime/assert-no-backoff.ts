@@ -1,8 +1,9 @@
 import type { Clock } from '../../base/clock.ts';
+import { formatGoDurationMs } from '../../base/duration.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
 import type { PodEvents } from '../contracts/events.ts';
 import { containerHash, formatPod, podUid } from '../contracts/labels.ts';
-import { type CrashBackoff, goDuration } from '../pod/crash-backoff.ts';
+import type { CrashBackoff } from '../pod/crash-backoff.ts';
 import type { PodRuntimeState } from '../pod/runtime-state.ts';
 import { StartError } from './start-error.ts';
 
@@ -35,6 +36,6 @@ export function assertNoBackoff(
     'BackOff',
     `Back-off restarting failed container ${name} in pod ${formatPod(pod)}`,
   );
-  const message = `back-off ${goDuration(backoff.delayMs(key))} restarting failed container=${name} pod=${formatPod(pod)}`;
+  const message = `back-off ${formatGoDurationMs(backoff.delayMs(key))} restarting failed container=${name} pod=${formatPod(pod)}`;
   throw new StartError('CrashLoopBackOff', message, waitMs);
 }

@@ -1,6 +1,7 @@
 import { jsonText } from '../../base/json-text.ts';
+import type { LinuxContainerSecurityContext } from '../../generated/grpc/cri.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
-import type { ContainerConfig, ContainerSecurityContext, LinuxResources, Mount } from '../../cri/client/messages.ts';
+import type { ContainerConfig, LinuxResources, Mount } from '../../cri/client/messages.ts';
 import { runtimeSignalName } from '../pod/stop-signal.ts';
 import { expand } from '../pod/expand.ts';
 import {
@@ -27,7 +28,7 @@ export interface ContainerConfigInputs {
   readonly mounts: readonly Mount[];
   readonly devices: NonNullable<ContainerConfig['devices']>;
   readonly resources: LinuxResources;
-  readonly security: ContainerSecurityContext;
+  readonly security: LinuxContainerSecurityContext;
 }
 
 /** Returns the path of a container's log, relative to the pod's log directory. */

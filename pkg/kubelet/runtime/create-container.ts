@@ -4,6 +4,7 @@ import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/log.ts';
 import type { Random } from '../../base/random.ts';
+import { untilAborted } from '../../base/signals.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import type { SandboxConfig } from '../../cri/client/messages.ts';
 import type { PullCredential } from '../images/pull-secrets.ts';
@@ -31,7 +32,6 @@ import { containerEnvironment } from './environment.ts';
 import type { PodEvents } from '../contracts/events.ts';
 import { hookFailureMessage, runHook, type HookDeps } from './hooks.ts';
 import type { RuntimeCache } from '../observed/runtime-cache.ts';
-import { unlessAborted } from '../contracts/unless-aborted.ts';
 import { StartError, startRetryMs } from './start-error.ts';
 import type { StartGate } from './start-gate.ts';
 
@@ -209,7 +209,7 @@ export async function runPostStart(
 ): Promise<void> {
   try {
     const stopping = AbortSignal.any([deps.stopping, signal]);
-    await unlessAborted(runHook({ ...deps, stopping }, hook, { containerId: id, container, podIp, pod }), signal);
+    await untilAborted(runHook({ ...deps, stopping }, hook, { containerId: id, container, podIp, pod }), signal);
   } catch (err) {
     signal.throwIfAborted();
     deps.events.container(pod, container.name, 'Warning', 'FailedPostStartHook', 'PostStartHook failed');

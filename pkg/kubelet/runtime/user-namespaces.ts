@@ -1,7 +1,8 @@
 import { mkdir, readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
-import type { RuntimeHandler, UserNamespace } from '../../cri/client/messages.ts';
+import type { RuntimeHandler } from '../../cri/client/messages.ts';
+import type { UserNamespace } from '../../generated/grpc/cri.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 import { podUid } from '../contracts/labels.ts';

@@ -9,6 +9,7 @@ import { idleConnectionMs } from '../../base/http/health-server.ts';
 import { httpDate } from '../../base/http/http-date.ts';
 import { endStalledClients, httpLimits } from '../../base/http/http-limits.ts';
 import { serveInOrder } from '../../base/http/http-order.ts';
+import { listen } from '../../base/http/listen.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import type { TlsLimits } from '../../base/crypto/tls-limits.ts';
@@ -142,10 +143,7 @@ export class KubeletServer implements Runnable {
     server.on('upgrade', (request, socket, head) => {
       void this.#upgrade(request, socket, head);
     });
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', reject);
-      server.listen(port, address, resolve);
-    });
+    await listen(server, { port, host: address });
     await this.#followFiles(server, credentials, signal);
     for (const socket of open) socket.destroy();
     await new Promise<void>((resolve) => {

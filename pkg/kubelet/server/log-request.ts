@@ -1,6 +1,7 @@
 import type { ServerResponse } from 'node:http';
 import path from 'node:path';
 import type { Clock } from '../../base/clock.ts';
+import { drained } from '../../base/drained.ts';
 import { errorMessage, isNotFound } from '../../base/errors.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { readLog, type LogOptions } from '../logs/log-reader.ts';
@@ -100,14 +101,7 @@ export async function sendLog(
   if (options.follow) response.flushHeaders();
   try {
     for await (const { bytes } of readLog(log.file, options, { clock, running: log.running }, gone.signal)) {
-      if (!response.write(bytes) && !gone.signal.aborted)
-        await new Promise<void>((resolve) => {
-          const done = (): void => {
-            response.off('drain', done).off('close', done);
-            resolve();
-          };
-          response.on('drain', done).on('close', done);
-        });
+      if (!response.write(bytes) && !gone.signal.aborted) await drained(response);
     }
   } catch (err) {
     if (gone.signal.aborted) return;

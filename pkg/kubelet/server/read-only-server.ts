@@ -2,6 +2,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { errorMessage } from '../../base/errors.ts';
 import { endStalledClients, httpLimits } from '../../base/http/http-limits.ts';
 import { serveInOrder } from '../../base/http/http-order.ts';
+import { listen } from '../../base/http/listen.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import { aborted } from '../../base/signals.ts';
 import { sendStatusResponse, type StatusResponse, statusEndpoint, type StatusView } from './status-endpoints.ts';
@@ -24,10 +25,7 @@ export class ReadOnlyServer implements Runnable {
     });
     serveInOrder(server);
     endStalledClients(server);
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', reject);
-      server.listen(this.#place.port, this.#place.address, resolve);
-    });
+    await listen(server, { port: this.#place.port, host: this.#place.address });
     await aborted(signal);
     server.closeAllConnections();
     await new Promise<void>((resolve) => {

@@ -4,15 +4,15 @@ import type { JsonObject } from '../../base/json.ts';
 import { fieldRules, fieldsWithoutEffect } from './config-fields.ts';
 import { settingsFrom } from './config.ts';
 
-test('the table covers every field', () => {
-  expect(Object.keys(fieldRules).sort()).toEqual(Object.keys(configFieldTypes).sort());
+test('every rule is for a field of KubeletConfiguration', () => {
+  expect(Object.keys(configFieldTypes)).toEqual(expect.arrayContaining(Object.keys(fieldRules)));
 });
 
 /** A value of the field's type that is not the default of any field. */
 const unusual = { string: 'unusual', number: 987_654, boolean: true, list: ['unusual'], object: { unusual: 'x' } };
 
 const names = (choose: 'only' | 'unneeded'): readonly string[] =>
-  Object.entries(fieldRules).flatMap(([name, rule]) => (typeof rule === 'object' && choose in rule ? [name] : []));
+  Object.entries(fieldRules).flatMap(([name, rule]) => (choose in rule ? [name] : []));
 
 test.each(names('only'))('rejects a non-default %s by name', (name) => {
   const rule = fieldRules[name];

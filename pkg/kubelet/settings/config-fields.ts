@@ -3,14 +3,12 @@ import { readDuration } from '../../base/duration.ts';
 import { isKubeletGate } from './kubelet-features.ts';
 
 /**
- * How this kubelet handles one field of KubeletConfiguration.
+ * How this kubelet handles a field of KubeletConfiguration that it does not fully support.
  *
- * - `done`: the field is supported.
  * - `only`: any other value is rejected at startup with this message.
  * - `unneeded`: the field has no effect, and nothing depends on it. A non-default value is logged.
  */
 export type FieldRule =
-  | 'done'
   | { readonly only: readonly JsonValue[]; readonly instead: string }
   | { readonly unneeded: JsonValue; readonly why: string };
 
@@ -21,59 +19,25 @@ const noRate = 'this kubelet sends few requests and does not rate-limit them';
 const noUrl = 'static pods come from staticPodPath only';
 const noRules = 'kube-proxy uses its own mark bits';
 
-/** All fields of KubeletConfiguration v1beta1. An empty value (0, "", "0s", [], {}) is the default of any field. */
+/** All other fields are supported. An empty value (0, "", "0s", [], {}) is the default of any field. */
 export const fieldRules: Readonly<Record<string, FieldRule>> = {
-  enableServer: 'done',
-  staticPodPath: 'done',
-  podLogsDir: 'done',
   syncFrequency: unneeded('1m', 'changes are applied immediately; unchanged pods are checked every minute'),
-  fileCheckFrequency: 'done',
   httpCheckFrequency: unneeded('20s', noUrl),
   staticPodURL: unneeded('', noUrl),
   staticPodURLHeader: unneeded({}, noUrl),
-  address: 'done',
-  port: 'done',
-  readOnlyPort: 'done',
-  tlsCertFile: 'done',
-  tlsPrivateKeyFile: 'done',
-  tlsCipherSuites: 'done',
   tlsCurvePreferences: only('leave it unset: OpenSSL chooses the curve'),
-  tlsMinVersion: 'done',
-  rotateCertificates: 'done',
-  serverTLSBootstrap: 'done',
-  authentication: 'done',
-  authorization: 'done',
   registryPullQPS: unneeded(5, 'maxParallelImagePulls limits the pulls'),
   registryBurst: unneeded(10, 'maxParallelImagePulls limits the pulls'),
-  imagePullCredentialsVerificationPolicy: 'done',
-  preloadedImagesVerificationAllowlist: 'done',
   eventRecordQPS: unneeded(50, noRate),
   eventBurst: unneeded(100, noRate),
-  enableDebuggingHandlers: 'done',
   enableContentionProfiling: unneeded(false, 'HTTP profiling is not supported'),
-  healthzPort: 'done',
-  healthzBindAddress: 'done',
   oomScoreAdj: unneeded(-999, "set OOMScoreAdjust in the kubelet's systemd unit instead"),
-  clusterDomain: 'done',
-  clusterDNS: 'done',
   streamingConnectionIdleTimeout: unneeded('4h', "the runtime's streaming server closes idle connections"),
-  nodeStatusUpdateFrequency: 'done',
-  nodeStatusReportFrequency: 'done',
-  nodeLeaseDurationSeconds: 'done',
-  imageMinimumGCAge: 'done',
-  imageMaximumGCAge: 'done',
-  imageGCHighThresholdPercent: 'done',
-  imageGCLowThresholdPercent: 'done',
-  volumeStatsAggPeriod: 'done',
   kubeletCgroups: unneeded('', "the kubelet stays in its supervisor's cgroup"),
   systemCgroups: unneeded('', 'processes outside of pods stay in their cgroups'),
   cgroupRoot: unneeded('/', 'pod cgroups are always under /kubepods'),
-  cgroupsPerQOS: 'done',
   cgroupDriver: only('use cgroupfs or systemd', 'cgroupfs', 'systemd'),
   cpuManagerPolicy: only('use none or static', 'none', 'static'),
-  singleProcessOOMKill: 'done',
-  cpuManagerPolicyOptions: 'done',
-  cpuManagerReconcilePeriod: 'done',
   memoryManagerPolicy: only('use None or Static', 'None', 'Static'),
   topologyManagerPolicy: only(
     'use none, best-effort, restricted or single-numa-node',
@@ -83,80 +47,35 @@ export const fieldRules: Readonly<Record<string, FieldRule>> = {
     'single-numa-node',
   ),
   topologyManagerScope: only('use container or pod', 'container', 'pod'),
-  topologyManagerPolicyOptions: 'done',
   qosReserved: only('it requires the QOSReserved feature gate, which is not supported'),
   runtimeRequestTimeout: unneeded('2m', 'each runtime call has its own timeout'),
   hairpinMode: unneeded('promiscuous-bridge', 'the CNI plugin sets it'),
-  maxPods: 'done',
   podCIDR: unneeded('', 'the CNI plugin manages the pod CIDR'),
-  podPidsLimit: 'done',
-  resolvConf: 'done',
   runOnce: only('leave it false', false),
-  cpuCFSQuota: 'done',
   cpuCFSQuotaPeriod: unneeded('100ms', 'CPU limits are enforced over periods of 100 ms'),
-  nodeStatusMaxImages: 'done',
   maxOpenFiles: unneeded(1_000_000, "set LimitNOFILE in the kubelet's systemd unit instead"),
   contentType: unneeded('application/vnd.kubernetes.protobuf', 'the kubelet always uses JSON'),
   kubeAPIQPS: unneeded(50, noRate),
   kubeAPIBurst: unneeded(100, noRate),
-  serializeImagePulls: 'done',
-  maxParallelImagePulls: 'done',
-  evictionHard: 'done',
-  evictionSoft: 'done',
-  evictionSoftGracePeriod: 'done',
-  evictionPressureTransitionPeriod: 'done',
-  evictionMaxPodGracePeriod: 'done',
-  evictionMinimumReclaim: 'done',
-  mergeDefaultEvictionSettings: 'done',
-  podsPerCore: 'done',
   enableControllerAttachDetach: unneeded(true, 'the controller manager always attaches volumes'),
-  protectKernelDefaults: 'done',
-  makeIPTablesUtilChains: 'done',
   iptablesMasqueradeBit: unneeded(14, noRules),
   iptablesDropBit: unneeded(15, noRules),
-  featureGates: 'done',
-  failSwapOn: 'done',
   memorySwap: only('use NoSwap or LimitedSwap', { swapBehavior: 'NoSwap' }, { swapBehavior: 'LimitedSwap' }),
-  containerLogMaxSize: 'done',
-  containerLogMaxFiles: 'done',
   containerLogMaxWorkers: unneeded(1, 'logs are rotated sequentially'),
-  containerLogMonitorInterval: 'done',
   configMapAndSecretChangeDetectionStrategy: unneeded('Watch', 'changed objects reach running pods within a second'),
-  systemReserved: 'done',
-  kubeReserved: 'done',
-  reservedSystemCPUs: 'done',
   showHiddenMetricsForVersion: unneeded('', 'no metric is hidden'),
   systemReservedCgroup: unneeded('', 'enforceNodeAllocatable limits pods only'),
   kubeReservedCgroup: unneeded('', 'enforceNodeAllocatable limits pods only'),
   enforceNodeAllocatable: only('only the pods limit can be enforced', ['pods'], ['none']),
-  allowedUnsafeSysctls: 'done',
   volumePluginDir: unneeded(
     '/usr/libexec/kubernetes/kubelet-plugins/volume/exec/',
     'flexVolumes are not supported; use a CSI driver',
   ),
-  providerID: 'done',
   kernelMemcgNotification: unneeded(false, 'the memory is checked every 10 s'),
   logging: unneeded({ format: 'text', flushFrequency: '5s' }, 'use the --v flag; logs are always JSON lines'),
-  enableSystemLogHandler: 'done',
-  enableSystemLogQuery: 'done',
-  shutdownGracePeriod: 'done',
-  shutdownGracePeriodCriticalPods: 'done',
-  shutdownGracePeriodByPodPriority: 'done',
-  crashLoopBackOff: 'done',
-  reservedMemory: 'done',
   enableProfilingHandler: unneeded(true, 'HTTP profiling is not supported'),
   enableDebugFlagsHandler: unneeded(true, 'use the flag --v'),
-  seccompDefault: 'done',
-  memoryThrottlingFactor: 'done',
-  memoryReservationPolicy: 'done',
-  registerWithTaints: 'done',
-  registerNode: 'done',
   tracing: unneeded({}, 'tracing is not supported'),
-  localStorageCapacityIsolation: 'done',
-  containerRuntimeEndpoint: 'done',
-  imageServiceEndpoint: 'done',
-  failCgroupV1: 'done',
-  userNamespaces: 'done',
 };
 
 /** Go's zero values, which kubeadm writes for every field that was not set. */
@@ -187,7 +106,7 @@ function meaningOf(value: JsonValue | undefined): unknown {
 /** Returns why a field's value is rejected, or undefined. */
 export function unsupportedFieldError(name: string, value: JsonValue | undefined): string | undefined {
   const rule = fieldRules[name];
-  if (typeof rule !== 'object' || !('only' in rule)) return undefined;
+  if (rule === undefined || !('only' in rule)) return undefined;
   if (isEmpty(value) || rule.only.some((allowed) => isSame(value, allowed))) return undefined;
   return `${JSON.stringify(value)} is not supported by this kubelet; ${rule.instead}`;
 }
@@ -199,7 +118,7 @@ export function fieldsWithoutEffect(fields: JsonObject): readonly { readonly fie
     const ignoredGates =
       field === 'featureGates' ? Object.keys(value ?? {}).filter((name) => !isKubeletGate(name)) : [];
     if (ignoredGates.length > 0) return [{ field, why: `this kubelet does not check ${ignoredGates.join(', ')}` }];
-    if (typeof rule !== 'object' || !('unneeded' in rule) || isSame(value, rule.unneeded)) return [];
+    if (rule === undefined || !('unneeded' in rule) || isSame(value, rule.unneeded)) return [];
     return [{ field, why: rule.why }];
   });
 }

@@ -3,7 +3,7 @@ import { applyMergePatch } from '../../api/patch/merge-patch.ts';
 import { quantityToInteger } from '../../api/quantity.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
-import { parseDurationMs } from '../../base/duration.ts';
+import { formatGoDurationMs, parseDurationMs } from '../../base/duration.ts';
 import { defaultKubernetesVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { tlsLimits, type TlsLimits } from '../../base/crypto/tls-limits.ts';
 import type { Taint } from '../../generated/types/core-v1.ts';
@@ -16,7 +16,7 @@ import type { MemoryQos } from '../pod/memory-qos.ts';
 import type { VerificationRules } from '../images/pull-records.ts';
 import { invalidField } from '../contracts/kubelet-error.ts';
 import { parseThresholds, type Threshold } from '../node/thresholds.ts';
-import { crashBackoffMaxMs, goDuration } from '../pod/crash-backoff.ts';
+import { crashBackoffMaxMs } from '../pod/crash-backoff.ts';
 import { type PinningSettings, pinningSettings } from '../pinning/pinning-settings.ts';
 import { type ShutdownStep, shutdownSteps } from '../shutdown/grace-periods.ts';
 import { sysctlPatterns } from '../pod/sysctls.ts';
@@ -383,7 +383,7 @@ function restartDelayMsMax(read: Reader): number {
   if (ms < 1000 || ms > crashBackoffMaxMs)
     throw invalidField(
       'crashLoopBackOff.maxContainerRestartPeriod',
-      `(got: ${goDuration(ms)}) must be set between 1s and 300s`,
+      `(got: ${formatGoDurationMs(ms)}) must be set between 1s and 300s`,
     );
   return ms;
 }

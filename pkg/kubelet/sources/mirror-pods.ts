@@ -3,7 +3,7 @@ import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import { type ReconcileResult, WorkQueue } from '../../base/workqueue.ts';
 import type { ApiClient } from '../../client/api-client.ts';
-import { hasCode } from '../../client/client-error.ts';
+import { ignoreCodes } from '../../client/client-error.ts';
 import type { NewObject } from '../../client/resource.ts';
 import { pods } from '../../client/resources.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
@@ -87,23 +87,19 @@ export class MirrorPods implements Runnable {
     }
     const uid = this.#view.nodeUid();
     if (wanted === undefined || uid === '') return {};
-    try {
-      await this.#client.create(pods, mirrorOf(wanted, { name: this.#view.nodeName, uid }));
-    } catch (err) {
-      if (!hasCode(err, 'alreadyExists')) throw err;
-    }
+    await this.#client
+      .create(pods, mirrorOf(wanted, { name: this.#view.nodeName, uid }))
+      .catch(ignoreCodes('alreadyExists'));
     return {};
   }
 
   async #delete(mirror: Pod): Promise<void> {
-    try {
-      await this.#client.delete(
+    await this.#client
+      .delete(
         pods,
         { namespace: podNamespace(mirror), name: podName(mirror) },
         { gracePeriodSeconds: 0, preconditions: { uid: mirror.metadata.uid } },
-      );
-    } catch (err) {
-      if (!hasCode(err, 'notFound', 'conflict')) throw err;
-    }
+      )
+      .catch(ignoreCodes('notFound', 'conflict'));
   }
 }

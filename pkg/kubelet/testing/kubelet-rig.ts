@@ -151,7 +151,6 @@ export class KubeletRig {
         availableMemoryBytes: () => this.free.memoryBytes,
         diskUse: () => ({
           device: 1,
-          usedShare: 1 - this.free.diskBytes / 2 ** 36,
           inodes: 1000,
           freeInodes: 500,
           capacityBytes: 2 ** 36,

@@ -1,11 +1,10 @@
 import fs, { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { Clock } from '../../base/clock.ts';
-import { aborted } from '../../base/signals.ts';
+import { aborted, untilAborted } from '../../base/signals.ts';
 import type { CallOptions } from '../../cri/client/cri-channel.ts';
 import { CriError } from '../../cri/client/cri-error.ts';
 import type {
-  AuthConfig,
   Container,
   ContainerConfig,
   ContainerStats,
@@ -22,7 +21,7 @@ import type {
   SandboxConfig,
   SandboxStatus,
 } from '../../cri/client/messages.ts';
-import { unlessAborted } from '../contracts/unless-aborted.ts';
+import type { AuthConfig } from '../../generated/grpc/cri.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 
 type Changing<T> = { -readonly [K in keyof T]: T[K] };
@@ -194,6 +193,7 @@ export class MemoryRuntime implements ContainerRuntime {
         run_as_group: group,
         supplemental_groups: groups = [],
       } = config.linux.security_context;
+      const gid = Number(group?.value ?? 0);
       this.#containers.set(id, {
         id,
         sandboxId,
@@ -215,7 +215,7 @@ export class MemoryRuntime implements ContainerRuntime {
         mounts: config.mounts,
         stopSignal: '',
         ...(this.supplementalGroupsPolicy === true && {
-          user: { uid: user?.value ?? 0, gid: group?.value ?? 0, groups: [group?.value ?? 0, ...groups] },
+          user: { uid: Number(user?.value ?? 0), gid, groups: [gid, ...groups.map(Number)] },
         }),
       });
       return id;
@@ -252,7 +252,7 @@ export class MemoryRuntime implements ContainerRuntime {
     else this.#end(container, this.polite.has(container.name) ? 0 : 143);
   }
   async #unlessClosed(work: Promise<void>): Promise<void> {
-    await unlessAborted(work, this.#closing.signal);
+    await untilAborted(work, this.#closing.signal);
   }
   removeContainer(id: string): Promise<void> {
     return this.#call('removeContainer', () => void this.#containers.delete(id));

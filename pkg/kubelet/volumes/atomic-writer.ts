@@ -16,7 +16,7 @@ import {
 } from 'node:fs/promises';
 import path from 'node:path';
 import { removeTree } from '../../base/files/file-tree.ts';
-import { errorCode, isNotFound } from '../../base/errors.ts';
+import { errorCode, ifMissing, isNotFound } from '../../base/errors.ts';
 
 export interface ProjectedFile {
   readonly content: Buffer;
@@ -87,12 +87,7 @@ export async function isWritten(directory: string): Promise<boolean> {
 }
 
 async function currentDirectory(directory: string): Promise<string | undefined> {
-  try {
-    return await readlink(path.join(directory, dataLink));
-  } catch (err) {
-    if (isNotFound(err)) return undefined;
-    throw err;
-  }
+  return readlink(path.join(directory, dataLink)).catch(ifMissing(undefined));
 }
 
 /**

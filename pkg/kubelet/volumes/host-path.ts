@@ -1,7 +1,7 @@
 import type { Stats } from 'node:fs';
 import { mkdir, open, stat } from 'node:fs/promises';
 import { defaultFeatures, type Features } from '../../api/features/features.ts';
-import { isNotFound } from '../../base/errors.ts';
+import { ifMissing, isNotFound } from '../../base/errors.ts';
 import type { HostPathVolumeSource } from '../../generated/types/core-v1.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 
@@ -25,10 +25,7 @@ export async function prepareHostPath(
   if (type === '') return source.path;
   if (check === undefined) throw new KubeletError('volume', `hostPath type check failed: unknown type ${type}`);
   if (type === 'DirectoryOrCreate' || type === 'FileOrCreate') await create(source.path, type);
-  const found = await stat(source.path).catch((err: unknown) => {
-    if (isNotFound(err)) return undefined;
-    throw err;
-  });
+  const found = await stat(source.path).catch(ifMissing(undefined));
   if (found !== undefined && check.fits(found)) return source.path;
   const problem = `${source.path} is not ${check.what}`;
   if (!features.atLeast('1.37')) throw new KubeletError('volume', `hostPath type check failed: ${problem}`);

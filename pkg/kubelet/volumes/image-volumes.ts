@@ -1,6 +1,6 @@
 import { mkdir, readdir } from 'node:fs/promises';
 import path from 'node:path';
-import { errorMessage, isNotFound } from '../../base/errors.ts';
+import { errorMessage, ifMissing } from '../../base/errors.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import type { ImageSpec, SandboxConfig } from '../../cri/client/messages.ts';
 import type { PullCredential } from '../images/pull-secrets.ts';
@@ -143,10 +143,7 @@ export class ImageVolumes {
    * those of a previous kubelet.
    */
   async release(uid: string, podDir: string): Promise<void> {
-    const names = await readdir(path.join(podDir, 'volumes', pluginDirectory)).catch((err: unknown) => {
-      if (isNotFound(err)) return [];
-      throw err;
-    });
+    const names = await readdir(path.join(podDir, 'volumes', pluginDirectory)).catch(ifMissing([]));
     for (const name of names) await this.#deps.snapshots.remove(await this.#snapshotterName(), snapshotKey(uid, name));
   }
 }

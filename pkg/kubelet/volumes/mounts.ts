@@ -3,7 +3,7 @@ import { mkdtemp, readFile, realpath, rmdir, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
-import { isNotFound } from '../../base/errors.ts';
+import { ifMissing } from '../../base/errors.ts';
 import type { LayerMount } from '../../cri/client/snapshot-client.ts';
 import { CommandShell } from '../contracts/command-shell.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
@@ -96,10 +96,7 @@ async function mounts(): Promise<readonly MountPoint[]> {
  */
 async function listedPath(target: string): Promise<string> {
   const parent = path.dirname(target);
-  const real = await realpath(parent).catch((err: unknown) => {
-    if (isNotFound(err)) return parent;
-    throw err;
-  });
+  const real = await realpath(parent).catch(ifMissing(parent));
   return path.join(real, path.basename(target));
 }
 

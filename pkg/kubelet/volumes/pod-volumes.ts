@@ -1,6 +1,6 @@
 import { mkdir, readdir } from 'node:fs/promises';
 import path from 'node:path';
-import { errorMessage, isNotFound } from '../../base/errors.ts';
+import { errorMessage, ifMissing } from '../../base/errors.ts';
 import { removeTree } from '../../base/files/file-tree.ts';
 import type { Pod, Volume } from '../../generated/types/core-v1.ts';
 import { objectAgeMsMax, objectFreshMs } from '../cluster/cluster-objects.ts';
@@ -279,11 +279,6 @@ export class PodVolumes {
 
   /** Returns the UIDs of pods that have a directory on this node. */
   async uids(): Promise<readonly string[]> {
-    try {
-      return await readdir(path.join(this.#deps.rootDir, 'pods'));
-    } catch (err) {
-      if (isNotFound(err)) return [];
-      throw err;
-    }
+    return readdir(path.join(this.#deps.rootDir, 'pods')).catch(ifMissing([]));
   }
 }

@@ -1,5 +1,5 @@
 import { stat, statfs } from 'node:fs/promises';
-import type { Clock } from '../../base/clock.ts';
+import { type Clock, endsWithin } from '../../base/clock.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 import { diskAmount } from '../observed/pod-meter.ts';
 
@@ -86,20 +86,10 @@ export class VolumeUsage {
     const isDue = this.#clock.monotonicMs() - this.#measuredAtMs >= this.#periodMs;
     if (this.#running === undefined && (isDue || volumes.some(({ directory }) => !this.#known.has(directory))))
       this.#running = this.#measureAll([...new Set(volumes.map(({ directory }) => directory))]);
-    if (this.#running !== undefined) await this.#atMost(this.#running);
+    if (this.#running !== undefined) await endsWithin(this.#clock, timeoutMs, this.#running);
     return volumes.flatMap((volume) => {
       const usage = this.#known.get(volume.directory);
       return usage === undefined ? [] : [{ ...volume, ...usage }];
-    });
-  }
-
-  async #atMost(work: Promise<void>): Promise<void> {
-    await new Promise<void>((resolve) => {
-      const timer = this.#clock.after(timeoutMs, resolve);
-      void work.then(() => {
-        timer.cancel();
-        resolve();
-      });
     });
   }
 

@@ -5,6 +5,7 @@ import type { Server as SocketServer } from 'node:net';
 import path from 'node:path';
 import { endStalledClients, httpLimits } from '../../base/http/http-limits.ts';
 import { serveInOrder } from '../../base/http/http-order.ts';
+import { listen } from '../../base/http/listen.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import { aborted } from '../../base/signals.ts';
 
@@ -48,9 +49,7 @@ export class SiteServer implements Runnable {
     });
     serveInOrder(server);
     endStalledClients(server);
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', reject).listen(this.#socket, resolve);
-    });
+    await listen(server, this.#socket);
     await aborted(signal);
     const closed = new Promise((resolve) => {
       server.close(resolve);

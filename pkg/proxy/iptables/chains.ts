@@ -1,3 +1,5 @@
+import { getOrCompute } from '../../base/collections/get-or-compute.ts';
+
 /** The tables of chains with rules. */
 export type RuleTable = 'nat' | 'filter';
 
@@ -24,10 +26,7 @@ export class RuleLists {
 
   /** Creates the chain if it does not exist. */
   chain(table: RuleTable, name: string): string[] {
-    const chains = this.#tables[table];
-    let rules = chains.get(name);
-    if (rules === undefined) chains.set(name, (rules = []));
-    return rules;
+    return getOrCompute(this.#tables[table], name, () => []);
   }
 
   has(table: RuleTable, name: string): boolean {

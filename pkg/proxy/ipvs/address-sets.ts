@@ -1,4 +1,5 @@
-import { formatNetwork, parseCidr, type IpFamily } from '../../api/addresses.ts';
+import { formatNetwork, parseCidr } from '../../api/addresses.ts';
+import type { IpFamily } from '../../base/ip-address.ts';
 import type { ServiceAddress } from './service-addresses.ts';
 
 const types = {

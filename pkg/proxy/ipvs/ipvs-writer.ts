@@ -1,4 +1,5 @@
-import { parseCidr, type Cidr, type IpFamily } from '../../api/addresses.ts';
+import { parseCidr, type Cidr } from '../../api/addresses.ts';
+import type { IpFamily } from '../../base/ip-address.ts';
 import type { Iptables, CommandRunner } from '../../iptables/iptables.ts';
 import { ChainWriter } from '../iptables/chain-writer.ts';
 import type { RenderOptions } from '../render-options.ts';

@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
-import { parseCidr, type IpFamily } from '../../api/addresses.ts';
+import { parseCidr } from '../../api/addresses.ts';
+import type { IpFamily } from '../../base/ip-address.ts';
 import { ruleDelta, nothingApplied } from '../iptables/delta.ts';
 import type { RenderOptions } from '../render-options.ts';
 import type { ServicePortModel } from '../service-model.ts';

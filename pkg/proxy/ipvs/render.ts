@@ -1,4 +1,4 @@
-import type { IpFamily } from '../../api/addresses.ts';
+import type { IpFamily } from '../../base/ip-address.ts';
 import type { ChainLayout } from '../iptables/chain-writer.ts';
 import { RuleLists, RuleSetBuilder, type RuleSet } from '../iptables/chains.ts';
 import { comment, forwardRules, masqueradeChains, source } from '../iptables/render.ts';

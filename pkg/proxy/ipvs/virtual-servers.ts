@@ -1,4 +1,5 @@
-import { cidrContains, ipFamily, type Cidr, type IpFamily } from '../../api/addresses.ts';
+import { cidrContains, type Cidr } from '../../api/addresses.ts';
+import { type IpFamily, ipFamily } from '../../base/ip-address.ts';
 import type { ServiceAddress } from './service-addresses.ts';
 
 /** An IPVS real server. With weight 0 it gets no new connections. */

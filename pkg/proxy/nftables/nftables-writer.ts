@@ -1,4 +1,4 @@
-import type { IpFamily } from '../../api/addresses.ts';
+import type { IpFamily } from '../../base/ip-address.ts';
 import type { CommandRunner } from '../../iptables/iptables.ts';
 import { emptied, emptyTable, runNft, tableChanges, type NftTable } from '../../iptables/nft-table.ts';
 import { RuleCache } from '../rule-cache.ts';

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import { cidrContains, parseCidr, type IpFamily } from '../../api/addresses.ts';
+import { cidrContains, parseCidr } from '../../api/addresses.ts';
+import type { IpFamily } from '../../base/ip-address.ts';
 import { rememberNothing, type Remember } from '../rule-cache.ts';
 import { packetMark, type PodTraffic, type RenderOptions } from '../render-options.ts';
 import type { ServiceBackend, ServicePortModel } from '../service-model.ts';

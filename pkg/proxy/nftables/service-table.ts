@@ -1,4 +1,4 @@
-import type { IpFamily } from '../../api/addresses.ts';
+import type { IpFamily } from '../../base/ip-address.ts';
 import type { Hook, NftChain, NftCollection, NftTable } from '../../iptables/nft-table.ts';
 
 /** The part of the table that belongs to one Service port. */

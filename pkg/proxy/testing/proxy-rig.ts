@@ -1,5 +1,5 @@
-import type { IpFamily } from '../../api/addresses.ts';
 import { VirtualClock } from '../../base/clock.ts';
+import type { IpFamily } from '../../base/ip-address.ts';
 import { runServices } from '../../base/lifecycle.ts';
 import { silentLogger } from '../../base/log.ts';
 import { SeededRandom } from '../../base/random.ts';

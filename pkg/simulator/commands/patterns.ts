@@ -1,3 +1,4 @@
+import { attempt } from '../../base/errors.ts';
 import { CommandError } from '../command-error.ts';
 
 const characterClasses: Readonly<Record<string, string>> = {
@@ -28,11 +29,7 @@ export function globRegExp(glob: string): RegExp {
     if (token === '?') return '[^]';
     return token.length > 1 ? token.replace(/^\[!/, '[^').replaceAll('\\', '\\\\') : escapeRegExp(token);
   });
-  try {
-    return new RegExp(`^${source}$`);
-  } catch {
-    return new RegExp(`^${escapeRegExp(glob)}$`);
-  }
+  return attempt(() => new RegExp(`^${source}$`)) ?? new RegExp(`^${escapeRegExp(glob)}$`);
 }
 
 /** Translates a POSIX basic or extended regular expression, with GNU's extensions, to JavaScript syntax. */

@@ -1,3 +1,5 @@
+import { CodedError } from '../../base/errors.ts';
+
 /** RFC 9113, section 7. */
 export const errorCodes = {
   noError: 0,
@@ -14,11 +16,6 @@ export const errorCodes = {
 export type ErrorCode = keyof typeof errorCodes;
 
 /** A violation of HTTP/2 by the client. The connection is closed with a GOAWAY that carries `code` and the message. */
-export class Http2Error extends Error {
+export class Http2Error extends CodedError<ErrorCode> {
   override readonly name = 'Http2Error';
-  readonly code: ErrorCode;
-  constructor(code: ErrorCode, message: string) {
-    super(message);
-    this.code = code;
-  }
 }

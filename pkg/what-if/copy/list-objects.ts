@@ -13,21 +13,6 @@ export type Listed =
   | { readonly kind: 'listed'; readonly objects: readonly ApiObject[] }
   | { readonly kind: 'denied'; readonly reason: string };
 
-async function allPages(
-  client: ApiClient,
-  resource: Resource,
-  limit: number | undefined,
-  signal: AbortSignal,
-): Promise<readonly ApiObject[]> {
-  const objects: ApiObject[] = [];
-  for (let token: string | undefined; ; ) {
-    const page = await client.list(resource, limit === undefined ? {} : { limit, continue: token }, { signal });
-    objects.push(...page.items);
-    token = page.continue;
-    if (token === undefined) return objects;
-  }
-}
-
 /**
  * Lists a collection in pages. Only 403 and 404 return `denied`. After any other error the objects are unknown rather
  * than absent, so the list is retried and finally rejects.
@@ -40,7 +25,10 @@ export async function listObjects(
   let limit: number | undefined = pageSize;
   for (let attempt = 1; ; attempt++) {
     try {
-      return { kind: 'listed', objects: await allPages(client, resource, limit, signal) };
+      const objects: ApiObject[] = [];
+      for await (const page of client.pages(resource, limit === undefined ? {} : { limit }, { signal }))
+        objects.push(...page.items);
+      return { kind: 'listed', objects };
     } catch (err) {
       if (!(err instanceof ClientError) || err.status === 0 || err.code === 'unauthorized') throw err;
       if (err.status === 403 || err.status === 404) return { kind: 'denied', reason: err.message };

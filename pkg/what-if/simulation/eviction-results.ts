@@ -1,6 +1,6 @@
-import type { Transport } from '../../client/transport.ts';
+import { readText, type Transport } from '../../client/transport.ts';
 import type { Status } from '../../generated/types/meta-v1.ts';
-import { chunks, readText } from './responses.ts';
+import { chunks } from './responses.ts';
 
 const evictionPath = /\/namespaces\/([^/]+)\/pods\/([^/]+)\/eviction(?:\?|$)/;
 

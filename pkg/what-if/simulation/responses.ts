@@ -1,11 +1,5 @@
 import type { TransportResponse } from '../../client/transport.ts';
 
-export async function readText({ body }: TransportResponse): Promise<string> {
-  let text = '';
-  for await (const chunk of body) text += chunk;
-  return text;
-}
-
 export async function* chunks(text: string): AsyncGenerator<string> {
   yield text;
 }

@@ -1,7 +1,7 @@
 import { parseRequestInfo } from '../../apiserver/contracts/request-info.ts';
 import { qualifiedResource } from '../../apiserver/contracts/stored-resources.ts';
-import type { Transport } from '../../client/transport.ts';
-import { jsonResponse, readText } from './responses.ts';
+import { readText, type Transport } from '../../client/transport.ts';
+import { jsonResponse } from './responses.ts';
 
 /** Detects requests for resources that were not copied. A 404 for these says nothing about the real cluster. */
 export class UncopiedObjects {

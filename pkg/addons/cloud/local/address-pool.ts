@@ -1,5 +1,6 @@
-import { canonicalIp, ipFamily, type IpFamily } from '../../../api/addresses.ts';
+import { canonicalIp } from '../../../api/addresses.ts';
 import { addressText, parseRange, type AddressRange } from '../../../api/address-ranges.ts';
+import { type IpFamily, ipFamily } from '../../../base/ip-address.ts';
 import { BalancerError } from '../provider.ts';
 
 export interface PoolRange extends AddressRange {

@@ -1,4 +1,4 @@
-import { parseIp } from '../../../api/addresses.ts';
+import { parseIp } from '../../../base/ip-address.ts';
 import { argumentsOf, durationArgument, noArguments, numberArgument, readBlockOptions, zoneList } from './arguments.ts';
 import type { Line } from './blocks.ts';
 import { CorefileError } from './corefile-error.ts';

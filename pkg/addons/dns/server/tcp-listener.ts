@@ -1,4 +1,5 @@
 import { createServer, type Server, type Socket } from 'node:net';
+import { listen } from '../../../base/http/listen.ts';
 import type { Responder } from './responder.ts';
 import type { ListenAddress } from './udp-listener.ts';
 
@@ -26,13 +27,7 @@ export class TcpListener {
   async open(): Promise<void> {
     const server = createServer({ noDelay: true }, (socket) => this.#serve(socket));
     server.maxConnections = connectionsMax;
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', reject);
-      server.listen({ port: this.#at.port, host: this.#at.address, ipv6Only: true }, () => {
-        server.off('error', reject);
-        resolve();
-      });
-    });
+    await listen(server, { port: this.#at.port, host: this.#at.address, ipv6Only: true });
     server.on('error', () => undefined);
     this.#server = server;
   }

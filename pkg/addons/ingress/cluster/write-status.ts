@@ -1,6 +1,6 @@
 import { sameJson } from '../../../base/same-json.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
-import { hasCode } from '../../../client/client-error.ts';
+import { ignoreCodes } from '../../../client/client-error.ts';
 import type { ApiObject, Resource } from '../../../client/resource.ts';
 import { ingresses } from '../../../client/resources.ts';
 import { tryEach } from '../../../client/try-each.ts';
@@ -43,7 +43,7 @@ export function addressesOf({ spec, status }: Service): readonly { readonly type
 /** Writes sequentially. One failure does not stop the others. */
 export async function writeStatuses(client: ApiClient, rows: readonly StatusRow[], signal: AbortSignal): Promise<void> {
   await tryEach(rows, ({ resource, object, status }) =>
-    changeObject(client, resource, object, { status }, signal, 'status').catch(ignoreMissing),
+    changeObject(client, resource, object, { status }, signal, 'status').catch(ignoreCodes('notFound')),
   );
 }
 
@@ -59,8 +59,4 @@ export async function changeObject<T extends ApiObject>(
   const { name = '', namespace, resourceVersion } = metadata;
   const body = { ...change, metadata: { ...change.metadata, resourceVersion } };
   return client.patch(resource, { name, namespace }, { type: 'merge', body, subresource }, { signal });
-}
-
-export function ignoreMissing(err: unknown): void {
-  if (!hasCode(err, 'notFound')) throw err;
 }

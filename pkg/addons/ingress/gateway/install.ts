@@ -5,7 +5,7 @@ import { errorMessage } from '../../../base/errors.ts';
 import type { JsonObject } from '../../../base/json.ts';
 import type { Logger } from '../../../base/log.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
-import { hasCode, readOrUndefined } from '../../../client/client-error.ts';
+import { hasCode, ignoreCodes, readOrUndefined } from '../../../client/client-error.ts';
 import { releaseFields } from '../../../client/release-fields.ts';
 import type { ApiObject, Resource } from '../../../client/resource.ts';
 import { customResourceDefinitions } from '../../../client/resources.ts';
@@ -118,9 +118,7 @@ async function ensureClass(client: ApiClient, signal: AbortSignal): Promise<void
     metadata: { name: className },
     spec: { controllerName: gatewayControllerName },
   };
-  await client.create(gatewayClasses, gatewayClass, { signal }).catch((err: unknown) => {
-    if (!hasCode(err, 'alreadyExists')) throw err;
-  });
+  await client.create(gatewayClasses, gatewayClass, { signal }).catch(ignoreCodes('alreadyExists'));
 }
 
 function findDefinition(client: ApiClient, name: string, signal: AbortSignal): Promise<Definition | undefined> {

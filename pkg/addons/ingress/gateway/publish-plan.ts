@@ -1,11 +1,11 @@
 import { sameJson } from '../../../base/same-json.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
-import { hasCode } from '../../../client/client-error.ts';
+import { hasCode, ignoreCodes } from '../../../client/client-error.ts';
 import type { Resource } from '../../../client/resource.ts';
 import { services } from '../../../client/resources.ts';
 import { tryAll, tryEach } from '../../../client/try-each.ts';
 import type { Service } from '../../../generated/types/core-v1.ts';
-import { changeObject, ignoreMissing, writeStatuses } from '../cluster/write-status.ts';
+import { changeObject, writeStatuses } from '../cluster/write-status.ts';
 import { isGatewayService, type PlannedService } from './gateway-services.ts';
 import type { GatewayPlan } from './plan-gateways.ts';
 import { backendTlsPolicies, gatewayClasses, gateways } from './types.ts';
@@ -76,7 +76,9 @@ async function syncServices(
   };
   const prune = async ({ metadata: { name = '', namespace, uid } }: Service): Promise<void> => {
     if (wanted.has(name)) return;
-    await client.delete(services, { name, namespace }, { preconditions: { uid } }, { signal }).catch(ignoreMissing);
+    await client
+      .delete(services, { name, namespace }, { preconditions: { uid } }, { signal })
+      .catch(ignoreCodes('notFound'));
     present.delete(name);
   };
   const failure = await tryAll(

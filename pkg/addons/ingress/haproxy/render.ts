@@ -1,4 +1,4 @@
-import { parseIp } from '../../../api/addresses.ts';
+import { parseIp } from '../../../base/ip-address.ts';
 import type { Backend, Frontend, Match, ProxyModel, Server, Target, ValueMatch } from '../model.ts';
 import { keyOfServicePort } from '../model.ts';
 import { backendRules } from './backend-rules.ts';

@@ -1,5 +1,6 @@
-import { parseCidr, parseIp } from '../../../api/addresses.ts';
+import { parseCidr } from '../../../api/addresses.ts';
 import { annotationPrefix as prefix } from '../../../api/ingress-auth.ts';
+import { parseIp } from '../../../base/ip-address.ts';
 import type { Action, BackendProtocol } from '../model.ts';
 
 /** The settings from an Ingress's annotations, with the names that most charts use. */

@@ -1,7 +1,7 @@
 /** The `auth-*` annotations of ingress-nginx. Whatever is wrong with one of them closes the Ingress. */
-import { parseIp } from '../../../api/addresses.ts';
 import { annotationPrefix, authAnnotationsOf, rejectedAuthAnnotation } from '../../../api/ingress-auth.ts';
 import { checkDns1123Subdomain } from '../../../api/names.ts';
+import { parseIp } from '../../../base/ip-address.ts';
 import type { Secret } from '../../../generated/types/core-v1.ts';
 import type { Ingress } from '../../../generated/types/networking-v1.ts';
 import { clientCaOf, type Resolved } from '../cluster/certificates.ts';

@@ -4,11 +4,12 @@ import { setMaxListeners } from 'node:events';
 import { createServer as createHttp2 } from 'node:http2';
 import { createServer, request, type IncomingHttpHeaders, type Server } from 'node:http';
 import { request as requestTls } from 'node:https';
-import type { AddressInfo, Server as SocketServer } from 'node:net';
+import type { Server as SocketServer } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { SystemClock } from '../../../base/clock.ts';
+import { listen } from '../../../base/http/listen.ts';
 import { silentLogger, type Logger } from '../../../base/log.ts';
 import { createSelfSigned } from '../../../pki/certificates.ts';
 import { SeededRandom } from '../../../base/random.ts';
@@ -160,10 +161,7 @@ export class EdgeRig {
   /** Makes a server of the test the only endpoint of a new Service, with port 8080. */
   async serveWith(namespace: string, name: string, server: SocketServer): Promise<number> {
     this.#others.push(server);
-    await new Promise<void>((resolve) => {
-      server.listen(0, '127.0.0.1', resolve);
-    });
-    const { port } = server.address() as AddressInfo;
+    const port = await listen(server, { host: '127.0.0.1', port: 0 });
     this.#seedService(namespace, name, 8080, {});
     this.setEndpoints(namespace, name, [port]);
     return port;
@@ -185,10 +183,7 @@ export class EdgeRig {
       socket.pipe(socket);
     });
     this.#backends.push(server);
-    await new Promise<void>((resolve) => {
-      server.listen(0, '127.0.0.1', resolve);
-    });
-    return (server.address() as AddressInfo).port;
+    return listen(server, { host: '127.0.0.1', port: 0 });
   }
 
   /** Starts a backend that serves HTTP/2 without TLS and responds like a gRPC server. */
@@ -200,11 +195,9 @@ export class EdgeRig {
       stream.pipe(stream);
     });
     this.#others.push(server);
-    await new Promise<void>((resolve) => {
-      server.listen(0, '127.0.0.1', resolve);
-    });
+    const port = await listen(server, { host: '127.0.0.1', port: 0 });
     await this.serve(namespace, name, 8080, { appProtocol: 'kubernetes.io/h2c' });
-    this.setEndpoints(namespace, name, [(server.address() as AddressInfo).port]);
+    this.setEndpoints(namespace, name, [port]);
   }
 
   /** A Service with one port, and one endpoint that responds with the Service's name. */

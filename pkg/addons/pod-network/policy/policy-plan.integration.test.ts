@@ -1,7 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import fc from 'fast-check';
-import { cidrContains, ipFamily, parseCidr } from '../../../api/addresses.ts';
+import { cidrContains, parseCidr } from '../../../api/addresses.ts';
 import { selectorMatches, type Labels } from '../../../api/selectors/label-selector.ts';
+import { ipFamily } from '../../../base/ip-address.ts';
 import type { LabelSelector } from '../../../generated/types/meta-v1.ts';
 import type { NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort } from '../../../generated/types/networking-v1.ts';
 import { emptied, emptyTable, tableChanges } from '../../../iptables/nft-table.ts';

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { ipFamily, type IpFamily } from '../../../api/addresses.ts';
+import { type IpFamily, ipFamily } from '../../../base/ip-address.ts';
 import type { NftChain, NftCollection, NftTable } from '../../../iptables/nft-table.ts';
 import { blockRanges, formatRange } from '../../../api/address-ranges.ts';
 import { directions, type AllowRule, type Direction, type PolicyPlan, type PortMatch } from './policy-plan.ts';

@@ -2,6 +2,7 @@
  * The variables and types of expressions in webhooks and admission policies, and their compilation: for validation when
  * they are written, and for evaluation.
  */
+import { getOrCompute } from '../../../base/collections/get-or-compute.ts';
 import { defaultKubernetesVersion, kubernetesVersions } from '../../../base/kubernetes-version.ts';
 import { compile } from '../../../cel/compile.ts';
 import { declareEnvironment, type Environment, type LibraryVersion } from '../../../cel/environment.ts';
@@ -126,11 +127,7 @@ export function expressionEnvironment(scope: ExpressionScope): Environment {
   if (scope.variables !== undefined || scope.types !== undefined || scope.libraryVersion !== undefined)
     return declare(scope);
   const key = `${String(scope.params)} ${String(scope.authorizer)} ${String(scope.mutation === true)}`;
-  const known = environments.get(key);
-  if (known !== undefined) return known;
-  const made = declare(scope);
-  environments.set(key, made);
-  return made;
+  return getOrCompute(environments, key, () => declare(scope));
 }
 
 function declare({

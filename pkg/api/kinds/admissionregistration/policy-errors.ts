@@ -1,5 +1,6 @@
 /** Validation of admission policies and their bindings, in upstream's order and with its messages. */
 import type { JsonObject } from '../../../base/json.ts';
+import { reservedWords } from '../../../cel/syntax/reserved-words.ts';
 import { type FieldError, at } from '../../behavior.ts';
 import { stringAt } from '../../columns.ts';
 import {
@@ -35,29 +36,6 @@ const listAt = (object: JsonObject, ...path: readonly string[]): readonly JsonOb
   (at(object, ...path) ?? []) as readonly JsonObject[];
 
 const identifier = /^[_a-zA-Z][_a-zA-Z0-9]*$/;
-const reserved: ReadonlySet<string> = new Set([
-  'true',
-  'false',
-  'null',
-  'in',
-  'as',
-  'break',
-  'const',
-  'continue',
-  'else',
-  'for',
-  'function',
-  'if',
-  'import',
-  'let',
-  'loop',
-  'package',
-  'namespace',
-  'return',
-  'var',
-  'void',
-  'while',
-]);
 
 /** Validates group, version and kind of the parameters. */
 function paramKindErrors(kind: JsonObject, field: string): readonly FieldError[] {
@@ -132,7 +110,7 @@ function withVariables(
     const field = `spec.variables[${String(index)}]`;
     const own: FieldError[] = [];
     if (name.trim() === '') own.push(required(`${field}.name`, 'name is not specified'));
-    else if (!identifier.test(name) || reserved.has(name))
+    else if (!identifier.test(name) || reservedWords.has(name))
       own.push(invalid(`${field}.name`, name, 'must be a valid CEL identifier'));
     if (expression.trim() === '') own.push(required(`${field}.expression`, 'expression is not specified'));
     else if (result.fault !== undefined) own.push(invalid(`${field}.expression`, expression, result.fault));

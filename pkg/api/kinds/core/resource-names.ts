@@ -5,11 +5,7 @@ import { checkQualifiedName } from '../../names.ts';
 import { isNegativeQuantity, validatedAmount } from '../../quantity.ts';
 
 const standardContainerResources = new Set(['cpu', 'memory', 'ephemeral-storage']);
-const standardResources = new Set([
-  'cpu',
-  'memory',
-  'ephemeral-storage',
-  'storage',
+const integerResources = new Set([
   'pods',
   'services',
   'replicationcontrollers',
@@ -19,6 +15,11 @@ const standardResources = new Set([
   'persistentvolumeclaims',
   'services.nodeports',
   'services.loadbalancers',
+]);
+const standardResources = new Set([
+  ...standardContainerResources,
+  'storage',
+  ...integerResources,
   'requests.cpu',
   'requests.memory',
   'requests.ephemeral-storage',
@@ -84,18 +85,6 @@ export function quotaResourceNameErrors(name: string, field: string): readonly F
     errors.push(invalid(field, name, 'must be a standard resource for quota'));
   return errors;
 }
-
-const integerResources = new Set([
-  'pods',
-  'services',
-  'replicationcontrollers',
-  'resourcequotas',
-  'secrets',
-  'configmaps',
-  'persistentvolumeclaims',
-  'services.nodeports',
-  'services.loadbalancers',
-]);
 
 /** Requires a value that is not negative, and an integer for resources that are counted. */
 export function resourceValueErrors(name: string, value: string, field: string): readonly FieldError[] {

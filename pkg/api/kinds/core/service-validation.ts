@@ -1,5 +1,6 @@
+import { ipFamily } from '../../../base/ip-address.ts';
 import type { Service, ServicePort, ServiceSpec } from '../../../generated/types/core-v1.ts';
-import { checkCidr, checkIp, cidrWarnings, ipFamily, ipWarnings, specialIpMessages } from '../../addresses.ts';
+import { checkCidr, checkIp, cidrWarnings, ipWarnings, specialIpMessages } from '../../addresses.ts';
 import type { FieldError } from '../../behavior.ts';
 import { duplicate, forbidden, invalid, invalidAll, oneOf, optionalOneOf, required } from '../../field-errors.ts';
 import { checkDns1123Label, checkDns1123Subdomain, checkPortNumber, checkQualifiedName } from '../../names.ts';

@@ -1,6 +1,7 @@
+import { ipFamily } from '../../../base/ip-address.ts';
 import type { JsonObject } from '../../../base/json.ts';
 import type { Endpoint, EndpointHints, EndpointSlice } from '../../../generated/types/discovery-v1.ts';
-import { checkIp, checkIpStrict, ipFamily, ipWarnings, specialIpMessages } from '../../addresses.ts';
+import { checkIp, checkIpStrict, ipWarnings, specialIpMessages } from '../../addresses.ts';
 import { behaviorFor, type FieldError } from '../../behavior.ts';
 import { listWithMore, stringAt, tableOf } from '../../columns.ts';
 import {

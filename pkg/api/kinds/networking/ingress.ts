@@ -1,5 +1,6 @@
+import { parseIp } from '../../../base/ip-address.ts';
 import type { Ingress, IngressBackend, IngressRule } from '../../../generated/types/networking-v1.ts';
-import { checkIp, ipWarnings, parseIp } from '../../addresses.ts';
+import { checkIp, ipWarnings } from '../../addresses.ts';
 import { at, behaviorFor, type FieldError } from '../../behavior.ts';
 import { invalid, invalidAll, notSupported, required, toleratingOld } from '../../field-errors.ts';
 import {

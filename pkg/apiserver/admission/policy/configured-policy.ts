@@ -1,3 +1,4 @@
+import { stringAt } from '../../../api/columns.ts';
 import {
   compileExpression,
   compileVariables,
@@ -7,7 +8,6 @@ import {
   type CompiledVariables,
   type ExpressionScope,
 } from '../../../api/kinds/admissionregistration/expressions.ts';
-import { at } from '../../../api/behavior.ts';
 import { isJsonObject, jsonObjects, type JsonObject } from '../../../base/json.ts';
 import { matchConditionsOf, type CompiledCondition } from '../match-conditions.ts';
 import { policyCriteria, type Criteria } from '../matching.ts';
@@ -65,11 +65,6 @@ export interface MutatingBody {
   readonly reinvoked: boolean;
 }
 
-function text(object: JsonObject, ...path: readonly string[]): string {
-  const value = at(object, ...path);
-  return typeof value === 'string' ? value : '';
-}
-
 function policyOf<Body>(
   object: JsonObject,
   name: string,
@@ -81,8 +76,8 @@ function policyOf<Body>(
   const compile = (): CompiledPolicy<Body> => {
     const base: ExpressionScope = { params: paramKind !== undefined, authorizer: true };
     const list = jsonObjects(spec['variables']).map((variable) => ({
-      name: text(variable, 'name'),
-      expression: text(variable, 'expression'),
+      name: stringAt(variable, 'name'),
+      expression: stringAt(variable, 'expression'),
     }));
     const variables = list.length === 0 ? undefined : compileVariables(list, base);
     return {
@@ -107,12 +102,12 @@ export function validatingPolicyOf(object: JsonObject, name: string): Policy<Val
     const withoutAuthorizer = expressionEnvironment({ ...scope, authorizer: false });
     return {
       validations: jsonObjects(spec['validations']).map((validation) => {
-        const [source, message] = [text(validation, 'expression'), text(validation, 'messageExpression')];
+        const [source, message] = [stringAt(validation, 'expression'), stringAt(validation, 'messageExpression')];
         return {
           source,
           compiled: compileExpression(source, environment, returnTypes.condition),
-          message: text(validation, 'message').trim(),
-          reason: text(validation, 'reason'),
+          message: stringAt(validation, 'message').trim(),
+          reason: stringAt(validation, 'reason'),
           messageExpression:
             message === ''
               ? undefined
@@ -120,9 +115,9 @@ export function validatingPolicyOf(object: JsonObject, name: string): Policy<Val
         };
       }),
       annotations: jsonObjects(spec['auditAnnotations']).map((annotation) => {
-        const source = text(annotation, 'valueExpression');
+        const source = stringAt(annotation, 'valueExpression');
         return {
-          key: text(annotation, 'key'),
+          key: stringAt(annotation, 'key'),
           source,
           compiled: compileExpression(source, environment, returnTypes.annotation),
         };
@@ -141,8 +136,8 @@ export function mutatingPolicyOf(object: JsonObject, name: string): Policy<Mutat
         const patchType = mutation['patchType'] === 'JSONPatch' ? 'JSONPatch' : 'ApplyConfiguration';
         const source =
           patchType === 'JSONPatch'
-            ? text(mutation, 'jsonPatch', 'expression')
-            : text(mutation, 'applyConfiguration', 'expression');
+            ? stringAt(mutation, 'jsonPatch', 'expression')
+            : stringAt(mutation, 'applyConfiguration', 'expression');
         return {
           patchType,
           source,
@@ -162,7 +157,7 @@ export function bindingOf(object: JsonObject, name: string): PolicyBinding {
   const spec = isJsonObject(object['spec']) ? object['spec'] : {};
   return {
     name,
-    policyName: text(spec, 'policyName'),
+    policyName: stringAt(spec, 'policyName'),
     paramRef: paramRefOf(spec),
     actions: textsOf(spec['validationActions']),
     criteria: isJsonObject(spec['matchResources']) ? policyCriteria(spec['matchResources']) : undefined,

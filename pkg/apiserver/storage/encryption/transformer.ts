@@ -1,3 +1,5 @@
+import { CodedError } from '../../../base/errors.ts';
+
 /** A decrypted value. `stale`: it would be encrypted differently today, so the next update rewrites it. */
 export interface Decrypted {
   readonly plain: Buffer;
@@ -20,11 +22,6 @@ export interface Transformer {
 
 export type EncryptionErrorCode = 'unreadable' | 'badConfig' | 'kms';
 
-export class EncryptionError extends Error {
+export class EncryptionError extends CodedError<EncryptionErrorCode> {
   override readonly name = 'EncryptionError';
-  readonly code: EncryptionErrorCode;
-  constructor(code: EncryptionErrorCode, message: string, options?: ErrorOptions) {
-    super(message, options);
-    this.code = code;
-  }
 }

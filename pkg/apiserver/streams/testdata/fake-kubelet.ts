@@ -3,6 +3,7 @@ import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { constants, gzipSync, inflateSync } from 'node:zlib';
+import { listen } from '../../../base/http/listen.ts';
 import { createCa, createCertificate } from '../../../pki/certificates.ts';
 import { encodeData } from '../../../transport/spdy/frames.ts';
 
@@ -75,10 +76,8 @@ export async function startFakeKubelet(): Promise<FakeKubelet> {
       socket.pipe(socket);
     }
   });
-  await new Promise<void>((resolve) => {
-    server.listen(0, '127.0.0.1', resolve);
-  });
-  return { server, port: (server.address() as AddressInfo).port, seen, headers: () => lastHeaders };
+  const port = await listen(server, { host: '127.0.0.1', port: 0 });
+  return { server, port, seen, headers: () => lastHeaders };
 }
 
 function runSession(socket: Duplex, head: Buffer, hasStdin: boolean): void {

@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { ipFamily, type IpFamily } from '../../../api/addresses.ts';
 import { emulatedVersionFlags } from '../../../base/flags/emulated-version-flag.ts';
+import { type IpFamily, ipFamily } from '../../../base/ip-address.ts';
 import type { KubernetesVersion } from '../../../base/kubernetes-version.ts';
 import { OptionError } from '../../../base/options.ts';
 import { canConnect } from '../../../base/http/can-connect.ts';

@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import { sleep, type Clock } from '../../../base/clock.ts';
+import { endsWithin, sleep, type Clock } from '../../../base/clock.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import type { Logger } from '../../../base/log.ts';
 import type { Listed } from '../listing.ts';
@@ -72,14 +72,7 @@ export class ContainerLogs {
   /** Resolves when the log of an exited container is complete, or after two seconds. */
   async complete(id: string): Promise<void> {
     const followed = this.#followed.get(id);
-    if (followed === undefined) return;
-    await new Promise<void>((resolve) => {
-      const timer = this.#clock.after(completeMsMax, resolve);
-      void followed.ended.then(() => {
-        timer.cancel();
-        resolve();
-      });
-    });
+    if (followed !== undefined) await endsWithin(this.#clock, completeMsMax, followed.ended);
   }
 
   /** Call this after the log file was renamed. Further output goes to a new file. */

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { isJsonObject } from '../../../base/json.ts';
+import { parseJsonObject } from '../../../base/json.ts';
 import { NetworkError, type NetworkConfig, type PluginConfig } from './network-config.ts';
 
 export type NetworkResult = Readonly<Record<string, unknown>>;
@@ -61,23 +61,13 @@ export async function runPlugin(
     CNI_ARGS: attachment.args,
     CNI_PATH: directories.join(':'),
   });
-  const response = readJson(output);
+  const response = parseJsonObject(output);
   if (code === 0) return response;
   const { msg, details } = response ?? {};
   const text = [msg, details].filter((part) => typeof part === 'string' && part !== '').join('; ');
   throw new NetworkError(
     `plugin type="${type}" failed (${verb.toLowerCase()}): ${text || errors.trim() || `exit code ${code}`}`,
   );
-}
-
-function readJson(text: string): NetworkResult | undefined {
-  if (text.trim() === '') return undefined;
-  try {
-    const json: unknown = JSON.parse(text);
-    return isJsonObject(json) ? json : undefined;
-  } catch {
-    return undefined;
-  }
 }
 
 function execute(

@@ -1,6 +1,6 @@
 import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { isNotFound } from '../../../base/errors.ts';
+import { ifMissing } from '../../../base/errors.ts';
 import { isJsonObject } from '../../../base/json.ts';
 import { loadNetworkConfig, parseNetworkConfig, type NetworkConfig, type PluginConfig } from './network-config.ts';
 import { pluginInput, runPlugin, type Attachment, type NetworkResult, type Verb } from './plugins.ts';
@@ -26,14 +26,6 @@ interface Cached {
 }
 
 const interfaceName = 'eth0';
-
-/** Resolves with undefined if the file or directory does not exist, and rejects if it cannot be read. */
-async function ifThere<T>(reading: Promise<T>): Promise<T | undefined> {
-  return reading.catch((err: unknown) => {
-    if (isNotFound(err)) return undefined;
-    throw err;
-  });
-}
 
 /** Returns a result's addresses in order, without prefix lengths. */
 export function addressesOf(result: NetworkResult): readonly string[] {
@@ -129,7 +121,7 @@ export class PodNetwork {
   }
 
   async #names(): Promise<readonly string[]> {
-    return (await ifThere(readdir(this.#options.cacheDirectory))) ?? [];
+    return readdir(this.#options.cacheDirectory).catch(ifMissing([]));
   }
 
   async #find(containerId: string): Promise<string | undefined> {
@@ -139,7 +131,7 @@ export class PodNetwork {
 
   /** Returns undefined if the file is not a valid cached result. */
   async #read(file: string): Promise<Cached | undefined> {
-    const text = await ifThere(readFile(file, 'utf8'));
+    const text = await readFile(file, 'utf8').catch(ifMissing(undefined));
     try {
       const cached = JSON.parse(text ?? '') as Cached;
       return (cached as { readonly kind?: string }).kind === 'cniCacheV1' ? cached : undefined;

@@ -5,6 +5,7 @@ import type { Duplex } from 'node:stream';
 import type { Clock, Timer } from '../../../base/clock.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import { serveInOrder } from '../../../base/http/http-order.ts';
+import { listen } from '../../../base/http/listen.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/log.ts';
 import { aborted } from '../../../base/signals.ts';
@@ -79,9 +80,7 @@ export class StreamingServer implements Runnable {
         socket.destroy();
       });
     });
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', reject).listen(this.#port, this.#address, resolve);
-    });
+    await listen(server, { port: this.#port, host: this.#address });
     const { address, port, family } = server.address() as AddressInfo;
     this.#base = `http://${family === 'IPv6' ? `[${address}]` : address}:${port}`;
     await aborted(signal);

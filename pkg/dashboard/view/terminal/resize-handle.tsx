@@ -1,4 +1,5 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
+import { attempt } from '../../../base/errors.ts';
 
 const percentMin = 15;
 const percentMax = 85;
@@ -8,11 +9,7 @@ const storageKey = 'coxswain-terminal-height';
 /** The terminal's height in percent of the window, which the browser remembers. */
 export function useHeight(initial: number): readonly [percent: number, set: (percent: number) => void] {
   const [percent, setPercent] = useState(() => {
-    try {
-      return Number(localStorage.getItem(storageKey)) || initial;
-    } catch {
-      return initial;
-    }
+    return attempt(() => Number(localStorage.getItem(storageKey)) || initial) ?? initial;
   });
   useEffect(() => document.documentElement.style.setProperty('--terminal-height', `${percent}dvh`), [percent]);
   const set = (wanted: number): void => {

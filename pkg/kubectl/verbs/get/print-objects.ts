@@ -1,8 +1,9 @@
 import type { Call } from '../../command.ts';
 import { Failure, flattened, isExpected, throwAll } from '../../failure.ts';
 import { collectObjects, type VisitOptions } from '../../objects/read-objects.ts';
+import { pathOfFlag } from '../../output/path-of-flag.ts';
 import type { Printer } from '../../output/printer.ts';
-import { sortedBy, sortPath } from '../../output/sort-objects.ts';
+import { sortedBy } from '../../output/sort-objects.ts';
 import { asJson, type KubeObject } from '../../server/object.ts';
 import { subresourceOf } from './table-requests.ts';
 
@@ -44,7 +45,7 @@ export function getOptions({ flags }: Call): VisitOptions {
 function inOrder({ flags }: Call, objects: readonly KubeObject[]): readonly KubeObject[] {
   const by = flags.text('sort-by', '');
   if (by === '' || objects.length === 0) return objects;
-  const sorted = sortedBy(objects, sortPath(by), asJson);
+  const sorted = sortedBy(objects, pathOfFlag(by), asJson);
   if (sorted === undefined)
     throw new Failure(
       `error: couldn't find any field with path ${JSON.stringify(`{.${by.replace(/^\{?\.?|\}$/g, '')}}`)} in the list of objects`,

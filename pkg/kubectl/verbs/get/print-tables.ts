@@ -2,7 +2,8 @@ import type { Call } from '../../command.ts';
 import { Failures } from '../../failure.ts';
 import { collectObjects } from '../../objects/read-objects.ts';
 import { alignColumns, tableLayout } from '../../output/align-columns.ts';
-import { sortedBy, sortPath } from '../../output/sort-objects.ts';
+import { pathOfFlag } from '../../output/path-of-flag.ts';
+import { sortedBy } from '../../output/sort-objects.ts';
 import { TableLines, type TableRows, type TableStyle } from '../../output/table-lines.ts';
 import { type Kind, labelOf } from '../../server/kind.ts';
 import type { KubeObject } from '../../server/object.ts';
@@ -70,6 +71,6 @@ function tablesText(call: Call, parts: readonly Part[]): string {
 export function sortedTable({ flags }: Call, table: TableRows): TableRows {
   const by = flags.text('sort-by', '');
   if (by === '' || table.rows.length < 2) return table;
-  const rows = sortedBy(table.rows, sortPath(by), ({ object }) => object ?? null);
+  const rows = sortedBy(table.rows, pathOfFlag(by), ({ object }) => object ?? null);
   return { ...table, rows: rows ?? [] };
 }

@@ -1,3 +1,4 @@
+import { formatGoDuration } from '../../../base/duration.ts';
 import type { Call, Command } from '../../command.ts';
 import { rejectIf, Failure, usageFailure } from '../../failure.ts';
 import { on, text } from '../../flags/flag.ts';
@@ -14,7 +15,6 @@ import {
   totalOf,
 } from './top-table.ts';
 import { parseTime } from '../../../api/meta/time.ts';
-import { formatGoDuration } from '../../../api/codec/time.ts';
 import type { Query } from '../../server/server.ts';
 import type { ResourceList } from '../../../api/resources.ts';
 

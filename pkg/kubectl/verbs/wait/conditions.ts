@@ -1,8 +1,6 @@
 import type { JsonValue } from '../../../base/json.ts';
 import { Failure } from '../../failure.ts';
-import type { JsonPathTemplate } from '../../../api/jsonpath/template.ts';
-import { relaxedPath } from '../../../api/jsonpath/template.ts';
-import { JsonPathSyntaxError } from '../../../api/jsonpath/parse.ts';
+import { pathOfFlag } from '../../output/path-of-flag.ts';
 import { asJson, type KubeObject } from '../../server/object.ts';
 
 /** The condition given by --for. */
@@ -38,15 +36,6 @@ function parseCondition(text: string): WaitCondition {
   };
 }
 
-function pathOf(text: string): JsonPathTemplate {
-  try {
-    return relaxedPath(text);
-  } catch (err) {
-    if (err instanceof JsonPathSyntaxError) throw new Failure(`error: ${err.message}`);
-    throw err;
-  }
-}
-
 /** Parses `{.status.phase}=Running`. A path without a value matches any value. */
 function parseJsonPathCondition(text: string): WaitCondition {
   const parts = text.split(/(?<!=)=(?!=)/);
@@ -60,7 +49,7 @@ function parseJsonPathCondition(text: string): WaitCondition {
     throw new Failure(
       "error: jsonpath wait has to have a value after equal sign, like --for=jsonpath='{.status.readyReplicas}'=3",
     );
-  const template = pathOf(path);
+  const template = pathOfFlag(path);
   return {
     for: 'state',
     isReached: (object) => {

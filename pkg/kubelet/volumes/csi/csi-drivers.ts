@@ -1,6 +1,7 @@
+import { attempt } from '../../../base/errors.ts';
 import { sameTyped } from '../../../base/same-json.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
-import { hasCode } from '../../../client/client-error.ts';
+import { hasCode, ignoreCodes } from '../../../client/client-error.ts';
 import { csiNodes, nodes } from '../../../client/resources.ts';
 import type { NodeGetInfoResponse } from '../../../generated/grpc/csi.ts';
 import type { Node } from '../../../generated/types/core-v1.ts';
@@ -136,10 +137,7 @@ export class CsiDrivers implements PluginHandler {
     const options = signal === undefined ? {} : { signal };
     for (let tries = 1; ; tries++) {
       try {
-        const found = await client.get(csiNodes, key, options).catch((err: unknown) => {
-          if (hasCode(err, 'notFound')) return undefined;
-          throw err;
-        });
+        const found = await client.get(csiNodes, key, options).catch(ignoreCodes('notFound'));
         if (found === undefined) await client.create(csiNodes, await this.#newCsiNode(client, change([])), options);
         else {
           const drivers = change(driversOf(found));
@@ -179,9 +177,5 @@ function driversOf({
 }
 
 function nodeIds({ annotations }: Node['metadata']): Readonly<Record<string, string>> {
-  try {
-    return JSON.parse(annotations?.[nodeIdAnnotation] ?? '{}') as Readonly<Record<string, string>>;
-  } catch {
-    return {};
-  }
+  return attempt(() => JSON.parse(annotations?.[nodeIdAnnotation] ?? '{}') as Readonly<Record<string, string>>) ?? {};
 }

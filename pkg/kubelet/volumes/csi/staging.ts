@@ -1,6 +1,6 @@
 import { mkdir, readFile, rm, rmdir } from 'node:fs/promises';
 import path from 'node:path';
-import { isNotFound } from '../../../base/errors.ts';
+import { ifMissing } from '../../../base/errors.ts';
 import { isTemporaryName, replaceFile } from '../../../base/files/replace-file.ts';
 import { CriError } from '../../../cri/client/cri-error.ts';
 import type { NodeStageVolumeRequest } from '../../../generated/grpc/csi.ts';
@@ -63,10 +63,7 @@ export async function unstageVolume(driver: CsiDriver | undefined, handle: strin
 }
 
 async function readRecord(file: string): Promise<Pick<StagingRecord, 'isStaged'> | undefined> {
-  const text = await readFile(file, 'utf8').catch((err: unknown) => {
-    if (isNotFound(err)) return undefined;
-    throw err;
-  });
+  const text = await readFile(file, 'utf8').catch(ifMissing(undefined));
   if (text === undefined) return undefined;
   try {
     return (JSON.parse(text) as StagingRecord | null) ?? {};
@@ -78,7 +75,5 @@ async function readRecord(file: string): Promise<Pick<StagingRecord, 'isStaged'>
 
 /** Never removes contents, which may still be mounted. */
 export async function removeEmptyDirectory(directory: string): Promise<void> {
-  await rmdir(directory).catch((err: unknown) => {
-    if (!isNotFound(err)) throw err;
-  });
+  await rmdir(directory).catch(ifMissing(undefined));
 }

@@ -1,6 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
-import { errorCode, isNotFound } from '../../../base/errors.ts';
+import { errorCode, ifMissing, isNotFound } from '../../../base/errors.ts';
 import { entriesIn } from '../../contracts/directory-entries.ts';
 import { driverDeviceRecord, type PodDevice } from '../device-links.ts';
 import { recordFile } from './staging.ts';
@@ -36,10 +36,7 @@ export function blockTarget(rootDir: string, name: string, uid: string): string 
 
 /** Returns the uids of the pods that have a directory. */
 export async function podUids(rootDir: string): Promise<readonly string[]> {
-  const entries = await readdir(path.join(rootDir, 'pods'), { withFileTypes: true }).catch((err: unknown) => {
-    if (isNotFound(err)) return [];
-    throw err;
-  });
+  const entries = await readdir(path.join(rootDir, 'pods'), { withFileTypes: true }).catch(ifMissing([]));
   return entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
 }
 

@@ -1,16 +1,5 @@
 import { humanDuration } from '../../api/meta/time.ts';
 
-/** Formats rows as columns that are at least ten characters wide and three spaces apart. */
-export function tableText(rows: readonly (readonly string[])[]): string {
-  const widths = (rows[0] ?? []).map((_, column) => Math.max(10, ...rows.map((row) => (row[column] ?? '').length + 3)));
-  return rows
-    .map(
-      (row) =>
-        `${row.map((cell, column) => (column === row.length - 1 ? cell : cell.padEnd(widths[column] ?? 0))).join('')}\n`,
-    )
-    .join('');
-}
-
 /** Formats a duration in its largest unit only: 23h, 364d, 9y. */
 export function shortDuration(ms: number): string {
   const seconds = Math.trunc(ms / 1000);

@@ -1,0 +1,14 @@
+import type { ListenOptions, Server } from 'node:net';
+
+/**
+ * Listens on an address, or on the socket of another server. Resolves to the port, which is 0 for a Unix socket. Unlike
+ * `events.once`, it leaves its error listener in place.
+ */
+export function listen(server: Server, at: ListenOptions | Server | { readonly fd: number }): Promise<number> {
+  return new Promise((resolve, reject) => {
+    server.once('error', reject).listen(at, () => {
+      const bound = server.address();
+      resolve(typeof bound === 'object' && bound !== null ? bound.port : 0);
+    });
+  });
+}
