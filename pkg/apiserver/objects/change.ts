@@ -138,10 +138,8 @@ async function store(
     async (current) => {
       const next = await run(current);
       if (current !== undefined && mayBeRemoved(target, next)) return current.object;
-      if (metaText(next, 'selfLink') === '') return next;
       // Only a dry run returns a client's selfLink.
-      const unlinked = setMeta(next, { selfLink: undefined });
-      return current !== undefined && equalExceptTimes(unlinked, current.object) ? current.object : unlinked;
+      return metaText(next, 'selfLink') === '' ? next : setMeta(next, { selfLink: undefined });
     },
     { ...ttl(target), rewrites },
   );

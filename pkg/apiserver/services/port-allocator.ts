@@ -22,17 +22,6 @@ export interface PortRange {
   readonly last: number;
 }
 
-const dryRunFirst = 32769;
-
-/**
- * Returns the ports that a dry run shows for unspecified node ports: those after the ports in the request, or after the
- * end of the default range.
- */
-function dryRunPorts(wanted: readonly number[], count: number): readonly number[] {
-  const first = wanted.length === 0 ? dryRunFirst : Math.max(...wanted) + 1;
-  return Array.from({ length: count }, (_, index) => first + index);
-}
-
 /**
  * Allocates node ports in a bitmap, one stored object that is updated by compare-and-swap. Bit 0 is the first port; the
  * bits are those of a big-endian number, as upstream writes them.
@@ -51,7 +40,7 @@ export class PortAllocator {
 
   /**
    * Allocates the requested ports and `count` others, all or none. A dry run only checks whether the requested ports
-   * are taken, and returns placeholders for the others. Throws `taken`, `outside` and `full`.
+   * are taken, and returns no others. Throws `taken`, `outside` and `full`.
    */
   async take(wanted: readonly number[], count: number, dryRun: boolean): Promise<readonly number[]> {
     const scope = wanted.length > 0 ? 'static' : 'dynamic';
@@ -78,7 +67,7 @@ export class PortAllocator {
       if (wanted.some((port) => taken.has(port)))
         throw new AllocationError('taken', 'provided port is already allocated');
       for (const port of wanted) taken.add(port);
-      chosen = dryRun ? dryRunPorts(wanted, count) : this.#choose(taken, count);
+      chosen = dryRun ? [] : this.#choose(taken, count);
       for (const port of chosen) taken.add(port);
       return wanted.length + count === 0 && current !== undefined ? current : this.#write(taken);
     };

@@ -167,7 +167,8 @@ export class ServiceHooks implements KindHooks {
       ? [...new Set(ports.flatMap((port, index) => ((port.nodePort ?? 0) === 0 ? [groupOf(port, index)] : [])))]
       : [];
     const health = needsHealthPort(spec) && (spec.healthCheckNodePort ?? 0) === 0 ? 1 : 0;
-    const chosen = await this.#takePorts(object, wanted, groups.length + health, dryRun);
+    const taken = await this.#takePorts(object, wanted, groups.length + health, dryRun);
+    const chosen = dryRun ? dryRunPorts(ports, wanted, groups.length + health) : taken;
     if (!dryRun) {
       const all = [...wanted, ...chosen];
       if (all.length > 0) undo.rollback.push(() => this.#ports.release(all));
@@ -225,6 +226,17 @@ export class ServiceHooks implements KindHooks {
       ]);
     }
   }
+}
+
+/** Returns what a dry run shows for unspecified node ports: each follows the highest new port before it. */
+function dryRunPorts(ports: readonly ServicePort[], wanted: readonly number[], count: number): readonly number[] {
+  const shown: number[] = [];
+  let highest: number | undefined;
+  for (const { nodePort = 0 } of [...ports, { nodePort: 0 }]) {
+    if (wanted.includes(nodePort)) highest = Math.max(highest ?? 0, nodePort);
+    else if (nodePort === 0) shown.push((highest = (highest ?? 32_768) + 1));
+  }
+  return shown.slice(0, count);
 }
 
 function nameOf(object: JsonObject): ServiceName {

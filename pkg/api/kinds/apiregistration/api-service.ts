@@ -1,7 +1,7 @@
 import type { JsonObject } from '../../../base/json.ts';
 import type { APIService } from '../../../generated/types/apiregistration-v1.ts';
-import { behaviorFor, type FieldError } from '../../behavior.ts';
-import { nameOf, tableOf } from '../../columns.ts';
+import { behaviorFor, type FieldError, at } from '../../behavior.ts';
+import { tableOf } from '../../columns.ts';
 import { invalid, invalidAll, notSupported, required } from '../../field-errors.ts';
 import { findCondition } from '../../meta/conditions.ts';
 import { checkDns1035Label, checkDns1123Subdomain, checkPortNumber } from '../../names.ts';
@@ -19,10 +19,13 @@ function validate(object: APIService): readonly FieldError[] {
   } = spec ?? {};
   const errors: FieldError[] = [];
   const name = `${version}.${group}`;
-  if (nameOf(object) !== name)
-    errors.push(
-      invalid('metadata.name', nameOf(object), `must be \`spec.version+"."+spec.group\`: ${JSON.stringify(name)}`),
-    );
+  for (const field of ['generateName', 'name']) {
+    const given = at(object, 'metadata', field) ?? name;
+    if (given !== name)
+      errors.push(
+        invalid(`metadata.${field}`, given, `must be \`spec.version+"."+spec.group\`: ${JSON.stringify(name)}`),
+      );
+  }
   if (group === '') {
     if (version !== 'v1')
       errors.push(required('spec.group', 'only v1 may have an empty group and it better be legacy kube'));

@@ -125,6 +125,8 @@ export const daemonSet = perFeatures((features) =>
     prepareForCreate: (object) => withNote(base.prepareForCreate?.(object) ?? object, noteOf(object, 1n)),
     prepareForUpdate: (object, old) =>
       followTemplate((base.prepareForUpdate?.(object, old) ?? object) as DaemonSet, old),
+    prepareForStatusUpdate: (object, old) =>
+      withNote(base.prepareForStatusUpdate?.(object, old) ?? object, noteOf(old)),
     generation: true,
     allowUnconditionalUpdate: true,
     defaultPropagation: 'Background',

@@ -160,7 +160,7 @@ function addressWarnings({ metadata, endpoints = [] }: EndpointSlice): readonly 
 
 export const endpointSlice = behaviorFor<EndpointSlice>({
   prepareForCreate: (object) => dropEmpty(dropTopology(base.prepareForCreate?.(object) ?? object)),
-  prepareForUpdate: (object, old) => dropEmpty(dropTopology(base.prepareForUpdate?.(object, old) ?? object, old)),
+  prepareForUpdate: (object, old) => dropTopology(base.prepareForUpdate?.(dropEmpty(object), old) ?? object, old),
   generation: true,
   allowUnconditionalUpdate: true,
   defaults: (object) => mapItems(object, 'ports', (port) => setAbsent(port, { name: '', protocol: 'TCP' })),
