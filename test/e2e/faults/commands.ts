@@ -2,68 +2,89 @@
 import { sampleImage, sampleLayoutFiles, tarOf } from '../../../pkg/cluster/testing/sample-images.ts';
 import type { ClusterKind, User } from './user.ts';
 
+/** `note` is a value by which `recover` recognizes an attempt. It may run on another laptop than `prepare`. */
+export interface Command {
+  readonly prepare: (user: User) => Promise<{ readonly args: readonly string[]; readonly note?: string }>;
+  /** Runs as soon as the command has succeeded, before the power fails. Its result replaces the note. */
+  readonly onSuccess?: (user: User) => Promise<string>;
+  /** Does what the user would do next, and checks the result. */
+  readonly recover: (user: User, attempt: Attempt) => Promise<void>;
+  readonly worksOnFullDisk?: boolean;
+  /** Selects the points, if the others are those of another command. */
+  readonly points?: RegExp;
+}
+
 export interface Attempt {
   readonly args: readonly string[];
-  /** Runs as soon as the command has succeeded, before the power fails. */
-  readonly onSuccess?: () => Promise<void>;
-  /** Does what the user would do next, and checks the result. `isAcknowledged` is set if the command has succeeded. */
-  readonly recover: (isAcknowledged: boolean) => Promise<void>;
-  readonly worksOnFullDisk?: boolean;
+  readonly note?: string | undefined;
+  /** Whether the command has succeeded. */
+  readonly isAcknowledged: boolean;
+  /** Whether it has failed, and left all files outside the nodes' disks as they were. The next case repeats it. */
+  readonly hasChangedNothing?: boolean;
 }
 
-/** Prepares one attempt. `round` counts the attempts. */
-export type Command = (user: User, round: number) => Promise<Attempt>;
-
-/** A new cluster is either complete and starts, or can be deleted or created again. */
-function creating(
+/** A new cluster is either complete and starts, or can be deleted. */
+async function checkCreation(
   user: User,
-  round: number,
   name: string,
-  args: readonly string[],
+  { isAcknowledged }: Attempt,
   check: () => Promise<void>,
-): Attempt {
-  const recover = async (isAcknowledged: boolean): Promise<void> => {
-    const status = (await user.summary(name))?.status ?? 'Incomplete';
-    const isComplete = isAcknowledged || status !== 'Incomplete';
-    if (name !== 'dev') await user.startWithData();
-    if (isComplete || round % 2 === 1) {
-      await user.must(...(isComplete ? ['start', name] : args));
-      await check();
-    }
-    await user.must('delete', name);
-    await user.expectDeleted(name);
-  };
-  return { args, recover };
+): Promise<void> {
+  const isComplete = isAcknowledged || ((await user.summary(name))?.status ?? 'Incomplete') !== 'Incomplete';
+  if (isComplete) {
+    await user.boot('start', name);
+    await check();
+  }
+  await user.must('delete', name);
+  await user.expectDeleted(name);
 }
 
-const create =
-  (flag: string): Command =>
-  async (user, round) => {
-    await user.wipe();
-    return creating(user, round, 'dev', ['create', 'dev', flag], () => user.addData());
-  };
+const create = (flag: string, check: (user: User) => Promise<void>): Command => ({
+  async prepare(user) {
+    await user.restore('no cluster');
+    return { args: ['create', 'dev', flag] };
+  },
+  recover: (user, attempt) => checkCreation(user, 'dev', attempt, () => check(user)),
+});
 
-const start =
-  (kind: ClusterKind): Command =>
-  async (user) => {
-    await user.provide(kind);
-    await user.must('stop', 'dev');
-    return { args: ['start', 'dev'], recover: () => user.startWithData() };
-  };
+/** A user's first cluster also unpacks the images, and writes the user's cache, on which the next one relies. */
+const firstCreate: Command = {
+  async prepare(user) {
+    await user.restore('no cluster');
+    await user.laptop.root('rm -r home/.cache/coxswain/images/containerd; sync -f home');
+    return { args: ['create', 'dev', '--quick'] };
+  },
+  async recover(user, { args }) {
+    if (['Running', 'Stopped'].includes((await user.summary())?.status ?? '')) await user.must('delete', 'dev');
+    await user.boot(...args);
+    await user.addData();
+  },
+  points: /^(~\/\.cache|cache\/|run import)/,
+};
+
+const start = (kind: ClusterKind): Command => ({
+  async prepare(user) {
+    await user.restore(kind);
+    return { args: ['start', 'dev'] };
+  },
+  recover: (user) => user.startWithData(),
+});
 
 /** An acknowledged change is kept, and any other can be repeated. */
-const change =
-  (from: string, to: string, check: (user: User) => Promise<void>): Command =>
-  async (user) => {
+const change = (from: string, to: string, check: (user: User) => Promise<void>): Command => ({
+  async prepare(user) {
     await user.provide('quick');
-    await user.must('start', 'dev', from);
-    const recover = async (isAcknowledged: boolean): Promise<void> => {
-      await user.startWithData();
-      if (!isAcknowledged) await user.must('start', 'dev', to);
-      await check(user);
-    };
-    return { args: ['start', 'dev', to], recover };
-  };
+    await user.setFlag(from);
+    return { args: ['start', 'dev', to] };
+  },
+  async recover(user, { args, isAcknowledged, hasChangedNothing }) {
+    await user.startWithData();
+    if (hasChangedNothing === true) return;
+    user.flag = undefined;
+    if (!isAcknowledged) await user.must(...args);
+    await check(user);
+  },
+});
 
 const hasNodes =
   (count: number) =>
@@ -72,69 +93,125 @@ const hasNodes =
     expect(statuses).toEqual(Array(count).fill('Ready'));
   };
 
-const stop =
-  (force: boolean): Command =>
-  async (user, round) => {
+const stop = (force: boolean): Command => ({
+  async prepare(user) {
     await user.provide('quick');
-    await user.inPod(`echo ${round} > /data/unsynced`);
-    await user.kubectl('annotate', 'deployment/web', '--overwrite', `round=${round}`);
-    const recover = async (isAcknowledged: boolean): Promise<void> => {
-      await user.startWithData();
-      if (!isAcknowledged || force) return;
-      expect(await user.inPod('cat /data/unsynced')).toBe(`${round}`);
-      expect(await user.kubectl('get', 'deployment/web', '-o=jsonpath={.metadata.annotations.round}')).toBe(`${round}`);
-    };
-    return { args: ['stop', 'dev', `--force=${force}`], recover, worksOnFullDisk: force };
-  };
+    const note = `${Date.now()}`;
+    await user.inPod(`echo ${note} > /data/unsynced`);
+    await user.kubectl('annotate', 'deployment/web', '--overwrite', `note=${note}`);
+    return { args: ['stop', 'dev', `--force=${force}`], note };
+  },
+  async recover(user, { note, isAcknowledged }) {
+    await user.startWithData();
+    if (!isAcknowledged || force) return;
+    expect(await user.inPod('cat /data/unsynced')).toBe(note);
+    expect(await user.kubectl('get', 'deployment/web', '-o=jsonpath={.metadata.annotations.note}')).toBe(note);
+  },
+  worksOnFullDisk: force,
+});
 
-const save: Command = async (user) => {
-  await user.provide('quick');
-  await user.laptop.root('rm -f home/new.tar');
-  const checksum = (): Promise<string> => user.laptop.root('cksum home/new.tar');
-  let saved: string | undefined;
-  const recover = async (): Promise<void> => {
-    if (saved !== undefined) expect(await checksum()).toBe(saved);
+const checksum = (user: User): Promise<string> => user.laptop.root('cksum home/new.tar');
+
+const save: Command = {
+  async prepare(user) {
+    await user.provide('quick');
+    await user.laptop.root('rm -f home/new.tar');
+    return { args: ['save', 'dev', 'new.tar'] };
+  },
+  onSuccess: checksum,
+  async recover(user, { note, isAcknowledged }) {
+    if (isAcknowledged) expect(await checksum(user)).toBe(note);
     await user.laptop.root('[ ! -e home/new.tar ] || tar -tf home/new.tar disks');
     await user.startWithData();
     expect(await user.laptop.root('find home/.local -maxdepth 6 -name saving')).toBe('');
-  };
-  return { args: ['save', 'dev', 'new.tar'], onSuccess: async () => void (saved = await checksum()), recover };
+  },
 };
 
-const load: Command = async (user, round) => {
-  await user.provide('quick');
-  const id = `image-${Date.now()}-${round}`;
-  const archive = tarOf(sampleLayoutFiles({ [`docker.io/library/${id}:1`]: sampleImage(id) }));
-  await user.laptop.root('base64 -d <<< "$1" > image.tar', archive.toString('base64'));
-  const args = ['load', `${user.laptop.work}/image.tar`];
-  const recover = async (isAcknowledged: boolean): Promise<void> => {
+const load: Command = {
+  async prepare(user) {
+    await user.provide('quick');
+    const id = `image-${Date.now()}`;
+    const archive = tarOf(sampleLayoutFiles({ [`docker.io/library/${id}:1`]: sampleImage(id) }));
+    await user.laptop.root('base64 -d <<< "$1" > home/image.tar; sync home/image.tar', archive.toString('base64'));
+    return { args: ['load', 'image.tar'], note: id };
+  },
+  async recover(user, { args, note: id, isAcknowledged }) {
     await user.startWithData();
     if (!isAcknowledged) await user.must(...args);
     expect(await user.must('shell', 'm-k8s', '--', 'crictl', 'images')).toContain(id);
     await user.must('shell', 'm-k8s', '--', 'sh', '-c', `grep -qx ${id} /var/lib/containerd/*/snapshots/*/fs/id`);
     expect(await user.laptop.root('find home/.local -maxdepth 7 -name ".load.*"')).toBe('');
-  };
-  return { args, recover };
+  },
 };
 
-const upgrade =
-  (kind: ClusterKind): Command =>
-  async (user) => {
+const fork: Command = {
+  async prepare(user) {
+    await user.provide('quick');
+    return { args: ['fork', 'dev', 'copy'] };
+  },
+  async recover(user, attempt) {
+    await checkCreation(user, 'copy', attempt, () => user.expectData('copy'));
+    await user.startWithData();
+  },
+};
+
+const upgrade = (kind: ClusterKind): Command => ({
+  async prepare(user) {
     await user.provide(kind);
     const version = (await user.summary())?.kubernetesVersion === '1.37' ? '1.36' : '1.37';
-    const args = ['upgrade', 'dev', `--kubernetes-version=${version}`];
-    const recover = async (isAcknowledged: boolean): Promise<void> => {
-      await user.must('start', 'dev');
-      if (!isAcknowledged) await user.must(...args);
-      // It must work at the first attempt.
-      expect(await user.kubectl('exec', 'deploy/web', '--', 'cat', '/data/note')).toBe('kept');
-      expect(await user.kubectl('version')).toContain(`Server Version: v${version}.`);
-    };
-    return { args, recover };
-  };
+    return { args: ['upgrade', 'dev', `--kubernetes-version=${version}`], note: version };
+  },
+  async recover(user, { args, note: version, isAcknowledged, hasChangedNothing }) {
+    if (hasChangedNothing === true) return user.startWithData();
+    await user.boot('start', 'dev');
+    if (!isAcknowledged) await user.must(...args);
+    // It must work at the first attempt.
+    expect(await user.kubectl('exec', 'deploy/web', '--', 'cat', '/data/note')).toBe('kept');
+    expect(await user.kubectl('version')).toContain(`Server Version: v${version}.`);
+  },
+});
+
+const reset: Command = {
+  async prepare(user) {
+    await user.provide('restored');
+    await user.inPod('touch /data/later; sync /data');
+    return { args: ['reset', 'dev'] };
+  },
+  async recover(user, { isAcknowledged }) {
+    await user.startWithData();
+    if (isAcknowledged) expect(await user.inPod('ls /data')).toBe('note');
+  },
+};
+
+/** The cluster is stopped. `reset` covers one that runs. */
+const kubeadmReset: Command = {
+  async prepare(user) {
+    await user.restore('kubeadm');
+    return { args: ['reset', 'dev'] };
+  },
+  async recover(user, { isAcknowledged }) {
+    await user.boot('start', 'dev');
+    if (isAcknowledged) expect(await user.kubectl('get', 'pvc', '-o=name')).toBe('');
+    await user.addData();
+  },
+};
+
+const remove: Command = {
+  async prepare(user) {
+    await user.provide('restored');
+    user.kind = undefined;
+    return { args: ['delete', 'dev'] };
+  },
+  async recover(user, { args, isAcknowledged }) {
+    if (!isAcknowledged) await user.must(...args);
+    await user.expectDeleted();
+  },
+  worksOnFullDisk: true,
+};
 
 export const commands: Readonly<Record<string, Command>> = {
-  create: create('--quick'),
+  create: create('--quick', (user) => user.addData()),
+  'first create': firstCreate,
   start: start('quick'),
   'start --port': change('--port=18080:80', '--port=18081:80', async (user) =>
     expect(await user.must('status', 'dev')).toContain(':18081'),
@@ -143,46 +220,15 @@ export const commands: Readonly<Record<string, Command>> = {
   'stop --force': stop(true),
   save,
   load,
-  async fork(user, round) {
-    await user.provide('quick');
-    return creating(user, round, 'copy', ['fork', 'dev', 'copy'], () => user.expectData('copy'));
-  },
+  fork,
   upgrade: upgrade('quick'),
   'start --workers=1': change('--workers=0', '--workers=1', hasNodes(2)),
   'start --workers=0': change('--workers=1', '--workers=0', hasNodes(1)),
-  async 'create --from'(user, round) {
-    await user.provideSnapshot();
-    await user.wipe();
-    return creating(user, round, 'dev', ['create', 'dev', '--from=dev.tar'], () => user.expectData());
-  },
-  async reset(user) {
-    await user.provide('restored');
-    await user.inPod('touch /data/later; sync /data');
-    const recover = async (isAcknowledged: boolean): Promise<void> => {
-      await user.startWithData();
-      if (isAcknowledged) expect(await user.inPod('ls /data')).toBe('note');
-    };
-    return { args: ['reset', 'dev'], recover };
-  },
-  async delete(user) {
-    await user.provide('restored');
-    user.kind = undefined;
-    const recover = async (isAcknowledged: boolean): Promise<void> => {
-      if (!isAcknowledged) await user.must('delete', 'dev');
-      await user.expectDeleted();
-    };
-    return { args: ['delete', 'dev'], recover, worksOnFullDisk: true };
-  },
-  'kubeadm create': create('--workers=0'),
+  'create --from': create('--from=dev.tar', (user) => user.expectData()),
+  reset,
+  delete: remove,
+  'kubeadm create': create('--workers=0', (user) => user.addData()),
   'kubeadm start': start('kubeadm'),
   'kubeadm upgrade': upgrade('kubeadm'),
-  async 'kubeadm reset'(user) {
-    await user.provide('kubeadm');
-    const recover = async (isAcknowledged: boolean): Promise<void> => {
-      await user.must('start', 'dev');
-      if (isAcknowledged) expect(await user.kubectl('get', 'pvc', '-o=name')).toBe('');
-      await user.addData();
-    };
-    return { args: ['reset', 'dev'], recover };
-  },
+  'kubeadm reset': kubeadmReset,
 };

@@ -1,6 +1,7 @@
 // Preloaded into the CLI. Prints "@write POINT" after the first of consecutive writes below one entry of the home
-// directory, and after each tool or kubeadm phase that writes there. At the point FAULT_POINT, it prints "@fault" and
-// blocks until standard input has a byte.
+// directory, and after each tool or kubeadm phase that writes there. At the point FAULT_POINT, it prints
+// "@pause POINT" and blocks until standard input has a byte. That variable can also be "every write", or "boot", which
+// is just before the first node boots in a new sandbox.
 const childProcess = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
@@ -9,6 +10,12 @@ const { HOME: home, FAULT_POINT: target } = process.env;
 delete process.env.NODE_OPTIONS;
 const counts = new Map();
 let previous;
+let previousBoot;
+
+function pause(point) {
+  fs.writeSync(2, `@pause ${point}\n`);
+  fs.readSync(0, Buffer.alloc(1));
+}
 
 function reach(entry) {
   if (entry === undefined || entry === previous) return;
@@ -16,9 +23,7 @@ function reach(entry) {
   counts.set(entry, (counts.get(entry) ?? 0) + 1);
   const point = `${entry}#${counts.get(entry)}`;
   fs.writeSync(2, `@write ${point}\n`);
-  if (point !== target) return;
-  fs.writeSync(2, '@fault\n');
-  fs.readSync(0, Buffer.alloc(1));
+  if (target === point || target === 'every write') pause(point);
 }
 
 /** A temporary file counts as the file that it will replace. */
@@ -73,6 +78,9 @@ for (const name of Object.keys(mutations)) {
 
 const { spawn } = childProcess;
 childProcess.spawn = (program, args, options) => {
+  const boot = args.map((arg) => path.basename(arg)).find((name) => /^init-(sandbox|node)\.sh$/.test(name));
+  if (target === 'boot' && boot === 'init-node.sh' && previousBoot === 'init-sandbox.sh') pause(target);
+  previousBoot = boot ?? previousBoot;
   const child = spawn(program, args, options);
   const tools = /^(cp|rm|tar|launch\.sh|kubeadm|systemctl|pull|import|stop-pods|drain)$/;
   const tool = args.map((arg) => path.basename(arg)).find((name) => tools.test(name));

@@ -26,7 +26,22 @@ async function find(user: User, directory: string, tests: string): Promise<reado
     .slice(0, -1);
 }
 
-/** Damages each entry of a cache in turn. `check` runs with the damage. */
+const damageAll = (user: User, kind: Damage, files: readonly string[]): Promise<unknown> =>
+  user.laptop.root(`damage() { ${damages[kind]}; }; for file; do damage "$file"; done`, ...files);
+
+/** Returns the entries in batches, one for each pattern. Every other entry is a batch of its own. */
+function batchesOf(entries: readonly string[], patterns: readonly RegExp[]): readonly (readonly string[])[] {
+  const keyOf = (entry: string): RegExp | string => patterns.find((pattern) => pattern.test(entry)) ?? entry;
+  return [...new Set(entries.map(keyOf))].map((key) => entries.filter((entry) => keyOf(entry) === key));
+}
+
+/** Names a batch, without the hashes that change with each build. */
+const nameOf = (batch: readonly string[]): string => batch.join(', ').replaceAll(/-[0-9a-f]{12}/g, '');
+
+/** The entries that match one of these have separate checks, and the repair of one does not replace another. */
+const cacheBatches = [/^(commands-|containerd$|debs$)/, /\.inputs$/, /^(busybox-|coxswain-base\.tar)/];
+
+/** Damages the entries of a cache. `check` runs with the damage. */
 async function cacheCases(
   user: User,
   cache: string,
@@ -34,10 +49,12 @@ async function cacheCases(
 ): Promise<Cases> {
   const cases = new Map<string, () => Promise<void>>();
   const add = (entries: readonly string[], ...kinds: readonly Damage[]): void => {
-    for (const entry of entries)
-      for (const kind of kinds)
-        cases.set(`${entry} ${kind}`, () => check(() => user.laptop.root(damages[kind], `${cache}/${entry}`)));
+    for (const batch of batchesOf(entries, cacheBatches)) {
+      const files = batch.map((entry) => `${cache}/${entry}`);
+      for (const kind of kinds) cases.set(`${nameOf(batch)} ${kind}`, () => check(() => damageAll(user, kind, files)));
+    }
   };
+  await user.restore('quick');
   const trees = await find(user, cache, '-maxdepth 1 -type d');
   add([...trees, 'layout/refs', 'layout/blobs'], 'removed', 'emptied', 'thinned');
   add([...(await find(user, cache, '-maxdepth 1 -type f')), 'layout/index.json'], 'removed', 'emptied');
@@ -52,26 +69,17 @@ async function pullImages(user: User): Promise<void> {
   expect(await user.inPod('timeout 1 nc -h 2>&1 | grep -c -- -z')).not.toBe('0');
 }
 
-/** There is no network, so the packages that a rebuild needs are in the user's store of downloads. */
-async function storeDownloads(user: User): Promise<void> {
-  await user.laptop.root(`cd home/.cache/coxswain; [ ! -e downloads ] || exit 0; install -d -o 4321 downloads
-    find images/debs -type f ! -name '.*' -exec sha256sum {} + | while read -r sum file; do ln -f "$file" downloads/$sum; done`);
-}
-
-export async function userCache(user: User): Promise<Cases> {
-  await storeDownloads(user);
-  await user.provide('quick');
+export function userCache(user: User): Promise<Cases> {
   return cacheCases(user, 'home/.cache/coxswain/images', async (damage) => {
-    await user.wipe();
+    await user.restore('no cluster');
     await damage();
-    await user.provide('quick');
+    await user.boot('create', 'dev', '--quick');
+    await user.addData();
     await pullImages(user);
   });
 }
 
-export async function clusterCache(user: User): Promise<Cases> {
-  await storeDownloads(user);
-  await user.provide('quick');
+export function clusterCache(user: User): Promise<Cases> {
   return cacheCases(user, `${state}/cache`, async (damage) => {
     await user.provide('quick');
     await damage();
@@ -81,20 +89,8 @@ export async function clusterCache(user: User): Promise<Cases> {
   });
 }
 
-/** Returns the same cases, with the node archive installed. */
-export const withNodeArchive =
-  (casesOf: (user: User) => Promise<Cases>) =>
-  async (user: User): Promise<Cases> => {
-    await user.laptop.root(`[ -e node-archive ] || { mkdir node-archive
-        archive=$("$repository"/{node_modules/.bin/tsx,deploy/package/build-node-package.ts} \\
-          "$repository"/{.coxswain/cache,dist/coxswain.cjs} built --fast)
-        tar -xf "$archive" --strip-components=1 -C node-archive; }
-      mkdir -p node_modules; ln -sfn ../node-archive node_modules/coxswain-node-linux-${process.arch}`);
-    await user.wipe();
-    const cases = [...(await casesOf(user))];
-    // The archive replaces the inputs of a build.
-    return new Map(cases.filter(([name]) => !/^(debs|busybox|state|(?!package).*\.inputs)/.test(name)));
-  };
+/** A start writes these again, and none of them says which cluster this is or which processes it has. */
+const stateBatch = /^(?!coxswain-cluster|cache|lab\/(machines|quick|host-port|cgroup)|.*\bpid$)/;
 
 /** `list`, `stop --force` and `delete` work with any one file damaged, and `start` works or names that file. */
 export async function stateFiles(user: User): Promise<Cases> {
@@ -106,20 +102,30 @@ export async function stateFiles(user: User): Promise<Cases> {
     'bin/coxswain(.cjs)?',
     'bin/scripts/(join|launch).sh',
   ];
-  const files = await find(
+  const found = await find(
     user,
     state,
-    `-maxdepth 4 -type f -regextype egrep -regex '${state}/(${patterns.join('|')})'`,
+    `-maxdepth 4 -type f ! -name '*.log' -regextype egrep -regex '${state}/(${patterns.join('|')})'`,
   );
   const cases = new Map<string, () => Promise<void>>();
-  for (const name of [...files.filter((file) => !file.endsWith('.log')), 'cache/rootfs/usr/bin/rm'])
+  for (const batch of batchesOf([...found, 'cache/rootfs/usr/bin/rm'], [stateBatch]))
     for (const kind of ['removed', 'emptied', 'truncated'] as const) {
-      const file = `${state}/${name}`;
+      const files = batch.map((name) => `${state}/${name}`);
       const damage = async (): Promise<void> => {
-        await user.laptop.root(`cp -p "$1" intact; ${damages[kind]}`, file);
+        await user.laptop.root('mkdir -p intact; cp -p "$@" intact', ...files);
+        await damageAll(user, kind, files);
         expect(await user.must('list')).toContain('dev');
       };
-      cases.set(`${name} ${kind}, then delete`, async () => {
+      /** Restores the file that the error names. */
+      const start = async (damaged: readonly string[]): Promise<void> => {
+        const { code, output } = await user.laptop.coxswain(['start', 'dev']);
+        if (code === 0) return user.expectData();
+        const named = damaged.find((file) => new RegExp(`failed: .*/${path.basename(file)} .*\nfix: `).test(output));
+        if (named === undefined) throw new Error(`start names no damaged file:\n${output}`);
+        await user.laptop.root('cp -p "intact/${1##*/}" "$1"', named);
+        await start(damaged.filter((file) => file !== named));
+      };
+      cases.set(`${nameOf(batch)} ${kind}, then delete`, async () => {
         await user.provide('quick');
         user.kind = undefined;
         await user.inPod('mkdir /data/own; touch /data/own/file; chown -R 1000 /data/own');
@@ -127,18 +133,15 @@ export async function stateFiles(user: User): Promise<Cases> {
         await user.must('delete', 'dev');
         await user.expectDeleted();
       });
-      if (name.startsWith('cache/')) continue;
-      cases.set(`${name} ${kind}, then stop`, async () => {
+      if (batch[0]?.startsWith('cache/') === true) continue;
+      cases.set(`${nameOf(batch)} ${kind}, then stop`, async () => {
         await user.provide('quick');
         await damage();
         await user.must('stop', 'dev', '--force');
         expect((await user.laptop.run(['pgrep', 'tini-static'])).output).toBe('');
-        const { code, output } = await user.laptop.coxswain(['start', 'dev']);
-        if (code !== 0) {
-          expect(output).toMatch(new RegExp(`failed: .*${path.basename(name)}.*\nfix: `));
-          await user.laptop.root('cp -p intact "$1"', file);
-        }
-        await user.startWithData();
+        await start(files);
+        // A start does not write every file again, and the next case damages only its own.
+        await user.laptop.root('for file; do [ -s "$file" ] || cp -p "intact/${file##*/}" "$file"; done', ...files);
       });
     }
   return cases;

@@ -5,6 +5,9 @@ import type { Laptop, Outcome } from './laptop.ts';
 /** A restored cluster is a quick one. */
 export type ClusterKind = 'quick' | 'restored' | 'kubeadm';
 
+/** A new disk has never had a cluster. The others have dev.tar, a snapshot of a quick cluster with the data. */
+type Disk = ClusterKind | 'new' | 'no cluster';
+
 export const clustersDirectory = 'home/.local/state/coxswain/clusters';
 
 const workload = `
@@ -30,14 +33,22 @@ export function succeeded(what: string, { code, output }: Outcome): string {
   return output;
 }
 
-/** The user of a laptop, and the cluster "dev", which tests share for as long as it is intact. */
+/** Ends a case that has reached a state from which an earlier one has passed. */
+export class EquivalentState extends Error {}
+
+/** The user of a laptop, and the cluster "dev", which cases share for as long as it is intact. */
 export class User {
   readonly laptop: Laptop;
-  /** The kind of "dev", if it has its data. Tests that remove either must clear this. */
+  /** The kind of "dev", if it runs and has its data. Cases that remove either must clear this. */
   kind: ClusterKind | undefined;
+  /** The flag that the last start of "dev" has applied. */
+  flag: string | undefined;
   /** The directory from which commands run. */
   installation = 'package';
-  #hasSnapshot = false;
+  /** Whether a case ends when it is about to boot a node from a disk that `isEquivalent`. */
+  comparesDisks = false;
+  isEquivalent = (_disk: string): boolean => false;
+  #hasNodeArchive = false;
   constructor(laptop: Laptop) {
     this.laptop = laptop;
   }
@@ -59,17 +70,12 @@ export class User {
   async inPod(script: string, name = 'dev'): Promise<string> {
     const exec = (): Promise<string> =>
       this.must('kubectl', `--context=coxswain-${name}`, 'exec', 'deploy/web', '--', 'sh', '-c', `${script}; echo`);
-    return (
-      (await poll(
-        () =>
-          exec().then(
-            (text) => `${text}\n`,
-            () => undefined,
-          ),
-        60_000,
-        1000,
-      )) ?? (await exec())
-    ).trim();
+    const attempt = (): Promise<{ readonly text: string } | undefined> =>
+      exec().then(
+        (text) => ({ text }),
+        () => undefined,
+      );
+    return ((await poll(attempt, 60_000, 1000))?.text ?? (await exec())).trim();
   }
 
   async addData(): Promise<void> {
@@ -83,39 +89,94 @@ export class User {
     expect(await this.inPod('cat /data/note', name)).toBe('kept');
   }
 
+  /** Like `must`, for a command that may boot a node. */
+  async boot(...args: readonly string[]): Promise<void> {
+    const { laptop } = this;
+    const action = async (): Promise<void> => {
+      if (!this.isEquivalent(`${args.join(' ')} ${await laptop.fingerprint('with disks')}`)) return;
+      await laptop.powerOff();
+      throw new EquivalentState();
+    };
+    succeeded(args.join(' '), await laptop.coxswain(args, this.comparesDisks ? { point: 'boot', action } : undefined));
+  }
+
+  async setFlag(flag: string): Promise<void> {
+    if (this.flag !== flag) await this.must('start', 'dev', flag);
+    this.flag = flag;
+  }
+
   async startWithData(name = 'dev'): Promise<void> {
-    await this.must('start', name);
+    await this.boot('start', name);
     await this.expectData(name);
   }
 
   async expectDeleted(name = 'dev'): Promise<void> {
     expect(await this.laptop.root(`[ ! -e "$1" ] || find "$1" -maxdepth 2`, `${clustersDirectory}/${name}`)).toBe('');
+    expect(await this.laptop.root('[ ! -e home/kubeconfig ] || cat home/kubeconfig')).not.toContain(`coxswain-${name}`);
   }
 
-  /** Removes all clusters, without relying on the product. */
-  async wipe(): Promise<void> {
+  /** Installs or removes the node archive. Each way has its own disks. */
+  async setNodeArchive(isInstalled: boolean): Promise<void> {
+    const { laptop } = this;
+    if (isInstalled === this.#hasNodeArchive) return;
+    this.#hasNodeArchive = isInstalled;
     this.kind = undefined;
-    await this.laptop.powerOff();
-    await this.laptop.root(`rm -rf ${clustersDirectory} home/kubeconfig* home/filler*`);
-    await this.laptop.boot();
+    if (!isInstalled) return void (await laptop.root('rm -r node_modules'));
+    await laptop.store.provide('node-archive', () =>
+      laptop.root(`mkdir built unpacked
+        archive=$("$repository"/{node_modules/.bin/tsx,deploy/package/build-node-package.ts} \\
+          "$repository"/{.coxswain/cache,dist/coxswain.cjs} built --fast)
+        tar -xf "$archive" --strip-components=1 -C unpacked; rm -r built; mv $own/unpacked $store/node-archive`),
+    );
+    await laptop.root(`mkdir node_modules; ln -s $store/node-archive node_modules/coxswain-node-linux-${process.arch}`);
   }
 
-  /** Provides dev.tar, a snapshot of a quick cluster with the data. */
-  async provideSnapshot(): Promise<void> {
-    if (!this.#hasSnapshot) await this.provide('quick');
+  /** Boots the laptop with a disk on which nothing runs. The first use of a disk makes it. */
+  async restore(disk: Disk): Promise<void> {
+    const { laptop } = this;
+    const name = this.#hasNodeArchive ? `${disk} with archive` : disk;
+    this.kind = undefined;
+    await laptop.store.provide(`disks/${name}`, async () => {
+      await this.#make(disk);
+      await laptop.root('touch home/.age');
+      await laptop.capture(name, 'everything');
+    });
+    await laptop.restore(name);
+  }
+
+  async #make(disk: Disk): Promise<unknown> {
+    switch (disk) {
+      case 'new':
+        await this.laptop.format();
+        return this.#hasNodeArchive && this.laptop.root('rm -r home/.cache/coxswain');
+      case 'quick':
+        await this.restore('new');
+        await this.must('create', 'dev', '--quick');
+        await this.addData();
+        await this.must('save', 'dev', 'dev.tar');
+        return this.must('stop', 'dev');
+      case 'no cluster':
+        await this.restore('quick');
+        return this.must('delete', 'dev');
+      case 'restored':
+        await this.restore('no cluster');
+        await this.must('create', 'dev', '--from=dev.tar');
+        return this.must('stop', 'dev');
+      case 'kubeadm':
+        await this.restore('no cluster');
+        await this.must('create', 'dev', '--workers=0');
+        await this.addData();
+        return this.must('stop', 'dev');
+    }
   }
 
   /** Provides a running cluster whose data is on the disk. */
   async provide(kind: ClusterKind): Promise<void> {
     if (this.kind === kind) return;
-    if (kind === 'restored') await this.provideSnapshot();
-    await this.wipe();
-    await this.must('create', 'dev', { quick: '--quick', restored: '--from=dev.tar', kubeadm: '--workers=0' }[kind]);
-    if (kind !== 'restored') await this.addData();
-    // A save also makes a quick cluster write its objects.
-    if (kind === 'quick') await this.must('save', 'dev', 'dev.tar');
-    this.#hasSnapshot ||= kind === 'quick';
+    await this.restore(kind);
+    await this.must('start', 'dev');
     await this.laptop.root('sync -f home');
     this.kind = kind;
+    this.flag = undefined;
   }
 }
