@@ -210,10 +210,10 @@ export function isDeclared(names: RegExp, entry: string): boolean {
   return names.test(entry) || names.test(targetOfTemporary(entry) ?? entry);
 }
 
-const replacedFiles = namesOf({ ...stateFiles, ...forwarderFiles });
+const replacedFiles = [namesOf(stateFiles), namesOf(forwarderFiles)];
 
 /** Whether an entry of a state directory is removed with the nodes. */
 export function isTransient(entry: string): boolean {
-  const isLeftover = isTemporaryName(entry) && isDeclared(replacedFiles, entry);
+  const isLeftover = isTemporaryName(entry) && replacedFiles.some((names) => isDeclared(names, entry));
   return isLeftover || namesOf(transientFiles).test(entry) || /^cache\.(new|former)-\d+$/.test(entry);
 }
