@@ -14,9 +14,11 @@ export async function checkStart(
   { name, spec, before, existing, version }: Plan,
   requested: ClusterSpec,
   backend: ClusterBackend,
+  hasNodes: boolean,
 ): Promise<readonly string[]> {
   if (name === 'restore') backend.require('--from');
-  if (existing !== undefined && name !== 'reset' && version !== undefined && version !== before?.kubernetesVersion)
+  const hasOtherVersion = version !== undefined && version !== before?.kubernetesVersion;
+  if (existing !== undefined && hasNodes && name !== 'reset' && hasOtherVersion)
     backend.require('upgrade --kubernetes-version');
   checkConflicts(spec, before);
   if (before === undefined) checkFlagFiles(spec);

@@ -49,6 +49,8 @@ export type StartOptions = Partial<
 export interface DeleteOptions extends StopOptions, Pick<DownOptions, 'keepsSharedImages'> {
   /** Gives the pods only this long to exit, and reports nothing about them. */
   readonly podsMsMax?: number;
+  /** Runs while the record still exists, so that a repeated deletion completes it. */
+  readonly afterNodes?: () => Promise<void>;
 }
 
 export interface RunningCluster extends Pick<StartedCluster, 'nodes' | 'dashboardUrl' | 'notice'> {
@@ -202,7 +204,8 @@ export class LocalCluster {
   }
 
   /** Removes the nodes and their data. With `purge`, it also removes the built images and the kubeconfig file. */
-  async delete({ purge = false, force = false, keepsSharedImages, podsMsMax }: DeleteOptions = {}): Promise<void> {
+  async delete(options: DeleteOptions = {}): Promise<void> {
+    const { purge = false, force = false, keepsSharedImages, podsMsMax, afterNodes } = options;
     const { stateDirectory } = this;
     await this.locked(async () => {
       await checkRemovable(stateDirectory, purge ? 'everything' : 'nodes');
@@ -216,6 +219,7 @@ export class LocalCluster {
           ? backend.stop(false).then(throwIfInterrupted, warn)
           : stopPodsWithin(podsMsMax, backend, this.#host).catch(warn));
       await this.#host.progress.phase('nodes deleted', () => backend.delete({ purge, keepsSharedImages }));
+      await afterNodes?.();
       if (purge) await removeKubeconfig(stateDirectory);
       if (own === undefined || own.spec.driver === spec.driver) await removeRecord(stateDirectory);
     });

@@ -30,7 +30,7 @@ function warn(host: ClusterHost, warnings: readonly string[]): void {
 }
 
 async function checkSettings({ plan, request, observed, backend, host }: PlanRun): Promise<void> {
-  warn(host, await checkStart(plan, request.changes, backend));
+  warn(host, await checkStart(plan, request.changes, backend, observed.state !== 'none'));
   if (observed.state === 'none' && !plan.spec.offline && hasSetting(plan.spec, 'nodeNetwork'))
     warn(host, hiddenHostNetworks(plan.spec, observed.host.routes ?? []));
 }

@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { ClusterError } from '../contracts/cluster-error.ts';
+import { poll } from '../host/poll.ts';
 import { withClusterSelector } from './fix-commands.ts';
 import type { ClusterSpec } from '../settings/cluster-spec.ts';
 import { withContext } from './kubeconfig-text.ts';
@@ -36,7 +37,10 @@ function rig(env: Readonly<Record<string, string>> = {}) {
       if (state.failure !== undefined) throw state.failure;
       return started;
     };
-    return { ...fake, start };
+    const require = (feature: string): void => {
+      if (spec.driver === 'vagrant') throw new Error(`${feature} is missing`);
+    };
+    return { ...fake, start, require };
   };
   return { clusters: new NamedClusters(quietHost(backendOf, { env: { HOME: home, ...env } })), isUp, state };
 }
@@ -128,6 +132,27 @@ test('a cluster whose containers were removed is started with its own driver and
   isUp.clear();
   await clusters.start('a');
   expect(state.boots[1]).toEqual(state.boots[0]);
+});
+
+test('a Vagrant cluster takes another version only after its VMs were destroyed', async () => {
+  const { clusters, isUp } = rig();
+  await clusters.create('a', { driver: 'vagrant', kubernetesVersion: '1.36' });
+  await expect(clusters.start('a', { kubernetesVersion: '1.37' })).rejects.toThrow('upgrade --kubernetes-version');
+  isUp.clear();
+  await clusters.start('a', { kubernetesVersion: '1.37' });
+  expect(await clusters.list()).toMatchObject([{ kubernetesVersion: '1.37' }]);
+});
+
+test('a deletion keeps the record until it has removed the context', async () => {
+  const { clusters } = rig();
+  await clusters.create('a', docker);
+  writeFileSync(`${userFile()}.lock`, '', { mode: 0 });
+  const deletion = clusters.delete('a');
+  const removed = await poll(() => !clusters.names().includes('a'), 200);
+  rmSync(`${userFile()}.lock`);
+  await deletion;
+  expect(removed).toBeFalsy();
+  expect(readFileSync(userFile(), 'utf8')).not.toContain('coxswain');
 });
 
 test('a new cluster has one etcd member, and a cluster that recorded none keeps three', async () => {

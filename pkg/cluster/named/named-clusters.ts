@@ -279,8 +279,7 @@ export class NamedClusters {
       if (!isDue()) return false;
       const had = hasCluster(cluster.stateDirectory);
       const record = this.#readableRecord(name);
-      await cluster.remove(how);
-      if (had) await this.#removeContext(name, record, extra);
+      await cluster.remove({ ...how, ...(had && { afterNodes: () => this.#removeContext(name, record, extra) }) });
       return had;
     });
     await removeEmpty(cluster.stateDirectory);
