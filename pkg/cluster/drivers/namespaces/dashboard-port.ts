@@ -32,6 +32,10 @@ export async function listenForDashboard(root: string): Promise<Server> {
       const fix = 'check that the loopback interface is up';
       throw new ClusterError('port-taken', 'cannot listen on any port of 127.0.0.1', fix, { cause });
     });
-  await sandboxFiles.dashboard.write(root, { port: (server.address() as AddressInfo).port, token });
+  const state = { port: (server.address() as AddressInfo).port, token };
+  await sandboxFiles.dashboard.write(root, state).catch((err: unknown) => {
+    server.close();
+    throw err;
+  });
   return server;
 }
