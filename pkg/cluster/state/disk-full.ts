@@ -1,5 +1,5 @@
 import { statfs } from 'node:fs/promises';
-import { errorMessage } from '../../base/errors.ts';
+import { errorMessage, isNotFound } from '../../base/errors.ts';
 import { ClusterError, isNodeFailure } from '../contracts/cluster-error.ts';
 
 /**
@@ -18,14 +18,16 @@ async function freeBytes(directory: string): Promise<number> {
   return (process.getuid?.() === 0 ? bfree : bavail) * bsize;
 }
 
-const freeSpaceHint = (directory: string): string => `free up disk space; "df -h ${directory}" shows the usage`;
+export const freeSpaceHint = (directory: string): string =>
+  `free up disk space; "df -h ${directory}" shows the usage`;
 
 /** Reports a failure of `work` that a full disk caused as a `disk-full` error. */
 export async function reportFullDisk<T>(directory: string, work: Promise<T>): Promise<T> {
   return work.catch(async (cause: unknown) => {
     if (cause instanceof ClusterError && cause.code === 'disk-full') throw cause;
-    // On a full disk, a node cannot even log why it has failed.
-    const isLikely = isNodeFailure(cause) && (await freeBytes(directory).catch(() => Infinity)) < usableBytesMin;
+    // On a full disk, a node cannot even log why it has failed, and a recursive mkdir of Node.js reports ENOENT.
+    const isVague = isNodeFailure(cause) || isNotFound(cause);
+    const isLikely = isVague && (await freeBytes(directory).catch(() => Infinity)) < usableBytesMin;
     if (!isFullDisk(cause) && !isLikely) throw cause;
     const message = `the disk that contains ${directory} is full${isFullDisk(cause) ? '' : `: ${errorMessage(cause)}`}`;
     throw new ClusterError('disk-full', message, freeSpaceHint(directory), { cause });

@@ -1,3 +1,4 @@
+import { freeSpaceHint, isFullDisk } from '../../state/disk-full.ts';
 import path from 'node:path';
 import { shellQuote } from '../../../base/shell/quote.ts';
 import type { ProbeFailure } from './probe-host.ts';
@@ -78,11 +79,14 @@ function idMaps(failure: ProbeFailure, facts: FailureFacts): Explanation {
 export function explainFailure(failure: ProbeFailure, directory: string, facts: FailureFacts): Explanation {
   const { step, message, code, modules } = failure;
   const isDenied = code === 'EPERM' || code === 'EACCES' || code === 'SIGSYS';
+  // For other steps, ENOSPC means a limit on namespaces.
+  if (['state directory', 'overlay'].includes(step) && isFullDisk(message))
+    return { detail: `${directory}: ${message}`, fix: freeSpaceHint(directory) };
   switch (step) {
     case 'state directory':
       return {
         detail: `${directory}: ${message}`,
-        fix: `${moveState} to a writable file system that has free space and is not mounted with noexec`,
+        fix: `${moveState} to a writable file system that is not mounted with noexec`,
       };
     case 'ID maps':
       return idMaps(failure, facts);
