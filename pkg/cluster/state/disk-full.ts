@@ -18,8 +18,7 @@ async function freeBytes(directory: string): Promise<number> {
   return (process.getuid?.() === 0 ? bfree : bavail) * bsize;
 }
 
-export const freeSpaceHint = (directory: string): string =>
-  `free up disk space; "df -h ${directory}" shows the usage`;
+export const freeSpaceHint = (directory: string): string => `free up disk space; "df -h ${directory}" shows the usage`;
 
 /** Reports a failure of `work` that a full disk caused as a `disk-full` error. */
 export async function reportFullDisk<T>(directory: string, work: Promise<T>): Promise<T> {

@@ -55,13 +55,13 @@ async function runCase(user: User, group: string, name: string, run: () => Promi
     (): Entry['result'] => 'ok',
     (err: unknown): Entry['result'] => {
       if (err instanceof NotReached) return 'not reached';
-      user.kind = undefined;
       if (err instanceof EquivalentState) return 'equivalent';
+      user.kind = undefined;
       failure = `\n${errorMessage(err)}`;
       return 'FAILED';
     },
   );
-  user.comparesDisks = false;
+  user.describeDisk = undefined;
   if (result === 'FAILED') await user.laptop.capture(encodeURIComponent(`failed ${group}`), 'everything');
   ledger.add({ group, name, build: store.build, result, details: disks });
   report(`${result} ${group}: ${name} (${((performance.now() - startedMs) / 1000).toFixed(1)} s)${failure}`);

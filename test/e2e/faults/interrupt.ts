@@ -1,7 +1,7 @@
 /** Cuts the power and fills the disk at each point of a command. */
 import type { Attempt, Command } from './commands.ts';
 import type { Cases } from './damage.ts';
-import { succeeded, type User } from './user.ts';
+import { EquivalentState, succeeded, type User } from './user.ts';
 
 /** Ends a case whose command has not passed its point this time. */
 export class NotReached extends Error {}
@@ -30,7 +30,7 @@ async function record(user: User, group: string, command: Command): Promise<Reco
     const outcome = await laptop.coxswain(args, { point: 'every write', action });
     succeeded(args.join(' '), outcome);
     await action(end);
-    const points = outcome.points.filter((point) => command.points?.test(point) ?? true);
+    const { points } = outcome;
     const recording: Recording = { args, note: (await command.onSuccess?.(user)) ?? note, points };
     await laptop.root('echo "$2" > "$store/$1"', file, JSON.stringify(recording));
     user.kind = undefined;
@@ -38,11 +38,21 @@ async function record(user: User, group: string, command: Command): Promise<Reco
   return JSON.parse(await laptop.root('cat "$store/$1"', file)) as Recording;
 }
 
-async function recoverFrom(user: User, disk: string, command: Command, attempt: Attempt): Promise<void> {
+/** The points at which a command writes to a node's disk, or lets the node do so. */
+const nodePoints = /^(node#|lab\/nodes#|kubeadm |run (?!rm#|tar#))/;
+
+/** A running node writes all the time, so the last of the command's writes stands for the contents of its disk. */
+function describeNodes(points: readonly string[], point: string): string {
+  const last = points.slice(0, points.indexOf(point) + 1).findLast((each) => nodePoints.test(each));
+  return `${last === point ? 'at' : 'after'} ${last ?? begin}`;
+}
+
+/** Only a command that has succeeded promises anything about its own change, so its case never ends early. */
+async function recoverFrom(user: User, disk: string, command: Command, attempt: Attempt, nodes = ''): Promise<void> {
+  const { laptop } = user;
   user.kind = undefined;
-  await user.laptop.restore(disk);
-  // Only a command that has succeeded promises anything about its own change.
-  user.comparesDisks = !attempt.isAcknowledged;
+  await laptop.restore(disk);
+  if (!attempt.isAcknowledged) user.describeDisk = async () => `${await laptop.fingerprint('without disks')} ${nodes}`;
   await command.recover(user, attempt);
 }
 
@@ -52,46 +62,76 @@ async function cutPowerAfterSuccess(user: User, group: string, command: Command)
   const disk = diskName(group, 'success');
   await user.must(...args);
   await user.laptop.capture(disk, 'nothing');
-  await recoverFrom(user, disk, command, { args, note: (await command.onSuccess?.(user)) ?? note, isAcknowledged: true });
+  await recoverFrom(user, disk, command, {
+    args,
+    note: (await command.onSuccess?.(user)) ?? note,
+    isAcknowledged: true,
+  });
 }
 
-async function fillDisk(user: User, command: Command, point: string): Promise<void> {
+/** Keeps the disk full from `point` on. Returns the points that the command has passed in that time. */
+async function fillDisk(user: User, command: Command, point: string): Promise<readonly string[]> {
   const { laptop } = user;
   const { args, note } = await command.prepare(user);
   const isRunning = user.kind !== undefined;
   const before = isRunning && (await laptop.fingerprint('without disks'));
   let timer: NodeJS.Timeout | undefined;
   let freeing: Promise<void> | undefined;
-  const action = async (): Promise<void> => {
-    await laptop.fillDisk();
-    if (command.worksOnFullDisk !== true) timer = setTimeout(() => (freeing = laptop.freeDisk()), fullMs);
+  let lastFilling = Promise.resolve();
+  const passed: string[] = [];
+  const action = async (reached: string): Promise<void> => {
+    if (freeing !== undefined || (passed.length === 0 && reached !== point)) return;
+    passed.push(reached);
+    lastFilling = laptop.fillDisk();
+    await lastFilling;
+    if (command.worksOnFullDisk !== true)
+      timer ??= setTimeout(() => (freeing = lastFilling.then(() => laptop.freeDisk())), fullMs);
   };
-  if (point === begin) await action();
-  const outcome = await laptop.coxswain(args, { point, action }).finally(() => clearTimeout(timer));
+  if (point === begin) await action(begin);
+  const outcome = await laptop.coxswain(args, { point: 'every write', action }).finally(() => clearTimeout(timer));
   const isAcknowledged = outcome.code === 0;
   if (command.worksOnFullDisk === true) succeeded(args.join(' '), outcome);
   if (!isAcknowledged) expect(outcome.output).toMatch(freeing ? /\nfix: / : /\nfix: .*(disk space|GB free)/);
   await user.must('list');
   await (freeing ?? laptop.freeDisk());
   // The next case needs the running cluster anyway.
-  user.comparesDisks = !isAcknowledged && !isRunning;
-  await command.recover(user, {
+  if (!isAcknowledged && !isRunning) user.describeDisk = () => laptop.fingerprint('with disks');
+  const recovery = command.recover(user, {
     args,
     note: (isAcknowledged ? await command.onSuccess?.(user) : undefined) ?? note,
     isAcknowledged,
     hasChangedNothing: !isAcknowledged && isRunning && before === (await laptop.fingerprint('without disks')),
   });
-  if (point !== begin && !outcome.points.includes(point)) throw new NotReached();
+  await recovery.catch((err: unknown) => {
+    if (!(err instanceof EquivalentState)) throw err;
+  });
+  if (passed.length === 0) throw new NotReached();
+  return passed;
 }
 
 export async function interruptions(user: User, group: string, command: Command): Promise<Cases> {
   const { points, ...attempt } = await record(user, group, command);
+  const selected = points.filter((point) => command.points?.test(point) ?? true);
   const cases = new Map<string, () => Promise<unknown>>();
   cases.set('power cut after success', () => cutPowerAfterSuccess(user, group, command));
-  for (const point of [...points, end])
-    cases.set(`power cut after ${point}`, () =>
-      recoverFrom(user, diskName(group, point), command, { ...attempt, isAcknowledged: point === end }),
-    );
-  for (const point of [begin, ...points]) cases.set(`full disk after ${point}`, () => fillDisk(user, command, point));
+  for (const point of selected)
+    cases.set(`power cut after ${point}`, () => {
+      const disk = diskName(group, point);
+      return recoverFrom(user, disk, command, { ...attempt, isAcknowledged: false }, describeNodes(points, point));
+    });
+  cases.set(`power cut after ${end}`, () =>
+    recoverFrom(user, diskName(group, end), command, { ...attempt, isAcknowledged: true }),
+  );
+  // A command that goes on as usual on a full disk also covers the points that it passes.
+  const usual = [begin, ...points];
+  const covered = new Set<string>();
+  for (const point of [begin, ...selected])
+    cases.set(`full disk after ${point}`, async () => {
+      if (covered.has(point)) throw new EquivalentState();
+      for (const [index, passed] of (await fillDisk(user, command, point)).entries()) {
+        if (passed !== usual[usual.indexOf(point) + index]) break;
+        covered.add(passed);
+      }
+    });
   return cases;
 }

@@ -123,7 +123,7 @@ export class Laptop {
   }
 
   async fillDisk(): Promise<void> {
-    await this.root('fallocate -l 4G home/filler || true; cat /dev/zero > home/filler.rest || true');
+    await this.root('fallocate -l 4G home/filler || true; cat /dev/zero >> home/filler.rest || true');
   }
 
   async freeDisk(): Promise<void> {

@@ -45,8 +45,8 @@ export class User {
   flag: string | undefined;
   /** The directory from which commands run. */
   installation = 'package';
-  /** Whether a case ends when it is about to boot a node from a disk that `isEquivalent`. */
-  comparesDisks = false;
+  /** Describes the disk when a node is about to boot. If this is set and `isEquivalent`, the case ends there. */
+  describeDisk: (() => Promise<string>) | undefined;
   isEquivalent = (_disk: string): boolean => false;
   #hasNodeArchive = false;
   constructor(laptop: Laptop) {
@@ -91,13 +91,14 @@ export class User {
 
   /** Like `must`, for a command that may boot a node. */
   async boot(...args: readonly string[]): Promise<void> {
-    const { laptop } = this;
+    const { laptop, describeDisk } = this;
     const action = async (): Promise<void> => {
-      if (!this.isEquivalent(`${args.join(' ')} ${await laptop.fingerprint('with disks')}`)) return;
+      if (!this.isEquivalent(`${args.join(' ')} ${await describeDisk?.()}`)) return;
+      this.kind = undefined;
       await laptop.powerOff();
       throw new EquivalentState();
     };
-    succeeded(args.join(' '), await laptop.coxswain(args, this.comparesDisks ? { point: 'boot', action } : undefined));
+    succeeded(args.join(' '), await laptop.coxswain(args, describeDisk && { point: 'boot', action }));
   }
 
   async setFlag(flag: string): Promise<void> {
