@@ -1,10 +1,12 @@
 /** Commands that build images without starting a cluster. */
-import { buildNodeArchive } from '../../pkg/cluster/drivers/docker/node-image.ts';
+import { writeFile } from 'node:fs/promises';
+import { replaceFile } from '../../pkg/base/files/replace-file.ts';
+import { buildNodeImage } from '../../pkg/cluster/drivers/docker/image-recipe.ts';
 import { buildImages, unpackImages, type ImageBuild } from '../../pkg/cluster/rootfs/build-images.ts';
 import type { CommandLine } from './command-line.ts';
 import { selectCluster } from './select-cluster.ts';
 import type { Session } from './session.ts';
-import { cacheOf } from '../../pkg/cluster/state/layout.ts';
+import { cacheFiles, cacheOf } from '../../pkg/cluster/state/layout.ts';
 import { withoutGoneCas } from '../../pkg/cluster/host/host-paths.ts';
 
 function imageBuildOf(line: CommandLine, session: Session): ImageBuild {
@@ -23,8 +25,7 @@ export async function buildAllImages(line: CommandLine, session: Session): Promi
 
 export async function writeNodeImage(line: CommandLine, session: Session): Promise<void> {
   const target = imageBuildOf(line, session);
-  const layout = await buildImages(target);
-  const parts = { ...target, cacheDirectory: cacheOf(target.stateDirectory), layout: async () => layout };
-  const file = await target.progress.phase('node image built', (detail) => buildNodeArchive(parts, detail));
+  const file = cacheFiles.nodeImage.pathIn(cacheOf(target.stateDirectory));
+  await buildNodeImage(target, (archive) => replaceFile(file, (handle) => writeFile(handle, archive), { mode: 0o644 }));
   session.print(`for "docker load": ${file}`);
 }

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Functions that create and join cgroups, for cgroup v1 and v2. Paths are relative to the current cgroup namespace.
 #
-# This is shell because its callers run before Node.js: launch.sh, the init scripts, supervise.sh and docker/boot.sh.
+# This is shell because its callers run before Node.js: the scripts that launch and initialize nodes and containers.
 # pkg/cluster/host/cgroups.ts freezes and removes cgroups.
 
 in_user_namespace() {

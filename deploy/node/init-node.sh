@@ -11,7 +11,7 @@ root=$1 name=$2
 node=$root/nodes/$name
 new_root=/run/disk
 . "${0%/*}/cgroups.sh"
-. "${0%/*}/ipv6.sh"
+. "${0%/*}/network.sh"
 
 # The node's directory is out of reach after pivot_root, so everything is read first.
 host_name=$name directories=() cgroup_links=() spec_edits=() share_sources=() share_targets=() share_options=()
@@ -117,32 +117,6 @@ link_programs() {
   ln -s -t /usr/local/bin /run/programs/crictl /usr/bin/{containerd,ctr} || true
 } 2> /dev/null
 
-# Packets for Service addresses that do not exist must not leave the node. Pods must not reach the cluster's registry,
-# which pulls with the user's credentials.
-add_guard_rules() {
-  iptables-restore --noflush -w << END
-*filter
-:COXSWAIN-GUARD - [0:0]
--A COXSWAIN-GUARD -d ${service_ranges[0]} -j REJECT
--A OUTPUT -o eth0 -j COXSWAIN-GUARD
--A FORWARD -o eth0 -j COXSWAIN-GUARD
-COMMIT
-*mangle
--A FORWARD -d ${gateways[0]}/32 -p tcp --dport 5000 -j DROP
-COMMIT
-END
-}
-
-# The first rules select the back end of iptables: nft if the kernel accepts them, and otherwise legacy until the next
-# boot. Pods such as kube-proxy use the back end that has rules.
-select_iptables() {
-  add_guard_rules && return
-  mount --bind /usr/sbin/xtables-legacy-multi /usr/sbin/xtables-nft-multi
-  add_guard_rules && return
-  echo 'the kernel supports neither back end of iptables; as root, run "modprobe -a nf_tables nft_compat"' >&2
-  return 1
-}
-
 configure_network() {
   # The host creates eth0 while the node boots. A read from an idle pipe sleeps without starting a process.
   local idle name
@@ -155,15 +129,13 @@ addr add ${addresses[0]} dev eth0
 link set eth0 up
 route add default via ${gateways[0]}
 END
-  echo 1 > /proc/sys/net/ipv4/ip_forward
-  echo 1 > /proc/sys/net/ipv4/conf/all/route_localnet
   # A new network namespace inherits these from the host. The values are kind's.
   for name in all default eth0; do
     echo 1 > /proc/sys/net/ipv4/conf/$name/rp_filter
     echo 0 > /proc/sys/net/ipv4/conf/$name/arp_ignore
   done
-  select_iptables
-  filter_bridge iptables
+  # Pods must not reach the cluster's registry, which pulls with the user's credentials.
+  route_pods "${service_ranges[0]}" "-A FORWARD -d ${gateways[0]}/32 -p tcp --dport 5000 -j DROP"
 }
 
 configure_ipv6() {

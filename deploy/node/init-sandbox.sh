@@ -9,7 +9,7 @@ set -euo pipefail
 root=$1 addresses=$2
 shift 2
 . "${0%/*}/cgroups.sh"
-. "${0%/*}/ipv6.sh"
+. "${0%/*}/network.sh"
 
 umount --lazy /sys
 # init-node.sh explains this variable.

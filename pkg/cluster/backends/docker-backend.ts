@@ -219,7 +219,7 @@ export class DockerBackend implements ClusterBackend {
 
   async upgrade(kubernetesVersion: KubernetesVersion | undefined): Promise<void> {
     const container = await this.#running();
-    await container.install(this.#context.host);
+    await this.#driver.update(container, this.#context.host);
     const { reachesHostLoopback } = await this.#objects.facts();
     await this.#call(container, 'upgrade', { kubernetesVersion, reachesHostLoopback }).finally(() =>
       this.#recordVersions(container),

@@ -1,6 +1,3 @@
-import { imageTag } from '../../base/kubernetes-version.ts';
-
-/** The name, address and role of a node. */
 export interface NodeSpec {
   readonly name: string;
   /** The host name, which is also the name of the Node object, if it is not `name`. */
@@ -92,5 +89,3 @@ export const nodeNetworkCidr = '192.168.1.0/24';
 export const podNetworkCidr = '172.16.0.0/16';
 export const apiPort = 6443;
 export const pauseImage = 'registry.k8s.io/pause:3.10.1';
-/** The Docker image of a node. It is built locally. */
-export const nodeImage = `coxswain/node:${imageTag}`;

@@ -70,7 +70,6 @@ export async function readOutput<Result>(
   [program = '', ...args]: readonly string[],
   env: Environment,
   read: (output: Readable) => Promise<Result>,
-  hasSucceeded: (code: number | null, errors: string) => boolean = (code) => code === 0,
 ): Promise<Result> {
   const child = spawn(program, args, { env, stdio: ['ignore', 'pipe', 'pipe'] });
   const exit = new Promise<number | null>((resolve, reject) => {
@@ -80,8 +79,7 @@ export async function readOutput<Result>(
   const [result, code, output] = await Promise.allSettled([reading, exit, text(child.stderr)]);
   if (code.status === 'rejected') throw new Error(`${program} is not installed`, { cause: code.reason });
   const errors = output.status === 'fulfilled' ? output.value.trim() : '';
-  if (!hasSucceeded(code.value, errors))
-    throw new Error(`${program}: ${errors.split('\n').at(-1) || `exit code ${code.value}`}`);
+  if (code.value !== 0) throw new Error(`${program}: ${errors.split('\n').at(-1) || `exit code ${code.value}`}`);
   if (result.status === 'rejected') throw result.reason;
   return result.value;
 }

@@ -34,7 +34,7 @@ const networkTools = [
 /** These commands run on nodes and not in pods. In the image, the combined bundle starts them, more slowly. */
 const nodeOnlyCommands = new Set('cluster cri-docker crictl etcdctl kubeadm kubelet page single-node'.split(' '));
 
-/** Returns the file with the first layer of the component images, which the Docker node image and the .deb reuse. */
+/** Returns the file with the first layer of the component images, which later builds reuse. */
 export function baseLayerFile(cache: string): string {
   return cacheFiles.baseLayer.pathIn(cache);
 }
@@ -56,7 +56,7 @@ export function buildPauseImage(context: ImageBuildContext): Promise<void> {
 }
 
 /** Lists the executables and libraries of the base layer, apart from Node.js itself. */
-export async function baseLayerBinaries(rootfs: string): Promise<readonly string[]> {
+async function baseLayerBinaries(rootfs: string): Promise<readonly string[]> {
   const roots = [...networkTools, `${libraryDirectory()}/libjemalloc.so.2`];
   return [
     ...roots,

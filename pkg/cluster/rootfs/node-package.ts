@@ -83,6 +83,8 @@ export async function findNodePackage(deployDirectory: string, bundle: string): 
 export async function extractNodePackage(directory: string, packed: PackedTrees, target: string): Promise<void> {
   const { layers, parts, sparseFiles } = packed;
   const fix = `check that the disk has 2 GB free, or install ${nodePackageName} again`;
+  // The package in the node image has the directories themselves.
+  if (parts.length === 0) return void (await mustRun('cp', ['-aT', directory, target], { fix }));
   const busybox = path.join(directory, 'tools/usr/bin/busybox');
   const zstd = withOwnLibraries(path.join(directory, 'tools'), 'usr/bin/zstd');
   const extract = async (file: string, into: string): Promise<void> => {

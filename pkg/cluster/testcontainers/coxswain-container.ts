@@ -12,14 +12,17 @@ import {
 } from 'testcontainers';
 import { parseKubernetesVersion } from '../../base/parse-kubernetes-version.ts';
 import { parseKubeconfig } from '../../client/kubeconfig.ts';
-import { officialImage } from '../drivers/docker/base-image.ts';
-import { ensurePackagedNodeImage } from '../drivers/docker/packaged-node-image.ts';
+import { formerImage } from '../drivers/docker/image-names.ts';
+import { ensureNodeImage } from '../drivers/docker/node-image.ts';
+import { officialImage } from '../drivers/docker/pull-image.ts';
 import { rangesOf } from '../config/address-ranges.ts';
 import { isOfflineEnvironment } from '../config/cluster-settings.ts';
 import { engineFacts, type EngineFacts } from '../drivers/docker/engine.ts';
 import { engineSettings, nodeContainer } from '../drivers/docker/node-container.ts';
 import { nodeSetup } from '../drivers/docker/node-files.ts';
-import { nodeImage } from '../contracts/topology.ts';
+import { Progress } from '../contracts/progress.ts';
+import { ownInstallation } from '../host/package-directory.ts';
+import { defaultStateDirectory } from '../state/layout.ts';
 import { noteCluster, recordCluster, type RecordOptions } from '../../recording/record-on-failure.ts';
 import { withServer } from '../host/admin-kubeconfig.ts';
 import { ControlClient } from '../quick/control-client.ts';
@@ -41,8 +44,8 @@ export class CoxswainContainer extends GenericContainer {
   #flags: readonly string[] = [];
   #saved: string | undefined;
   #versionFlags: readonly string[] = [];
-  /** By default, uses the node image that this package builds locally on the first start. */
-  constructor(image: string = nodeImage) {
+  /** By default, uses the node image of this release, which the first start pulls or builds. */
+  constructor(image: string = formerImage) {
     super(image);
     this.#image = image;
     const { CapAdd, SecurityOpt, ...hostConfig } = nodeContainer.HostConfig;
@@ -85,16 +88,21 @@ export class CoxswainContainer extends GenericContainer {
     const savedFlags = this.#saved === undefined ? [] : await this.#copySavedCluster(this.#saved);
     const runtime = await getContainerRuntimeClient();
     const { dockerode } = runtime.container;
-    if (this.#image === nodeImage) {
-      // The name of the base image honors TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX.
-      await ensurePackagedNodeImage(
-        dockerode,
-        (text) => log.info(text.trim()),
-        ImageName.fromString(officialImage).string,
-      );
-      // The node image is local, so neither that prefix nor a pull policy may lead to a registry.
-      Object.assign(this.imageName, { string: nodeImage });
-      this.createOpts.Image = nodeImage;
+    if (this.#image === formerImage) {
+      const image = await ensureNodeImage(dockerode, {
+        ...ownInstallation(),
+        stateDirectory: path.resolve(defaultStateDirectory),
+        progress: new Progress(
+          (text) => log.info(text.trim()),
+          () => performance.now(),
+          false,
+        ),
+        // This honors TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX.
+        baseImage: ImageName.fromString(officialImage).string,
+      });
+      // The engine has the image now, so neither that prefix nor a pull policy may lead to a registry.
+      Object.assign(this.imageName, { string: image });
+      this.createOpts.Image = image;
       this.withPullPolicy({ shouldPull: () => false });
     }
     await this.#applyHostSettings(await engineFacts(dockerode));

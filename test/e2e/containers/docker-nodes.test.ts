@@ -147,12 +147,19 @@ test('a stopped cluster can be stopped again, and starts offline with the built-
   expect(await events('built-in')).toContain('because the cluster is offline');
 });
 
-test('a change of the mounts replaces the container, and keeps the data', async () => {
+test('a change of the mounts replaces the container, and keeps the data and the networks', async () => {
   await kubectl('delete pod --all --grace-period=0 --force');
   await kubectl('create configmap kept');
+  const docker = (line: string): string => execFileSync('docker', line.split(' '), { encoding: 'utf8' }).trim();
+  const network = docker(`network create ${path.basename(directory)}`);
+  docker(`network connect ${network} ${docker(`ps --quiet --filter=publish=${registryPort}`)}`);
   await coxswain('start', `--mount=${shared}:/other:ro`, '--workers=0');
   const listing = await run(['shell', 'm-k8s', '--', 'sh', '-c', 'cat /other/in; touch /other/new']);
   expect(listing).toMatchObject({ stdout: 'from the host', code: 1 });
   expect(await kubectl('get nodes -o name')).toBe('node/m-k8s\n');
   expect(await kubectl('get configmap kept -o name')).toBe('configmap/kept\n');
+  const joined = docker(`ps --quiet --filter=network=${network}`);
+  expect(joined).not.toBe('');
+  docker(`network disconnect ${network} ${joined}`);
+  docker(`network rm ${network}`);
 });

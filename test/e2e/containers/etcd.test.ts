@@ -1,12 +1,5 @@
-import {
-  GenericContainer,
-  getContainerRuntimeClient,
-  Network,
-  type StartedNetwork,
-  type StartedTestContainer,
-} from 'testcontainers';
-import { ensurePackagedNodeImage } from '../../../pkg/cluster/drivers/docker/packaged-node-image.ts';
-import { nodeImage } from '../../../pkg/cluster/contracts/topology.ts';
+import { GenericContainer, Network, type StartedNetwork, type StartedTestContainer } from 'testcontainers';
+import { nodeImage } from './node-image.ts';
 import { until } from './until.ts';
 
 const debianEtcd = '/usr/bin/etcd';
@@ -16,8 +9,8 @@ let network: StartedNetwork;
 let ours: StartedTestContainer;
 let theirs: StartedTestContainer;
 
-function etcd(name: string, entrypoint: readonly string[]): Promise<StartedTestContainer> {
-  return new GenericContainer(nodeImage)
+async function etcd(name: string, entrypoint: readonly string[]): Promise<StartedTestContainer> {
+  return new GenericContainer(await nodeImage())
     .withNetwork(network)
     .withNetworkAliases(name)
     .withExposedPorts(2379)
@@ -43,7 +36,6 @@ async function runEtcdctl(container: StartedTestContainer, ...words: readonly st
 }
 
 beforeAll(async () => {
-  await ensurePackagedNodeImage((await getContainerRuntimeClient()).container.dockerode, () => undefined);
   network = await new Network().start();
   [ours, theirs] = await Promise.all([etcd('ours', ['coxswain', 'etcd']), etcd('theirs', ['/debian-etcd'])]);
 });

@@ -1,8 +1,9 @@
 import { execFile } from 'node:child_process';
-import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
+import { gunzipSync } from 'node:zlib';
 import { AdmissionregistrationV1Api, AppsV1Api, CoreV1Api, KubeConfig, StorageV1Api } from '@kubernetes/client-node';
 import { createCa, createCertificate } from '../../../pkg/pki/certificates.ts';
 import { CoxswainContainer, type StartedCoxswainContainer } from '../../../pkg/cluster/testcontainers/library.ts';
@@ -194,6 +195,17 @@ test('a new container starts from a saved cluster, with its pods, volumes, image
   const again = configOf(cluster);
   expect(await labelOfNew(again, 'second')).toBe('yes');
   expect(await keeperWith(again, 2)).toBe(name);
+});
+
+test('a file of release 1.36.0 is restored, and its token stays valid', async () => {
+  const released = path.join(folder, 'released.tar');
+  writeFileSync(released, gunzipSync(readFileSync('test/recorded/stores/saved-node-1.tar.gz')));
+  await cluster?.stop();
+  // The recording omits the image of one pod, so the start waits a minute for it.
+  cluster = await new CoxswainContainer().withSavedCluster(released).start();
+  const config = configOf(cluster);
+  const { data } = await config.makeApiClient(CoreV1Api).readNamespacedSecret({ namespace, name: 'token' });
+  expect(await userOf(config, atob(data?.['token'] ?? ''))).toBe(account);
 });
 
 test('an invalid file is rejected before any container is created', async () => {

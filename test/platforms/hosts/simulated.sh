@@ -14,7 +14,7 @@ trap 'exit 143' TERM INT
 # A user unpacks the images again, because their owners depend on the user's ID maps.
 copy_cache() {
   mkdir -m 700 "$home"/cache{,/coxswain,/coxswain/images}
-  node --import tsx test/support/copy-build.ts portable "$cache" "$home/cache/coxswain/images"
+  node --import tsx test/support/copy-build.ts "$cache" "$home/cache/coxswain/images"
 }
 
 on_linux() { # on_linux TRAITS [VARIABLE=VALUE]
@@ -26,7 +26,7 @@ on_linux() { # on_linux TRAITS [VARIABLE=VALUE]
 # The stand-in for the official Node.js image has the libraries of the nodes' root filesystem, but only commands that
 # every Debian system has.
 import_base_image() {
-  local commands=(bash sh dash cat cut grep mkdir rmdir rm mknod sleep mount nsenter tar dpkg-deb xargs)
+  local commands=(bash sh dash cat mkdir mv rm tar dpkg-deb xargs)
   [ ! -e "$cache/rootfs/usr/bin/node" ] || commands+=(node)
   tar -C "$cache/rootfs/" -c bin lib lib64 etc run tmp var usr/{lib,lib64,local,share} "${commands[@]/#/usr/bin/}" |
     "$engine" in "$work/engine" docker import - node:24-trixie-slim

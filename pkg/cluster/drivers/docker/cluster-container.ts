@@ -1,11 +1,9 @@
 import type { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import type Docker from 'dockerode';
-import { buildEntries } from '../../host/rootfs.ts';
 import type { LoadedImage } from '../../images/load-images.ts';
 import { callAgent, type AgentCaller, type NodeState } from './agent-protocol.ts';
-import { readCacheArchive } from './cache-archive.ts';
-import { clusterDirectory, sharedCache, volumeMount } from './container-config.ts';
+import { clusterDirectory, volumeMount } from './container-config.ts';
 import { openCommand } from './container-exec.ts';
 import { archiveOf, downloadFile, installationArchives, installationStamp, uploadFile } from './container-files.ts';
 import { NestedNode } from './container-node.ts';
@@ -41,33 +39,22 @@ export class ClusterContainer {
     return `${this.#directory}/transfer.tar`;
   }
 
-  #read(file: string): Promise<string | undefined> {
-    return unlessMissing(downloadFile(this.container, file).then(text));
+  get installationDirectory(): string {
+    return `${this.#directory}/installation`;
   }
 
-  /** Copies Coxswain into the volume, unless it is there. The container may be stopped. */
+  /** Whether the volume has a copy of this installation. The container may be stopped. */
+  async has(installation: Installation): Promise<boolean> {
+    const stamp = await unlessMissing(downloadFile(this.container, `${this.installationDirectory}/stamp`).then(text));
+    return stamp === installationStamp(installation);
+  }
+
+  /** Copies Coxswain into the volume. */
   async install(installation: Installation): Promise<void> {
-    const [target, stamp] = [`${this.#directory}/installation`, installationStamp(installation)];
-    if ((await this.#read(`${target}/stamp`)) === stamp) return;
-    const last = archiveOf([{ target: `${inVolume(target)}/stamp`, content: stamp, mode: 0o644 }]);
-    for (const part of [...installationArchives(installation, inVolume(target)), last])
+    const target = inVolume(this.installationDirectory);
+    const stamp = archiveOf([{ target: `${target}/stamp`, content: installationStamp(installation), mode: 0o644 }]);
+    for (const part of [...installationArchives(installation, target), stamp])
       await this.container.putArchive(part, { path: volumeMount.Target });
-  }
-
-  /** Whether the volume has a build that this cluster can start from. */
-  async hasImages(): Promise<boolean> {
-    for (const cache of [`${this.#directory}/state/cache`, `${sharedCache}/coxswain/images`])
-      if ((await this.#read(`${cache}/layout/index.json`)) !== undefined) return true;
-    return false;
-  }
-
-  /** Gives the cluster the build in a cache of the host. */
-  async seedImages(cache: string): Promise<void> {
-    const names = await buildEntries(cache, 'portable');
-    const move = `--transform=flags=rh;s,^,${inVolume(this.#directory).slice(1)}/state/cache/,`;
-    await readCacheArchive(cache, [move, ...names], (archive) =>
-      this.container.putArchive(archive, { path: volumeMount.Target }),
-    );
   }
 
   /** Calls a method of the agent. See lifecycle/container-agent.ts. */

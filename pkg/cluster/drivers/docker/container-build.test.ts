@@ -7,7 +7,8 @@ import Docker from 'dockerode';
 import { create, list, Parser, type ReadEntry } from 'tar';
 import { Readable } from 'node:stream';
 import { createCa } from '../../../pki/certificates.ts';
-import { buildInContainer, buildName } from './container-build.ts';
+import { Progress } from '../../contracts/progress.ts';
+import { buildInContainer } from './container-build.ts';
 
 let directory = '';
 let engine: Server;
@@ -35,12 +36,11 @@ const usual: typeof answers = {
     Readable.from(create({ cwd: directory }, ['node.tar'])).pipe(response);
   },
   'DELETE /containers/made': json({}, 204),
-  'DELETE /volumes/coxswain-downloads': json({ message: 'volume is in use' }, 409),
 };
 
 async function answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
   const [pathname = ''] = (request.url ?? '').split('?');
-  const call = `${request.method} ${pathname.replace(buildName(directory), 'NAME')}`;
+  const call = `${request.method} ${pathname}`;
   requested.push(call);
   const body = await buffer(request);
   bodies.set(call, body);
@@ -52,8 +52,7 @@ beforeAll(async () => {
   directory = await mkdtemp(path.join(tmpdir(), 'container-build-'));
   for (const name of ['images', 'node/docker', 'probe'])
     await mkdir(path.join(directory, 'deploy', name), { recursive: true });
-  for (const file of ['deploy/node/docker/boot.sh', 'coxswain.cjs', 'node.tar'])
-    await writeFile(path.join(directory, file), `content of ${file}`);
+  for (const file of ['coxswain.cjs', 'node.tar']) await writeFile(path.join(directory, file), `content of ${file}`);
   const socketPath = path.join(directory, 'docker.sock');
   engine = createServer((request, response) => void answer(request, response));
   await new Promise<void>((resolve) => {
@@ -78,11 +77,12 @@ async function build(): Promise<{ readonly archive: string; readonly output: rea
   await buildInContainer(
     docker,
     {
-      cacheDirectory: directory,
+      stateDirectory: directory,
+      architecture: 'amd64',
+      progress: new Progress((line) => output.push(line), Date.now, true),
       deployDirectory: path.join(directory, 'deploy'),
       bundle: path.join(directory, 'coxswain.cjs'),
     },
-    (detail) => output.push(detail),
     async (file) => {
       archive = await text(file);
     },
@@ -93,20 +93,13 @@ async function build(): Promise<{ readonly archive: string; readonly output: rea
 test('returns the archive that the container built, and removes the container', async () => {
   const { archive, output } = await build();
   expect(archive).toBe('content of node.tar');
-  expect(output).toContain('images: image: pause');
-  expect(requested.slice(-3)).toEqual([
-    'GET /containers/made/archive',
-    'DELETE /containers/made',
-    'DELETE /volumes/coxswain-downloads',
-  ]);
+  expect(output.join()).toContain('container: images: image: pause');
+  expect(requested.slice(-2)).toEqual(['GET /containers/made/archive', 'DELETE /containers/made']);
   const { HostConfig } = JSON.parse(String(bodies.get('POST /containers/create'))) as { HostConfig: object };
   expect(HostConfig).toEqual({
     CapAdd: ['SYS_ADMIN'],
-    SecurityOpt: ['apparmor=unconfined'],
-    Mounts: [
-      { Type: 'volume', Source: buildName(directory), Target: '/var/lib/coxswain/cache' },
-      { Type: 'volume', Source: 'coxswain-downloads', Target: '/var/cache/coxswain' },
-    ],
+    SecurityOpt: ['apparmor=unconfined', 'label=disable'],
+    Mounts: [{ Type: 'volume', Source: 'coxswain', Target: '/coxswain' }],
   });
   const copied: string[] = [];
   const listing = list({ onReadEntry: (entry) => copied.push(entry.path) });
@@ -130,7 +123,11 @@ test("the build trusts the host's CAs", async () => {
 
 test('pulls a missing base image, and suggests a fix if the pull fails', async () => {
   const missing = { 'GET /images/node:24-trixie-slim/json': json({ message: 'no such image' }, 404) };
-  answers = { ...missing, 'POST /images/create': json({ status: 'Download complete' }) };
+  const pull = (response: ServerResponse): void => {
+    answers = {};
+    json({ status: 'Download complete' })(response);
+  };
+  answers = { ...missing, 'POST /images/create': pull };
   await build();
   expect(requested).toContain('POST /images/create');
   answers = { ...missing, 'POST /images/create': json({ message: 'lookup registry-1.docker.io: no such host' }, 500) };

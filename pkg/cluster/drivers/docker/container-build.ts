@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+/** Builds the node image in a container, for hosts that cannot build it themselves. */
 import type { Readable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import type Docker from 'dockerode';
@@ -6,23 +6,29 @@ import type { Container, ContainerCreateOptions } from 'dockerode';
 import { untilAborted } from '../../../base/signals.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { hostCaBundle } from '../../images/host-cas.ts';
-import { officialImage, pullOfficialImage, type OfficialImageOptions } from './base-image.ts';
+import type { ImageBuild } from '../../rootfs/build-images.ts';
+import { downloadVariables, loopbackPortsOf, sharedCache, volumeMount } from './container-config.ts';
+import { openCommand } from './container-exec.ts';
 import { archiveOf, downloadFile, installationArchives } from './container-files.ts';
-import { downloadVariables } from './container-config.ts';
 import { hasStatus, isConflict, unlessMissing } from './engine.ts';
-import { hostName } from './node-container.ts';
-import type { Installation } from '../../host/package-directory.ts';
+import { serveLoopback } from './loopback-relay.ts';
+import { officialImage, pullImage } from './pull-image.ts';
 
+/** An engine rejects a second container with this name, which makes it a lock. */
+const builderName = 'coxswain-build';
 const home = '/opt/coxswain';
-const cache = '/var/lib/coxswain/cache';
+const coxswain = ['node', `${home}/dist/coxswain.cjs`];
+/** It is in the volume, which keeps packages and layers for the next build. */
+const stateDirectory = `${volumeMount.Target}/build`;
 const caFile = `${home}/host-cas.crt`;
-/** Keeps the downloads of a failed build, for the next one. */
-const downloadsVolume = 'coxswain-downloads';
 /** A builder is also stopped while its owner copies files to it or from it. After this time, it has no owner. */
 const stoppedMsMax = 120_000;
 const pollMs = 500;
 
-type BuildContainer = Pick<Container, 'attach' | 'getArchive' | 'putArchive' | 'remove' | 'start' | 'wait'>;
+type BuildContainer = Pick<
+  Container,
+  'attach' | 'exec' | 'getArchive' | 'modem' | 'putArchive' | 'remove' | 'start' | 'wait'
+>;
 
 interface BuilderInfo {
   readonly Id: string;
@@ -34,62 +40,54 @@ interface BuilderInfo {
 export interface BuildEngine extends Pick<Docker, 'getImage' | 'modem' | 'pull'> {
   createContainer(options: ContainerCreateOptions): Promise<BuildContainer>;
   getContainer(id: string): Pick<Container, 'remove'> & { inspect(): Promise<BuilderInfo> };
-  getVolume(name: string): { remove(): Promise<unknown> };
 }
 
-export interface ContainerBuildParts extends Installation, OfficialImageOptions {
-  /** Identifies the volume that caches packages and layers. */
-  readonly cacheDirectory: string;
-  readonly signal?: AbortSignal | undefined;
-}
-
-/** Returns the name of a cache directory's build container and volume. */
-export function buildName(cacheDirectory: string): string {
-  return `coxswain-build-${createHash('sha256').update(cacheDirectory).digest('hex').slice(0, 12)}`;
+export interface ContainerBuild extends ImageBuild {
+  /** The engine's architecture. */
+  readonly architecture: string;
+  /** The name of the official image in a registry that replaces Docker Hub. */
+  readonly baseImage?: string | undefined;
 }
 
 /**
- * Builds the node image in a container, and passes its archive for `docker load` to `use`. If another process is using
- * the builder, it waits for that one instead, and returns false.
+ * Builds the node image, and passes its archive for `docker load` to `use`. If another process is using the builder, it
+ * waits for that one instead, and returns false.
  */
-export async function buildInContainer(
+export function buildInContainer(
   docker: BuildEngine,
-  parts: ContainerBuildParts,
-  progress: (detail: string) => void,
-  use: (archive: Readable) => Promise<void>,
+  build: ContainerBuild,
+  use: (archive: Readable, progress: (detail: string) => void) => Promise<void>,
 ): Promise<boolean> {
-  await untilAborted(pullOfficialImage(docker, progress, parts), parts.signal);
-  const container = await createBuilder(docker, parts).catch((err: unknown) => {
-    // Podman reports a name that is in use with status 500.
-    if (!hasStatus(err, 409) && !isConflict(err, 'name')) throw err;
+  const { baseImage = officialImage, architecture, caFiles, signal } = build;
+  return build.progress.phase('node image built in a container', async (progress) => {
+    await untilAborted(pullImage(docker, baseImage, progress, architecture), signal);
+    const container = await createBuilder(docker, baseImage).catch((err: unknown) => {
+      // Podman reports a name that is in use with status 500.
+      if (!hasStatus(err, 409) && !isConflict(err, 'name')) throw err;
+    });
+    if (container === undefined) {
+      progress('waiting for another build');
+      await waitForBuilder(docker, signal);
+      return false;
+    }
+    try {
+      progress('copying the sources');
+      const cas = archiveOf([{ target: caFile, content: await hostCaBundle(process.env, caFiles), mode: 0o644 }]);
+      for (const part of [cas, ...installationArchives(build, home)]) await container.putArchive(part, { path: '/' });
+      await untilAborted(runBuild(container, progress), signal);
+      await use(await downloadFile(container, '/node.tar'), progress);
+    } finally {
+      await container.remove({ force: true });
+    }
+    return true;
   });
-  if (container === undefined) {
-    progress('waiting for another build of the node image');
-    await waitForBuilder(docker, parts);
-    return false;
-  }
-  try {
-    progress('copying the sources into a container');
-    const cas = archiveOf([{ target: caFile, content: await hostCaBundle(process.env), mode: 0o644 }]);
-    for (const part of [cas, ...installationArchives(parts, home)]) await container.putArchive(part, { path: '/' });
-    await untilAborted(runBuild(container, progress), parts.signal);
-    await use(await downloadFile(container, `${cache}/node.tar`));
-  } finally {
-    await container.remove({ force: true });
-  }
-  // This fails while another build uses the volume.
-  await docker
-    .getVolume(downloadsVolume)
-    .remove()
-    .catch(() => undefined);
-  return true;
 }
 
 /** Waits until the builder is gone, and removes one that its owner has abandoned. It never stops a running build. */
-async function waitForBuilder(docker: BuildEngine, { cacheDirectory, signal }: ContainerBuildParts): Promise<void> {
+async function waitForBuilder(docker: BuildEngine, signal: AbortSignal | undefined): Promise<void> {
   for (;;) {
     await delay(pollMs, undefined, { signal });
-    const builder = await unlessMissing(docker.getContainer(buildName(cacheDirectory)).inspect());
+    const builder = await unlessMissing(docker.getContainer(builderName).inspect());
     if (builder === undefined) return;
     const { Id, Created, State } = builder;
     const isRecent = [Created, State.FinishedAt].some((time) => Math.abs(Date.now() - Date.parse(time)) < stoppedMsMax);
@@ -97,24 +95,24 @@ async function waitForBuilder(docker: BuildEngine, { cacheDirectory, signal }: C
   }
 }
 
-function createBuilder(docker: BuildEngine, parts: ContainerBuildParts): Promise<BuildContainer> {
-  const name = buildName(parts.cacheDirectory);
+function createBuilder(docker: BuildEngine, Image: string): Promise<BuildContainer> {
   return docker.createContainer({
-    name,
-    Image: parts.baseImage ?? officialImage,
-    Cmd: ['bash', `${home}/deploy/node/docker/build-in-container.sh`],
+    name: builderName,
+    Image,
+    Cmd: [
+      'sh',
+      '-c',
+      '"$@" --state-dir="$0" && mv "$0/cache/node.tar" /',
+      stateDirectory,
+      ...coxswain,
+      'cluster',
+      'node-image',
+    ],
     // With a terminal, the build prints each step when it starts.
     Tty: true,
-    Env: [...downloadVariables(process.env, hostName), `SSL_CERT_FILE=${caFile}`, 'XDG_CACHE_HOME=/var/cache'],
-    HostConfig: {
-      // containerd needs its own mounts and namespaces to unpack images.
-      CapAdd: ['SYS_ADMIN'],
-      SecurityOpt: ['apparmor=unconfined'],
-      Mounts: [
-        { Type: 'volume', Source: name, Target: cache },
-        { Type: 'volume', Source: downloadsVolume, Target: '/var/cache/coxswain' },
-      ],
-    },
+    Env: [...downloadVariables(process.env), `SSL_CERT_FILE=${caFile}`, `XDG_CACHE_HOME=${sharedCache}`],
+    // containerd needs its own mounts and namespaces to unpack images.
+    HostConfig: { CapAdd: ['SYS_ADMIN'], SecurityOpt: ['apparmor=unconfined', 'label=disable'], Mounts: [volumeMount] },
   });
 }
 
@@ -133,7 +131,12 @@ async function runBuild(container: BuildContainer, progress: (detail: string) =>
     );
   });
   await container.start();
-  const { StatusCode } = (await container.wait()) as { readonly StatusCode: number };
+  // A proxy or a mirror may be on the host's loopback interface.
+  const ports = loopbackPortsOf({ network: { mirrors: [] } }, process.env);
+  const exited = new AbortController();
+  const relay = [...coxswain, 'cluster', 'relay', ...ports.map(String)];
+  void serveLoopback(() => openCommand(container, relay), ports, exited.signal);
+  const { StatusCode } = (await container.wait().finally(() => exited.abort())) as { readonly StatusCode: number };
   if (StatusCode !== 0) throw buildFailure(text, StatusCode);
 }
 
@@ -151,14 +154,4 @@ function buildFailure(terminal: string, code: number): ClusterError {
     `the node image build exited with code ${code}: ${own?.[1] ?? last}`,
     own?.[2] ?? 'see the error above',
   );
-}
-
-/** Removes a cache directory's build container and volume. */
-export async function removeBuild(
-  docker: Pick<Docker, 'getContainer' | 'getVolume'>,
-  cacheDirectory: string,
-): Promise<void> {
-  const name = buildName(cacheDirectory);
-  await unlessMissing(docker.getContainer(name).remove({ force: true }));
-  await unlessMissing(docker.getVolume(name).remove());
 }

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import path from 'node:path';
 import type Docker from 'dockerode';
-import type { ClusterSettings, HostMount } from '../../config/cluster-settings.ts';
+import type { ClusterSettings, HostMount, NetworkSettings } from '../../config/cluster-settings.ts';
 import { apiPort } from '../../contracts/topology.ts';
 import type { Environment } from '../../host/host-user.ts';
 import { standardPath } from '../../host/toolbox.ts';
@@ -23,7 +23,7 @@ export const configLabel = 'io.coxswain.config';
 /** The ports of the container's loopback interface that lead to the host's, separated by commas. */
 export const loopbackLabel = 'io.coxswain.loopback-ports';
 
-const digestOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 12);
+export const digestOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 12);
 
 /** Returns the name of a cluster's container and network. `label` is the value of `clusterLabel`. */
 export function containerName(label: string): string {
@@ -54,16 +54,19 @@ function bindsOf(mounts: readonly HostMount[]): Docker.MountConfig {
   );
 }
 
-/** Returns the variables with which a container downloads as the host would. `hostName` replaces localhost. */
-export function downloadVariables(env: Environment, hostName?: string): readonly string[] {
-  const proxies = proxyVariables(env, { noProxy: [], ...(hostName !== undefined && { hostName }) });
+/** Returns the variables with which a container downloads as the host would. */
+export function downloadVariables(env: Environment): readonly string[] {
+  const proxies = proxyVariables(env, { noProxy: [] });
   const { DEBIAN_MIRROR, DEBIAN_SECURITY_MIRROR, DEBIAN_ARCHIVE } = env;
   const variables = { ...proxies, DEBIAN_MIRROR, DEBIAN_SECURITY_MIRROR, DEBIAN_ARCHIVE };
   return Object.entries(variables).flatMap(([name, value]) => (value ? [`${name}=${value}`] : []));
 }
 
 /** Returns the ports of the host's loopback interface that the user has allowed, or that a proxy or mirror has. */
-export function loopbackPortsOf({ network }: ClusterSettings, env: Environment): readonly number[] {
+export function loopbackPortsOf(
+  { network }: { readonly network: Pick<NetworkSettings, 'mirrors' | 'hostLoopbackPorts' | 'localRegistryPort'> },
+  env: Environment,
+): readonly number[] {
   const addresses = [
     ...downloadVariables(env).flatMap((variable) => /^(?:HTTPS?_PROXY|DEBIAN_\w+)=(.*)/.exec(variable)?.[1] ?? []),
     ...network.mirrors.map(({ url }) => url),
@@ -104,6 +107,8 @@ export function containerConfig(request: ContainerRequest): Docker.ContainerCrea
     name,
     Hostname: 'coxswain',
     Env: variables,
+    // The image's health check is for a container that is a node itself.
+    Healthcheck: { Test: ['NONE'] },
     Labels: {
       [clusterLabel]: label,
       [portLabel]: String(hostPort),

@@ -10,7 +10,9 @@ const pollMs = 20;
 
 export type ExecOptions = Pick<CommandOptions, 'onLine'> & { readonly input?: string | Readable | undefined };
 
-async function start(container: Container, command: readonly string[], hasInput: boolean) {
+type ExecTarget = Pick<Container, 'exec' | 'modem'>;
+
+async function start(container: ExecTarget, command: readonly string[], hasInput: boolean) {
   const run = await container.exec({
     Cmd: [...command],
     AttachStdin: hasInput,
@@ -49,7 +51,7 @@ export async function execCommand(
 }
 
 /** Starts a command in a container, and returns its standard input and output. */
-export async function openCommand(container: Container, command: readonly string[]): Promise<Duplex> {
+export async function openCommand(container: ExecTarget, command: readonly string[]): Promise<Duplex> {
   const { stream, stdout, stderr } = await start(container, command, true);
   stderr.pipe(process.stderr, { end: false });
   return Duplex.from({ readable: stdout, writable: stream });

@@ -1,7 +1,5 @@
-import path from 'node:path';
 import type Docker from 'dockerode';
 import { errorMessage } from '../../../base/errors.ts';
-import { untilAborted } from '../../../base/signals.ts';
 import { allRanges, rangesOf } from '../../config/address-ranges.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { kindHostname } from '../../contracts/topology.ts';
@@ -10,23 +8,17 @@ import { hostRoutes } from '../../host/host-networks.ts';
 import { invokingUser } from '../../host/host-user.ts';
 import { hostCaBundle } from '../../images/host-cas.ts';
 import { hostDockerConfig } from '../../images/host-credentials.ts';
-import { buildImages } from '../../rootfs/build-images.ts';
-import {
-  buildPlace,
-  hasImage,
-  importedImage,
-  importRootfs,
-  officialImage,
-  pullOfficialImage,
-  type BuildPlace,
-} from './base-image.ts';
 import { ClusterContainer, containerCommand } from './cluster-container.ts';
 import { clusterLabel, labelFilter } from './cluster-engine.ts';
 import { createNetwork } from './cluster-network.ts';
 import { configLabel, containerConfig, containerName, portLabel, withKernelModules } from './container-config.ts';
 import { waitForBoot } from './container-exec.ts';
 import { archiveOf } from './container-files.ts';
-import { engineRefusalFix, isConflict, startContainer } from './engine.ts';
+import { engineRefusalFix, isConflict, startContainer, unlessMissing } from './engine.ts';
+import { imageInputs, inputsLabel } from './image-names.ts';
+import { imageScript } from './image-recipe.ts';
+import { ensureNodeImage } from './node-image.ts';
+import { runOnVolume } from './volume.ts';
 import { type CompleteSpec, clusterSettingsOf } from '../../settings/cluster-spec.ts';
 import type { EngineObjects } from './engine-objects.ts';
 import type { Installation } from '../../host/package-directory.ts';
@@ -37,9 +29,12 @@ export interface DockerDriverOptions extends Installation {
   readonly spec: CompleteSpec;
 }
 
-export interface ContainerStart {
+export interface ImageProgress {
   readonly progress: Progress;
   readonly signal?: AbortSignal | undefined;
+}
+
+export interface ContainerStart extends ImageProgress {
   /** Stops a running cluster whose container must be replaced. */
   readonly shutDown: () => Promise<void>;
 }
@@ -51,8 +46,6 @@ export interface ContainerStart {
 export class DockerDriver {
   readonly #options: DockerDriverOptions;
   readonly #objects: EngineObjects;
-  #hostCache: string | undefined;
-  #place: BuildPlace | undefined;
   constructor(options: DockerDriverOptions, objects: EngineObjects) {
     this.#options = options;
     this.#objects = objects;
@@ -88,19 +81,18 @@ export class DockerDriver {
       aliases,
     });
     const [row] = rows;
-    const fits =
-      row !== undefined && [configLabel, portLabel].every((name) => row.Labels[name] === config.Labels?.[name]);
-    if (row?.State === 'running' && !fits) await start.shutDown();
+    const isRunning = row?.State === 'running';
+    // A running container keeps the image of an earlier release.
+    const hasUsableImage = isRunning || row?.Labels[inputsLabel] === (await imageInputs(this.#options));
+    const hasSettings = [configLabel, portLabel].every((name) => row?.Labels[name] === config.Labels?.[name]);
+    const fits = row !== undefined && hasUsableImage && hasSettings;
+    if (isRunning && !fits) await start.shutDown();
     const container = fits ? docker.getContainer(row.Id) : await this.#replaceContainer(config, start);
     const cluster = new ClusterContainer(container, label);
-    const hostBuild =
-      !(await cluster.hasImages()) && (await this.#buildPlace()) === 'host'
-        ? await this.#buildOnHost(start)
-        : undefined;
+    if (isRunning && fits) await this.update(cluster, start);
     await start.progress.phase('container started', async (detail) => {
       detail('copying Coxswain');
-      await cluster.install(this.#options);
-      if (hostBuild !== undefined) await cluster.seedImages(hostBuild);
+      if (!(await cluster.has(this.#options))) await cluster.install(this.#options);
       const { offline, mirrors } = settings.network;
       const logins = offline && mirrors.length === 0 ? '{}' : await hostDockerConfig(invokingUser(process.env));
       const files = [
@@ -108,7 +100,7 @@ export class DockerDriver {
         { target: '/root/.docker/config.json', content: logins, mode: 0o600 },
       ];
       await container.putArchive(archiveOf(files), { path: '/' });
-      if (!fits || row.State !== 'running') {
+      if (!fits || !isRunning) {
         await this.#objects.forwarder.cleanUp();
         await startContainer(container, "the cluster's container");
       }
@@ -119,38 +111,26 @@ export class DockerDriver {
     return cluster;
   }
 
-  async #buildPlace(): Promise<BuildPlace> {
-    const { stateDirectory, spec } = this.#options;
-    const { architecture } = await this.#objects.facts();
-    return (this.#place ??= await buildPlace({ stateDirectory, architecture }, spec.build));
+  /** Gives a running container this installation, and the nodes from the image of this release. */
+  async update(cluster: ClusterContainer, start: ImageProgress): Promise<void> {
+    if (await cluster.has(this.#options)) return;
+    const copy = [imageScript, 'copy-nodes', cluster.installationDirectory];
+    if ((await runOnVolume(this.#objects.engine.docker, await this.#ensureImage(start), copy)) !== 0)
+      throw new ClusterError('command-failed', "cannot copy the nodes into the engine's volume", engineRefusalFix);
+    await cluster.install(this.#options);
   }
 
-  /** Returns the host's cache. */
-  async #buildOnHost({ progress, signal }: ContainerStart): Promise<string> {
-    const { caFiles } = this.#options.spec;
-    return (this.#hostCache ??= path.dirname(await buildImages({ ...this.#options, progress, signal, caFiles })));
-  }
-
-  async #ensureImage(docker: Docker, start: ContainerStart): Promise<string> {
-    const image = (await this.#buildPlace()) === 'host' ? importedImage : officialImage;
-    const { architecture } = await this.#objects.facts();
-    if (await hasImage(docker, image, architecture)) return image;
-    const cache = image === importedImage ? await this.#buildOnHost(start) : undefined;
-    await start.progress.phase(`image ${image}`, (detail) =>
-      untilAborted(
-        cache === undefined ? pullOfficialImage(docker, detail, { architecture }) : importRootfs(docker, cache),
-        start.signal,
-      ),
-    );
-    return image;
+  #ensureImage({ progress, signal }: ImageProgress): Promise<string> {
+    const { caFiles, build } = this.#options.spec;
+    return ensureNodeImage(this.#objects.engine.docker, { ...this.#options, progress, signal, caFiles }, build);
   }
 
   async #replaceContainer(config: Docker.ContainerCreateOptions, start: ContainerStart): Promise<Docker.Container> {
     const rows = await this.#objects.list();
     const { docker, label } = this.#objects.engine;
-    const image = await this.#ensureImage(docker, start);
+    const image = await this.#ensureImage(start);
     await this.#objects.record(image);
-    for (const { Id } of rows) await docker.getContainer(Id).remove({ force: true });
+    for (const { Id } of rows) await docker.getContainer(Id).remove({ force: true, v: true });
     const name = containerName(label);
     if (!(await docker.listNetworks({ filters: labelFilter(label) })).some(({ Name }) => Name === name)) {
       const reserved = [...allRanges(rangesOf(this.#options.spec)), this.#options.spec.nodeNetwork];
@@ -162,12 +142,16 @@ export class DockerDriver {
       if (isConflict(err, 'mount')) return docker.createContainer({ ...config, ...command });
       throw err;
     });
-    return created.catch((cause: unknown) => {
+    const container = await created.catch((cause: unknown) => {
       const message = `cannot create the cluster's container: ${errorMessage(cause)}`;
       const fix = isConflict(cause, 'mount')
         ? "share that path with the engine's virtual machine, or omit --mount; a remote engine has none of your files"
         : engineRefusalFix;
       throw new ClusterError('boot-failed', message, fix, { cause });
     });
+    // The previous container may have joined other networks, such as kind's.
+    for (const network of Object.keys(rows[0]?.NetworkSettings.Networks ?? {}).filter((each) => each !== name))
+      await unlessMissing(docker.getNetwork(network).connect({ Container: container.id }));
+    return container;
   }
 }

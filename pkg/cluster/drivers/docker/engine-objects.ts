@@ -1,14 +1,14 @@
 import type Docker from 'dockerode';
+import { imageTag } from '../../../base/kubernetes-version.ts';
 import type { DownOptions } from '../../contracts/node.ts';
-import { nodeImage } from '../../contracts/topology.ts';
 import { cacheOf, stateFiles } from '../../state/layout.ts';
 import { connectClusterEngine, labelFilter, recordEngine, type ClusterEngine } from './cluster-engine.ts';
-import { removeBuild } from './container-build.ts';
-import { portLabel } from './container-config.ts';
+import { digestOf, portLabel } from './container-config.ts';
 import { killContainer } from './container-exec.ts';
 import { engineFacts, type EngineFacts } from './engine.ts';
+import { inputsLabel } from './image-names.ts';
 import { PortForwarder } from './port-forwarder.ts';
-import { removeClusterData } from './remove-data.ts';
+import { removeClusterData } from './volume.ts';
 
 /** Only the container of a node has this label. Its value is the node's name. */
 export const nodeLabel = 'io.coxswain.machine';
@@ -72,13 +72,21 @@ export class EngineObjects {
     await this.forwarder.cleanUp();
     const used = this.isLegacy ? undefined : (rows[0]?.ImageID ?? image);
     if (used !== undefined) await removeClusterData(docker, label, used, purge && !keepsSharedImages);
-    // Release 2.0.0 and the Testcontainers module build the node image.
-    if (purge) await removeBuild(docker, cacheOf(this.#stateDirectory));
-    if (purge && !keepsSharedImages)
-      await docker
-        .getImage(nodeImage)
-        .remove({ force: true })
-        .catch(() => undefined);
+    if (purge) await this.#removeBuilds(keepsSharedImages);
     await stateFiles.engine.remove(this.#stateDirectory);
+  }
+
+  async #removeBuilds(keepsImages: boolean): Promise<void> {
+    const { docker } = this.engine;
+    // Release 2.1.0 and older had a builder for each cache, and a second image.
+    const builder = `coxswain-build-${digestOf(cacheOf(this.#stateDirectory))}`;
+    const built = keepsImages ? [] : await docker.listImages({ filters: JSON.stringify({ label: [inputsLabel] }) });
+    const images = keepsImages ? [] : [`coxswain/base:${imageTag}`, ...built.map(({ Id }) => Id)];
+    for (const object of [
+      docker.getContainer(builder),
+      docker.getVolume(builder),
+      ...images.map((id) => docker.getImage(id)),
+    ])
+      await object.remove({ force: true }).catch(() => undefined);
   }
 }

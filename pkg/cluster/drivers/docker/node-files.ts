@@ -12,7 +12,7 @@ import type { EngineFacts } from './engine.ts';
 import { hostName } from './node-container.ts';
 import { shellQuote } from '../../../base/shell/quote.ts';
 
-/** deploy/node/docker/boot.sh reads it. A node must reboot when it changes. */
+/** A container that is a node reads it when it boots. */
 export const bootSettingsFile = '/etc/coxswain/boot.env';
 /** The port of the registry for built-in and loaded images. */
 const imagesPort = 5000;

@@ -5,24 +5,32 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import Docker from 'dockerode';
+import { Progress } from '../../contracts/progress.ts';
 import { hostArchitecture } from '../../host/architecture.ts';
-import { buildPlace, pullOfficialImage } from './base-image.ts';
 import { archiveOf } from './container-files.ts';
-import { ensureNodeImage, type NodeImageParts } from './node-image.ts';
+import { nodeImageName } from './image-names.ts';
+import { buildPlace, ensureNodeImage } from './node-image.ts';
+import { officialImage, pullImage } from './pull-image.ts';
+
+jest.mock('../../../../package.json', () => ({ version: '3.0.0' }));
+const manifest = jest.requireMock<{ repository?: string | undefined }>('../../../../package.json');
 
 const directory = mkdtempSync(path.join(tmpdir(), 'node-image-'));
 const socketPath = path.join(directory, 'docker.sock');
 const docker = new Docker({ socketPath });
 /** Nothing is built on the host for an engine with another architecture. */
 const architecture = 'riscv64';
-const parts: NodeImageParts = {
-  cacheDirectory: directory,
+const parts = {
+  stateDirectory: directory,
   deployDirectory: path.join(directory, 'deploy'),
   bundle: path.join(directory, 'coxswain.cjs'),
-  layout: () => Promise.reject(new Error('built on the host')),
+  progress: new Progress((text) => output.push(text), Date.now, false),
 };
 
 let calls: string[];
+let output: string[];
+let pulled: string[];
+let isPublished: boolean;
 let base: { Architecture: string };
 let isLoaded: boolean;
 /** The states of another process's builder, one for each inspection. */
@@ -34,12 +42,12 @@ function answer({ method, url = '', headers }: IncomingMessage): readonly [numbe
   calls.push(call);
   if (call === 'GET /version') return [200, { Version: '28.0.0', Arch: architecture }];
   if (pathname.includes('node:24')) return [200, base];
-  if (pathname.includes('coxswain/node')) {
-    // The label is a hash of the inputs, of which only the bundle exists.
-    const Labels = { 'io.coxswain.inputs': 'e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855' };
-    return isLoaded ? [200, { Id: 'node', Config: { Labels } }] : [404, {}];
-  }
+  if (/^GET \/images\/.*coxswain:/.test(call)) return isLoaded ? [200, { Id: 'node' }] : [404, {}];
   if (call === 'POST /images/create') {
+    const name = searchParams.get('fromImage') ?? '';
+    pulled.push(name);
+    isLoaded = isPublished;
+    if (name.startsWith('ghcr.io/')) return isPublished ? [200, {}] : [404, { message: 'manifest unknown' }];
     if (atob(String(headers['x-registry-auth'] ?? '')).includes('expired')) return [500, { message: 'unauthorized' }];
     base = { Architecture: searchParams.get('platform')?.replace('linux/', '') ?? 'amd64' };
   }
@@ -59,7 +67,7 @@ const engine = createServer((request, response) => {
 });
 
 beforeAll(async () => {
-  for (const name of ['images', 'node', 'probe'])
+  for (const name of ['images', 'node/docker', 'probe'])
     mkdirSync(path.join(parts.deployDirectory, name), { recursive: true });
   writeFileSync(parts.bundle, '');
   const DOCKER_AUTH_CONFIG = JSON.stringify({ auths: { 'docker.io': { auth: btoa('user:expired') } } });
@@ -68,6 +76,10 @@ beforeAll(async () => {
 });
 beforeEach(() => {
   calls = [];
+  output = [];
+  pulled = [];
+  isPublished = false;
+  manifest.repository = undefined;
   base = { Architecture: architecture };
   isLoaded = false;
   otherBuilder = [];
@@ -78,12 +90,35 @@ afterAll(() => {
   rmSync(directory, { recursive: true });
 });
 
-const ensure = (): Promise<void> => ensureNodeImage(docker, parts, () => undefined);
+const ensure = (): Promise<string> => ensureNodeImage(docker, parts);
 const count = (call: string): number => calls.filter((each) => each === call).length;
 
-test('parallel test files build the image once', async () => {
+test('parallel test files build the image once, and pull nothing while package.json names no repository', async () => {
   await Promise.all([ensure(), ensure(), ensure()]);
   expect([count('POST /containers/create'), count('POST /images/load')]).toEqual([1, 1]);
+  expect(pulled).toEqual([]);
+});
+
+test('a published image is pulled once, and is built if the pull fails', async () => {
+  manifest.repository = 'github:someone/coxswain';
+  isPublished = true;
+  expect(await Promise.all([ensure(), ensure()])).toContainEqual(expect.stringMatching(/^ghcr.io.*:3.0.0-\w{12}$/));
+  expect([pulled, count('POST /images/load')]).toEqual([['ghcr.io/someone/coxswain'], 0]);
+  isLoaded = isPublished = false;
+  await ensure();
+  expect(count('POST /images/load')).toBe(1);
+  expect(output.join('')).toMatch(/manifest unknown.*building the image instead/);
+});
+
+test.each([
+  [{ url: 'git+https://github.com/Some-One/Coxswain.git' }, 'ghcr.io/some-one/coxswain'],
+  ['git@github.com:someone/fork.js.git', 'ghcr.io/someone/fork.js'],
+  ['someone/coxswain', 'ghcr.io/someone/coxswain'],
+  ['https://github.com/OWNER/coxswain', 'localhost/coxswain'],
+  ['https://gitlab.com/someone/coxswain', 'localhost/coxswain'],
+  ['https://example.com/github.com/someone/coxswain', 'localhost/coxswain'],
+])('the repository %j has the image %s', (repository, name) => {
+  expect(nodeImageName('id', { version: '1.2.3', repository })).toBe(`${name}:1.2.3-id`);
 });
 
 test("another host's builder is removed only when it has stopped long ago", async () => {
@@ -101,7 +136,7 @@ test("another host's builder is removed only when it has stopped long ago", asyn
 
 test("a base image of another architecture is pulled again, also if the user's login has expired", async () => {
   base = { Architecture: 'amd64' };
-  await pullOfficialImage(docker, () => undefined, { architecture });
+  await pullImage(docker, officialImage, () => undefined, architecture);
   expect([base.Architecture, count('POST /images/create')]).toEqual([architecture, 2]);
 });
 

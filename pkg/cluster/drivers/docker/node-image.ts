@@ -1,106 +1,109 @@
-import { createHash } from 'node:crypto';
-import { createReadStream, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { Readable } from 'node:stream';
 import type Docker from 'dockerode';
-import type { ImageInspectInfo } from 'dockerode';
 import { errorMessage } from '../../../base/errors.ts';
+import { untilAborted } from '../../../base/signals.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
-import { nodeImage } from '../../contracts/topology.ts';
+import { hostArchitecture } from '../../host/architecture.ts';
+import { requireBuildHost } from '../../host/namespace-checks.ts';
 import { withClusterLock } from '../../state/cluster-lock.ts';
-import { buildPlace, isForeign, type OfficialImageOptions } from './base-image.ts';
-import { buildInContainer, type BuildEngine } from './container-build.ts';
+import { buildInContainer, type BuildEngine, type ContainerBuild } from './container-build.ts';
 import { followEngine } from './engine-progress.ts';
 import { engineFacts, unlessMissing } from './engine.ts';
-import { nodeImageScripts, writeNodeArchive } from './node-archive.ts';
-import type { Installation } from '../../host/package-directory.ts';
+import { imageInputs, localImage, nodeImageName } from './image-names.ts';
+import { buildNodeImage } from './image-recipe.ts';
+import { hasImage, pullImage } from './pull-image.ts';
 
-export interface NodeImageParts extends Installation {
-  /** Caches packages and built images between calls. */
-  readonly cacheDirectory: string;
-  /** Returns an OCI layout with the cluster's images; called only when the image must be built. */
-  readonly layout: () => Promise<string>;
-  readonly signal?: AbortSignal | undefined;
-}
+type BuildPlace = 'host' | 'container';
 
 /** The subset of dockerode that this file uses. The client may come from another version of the library. */
-export type ImageEngine = BuildEngine & Pick<Docker, 'info' | 'loadImage' | 'version'>;
-
-/** This label holds the hash of the image's inputs. */
-const inputsLabel = 'io.coxswain.inputs';
+type ImageEngine = BuildEngine & Pick<Docker, 'info' | 'loadImage' | 'version'>;
 
 /**
- * Builds the node image and loads it into Docker, unless Docker has it already. A build on the host needs no registry.
- * A build in a container needs only the official Node.js image. Of several processes, one builds and the others wait.
+ * Chooses where to build for an engine with the given architecture, in GOARCH notation. Throws if a build on the host
+ * is requested but not possible.
+ */
+export async function buildPlace(
+  { stateDirectory, architecture }: Pick<ContainerBuild, 'stateDirectory' | 'architecture'>,
+  requested?: BuildPlace,
+  tryHost = requireBuildHost,
+): Promise<BuildPlace> {
+  if (requested === 'container') return requested;
+  try {
+    if (process.platform !== 'linux' || process.getuid?.() !== 0 || !existsSync('/usr/bin/dpkg-deb'))
+      throw new Error('it requires root on Debian or Ubuntu');
+    if (architecture !== hostArchitecture().debian)
+      throw new Error(`the engine runs on ${architecture}, and this host does not`);
+    // Root in a container usually may not create namespaces.
+    await tryHost(stateDirectory);
+    return 'host';
+  } catch (cause) {
+    if (requested === undefined) return 'container';
+    const message = `cannot build the node image without a container: ${errorMessage(cause)}`;
+    throw new ClusterError('not-root', message, 'omit --build=host (BUILD=host)', { cause });
+  }
+}
+
+/** Loads the image, and removes the previous build unless a container uses it. */
+async function loadImage(docker: ImageEngine, archive: AsyncIterable<Buffer>): Promise<void> {
+  const lastBuild = async (): Promise<string | undefined> =>
+    (await unlessMissing(docker.getImage(localImage).inspect()))?.Id;
+  const previous = await lastBuild();
+  try {
+    await followEngine(docker, await docker.loadImage(Readable.from(archive, { objectMode: false }), { quiet: true }));
+  } catch (cause) {
+    const message = `Docker failed to load the node image: ${errorMessage(cause)}`;
+    throw new ClusterError('command-failed', message, 'check that Docker has 2 GB of free disk space', { cause });
+  }
+  if (previous !== undefined && previous !== (await lastBuild()))
+    await docker
+      .getImage(previous)
+      .remove()
+      .catch(() => undefined);
+}
+
+/**
+ * Returns the name of this installation's node image, once the engine has it. The image is built if it cannot be
+ * pulled, or if `requested` says where. Of several processes, one does the work and the others wait.
  */
 export async function ensureNodeImage(
   docker: ImageEngine,
-  parts: NodeImageParts & Pick<OfficialImageOptions, 'baseImage'>,
-  progress: (detail: string) => void,
-): Promise<void> {
+  options: Omit<ContainerBuild, 'architecture'>,
+  requested?: BuildPlace,
+): Promise<string> {
+  const { progress, signal } = options;
   const { architecture } = await engineFacts(docker);
-  const inputs = inputsOf(parts);
-  const isCurrent = async (): Promise<boolean> => {
-    const image = await inspectNodeImage(docker);
-    return image?.Config.Labels?.[inputsLabel] === inputs && !isForeign(image, architecture);
+  const build = { ...options, architecture };
+  const name = nodeImageName(await imageInputs(options));
+  const isPresent = (): Promise<boolean> => hasImage(docker, name, architecture);
+  if (await isPresent()) return name;
+  const load = (archive: AsyncIterable<Buffer>, detail: (text: string) => void): Promise<void> => {
+    detail('loading it into the engine');
+    return loadImage(docker, archive);
   };
-  if (await isCurrent()) return;
-  const load = async (archive: NodeJS.ReadableStream): Promise<void> => {
-    progress('loading the node image into Docker');
-    const previous = await inspectNodeImage(docker);
-    await loadArchive(docker, archive);
-    // The previous image is now untagged. Docker keeps it as long as a node uses it.
-    if (previous !== undefined && previous.Id !== (await inspectNodeImage(docker))?.Id)
-      await docker
-        .getImage(previous.Id)
-        .remove()
-        .catch(() => undefined);
-  };
-  const build = async (): Promise<void> => {
+  const provide = async (): Promise<void> => {
+    if (requested === undefined && !name.startsWith('localhost/') && !(await isPresent()))
+      await progress
+        .phase('node image pulled', (detail) => untilAborted(pullImage(docker, name, detail, architecture), signal))
+        .catch((err: unknown) => {
+          signal?.throwIfAborted();
+          progress.note(`${errorMessage(err)}; building the image instead`);
+        });
     // The lock does not cover another host or container that shares the engine, so its builder may be running.
-    while (!(await isCurrent())) {
-      const place = await buildPlace({ stateDirectory: parts.cacheDirectory, architecture });
-      if (place === 'host') return load(createReadStream(await buildNodeArchive(parts, progress)));
-      if (await buildInContainer(docker, { ...parts, architecture }, progress, load)) return;
+    while (!(await isPresent())) {
+      if ((await buildPlace(build, requested)) === 'host') return buildNodeImage(build, load);
+      if (await buildInContainer(docker, build, load)) return;
     }
   };
   // Test runners start their files in parallel, and the projects of one user share the image.
   const lock = path.join(tmpdir(), `coxswain-node-image-${process.getuid?.() ?? ''}`);
   await withClusterLock(
     lock,
-    (pid) => progress(`waiting for process ${pid} to build the node image`),
-    build,
-    parts.signal,
+    (pid) => progress.note(`Waiting for process ${pid} to get the node image`),
+    provide,
+    signal,
   );
-}
-
-/** Builds the node image on this host, and returns the path of its archive for `docker load`. */
-export async function buildNodeArchive(parts: NodeImageParts, progress: (detail: string) => void): Promise<string> {
-  const labels = { [inputsLabel]: inputsOf(parts) };
-  return writeNodeArchive({ ...parts, layout: await parts.layout(), labels }, progress);
-}
-
-/** Loads an image archive, as `docker load` does. */
-async function loadArchive(docker: ImageEngine, archive: NodeJS.ReadableStream): Promise<void> {
-  await followEngine(docker, await docker.loadImage(archive, { quiet: true })).catch((cause: unknown) => {
-    const message = `Docker failed to load the node image: ${errorMessage(cause)}`;
-    throw new ClusterError('command-failed', message, 'check that Docker has 2 GB of free disk space', { cause });
-  });
-}
-
-function inspectNodeImage(docker: ImageEngine): Promise<ImageInspectInfo | undefined> {
-  return unlessMissing(docker.getImage(nodeImage).inspect());
-}
-
-function inputsOf({ deployDirectory, bundle }: Pick<NodeImageParts, 'deployDirectory' | 'bundle'>): string {
-  const hash = createHash('sha256');
-  const images = path.join(deployDirectory, 'images');
-  // The npm archive has no tests.
-  const names = existsSync(images) ? readdirSync(images).filter((name) => !name.endsWith('.test.ts')) : [];
-  const files = [
-    ...names.sort().map((name) => path.join(images, name)),
-    ...nodeImageScripts.map((name) => path.join(deployDirectory, 'node', name)),
-  ].filter((file) => statSync(file, { throwIfNoEntry: false })?.isFile());
-  for (const file of [bundle, ...files]) hash.update(readFileSync(file));
-  return hash.digest('hex');
+  return name;
 }

@@ -54,6 +54,8 @@ export interface FirstNodeOptions extends NodeSettings {
 }
 
 const corefilePath = '/etc/coredns/Corefile';
+/** The health check of the node image reads the API server's address here. */
+const readyFile = '/run/cluster-ready';
 /** Must match /etc/containerd/certs.d/_default/hosts.toml in the node image. */
 const registryAddress = { host: '127.0.0.1', port: 5000 };
 
@@ -190,6 +192,7 @@ export async function runFirstNode(
         }),
     });
     if ((await isHubReachable) === false) process.stderr.write(`warning: ${unreachableHubWarning}\n`);
+    await files.write(readyFile, controlPlane.url, 0o644);
     // testcontainers waits for this line.
     logger.info({ node: nodeName, address }, 'the cluster is ready');
     await Promise.all(running);

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Network settings for IPv6, and those that both IP families need. The init scripts and docker/boot.sh source it.
+# The network settings of a node, whether it is a set of namespaces or a container.
 
 # filter_bridge iptables|ip6tables: makes Services work between the pods of one node. Without br_netfilter, a reply
 # would bypass the Service's address translation, so those connections are masqueraded.
@@ -10,6 +10,37 @@ filter_bridge() {
     "$1" -w -t mangle -A FORWARD -i cni0 -o cni0 -m conntrack --ctstate DNAT -j MARK --or-mark 0x1000 &&
       "$1" -w -t nat -A POSTROUTING -o cni0 -m mark --mark 0x1000/0x1000 -j MASQUERADE
   fi
+}
+
+# Packets for Service addresses that do not exist must not leave the node.
+add_guard_rules() {
+  iptables-restore --noflush -w << END
+*filter
+:COXSWAIN-GUARD - [0:0]
+-A COXSWAIN-GUARD -d $1 -j REJECT
+-A OUTPUT -o eth0 -j COXSWAIN-GUARD
+-A FORWARD -o eth0 -j COXSWAIN-GUARD
+COMMIT
+*mangle
+${2:-}
+COMMIT
+END
+}
+
+# route_pods SERVICE-RANGE [MANGLE-RULE]: prepares the node to route IPv4 for pods. The first rules select the back end
+# of iptables: nft if the kernel accepts them, and otherwise legacy until the next boot. Pods such as kube-proxy use the
+# back end that has rules.
+route_pods() {
+  echo 1 > /proc/sys/net/ipv4/ip_forward
+  echo 1 > /proc/sys/net/ipv4/conf/all/route_localnet
+  if ! add_guard_rules "$@"; then
+    mount --bind /usr/sbin/xtables-legacy-multi /usr/sbin/xtables-nft-multi
+    add_guard_rules "$@" || {
+      echo 'the kernel supports neither back end of iptables; as root, run "modprobe -a nf_tables nft_compat"' >&2
+      return 1
+    }
+  fi
+  filter_bridge iptables
 }
 
 # Enables IPv6 and its forwarding in this network namespace, whatever the host's defaults are. Addresses are unique by

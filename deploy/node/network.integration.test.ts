@@ -5,11 +5,11 @@ import path from 'node:path';
 const read = (name: string): string => readFileSync(path.join(__dirname, name), 'utf8');
 
 test('without br_netfilter, Service connections between the pods of a node are masqueraded', () => {
-  const functions = read('ipv6.sh').replaceAll('/proc/sys/net/bridge', '/nonexistent');
+  const functions = read('network.sh').replaceAll('/proc/sys/net/bridge', '/nonexistent');
   const rules = execFileSync('bash', ['-ec', `${functions}\nfilter_bridge echo`], { encoding: 'utf8' });
   expect(rules).toMatch(/--ctstate DNAT -j MARK[^]+-j MASQUERADE/);
 });
 
-test.each(['init-node.sh', 'docker/boot.sh'])('%s filters the bridge for both IP families', (name) => {
-  expect(read(name).match(/(?<=filter_bridge )\w+/g)).toEqual(['iptables', 'ip6tables']);
+test.each(['init-node.sh', 'docker/cluster-container.sh'])('%s filters the bridge for both IP families', (name) => {
+  expect(read(name).match(/route_pods|filter_bridge \w+/g)).toEqual(['route_pods', 'filter_bridge ip6tables']);
 });

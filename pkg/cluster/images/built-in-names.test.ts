@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { isPackagedImage } from '../../images/built-in-images.ts';
+import { isPackagedImage } from './built-in-images.ts';
 
-test('the node image includes every image that Coxswain builds, and no user images', () => {
-  const builders = path.join(__dirname, '../../rootfs');
+test('packages include every image that Coxswain builds, and no user images', () => {
+  const builders = path.join(__dirname, '../rootfs');
   const texts = readdirSync(builders)
     .filter((name) => /-images\.ts$/.test(name))
     .map((name) => readFileSync(path.join(builders, name), 'utf8'));

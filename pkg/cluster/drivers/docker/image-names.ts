@@ -1,0 +1,40 @@
+import { createHash } from 'node:crypto';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import path from 'node:path';
+import manifest from '../../../../package.json';
+import { imageTag } from '../../../base/kubernetes-version.ts';
+import type { Installation } from '../../host/package-directory.ts';
+import { bundleRelease } from '../../rootfs/bundle-files.ts';
+
+/** The image that was built last. No public registry can serve this name. */
+export const localImage = 'localhost/coxswain:latest';
+/** Its name in release 2.1.0. It is never pulled, because Coxswain does not own that namespace of Docker Hub. */
+export const formerImage = `coxswain/node:${imageTag}`;
+/** The image and its containers have this label. Its value is the result of `imageInputs`. */
+export const inputsLabel = 'io.coxswain.inputs';
+
+interface Manifest {
+  readonly version: string;
+  readonly repository?: string | { readonly url: string };
+}
+
+/** Returns a hash of what the image is built from. It is the same for each architecture. */
+export async function imageInputs({ deployDirectory, bundle }: Installation): Promise<string> {
+  const hash = createHash('sha256').update((await bundleRelease(bundle)) ?? readFileSync(bundle));
+  // The npm archive has no tests.
+  for (const directory of ['images', 'node', 'node/docker'].map((name) => path.join(deployDirectory, name)))
+    for (const file of readdirSync(directory)
+      .sort()
+      .map((name) => path.join(directory, name)))
+      if (!file.endsWith('.test.ts') && statSync(file).isFile()) hash.update(readFileSync(file));
+  return hash.digest('hex').slice(0, 12);
+}
+
+/** The release workflow pushes the image under this name. It is local until package.json names a repository. */
+export function nodeImageName(inputs: string, { version, repository = '' }: Manifest = manifest): string {
+  const url = typeof repository === 'string' ? repository : repository.url;
+  const name = /^(?:github:|(?:[\w+]+:\/\/)?(?:git@)?github\.com[/:])?(?!OWNER\/)([\w-]+\/[\w.-]+?)(?:\.git)?\/?$/.exec(
+    url,
+  )?.[1];
+  return `${name === undefined ? 'localhost/coxswain' : `ghcr.io/${name.toLowerCase()}`}:${version}-${inputs}`;
+}

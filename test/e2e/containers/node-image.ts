@@ -1,0 +1,12 @@
+import path from 'node:path';
+import { getContainerRuntimeClient } from 'testcontainers';
+import { Progress } from '../../../pkg/cluster/contracts/progress.ts';
+import { ensureNodeImage } from '../../../pkg/cluster/drivers/docker/node-image.ts';
+import { ownInstallation } from '../../../pkg/cluster/host/package-directory.ts';
+
+/** Returns the name of this checkout's node image, which is built if the engine lacks it. */
+export async function nodeImage(): Promise<string> {
+  const { dockerode } = (await getContainerRuntimeClient()).container;
+  const progress = new Progress(() => undefined, Date.now, false);
+  return ensureNodeImage(dockerode, { ...ownInstallation(), stateDirectory: path.resolve('.coxswain'), progress });
+}
