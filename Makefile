@@ -99,9 +99,10 @@ images: dist/coxswain.cjs ## Build the node images, with BusyBox compiled from s
 playground-site: node_modules ## Build the playground as a static site into dist/site
 	@npx tsx deploy/build/build-site.ts
 
-package: build playground-site cached-images ## Build the Debian packages and the npm archive into dist/package
+package: build playground-site cached-images ## Build the Debian package, the npm archives and the node image into dist/package
 	@deploy/package/build-package.sh .coxswain/cache dist/coxswain.cjs dist/package
 	@npx tsx deploy/package/build-node-package.ts .coxswain/cache dist/coxswain.cjs dist/package
+	@deploy/package/build-node-image.sh .coxswain dist/coxswain.cjs dist/package
 	@archive=$$(node deploy/package/pack-archive.mjs dist/package); echo "$$archive"; \
 	  ln -f "$$archive" dist/package/coxswain-1.36.0.tgz # the name that scripts for 1.36.0 use
 
@@ -181,7 +182,7 @@ clients: node_modules dist/coxswain.cjs ## Test kubectl, Helm and the JavaScript
 examples: build ## Run the README's examples with Jest and Vitest (CONTROL_PLANES)
 	@CONTROL_PLANES=$(or $(CONTROL_PLANES),24) npx jest --selectProjects examples
 
-containers: build ## Test the Docker driver and the Testcontainers module
+containers: build ## Test the node image, the Docker driver and Testcontainers in four languages
 	@test/e2e/containers/run.sh
 
 runtimes: node_modules dist/coxswain.cjs ## Run the CRI tests against containerd and cri-docker (needs root)

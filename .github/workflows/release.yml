@@ -28,7 +28,24 @@ jobs:
           path: |
             dist/package/*.deb
             dist/package/*.tgz
+            dist/package/coxswain-image-*.tar.gz
           if-no-files-found: error
+
+  image:
+    needs: package
+    runs-on: ubuntu-24.04
+    permissions:
+      contents: read
+      packages: write
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/download-artifact@v5
+        with:
+          path: packages
+      - run: docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$TOKEN"
+        env:
+          TOKEN: ${{ github.token }}
+      - run: deploy/package/push-node-image.sh "ghcr.io/${GITHUB_REPOSITORY,,}" packages/*/coxswain-image-*.tar.gz
 
   attach:
     needs: package
