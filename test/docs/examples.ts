@@ -13,6 +13,7 @@ const installed = 'test/integration/examples/installed.test.ts';
 const controlPlane = 'cmd/control-plane/examples.integration.test.ts';
 const images = 'test/e2e/registries/own-images.e2e.test.ts';
 const kind = 'test/docs/kind.e2e.test.ts';
+const recipes = 'test/e2e/containers/recipes.test.ts';
 const operators = 'test/docs/check-operator.slow.test.ts';
 
 /**
@@ -29,7 +30,10 @@ export const examples: Readonly<Record<string, string | Readonly<Record<string, 
     "from 'coxswain/testing'": installed,
   },
   'docs/installation.md': { 'npm install --global': 'test/platforms/hosts/first-cluster.ts' },
-  'docs/docker.md': { 'npm run build': { reason: 'needs macOS or Windows; the workflow installs Coxswain there' } },
+  'docs/docker.md': {
+    'npm run build': { reason: 'needs macOS or Windows; the workflow installs Coxswain there' },
+    'docker run': recipes,
+  },
   'docs/clusters.md': {
     'coxswain list': clusters,
     'name: shop': clusters,
@@ -58,6 +62,9 @@ export const examples: Readonly<Record<string, string | Readonly<Record<string, 
     "from 'node:child_process'": controlPlane,
     '--state=etcd.db': controlPlane,
     'my-app:latest': 'test/e2e/containers/cluster.test.ts',
+    'class Example': recipes,
+    'func TestPod': recipes,
+    DockerContainer: recipes,
     'coxswain save ci': clusters,
     withSavedCluster: 'test/e2e/containers/saved.test.ts',
   },

@@ -5,16 +5,23 @@
 # Debian's in a sandbox, which needs root. Exits with 77 if neither is available.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../../.."
-# Without the binary, only the Prometheus test fails.
+# Without these downloads, only the tests that need them fail.
 test/e2e/containers/fetch-prometheus.sh .cache/containers/prometheus || true
+test/e2e/containers/recipes/fetch.sh .cache/containers/recipes || true
+# Tests have a temporary HOME, so Go needs the paths of its caches.
+if command -v go > /dev/null; then GOMODCACHE=$(go env GOMODCACHE) GOCACHE=$(go env GOCACHE); export GOMODCACHE GOCACHE; fi
 # The sandbox has no network, so the images are built first.
 node dist/coxswain/start.cjs cluster images > /dev/null
 jest=(npx jest --selectProjects containers --runInBand "$@")
-# The Ryuk image cannot be pulled, so the tests stop their own containers.
-export TESTCONTAINERS_RYUK_DISABLED=true CLIENTS_SERVER=container
+# The images of Ryuk and of Java's checks cannot be pulled, so the tests stop their own containers.
+export TESTCONTAINERS_RYUK_DISABLED=true TESTCONTAINERS_CHECKS_DISABLE=true CLIENTS_SERVER=container
 socket=${DOCKER_HOST:-unix:///var/run/docker.sock}
 if curl -fsS -m 5 --unix-socket "${socket#unix://}" http://docker/_ping > /dev/null 2>&1; then exec "${jest[@]}"; fi
 [ "$(id -u)" = 0 ] || { echo 'containers: skipped: no Docker Engine is running, and starting one needs root' >&2; exit 77; }
+# Before version 23, --privileged fails on a host that lacks a capability. The nodes' version is later than Debian 12's.
+newer=$PWD/.cache/containers/docker
+node --import tsx test/support/docker/fetch-node-docker.ts "$newer"
+if "$newer/usr/sbin/dockerd" --version &> /dev/null; then export PATH=$newer/usr/sbin:$newer/usr/bin:$PATH; fi
 work=$(mktemp -d /tmp/coxswain-engine.XXXXXX)
 trap 'test/support/docker/engine.sh stop "$work"; rm -rf "$work"' EXIT
 test/support/docker/engine.sh start "$work" > /dev/null || { echo 'containers: skipped: the Docker Engine failed to start' >&2; exit 77; }

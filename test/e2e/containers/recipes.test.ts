@@ -1,0 +1,74 @@
+import { execFile, execFileSync } from 'node:child_process';
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { promisify } from 'node:util';
+import { findExecutable } from '../../../pkg/cluster/host/find-executable.ts';
+import { blockOf } from '../../docs/code-blocks.ts';
+import { nodeImage } from './node-image.ts';
+
+jest.setTimeout(600_000);
+
+const directory = mkdtempSync(path.join(tmpdir(), 'recipes-'));
+/** recipes/fetch.sh fills it. */
+const libraries = path.resolve('.cache/containers/recipes');
+/** The node image, but offline, as the clusters of all tests are. */
+const image = 'localhost/coxswain-recipes';
+const docker = (...args: string[]): string => execFileSync('docker', args, { encoding: 'utf8' }).trim();
+const testWith = (tool: string): jest.It => (findExecutable(tool) === undefined ? test.skip : test);
+
+/** Writes a code block of the manual to a file, runs a command beside it, and returns the command's output. */
+async function run(block: string, file: string, [program = '', ...args]: readonly string[]): Promise<string> {
+  writeFileSync(path.join(directory, file), block.replace('ghcr.io/OWNER/coxswain', image));
+  const env = { ...process.env, GOPROXY: 'off' };
+  return (await promisify(execFile)(program, args, { cwd: directory, env })).stdout;
+}
+
+beforeAll(async () => {
+  const container = docker('create', '--env=COXSWAIN_OFFLINE=1', await nodeImage());
+  docker('commit', container, image);
+  docker('rm', '--volumes', container);
+});
+
+afterAll(() => {
+  docker('rmi', '--force', image);
+  rmSync(directory, { recursive: true });
+});
+
+test('docker run starts a cluster, and prints its kubeconfig', async () => {
+  const nodes = await run(blockOf('docs/docker.md', 'docker run'), 'run.sh', ['sh', '-e', 'run.sh']);
+  expect(nodes).toMatch(/^node-1 +Ready /m);
+  expect(readFileSync(path.join(directory, 'kubeconfig'), 'utf8')).toContain('server: https://127.0.0.1:6443\n');
+});
+
+test('the image takes flags, and its kubeconfig works at an address that the certificate lacks', () => {
+  const flags = ['--kubernetes-version=1.35', '--service-cidr', '10.200.0.0/20'];
+  const container = docker('run', '--detach', '--privileged', image, ...flags);
+  try {
+    const script = `kubeconfig 127.0.0.2:6443 > /k && kubectl --kubeconfig=/k get nodes && iptables -S COXSWAIN-GUARD`;
+    expect(docker('exec', container, 'sh', '-c', script)).toMatch(/Ready .* v1\.35\.[^]*10\.200\.0\.0\/20 -j REJECT/);
+  } finally {
+    docker('rm', '--force', '--volumes', container);
+  }
+});
+
+test('without privileges, the container says what it needs', async () => {
+  await expect(promisify(execFile)('docker', ['run', '--rm', image])).rejects.toThrow(/fix: .* --privileged/);
+});
+
+testWith('mvn')('the Java recipe runs a pod', async () => {
+  const java = ['java', '--class-path', `${libraries}/java/*`, 'Example.java'];
+  expect(await run(blockOf('docs/testing.md', 'class Example'), 'Example.java', java)).toBe('Running\n');
+});
+
+testWith('go')('the Go recipe runs a pod', async () => {
+  for (const name of ['go.mod', 'go.sum'])
+    copyFileSync(path.join(__dirname, 'recipes', name), path.join(directory, name));
+  const output = await run(blockOf('docs/testing.md', 'func TestPod'), 'pod_test.go', ['go', 'test', '-v', '-vet=off']);
+  expect(output).toContain('--- PASS: TestPod');
+});
+
+testWith('python3')('the Python recipe runs a pod', async () => {
+  const python = [`${libraries}/python/bin/python`, 'example.py'];
+  expect(await run(blockOf('docs/testing.md', 'DockerContainer'), 'example.py', python)).toBe('Running\n');
+});
