@@ -1,12 +1,11 @@
 import { createHash } from 'node:crypto';
 import { createReadStream, existsSync, readFileSync, statSync } from 'node:fs';
-import { copyFile, link, mkdir, readdir, readFile, rename, rm, rmdir, stat } from 'node:fs/promises';
+import { copyFile, link, mkdir, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { pipeline, type Readable } from 'node:stream';
-import { setTimeout as delay } from 'node:timers/promises';
 import { createGunzip, createGzip } from 'node:zlib';
-import { errorCode } from '../../base/errors.ts';
 import { replaceFile, temporaryName } from '../../base/files/replace-file.ts';
+import { withClusterLock } from '../state/cluster-lock.ts';
 import { writeBlob } from './blob-writer.ts';
 import { encodeIndex, imageName, nameAnnotation, type LayoutImage } from './layout-index.ts';
 import type { Layer } from './layer.ts';
@@ -46,8 +45,6 @@ export const layoutMarker = '{"imageLayoutVersion":"1.0.0"}\n';
 
 export const configType = 'application/vnd.oci.image.config.v1+json';
 export const layerType = 'application/vnd.oci.image.layer.v1.tar';
-/** The lock covers a few small files, so an older one was left by a process that was killed. */
-const lockAgeMsMax = 30_000;
 const chunkSize = 2 ** 20;
 
 /**
@@ -216,20 +213,8 @@ export class OciLayout {
   }
 
   /** Runs `work` while no other process updates the index. */
-  async withLock(work: () => Promise<void>): Promise<void> {
-    const lock = path.join(this.directory, '.lock');
-    await mkdir(this.directory, { recursive: true });
-    for (;;)
-      try {
-        await mkdir(lock);
-        break;
-      } catch (err) {
-        if (errorCode(err) !== 'EEXIST') throw err;
-        const since = (await stat(lock).catch(() => undefined))?.mtimeMs ?? Date.now();
-        if (Math.abs(Date.now() - since) > lockAgeMsMax) await rm(lock, { recursive: true, force: true });
-        await delay(20);
-      }
-    await work().finally(() => rmdir(lock));
+  withLock(work: () => Promise<void>): Promise<void> {
+    return withClusterLock(this.directory, () => undefined, work);
   }
 
   async #refNames(): Promise<readonly string[]> {
