@@ -16,6 +16,8 @@ const drivers = ['namespaces', 'docker'] as const;
 
 /** A part of the cluster itself, which is fixed when the cluster is created. */
 const ofCluster = { drivers, isSaved: true, isChangeable: false, isForked: true } as const;
+/** Only a kind file or command sets it. */
+const ofKind = { ...ofCluster, flag: false, field: false } as const;
 /** Fits the cluster to the host that it runs on. */
 const ofHost = { drivers, isSaved: false, isChangeable: true, isForked: true, withQuick: true } as const;
 /** Can change, and a fork gets its own. */
@@ -164,27 +166,21 @@ export const settings = {
     withQuick: true,
   }),
   extraVolumes: setting({
-    ...ofCluster,
-    flag: false,
-    field: false,
+    ...ofKind,
     type: ofKindFile<readonly ComponentVolume[]>(),
     default: [],
     description: 'Mount a path of the node in a control-plane pod.',
     withQuick: true,
   }),
   kubeadmPatches: setting({
-    ...ofCluster,
-    flag: false,
-    field: false,
+    ...ofKind,
     type: ofKindFile<readonly KubeadmPatch[]>(),
     default: [],
     description: "Merge fields into kubeadm's configuration. A quick cluster ignores them, with a warning.",
     withQuick: true,
   }),
   kindName: setting({
-    ...ofCluster,
-    flag: false,
-    field: false,
+    ...ofKind,
     type: ofKindFile<string>(),
     default: { computed: 'none' },
     description: 'Name the nodes and the context as kind does for a cluster of this name.',
