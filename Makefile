@@ -250,7 +250,7 @@ costs: node_modules ## Compare the cost of hot paths with the last release (COST
 	@$(if $(WRITE),echo 'Only "make release" writes the baseline. Accept an increase in test/bench/cost/accepted.json.' >&2; exit 2)
 	@$(COSTS)
 
-bench-startup: node_modules dist/coxswain.cjs ## Measure cluster startup (CHECKOUT, BENCH_ROUNDS, COMMAND=up, FLAGS, QUICK=1, EMPTY_CACHE=1, PORT, IDLE=0; needs root)
+bench-startup: node_modules dist/coxswain.cjs ## Measure cluster startup (CHECKOUT, BENCH_ROUNDS, COMMAND=up|kind, FLAGS, QUICK=1, EMPTY_CACHE=1, ARCHIVES=1, PORT, IDLE=0; needs root)
 
 bench-testing: build ## Measure the startup of test clusters (BENCH_RUNS, BENCH_PARALLEL, BENCH_CLUSTERS)
 	@TESTCONTAINERS_RYUK_DISABLED=true npx tsx test/bench/testing/main.ts

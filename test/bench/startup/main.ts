@@ -7,11 +7,14 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { errorMessage } from '../../../pkg/base/errors.ts';
 import type { ApiClient } from '../../../pkg/client/api-client.ts';
 import { deleteApp, deployApp, kubectl, waitForApp } from './app.ts';
-import { MeasuredCluster } from './measured-cluster.ts';
+import { createCommands, MeasuredCluster, type StartCommand } from './measured-cluster.ts';
 import { type Figures, print, printFigures, printPrograms, printRequests } from './report.ts';
 
 const { CHECKOUT, COMMAND = 'create', FLAGS = '', PORT, QUICK, ALL_IN_ONE, IDLE, BENCH_ROUNDS = '1' } = process.env;
-const hasEmptyCache = process.env['EMPTY_CACHE'] === '1';
+const usesArchives = process.env['ARCHIVES'] === '1';
+const hasEmptyCache = usesArchives || process.env['EMPTY_CACHE'] === '1';
+/** The kind command of release 2.1.0 cannot restore a cluster. */
+const isSaved = COMMAND !== 'kind';
 
 const portFlags = PORT === undefined ? [] : [`--api-port=${PORT}`];
 /** A saved file determines the cluster's type, so only a new cluster gets these. */
@@ -44,6 +47,20 @@ async function measureRestore(cluster: MeasuredCluster, file: string): Promise<F
   return { 'restore: app responds, s': secondsSince(startMs), 'restore: CPU time, s': cluster.meter.cpuSeconds() };
 }
 
+/** Measures from the archives to ready nodes. */
+async function measureInstallation(cluster: MeasuredCluster): Promise<Figures> {
+  const startMs = performance.now();
+  const megabytes = await cluster.install();
+  const installed = secondsSince(startMs);
+  (await cluster.create([...typeFlags, ...portFlags])).close();
+  return {
+    'archives, MB': megabytes,
+    'npm returns, s': installed,
+    'nodes are ready, s': secondsSince(startMs),
+    'disk space, MB': await cluster.diskSpace(),
+  };
+}
+
 async function measureRound(cluster: MeasuredCluster, isFirst: boolean): Promise<Figures> {
   const file = path.join(cluster.directory, 'bench.tar');
   const startMs = performance.now();
@@ -56,26 +73,26 @@ async function measureRound(cluster: MeasuredCluster, isFirst: boolean): Promise
     if (isFirst) printPrograms(cluster.meter.programs());
     // Reading the metrics makes the API server sample its event loop for minutes, which an idle cluster would show.
     if (isFirst && IDLE === '0') printRequests(await kubectl(cluster.kubeconfig, 'get', '--raw=/metrics'));
-    await cluster.save(file);
+    if (isSaved) await cluster.save(file);
     if (isFirst && IDLE !== '0') figures = { ...figures, ...(await measureIdle(cluster, client)) };
   } finally {
     client.close();
   }
   await cluster.delete();
-  return { ...figures, ...(await measureRestore(cluster, file)) };
+  return isSaved ? { ...figures, ...(await measureRestore(cluster, file)) } : figures;
 }
 
 async function main(): Promise<void> {
-  if (COMMAND !== 'create' && COMMAND !== 'up') throw new Error('COMMAND must be "create" or "up"');
+  if (!(COMMAND in createCommands)) throw new Error('COMMAND must be "create", "kind" or "up"');
   const checkouts = ['.', ...(CHECKOUT === undefined ? [] : [CHECKOUT])];
   const results = new Map(checkouts.map((checkout): [string, Figures[]] => [checkout, []]));
   for (let round = 1; round <= Number(BENCH_ROUNDS); round++)
     for (const [checkout, rounds] of results) {
       print(`\nRound ${round} of ${checkout}`);
-      const cluster = new MeasuredCluster(checkout, COMMAND, hasEmptyCache);
+      const cluster = new MeasuredCluster(checkout, COMMAND as StartCommand, hasEmptyCache);
       try {
         if (!hasEmptyCache) await cluster.warmCache();
-        rounds.push(await measureRound(cluster, round === 1));
+        rounds.push(await (usesArchives ? measureInstallation(cluster) : measureRound(cluster, round === 1)));
       } finally {
         await cluster.close();
       }

@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { SystemClock } from '../../../pkg/base/clock.ts';
@@ -10,8 +10,13 @@ import { connectClient } from '../../../pkg/client/connect-client.ts';
 import { loadKubeconfig } from '../../../pkg/client/kubeconfig.ts';
 import { StartupMeter } from './meter.ts';
 
-/** `create` is a named cluster, and `up` is the cluster of `make up`. */
-export type StartCommand = 'create' | 'up';
+/** How each kind of cluster is created. `up` is the cluster of `make up`. */
+export const createCommands = {
+  create: ['create', 'bench'],
+  kind: ['kind', 'create', 'cluster', '--name=bench'],
+  up: ['cluster', 'up'],
+} as const;
+export type StartCommand = keyof typeof createCommands;
 
 /**
  * A temporary cluster of one built checkout. Each checkout has its own cache, because a cache holds only one build. A
@@ -24,18 +29,22 @@ export class MeasuredCluster {
   readonly kubeconfig: string;
   readonly #checkout: string;
   readonly #cache: string;
+  readonly #command: StartCommand;
   readonly #isNamed: boolean;
+  #program: string;
   constructor(checkout: string, command: StartCommand, isFirstOfHost: boolean) {
     this.#checkout = checkout;
     this.#cache = path.resolve(isFirstOfHost ? this.directory : checkout, '.cache');
-    this.#isNamed = command === 'create';
+    this.#program = path.resolve(checkout, 'dist/coxswain/start.cjs');
+    this.#command = command;
+    this.#isNamed = command !== 'up';
     const stateDirectory = path.join(this.directory, this.#isNamed ? 'coxswain/clusters/bench' : '.coxswain');
     this.kubeconfig = path.join(stateDirectory, 'kubeconfig');
     this.meter = new StartupMeter(stateDirectory);
   }
 
   async #run(words: readonly string[], isMeasured = false): Promise<void> {
-    const command = [path.resolve(this.#checkout, 'dist/coxswain/start.cjs'), ...words];
+    const command = [this.#program, ...words];
     const env = {
       ...process.env,
       XDG_STATE_HOME: this.directory,
@@ -50,9 +59,29 @@ export class MeasuredCluster {
 
   /** Resolves with the administrator's client when the command has returned. */
   async create(flags: readonly string[]): Promise<ApiClient> {
-    await this.#run([...(this.#isNamed ? ['create', 'bench'] : ['cluster', 'up']), ...flags], true);
+    await this.#run([...createCommands[this.#command], ...flags], true);
     const dependencies = { clock: new SystemClock(), random: new SystemRandom(), logger: silentLogger };
     return connectClient(loadKubeconfig(this.kubeconfig), dependencies);
+  }
+
+  /** Installs the two archives of `make package`, whose command is used from then on. Returns their size in MB. */
+  async install(): Promise<number> {
+    const packages = path.resolve(this.#checkout, 'dist/package');
+    // The archive with the name of release 1.36.0 is a link to the other one.
+    const names = readdirSync(packages).filter((name) => name.endsWith('.tgz') && name !== 'coxswain-1.36.0.tgz');
+    if (names.length !== 2) throw new Error(`${packages} must have the two archives of one "make package"`);
+    const archives = names.map((name) => path.join(packages, name));
+    const prefix = path.join(this.directory, 'installed');
+    const flags = ['--global', `--prefix=${prefix}`, `--cache=${this.directory}/npm`, '--offline', '--no-audit'];
+    await promisify(execFile)('npm', ['install', ...flags, ...archives]);
+    this.#program = path.join(prefix, 'bin/coxswain');
+    return archives.reduce((sum, file) => sum + statSync(file).size, 0) / 1e6;
+  }
+
+  /** Returns the MB of the installation, the cache and the cluster. npm's own cache does not count. */
+  async diskSpace(): Promise<number> {
+    const { stdout } = await promisify(execFile)('du', ['-sx', '--block-size=1MB', '--exclude=npm', this.directory]);
+    return Number.parseInt(stdout);
   }
 
   /** Builds the images unless the cache has them. */
