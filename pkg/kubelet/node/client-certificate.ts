@@ -31,7 +31,7 @@ export interface CertificateDeps {
 export type SignerName = 'kubernetes.io/kube-apiserver-client-kubelet' | 'kubernetes.io/kubelet-serving';
 
 /** Poll early: client CSRs are approved automatically. Other CSRs need manual approval. */
-const pollMs = { first: 200, most: 5_000 };
+const pollMs = { first: 50, most: 5_000 };
 const retryMs = 2_000;
 /** A CSR that is still pending after this time is recreated. */
 const requestMsMax = 15 * 60_000;

@@ -24,6 +24,8 @@ import { networkProblem, nodeStatus } from './node-status.ts';
 
 /** Interval between checks while the node is not ready, so that readiness is detected quickly. */
 const unreadyCheckMs = 250;
+/** A node that has just registered is usually about to become ready. Upstream checks it this often too. */
+const firstChecks = { everyMs: 100, forMs: 10_000 };
 const imagesEveryMs = 60_000;
 const swappedVolumes =
   'The tmpfs noswap option is not supported. Memory-backed volumes (e.g. secrets, emptyDirs, etc.) might be swapped to disk and should no longer be considered secure.';
@@ -72,6 +74,7 @@ export class NodeAgent implements Runnable {
   /** Whether to report immediately instead of at the next regular time. */
   #changed = true;
   #comparedAtMs = -Infinity;
+  #registeredAtMs = -Infinity;
   #wake: (() => void) | undefined;
   constructor(deps: NodeAgentDeps) {
     this.#deps = deps;
@@ -147,13 +150,16 @@ export class NodeAgent implements Runnable {
   }
 
   async run(signal: AbortSignal): Promise<void> {
+    const { clock, settings } = this.#deps;
     while (!signal.aborted) {
       await this.#checkRuntime();
       if (this.#client !== undefined && this.#node !== undefined && this.#isReportDue())
         await this.#report(this.#client, this.#node, signal);
       // A change that arrived during the report could not interrupt the sleep.
       const isBehind = this.#changed && this.#client !== undefined;
-      await this.#pause(this.#ready && !isBehind ? this.#deps.settings.nodeStatusUpdateMs : unreadyCheckMs, signal);
+      const isNew = clock.monotonicMs() - this.#registeredAtMs < firstChecks.forMs;
+      const checkMs = isNew ? firstChecks.everyMs : unreadyCheckMs;
+      await this.#pause(this.#ready && !isBehind ? settings.nodeStatusUpdateMs : checkMs, signal);
     }
   }
 
@@ -195,6 +201,7 @@ export class NodeAgent implements Runnable {
     if (swapCapacityBytes(hostInfo) > 0 && !(await mounter.keepsMemory()))
       events.node(identity.name, 'Warning', 'PossibleMemoryBackedVolumesOnDisk', swappedVolumes);
     this.#client = client;
+    this.#registeredAtMs = clock.monotonicMs();
     this.#changed = true;
     this.#reportedAtMs = -Infinity;
     this.#wake?.();
