@@ -1,7 +1,8 @@
 import { createReadStream, existsSync } from 'node:fs';
 import { must } from '../../base/assert.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
-import { ensureImages } from '../bootstrap/bring-up.ts';
+import { connectAdmin, ensureImages } from '../bootstrap/bring-up.ts';
+import { untaintControlPlanes } from '../bootstrap/control-planes.ts';
 import { removeWorkers } from '../bootstrap/remove-workers.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import type { DriverFeature } from '../contracts/driver-features.ts';
@@ -198,7 +199,11 @@ export class NamespacesBackend implements ClusterBackend {
       if (this.driver.quick !== undefined) await flushState(this.#options);
       await this.driver.remove(node);
     };
-    await removeWorkers({ control, workers, left: this.#context.spec.workers, powerOff, remove, progress });
+    const untaint = (): Promise<void> => {
+      const client = connectAdmin(this.#options);
+      return untaintControlPlanes(client).finally(() => client.close());
+    };
+    await removeWorkers({ control, workers, left: this.#context.spec.workers, untaint, powerOff, remove, progress });
   }
 
   /** Runtimes and tools write the nodes' files without syncing them. */

@@ -11,7 +11,7 @@ import { createApiPoller, type BringUpOptions, type BringUpDependencies } from '
 import { KubeadmBootstrap } from './kubeadm-bootstrap.ts';
 import { joinTokenFields, kubeadmConfigFile } from './join-token.ts';
 import { nodeSpecsOf } from '../contracts/topology.ts';
-import { FakeNode, taintedNodes, type CommandHandler } from '../testing/fake-node.ts';
+import { FakeNode, type CommandHandler } from '../testing/fake-node.ts';
 import { completeSpec } from '../settings/resolve.ts';
 
 /** Ends at once, so the nodes are listed again. */
@@ -227,14 +227,22 @@ test('an interrupted join is resumed', async () => {
 });
 
 test('the node of a single-node cluster is untainted only on creation', async () => {
-  const { options, nodes } = rig(() => taintedNodes);
+  const { options, nodes } = rig();
   const control = nodes.filter(({ name }) => name === 'm-k8s');
   const driver = { ...options.driver, up: () => Promise.resolve(control) };
-  const taints = (): number =>
-    control.flatMap(({ commands }) => commands).filter((command) => command.startsWith('kubectl taint')).length;
-  await startOn({ ...options, driver }, parts('m-k8s'));
-  await startOn({ ...options, driver }, parts('m-k8s'));
-  expect(taints()).toBe(1);
+  const spec = { taints: [{ key: 'node-role.kubernetes.io/control-plane' }] };
+  const status = { conditions: [{ type: 'Ready', status: 'True' }] };
+  const patched: string[] = [];
+  const raw = <T>(method: string, place: string): Promise<T> => {
+    if (method === 'PATCH') patched.push(place);
+    return Promise.resolve({
+      items: place === '/api/v1/nodes' ? [{ metadata: { name: 'm-k8s' }, spec, status }] : [],
+    } as T);
+  };
+  const dependencies = { ...parts(), api: () => ({ raw, watch, close: () => undefined }) };
+  await startOn({ ...options, driver }, dependencies);
+  await startOn({ ...options, driver }, dependencies);
+  expect(patched).toEqual(['/api/v1/nodes/m-k8s']);
 });
 
 test("a failed start reports the node, the command's last lines and the fix", async () => {

@@ -1,8 +1,9 @@
+import { ClientError } from '../../client/client-error.ts';
 import { keepalivedConfig } from '../config/keepalived-config.ts';
 import { joinControlPlanes, quorumWarning, untaintControlPlanes } from './control-planes.ts';
 import { JoinToken, kubeadmConfigFile } from './join-token.ts';
 import { nodeSpecsOf } from '../contracts/topology.ts';
-import { FakeNode, listResult, taintedNodes } from '../testing/fake-node.ts';
+import { FakeNode } from '../testing/fake-node.ts';
 import { completeSpec } from '../settings/resolve.ts';
 
 const node = (name: string, isUp = true): FakeNode => Object.assign(new FakeNode(name), { isUp });
@@ -48,13 +49,32 @@ test.each([
   else expect(text).toMatch(message);
 });
 
-test('the taint is removed from the nodes that have it, and a failure to list them is an error', async () => {
-  const [tainted, untainted] = [new FakeNode('m-k8s', () => taintedNodes), new FakeNode('m-k8s', () => listResult())];
-  for (const control of [tainted, untainted]) await untaintControlPlanes(control);
-  expect(tainted.commands.slice(1)).toEqual(['kubectl taint nodes m-k8s node-role.kubernetes.io/control-plane-']);
-  expect(untainted.commands.slice(1)).toEqual([]);
-  const forbidden = new FakeNode('m-k8s', () => ({ code: 1, stderr: 'Forbidden' }));
-  await expect(untaintControlPlanes(forbidden)).rejects.toMatchObject({ code: 'command-failed' });
+const role = 'node-role.kubernetes.io/control-plane';
+
+/** Returns the patches that untaint these nodes. The first patches fail with `failures`. */
+async function patchesOf(items: readonly object[], ...failures: ClientError[]): Promise<readonly unknown[]> {
+  const patches: unknown[] = [];
+  const raw = async <T>(method: string, path: string, body?: unknown): Promise<T> => {
+    if (method === 'GET') return { items } as T;
+    patches.push([path, body]);
+    const failure = failures.shift();
+    return failure === undefined ? ({} as T) : Promise.reject(failure);
+  };
+  await untaintControlPlanes({ raw });
+  return patches;
+}
+
+test('the taint is removed from the nodes that have it, again after a conflict, and other failures are errors', async () => {
+  const nodes = [
+    { metadata: { name: 'm-k8s', resourceVersion: '7' }, spec: { taints: [{ key: role }, { key: 'other' }] } },
+    { metadata: { name: 'w1-k8s' }, spec: {} },
+  ];
+  const patch = ['/api/v1/nodes/m-k8s', { metadata: { resourceVersion: '7' }, spec: { taints: [{ key: 'other' }] } }];
+  expect(await patchesOf(nodes)).toEqual([patch]);
+  expect(await patchesOf(nodes, new ClientError('conflict', 'modified', { status: 409 }))).toEqual([patch, patch]);
+  await expect(patchesOf(nodes, new ClientError('forbidden', 'no', { status: 403 }))).rejects.toMatchObject({
+    code: 'command-failed',
+  });
 });
 
 test('keepalived prefers a node whose API server is ready, and a returning node does not preempt', () => {
@@ -66,11 +86,9 @@ test('keepalived prefers a node whose API server is ready, and a returning node 
 
 test('without workers, the control-plane nodes serve load balancers', async () => {
   const excluded = 'node.kubernetes.io/exclude-from-external-load-balancers';
-  const nodes = listResult(
-    { metadata: { name: 'm-k8s', labels: { 'node-role.kubernetes.io/control-plane': '', [excluded]: '' } }, spec: {} },
+  const nodes = [
+    { metadata: { name: 'm-k8s', labels: { [role]: '', [excluded]: '' } }, spec: {} },
     { metadata: { name: 'w1-k8s', labels: { [excluded]: '' } }, spec: {} },
-  );
-  const control = new FakeNode('m-k8s', () => nodes);
-  await untaintControlPlanes(control);
-  expect(control.commands.slice(1)).toEqual([`kubectl label nodes m-k8s ${excluded}-`]);
+  ];
+  expect(await patchesOf(nodes)).toEqual([['/api/v1/nodes/m-k8s', { metadata: { labels: { [excluded]: null } } }]]);
 });

@@ -1,10 +1,13 @@
 import { must } from '../../base/assert.ts';
+import { errorMessage } from '../../base/errors.ts';
+import type { ApiClient } from '../../client/api-client.ts';
+import { hasCode } from '../../client/client-error.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
 import type { JoinToken } from './join-token.ts';
 import { joinArguments } from './kubeadm-arguments.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import { hostnameOfNode, isControlPlane } from '../contracts/topology.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
-import { listObjects, mustExec } from './node-commands.ts';
 import { hasJoined, kubeadm, type KubeadmOptions } from './run-kubeadm.ts';
 
 /**
@@ -43,17 +46,27 @@ const taint = 'node-role.kubernetes.io/control-plane';
 /** kubeadm sets it on control-plane nodes. Neither the built-in load balancer nor MetalLB uses such a node. */
 const excludedLabel = 'node.kubernetes.io/exclude-from-external-load-balancers';
 
+/** Controllers change the taints of a new node too. */
+const attemptsMax = 10;
+
 /** Lets the control-plane nodes run pods and announce load balancer addresses, for a cluster without workers. */
-export async function untaintControlPlanes(control: ClusterNode): Promise<void> {
-  const fix = `run "kubectl taint nodes --all ${taint}-"`;
-  const nodes = await listObjects<Node>(control, ['nodes'], fix);
-  const namesOf = (test: (node: Node) => boolean | undefined): readonly string[] =>
-    nodes.filter(test).flatMap(({ metadata }) => metadata.name ?? []);
-  const tainted = namesOf(({ spec }) => spec?.taints?.some(({ key }) => key === taint));
-  if (tainted.length > 0) await mustExec(control, ['kubectl', 'taint', 'nodes', ...tainted, `${taint}-`], { fix });
-  const excluded = namesOf(({ metadata: { labels = {} } }) => taint in labels && excludedLabel in labels);
-  if (excluded.length > 0)
-    await mustExec(control, ['kubectl', 'label', 'nodes', ...excluded, `${excludedLabel}-`], {
-      fix: `run "kubectl label nodes --all ${excludedLabel}-"`,
-    });
+export async function untaintControlPlanes(client: Pick<ApiClient, 'raw'>, attempt = 1): Promise<void> {
+  try {
+    const { items } = await client.raw<{ readonly items: readonly Node[] }>('GET', '/api/v1/nodes');
+    for (const { metadata, spec } of items) {
+      const { name, resourceVersion, labels = {} } = metadata;
+      const isTainted = spec?.taints?.some(({ key }) => key === taint) === true;
+      const isExcluded = taint in labels && excludedLabel in labels;
+      const patch = {
+        metadata: { resourceVersion, ...(isExcluded && { labels: { [excludedLabel]: null } }) },
+        ...(isTainted && { spec: { taints: spec.taints?.filter(({ key }) => key !== taint) } }),
+      };
+      if (isTainted || isExcluded)
+        await client.raw('PATCH', `/api/v1/nodes/${name}`, patch, { contentType: 'application/merge-patch+json' });
+    }
+  } catch (cause) {
+    if (hasCode(cause, 'conflict') && attempt < attemptsMax) return untaintControlPlanes(client, attempt + 1);
+    const message = `cannot remove the taint ${taint}: ${errorMessage(cause)}`;
+    throw new ClusterError('command-failed', message, `run "kubectl taint nodes --all ${taint}-"`, { cause });
+  }
 }

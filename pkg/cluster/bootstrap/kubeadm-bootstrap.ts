@@ -80,7 +80,7 @@ export class KubeadmBootstrap extends Bootstrap {
     if (this.workers.length > 0) await options.progress.phase('workers (kubeadm join)', () => workers.finish());
     // Only once, because the user may have restored the taint or deleted the address pool.
     if (await hasFile(control, setupMarker)) return;
-    if (this.workers.length === 0) await untaintControlPlanes(control);
+    if (this.workers.length === 0) await untaintControlPlanes(this.#client);
     await this.#createAddressPool();
   }
 

@@ -1,6 +1,6 @@
 import type { CommandResult } from '../contracts/node.ts';
 import { Progress } from '../contracts/progress.ts';
-import { FakeNode, listResult, taintedNodes } from '../testing/fake-node.ts';
+import { FakeNode, listResult } from '../testing/fake-node.ts';
 import { removeWorkers } from './remove-workers.ts';
 
 function volume(node: string, claim?: string): object {
@@ -13,7 +13,6 @@ function volume(node: string, claim?: string): object {
 async function removal(given: Readonly<Record<string, Partial<CommandResult>>>, left = 1): Promise<readonly string[]> {
   const results: typeof given = {
     'get pv': listResult(volume('w1-k8s', 'other'), volume('w2-k8s'), { spec: {} }),
-    'get nodes': taintedNodes,
     ...given,
   };
   const steps: string[] = [];
@@ -23,13 +22,14 @@ async function removal(given: Readonly<Record<string, Partial<CommandResult>>>, 
     return results[step];
   });
   const powerOff = async ({ name }: { readonly name: string }): Promise<void> => void steps.push(`off ${name}`);
+  const untaint = async (): Promise<void> => void steps.push('untaint');
   const remove = async (): Promise<void> => void steps.push('remove disk');
   const progress = new Progress(
     () => undefined,
     () => 0,
     false,
   );
-  await removeWorkers({ control, workers: [new FakeNode('w2-k8s')], left, powerOff, remove, progress }).catch(
+  await removeWorkers({ control, workers: [new FakeNode('w2-k8s')], left, untaint, powerOff, remove, progress }).catch(
     (err: Error) => steps.push(err.message),
   );
   return steps;
@@ -40,7 +40,7 @@ test('a worker is drained before it is removed', async () => {
 });
 
 test('the control plane is untainted before the last worker is drained', async () => {
-  expect((await removal({}, 0))[1]).toMatch(/^taint nodes/);
+  expect((await removal({}, 0)).slice(0, 3)).toEqual(['untaint', 'get pv', 'drain w2-k8s']);
 });
 
 test('a worker is kept if removing it would lose data or a pod', async () => {

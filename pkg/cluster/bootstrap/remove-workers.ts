@@ -2,7 +2,6 @@ import type { PersistentVolume } from '../../generated/types/core-v1.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import type { Progress } from '../contracts/progress.ts';
-import { untaintControlPlanes } from './control-planes.ts';
 import { listObjects, mustExec } from './node-commands.ts';
 import { hostnameOfNode } from '../contracts/topology.ts';
 
@@ -12,6 +11,8 @@ export interface WorkerRemoval {
   readonly workers: readonly ClusterNode[];
   /** The number of workers that remain. */
   readonly left: number;
+  /** Lets the control-plane nodes run the pods of the last worker. */
+  readonly untaint: () => Promise<void>;
   readonly powerOff: (node: ClusterNode) => Promise<void>;
   /** Deletes a node's disk. It comes last, so that an interrupted removal can be repeated. */
   readonly remove: (node: ClusterNode) => Promise<void>;
@@ -35,11 +36,12 @@ export async function removeWorkers({
   control,
   workers,
   left,
+  untaint,
   powerOff,
   remove,
   progress,
 }: WorkerRemoval): Promise<void> {
-  if (workers.length > 0 && left === 0) await untaintControlPlanes(control);
+  if (workers.length > 0 && left === 0) await untaint();
   for (const worker of workers.toReversed())
     await progress.phase(`${hostnameOfNode(worker)} drained and removed`, async (detail) => {
       const name = hostnameOfNode(worker);

@@ -13,14 +13,15 @@ test('the nodes are listed once, and a watch reports when they are Ready', async
   let hasEnded = false;
   async function* watch(_: unknown, query: unknown, { signal }: { readonly signal: AbortSignal }) {
     expect(query).toEqual({ resourceVersion: '7' });
-    await new Promise<void>((resolve) => void clock.after(3_000, resolve));
+    await new Promise<void>((resolve) => void clock.after(3_010, resolve));
     yield { type: 'MODIFIED', object: node('True') };
     await aborted(signal);
     hasEnded = true;
   }
   const wait = { poll, client: { watch }, clock, detail: () => undefined, boots: new Map() } as unknown as NodeWait;
   const waiting = waitForNodes([{ name: 'w1', readyTimeoutMs: 60_000 } as ClusterNode], wait);
-  for (let second = 0; second < 5; second++) await clock.advanceAsync(1_000);
+  // The wait ends with the event, without another timer.
+  for (let step = 0; step < 303; step++) await clock.advanceAsync(10);
   await waiting;
   expect([poll.mock.calls.length, hasEnded]).toEqual([1, true]);
 });

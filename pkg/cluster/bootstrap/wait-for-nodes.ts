@@ -63,6 +63,7 @@ class NodeFollower {
   readonly #wait: NodeWait;
   #rows: Map<string, NodeRow> | undefined;
   #stop: AbortController | undefined;
+  #changed = new AbortController();
   constructor(wait: NodeWait) {
     this.#wait = wait;
   }
@@ -82,14 +83,22 @@ class NodeFollower {
     const timer = this.#wait.clock.after(watchMs, () => stop.abort());
     try {
       const query = { resourceVersion: metadata?.resourceVersion ?? '' };
-      for await (const { type, object } of this.#wait.client.watch(nodeResource, query, { signal: stop.signal }))
+      for await (const { type, object } of this.#wait.client.watch(nodeResource, query, { signal: stop.signal })) {
         if (type === 'DELETED') rows.delete(object.metadata.name ?? '');
         else if (type !== 'BOOKMARK') rows.set(object.metadata.name ?? '', object as NodeRow);
+        this.#changed.abort();
+      }
     } catch {
       // The next list shows whether the API server is still there.
     }
     timer.cancel();
     this.#rows = undefined;
+  }
+
+  /** Resolves when the watch reports a change, or when it is time to list again. */
+  async changed(): Promise<void> {
+    await sleep(this.#wait.clock, 150, { signal: this.#changed.signal }).catch(() => undefined);
+    this.#changed = new AbortController();
   }
 
   close(): void {
@@ -125,6 +134,6 @@ async function untilReady(nodes: readonly ClusterNode[], follower: NodeFollower,
         `not Ready: ${late.map(hostnameOfNode).join(', ')}: ${problem(first)}`,
         first.kubeletLog,
       );
-    await sleep(clock, 150);
+    await follower.changed();
   }
 }

@@ -6,7 +6,7 @@ import { fetchPackages, missingRelease } from './fetch-packages.ts';
 import { pinnedGroup, type PackageGroup, packageName } from './package-list.ts';
 import { packageSources, withoutRetries, type PackageSources } from './package-sources.ts';
 import { nodejsRecipe, prepareNodejs } from './nodejs.ts';
-import { hasRootfs, installRootfs, hasUsableRootfs } from '../host/rootfs.ts';
+import { hasRootfs, installRootfs, hasUsableRootfs, selectRootfs } from '../host/rootfs.ts';
 import { singleIdFilter } from './single-id-filter.ts';
 import { excludedFiles, missingUnpackTools, unpackPackages } from './unpack-packages.ts';
 import { cacheFiles } from '../state/layout.ts';
@@ -138,10 +138,11 @@ export async function buildRootfs(build: RootfsBuild): Promise<string | undefine
       if (!(err instanceof ClusterError)) throw err;
       if (!isBuilt) return `the nodes keep their earlier packages and Node.js: ${err.message}`;
     }
-  await installRootfs(build.cache, id, async (rootfs) => {
+  const fill = async (rootfs: string): Promise<void> => {
     await addPackages('rootfs', rootfs, build);
     await configure(rootfs);
     await prepareNodejs(rootfs);
-  });
+  };
+  await (isBuilt ? selectRootfs(build.cache, id) : installRootfs(build.cache, id, fill));
   return undefined;
 }

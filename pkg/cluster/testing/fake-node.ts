@@ -54,8 +54,3 @@ export class FakeNode implements ClusterNode {
 export function listResult(...items: readonly object[]): Partial<CommandResult> {
   return { stdout: JSON.stringify({ items }) };
 }
-
-export const taintedNodes = listResult(
-  { metadata: { name: 'm-k8s' }, spec: { taints: [{ key: 'node-role.kubernetes.io/control-plane' }] } },
-  { metadata: { name: 'w1-k8s' }, spec: {} },
-);

@@ -4,6 +4,7 @@ import path from 'node:path';
 import { isDualStack } from '../../config/address-ranges.ts';
 import type { HostMount, EngineHost } from '../../config/cluster-settings.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
+import { finishAll } from '../../host/in-parallel.ts';
 import { checkResult } from '../../host/run-command.ts';
 import type { ClusterNode, NodeDriver } from '../../contracts/node.ts';
 import { checkRemovable, removeClusterFiles, removeEmpty, removePath, requireUnmounted } from '../../host/removal.ts';
@@ -238,23 +239,28 @@ export class NamespaceDriver implements NodeDriver {
         ? dockerImageStore(this.#cache, this.#paths.bin)
         : new ImageStore(cacheFiles.containerd.pathIn(this.#cache));
     const digest = await store.prepareFor(this.#wantedSpecs.map(diskOf), images, progress);
+    const base = { root: store.template, layout: images, digest };
+    const templateOf = restoredTemplates(sandboxFiles.saved.pathIn(this.#paths.root), base);
+    const seedFrom = runtime === 'docker' ? seedDocker : seedImages;
+    const seed = async (node: Pick<NodeSpec, 'name'>): Promise<void> => {
+      if (!isSeeded(diskOf(node))) await seedFrom(await templateOf(node.name), diskOf(node), digest);
+    };
+    const seedControlPlanes = (): Promise<void> => finishAll(this.#specs.filter(isControlPlane).map(seed));
     // Mounts and network settings are applied at boot, so a change restarts the nodes. Their disks are kept.
     const hasOtherMounts = JSON.stringify(mounts) !== JSON.stringify(savedMounts(this.#paths.root));
     const needsRestart = this.network.needsRestart || hasOtherMounts || this.#needsNewerSandbox;
     if (needsRestart && this.#sandboxPid !== undefined) await shutDown();
-    if (this.#sandboxPid === undefined) await this.#startSandbox(images, mounts, progress);
+    if (this.#sandboxPid === undefined)
+      await this.#startSandbox(images, () => this.#createNamespaces(mounts, seedControlPlanes), progress);
     else await this.network.repair(images, progress);
     await sandboxFiles.nodeList.write(this.#paths.root, this.#wantedSpecs);
     const hostLine = `${hostAddressOf(this.#addresses.gateway)} ${hostNames.join(' ')}\n`;
     const hosts = this.#specs.map((node) => `${node.ip} ${hostnameOfNode(node)}\n`).join('') + hostLine;
     await writeStateFile(sandboxFiles.hosts.pathIn(this.#paths.root), hosts);
-    const base = { root: store.template, layout: images, digest };
-    const templateOf = restoredTemplates(sandboxFiles.saved.pathIn(this.#paths.root), base);
-    const seed = runtime === 'docker' ? seedDocker : seedImages;
     const boot = async (node: NamespaceNode): Promise<void> => {
       if (node.isUp) return node.repair(hosts);
       progress(`booting ${hostnameOfNode(node)}`);
-      if (!isSeeded(diskOf(node))) await seed(await templateOf(node.name), diskOf(node), digest);
+      await seed(node);
       await node.powerOn();
     };
     const start = (node: NamespaceNode): Promise<void> => boot(node).then(() => node.addCniPlugins(plugins));
@@ -290,13 +296,17 @@ export class NamespaceDriver implements NodeDriver {
       );
   }
 
-  async #startSandbox(images: string, mounts: readonly HostMount[], progress: (detail: string) => void): Promise<void> {
+  async #startSandbox(
+    images: string,
+    createNamespaces: () => Promise<void>,
+    progress: (detail: string) => void,
+  ): Promise<void> {
     progress('starting the sandbox');
     // Written first, because it marks the directory as the cluster's.
     await sandboxFiles.hostPort.write(this.#paths.root, this.hostPort);
     await removeUnusedRootfs(this.#cache);
     try {
-      await this.network.start(images, () => this.#createNamespaces(mounts));
+      await this.network.start(images, createNamespaces);
     } catch (err) {
       // Otherwise the next call would mistake the partly started sandbox for a working one.
       await this.#powerOff();
@@ -304,14 +314,15 @@ export class NamespaceDriver implements NodeDriver {
     }
   }
 
-  async #createNamespaces(mounts: readonly HostMount[]): Promise<void> {
+  /** `meanwhile` may write to the nodes' disks. */
+  async #createNamespaces(mounts: readonly HostMount[], meanwhile: () => Promise<void>): Promise<void> {
     const { root } = this.#paths;
     if (this.quick !== undefined) await sandboxFiles.quickFlags.write(root, this.quick);
     if (!this.exists) await sandboxFiles.creationFlags.write(root, []);
     await sandboxFiles.runtime.write(root, this.runtime);
     await sandboxFiles.mounts.write(root, mounts);
     await sandboxFiles.nodeList.write(root, this.#specs);
-    await bootSandbox(this.#paths, this.#addresses);
+    await finishAll([bootSandbox(this.#paths, this.#addresses), meanwhile()]);
   }
 
   /** The administrator's kubeconfig on the control plane node, at a path that processes in the sandbox can read. */
