@@ -43,7 +43,7 @@ async function copyTools(rootfs: string, target: string): Promise<void> {
 /** Returns the digests of the layers, the largest first. */
 async function extractLayers(layout: OciLayout, target: string): Promise<readonly string[]> {
   const all = (await layout.refs()).flatMap((image) => layout.layersOf(image)).map(({ descriptor }) => descriptor);
-  const digests = new Set(all.sort((a, b) => b.size - a.size).map(({ digest }) => digest));
+  const digests = new Set(all.sort((a, b) => (b.size ?? 0) - (a.size ?? 0)).map(({ digest }) => digest));
   for (const digest of digests) {
     const cwd = blobFile(target, digest);
     await mkdir(cwd);

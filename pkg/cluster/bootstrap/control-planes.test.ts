@@ -71,8 +71,13 @@ test('the taint is removed from the nodes that have it, again after a conflict, 
   ];
   const patch = ['/api/v1/nodes/m-k8s', { metadata: { resourceVersion: '7' }, spec: { taints: [{ key: 'other' }] } }];
   expect(await patchesOf(nodes)).toEqual([patch]);
-  expect(await patchesOf(nodes, new ClientError('conflict', 'modified', { status: 409 }))).toEqual([patch, patch]);
-  await expect(patchesOf(nodes, new ClientError('forbidden', 'no', { status: 403 }))).rejects.toMatchObject({
+  expect(await patchesOf(nodes, new ClientError('conflict', 'modified', { status: 409, reason: 'Conflict' }))).toEqual([
+    patch,
+    patch,
+  ]);
+  await expect(
+    patchesOf(nodes, new ClientError('forbidden', 'no', { status: 403, reason: 'Forbidden' })),
+  ).rejects.toMatchObject({
     code: 'command-failed',
   });
 });
