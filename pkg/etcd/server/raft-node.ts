@@ -79,6 +79,8 @@ export class RaftNode {
   #syncing: Promise<void> | undefined;
   /** The last turn has advanced the commit index, which must be announced to the followers. */
   #announcementDue = false;
+  /** An immediate election was requested. It cannot begin until the configuration changes in the log are applied. */
+  #isElectionDue = false;
   /** Set by `stop` and by a failure: nothing is sent, written or applied any more. */
   #stopped = false;
   /** The status that was last reported to the listener. */
@@ -129,6 +131,7 @@ export class RaftNode {
     return this.#change((raft) => raft.transferLeader(to));
   }
   hastenElection(ticks: number): void {
+    this.#isElectionDue = ticks === 0;
     this.#change((raft) => raft.hastenElection(ticks));
   }
   reportGone(member: MemberId): boolean {
@@ -238,6 +241,10 @@ export class RaftNode {
       for (const read of ready.readStates) this.#options.listener.respondToRead(read);
       for (const entry of ready.committed) this.#toApply.push(entry);
       if (!this.#applyUntil(sliceEndMs)) break;
+      if (this.#isElectionDue && ready.committed.length > 0) {
+        this.#isElectionDue = false;
+        this.#raft.hastenElection(0);
+      }
       if (!mayPersist && ready.messages.length === 0 && ready.committed.length === 0 && ready.readStates.length === 0)
         break;
     }
