@@ -82,6 +82,8 @@ export interface WaitOptions {
 }
 
 const patienceMs = 10_000;
+/** A server that is about to be ready takes this long to respond, even on a fast host. */
+const startingMs = 300;
 
 /**
  * Retries until `attempt` returns a value. On timeout, the error names `what` and the last failure. A KubeadmError or
@@ -111,7 +113,8 @@ export async function waitFor<T>(
       onProgress?.(`still waiting for ${what}${cause === undefined ? '' : `: ${explain(cause)}`}`);
       reportAtMs = nowMs + 3 * patienceMs;
     }
-    await sleep(clock, Math.max(intervalMs, pollDelayMs(nowMs - attemptMs)));
+    const tookMs = nowMs - attemptMs;
+    await sleep(clock, Math.max(intervalMs, tookMs < startingMs ? 0 : pollDelayMs(tookMs)));
   }
 }
 
