@@ -1,3 +1,4 @@
+import { configDefaults } from '../../pkg/api/componentconfig/kubelet-defaults.ts';
 import { readEmulatedVersion } from '../../pkg/api/features/emulated-version.ts';
 import { applyMergePatch } from '../../pkg/api/patch/merge-patch.ts';
 import { readDuration } from '../../pkg/base/duration.ts';
@@ -5,7 +6,6 @@ import { limitProblem } from '../../pkg/base/flags/check-flags.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../pkg/base/json.ts';
 import { OptionError, type Options } from '../../pkg/base/options.ts';
 import { KubeletError } from '../../pkg/kubelet/contracts/kubelet-error.ts';
-import { configDefaults } from '../../pkg/kubelet/settings/config-defaults.ts';
 import { fieldsWithoutEffect } from '../../pkg/kubelet/settings/config-fields.ts';
 import { settingsFrom, type KubeletSettings } from '../../pkg/kubelet/settings/config.ts';
 import { fieldFlags } from './field-flags.ts';

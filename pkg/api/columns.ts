@@ -1,4 +1,4 @@
-import { isJsonNumber, type JsonObject } from '../base/json.ts';
+import { isJsonNumber, type JsonObject, textOrEmpty } from '../base/json.ts';
 import { type Cell, type TableColumn, type KindBehavior, type TableRow, at } from './behavior.ts';
 import { ageOf, formatTime, parseTime } from './meta/time.ts';
 
@@ -47,8 +47,7 @@ export function age(object: JsonObject, nowMs: number): string {
 }
 
 export function stringAt(object: JsonObject, ...path: readonly (string | number)[]): string {
-  const value = at(object, ...path);
-  return typeof value === 'string' ? value : '';
+  return textOrEmpty(at(object, ...path));
 }
 
 export function numberAt(object: JsonObject, ...path: readonly (string | number)[]): number {

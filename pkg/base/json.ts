@@ -27,3 +27,15 @@ export function parseJsonObject(text: string): JsonObject | undefined {
   const value = attempt((): unknown => JSON.parse(text));
   return isJsonObject(value) ? value : undefined;
 }
+
+export function textOrEmpty(value: unknown): string {
+  return typeof value === 'string' ? value : '';
+}
+
+export function textsOf(value: unknown): readonly string[] {
+  return Array.isArray(value) ? value.filter((item): item is string => typeof item === 'string') : [];
+}
+
+export function objectOrEmpty(value: unknown): JsonObject {
+  return isJsonObject(value) ? value : {};
+}

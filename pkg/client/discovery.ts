@@ -1,3 +1,6 @@
+import { textsOf } from '../base/json.ts';
+import type { APIGroupDiscoveryList } from '../generated/types/apidiscovery-v2.ts';
+import type { APIResource, APIResourceList, APIGroupList, APIVersions } from '../generated/types/meta-v1.ts';
 import type { ApiClient, RequestOptions } from './api-client.ts';
 import type { Resource } from './resource.ts';
 
@@ -17,37 +20,15 @@ export interface Discovered {
   readonly failed: readonly string[];
 }
 
-interface AggregatedList {
-  readonly items?: readonly {
-    readonly metadata?: { readonly name?: string };
-    readonly versions?: readonly {
-      readonly version: string;
-      readonly freshness?: string;
-      readonly resources?: readonly {
-        readonly resource: string;
-        readonly responseKind?: { readonly kind?: string };
-        readonly scope: string;
-        readonly verbs?: readonly string[];
-      }[];
-    }[];
-  }[];
-}
-interface GroupList {
-  readonly groups: readonly { readonly name: string; readonly versions: readonly { readonly version: string }[] }[];
-}
-interface ResourceList {
-  readonly resources: readonly {
-    readonly name: string;
-    readonly kind: string;
-    readonly namespaced: boolean;
-    readonly verbs: readonly string[];
-  }[];
-}
+/** The response at /api or /apis, with or without aggregated discovery. */
+type DiscoveryRoot = Partial<
+  Pick<APIGroupDiscoveryList, 'items'> & Pick<APIGroupList, 'groups'> & Pick<APIVersions, 'versions'>
+>;
 
 interface VersionRow {
   readonly group: string;
   readonly version: string;
-  readonly resources: ResourceList['resources'] | undefined;
+  readonly resources: readonly Pick<APIResource, 'name' | 'kind' | 'namespaced' | 'verbs'>[] | undefined;
 }
 
 const aggregated = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,application/json';
@@ -62,12 +43,7 @@ export async function discoverResources(
 ): Promise<Discovered> {
   const roots = await Promise.all(
     ['/api', '/apis'].map((path) =>
-      client.raw<AggregatedList & Partial<GroupList> & { readonly versions?: readonly string[] }>(
-        'GET',
-        path,
-        undefined,
-        { ...options, accept: aggregated },
-      ),
+      client.raw<DiscoveryRoot>('GET', path, undefined, { ...options, accept: aggregated }),
     ),
   );
   const rows: VersionRow[] = [];
@@ -101,7 +77,7 @@ export async function discoverResources(
         plural: name,
         kind,
         namespaced,
-        verbs,
+        verbs: textsOf(verbs),
         preferred: !seen.has(`${group}/${name}`),
       });
       seen.add(`${group}/${name}`);
@@ -115,7 +91,7 @@ export async function discoverResources(
   };
 }
 
-function fromAggregated(list: AggregatedList): readonly VersionRow[] {
+function fromAggregated(list: DiscoveryRoot): readonly VersionRow[] {
   return (list.items ?? []).flatMap((item) =>
     (item.versions ?? []).map(
       (entry): VersionRow => ({
@@ -143,7 +119,7 @@ async function fetchVersions(
   return Promise.all(
     versions.map(async ([group, version]): Promise<VersionRow> => {
       const path = group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
-      const list = await client.raw<ResourceList>('GET', path, undefined, options).catch(() => undefined);
+      const list = await client.raw<APIResourceList>('GET', path, undefined, options).catch(() => undefined);
       return { group, version, resources: list?.resources };
     }),
   );

@@ -5,15 +5,9 @@ import { nodeOutgoing } from '../apiserver/outgoing/node-outgoing.ts';
 import { readUpgrade } from '../apiserver/streams/upgrade.ts';
 import type { ContainerStatusResponse, ExecResponse } from '../generated/grpc/cri.ts';
 import { readLog } from '../kubelet/logs/log-reader.ts';
+import type { ExecStreams } from '../cri/client/cri-client.ts';
 import { needArguments } from './inspect.ts';
 import type { RuntimeConnection } from './runtime.ts';
-
-interface Streams {
-  readonly stdin: boolean;
-  readonly stdout: boolean;
-  readonly stderr: boolean;
-  readonly tty: boolean;
-}
 
 export async function execute(options: Options, runtime: RuntimeConnection): Promise<void> {
   const [id, ...command] = needArguments(options, 'container ID and command');
@@ -47,7 +41,7 @@ export function exitCode(text: string): number {
 }
 
 /** Connects this terminal to the runtime's streaming server until the command exits, and returns its exit code. */
-async function connect(url: string, streams: Streams): Promise<number> {
+async function connect(url: string, streams: ExecStreams): Promise<number> {
   const headers = {
     connection: 'Upgrade',
     upgrade: 'SPDY/3.1',
@@ -78,7 +72,7 @@ async function connect(url: string, streams: Streams): Promise<number> {
 
 function join(
   { socket, head }: Extract<Awaited<ReturnType<typeof readUpgrade>>, { readonly kind: 'upgraded' }>,
-  streams: Streams,
+  streams: ExecStreams,
   resolve: (status: string) => void,
   reject: (cause: Error) => void,
 ): void {

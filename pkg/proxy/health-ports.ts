@@ -2,7 +2,7 @@ import { createServer, type Server, type ServerResponse } from 'node:http';
 import { errorMessage } from '../base/errors.ts';
 import { endStalledClients, httpLimits } from '../base/http/http-limits.ts';
 import { serveInOrder } from '../base/http/http-order.ts';
-import { listen } from '../base/http/listen.ts';
+import { closeServer, listen } from '../base/http/listen.ts';
 import type { Logger } from '../base/log.ts';
 
 /** The number of backends that a Service has on this node. */
@@ -62,15 +62,7 @@ export class HealthPorts {
 
   async #close(port: number, servers: readonly Server[]): Promise<void> {
     this.#open.delete(port);
-    await Promise.all(
-      servers.map(
-        (server) =>
-          new Promise<void>((resolve) => {
-            server.close(() => resolve());
-            server.closeAllConnections();
-          }),
-      ),
-    );
+    await Promise.all(servers.map(closeServer));
   }
 
   #respond(port: number, response: ServerResponse): void {

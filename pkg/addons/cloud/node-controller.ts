@@ -1,3 +1,4 @@
+import { isConditionTrue } from '../../api/meta/conditions.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import { WorkQueue } from '../../base/workqueue.ts';
 import { ignoreCodes } from '../../client/client-error.ts';
@@ -73,5 +74,5 @@ function isWaiting({ spec }: Persisted<Node>): boolean {
 }
 
 function isReady({ status }: Persisted<Node>): boolean {
-  return status.conditions?.some(({ type, status: is }) => type === 'Ready' && is === 'True') === true;
+  return isConditionTrue(status.conditions, 'Ready');
 }

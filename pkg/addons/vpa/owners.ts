@@ -13,7 +13,8 @@ import {
   statefulSets,
 } from '../../client/resources.ts';
 import type { OwnerReference } from '../../generated/types/meta-v1.ts';
-import type { TargetReference, VerticalPodAutoscaler } from './types.ts';
+import type { CrossVersionObjectReference } from '../../generated/types/autoscaling-v1.ts';
+import type { VerticalPodAutoscaler } from './types.ts';
 
 type Owner = Pick<OwnerReference, 'apiVersion' | 'kind' | 'name'>;
 
@@ -33,7 +34,7 @@ const remembered = 10_000;
 export function workloadOf({
   apiVersion = '',
   kind,
-}: Pick<TargetReference, 'apiVersion' | 'kind'>): Resource | undefined {
+}: Pick<CrossVersionObjectReference, 'apiVersion' | 'kind'>): Resource | undefined {
   return workloads.find((row) => row.kind === kind && (apiVersion === '' || apiVersionOf(row) === apiVersion));
 }
 
@@ -63,7 +64,7 @@ export class Owners {
 
   /** Returns upstream's message for why a target cannot have recommendations, or undefined. */
   async faultOf(
-    { kind, name, apiVersion = '' }: TargetReference,
+    { kind, name, apiVersion = '' }: CrossVersionObjectReference,
     namespace: string,
     options: RequestOptions,
   ): Promise<string | undefined> {
@@ -93,7 +94,7 @@ export function autoscalerOf(
     );
 }
 
-export function isTarget({ apiVersion = '', kind, name }: TargetReference, owner: Owner): boolean {
+export function isTarget({ apiVersion = '', kind, name }: CrossVersionObjectReference, owner: Owner): boolean {
   return (
     kind === owner.kind &&
     name === owner.name &&

@@ -1,5 +1,7 @@
 import type { Resource } from '../../client/resource.ts';
 import type { ObjectMeta } from '../../generated/types/meta-v1.ts';
+import type { CrossVersionObjectReference } from '../../generated/types/autoscaling-v1.ts';
+import type { ConditionLike } from '../../api/meta/conditions.ts';
 
 /** Quantities by resource name, as users write them. */
 export type Quantities = Readonly<Record<string, string | number>>;
@@ -34,12 +36,6 @@ export interface UpdatePolicy {
   readonly evictionRequirements?: readonly EvictionRequirement[];
 }
 
-export interface TargetReference {
-  readonly apiVersion?: string;
-  readonly kind: string;
-  readonly name: string;
-}
-
 export interface ContainerRecommendation {
   readonly containerName: string;
   readonly lowerBound?: Quantities;
@@ -48,16 +44,8 @@ export interface ContainerRecommendation {
   readonly upperBound?: Quantities;
 }
 
-export interface AutoscalerCondition {
-  readonly type: string;
-  readonly status: string;
-  readonly lastTransitionTime?: string;
-  readonly reason?: string;
-  readonly message?: string;
-}
-
 export interface AutoscalerStatus {
-  readonly conditions?: readonly AutoscalerCondition[];
+  readonly conditions?: readonly ConditionLike[];
   readonly observedGeneration?: number;
   readonly recommendation?: { readonly containerRecommendations?: readonly ContainerRecommendation[] };
 }
@@ -67,7 +55,7 @@ export interface VerticalPodAutoscaler {
   readonly kind: 'VerticalPodAutoscaler';
   readonly metadata: ObjectMeta;
   readonly spec: {
-    readonly targetRef?: TargetReference;
+    readonly targetRef?: CrossVersionObjectReference;
     readonly updatePolicy?: UpdatePolicy;
     readonly resourcePolicy?: { readonly containerPolicies?: readonly ContainerPolicy[] };
     readonly recommenders?: readonly { readonly name: string }[];

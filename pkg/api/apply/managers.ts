@@ -3,7 +3,7 @@
  * updates, version, so a client that both applies and updates is two managers.
  */
 import { BoundedCache } from '../../base/collections/bounded-cache.ts';
-import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
+import { isJsonObject, type JsonObject, type JsonValue, textOrEmpty } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { parseTime } from '../meta/time.ts';
 import { hasNoFields, union, type FieldSet } from './field-set.ts';
@@ -58,8 +58,6 @@ export function managerId({ manager, operation, apiVersion, subresource }: Manag
   return id;
 }
 
-const text = (value: JsonValue | undefined): string => (typeof value === 'string' ? value : '');
-
 /** Returns undefined when the entries are not valid managed fields. */
 export function decodeManagers(entries: JsonValue | undefined): Managers | undefined {
   const managers = new Map<string, Ownership>();
@@ -76,12 +74,12 @@ export function decodeManagers(entries: JsonValue | undefined): Managers | undef
     )
       return undefined;
     const name = {
-      manager: text(entry['manager']),
+      manager: textOrEmpty(entry['manager']),
       operation,
       apiVersion: operation === 'Apply' ? '' : apiVersion,
-      subresource: text(entry['subresource']),
+      subresource: textOrEmpty(entry['subresource']),
     } as const;
-    const time = text(entry['time']);
+    const time = textOrEmpty(entry['time']);
     const owned = isJsonObject(fieldsV1) ? fieldsV1 : {};
     const fields = parseFields(owned);
     if (fields === undefined) return undefined;

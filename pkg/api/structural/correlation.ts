@@ -1,10 +1,9 @@
 /** Matches the values of an update with the old ones, for transition rules and for ratcheting. */
-import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
+import { isJsonObject, type JsonObject, type JsonValue, textsOf } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { sameJson } from '../../base/same-json.ts';
 import { spend } from '../../base/work.ts';
 import { keysOf, memberOf, asMap } from '../apply/values.ts';
-import { textsOf } from './schema.ts';
 
 /** An old value and its schema. */
 export interface Correlated {

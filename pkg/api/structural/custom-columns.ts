@@ -1,12 +1,11 @@
 /** The table of a custom kind: Name, then the columns of its CRD, or Age when it defines none. */
-import { isJsonNumber, type JsonObject, type JsonValue } from '../../base/json.ts';
+import { isJsonNumber, type JsonObject, type JsonValue, textOrEmpty } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { formatDouble } from '../../cel/value/text.ts';
 import type { Cell, KindBehavior, TableColumn } from '../behavior.ts';
 import { columnsOf, nameOf } from '../columns.ts';
 import { humanDuration, parseTime } from '../meta/time.ts';
 import { parseJsonPath, pathStepsMax, type JsonPath } from '../jsonpath/json-path.ts';
-import { textOrEmpty } from './schema.ts';
 import { JsonPathSyntaxError } from '../jsonpath/parse.ts';
 
 interface CustomColumn extends TableColumn {

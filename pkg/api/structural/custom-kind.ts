@@ -1,5 +1,5 @@
 /** The behavior of a custom kind in one version, derived from its CRD. Callers use it like that of a built-in kind. */
-import type { JsonObject, JsonValue } from '../../base/json.ts';
+import { type JsonObject, type JsonValue, textsOf } from '../../base/json.ts';
 import type { FieldError, KindBehavior } from '../behavior.ts';
 import { invalid } from '../field-errors.ts';
 import { metadataOf } from '../meta/accessors.ts';
@@ -13,7 +13,7 @@ import { setSchemaDefaults } from './defaulting.ts';
 import { embeddedErrors } from './embedded.ts';
 import { listTypeErrors } from './list-types.ts';
 import { scaleErrors, valueAt, type ScalePaths } from './scale.ts';
-import { textsOf, type StructuralSchema } from './schema.ts';
+import { type StructuralSchema } from './schema.ts';
 import { valueErrors } from './validate-value.ts';
 import { runSliced, type Sliced } from '../../base/work.ts';
 

@@ -4,10 +4,9 @@
  */
 import { readSchemaDuration } from '../../base/duration.ts';
 import { ipFamily, parseIp } from '../../base/ip-address.ts';
-import type { JsonObject } from '../../base/json.ts';
+import { type JsonObject, textOrEmpty } from '../../base/json.ts';
 import { checkDns1123Label, checkDns1123Subdomain } from '../names.ts';
 import { parseCidr, withoutLeadingZeros } from '../addresses.ts';
-import { textOrEmpty } from './schema.ts';
 import { parseRequestUri, UrlParseError } from '../../cel/library/url-parts.ts';
 
 type Check = (text: string) => boolean;

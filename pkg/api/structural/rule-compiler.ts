@@ -6,8 +6,7 @@ import type { Program } from '../../cel/program.ts';
 import { cardinalityMax, schemaTypeOf } from '../../cel/schema/schema-type.ts';
 import type { CelSchema as CelSchema } from '../../cel/schema/cel-schema.ts';
 import { optionalOf, type CelType } from '../../cel/types.ts';
-import { jsonObjects, type JsonObject } from '../../base/json.ts';
-import { textOrEmpty } from './schema.ts';
+import { jsonObjects, type JsonObject, textOrEmpty } from '../../base/json.ts';
 import { runSliced, shouldYield, spend, type Sliced } from '../../base/work.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 

@@ -5,7 +5,7 @@
  *   structuralOf({type: 'object', properties: {spec: {type: 'object'}}})
  *     -> {type: 'object', properties: Map {spec -> ...}, ...}
  */
-import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
+import { isJsonObject, type JsonObject, type JsonValue, textOrEmpty, textsOf } from '../../base/json.ts';
 
 export interface StructuralSchema {
   /** '' when the schema has no type. */
@@ -61,14 +61,6 @@ export function membersOf(value: JsonValue | undefined): readonly (readonly [str
   return Object.entries(value)
     .filter((entry): entry is [string, JsonObject] => isJsonObject(entry[1]))
     .sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0));
-}
-
-export function textOrEmpty(value: unknown): string {
-  return typeof value === 'string' ? value : '';
-}
-
-export function textsOf(value: unknown): readonly string[] {
-  return Array.isArray(value) ? value.filter((item): item is string => typeof item === 'string') : [];
 }
 
 /** Reports whether `found` is true for the schema or one below it. */

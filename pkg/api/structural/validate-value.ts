@@ -4,13 +4,21 @@
  */
 import { compilePattern, spendOnMatch } from '../../cel/safe-pattern.ts';
 import { codePointCount } from '../../cel/value/text.ts';
-import { isJsonNumber, isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../base/json.ts';
+import {
+  isJsonNumber,
+  isJsonObject,
+  jsonObjects,
+  type JsonObject,
+  type JsonValue,
+  textOrEmpty,
+  textsOf,
+} from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import type { FieldError } from '../behavior.ts';
 import { countedError, invalid, notSupported, required, tooLong, tooMany } from '../field-errors.ts';
 import { hasFormat, isFormatKnown } from './formats.ts';
 import { numberProblems } from './number-limits.ts';
-import { membersOf, textOrEmpty, textsOf } from './schema.ts';
+import { membersOf } from './schema.ts';
 import { sameJson } from '../../base/same-json.ts';
 import { spend } from '../../base/work.ts';
 import { correlatedItems, correlatedMember, isUnchanged, type Correlated } from './correlation.ts';

@@ -1,11 +1,10 @@
-import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../base/json.ts';
+import { isJsonObject, jsonObjects, type JsonObject, type JsonValue, textsOf } from '../../base/json.ts';
 import { CodedError, errorMessage } from '../../base/errors.ts';
 import { readUsers, type ClientCredentials } from '../outgoing/kubeconfig.ts';
 import type { EventLimit, EventLimitType } from './event-rate-limit.ts';
 import type { LimitedResource } from './limited-resources.ts';
 import type { LevelsByMode, PodSecurityLevel } from './pod-security-policy.ts';
 import type { TolerationRestriction } from './pod-tolerations.ts';
-import { textsOf } from '../../api/structural/schema.ts';
 import { configShapeProblem } from './config-shapes.ts';
 
 /** The contents of --admission-control-config-file by plugin. Absent: the defaults of the plugin. */

@@ -2,13 +2,12 @@ import { at } from '../../api/behavior.ts';
 import { isSidecar } from '../../api/pod.ts';
 import { compareQuantities, quantityToInteger, quantityToMilli } from '../../api/quantity.ts';
 import { podRequests } from '../../api/resources.ts';
-import { isJsonObject, type JsonObject } from '../../base/json.ts';
+import { isJsonObject, type JsonObject, textsOf } from '../../base/json.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { type ServerDeps } from '../contracts/server-deps.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../contracts/admission-plugin.ts';
 import { forResource, podOf, forbid } from './plugin.ts';
-import { textsOf } from '../../api/structural/schema.ts';
 import { withMetadata } from '../../api/strategy.ts';
 import { sameMeaning } from '../../api/same-meaning.ts';
 

@@ -4,11 +4,10 @@ import {
   type Labels,
   type Requirement,
 } from '../../api/selectors/label-selector.ts';
-import { at } from '../../api/behavior.ts';
-import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../base/json.ts';
+import { isJsonObject, jsonObjects, type JsonObject, type JsonValue, textsOf } from '../../base/json.ts';
 import type { LabelSelector } from '../../generated/types/meta-v1.ts';
+import { labelsOf } from '../contracts/object-meta.ts';
 import type { ReviewedRequest, ReviewedResource } from './reviewed-request.ts';
-import { textsOf } from '../../api/structural/schema.ts';
 
 /** The requests that a webhook or policy applies to, parsed for matching. */
 export interface Criteria {
@@ -151,9 +150,4 @@ async function namespaceMatches(
   if (resource === 'namespaces' && subresource === '' && (operation === 'CREATE' || operation === 'UPDATE'))
     return matchesLabels(wanted, labelsOf(object));
   return matchesLabels(wanted, labelsOf(await subject.namespace(namespace)));
-}
-
-function labelsOf(object: JsonObject | undefined): Labels {
-  const labels = at(object, 'metadata', 'labels');
-  return isJsonObject(labels) ? (labels as Labels) : {};
 }

@@ -4,6 +4,7 @@ import { errorMessage } from '../../base/errors.ts';
 import { isJsonObject, jsonObjects, type JsonObject } from '../../base/json.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../contracts/admission-plugin.ts';
 import type { Authorizer } from '../contracts/authorizer.ts';
+import { labelsOf } from '../contracts/object-meta.ts';
 import { type ServerDeps } from '../contracts/server-deps.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import { notFound, resourceName } from '../contracts/api-error.ts';
@@ -198,11 +199,6 @@ function nodeProblem(node: string, attributes: AdmissionAttributes): string | un
 
 function emptyAsAbsent(value: JsonObject[string]): JsonObject[string] {
   return Array.isArray(value) && value.length === 0 ? undefined : (value ?? undefined);
-}
-
-function labelsOf(object: JsonObject | undefined): Readonly<Record<string, unknown>> {
-  const labels = at(object, 'metadata', 'labels');
-  return isJsonObject(labels) ? labels : {};
 }
 
 function leaseProblem(node: string, attributes: AdmissionAttributes): string | undefined {

@@ -1,10 +1,9 @@
 import { at } from '../../api/behavior.ts';
-import { jsonObjects, type JsonObject } from '../../base/json.ts';
+import { jsonObjects, type JsonObject, textsOf } from '../../base/json.ts';
 import { type ServerDeps } from '../contracts/server-deps.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import type { AdmissionAttributes } from '../contracts/admission-plugin.ts';
 import type { Authorizer } from '../contracts/authorizer.ts';
-import { textsOf } from '../../api/structural/schema.ts';
 
 type Deps = Pick<ServerDeps, 'storage'>;
 

@@ -2,6 +2,7 @@ import { at } from '../../api/behavior.ts';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../contracts/admission-plugin.ts';
+import { labelsOf } from '../contracts/object-meta.ts';
 import { type ServerDeps } from '../contracts/server-deps.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import { invalidObject } from '../contracts/api-error.ts';
@@ -182,11 +183,6 @@ export class PodSecurity implements AdmissionPlugin {
     });
     for (const line of lines.sort()) attributes.warn(line);
   }
-}
-
-function labelsOf(object: JsonObject | undefined): Readonly<Record<string, string>> {
-  const labels = at(object, 'metadata', 'labels');
-  return isJsonObject(labels) ? (labels as Readonly<Record<string, string>>) : {};
 }
 
 function ownerUid(object: JsonObject): string | undefined {

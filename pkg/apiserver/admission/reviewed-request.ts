@@ -4,6 +4,7 @@ import { at } from '../../api/behavior.ts';
 import { valueAt, withValueAt } from '../../api/structural/scale.ts';
 import { getOrCompute } from '../../base/collections/get-or-compute.ts';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
+import type { GroupVersionKind } from '../../generated/types/meta-v1.ts';
 import type { AdmissionAttributes } from '../contracts/admission-plugin.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import { internalError, notFound, resourceName } from '../contracts/api-error.ts';
@@ -16,12 +17,6 @@ import { typeNameOf } from '../../api/codec/find-type.ts';
 import { userInfo } from '../contracts/user.ts';
 import type { Storage } from '../storage/storage.ts';
 import { scaleOf } from '../objects/scale-of.ts';
-
-export interface KindName {
-  readonly group: string;
-  readonly version: string;
-  readonly kind: string;
-}
 
 /** The resource that a request is evaluated as: its own, or an equivalent version that a rule lists. */
 export interface ReviewedResource {
@@ -88,7 +83,7 @@ export class ReviewedRequest {
   }
 
   /** Returns the kind of the object under review: subresources have kinds of their own. */
-  kindOf({ group, version, served }: ReviewedResource): KindName {
+  kindOf({ group, version, served }: ReviewedResource): GroupVersionKind {
     const { subresource } = this.attributes;
     const row = served === undefined || subresource === '' ? undefined : subresourceRow(served, subresource);
     const kind = row?.kind ?? served?.kind ?? this.attributes.kind;
@@ -171,7 +166,7 @@ export class ReviewedRequest {
     return setDefaults(served, served.custom === undefined ? toStored(served, back) : back);
   }
 
-  #decoded({ group, version, kind }: KindName, patched: JsonObject): JsonObject {
+  #decoded({ group, version, kind }: GroupVersionKind, patched: JsonObject): JsonObject {
     const typeName = typeNameOf(group, version, kind);
     return typeName === undefined
       ? patched
@@ -222,7 +217,7 @@ function withReplicas(object: JsonObject, scale: JsonObject, served: ServedResou
     : { ...object, spec: { ...(isJsonObject(object['spec']) ? object['spec'] : {}), replicas } };
 }
 
-function kindObject({ group, version, kind }: KindName): JsonObject {
+function kindObject({ group, version, kind }: GroupVersionKind): JsonObject {
   return { group, version, kind };
 }
 

@@ -1,12 +1,11 @@
 import { at } from '../../api/behavior.ts';
 import { defaultClass, ingressClassMarkers, storageClassMarkers } from '../../api/default-class.ts';
 import { compareQuantities } from '../../api/quantity.ts';
-import type { JsonObject } from '../../base/json.ts';
+import { type JsonObject, textsOf } from '../../base/json.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../contracts/admission-plugin.ts';
 import { type ServerDeps } from '../contracts/server-deps.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import { forResource, forbid } from './plugin.ts';
-import { textsOf } from '../../api/structural/schema.ts';
 import { withMetadata, withSpec } from '../../api/strategy.ts';
 
 type Deps = Pick<ServerDeps, 'storage'>;

@@ -1,4 +1,4 @@
-import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../base/json.ts';
+import { isJsonObject, jsonObjects, type JsonObject, type JsonValue, textOrEmpty } from '../../base/json.ts';
 import type { ClaimExpression, ClaimMappings, ClaimSource, ValidationRule } from './claim-mappings.ts';
 import type { OidcIssuer } from './oidc.ts';
 import { shapeProblem, type FileShape } from '../../api/file-shape.ts';
@@ -42,10 +42,6 @@ export class AuthenticationFileError extends Error {
 
 function bad(path: string, cause: string): AuthenticationFileError {
   return new AuthenticationFileError(`authentication configuration: ${path}: ${cause}`);
-}
-
-function text(value: JsonValue | undefined): string {
-  return typeof value === 'string' ? value : '';
 }
 
 const prefixedShape: FileShape = { claim: 'string', prefix: 'string', expression: 'string' };
@@ -108,22 +104,22 @@ function readAnonymous(value: JsonValue | undefined): AuthenticationFile['anonym
   }
   return {
     enabled: true,
-    ...(conditions.length === 0 ? {} : { paths: conditions.map((condition) => text(condition['path'])) }),
+    ...(conditions.length === 0 ? {} : { paths: conditions.map((condition) => textOrEmpty(condition['path'])) }),
   };
 }
 
 function readIssuer(row: JsonObject, path: string, compile: CompileExpression): OidcIssuer {
   const issuer = isJsonObject(row['issuer']) ? row['issuer'] : {};
-  const url = text(issuer['url']);
+  const url = textOrEmpty(issuer['url']);
   checkUrl(url, `${path}.issuer.url`);
-  const discoveryUrl = text(issuer['discoveryURL']);
+  const discoveryUrl = textOrEmpty(issuer['discoveryURL']);
   if (discoveryUrl !== '') checkUrl(discoveryUrl, `${path}.issuer.discoveryURL`);
   if (discoveryUrl === url)
     throw bad(`${path}.issuer.discoveryURL`, 'Invalid value: discoveryURL must be different from URL');
   if (issuer['egressSelectorType'] !== undefined)
     throw bad(`${path}.issuer.egressSelectorType`, 'egress selection is not supported');
   const audiences = Array.isArray(issuer['audiences'])
-    ? issuer['audiences'].map((audience) => text(audience as JsonValue))
+    ? issuer['audiences'].map((audience) => textOrEmpty(audience as JsonValue))
     : [];
   if (audiences.length === 0)
     throw bad(`${path}.issuer.audiences`, 'Required value: at least one jwt[*].issuer.audiences is required');
@@ -134,7 +130,7 @@ function readIssuer(row: JsonObject, path: string, compile: CompileExpression): 
       `${path}.issuer.audienceMatchPolicy`,
       'Invalid value: audienceMatchPolicy must be MatchAny for multiple audiences',
     );
-  const ca = text(issuer['certificateAuthority']);
+  const ca = textOrEmpty(issuer['certificateAuthority']);
   const issuerRules = {
     mappings: readMappings(
       isJsonObject(row['claimMappings']) ? row['claimMappings'] : {},
@@ -222,7 +218,7 @@ function readSource(
   compile: CompileExpression,
 ): ClaimSource | undefined {
   if (!isJsonObject(value)) return undefined;
-  const [claim, source] = [text(value['claim']), text(value['expression'])];
+  const [claim, source] = [textOrEmpty(value['claim']), textOrEmpty(value['expression'])];
   if (claim !== '' && source !== '') throw bad(path, "Invalid value: claim and expression can't both be set");
   if (source !== '') {
     if (value['prefix'] !== undefined)
@@ -233,7 +229,7 @@ function readSource(
       evaluate: expression(source, 'claims', use, `${path}.expression`, compile),
     };
   }
-  return claim === '' ? undefined : { kind: 'claim', claim, prefix: text(value['prefix']) };
+  return claim === '' ? undefined : { kind: 'claim', claim, prefix: textOrEmpty(value['prefix']) };
 }
 
 function readMappings(mappings: JsonObject, path: string, compile: CompileExpression): ClaimMappings {
@@ -241,7 +237,7 @@ function readMappings(mappings: JsonObject, path: string, compile: CompileExpres
   if (username === undefined) throw bad(`${path}.username`, 'Required value: claim or expression is required');
   for (const field of ['username', 'groups'] as const) {
     const part = mappings[field];
-    if (isJsonObject(part) && text(part['claim']) !== '' && part['prefix'] === undefined)
+    if (isJsonObject(part) && textOrEmpty(part['claim']) !== '' && part['prefix'] === undefined)
       throw bad(
         `${path}.${field}.prefix`,
         'Required value: prefix is required when claim is set. It can be set to an empty string to disable prefixing',
@@ -250,7 +246,7 @@ function readMappings(mappings: JsonObject, path: string, compile: CompileExpres
   const groups = readSource(mappings['groups'], 'strings', `${path}.groups`, compile);
   const uid = readSource(mappings['uid'], 'string', `${path}.uid`, compile);
   const extra = jsonObjects(mappings['extra']).map((row, i) => {
-    const key = text(row['key']);
+    const key = textOrEmpty(row['key']);
     if (!/^[a-z0-9.-]+\/.+$/.test(key) || key !== key.toLowerCase())
       throw bad(
         `${path}.extra[${i}].key`,
@@ -261,7 +257,7 @@ function readMappings(mappings: JsonObject, path: string, compile: CompileExpres
         `${path}.extra[${i}].key`,
         `Invalid value: ${JSON.stringify(key)}: k8s.io, kubernetes.io and their subdomains are reserved for Kubernetes use`,
       );
-    const source = text(row['valueExpression']);
+    const source = textOrEmpty(row['valueExpression']);
     return {
       key,
       text: source,
@@ -275,11 +271,11 @@ function readMappings(mappings: JsonObject, path: string, compile: CompileExpres
 }
 
 function readClaimRule(rule: JsonObject, path: string, compile: CompileExpression): ValidationRule {
-  const claim = text(rule['claim']);
+  const claim = textOrEmpty(rule['claim']);
   if (claim === '') return readExpressionRule(rule, path, 'claims', compile);
   if (rule['expression'] !== undefined || rule['message'] !== undefined)
     throw bad(path, "Invalid value: claim can't be set together with expression or message");
-  return { kind: 'claim', claim, requiredValue: text(rule['requiredValue']) };
+  return { kind: 'claim', claim, requiredValue: textOrEmpty(rule['requiredValue']) };
 }
 
 function readExpressionRule(
@@ -288,12 +284,12 @@ function readExpressionRule(
   over: 'claims' | 'user',
   compile: CompileExpression,
 ): ValidationRule {
-  const source = text(rule['expression']);
+  const source = textOrEmpty(rule['expression']);
   if (source === '') throw bad(`${path}.expression`, 'Required value: expression is required');
   return {
     kind: 'expression',
     text: source,
-    message: text(rule['message']),
+    message: textOrEmpty(rule['message']),
     evaluate: expression(source, over, 'bool', `${path}.expression`, compile),
   };
 }

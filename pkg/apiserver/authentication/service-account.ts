@@ -1,7 +1,7 @@
 import { decodeProtectedHeader, errors, jwtVerify, decodeJwt, type JWTPayload } from 'jose';
 import { at } from '../../api/behavior.ts';
 import { dateOf, dayMs, invalidSinceLabel, lastUsedLabel } from '../../api/legacy-tokens.ts';
-import { isJsonObject, type JsonObject } from '../../base/json.ts';
+import { isJsonObject, type JsonObject, textOrEmpty } from '../../base/json.ts';
 import { StorageError, type ObjectKey, type Storage } from '../storage/storage.ts';
 import type { VerificationKey } from '../../base/crypto/token-keys.ts';
 import { goStrings } from '../../api/struct-text.ts';
@@ -81,7 +81,7 @@ export class ServiceAccountAuthenticator implements TokenAuthenticator {
 
   async #boundUser(claims: JWTPayload, nowMs: number): Promise<TokenIdentity['user']> {
     const own = claims['kubernetes.io'];
-    const text = (...path: readonly string[]): string => asText(at(own as JsonObject | undefined, ...path));
+    const text = (...path: readonly string[]): string => textOrEmpty(at(own as JsonObject | undefined, ...path));
     const namespace = text('namespace');
     const name = text('serviceaccount', 'name');
     const uid = text('serviceaccount', 'uid');
@@ -108,23 +108,23 @@ export class ServiceAccountAuthenticator implements TokenAuthenticator {
   }
 
   async #legacyUser(token: string, claims: JWTPayload, nowMs: number): Promise<TokenIdentity['user']> {
-    const namespace = asText(claims['kubernetes.io/serviceaccount/namespace']);
-    const name = asText(claims['kubernetes.io/serviceaccount/service-account.name']);
-    const uid = asText(claims['kubernetes.io/serviceaccount/service-account.uid']);
-    const secretName = asText(claims['kubernetes.io/serviceaccount/secret.name']);
+    const namespace = textOrEmpty(claims['kubernetes.io/serviceaccount/namespace']);
+    const name = textOrEmpty(claims['kubernetes.io/serviceaccount/service-account.name']);
+    const uid = textOrEmpty(claims['kubernetes.io/serviceaccount/service-account.uid']);
+    const secretName = textOrEmpty(claims['kubernetes.io/serviceaccount/secret.name']);
     if (claims.sub !== serviceAccountUserName(namespace, name) || secretName === '')
       throw new Error('the claims of the legacy token are incomplete');
     await this.#exists('serviceaccounts', namespace, name, uid, nowMs);
     if (this.#config.lookup) {
       const secret = await this.#storage.get(storedAt('', 'secrets'), { namespace, name: secretName });
-      const value = asText(at(secret?.object, 'data', 'token'));
+      const value = textOrEmpty(at(secret?.object, 'data', 'token'));
       if (
         at(secret?.object, 'metadata', 'deletionTimestamp') !== undefined ||
         !sameSecret(Buffer.from(value, 'base64').toString(), token)
       )
         throw new Error('the token does not match its secret');
       await this.#recordUse({ namespace, name: secretName }, nowMs);
-      if (asText(at(secret?.object, 'metadata', 'labels', invalidSinceLabel)) !== '')
+      if (textOrEmpty(at(secret?.object, 'metadata', 'labels', invalidSinceLabel)) !== '')
         throw new Error(
           `the token in secret ${namespace}/${secretName} for service account ${namespace}/${name} has been marked invalid. Use tokens from the TokenRequest API or manually created secret-based tokens, or remove the '${invalidSinceLabel}' label from the secret to temporarily allow use of this token`,
         );
@@ -138,7 +138,7 @@ export class ServiceAccountAuthenticator implements TokenAuthenticator {
     const [today, tomorrow] = [dateOf(nowMs), dateOf(nowMs + dayMs)];
     // Another server's clock may be ahead.
     const isRecorded = (secret: JsonObject): boolean =>
-      [today, tomorrow].includes(asText(at(secret, 'metadata', 'labels', lastUsedLabel)));
+      [today, tomorrow].includes(textOrEmpty(at(secret, 'metadata', 'labels', lastUsedLabel)));
     const cached = await this.#storage.get(secrets, key, { match: 'any' });
     if (cached !== undefined && isRecorded(cached.object)) return;
     await this.#storage
@@ -163,7 +163,7 @@ export class ServiceAccountAuthenticator implements TokenAuthenticator {
           ? `serviceaccounts "${name}" not found`
           : 'service account token has been invalidated',
       );
-    const actual = asText(at(found, 'metadata', 'uid'));
+    const actual = textOrEmpty(at(found, 'metadata', 'uid'));
     if (actual !== uid) throw new Error(`${kind} UID (${actual}) does not match ${claim} (${uid})`);
     const deleted = at(found, 'metadata', 'deletionTimestamp');
     if (typeof deleted !== 'string' || Date.parse(deleted) + leewayMs >= nowMs) return;
@@ -204,9 +204,4 @@ function unverifiedIssuer(token: string): string | undefined {
   } catch {
     return undefined;
   }
-}
-
-function asText(value: unknown): string {
-  if (isJsonObject(value)) return '';
-  return typeof value === 'string' ? value : '';
 }

@@ -1,6 +1,5 @@
-import { textsOf } from '../../api/structural/schema.ts';
 import { hmacSha256 } from '../../base/digest.ts';
-import { isJsonObject } from '../../base/json.ts';
+import { isJsonObject, textOrEmpty, textsOf } from '../../base/json.ts';
 import type { Random } from '../../base/random.ts';
 import type { JsonClient } from '../outgoing/json-client.ts';
 import { BoundedCache } from '../../base/collections/bounded-cache.ts';
@@ -69,7 +68,7 @@ export class WebhookTokenAuthenticator implements TokenAuthenticator {
     const status = isJsonObject(review['status']) ? review['status'] : {};
     const expiresMs = nowMs + this.#options.cacheTtlMs;
     if (status['authenticated'] !== true) {
-      const error = text(status['error']);
+      const error = textOrEmpty(status['error']);
       return { identity: undefined, expiresMs, ...(error === '' ? {} : { error }) };
     }
     const held = textsOf(status['audiences']);
@@ -83,8 +82,8 @@ export class WebhookTokenAuthenticator implements TokenAuthenticator {
     return {
       identity: {
         user: {
-          name: text(user['username']),
-          uid: text(user['uid']),
+          name: textOrEmpty(user['username']),
+          uid: textOrEmpty(user['uid']),
           groups: textsOf(user['groups']),
           extra: Object.fromEntries(Object.entries(extra).map(([name, value]) => [name, textsOf(value)])),
         },
@@ -93,8 +92,4 @@ export class WebhookTokenAuthenticator implements TokenAuthenticator {
       expiresMs,
     };
   }
-}
-
-function text(value: unknown): string {
-  return typeof value === 'string' ? value : '';
 }

@@ -1,4 +1,4 @@
-import { isJsonObject, type JsonObject } from '../../base/json.ts';
+import { isJsonObject, type JsonObject, textOrEmpty } from '../../base/json.ts';
 import type { Authorizer, Decision } from '../contracts/authorizer.ts';
 import type { RequestAttributes } from '../contracts/request-attributes.ts';
 import { type User, authenticatedGroup } from '../contracts/user.ts';
@@ -55,34 +55,30 @@ function readPolicy(line: unknown): Policy {
   const spec = isJsonObject(line['spec']) ? line['spec'] : {};
   const everybody = spec['user'] === '*' || spec['group'] === '*';
   return {
-    user: everybody ? '' : text(spec, 'user'),
-    group: everybody ? authenticatedGroup : text(spec, 'group'),
+    user: everybody ? '' : textOrEmpty(spec['user']),
+    group: everybody ? authenticatedGroup : textOrEmpty(spec['group']),
     readonly: spec['readonly'] === true,
-    apiGroup: text(spec, 'apiGroup'),
-    resource: text(spec, 'resource'),
-    namespace: text(spec, 'namespace'),
-    nonResourcePath: text(spec, 'nonResourcePath'),
+    apiGroup: textOrEmpty(spec['apiGroup']),
+    resource: textOrEmpty(spec['resource']),
+    namespace: textOrEmpty(spec['namespace']),
+    nonResourcePath: textOrEmpty(spec['nonResourcePath']),
   };
 }
 
 /** Reads the oldest format, which has no version. Its missing fields match everything. */
 function unversioned(line: JsonObject): Policy {
-  const everybody = text(line, 'user') === '*' || (text(line, 'user') === '' && text(line, 'group') === '');
-  const [resource, namespace] = [text(line, 'resource'), text(line, 'namespace')];
+  const everybody =
+    textOrEmpty(line['user']) === '*' || (textOrEmpty(line['user']) === '' && textOrEmpty(line['group']) === '');
+  const [resource, namespace] = [textOrEmpty(line['resource']), textOrEmpty(line['namespace'])];
   return {
-    user: everybody ? '' : text(line, 'user'),
-    group: everybody ? authenticatedGroup : text(line, 'group'),
+    user: everybody ? '' : textOrEmpty(line['user']),
+    group: everybody ? authenticatedGroup : textOrEmpty(line['group']),
     readonly: line['readonly'] === true,
     apiGroup: '*',
     resource: resource === '' ? '*' : resource,
     namespace: namespace === '' ? '*' : namespace,
     nonResourcePath: resource === '' && namespace === '' ? '*' : '',
   };
-}
-
-function text(object: JsonObject, field: string): string {
-  const value = object[field];
-  return typeof value === 'string' ? value : '';
 }
 
 function is(pattern: string, value: string): boolean {

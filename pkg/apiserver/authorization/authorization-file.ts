@@ -1,4 +1,4 @@
-import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
+import { isJsonObject, type JsonObject, type JsonValue, textOrEmpty } from '../../base/json.ts';
 import { parseDurationMs } from '../../base/duration.ts';
 import type { RequestCondition, WebhookOptions } from './webhook.ts';
 import { shapeProblem, type FileShape } from '../../api/file-shape.ts';
@@ -29,10 +29,6 @@ export class AuthorizationFileError extends Error {
 
 function bad(path: string, cause: string): AuthorizationFileError {
   return new AuthorizationFileError(`authorization configuration: ${path}: ${cause}`);
-}
-
-function text(value: JsonValue | undefined): string {
-  return typeof value === 'string' ? value : '';
 }
 
 const webhookShape: FileShape = {
@@ -82,7 +78,7 @@ export function readAuthorizationFile(parsed: unknown, compile: CompileCondition
 
 function readRow(row: JsonValue, path: string, compile: CompileCondition): AuthorizerRow {
   if (!isJsonObject(row)) throw bad(path, 'must be an object');
-  const [type, name] = [text(row['type']), text(row['name'])];
+  const [type, name] = [textOrEmpty(row['type']), textOrEmpty(row['name'])];
   if (!types.has(type))
     throw bad(
       `${path}.type`,
@@ -118,10 +114,10 @@ function readWebhook(
   };
   const timeoutMs = durationMs('timeout', undefined);
   if (timeoutMs > timeoutMsMax) throw bad(`${path}.timeout`, 'Invalid value: must be <= 30s');
-  const version = text(webhook['subjectAccessReviewVersion']);
+  const version = textOrEmpty(webhook['subjectAccessReviewVersion']);
   if (version !== 'v1' && version !== 'v1beta1')
     throw bad(`${path}.subjectAccessReviewVersion`, 'Unsupported value: supported values: "v1", "v1beta1"');
-  const failurePolicy = text(webhook['failurePolicy']);
+  const failurePolicy = textOrEmpty(webhook['failurePolicy']);
   if (failurePolicy !== 'NoOpinion' && failurePolicy !== 'Deny')
     throw bad(`${path}.failurePolicy`, 'Unsupported value: supported values: "NoOpinion", "Deny"');
   const connection = isJsonObject(webhook['connectionInfo']) ? webhook['connectionInfo'] : {};
@@ -130,7 +126,7 @@ function readWebhook(
       `${path}.connectionInfo.type`,
       'only KubeConfigFile is supported; InClusterConfig is for servers that run in a pod',
     );
-  const kubeconfigFile = text(connection['kubeConfigFile']);
+  const kubeconfigFile = textOrEmpty(connection['kubeConfigFile']);
   if (!kubeconfigFile.startsWith('/'))
     throw bad(`${path}.connectionInfo.kubeConfigFile`, 'Invalid value: must be an absolute path');
   const conditions = webhook['matchConditions'];
@@ -152,7 +148,7 @@ function readWebhook(
     authorizedTtlMs: webhook['cacheAuthorizedRequests'] === false ? 0 : durationMs('authorizedTTL', 5 * 60_000),
     unauthorizedTtlMs: webhook['cacheUnauthorizedRequests'] === false ? 0 : durationMs('unauthorizedTTL', 30_000),
     matchConditions: (Array.isArray(conditions) ? conditions : []).map((condition: JsonValue, i) => {
-      const expression = isJsonObject(condition) ? text(condition['expression']) : '';
+      const expression = isJsonObject(condition) ? textOrEmpty(condition['expression']) : '';
       try {
         return compile(expression);
       } catch (err) {

@@ -1,4 +1,5 @@
 import { at } from '../../api/behavior.ts';
+import { nameOf } from '../../api/columns.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { ApiError, forbiddenRequest, notFound, resourceName } from '../contracts/api-error.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../contracts/admission-plugin.ts';
@@ -119,9 +120,4 @@ export class EscalationGuard implements AdmissionPlugin {
 function isAggregated(role: JsonObject): boolean {
   const selectors = at(role, 'aggregationRule', 'clusterRoleSelectors');
   return Array.isArray(selectors) && selectors.length > 0;
-}
-
-function nameOf(object: JsonObject): string {
-  const name = at(object, 'metadata', 'name');
-  return typeof name === 'string' ? name : '';
 }

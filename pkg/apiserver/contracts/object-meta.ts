@@ -1,6 +1,7 @@
 import { formatTime } from '../../api/meta/time.ts';
 import { metadataOf } from '../../api/meta/accessors.ts';
-import { isJsonNumber, isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
+import type { Labels } from '../../api/selectors/label-selector.ts';
+import { isJsonNumber, isJsonObject, type JsonObject, type JsonValue, objectOrEmpty } from '../../base/json.ts';
 import type { Clock } from '../../base/clock.ts';
 import { randomName, type Random } from '../../base/random.ts';
 import { badRequest } from './api-error.ts';
@@ -107,4 +108,8 @@ export function withoutMaintenanceFields(object: JsonObject | undefined): JsonOb
     ...metadata
   } = isJsonObject(object?.['metadata']) ? object['metadata'] : {};
   return { ...object, metadata };
+}
+
+export function labelsOf(object: JsonObject | undefined): Labels {
+  return objectOrEmpty(metadataOf(object ?? {})['labels']) as Labels;
 }

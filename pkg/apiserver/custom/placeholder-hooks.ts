@@ -3,8 +3,8 @@ import { definitionOf, withStatus } from '../../api/kinds/apiextensions/definiti
 import { schemaOf, versionsOf } from '../../api/kinds/apiextensions/definition-parts.ts';
 import { isBuiltIn, isPlaceholder } from '../../api/placeholders.ts';
 import { coerced } from '../../api/structural/custom-object.ts';
-import { structuralOf, textsOf } from '../../api/structural/schema.ts';
-import type { JsonObject } from '../../base/json.ts';
+import { structuralOf } from '../../api/structural/schema.ts';
+import { type JsonObject, textsOf } from '../../base/json.ts';
 import { sameJson } from '../../base/same-json.ts';
 import { unreserved } from '../objects/creation.ts';
 import type { KindHooks } from '../objects/kind-hooks.ts';

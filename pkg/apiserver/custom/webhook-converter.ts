@@ -1,9 +1,8 @@
 import { at } from '../../api/behavior.ts';
 import type { Definition } from '../../api/kinds/apiextensions/definition.ts';
 import { metadataOf, splitApiVersion } from '../../api/meta/accessors.ts';
-import { textOrEmpty, textsOf } from '../../api/structural/schema.ts';
 import { errorMessage } from '../../base/errors.ts';
-import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
+import { isJsonObject, type JsonObject, type JsonValue, textOrEmpty, textsOf } from '../../base/json.ts';
 import type { Random } from '../../base/random.ts';
 import { ApiError } from '../contracts/api-error.ts';
 import { setMeta } from '../contracts/object-meta.ts';

@@ -1,5 +1,5 @@
 import { at } from '../../api/behavior.ts';
-import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
+import { isJsonObject, type JsonObject, type JsonValue, textOrEmpty } from '../../base/json.ts';
 import type { User } from '../contracts/user.ts';
 import type { RequestInfo } from '../contracts/request-info.ts';
 import type { LevelSpec } from './limits.ts';
@@ -29,10 +29,6 @@ function list(value: JsonValue | undefined): readonly JsonValue[] {
   return Array.isArray(value) ? (value as readonly JsonValue[]) : [];
 }
 
-function text(value: JsonValue | undefined): string {
-  return typeof value === 'string' ? value : '';
-}
-
 function number(value: JsonValue | undefined, fallback: number): number {
   return typeof value === 'number' ? value : fallback;
 }
@@ -42,9 +38,9 @@ const precedenceDefault = 1000;
 export function flowSchemaOf(object: JsonObject): FlowSchema {
   const method = at(object, 'spec', 'distinguisherMethod', 'type');
   return {
-    name: text(at(object, 'metadata', 'name')),
-    uid: text(at(object, 'metadata', 'uid')),
-    level: text(at(object, 'spec', 'priorityLevelConfiguration', 'name')),
+    name: textOrEmpty(at(object, 'metadata', 'name')),
+    uid: textOrEmpty(at(object, 'metadata', 'uid')),
+    level: textOrEmpty(at(object, 'spec', 'priorityLevelConfiguration', 'name')),
     precedence: number(at(object, 'spec', 'matchingPrecedence'), precedenceDefault),
     distinguish: method === 'ByUser' || method === 'ByNamespace' ? method : undefined,
     rules: list(at(object, 'spec', 'rules'))
@@ -57,12 +53,12 @@ function flowRuleOf(rule: JsonObject): FlowRule {
   const subjects = (kind: string): readonly JsonValue[] =>
     list(rule['subjects']).filter((subject) => at(subject, 'kind') === kind);
   const accounts = subjects('ServiceAccount').map((subject) => ({
-    prefix: `system:serviceaccount:${text(at(subject, 'serviceAccount', 'namespace'))}:`,
-    name: text(at(subject, 'serviceAccount', 'name')),
+    prefix: `system:serviceaccount:${textOrEmpty(at(subject, 'serviceAccount', 'namespace'))}:`,
+    name: textOrEmpty(at(subject, 'serviceAccount', 'name')),
   }));
   return {
-    users: subjects('User').map((subject) => text(at(subject, 'user', 'name'))),
-    groups: subjects('Group').map((subject) => text(at(subject, 'group', 'name'))),
+    users: subjects('User').map((subject) => textOrEmpty(at(subject, 'user', 'name'))),
+    groups: subjects('Group').map((subject) => textOrEmpty(at(subject, 'group', 'name'))),
     accounts: accounts.flatMap(({ prefix, name }) => (name === '*' ? [] : [prefix + name])),
     accountPrefixes: accounts.flatMap(({ prefix, name }) => (name === '*' ? [prefix] : [])),
     resourceRules: list(rule['resourceRules']).filter(isJsonObject),
@@ -77,8 +73,8 @@ export function levelOf(object: JsonObject): LevelSpec {
   const borrowing = at(part, 'borrowingLimitPercent');
   const queuing = at(part, 'limitResponse', 'queuing');
   return {
-    name: text(at(object, 'metadata', 'name')),
-    uid: text(at(object, 'metadata', 'uid')),
+    name: textOrEmpty(at(object, 'metadata', 'name')),
+    uid: textOrEmpty(at(object, 'metadata', 'uid')),
     exempt,
     shares: number(at(part, 'nominalConcurrencyShares'), exempt ? 0 : 30),
     lendablePercent: number(at(part, 'lendablePercent'), 0),
@@ -115,7 +111,8 @@ function ruleMatches(rule: FlowRule, user: User, info: RequestInfo): boolean {
     ? rule.resourceRules.some((one) => resourceRuleMatches(one, info))
     : rule.nonResourceRules.some(
         (one) =>
-          has(one['verbs'], info.verb) && list(one['nonResourceURLs']).some((url) => urlMatches(text(url), info.path)),
+          has(one['verbs'], info.verb) &&
+          list(one['nonResourceURLs']).some((url) => urlMatches(textOrEmpty(url), info.path)),
       );
 }
 

@@ -31,7 +31,7 @@ function listAt(object: JsonObject, key: string): readonly JsonValue[] {
   return Array.isArray(value) ? (value as readonly JsonValue[]) : [];
 }
 
-function annotations(object: JsonObject): Record<string, JsonValue | undefined> {
+function copyAnnotations(object: JsonObject): Record<string, JsonValue | undefined> {
   return { ...objectAt(metadataOf(object), 'annotations') };
 }
 
@@ -46,9 +46,9 @@ function utilization(metric: JsonValue | undefined, holder: 'target' | 'current'
   return isJsonObject(metric) ? objectAt(objectAt(metric, 'resource'), holder)['averageUtilization'] : undefined;
 }
 
-function store(notes: Record<string, JsonValue | undefined>, key: string, values: readonly JsonValue[]): void {
-  if (values.length === 0) delete notes[key];
-  else notes[key] = jsonText(values);
+function store(annotations: Record<string, JsonValue | undefined>, key: string, values: readonly JsonValue[]): void {
+  if (values.length === 0) delete annotations[key];
+  else annotations[key] = jsonText(values);
 }
 
 export function scalerFromV2(object: JsonObject): JsonObject {
@@ -58,13 +58,17 @@ export function scalerFromV2(object: JsonObject): JsonObject {
   const current = listAt(objectAt(object, 'status'), 'currentMetrics');
   const target = metrics.find((metric) => isCpuUtilization(metric, 'target'));
   const now = current.findLast((metric) => isCpuUtilization(metric, 'current'));
-  const notes = annotations(object);
-  store(notes, annotationKeys.metrics, metrics.filter((metric) => !isCpuUtilization(metric, 'target')).map(flatMetric));
+  const annotations = copyAnnotations(object);
+  store(
+    annotations,
+    annotationKeys.metrics,
+    metrics.filter((metric) => !isCpuUtilization(metric, 'target')).map(flatMetric),
+  );
   // The v1 field holds only the percentage of the CPU metric, so the annotation repeats the whole metric.
-  store(notes, annotationKeys['current-metrics'], current.map(flatStatus));
-  store(notes, annotationKeys.conditions, listAt(objectAt(object, 'status'), 'conditions'));
-  if (isJsonObject(behavior)) notes[annotationKeys.behavior] = behaviorText(behavior);
-  else delete notes[annotationKeys.behavior];
+  store(annotations, annotationKeys['current-metrics'], current.map(flatStatus));
+  store(annotations, annotationKeys.conditions, listAt(objectAt(object, 'status'), 'conditions'));
+  if (isJsonObject(behavior)) annotations[annotationKeys.behavior] = behaviorText(behavior);
+  else delete annotations[annotationKeys.behavior];
   const cpuTarget = utilization(target, 'target');
   const cpuNow = utilization(now, 'current');
   const shaped = {
@@ -77,14 +81,14 @@ export function scalerFromV2(object: JsonObject): JsonObject {
       ...(cpuNow === undefined ? {} : { currentCPUUtilizationPercentage: cpuNow }),
     },
   };
-  return Object.keys(notes).length === 0 && metadataOf(object)['annotations'] === undefined
+  return Object.keys(annotations).length === 0 && metadataOf(object)['annotations'] === undefined
     ? shaped
-    : setMeta(shaped, { annotations: notes as JsonObject });
+    : setMeta(shaped, { annotations: annotations as JsonObject });
 }
 
-function parse(notes: Record<string, JsonValue | undefined>, key: string): JsonValue | undefined {
-  const text = notes[key];
-  delete notes[key];
+function parse(annotations: Record<string, JsonValue | undefined>, key: string): JsonValue | undefined {
+  const text = annotations[key];
+  delete annotations[key];
   if (typeof text !== 'string') return undefined;
   try {
     return readJson(text);
@@ -102,11 +106,11 @@ function cpuMetric(holder: 'target' | 'current', value: JsonValue): JsonObject {
 export function scalerToV2(object: JsonObject): JsonObject {
   const { targetCPUUtilizationPercentage: target, ...spec } = objectAt(object, 'spec');
   const { currentCPUUtilizationPercentage: now, ...status } = objectAt(object, 'status');
-  const notes = annotations(object);
-  const others = parse(notes, annotationKeys.metrics);
-  const annotatedStatus = parse(notes, annotationKeys['current-metrics']);
-  const conditions = parse(notes, annotationKeys.conditions);
-  const behavior = parse(notes, annotationKeys.behavior);
+  const annotations = copyAnnotations(object);
+  const others = parse(annotations, annotationKeys.metrics);
+  const annotatedStatus = parse(annotations, annotationKeys['current-metrics']);
+  const conditions = parse(annotations, annotationKeys.conditions);
+  const behavior = parse(annotations, annotationKeys.behavior);
   const metrics = [
     ...(Array.isArray(others) ? (others as readonly JsonValue[]).map(nestedMetric) : []),
     ...(target === undefined || target === null ? [] : [cpuMetric('target', target)]),
@@ -128,5 +132,7 @@ export function scalerToV2(object: JsonObject): JsonObject {
       ...(Array.isArray(conditions) ? { conditions } : {}),
     },
   };
-  return setMeta(shaped, { annotations: Object.keys(notes).length === 0 ? undefined : (notes as JsonObject) });
+  return setMeta(shaped, {
+    annotations: Object.keys(annotations).length === 0 ? undefined : (annotations as JsonObject),
+  });
 }

@@ -1,7 +1,7 @@
 import { at, type FieldError } from '../../api/behavior.ts';
 import { metadataOf } from '../../api/meta/accessors.ts';
 import { formatTime } from '../../api/meta/time.ts';
-import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
+import { isJsonObject, type JsonObject, type JsonValue, objectOrEmpty } from '../../base/json.ts';
 import { must } from '../../base/assert.ts';
 import { ApiError, badRequest, notFound, plainError } from '../contracts/api-error.ts';
 import { admit, mutate } from '../objects/write-steps.ts';
@@ -87,22 +87,18 @@ function assignNode(pod: JsonObject, binding: JsonObject, now: string, features:
   const own = metadataOf(pod)['annotations'];
   const annotations = { ...(isJsonObject(own) ? own : {}), ...given };
   const labels = {
-    ...objectOr(metadataOf(pod)['labels']),
-    ...(features.enabled('PodTopologyLabelsAdmission') && objectOr(wanted['labels'])),
+    ...objectOrEmpty(metadataOf(pod)['labels']),
+    ...(features.enabled('PodTopologyLabelsAdmission') && objectOrEmpty(wanted['labels'])),
   };
   const spec = { ...(pod['spec'] as JsonObject), nodeName: at(binding, 'target', 'name') };
   // The nominated node no longer matters once the pod has a node.
-  const { nominatedNodeName: _, ...cleared } = objectOr(pod['status']);
-  const status = features.enabled('ClearingNominatedNodeNameAfterBinding') ? cleared : objectOr(pod['status']);
+  const { nominatedNodeName: _, ...cleared } = objectOrEmpty(pod['status']);
+  const status = features.enabled('ClearingNominatedNodeNameAfterBinding') ? cleared : objectOrEmpty(pod['status']);
   const bound = { ...pod, spec, status: { ...status, conditions: scheduled(at(pod, 'status', 'conditions'), now) } };
   return setMeta(bound, {
     ...(Object.keys(annotations).length === 0 ? {} : { annotations }),
     ...(Object.keys(labels).length === 0 ? {} : { labels }),
   });
-}
-
-function objectOr(value: JsonValue | undefined): JsonObject {
-  return isJsonObject(value) ? value : {};
 }
 
 function scheduled(conditions: JsonValue | undefined, now: string): readonly JsonValue[] {

@@ -1,4 +1,3 @@
-import { at } from '../../api/behavior.ts';
 import { numberAt, tableOf } from '../../api/columns.ts';
 import { metadataOf } from '../../api/meta/accessors.ts';
 import { customTable } from '../../api/structural/custom-columns.ts';
@@ -38,11 +37,6 @@ const customScaleTable = customTable([
   { name: 'Age', type: 'date', jsonPath: '.metadata.creationTimestamp' },
 ]);
 
-function replicasOf(scale: JsonObject): number {
-  const replicas = at(scale, 'spec', 'replicas');
-  return typeof replicas === 'number' ? replicas : 0;
-}
-
 /** Stands for a replicas field that a custom object does not have. Upstream uses the same number. */
 const unsetReplicas = -2_147_483_648;
 
@@ -56,7 +50,7 @@ function withCustomScale(
   { specReplicasPath }: ScalePaths,
   { kind }: WriteOptions,
 ): JsonObject {
-  const replicas = replicasOf(scale);
+  const replicas = numberAt(scale, 'spec', 'replicas');
   if (replicas === unsetReplicas) throw badRequest(`the spec replicas field "${specReplicasPath}" cannot be empty`);
   const resourceVersion = metaText(scale, 'resourceVersion') || metaText(object, 'resourceVersion');
   const uid = (kind === 'UpdateOptions' ? metaText(scale, 'uid') : '') || metaText(object, 'uid');
@@ -65,7 +59,7 @@ function withCustomScale(
 
 /** Returns the workload with the replicas of the Scale. Preconditions of the Scale apply to the workload. */
 function withScale(object: JsonObject, scale: JsonObject, name: string): JsonObject {
-  const replicas = replicasOf(scale);
+  const replicas = numberAt(scale, 'spec', 'replicas');
   if (replicas < 0)
     throw invalidObject('autoscaling', 'Scale', name, [
       {

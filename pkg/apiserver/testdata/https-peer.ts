@@ -2,7 +2,7 @@ import { createServer, type Server } from 'node:https';
 import type { IncomingHttpHeaders } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import { listen } from '../../base/http/listen.ts';
+import { closeServer, listen } from '../../base/http/listen.ts';
 import { createCa, createCertificate, type KeyPair } from '../../pki/certificates.ts';
 
 export interface PeerRequest {
@@ -97,9 +97,6 @@ export class HttpsPeer {
   }
 
   async stop(): Promise<void> {
-    this.server.closeAllConnections();
-    await new Promise<void>((resolve) => {
-      this.server.close(() => resolve());
-    });
+    await closeServer(this.server);
   }
 }

@@ -1,8 +1,7 @@
 import { formatTime } from '../../api/meta/time.ts';
 import { at } from '../../api/behavior.ts';
 import { invalid } from '../../api/field-errors.ts';
-import { textsOf } from '../../api/structural/schema.ts';
-import { isJsonNumber, isJsonObject, type JsonObject } from '../../base/json.ts';
+import { isJsonNumber, isJsonObject, type JsonObject, textsOf } from '../../base/json.ts';
 import type { HandlerRequest, VirtualResource } from '../contracts/handlers.ts';
 import { type ApiError, badRequest, conflict, invalidObject, notFound, resourceName } from '../contracts/api-error.ts';
 import { type ServerDeps } from '../contracts/server-deps.ts';

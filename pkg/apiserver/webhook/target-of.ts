@@ -1,6 +1,5 @@
 import { at } from '../../api/behavior.ts';
-import { textOrEmpty } from '../../api/structural/schema.ts';
-import { type JsonValue, isJsonObject } from '../../base/json.ts';
+import { type JsonValue, isJsonObject, textOrEmpty } from '../../base/json.ts';
 import type { WebhookTarget } from './webhook-client.ts';
 
 export function targetOf(config: JsonValue | undefined): WebhookTarget {

@@ -14,7 +14,7 @@ import { serveInOrder } from './http-order.ts';
 import type { Runnable } from '../lifecycle.ts';
 import type { MetricsPage, Registry } from '../metrics/registry.ts';
 import { aborted } from '../signals.ts';
-import { listen } from './listen.ts';
+import { closeServer, listen } from './listen.ts';
 
 /**
  * How long a server keeps an idle connection open. Clients such as metrics-server return every 15 seconds, which
@@ -74,10 +74,7 @@ export class HealthServer implements Runnable {
     endStalledClients(server);
     await listen(server, { port, host: address });
     await aborted(signal);
-    server.closeAllConnections();
-    await new Promise<void>((resolve) => {
-      server.close(() => resolve());
-    });
+    await closeServer(server);
   }
   async #respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
     response.setHeader('date', httpDate());

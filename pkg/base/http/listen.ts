@@ -1,3 +1,4 @@
+import type { Server as HttpServer } from 'node:http';
 import type { ListenOptions, Server } from 'node:net';
 
 /**
@@ -10,5 +11,13 @@ export function listen(server: Server, at: ListenOptions | Server | { readonly f
       const bound = server.address();
       resolve(typeof bound === 'object' && bound !== null ? bound.port : 0);
     });
+  });
+}
+
+/** Stops listening, ends all connections that are not upgraded, and resolves when the server has closed. */
+export function closeServer(server: HttpServer): Promise<void> {
+  return new Promise((resolve) => {
+    server.close(() => resolve());
+    server.closeAllConnections();
   });
 }

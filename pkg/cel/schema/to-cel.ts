@@ -1,4 +1,5 @@
 import { readSchemaDuration } from '../../base/duration.ts';
+import { isJsonObject } from '../../base/json.ts';
 import { CelError } from '../errors.ts';
 import { type CelType, type ObjectField, type ObjectType, dynType } from '../types.ts';
 import { deepEqualJson } from '../value/json-equality.ts';
@@ -37,10 +38,6 @@ function wrong(expected: string, value: unknown): Failure {
   return new Failure(
     `invalid data, expected ${expected}, got ${value === null ? 'null' : Array.isArray(value) ? 'array' : typeof value}`,
   );
-}
-
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 const listConverters = new WeakMap<CelType, Convert>();
@@ -107,10 +104,10 @@ function containerConverter(type: CelType): Convert {
   }
   if (type.kind === 'map') {
     const entry = lazily(type.value);
-    return (value) => (isObject(value) ? new CelMap(new JsonMap(value, entry())) : orNull(value, 'a map'));
+    return (value) => (isJsonObject(value) ? new CelMap(new JsonMap(value, entry())) : orNull(value, 'a map'));
   }
   if (type.kind !== 'object' || type.fields === undefined) return dynToCel;
-  return (value) => (isObject(value) ? new CelMap(new JsonObject(value, type)) : orNull(value, 'a map'));
+  return (value) => (isJsonObject(value) ? new CelMap(new JsonObject(value, type)) : orNull(value, 'a map'));
 }
 
 function lazily(type: CelType): () => Convert {
@@ -133,7 +130,7 @@ export function dynToCel(value: unknown): Outcome {
     default:
       if (value === null || value === undefined) return null;
       if (Array.isArray(value)) return new CelList(value, dynToCel);
-      return isObject(value) ? new CelMap(new JsonMap(value, dynToCel)) : wrong('JSON', value);
+      return isJsonObject(value) ? new CelMap(new JsonMap(value, dynToCel)) : wrong('JSON', value);
   }
 }
 

@@ -4,7 +4,7 @@ import type { Duplex } from 'node:stream';
 import { errorMessage } from '../../base/errors.ts';
 import { endStalledClients, httpLimits } from '../../base/http/http-limits.ts';
 import { serveInOrder } from '../../base/http/http-order.ts';
-import { listen } from '../../base/http/listen.ts';
+import { closeServer, listen } from '../../base/http/listen.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import { aborted } from '../../base/signals.ts';
 import { contextPath, type KubeContext } from '../model/kube-context.ts';
@@ -63,10 +63,7 @@ export class DashboardServer implements Runnable {
     endStalledClients(server);
     await listen(server, this.#options.socket);
     await aborted(signal);
-    const closed = new Promise((resolve) => {
-      server.close(resolve);
-    });
-    server.closeAllConnections();
+    const closed = closeServer(server);
     for (const socket of upgraded) socket.destroy();
     this.#options.backend.close();
     await closed;

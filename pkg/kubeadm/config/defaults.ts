@@ -1,4 +1,4 @@
-import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
+import { isJsonObject, type JsonObject, type JsonValue, objectOrEmpty } from '../../base/json.ts';
 import { defaultNodeTokenGroup, kubernetesVersion, kubeadmPaths } from './constants.ts';
 import {
   algorithmIsGiven,
@@ -36,13 +36,9 @@ export const defaultTimeouts: Timeouts = {
   upgradeManifests: '5m0s',
 };
 
-function objectAt(value: JsonValue | undefined): JsonObject {
-  return isJsonObject(value) ? value : {};
-}
-
 /** As in Go, null and the empty string mean unset. */
 function filled<T extends object>(defaults: T, given: JsonValue | undefined): T {
-  const kept = Object.entries(objectAt(given)).filter(
+  const kept = Object.entries(objectOrEmpty(given)).filter(
     ([, value]) => value !== undefined && value !== null && value !== '',
   );
   return { ...defaults, ...Object.fromEntries(kept) };
@@ -109,7 +105,7 @@ export function completeInit(given: JsonObject, hostValues: HostDefaults): InitC
 }
 
 export function completeCluster(given: JsonObject, bindPort = defaultBindPort): ClusterConfiguration {
-  const etcd = objectAt(given['etcd']);
+  const etcd = objectOrEmpty(given['etcd']);
   const external = isJsonObject(etcd['external']) ? etcd : undefined;
   const cluster = filled<ClusterConfiguration>(
     {
@@ -147,7 +143,7 @@ export function completeCluster(given: JsonObject, bindPort = defaultBindPort): 
 }
 
 export function completeJoin(given: JsonObject, hostValues: HostDefaults): JoinConfiguration {
-  const discovery = objectAt(given['discovery']) as JoinConfiguration['discovery'];
+  const discovery = objectOrEmpty(given['discovery']) as JoinConfiguration['discovery'];
   const controlPlane = given['controlPlane'];
   return {
     ...filled({ caCertPath: `${kubeadmPaths.pki}/ca.crt` }, given),

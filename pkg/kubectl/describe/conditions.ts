@@ -1,23 +1,16 @@
+import type { ConditionLike } from '../../api/meta/conditions.ts';
 import { dateText } from './dates.ts';
 import type { Lines } from './lines.ts';
 
-interface ShownCondition {
-  readonly type: string;
-  readonly status: string;
-  readonly reason?: string | undefined;
-  readonly message?: string | undefined;
-  readonly lastTransitionTime?: string | undefined;
-}
-
 /** Writes the conditions of a workload, without times and messages. */
-export function shortConditionLines(lines: Lines, conditions: readonly ShownCondition[] = []): void {
+export function shortConditionLines(lines: Lines, conditions: readonly ConditionLike[] = []): void {
   if (conditions.length === 0) return;
   lines.add(0, 'Conditions:');
   lines.heading(1, 'Type', 'Status', 'Reason');
   for (const { type, status, reason } of conditions) lines.add(1, `${type} `, status, reason);
 }
 
-export function conditionLines(lines: Lines, conditions: readonly ShownCondition[] = []): void {
+export function conditionLines(lines: Lines, conditions: readonly ConditionLike[] = []): void {
   if (conditions.length === 0) return;
   lines.add(0, 'Conditions:');
   lines.heading(1, 'Type', 'Status', 'LastTransitionTime', 'Reason', 'Message');

@@ -1,15 +1,10 @@
 import { spawnSync } from 'node:child_process';
-import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../base/json.ts';
+import { isJsonObject, jsonObjects, type JsonObject, type JsonValue, textOrEmpty } from '../../base/json.ts';
 import { Failure } from '../failure.ts';
 import type { Fields } from '../kubeconfig/kubeconfig.ts';
 
 const group = 'client.authentication.k8s.io';
 const apiVersions = [`${group}/v1`, `${group}/v1beta1`];
-
-const textIn = (object: JsonObject, name: string): string => {
-  const value = object[name];
-  return typeof value === 'string' ? value : '';
-};
 
 const credentialError = (why: string): Failure =>
   new Failure(`Unable to connect to the server: getting credentials: ${why}`);
@@ -35,10 +30,10 @@ function clusterInfo(cluster: Fields): JsonObject {
 }
 
 function run(exec: JsonObject, apiVersion: string, cluster: Fields): JsonObject {
-  const command = textIn(exec, 'command');
-  const interactive = isInteractive(textIn(exec, 'interactiveMode') || 'IfAvailable');
+  const command = textOrEmpty(exec['command']);
+  const interactive = isInteractive(textOrEmpty(exec['interactiveMode']) || 'IfAvailable');
   const spec = { interactive, ...(exec['provideClusterInfo'] === true && { cluster: clusterInfo(cluster) }) };
-  const own = jsonObjects(exec['env']).map((row) => [textIn(row, 'name'), textIn(row, 'value')]);
+  const own = jsonObjects(exec['env']).map((row) => [textOrEmpty(row['name']), textOrEmpty(row['value'])]);
   const args = Array.isArray(exec['args']) ? exec['args'].map(String) : [];
   const { status, error, stdout } = spawnSync(command, args, {
     env: {
@@ -50,7 +45,7 @@ function run(exec: JsonObject, apiVersion: string, cluster: Fields): JsonObject 
     encoding: 'utf8',
   });
   if ((error as NodeJS.ErrnoException | undefined)?.code === 'ENOENT') {
-    const hint = textIn(exec, 'installHint');
+    const hint = textOrEmpty(exec['installHint']);
     throw credentialError(`exec: executable ${command} not found${hint === '' ? '' : `\n\n${hint}`}`);
   }
   if (error !== undefined) throw credentialError(`exec: ${error.message}`);
@@ -72,19 +67,19 @@ function run(exec: JsonObject, apiVersion: string, cluster: Fields): JsonObject 
 export function withExecCredential(user: Fields, cluster: Fields): Fields {
   const { exec, ...rest } = user as JsonObject;
   if (!isJsonObject(exec)) return user;
-  if (textIn(rest, 'token') !== '') return rest;
-  const apiVersion = textIn(exec, 'apiVersion');
+  if (textOrEmpty(rest['token']) !== '') return rest;
+  const apiVersion = textOrEmpty(exec['apiVersion']);
   if (!apiVersions.includes(apiVersion))
     throw new Failure(`error: exec plugin: invalid apiVersion ${JSON.stringify(apiVersion)}`);
   const reply = run(exec, apiVersion, cluster);
   if (reply['apiVersion'] !== apiVersion)
     throw credentialError(
-      `exec plugin is configured to use API version ${apiVersion}, plugin returned version ${textIn(reply, 'apiVersion')}`,
+      `exec plugin is configured to use API version ${apiVersion}, plugin returned version ${textOrEmpty(reply['apiVersion'])}`,
     );
   const { status } = reply;
   if (!isJsonObject(status)) throw credentialError("exec plugin didn't return a status field");
   const [token, certificate, key] = ['token', 'clientCertificateData', 'clientKeyData'].map((name) =>
-    textIn(status, name),
+    textOrEmpty(status[name]),
   ) as [string, string, string];
   if (token + certificate + key === '') throw credentialError("exec plugin didn't return a token or cert/key pair");
   if ((certificate === '') !== (key === ''))

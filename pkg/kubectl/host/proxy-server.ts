@@ -5,6 +5,7 @@ import { posix } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { errorMessage } from '../../base/errors.ts';
 import { serveInOrder } from '../../base/http/http-order.ts';
+import { aborted } from '../../base/signals.ts';
 import { Failure } from '../failure.ts';
 import type { ProxyOptions } from '../terminal.ts';
 import type { LazyTransport } from './connection.ts';
@@ -39,7 +40,7 @@ export async function serveApi(transport: LazyTransport, options: ProxyOptions, 
     }
   });
   options.opened(options.socket ?? addressText(server.address() as AddressInfo));
-  await new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve(), { once: true }));
+  await aborted(signal);
   server.close();
   server.closeAllConnections();
 }

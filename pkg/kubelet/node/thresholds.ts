@@ -41,15 +41,6 @@ export interface Supply {
 }
 export type Supplies = Readonly<Partial<Record<Signal, Supply>>>;
 
-/** The upstream defaults. The imagefs thresholds also keep writable layers from filling a dedicated disk. */
-export const hardDefaults: Readonly<Record<string, string>> = {
-  'memory.available': '100Mi',
-  'nodefs.available': '10%',
-  'nodefs.inodesFree': '5%',
-  'imagefs.available': '15%',
-  'imagefs.inodesFree': '5%',
-};
-
 /** The KubeletConfiguration fields of the same names, each keyed by signal. */
 export interface ThresholdFields {
   readonly evictionHard: Readonly<Record<string, string>>;

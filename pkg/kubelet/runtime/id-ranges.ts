@@ -13,9 +13,6 @@ export interface IdRange {
 const user = 'kubelet';
 const command = 'getsubids';
 
-/** Each user namespace gets the full 16-bit ID range. */
-export const idsPerPodUnit = 65_536;
-
 /**
  * Returns the subordinate IDs of the user `kubelet`, from /etc/subuid and /etc/subgid or wherever `getsubids` finds
  * them. Returns undefined if the user or the command does not exist. Rejects with KubeletError `badConfig` unless there

@@ -2,7 +2,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { errorMessage } from '../../base/errors.ts';
 import { endStalledClients, httpLimits } from '../../base/http/http-limits.ts';
 import { serveInOrder } from '../../base/http/http-order.ts';
-import { listen } from '../../base/http/listen.ts';
+import { closeServer, listen } from '../../base/http/listen.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import { aborted } from '../../base/signals.ts';
 import { sendStatusResponse, type StatusResponse, statusEndpoint, type StatusView } from './status-endpoints.ts';
@@ -27,10 +27,7 @@ export class ReadOnlyServer implements Runnable {
     endStalledClients(server);
     await listen(server, { port: this.#place.port, host: this.#place.address });
     await aborted(signal);
-    server.closeAllConnections();
-    await new Promise<void>((resolve) => {
-      server.close(() => resolve());
-    });
+    await closeServer(server);
   }
 
   async #respond(request: IncomingMessage, response: ServerResponse): Promise<void> {

@@ -1,4 +1,5 @@
-import { configDefaults, withDefaults } from './config-defaults.ts';
+import { configDefaults } from '../../api/componentconfig/kubelet-defaults.ts';
+import { withDefaults } from './config-defaults.ts';
 import { fieldsWithoutEffect } from './config-fields.ts';
 import { settingsFrom } from './config.ts';
 

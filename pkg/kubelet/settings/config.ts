@@ -1,3 +1,4 @@
+import { idsPerPodUnit } from '../../api/componentconfig/kubelet-defaults.ts';
 import type { Features } from '../../api/features/features.ts';
 import { applyMergePatch } from '../../api/patch/merge-patch.ts';
 import { quantityToInteger } from '../../api/quantity.ts';
@@ -20,7 +21,6 @@ import { crashBackoffMaxMs } from '../pod/crash-backoff.ts';
 import { type PinningSettings, pinningSettings } from '../pinning/pinning-settings.ts';
 import { type ShutdownStep, shutdownSteps } from '../shutdown/grace-periods.ts';
 import { sysctlPatterns } from '../pod/sysctls.ts';
-import { idsPerPodUnit } from '../runtime/id-ranges.ts';
 
 /** The settings of a kubelet: KubeletConfiguration `kubelet.config.k8s.io/v1beta1` with all defaults, in our units. */
 export interface KubeletSettings {

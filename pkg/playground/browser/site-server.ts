@@ -5,7 +5,7 @@ import type { Server as SocketServer } from 'node:net';
 import path from 'node:path';
 import { endStalledClients, httpLimits } from '../../base/http/http-limits.ts';
 import { serveInOrder } from '../../base/http/http-order.ts';
-import { listen } from '../../base/http/listen.ts';
+import { closeServer, listen } from '../../base/http/listen.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import { aborted } from '../../base/signals.ts';
 
@@ -51,11 +51,7 @@ export class SiteServer implements Runnable {
     endStalledClients(server);
     await listen(server, this.#socket);
     await aborted(signal);
-    const closed = new Promise((resolve) => {
-      server.close(resolve);
-    });
-    server.closeAllConnections();
-    await closed;
+    await closeServer(server);
   }
 
   async #serve({ method, url = '/' }: IncomingMessage, response: ServerResponse): Promise<void> {

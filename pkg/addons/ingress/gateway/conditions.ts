@@ -1,4 +1,4 @@
-import type { Condition } from './types.ts';
+import type { Condition } from '../../../generated/types/meta-v1.ts';
 
 /** The condition types that this controller writes. Others belong to other controllers. */
 const ownTypes = [

@@ -1,17 +1,8 @@
 import type { ApiObject, Resource } from '../../../client/resource.ts';
-import type { LabelSelector } from '../../../generated/types/meta-v1.ts';
+import type { Condition, LabelSelector } from '../../../generated/types/meta-v1.ts';
 
 /** The supported subset of the Gateway API. See `crds` for the full schema. */
 export const gatewayGroup = 'gateway.networking.k8s.io';
-
-export interface Condition {
-  readonly type: string;
-  readonly status: 'True' | 'False' | 'Unknown';
-  readonly reason: string;
-  readonly message: string;
-  readonly observedGeneration?: number;
-  readonly lastTransitionTime: string;
-}
 
 export interface GatewayClass extends ApiObject {
   readonly spec: { readonly controllerName: string; readonly parametersRef?: ObjectReference };

@@ -1,11 +1,5 @@
-import {
-  gatewayClasses,
-  gateways,
-  httpRoutes,
-  referenceGrants,
-  type Condition,
-  type Gateway,
-} from '../gateway/types.ts';
+import type { Condition } from '../../../generated/types/meta-v1.ts';
+import { gatewayClasses, gateways, httpRoutes, referenceGrants, type Gateway } from '../gateway/types.ts';
 import type { EdgeResponse, EdgeRequest, EdgeRig } from './edge-rig.ts';
 
 export const infra = 'infra';

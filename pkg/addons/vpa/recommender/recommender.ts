@@ -11,12 +11,12 @@ import { keyOf } from '../../../client/resource.ts';
 import { tryAll } from '../../../client/try-each.ts';
 import type { ContainerStatus, Pod } from '../../../generated/types/core-v1.ts';
 import type { PodMetrics } from '../../../generated/types/metrics-v1beta1.ts';
+import type { ConditionLike } from '../../../api/meta/conditions.ts';
 import { amountsOf, quantitiesOf, type Amounts } from '../amounts.ts';
 import type { Owners } from '../owners.ts';
 import { capToPolicy, controlledResources, policyOf, unsupportedIn } from '../policy.ts';
 import {
   verticalPodAutoscalers,
-  type AutoscalerCondition,
   type AutoscalerStatus,
   type ContainerRecommendation,
   type VerticalPodAutoscaler,
@@ -188,7 +188,7 @@ export class Recommender {
     return pods > 0 ? undefined : this.#deps.owners.faultOf(targetRef, autoscaler.metadata.namespace ?? '', { signal });
   }
 
-  #condition(before: AutoscalerStatus, status: 'True' | 'False', finding: Finding): AutoscalerCondition {
+  #condition(before: AutoscalerStatus, status: 'True' | 'False', finding: Finding): ConditionLike {
     const old = before.conditions?.find(({ type }) => type === finding.type);
     const lastTransitionTime =
       old?.status === status && old.lastTransitionTime !== undefined

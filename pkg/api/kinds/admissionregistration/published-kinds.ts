@@ -1,4 +1,4 @@
-import { isJsonObject, type JsonObject, type JsonValue } from '../../../base/json.ts';
+import { isJsonObject, type JsonObject, type JsonValue, objectOrEmpty } from '../../../base/json.ts';
 import type { CelSchema } from '../../../cel/schema/cel-schema.ts';
 import { celTypeOfSchema } from '../../../cel/schema/schema-type.ts';
 import type { CelType } from '../../../cel/types.ts';
@@ -13,12 +13,12 @@ export interface PublishedKind {
 
 /** Returns the kinds of a group version as its OpenAPI v3 document describes them: /openapi/v3/apis/GROUP/VERSION. */
 export function publishedKinds(document: JsonObject): readonly PublishedKind[] {
-  const schemas = objectAt(objectAt(document, 'components'), 'schemas');
+  const schemas = objectOrEmpty(objectOrEmpty(document['components'])['schemas']);
   const found: PublishedKind[] = [];
-  for (const [path, item] of Object.entries(objectAt(document, 'paths'))) {
+  for (const [path, item] of Object.entries(objectOrEmpty(document['paths']))) {
     // The path that lists the objects of all namespaces: /apis/GROUP/VERSION/RESOURCE.
     const resource = /^\/apis\/[^/]+\/[^/]+\/([^/]+)$/.exec(path)?.[1];
-    const kind = isJsonObject(item) ? objectAt(objectAt(item, 'get'), groupVersionKind)['kind'] : undefined;
+    const kind = isJsonObject(item) ? objectOrEmpty(objectOrEmpty(item['get'])[groupVersionKind])['kind'] : undefined;
     if (resource === undefined || typeof kind !== 'string') continue;
     const schema = Object.values(schemas).find(
       (one) =>
@@ -34,11 +34,6 @@ export function publishedKinds(document: JsonObject): readonly PublishedKind[] {
 }
 
 const groupVersionKind = 'x-kubernetes-group-version-kind';
-
-function objectAt(parent: JsonObject, key: string): JsonObject {
-  const value = parent[key];
-  return isJsonObject(value) ? value : {};
-}
 
 /** Inlines referenced schemas. Returns undefined if a schema is recursive. */
 function resolve(value: JsonValue, schemas: JsonObject, within: readonly string[]): JsonValue | undefined {

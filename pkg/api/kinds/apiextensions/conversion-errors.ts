@@ -1,13 +1,12 @@
 /** Validation of spec.conversion: the strategy Webhook requires a webhook, None forbids one. */
 import { attempt } from '../../../base/errors.ts';
-import { isJsonObject, type JsonObject, type JsonValue } from '../../../base/json.ts';
+import { isJsonObject, type JsonObject, type JsonValue, textOrEmpty, textsOf } from '../../../base/json.ts';
 import { certificateDetails } from '../../../base/x509/certificate-details.ts';
 import { certificateBlocks, decodePem } from '../../../base/x509/pem.ts';
 import { clientConfigErrors } from '../admissionregistration/webhooks.ts';
 import { at, type FieldError } from '../../behavior.ts';
 import { forbidden, invalid, oneOf, required } from '../../field-errors.ts';
 import { checkDns1035Label } from '../../names.ts';
-import { textOrEmpty, textsOf } from '../../structural/schema.ts';
 import { isEstablished, specOf } from './definition-parts.ts';
 import { firstIndex } from '../../list-search.ts';
 

@@ -1,11 +1,11 @@
 /** The kind CustomResourceDefinition. The defined kinds are served by pkg/apiserver/custom. */
-import { isJsonObject, type JsonObject, jsonObjects } from '../../../base/json.ts';
+import { isJsonObject, type JsonObject, jsonObjects, textOrEmpty, textsOf } from '../../../base/json.ts';
 import { clientConfigDefaults } from '../admissionregistration/webhooks.ts';
 import { at, type KindBehavior } from '../../behavior.ts';
 import { defaultColumns, defaultRow } from '../../columns.ts';
 import { strategy, withMembers, withMetadata, mapMember, setAbsent, mapItems } from '../../strategy.ts';
 import { isFormatKnown } from '../../structural/formats.ts';
-import { textOrEmpty, textsOf, structuralOf } from '../../structural/schema.ts';
+import { structuralOf } from '../../structural/schema.ts';
 import { definitionErrors, definitionStatusErrors } from './definition-errors.ts';
 import { schemaOf, versionsOf } from './definition-parts.ts';
 import { schemasBelow } from './structural-errors.ts';

@@ -1,9 +1,8 @@
 /** Validation of CustomResourceDefinitions, in upstream's order and with its messages. */
-import { isJsonObject, type JsonObject, type JsonValue } from '../../../base/json.ts';
+import { isJsonObject, type JsonObject, type JsonValue, textOrEmpty, textsOf } from '../../../base/json.ts';
 import { at, type FieldError } from '../../behavior.ts';
 import { immutable, invalid, oneOf, required } from '../../field-errors.ts';
 import { checkDns1035Label, checkDns1123Subdomain } from '../../names.ts';
-import { textOrEmpty, textsOf } from '../../structural/schema.ts';
 import { approvalErrors } from './approval.ts';
 import { conversionErrors } from './conversion-errors.ts';
 import { isEstablished, schemaOf, specOf, versionsOf } from './definition-parts.ts';

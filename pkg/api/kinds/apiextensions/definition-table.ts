@@ -1,7 +1,6 @@
-import { jsonObjects } from '../../../base/json.ts';
+import { jsonObjects, textOrEmpty, textsOf } from '../../../base/json.ts';
 import { at, type KindBehavior, type TableColumn } from '../../behavior.ts';
 import { defaultColumns, nameOf, stringAt } from '../../columns.ts';
-import { textOrEmpty, textsOf } from '../../structural/schema.ts';
 import { versionsOf } from './definition-parts.ts';
 
 const column = (name: string, description: string, priority: number, type = 'string'): TableColumn => ({

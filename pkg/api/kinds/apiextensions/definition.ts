@@ -1,7 +1,13 @@
 import { at } from '../../behavior.ts';
-import { textOrEmpty, textsOf } from '../../structural/schema.ts';
 import type { ScalePaths } from '../../structural/scale.ts';
-import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../../base/json.ts';
+import {
+  isJsonObject,
+  jsonObjects,
+  type JsonObject,
+  type JsonValue,
+  textOrEmpty,
+  textsOf,
+} from '../../../base/json.ts';
 
 /** A CustomResourceDefinition with its optional fields filled in. */
 export interface Definition {

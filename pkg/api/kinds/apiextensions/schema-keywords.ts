@@ -1,8 +1,15 @@
 /** Validation of single schema nodes: keywords, list and map types, and the texts of rules. */
-import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../../base/json.ts';
+import {
+  isJsonObject,
+  jsonObjects,
+  type JsonObject,
+  type JsonValue,
+  textOrEmpty,
+  textsOf,
+} from '../../../base/json.ts';
 import type { FieldError } from '../../behavior.ts';
 import { forbidden, invalid, notSupported, required } from '../../field-errors.ts';
-import { textOrEmpty, textsOf, membersOf } from '../../structural/schema.ts';
+import { membersOf } from '../../structural/schema.ts';
 import { resolveFieldPath } from './field-path.ts';
 import { displayItems } from './display-schema.ts';
 import type { Strictness } from './strictness.ts';

@@ -3,12 +3,12 @@
  * those contain only value validation.
  */
 import { compilePattern } from '../../../cel/safe-pattern.ts';
-import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../../base/json.ts';
+import { isJsonObject, jsonObjects, type JsonObject, type JsonValue, textOrEmpty } from '../../../base/json.ts';
 import { jsonText } from '../../../base/json-text.ts';
 import type { FieldError } from '../../behavior.ts';
 import { forbidden, formatFieldError, invalid, required } from '../../field-errors.ts';
 import { compareUtf8 } from '../../../base/bytes.ts';
-import { membersOf, textOrEmpty } from '../../structural/schema.ts';
+import { membersOf } from '../../structural/schema.ts';
 
 type Level = 'root' | 'item' | 'field';
 

@@ -1,11 +1,10 @@
 /**
  * Validation of versions: schema, subresources, columns and selectable fields, and the parts that all versions share.
  */
-import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../../base/json.ts';
+import { isJsonObject, jsonObjects, type JsonObject, type JsonValue, textOrEmpty } from '../../../base/json.ts';
 import { at, type FieldError } from '../../behavior.ts';
 import { duplicate, invalid, required, tooMany } from '../../field-errors.ts';
 import { checkDns1035Label } from '../../names.ts';
-import { textOrEmpty } from '../../structural/schema.ts';
 import { byteLength } from '../../text.ts';
 import { schemaOf } from './definition-parts.ts';
 import { resolveFieldPath } from './field-path.ts';

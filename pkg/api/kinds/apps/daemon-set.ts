@@ -22,10 +22,10 @@ import { perFeatures, type Features } from '../../features/features.ts';
 import { podOptions, type PodOptions } from '../core/pod-options.ts';
 import { sameMeaning } from '../../same-meaning.ts';
 
-const generationNote = 'deprecated.daemonset.template.generation';
+const generationAnnotation = 'deprecated.daemonset.template.generation';
 
-function noteOf(object: JsonObject, least?: bigint): bigint {
-  const text = String(at(object, 'metadata', 'annotations', generationNote));
+function templateGenerationOf(object: JsonObject, least?: bigint): bigint {
+  const text = String(at(object, 'metadata', 'annotations', generationAnnotation));
   const generation = /^[+-]?\d{1,19}$/.test(text) ? BigInt(text) : 0n;
   return least !== undefined && generation < least ? least : generation;
 }
@@ -34,17 +34,20 @@ function noteOf(object: JsonObject, least?: bigint): bigint {
  * Sets an annotation that upstream's conversion from old versions still adds to every DaemonSet. It is 0 if the client
  * omits it, starts at 1 when stored, and grows with every change of the template.
  */
-function withNote(object: JsonObject, generation: bigint): JsonObject {
+function withTemplateGeneration(object: JsonObject, generation: bigint): JsonObject {
   const annotations = (metadataOf(object)['annotations'] ?? {}) as JsonObject;
-  return withMetadata(object, { annotations: { ...annotations, [generationNote]: String(generation) } });
+  return withMetadata(object, { annotations: { ...annotations, [generationAnnotation]: String(generation) } });
 }
 
 function followTemplate(object: DaemonSet, old: DaemonSet): JsonObject {
-  return withNote(object, noteOf(old, 1n) + (sameMeaning(object.spec.template, old.spec.template) ? 0n : 1n));
+  return withTemplateGeneration(
+    object,
+    templateGenerationOf(old, 1n) + (sameMeaning(object.spec.template, old.spec.template) ? 0n : 1n),
+  );
 }
 
 function defaults(object: JsonObject, features: Features): JsonObject {
-  return mapMember(withNote(object, noteOf(object)), 'spec', (spec) => {
+  return mapMember(withTemplateGeneration(object, templateGenerationOf(object)), 'spec', (spec) => {
     const own = templateDefaults(setAbsent(spec, { updateStrategy: {}, revisionHistoryLimit: 10 }), features);
     return mapMember(own, 'updateStrategy', (given) => {
       const typed = setAbsent(given, { type: 'RollingUpdate' });
@@ -122,11 +125,12 @@ const base = strategy({
 export const daemonSet = perFeatures((features) =>
   behaviorFor<DaemonSet>({
     ...base,
-    prepareForCreate: (object) => withNote(base.prepareForCreate?.(object) ?? object, noteOf(object, 1n)),
+    prepareForCreate: (object) =>
+      withTemplateGeneration(base.prepareForCreate?.(object) ?? object, templateGenerationOf(object, 1n)),
     prepareForUpdate: (object, old) =>
       followTemplate((base.prepareForUpdate?.(object, old) ?? object) as DaemonSet, old),
     prepareForStatusUpdate: (object, old) =>
-      withNote(base.prepareForStatusUpdate?.(object, old) ?? object, noteOf(old)),
+      withTemplateGeneration(base.prepareForStatusUpdate?.(object, old) ?? object, templateGenerationOf(old)),
     generation: true,
     allowUnconditionalUpdate: true,
     defaultPropagation: 'Background',

@@ -1,6 +1,12 @@
 /** Validation of a pod's volumes: each has exactly one source, which is validated by its type. */
 import { isJsonNumber, type JsonObject } from '../../../base/json.ts';
-import type { PodSpec, Volume, VolumeProjection } from '../../../generated/types/core-v1.ts';
+import type {
+  DownwardAPIVolumeFile,
+  KeyToPath,
+  PodSpec,
+  Volume,
+  VolumeProjection,
+} from '../../../generated/types/core-v1.ts';
 import type { FieldError } from '../../behavior.ts';
 import { duplicate, forbidden, invalid, invalidAll, oneOf, required } from '../../field-errors.ts';
 import { checkDns1123Label, checkDns1123Subdomain } from '../../names.ts';
@@ -26,13 +32,7 @@ const modeMessage = 'must be a number between 0 and 0777 (octal), both inclusive
 const modeErrors = (mode: unknown, field: string): readonly FieldError[] =>
   typeof mode === 'number' && (mode > 0o777 || mode < 0) ? [invalid(field, mode, modeMessage)] : [];
 
-interface KeyToPathLike {
-  readonly key?: string;
-  readonly path?: string;
-  readonly mode?: number;
-}
-
-function keyToPathErrors({ key = '', path = '', mode }: KeyToPathLike, field: string): readonly FieldError[] {
+function keyToPathErrors({ key = '', path = '', mode }: KeyToPath, field: string): readonly FieldError[] {
   return [
     ...(key === '' ? [required(`${field}.key`)] : []),
     ...(path === '' ? [required(`${field}.path`)] : freePathErrors(path, `${field}.path`)),
@@ -40,16 +40,10 @@ function keyToPathErrors({ key = '', path = '', mode }: KeyToPathLike, field: st
   ];
 }
 
-const itemsOf = (source: Json): readonly KeyToPathLike[] => (source['items'] ?? []) as readonly KeyToPathLike[];
+const itemsOf = (source: Json): readonly KeyToPath[] => (source['items'] ?? []) as readonly KeyToPath[];
 const itemErrors = (source: Json, field: string): readonly FieldError[] =>
   itemsOf(source).flatMap((item, index) => keyToPathErrors(item, `${field}.items[${String(index)}]`));
 
-interface DownwardItem {
-  readonly path?: string;
-  readonly fieldRef?: object;
-  readonly resourceFieldRef?: object;
-  readonly mode?: number;
-}
 const downwardFields = [
   'metadata.annotations',
   'metadata.labels',
@@ -60,7 +54,7 @@ const downwardFields = [
 
 /** The field of these errors is the list and not the item, as in upstream. */
 function downwardItemErrors(
-  { path = '', fieldRef, resourceFieldRef, mode }: DownwardItem,
+  { path = '', fieldRef, resourceFieldRef, mode }: DownwardAPIVolumeFile,
   field: string,
 ): readonly FieldError[] {
   const errors: FieldError[] = [...(path === '' ? [required(`${field}.path`)] : freePathErrors(path, `${field}.path`))];
@@ -74,7 +68,8 @@ function downwardItemErrors(
   return [...errors, ...modeErrors(mode, `${field}.mode`)];
 }
 
-const downwardItemsOf = (source: Json): readonly DownwardItem[] => (source['items'] ?? []) as readonly DownwardItem[];
+const downwardItemsOf = (source: Json): readonly DownwardAPIVolumeFile[] =>
+  (source['items'] ?? []) as readonly DownwardAPIVolumeFile[];
 
 /** Validates a volume with files of several sources, whose paths must be unique. */
 function projectedErrors(source: Json, field: string): readonly FieldError[] {

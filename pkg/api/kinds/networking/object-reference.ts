@@ -1,15 +1,10 @@
+import type { TypedLocalObjectReference } from '../../../generated/types/core-v1.ts';
 import type { FieldError } from '../../behavior.ts';
 import { invalidAll, required } from '../../field-errors.ts';
 import { checkDns1123Subdomain, checkPathSegment } from '../../names.ts';
 
-interface ObjectReferenceLike {
-  readonly apiGroup?: string | undefined;
-  readonly kind?: string;
-  readonly name?: string;
-}
-
 /** Validates a reference to an object of any kind, in an Ingress or an IngressClass. */
-export function objectReferenceErrors(reference: ObjectReferenceLike, field: string): readonly FieldError[] {
+export function objectReferenceErrors(reference: TypedLocalObjectReference, field: string): readonly FieldError[] {
   const part = (key: 'kind' | 'name'): readonly FieldError[] => {
     const value = reference[key] ?? '';
     return value === '' ? [required(`${field}.${key}`)] : invalidAll(`${field}.${key}`, value, checkPathSegment(value));

@@ -10,12 +10,7 @@ import { structValue } from '../../struct-text.ts';
 import { sameTyped } from '../../../base/same-json.ts';
 
 function state(object: JsonObject): string {
-  const conditions = (at(object, 'status', 'conditions') ?? []) as readonly JsonObject[];
-  return (
-    ['Succeeded', 'Failed', 'Running'].find((type) =>
-      conditions.some((condition) => condition['type'] === type && condition['status'] === 'True'),
-    ) ?? 'Unknown'
-  );
+  return ['Succeeded', 'Failed', 'Running'].find((type) => isTrue(object, type)) ?? 'Unknown';
 }
 
 function validate(object: JsonObject): readonly FieldError[] {

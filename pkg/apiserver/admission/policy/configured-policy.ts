@@ -8,11 +8,10 @@ import {
   type CompiledVariables,
   type ExpressionScope,
 } from '../../../api/kinds/admissionregistration/expressions.ts';
-import { isJsonObject, jsonObjects, type JsonObject } from '../../../base/json.ts';
+import { isJsonObject, jsonObjects, type JsonObject, textsOf } from '../../../base/json.ts';
 import { matchConditionsOf, type CompiledCondition } from '../match-conditions.ts';
 import { policyCriteria, type Criteria } from '../matching.ts';
 import { paramKindOf, paramRefOf, type ParamKind, type ParamRef } from './params.ts';
-import { textsOf } from '../../../api/structural/schema.ts';
 
 export interface PolicyExpression {
   readonly source: string;

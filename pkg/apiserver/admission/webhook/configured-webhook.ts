@@ -1,10 +1,9 @@
 import { at } from '../../../api/behavior.ts';
-import { jsonObjects, type JsonObject } from '../../../base/json.ts';
+import { jsonObjects, type JsonObject, textsOf } from '../../../base/json.ts';
 import { targetOf } from '../../webhook/target-of.ts';
 import type { WebhookTarget } from '../../webhook/webhook-client.ts';
 import { matchConditionsOf, type CompiledCondition } from '../match-conditions.ts';
 import { webhookCriteria, type Criteria } from '../matching.ts';
-import { textsOf } from '../../../api/structural/schema.ts';
 
 export type ReviewVersion = 'v1' | 'v1beta1';
 

@@ -1,7 +1,6 @@
-import { isJsonObject, type JsonObject, type JsonValue } from '../../../base/json.ts';
+import { isJsonObject, type JsonObject, type JsonValue, textsOf } from '../../../base/json.ts';
 import type { ReviewedRequest, ReviewedResource } from '../reviewed-request.ts';
 import type { ReviewVersion } from './configured-webhook.ts';
-import { textsOf } from '../../../api/structural/schema.ts';
 import { readBase64 } from '../../../api/decode/scalars.ts';
 import { errorMessage } from '../../../base/errors.ts';
 

@@ -1,4 +1,4 @@
-import { isJsonObject, type JsonObject, type JsonValue } from '../../../base/json.ts';
+import { isJsonObject, type JsonObject, type JsonValue, textOrEmpty } from '../../../base/json.ts';
 import { parseDurationMs } from '../../../base/duration.ts';
 import { EncryptionError } from './transformer.ts';
 import { shapeProblem, type FileShape } from '../../../api/file-shape.ts';
@@ -59,10 +59,6 @@ function list(value: JsonValue | undefined, path: string): readonly JsonValue[] 
   return value as readonly JsonValue[];
 }
 
-function text(value: JsonValue | undefined): string {
-  return typeof value === 'string' ? value : '';
-}
-
 /**
  * Reads an EncryptionConfiguration (apiserver.config.k8s.io/v1) that has been parsed from YAML. Throws EncryptionError
  * badConfig, which names the field.
@@ -94,7 +90,7 @@ export function readEncryptionConfig(parsed: unknown): readonly ResourceEncrypti
 
 function readEntry(entry: JsonValue, path: string): ResourceEncryption {
   if (!isJsonObject(entry)) throw bad(path, 'must be an object');
-  const resources = list(entry['resources'], `${path}.resources`).map(text);
+  const resources = list(entry['resources'], `${path}.resources`).map(textOrEmpty);
   for (const [i, name] of resources.entries()) {
     if (name === '' || name === '*' || (name.includes('*') && !name.startsWith('*.')))
       throw bad(
@@ -152,10 +148,10 @@ function readProvider(provider: JsonValue, path: string): EncryptionProvider {
 
 function readKey(key: JsonValue, kind: keyof typeof keyBytes, path: string): NamedKey {
   if (!isJsonObject(key)) throw bad(path, 'must be an object');
-  const name = text(key['name']);
+  const name = textOrEmpty(key['name']);
   if (name === '' || name.includes(':'))
     throw bad(`${path}.name`, `Required value: a name without a colon is needed, not ${JSON.stringify(name)}`);
-  const encoded = text(key['secret']);
+  const encoded = textOrEmpty(key['secret']);
   if (encoded === '' || !/^[A-Za-z0-9+/\s]+=*\s*$/.test(encoded))
     throw bad(`${path}.secret`, 'Invalid value: secrets must be base64 encoded');
   const secret = Buffer.from(encoded, 'base64');
@@ -175,10 +171,10 @@ function readKms(settings: JsonObject, path: string): EncryptionProvider {
       'KMSv1 is deprecated and will only receive security updates going forward. Use KMSv2 instead.  Set --feature-gates=KMSv1=true to use the deprecated KMSv1 feature. (this server has no KMSv1 at all: set apiVersion: v2)',
     );
   }
-  const name = text(settings['name']);
+  const name = textOrEmpty(settings['name']);
   if (name === '' || name.includes(':'))
     throw bad(`${path}.name`, `Invalid value: ${JSON.stringify(name)}: a name without a colon is needed`);
-  const endpoint = text(settings['endpoint']);
+  const endpoint = textOrEmpty(settings['endpoint']);
   if (!endpoint.startsWith('unix://') || endpoint.length === 'unix://'.length)
     throw bad(
       `${path}.endpoint`,
@@ -186,7 +182,8 @@ function readKms(settings: JsonObject, path: string): EncryptionProvider {
     );
   if (settings['cachesize'] !== undefined)
     throw bad(`${path}.cachesize`, 'Invalid value: cachesize is not supported in v2');
-  const timeoutMs = settings['timeout'] === undefined ? defaultTimeoutMs : parseDurationMs(text(settings['timeout']));
+  const timeoutMs =
+    settings['timeout'] === undefined ? defaultTimeoutMs : parseDurationMs(textOrEmpty(settings['timeout']));
   if (!(timeoutMs > 0)) throw bad(`${path}.timeout`, 'Invalid value: timeout should be a positive value');
   return { kind: 'kms', name, socket: endpoint.slice('unix://'.length), timeoutMs };
 }

@@ -5,7 +5,7 @@ import type { Duplex } from 'node:stream';
 import type { Clock, Timer } from '../../../base/clock.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import { serveInOrder } from '../../../base/http/http-order.ts';
-import { listen } from '../../../base/http/listen.ts';
+import { closeServer, listen } from '../../../base/http/listen.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/log.ts';
 import { aborted } from '../../../base/signals.ts';
@@ -88,10 +88,7 @@ export class StreamingServer implements Runnable {
     for (const { timer } of this.#tickets.values()) timer.cancel();
     this.#tickets.clear();
     for (const socket of open) socket.destroy();
-    server.closeAllConnections();
-    await new Promise<void>((resolve) => {
-      server.close(() => resolve());
-    });
+    await closeServer(server);
   }
 
   async #serve(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {

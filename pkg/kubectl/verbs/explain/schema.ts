@@ -1,3 +1,5 @@
+import type { GroupVersionKind } from '../../../generated/types/meta-v1.ts';
+
 /** The parts of an OpenAPI v3 schema that `explain` reads. */
 export interface ExplainedSchema {
   readonly $ref?: string;
@@ -10,12 +12,6 @@ export interface ExplainedSchema {
   readonly additionalProperties?: ExplainedSchema | boolean;
   readonly allOf?: readonly ExplainedSchema[];
   readonly 'x-kubernetes-group-version-kind'?: readonly GroupVersionKind[];
-}
-
-export interface GroupVersionKind {
-  readonly group: string;
-  readonly version: string;
-  readonly kind: string;
 }
 
 export class Document {
