@@ -1,11 +1,11 @@
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { request } from 'node:https';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { KubeConfig, CoreV1Api, RbacAuthorizationV1Api } from '@kubernetes/client-node';
 import { buildSync } from 'esbuild';
 import { freePort } from '../pkg/base/testing/free-ports.ts';
+import { temporaryDirectory } from '../pkg/base/testing/temporary-directory.ts';
 import { startControlPlane, type ControlPlane } from '../pkg/embedded/control-plane.ts';
 
 /**
@@ -70,7 +70,7 @@ describe('components with delegated authorization', () => {
 
   beforeAll(async () => {
     plane = await startControlPlane({ controllers: [], scheduler: false });
-    directory = mkdtempSync(path.join(tmpdir(), 'ports-'));
+    directory = temporaryDirectory('ports-');
     writeFileSync(path.join(directory, 'kubeconfig'), plane.kubeconfig, { mode: 0o600 });
     const imports = Object.keys(pages).map((name) => `${JSON.stringify(name)}: () => import('./${name}/main.ts')`);
     buildSync({
@@ -106,7 +106,6 @@ describe('components with delegated authorization', () => {
   afterAll(async () => {
     for (const child of children) child.kill('SIGKILL');
     await plane.stop();
-    rmSync(directory, { recursive: true });
   });
 
   const statusOf = (port: number, url: string, options: object = {}) =>

@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 
 function cluster(...words: readonly string[]): string {
   const program = path.join(__dirname, '../../dist/coxswain/start.cjs');
@@ -21,13 +21,9 @@ test('--help describes each command and omits internal flags', () => {
 
 test.each(['disconnect', 'cut'])('"%s" needs the name of a running node', (command) => {
   expect(cluster(command)).toContain(`${command}: specify a node, for example "${command} m-k8s"`);
-  const empty = mkdtempSync(path.join(tmpdir(), 'cluster-disconnect-'));
-  try {
-    const paths = ['--state-dir', empty, '--deploy-dir', path.join(__dirname, '../../deploy')];
-    expect(cluster(command, 'm-k8s', '--driver=lab', ...paths)).toContain('the node m-k8s is not running');
-  } finally {
-    rmSync(empty, { recursive: true });
-  }
+  const empty = temporaryDirectory('cluster-disconnect-');
+  const paths = ['--state-dir', empty, '--deploy-dir', path.join(__dirname, '../../deploy')];
+  expect(cluster(command, 'm-k8s', '--driver=lab', ...paths)).toContain('the node m-k8s is not running');
 });
 
 test("exec passes the command's flags through and parses its own", () => {

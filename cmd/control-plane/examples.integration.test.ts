@@ -1,14 +1,14 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, copyFileSync, existsSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, copyFileSync, existsSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { blockOf, repository } from '../../test/docs/code-blocks.ts';
 import { coxswain } from '../../test/support/control-plane/test-process.ts';
 import { shellQuote } from '../../pkg/base/shell/quote.ts';
 
 const page = 'docs/testing.md';
-const directory = mkdtempSync(path.join(tmpdir(), 'control-plane-examples-'));
+const directory = temporaryDirectory('control-plane-examples-');
 const environment = { ...process.env, PATH: `${directory}:${process.env['PATH'] ?? ''}` };
 const missing = (program: string, ...args: readonly string[]): boolean =>
   spawnSync(program, args, { stdio: 'ignore' }).status !== 0;
@@ -23,9 +23,6 @@ beforeAll(() => {
     chmodSync(path.join(directory, name), 0o755);
   }
 }, 120_000);
-afterAll(() => {
-  rmSync(directory, { recursive: true });
-});
 
 function run(program: string, ...args: readonly string[]): string {
   const { status, stdout, stderr } = spawnSync(program, args, {

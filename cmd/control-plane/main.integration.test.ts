@@ -1,18 +1,15 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { CoreV1Api, KubeConfig } from '@kubernetes/client-node';
+import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { coxswain, killProcesses, startProcess, stopProcess } from '../../test/support/control-plane/test-process.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'control-plane-program-'));
+const directory = temporaryDirectory('control-plane-program-');
 beforeAll(() => void coxswain(), 120_000);
 afterEach(killProcesses);
-afterAll(() => {
-  rmSync(directory, { recursive: true });
-});
 
 const coreOf = (kubeconfig: string): CoreV1Api => {
   const config = new KubeConfig();

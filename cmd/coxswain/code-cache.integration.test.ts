@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { buildSync } from 'esbuild';
+import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 
 const heapFlags = [
   '--max-semi-space-size=1',
@@ -14,12 +14,9 @@ const heapFlags = [
 let folder = '';
 let program = '';
 beforeEach(() => {
-  folder = mkdtempSync(path.join(tmpdir(), 'compiled-'));
+  folder = temporaryDirectory('compiled-');
   program = path.join(folder, 'program.cjs');
   writeFileSync(program, '#!/usr/bin/env node\nconsole.log("runs", require("node:path").basename(__filename));');
-});
-afterEach(() => {
-  rmSync(folder, { recursive: true });
 });
 
 /** Runs a script from this directory in a new Node.js process with these V8 flags. */

@@ -1,18 +1,17 @@
 import { spawnSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { copyFileSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 
 let dist = '';
 const at = (name: string): string => path.join(dist, name);
 beforeEach(() => {
-  dist = mkdtempSync(path.join(tmpdir(), 'run-bundle-'));
+  dist = temporaryDirectory('run-bundle-');
   mkdirSync(at('coxswain'));
   copyFileSync(path.resolve(__dirname, '../../dist/coxswain/start.cjs'), at('coxswain/start.cjs'));
   writeFileSync(at('coxswain.cjs'), 'console.log("combined")');
   writeFileSync(at('coxswain/kubectl.cjs'), 'console.log("own"); process.exitCode = 3');
 });
-afterEach(() => rmSync(dist, { recursive: true }));
 
 function run(command: string, flags: readonly string[] = []): string {
   const args = [...flags, at('coxswain/start.cjs'), command];

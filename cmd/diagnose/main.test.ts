@@ -1,10 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { silentLogger } from '../../pkg/base/log.ts';
 import { OptionError } from '../../pkg/base/options.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
+import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { connectClient } from '../../pkg/client/connect-client.ts';
 import { parseKubeconfig } from '../../pkg/client/kubeconfig.ts';
 import { services } from '../../pkg/client/resources.ts';
@@ -12,7 +12,7 @@ import { startControlPlane } from '../../pkg/embedded/control-plane.ts';
 import { diagnose, diagnoseOnFailure } from '../../pkg/recording/diagnose-on-failure.ts';
 import { main } from './main.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'diagnose-'));
+const directory = temporaryDirectory('diagnose-');
 const kubeconfig = path.join(directory, 'kubeconfig');
 let plane: Awaited<ReturnType<typeof startControlPlane>>;
 
@@ -33,7 +33,6 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await plane.stop();
-  rmSync(directory, { recursive: true });
 });
 
 async function run(...args: readonly string[]) {

@@ -1,16 +1,16 @@
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { get as getHttp } from 'node:http';
 import { get as getHttps } from 'node:https';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { AppsV1Api, CoreV1Api, KubeConfig } from '@kubernetes/client-node';
 import { freePorts } from '../../pkg/base/testing/free-ports.ts';
+import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { createCa, createCertificate, type KeyPair } from '../../pkg/pki/certificates.ts';
 import { coxswain } from '../../test/support/control-plane/test-process.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'envtest-'));
+const directory = temporaryDirectory('envtest-');
 const assets = path.join(directory, 'assets');
 const children: ChildProcess[] = [];
 
@@ -22,9 +22,6 @@ beforeAll(() => {
 }, 120_000);
 afterEach(() => {
   for (const child of children.splice(0)) child.kill('SIGKILL');
-});
-afterAll(() => {
-  rmSync(directory, { recursive: true, force: true });
 });
 
 const pause = (ms: number): Promise<void> =>

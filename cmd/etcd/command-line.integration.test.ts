@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
 import { parseOptions } from '../../pkg/base/options.ts';
+import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { memberConfig, type MemberConfig } from '../../pkg/etcd/config.ts';
 import { grpcTarget, urlAddress } from '../../pkg/etcd/url-address.ts';
 import { gatherFlags } from './command-line.ts';
@@ -109,9 +109,8 @@ for (const tools of [tools34, tools35])
 describe('a configuration file', () => {
   let directory: string;
   beforeEach(() => {
-    directory = mkdtempSync(path.join(tmpdir(), 'etcd-config-'));
+    directory = temporaryDirectory('etcd-config-');
   });
-  afterEach(() => rmSync(directory, { recursive: true }));
   const write = (text: string): string => {
     const file = path.join(directory, 'etcd.yaml');
     writeFileSync(file, text);

@@ -1,13 +1,12 @@
 import { X509Certificate } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { parseOptions } from '../../pkg/base/options.ts';
+import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { optionRows } from './options.ts';
 import { servingCertificate } from './serving-certificate.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'serving-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = temporaryDirectory('serving-');
 
 const nowMs = Date.now();
 const files = (...flags: readonly string[]) =>

@@ -1,27 +1,17 @@
 import { once } from 'node:events';
-import {
-  chmodSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { chmodSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { type AddressInfo, connect, createServer as createTcpServer, type Server, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { readYaml } from '../../pkg/api/yaml/read-yaml.ts';
+import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { type ControlPlane, startControlPlane } from '../../pkg/embedded/control-plane.ts';
 import { findPlugin, runPlugin } from '../../pkg/kubectl/host/plugins.ts';
 import { runInProcess } from './main.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'kubectl-main-'));
+const directory = temporaryDirectory('kubectl-main-');
 let plane: ControlPlane;
 
 /** Writes a file, and returns its path. */
@@ -49,7 +39,6 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await plane.stop();
-  rmSync(directory, { recursive: true });
 });
 
 describe('Secrets and ConfigMaps', () => {

@@ -1,10 +1,10 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { sleep, SystemClock } from '../../pkg/base/clock.ts';
+import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { type ControlPlane, startControlPlane } from '../../pkg/embedded/control-plane.ts';
 import { splitConnectionFlags } from '../../pkg/kubectl/connection-flags.ts';
 import { runKubectl } from '../../pkg/kubectl/run.ts';
@@ -21,7 +21,7 @@ let terminal: ExtendedTerminal;
 
 beforeAll(async () => {
   plane = await startControlPlane({ nodes: 1, containers: 'played' });
-  directoryPath = mkdtempSync(path.join(tmpdir(), 'served-ports-'));
+  directoryPath = temporaryDirectory('served-ports-');
   const file = path.join(directoryPath, 'kubeconfig');
   writeFileSync(file, plane.kubeconfig);
   const { connection } = splitConnectionFlags([`--kubeconfig=${file}`]);
@@ -34,7 +34,6 @@ beforeAll(async () => {
 afterAll(async () => {
   transport.close();
   await plane.stop();
-  rmSync(directoryPath, { recursive: true, force: true });
 });
 
 interface Running {

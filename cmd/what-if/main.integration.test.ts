@@ -1,12 +1,12 @@
 import { execFile } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { SmallCluster } from '../../pkg/what-if/testing/small-cluster.ts';
 import { blockOf } from '../../test/docs/code-blocks.ts';
 import { coxswain } from '../../test/support/control-plane/test-process.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'what-if-'));
+const directory = temporaryDirectory('what-if-');
 let cluster: SmallCluster;
 
 beforeAll(async () => {
@@ -30,7 +30,6 @@ spec:
 }, 120_000);
 afterAll(async () => {
   await cluster.stop();
-  rmSync(directory, { recursive: true });
 });
 
 interface Ended {

@@ -1,14 +1,14 @@
 /** Runs the action's two steps around a stand-in for Coxswain, with a mock of the cache service. */
 import { once } from 'node:events';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { buffer, json } from 'node:stream/consumers';
+import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { runCommand } from '../../pkg/cluster/host/run-command.ts';
 
-const root = mkdtempSync(path.join(tmpdir(), 'action-'));
+const root = temporaryDirectory('action-');
 const at = (file: string): string => path.join(root, file);
 const read = (file: string): string => readFileSync(at(file), 'utf8');
 const uploaded = new Map<string, Buffer>();
@@ -54,7 +54,6 @@ beforeAll(async () => {
 });
 afterAll(() => {
   service.close().closeAllConnections();
-  rmSync(root, { recursive: true });
 });
 
 /** Runs a job on a fresh runner. The log ends with the outputs. */

@@ -1,12 +1,12 @@
 import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { sweepCgroups } from '../../pkg/cluster/host/cgroups.ts';
 
-const state = mkdtempSync(path.join(tmpdir(), 'check host-'));
+const state = temporaryDirectory('check host-');
 const server = createServer();
 let port = 0;
 const check = (options: { readonly uid?: number } = {}, given = [String(port)]): string => {
@@ -23,7 +23,6 @@ beforeAll(async () => {
 
 afterAll(() => {
   server.close();
-  rmSync(state, { recursive: true });
 });
 
 const isRoot = process.getuid?.() === 0;

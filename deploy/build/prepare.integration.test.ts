@@ -2,6 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 
 /** Runs prepare.mjs between scripts that print their names, and returns what ran. */
 function prepare(installed: readonly string[], environment: (checkout: string) => NodeJS.ProcessEnv): string[] {
@@ -57,7 +58,7 @@ test('the package is not marked as private', () => {
 });
 
 test('a global installation from a Git URL names the flag that it needs, and works with it', () => {
-  const work = mkdtempSync(path.join(tmpdir(), 'coxswain-git-'));
+  const work = temporaryDirectory('coxswain-git-');
   const scripts = { prepare: 'node deploy/build/prepare.mjs' };
   const files = {
     'package.json': JSON.stringify({ name: 'coxswain', version: '1.0.0', scripts }),
@@ -68,17 +69,13 @@ test('a global installation from a Git URL names the flag that it needs, and wor
   };
   const env = { PATH: process.env['PATH'], HOME: work, npm_config_allow_git: 'all' };
   const run = (script: string) => spawnSync('/bin/sh', ['-ec', script], { cwd: work, env, encoding: 'utf8' });
-  try {
-    for (const [file, content] of Object.entries(files)) {
-      mkdirSync(path.dirname(path.join(work, 'source', file)), { recursive: true });
-      writeFileSync(path.join(work, 'source', file), content);
-    }
-    run('cd source; git init; git add .; git -c user.name=test -c user.email=test@example.com commit -m test');
-    const install = 'npm install --global --offline --no-audit --prefix="$PWD/prefix" "git+file://$PWD/source"';
-    expect(run(install)).toMatchObject({ status: 1, stderr: expect.stringContaining('with --install-links') });
-    expect(run(`${install} --install-links`)).toMatchObject({ status: 0 });
-    expect(readFileSync(path.join(work, 'prefix/lib/node_modules/coxswain/built'), 'utf8')).toBe('yes');
-  } finally {
-    rmSync(work, { recursive: true, force: true });
+  for (const [file, content] of Object.entries(files)) {
+    mkdirSync(path.dirname(path.join(work, 'source', file)), { recursive: true });
+    writeFileSync(path.join(work, 'source', file), content);
   }
+  run('cd source; git init; git add .; git -c user.name=test -c user.email=test@example.com commit -m test');
+  const install = 'npm install --global --offline --no-audit --prefix="$PWD/prefix" "git+file://$PWD/source"';
+  expect(run(install)).toMatchObject({ status: 1, stderr: expect.stringContaining('with --install-links') });
+  expect(run(`${install} --install-links`)).toMatchObject({ status: 0 });
+  expect(readFileSync(path.join(work, 'prefix/lib/node_modules/coxswain/built'), 'utf8')).toBe('yes');
 });

@@ -1,24 +1,13 @@
 import { spawn, spawnSync } from 'node:child_process';
-import {
-  appendFileSync,
-  chmodSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  readdirSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, chmodSync, existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 
 const script = path.join(__dirname, 'share.sh');
 let folder = '';
 beforeEach(() => {
-  folder = mkdtempSync(path.join(tmpdir(), 'share-'));
+  folder = temporaryDirectory('share-');
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 const environment = (): NodeJS.ProcessEnv => ({
   PATH: process.env['PATH'],

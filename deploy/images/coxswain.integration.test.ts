@@ -1,20 +1,17 @@
 import { spawnSync } from 'node:child_process';
-import { copyFileSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { launch } from '../../test/support/control-plane/launcher.ts';
 
 let folder = '';
 let bundle = '';
 beforeEach(() => {
-  folder = mkdtempSync(path.join(tmpdir(), 'start-script-'));
+  folder = temporaryDirectory('start-script-');
   bundle = path.join(folder, 'coxswain.cjs');
   const tell =
     'console.log(JSON.stringify([__filename, process.argv.slice(2), process.env.LD_PRELOAD ?? "", process.execArgv]))';
   writeFileSync(bundle, tell);
-});
-afterEach(() => {
-  rmSync(folder, { recursive: true });
 });
 
 type Started = readonly [file: string, args: readonly string[], preload: string, flags: readonly string[]];

@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { silentLogger } from '../../pkg/base/log.ts';
+import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { HostImages } from '../../pkg/kubelet/images/host-images.ts';
 import { containerdConfig } from '../../pkg/cluster/config/containerd-config.ts';
 import { kubeadmPaths, pauseImage } from '../../pkg/kubeadm/config/constants.ts';
@@ -48,7 +48,7 @@ test('the kubelet starts once kubeadm has written its files, and uses them', () 
 });
 
 test('the kubelet learns the built-in images of this package and of earlier ones, and whether it is offline', async () => {
-  const directory = mkdtempSync(path.join(tmpdir(), 'image-settings-'));
+  const directory = temporaryDirectory('image-settings-');
   const [source, file] = [path.join(directory, 'built-in.json'), path.join(directory, 'images.json')];
   const name = 'docker.io/library/nginx:latest';
   for (const [id, offline] of [
@@ -62,7 +62,6 @@ test('the kubelet learns the built-in images of this package and of earlier ones
     expect(await images.builtIn(name, 'sha256:old')).toEqual({ offline: offline === '1' });
     expect(await images.builtIn(name, 'sha256:pulled')).toBeUndefined();
   }
-  rmSync(directory, { recursive: true });
 });
 
 const canMount = process.getuid?.() === 0 && spawnSync('unshare', ['-m', 'true']).status === 0;

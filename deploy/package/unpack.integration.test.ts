@@ -4,21 +4,20 @@ import {
   copyFileSync,
   existsSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   rmSync,
   truncateSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 
 const scripts = ['pack-programs.mjs', 'unpack.cjs', 'command.cjs', 'program.cjs'];
 const nobody = 65_534;
 
 let folder: string;
 beforeEach(() => {
-  folder = mkdtempSync(path.join(tmpdir(), 'coxswain-packed-'));
+  folder = temporaryDirectory('coxswain-packed-');
   chmodSync(folder, 0o755);
   for (const name of ['deploy/package', 'vagrant', 'dist/coxswain', 'dist/testing'])
     mkdirSync(path.join(folder, name), { recursive: true });
@@ -34,7 +33,6 @@ beforeEach(() => {
   execFileSync(process.execPath, [path.join(folder, 'deploy/package/pack-programs.mjs')]);
   for (const name of ['coxswain', 'coxswain.cjs']) rmSync(path.join(folder, 'dist', name), { recursive: true });
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 const run = (script: string, more: object = {}): string =>
   execFileSync(process.execPath, [path.join(folder, 'deploy/package', script), 'etcd'], { encoding: 'utf8', ...more });

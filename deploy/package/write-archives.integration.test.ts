@@ -3,17 +3,15 @@ import { randomBytes } from 'node:crypto';
 import {
   cpSync,
   mkdirSync,
-  mkdtempSync,
   readFileSync,
   realpathSync,
-  rmSync,
   statSync,
   symlinkSync,
   truncateSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { currentRootfs } from '../../pkg/cluster/host/rootfs.ts';
 import { Layer } from '../../pkg/cluster/images/layer.ts';
 import { OciLayout } from '../../pkg/cluster/images/oci-layout.ts';
@@ -23,7 +21,7 @@ import { linkTestRootfs } from '../../pkg/cluster/rootfs/rootfs.fixture.ts';
 import { cacheOf } from '../../pkg/cluster/state/layout.ts';
 import { writeArchives } from './write-archives.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'node package-'));
+const directory = temporaryDirectory('node package-');
 const at = (...names: readonly string[]): string => path.join(directory, ...names);
 const inLayer = randomBytes(300_000);
 const repeated = randomBytes(200_000);
@@ -64,7 +62,6 @@ beforeAll(async () => {
     isFast: true,
   });
 }, 300_000);
-afterAll(() => rmSync(directory, { recursive: true }));
 
 test('the extracted trees equal the built ones, whatever the umask is', async () => {
   const umask = process.umask(0o077);

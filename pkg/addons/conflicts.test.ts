@@ -1,10 +1,8 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
 import { formatTime } from '../api/meta/time.ts';
 import { checkDns1123Subdomain } from '../api/names.ts';
 import { runServices } from '../base/lifecycle.ts';
 import { aborted } from '../base/signals.ts';
+import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
 import { recordersOf } from '../client/event-recorder.ts';
 import { InformerSet } from '../client/informer-set.ts';
 import { Informer } from '../client/informer.ts';
@@ -62,8 +60,7 @@ import { configurationName, webhookConfigurations } from './vpa/admission/regist
 import { vpaRoles } from './vpa/roles.ts';
 import { checkpoints, verticalPodAutoscalers } from './vpa/types.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'addons-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = temporaryDirectory('addons-');
 
 const cloud =
   (...makers: readonly CloudController['make'][]): Component =>

@@ -1,8 +1,8 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { connect as connectHttp2 } from 'node:http2';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { connect, type TLSSocket } from 'node:tls';
+import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
 import type { MemoryStorage } from './storage/memory-storage.ts';
 import type { Storage } from './storage/storage.ts';
 import { TestServer, type Reply } from './testdata/api-server.ts';
@@ -282,7 +282,7 @@ test('--goaway-chance closes connections', async () => {
 });
 
 test('the audit log records requests in the detail of the policy', async () => {
-  const directory = mkdtempSync(path.join(tmpdir(), 'guards-'));
+  const directory = temporaryDirectory('guards-');
   const file = path.join(directory, 'audit.log');
   try {
     const server = await start(
@@ -362,7 +362,6 @@ test('the audit log records requests in the detail of the policy', async () => {
     expect(of('unseen')).toEqual([]);
   } finally {
     for (const server of running.splice(0)) await server.end();
-    rmSync(directory, { recursive: true });
   }
 });
 

@@ -1,12 +1,11 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { buildSync } from 'esbuild';
+import { temporaryDirectory } from './testing/temporary-directory.ts';
 
 /** Runs two components in one child process. The first does `work` and exits; the second runs until it is stopped. */
 function runBoth(work: string): { readonly status: number | null; readonly stdout: string } {
-  const directory = mkdtempSync(path.join(tmpdir(), 'main-'));
+  const directory = temporaryDirectory('main-');
   const outfile = path.join(directory, 'both.cjs');
   const contents = `import { runMain } from './main.ts';
 import { silentLogger } from './log.ts';
@@ -18,17 +17,13 @@ void runMain(silentLogger, async (signal) => {
   await new Promise((resolve) => setTimeout(resolve, 20));
   process.stdout.write('stopped in order');
 });`;
-  try {
-    buildSync({
-      stdin: { contents, resolveDir: __dirname, loader: 'ts' },
-      bundle: true,
-      platform: 'node',
-      outfile,
-    });
-    return spawnSync(process.execPath, [outfile], { encoding: 'utf8' });
-  } finally {
-    rmSync(directory, { recursive: true });
-  }
+  buildSync({
+    stdin: { contents, resolveDir: __dirname, loader: 'ts' },
+    bundle: true,
+    platform: 'node',
+    outfile,
+  });
+  return spawnSync(process.execPath, [outfile], { encoding: 'utf8' });
 }
 
 test.each([

@@ -1,14 +1,13 @@
 // A cheap subset of the planted bugs. planted-bugs.slow.test.ts has the others.
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { bundledBinary } from '../base/testing/bundled-binary.ts';
+import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
 import { reportOf, runCheck, upgradeReportOf } from './testing/run-check.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'check-operator-test-'));
+const directory = temporaryDirectory('check-operator-test-');
 const plan = 'crash 02-configure update configmaps/shop-config';
 beforeAll(() => void bundledBinary('coxswain'), 120_000);
-afterAll(() => rmSync(directory, { recursive: true }));
 jest.setTimeout(300_000);
 
 test.concurrent('finds a crash between two writes, and names the write that never came', async () => {

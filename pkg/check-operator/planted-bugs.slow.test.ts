@@ -1,13 +1,12 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { freePort } from '../base/testing/free-ports.ts';
+import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
 import { reportOf, runCheck } from './testing/run-check.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'planted-bugs-'));
+const directory = temporaryDirectory('planted-bugs-');
 const webhook = ['--install', path.join(__dirname, 'testing/webhook.yaml')];
 const defaulted = '--wait-for=01-create:jsonpath={.spec.size}=small';
-afterAll(() => rmSync(directory, { recursive: true }));
 jest.setTimeout(900_000);
 
 test('the fixed operator passes every plan of every fault', async () => {

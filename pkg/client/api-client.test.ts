@@ -1,9 +1,9 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { SystemClock, VirtualClock } from '../base/clock.ts';
 import { silentLogger } from '../base/log.ts';
 import { SeededRandom } from '../base/random.ts';
+import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
 import type { ConfigMap, Event, Pod } from '../generated/types/core-v1.ts';
 import type { ApiClient } from './api-client.ts';
 import { connectClient } from './connect-client.ts';
@@ -175,8 +175,7 @@ describe('events', () => {
 });
 
 describe('kubeconfig', () => {
-  const directory = mkdtempSync(path.join(tmpdir(), 'kubeconfig-'));
-  afterAll(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryDirectory('kubeconfig-');
   const text = (user: string): string => `
 current-context: c
 clusters: [{name: k, cluster: {server: "https://h:6443/", certificate-authority-data: ${Buffer.from('CA').toString('base64')}}}]

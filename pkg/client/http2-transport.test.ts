@@ -1,13 +1,13 @@
 import { constants, createSecureServer, type Http2SecureServer, type ServerHttp2Session } from 'node:http2';
 import { createServer as createHttps } from 'node:https';
-import { writeFileSync, mkdtempSync, rmSync, renameSync } from 'node:fs';
+import { writeFileSync, renameSync } from 'node:fs';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { PerformanceObserver } from 'node:perf_hooks';
 import type { TLSSocket } from 'node:tls';
 import { SystemClock, VirtualClock } from '../base/clock.ts';
 import { silentLogger } from '../base/log.ts';
+import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
 import { createCa, createCertificate, type KeyPair } from '../pki/certificates.ts';
 import { SeededRandom } from '../base/random.ts';
 import { connectClient } from './connect-client.ts';
@@ -32,9 +32,8 @@ beforeAll(async () => {
     usages: ['server auth'],
     ...span,
   });
-  directory = mkdtempSync(path.join(tmpdir(), 'client-'));
+  directory = temporaryDirectory('client-');
 });
-afterAll(() => rmSync(directory, { recursive: true }));
 
 interface Http2Rig {
   readonly server: Http2SecureServer;

@@ -1,6 +1,3 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
 import { localControllers } from '../addons/cloud/controllers.ts';
 import { ClusterState } from '../addons/ingress/cluster/cluster-state.ts';
 import { GatewayApi } from '../addons/ingress/gateway/gateway-api.ts';
@@ -16,6 +13,7 @@ import { runServices } from '../base/lifecycle.ts';
 import { silentLogger } from '../base/log.ts';
 import { SeededRandom } from '../base/random.ts';
 import { defaultKubernetesVersion } from '../base/kubernetes-version.ts';
+import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
 import { ApiClient } from '../client/api-client.ts';
 import { EventRecorder } from '../client/event-recorder.ts';
 import { apiVersionOf, type ApiObject, type Resource } from '../client/resource.ts';
@@ -216,7 +214,7 @@ const namespaceOf = (name: Namer): string => label(name('ns', 6).replaceAll('.',
 const all = [...controllers, ...localControllers.map((row) => ({ ...row, make: () => row.make }))];
 const clock = new VirtualClock(Date.UTC(2030, 0, 1));
 const deps = { clock, random: new SeededRandom(1), logger: silentLogger };
-const directory = mkdtempSync(path.join(tmpdir(), 'long-names-'));
+const directory = temporaryDirectory('long-names-');
 const stop = new AbortController();
 const invalid = new Set<string>();
 let plane: ControlPlane;
@@ -291,7 +289,6 @@ afterAll(async () => {
   stop.abort(new Error('test over'));
   await running;
   await plane.stop();
-  rmSync(directory, { recursive: true });
 });
 
 test('every controller is covered', () => {

@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { CoreV1Api, KubeConfig } from '@kubernetes/client-node';
+import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
 import { History } from '../history/history.ts';
 import { readRecording } from '../history/recording.ts';
 import { Steps } from '../history/steps.ts';
@@ -13,7 +13,7 @@ let plane: ControlPlane;
 let api: CoreV1Api;
 let folder = '';
 beforeAll(async () => {
-  folder = mkdtempSync(path.join(tmpdir(), 'recorded-plane-'));
+  folder = temporaryDirectory('recorded-plane-');
   plane = await startControlPlane({ nodes: 1 });
   const config = new KubeConfig();
   config.loadFromString(plane.kubeconfig);
@@ -21,7 +21,6 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await plane.stop();
-  rmSync(folder, { recursive: true });
 });
 
 async function runPod(name: string): Promise<void> {

@@ -1,14 +1,13 @@
 import { spawn } from 'node:child_process';
-import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { SystemClock } from '../base/clock.ts';
 import { silentLogger, type Logger } from '../base/log.ts';
 import { SystemRandom } from '../base/random.ts';
+import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
 import { announce, lockDirectory, lockMember, type LockOptions } from './directory-lock.ts';
 
-const root = mkdtempSync(path.join(tmpdir(), 'etcd-lock-'));
-afterAll(() => rmSync(root, { recursive: true }));
+const root = temporaryDirectory('etcd-lock-');
 
 function optionsWith(warn: (message: string) => void = () => undefined, signal?: AbortSignal): LockOptions {
   return {

@@ -1,12 +1,12 @@
 import 'reflect-metadata';
 import { spawnSync } from 'node:child_process';
 import { generateKeyPairSync, webcrypto, X509Certificate } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, test } from '@jest/globals';
 import * as x509 from '@peculiar/x509';
 import { certificateUser } from '../base/crypto/certificate-user.ts';
+import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
 import { createCa, createCertificate, createSelfSigned, signRequest } from './certificates.ts';
 import type { KeyAlgorithm } from './keys.ts';
 import { createSigningRequest, parseSigningRequest } from './signing-requests.ts';
@@ -43,30 +43,26 @@ test.each(algorithms)('a leaf verifies against its CA and identifies its user: %
 test('openssl accepts a serving certificate for its purpose, and no other', async () => {
   const { cert } = await createSelfSigned('kube-scheduler', Date.now());
   const [leaf = '', ca = ''] = cert.split(/(?<=-----END CERTIFICATE-----\n)/);
-  const dir = mkdtempSync(path.join(tmpdir(), 'pki-'));
-  try {
-    writeFileSync(path.join(dir, 'leaf'), leaf);
-    writeFileSync(path.join(dir, 'ca'), ca);
-    const check = (purpose: string): string => {
-      const args = [
-        'verify',
-        '-x509_strict',
-        '-purpose',
-        purpose,
-        '-verify_hostname',
-        'localhost',
-        '-CAfile',
-        'ca',
-        'leaf',
-      ];
-      const { stdout, stderr } = spawnSync('openssl', args, { cwd: dir, encoding: 'utf8' });
-      return stdout + stderr;
-    };
-    expect(check('sslserver')).toBe('leaf: OK\n');
-    expect(check('sslclient')).toMatch(/unsuitable certificate purpose|unsupported certificate purpose/);
-  } finally {
-    rmSync(dir, { recursive: true, force: true });
-  }
+  const dir = temporaryDirectory('pki-');
+  writeFileSync(path.join(dir, 'leaf'), leaf);
+  writeFileSync(path.join(dir, 'ca'), ca);
+  const check = (purpose: string): string => {
+    const args = [
+      'verify',
+      '-x509_strict',
+      '-purpose',
+      purpose,
+      '-verify_hostname',
+      'localhost',
+      '-CAfile',
+      'ca',
+      'leaf',
+    ];
+    const { stdout, stderr } = spawnSync('openssl', args, { cwd: dir, encoding: 'utf8' });
+    return stdout + stderr;
+  };
+  expect(check('sslserver')).toBe('leaf: OK\n');
+  expect(check('sslclient')).toMatch(/unsuitable certificate purpose|unsupported certificate purpose/);
 });
 
 test.each(algorithms)('parses a CSR as another library does, and signs it: %s', async (keyAlgorithm) => {
@@ -122,35 +118,31 @@ test('parses a CSR from another library, with several SAN types and a multi-valu
 
 test('an external CA signs with its own name and key identifier', async () => {
   const keys = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-  const dir = mkdtempSync(path.join(tmpdir(), 'pki-'));
-  try {
-    const keyPem = keys.privateKey.export({ format: 'pem', type: 'sec1' }).toString();
-    writeFileSync(path.join(dir, 'key'), keyPem);
-    const args = [
-      'req',
-      '-x509',
-      '-new',
-      '-key',
-      'key',
-      '-subj',
-      '/C=DE/O=A & B/CN=Example CA',
-      '-addext',
-      'keyUsage=keyCertSign',
-    ];
-    const { stdout: certPem } = spawnSync('openssl', args, { cwd: dir, encoding: 'utf8' });
-    const nowMs = Date.now();
-    const span = { notBeforeMs: nowMs - 60_000, notAfterMs: nowMs + 60_000 };
-    const leaf = await createCertificate({ certPem, keyPem }, { commonName: 'a', usages: ['client auth'], ...span });
-    writeFileSync(path.join(dir, 'ca'), certPem);
-    writeFileSync(path.join(dir, 'leaf'), leaf.certPem);
-    const { stdout, stderr } = spawnSync('openssl', ['verify', '-x509_strict', '-CAfile', 'ca', 'leaf'], {
-      cwd: dir,
-      encoding: 'utf8',
-    });
-    expect(stdout + stderr).toBe('leaf: OK\n');
-  } finally {
-    rmSync(dir, { recursive: true, force: true });
-  }
+  const dir = temporaryDirectory('pki-');
+  const keyPem = keys.privateKey.export({ format: 'pem', type: 'sec1' }).toString();
+  writeFileSync(path.join(dir, 'key'), keyPem);
+  const args = [
+    'req',
+    '-x509',
+    '-new',
+    '-key',
+    'key',
+    '-subj',
+    '/C=DE/O=A & B/CN=Example CA',
+    '-addext',
+    'keyUsage=keyCertSign',
+  ];
+  const { stdout: certPem } = spawnSync('openssl', args, { cwd: dir, encoding: 'utf8' });
+  const nowMs = Date.now();
+  const span = { notBeforeMs: nowMs - 60_000, notAfterMs: nowMs + 60_000 };
+  const leaf = await createCertificate({ certPem, keyPem }, { commonName: 'a', usages: ['client auth'], ...span });
+  writeFileSync(path.join(dir, 'ca'), certPem);
+  writeFileSync(path.join(dir, 'leaf'), leaf.certPem);
+  const { stdout, stderr } = spawnSync('openssl', ['verify', '-x509_strict', '-CAfile', 'ca', 'leaf'], {
+    cwd: dir,
+    encoding: 'utf8',
+  });
+  expect(stdout + stderr).toBe('leaf: OK\n');
 });
 
 test('rejects a malformed or tampered CSR', async () => {

@@ -1,6 +1,6 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
 import { kernelValues, withKernelsOwn } from './kernel-settings.ts';
 import { renderRules } from './iptables/render.ts';
 import { renderOptions } from './node-view.ts';
@@ -77,7 +77,7 @@ test('an address without a port gets the default port', () => {
 });
 
 test('keeps invalid packets if tcpBeLiberal is set in the configuration or by sysctl', () => {
-  const root = mkdtempSync(path.join(tmpdir(), 'sys-'));
+  const root = temporaryDirectory('sys-');
   const rules = (text: string): string => {
     const options = renderOptions(withKernelsOwn(read(text).settings, root), undefined, 'IPv4', []);
     return renderRules([], options).filter.get('KUBE-FORWARD') ?? '';
@@ -87,7 +87,6 @@ test('keeps invalid packets if tcpBeLiberal is set in the configuration or by sy
   mkdirSync(path.join(root, 'net/netfilter'), { recursive: true });
   writeFileSync(path.join(root, 'net/netfilter/nf_conntrack_tcp_be_liberal'), '1\n');
   expect(rules('')).not.toContain('INVALID');
-  rmSync(root, { recursive: true });
 });
 
 describe('on a node', () => {

@@ -1,10 +1,10 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
 import { listArchive, readMember } from './archive.ts';
 
-const folder = mkdtempSync(path.join(tmpdir(), 'archive-'));
+const folder = temporaryDirectory('archive-');
 const file = path.join(folder, 'a.tar');
 beforeAll(() => {
   mkdirSync(path.join(folder, 'images'));
@@ -12,7 +12,6 @@ beforeAll(() => {
   writeFileSync(path.join(folder, 'images/one'), 'x'.repeat(600));
   execFileSync('tar', ['-C', folder, '--format=gnu', '-cf', file, 'manifest.json', 'images']);
 });
-afterAll(() => rmSync(folder, { recursive: true }));
 
 test('members are found by their headers', async () => {
   const members = await listArchive(file);

@@ -1,8 +1,8 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { create } from 'tar';
+import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
 import { openState } from './state/read-state.ts';
 import { formatVersion } from './cluster-file.ts';
 import { requireArchitecture } from './manifest.ts';
@@ -10,8 +10,7 @@ import { savedVersion } from './node-file.ts';
 import { openSavedFile } from './open-saved-file.ts';
 import { describeFailure } from './saved-file-error.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'saved-file-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = temporaryDirectory('saved-file-');
 
 const stores = path.resolve(__dirname, '../../test/recorded/stores');
 const released = (name: string): string => path.join(stores, '29933703', name);

@@ -1,8 +1,8 @@
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { spawnSync } from 'node:child_process';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fromJSON } from '@grpc/proto-loader';
+import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { criDescriptor } from '../../pkg/generated/grpc/cri.ts';
 import { etcdDescriptor, etcdDescriptorHttpPaths } from '../../pkg/generated/grpc/etcd.ts';
 import { raftDescriptor } from '../../pkg/generated/grpc/raft.ts';
@@ -39,36 +39,28 @@ describe('generate', () => {
   });
 
   test('a syntax error names its file', () => {
-    const directory = mkdtempSync(path.join(tmpdir(), 'protos-'));
-    try {
-      cpSync(protoRoot, directory, { recursive: true });
-      mkdirSync(path.join(directory, 'etcd'), { recursive: true });
-      writeFileSync(path.join(directory, 'etcd', 'zz-broken.proto'), 'syntax = "proto3";\nmessage A { strin }\n');
-      expect(() => generate(directory)).toThrow(/^etcd\/zz-broken\.proto: /);
-    } finally {
-      rmSync(directory, { recursive: true });
-    }
+    const directory = temporaryDirectory('protos-');
+    cpSync(protoRoot, directory, { recursive: true });
+    mkdirSync(path.join(directory, 'etcd'), { recursive: true });
+    writeFileSync(path.join(directory, 'etcd', 'zz-broken.proto'), 'syntax = "proto3";\nmessage A { strin }\n');
+    expect(() => generate(directory)).toThrow(/^etcd\/zz-broken\.proto: /);
   });
 
   test('--check names a stale file, and writes nothing', () => {
-    const copy = mkdtempSync(path.join(tmpdir(), 'generate-'));
-    try {
-      for (const directory of ['proto', 'pkg/base', 'pkg/generated'])
-        cpSync(path.join(repoRoot, directory), path.join(copy, directory), { recursive: true });
-      writeFileSync(path.join(copy, 'package.json'), '{"type":"commonjs"}');
-      const stale = path.join(copy, 'pkg/generated/schema.ts');
-      writeFileSync(stale, '// changed\n');
-      const run = spawnSync(
-        process.execPath,
-        [path.join(repoRoot, 'node_modules/tsx/dist/cli.mjs'), path.join(copy, 'proto/generator/main.ts'), '--check'],
-        { encoding: 'utf8', env: { ...process.env, NODE_PATH: path.join(repoRoot, 'node_modules') } },
-      );
-      expect(run.stderr).toContain('pkg/generated/schema.ts is stale');
-      expect(run.status).toBe(1);
-      expect(readFileSync(stale, 'utf8')).toBe('// changed\n');
-    } finally {
-      rmSync(copy, { recursive: true });
-    }
+    const copy = temporaryDirectory('generate-');
+    for (const directory of ['proto', 'pkg/base', 'pkg/generated'])
+      cpSync(path.join(repoRoot, directory), path.join(copy, directory), { recursive: true });
+    writeFileSync(path.join(copy, 'package.json'), '{"type":"commonjs"}');
+    const stale = path.join(copy, 'pkg/generated/schema.ts');
+    writeFileSync(stale, '// changed\n');
+    const run = spawnSync(
+      process.execPath,
+      [path.join(repoRoot, 'node_modules/tsx/dist/cli.mjs'), path.join(copy, 'proto/generator/main.ts'), '--check'],
+      { encoding: 'utf8', env: { ...process.env, NODE_PATH: path.join(repoRoot, 'node_modules') } },
+    );
+    expect(run.stderr).toContain('pkg/generated/schema.ts is stale');
+    expect(run.status).toBe(1);
+    expect(readFileSync(stale, 'utf8')).toBe('// changed\n');
   });
 });
 

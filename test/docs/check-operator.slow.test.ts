@@ -1,16 +1,15 @@
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { bundledBinary } from '../../pkg/base/testing/bundled-binary.ts';
 import { shellQuote } from '../../pkg/base/shell/quote.ts';
+import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { fetched } from '../integration/clients/server.ts';
 import { blockOf } from './code-blocks.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'docs-check-operator-'));
+const directory = temporaryDirectory('docs-check-operator-');
 const fixtures = path.join(__dirname, '../../pkg/check-operator/testing');
 const helm = fetched('helm');
-afterAll(() => rmSync(directory, { recursive: true }));
 jest.setTimeout(600_000);
 
 const fixture = (name: string): string => readFileSync(path.join(fixtures, name), 'utf8');

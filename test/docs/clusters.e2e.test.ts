@@ -1,14 +1,14 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { runCommand } from '../../pkg/cluster/host/run-command.ts';
 import { blockOf, repository } from './code-blocks.ts';
 
 jest.setTimeout(600_000);
 
-const root = mkdtempSync(path.join(tmpdir(), 'clusters-'));
+const root = temporaryDirectory('clusters-');
 /** Longer than the 108-byte limit of a Unix socket path. */
 const home = path.join(root, 'a-home-directory-with-a-long-name-'.repeat(4));
 const [bin, clusters] = [path.join(root, 'bin'), path.join(home, '.local/state/coxswain/clusters')];
@@ -34,7 +34,6 @@ beforeAll(() => {
   writeFileSync(path.join(home, 'shop.yaml'), blockOf('docs/clusters.md', 'name: shop'));
 });
 afterEach(() => run('coxswain delete --all'));
-afterAll(() => rmSync(root, { recursive: true }));
 
 test("the README's commands link the CLI and create a cluster", async () => {
   expect(await run(blockOf('README.md', 'coxswain create dev'), repository)).toMatch(/w2-k8s +Ready/);

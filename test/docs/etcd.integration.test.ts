@@ -1,13 +1,13 @@
 import { spawnSync } from 'node:child_process';
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { tools35 } from '../integration/etcd/test-tools.ts';
 import { bundledBinary } from '../../pkg/base/testing/bundled-binary.ts';
 import { shellQuote } from '../../pkg/base/shell/quote.ts';
 import { blockOf } from './code-blocks.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'docs-etcd-'));
+const directory = temporaryDirectory('docs-etcd-');
 const canRun = process.getuid?.() === 0 && tools35.present;
 
 beforeAll(() => {
@@ -19,7 +19,6 @@ beforeAll(() => {
   );
   chmodSync(launcher, 0o755);
 }, 60_000);
-afterAll(() => rmSync(directory, { recursive: true }));
 
 /** Runs commands with a private network and /var/lib, so that the manual's ports and directories are free. */
 function runIsolated(commands: string): string {

@@ -1,6 +1,6 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import type { Names } from './names.ts';
 import { projectNames, promisedProjectNames } from './project-names.ts';
 import { addRecord, breaksOf, readRecords, type Offer } from './records.ts';
@@ -10,10 +10,9 @@ const first: Names = { 'tool create': ['--name=', '-n=', '--retain'], 'tool list
 
 let directory: string;
 beforeEach(() => {
-  directory = mkdtempSync(path.join(tmpdir(), 'releases-'));
+  directory = temporaryDirectory('releases-');
   addRecord(directory, '1.0.0', offerOf(first));
 });
-afterEach(() => rmSync(directory, { recursive: true }));
 
 const breaks = (names: Names): readonly string[] => breaksOf(readRecords(directory), offerOf(names));
 

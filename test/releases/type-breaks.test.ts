@@ -1,6 +1,6 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { readPublicTypes } from './public-types.ts';
 import type { PublicTypes } from './shapes.ts';
 import { typeBreaks } from './type-breaks.ts';
@@ -59,18 +59,14 @@ const sources = [released, ...[...breaking, ...compatible].map(([from, to]) => s
 
 // One program has all variants, because the compiler needs a second to start.
 beforeAll(() => {
-  const root = mkdtempSync(path.join(tmpdir(), 'releases-'));
-  try {
-    const compilerOptions = { strict: true, exactOptionalPropertyTypes: true, lib: ['es5'], target: 'es2022' };
-    writeFileSync(path.join(root, 'tsconfig.json'), JSON.stringify({ compilerOptions }));
-    sources.forEach((text, index) => writeFileSync(path.join(root, `${index}.ts`), text));
-    all = readPublicTypes(root, {
-      modules: Object.fromEntries(sources.map((_, index) => [`${index}:library`, `${index}.ts`])),
-      json: Object.fromEntries(sources.map((_, index) => [`${index}:report`, [`${index}.ts`, 'print']])),
-    });
-  } finally {
-    rmSync(root, { recursive: true });
-  }
+  const root = temporaryDirectory('releases-');
+  const compilerOptions = { strict: true, exactOptionalPropertyTypes: true, lib: ['es5'], target: 'es2022' };
+  writeFileSync(path.join(root, 'tsconfig.json'), JSON.stringify({ compilerOptions }));
+  sources.forEach((text, index) => writeFileSync(path.join(root, `${index}.ts`), text));
+  all = readPublicTypes(root, {
+    modules: Object.fromEntries(sources.map((_, index) => [`${index}:library`, `${index}.ts`])),
+    json: Object.fromEntries(sources.map((_, index) => [`${index}:report`, [`${index}.ts`, 'print']])),
+  });
 });
 
 function typesOf(source: string): PublicTypes {

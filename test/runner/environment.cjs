@@ -3,6 +3,7 @@
 // Jest gives each test file a context whose global object is a proxy. V8 cannot optimize lookups in it, so each use of
 // `Object`, `Math` or `Map` leaves JavaScript. DONT_CONTEXTIFY keeps the isolation without that cost.
 const { AsyncLocalStorage } = require('node:async_hooks');
+const { rmSync } = require('node:fs');
 const vm = require('node:vm');
 const { TestEnvironment } = require('jest-environment-node');
 const { shareScriptsWith } = require('./share-scripts.cjs');
@@ -26,6 +27,8 @@ module.exports = class Environment extends TestEnvironment {
     } finally {
       vm.createContext = createContext;
     }
+    // See pkg/base/testing/temporary-directory.ts. An afterAll hook there would run before those of the test file.
+    this.global.directoriesToRemove = [];
     // V8's coverage counts offsets in the source, which the wrapper of a shared script would shift.
     if (config.globalConfig.coverageProvider !== 'v8') shareScriptsWith(this.context);
   }
@@ -33,6 +36,7 @@ module.exports = class Environment extends TestEnvironment {
   async teardown() {
     for (const storage of usedStorages) storage.disable();
     usedStorages.clear();
+    for (const directory of this.global.directoriesToRemove) rmSync(directory, { recursive: true, force: true });
     await super.teardown();
   }
 };

@@ -1,6 +1,5 @@
 import { createSocket } from 'node:dgram';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { decode, encode, RECURSION_DESIRED, type Packet, type Question } from 'dns-packet';
@@ -8,6 +7,7 @@ import { SystemClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
 import { createRegistry } from '../../base/metrics/metrics.ts';
 import { SeededRandom } from '../../base/random.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { endpointSlices, namespaces, nodes, services } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
 import { until } from '../../base/testing/until.ts';
@@ -54,7 +54,7 @@ class OtherResolver {
 describe('a server on real sockets', () => {
   const api = new FakeApiServer(deps);
   const other = new OtherResolver();
-  const directory = mkdtempSync(path.join(tmpdir(), 'cluster-dns-'));
+  const directory = temporaryDirectory('cluster-dns-');
   const corefile = path.join(directory, 'Corefile');
   const stop = new AbortController();
   let port = 0;
@@ -112,7 +112,6 @@ describe('a server on real sockets', () => {
     await running;
     other.stop();
     await api.stop();
-    rmSync(directory, { recursive: true, force: true });
   });
 
   function addService(name: string, clusterIP: string): void {

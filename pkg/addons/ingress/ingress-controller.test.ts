@@ -1,10 +1,8 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
 import { VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
 import { SeededRandom } from '../../base/random.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { EventRecorder } from '../../client/event-recorder.ts';
 import { endpointSlices, ingressClasses, ingresses, services } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
@@ -19,9 +17,8 @@ const clock = new VirtualClock(1_700_000_000_000);
 const deps = { clock, random: new SeededRandom(1), logger: silentLogger };
 let directory: string;
 beforeEach(() => {
-  directory = mkdtempSync(path.join(tmpdir(), 'coxswain-ingress-'));
+  directory = temporaryDirectory('coxswain-ingress-');
 });
-afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 function slice(name: string, address: string): object {
   return {

@@ -1,7 +1,7 @@
-import { existsSync, lstatSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, lstatSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { cniConfigName } from './cni-config.ts';
 import { CniDirectory } from './cni-directory.ts';
 
@@ -29,11 +29,10 @@ function chain(): string {
 }
 
 beforeEach(() => {
-  root = mkdtempSync(path.join(tmpdir(), 'cni-'));
+  root = temporaryDirectory('cni-');
   boot = path.join(root, 'run');
   file = path.join(root, 'net.d', cniConfigName);
 });
-afterEach(() => rmSync(root, { recursive: true }));
 
 test('a chained plugin stays through policies, restarts and reboots', async () => {
   await start().writeConfig(ranges, 1500);

@@ -1,10 +1,10 @@
-import { lstat, mkdtemp, readlink, rm, stat } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { lstat, readlink, rm, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
 import { runServices } from '../../base/lifecycle.ts';
 import { silentLogger } from '../../base/log.ts';
 import { SeededRandom } from '../../base/random.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { Informer } from '../../client/informer.ts';
 import { nodes } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
@@ -23,13 +23,12 @@ const minute = 60;
 
 let signals: AbortListenerCounter;
 let directory: string;
-beforeEach(async () => {
+beforeEach(() => {
   signals = new AbortListenerCounter();
-  directory = await mkdtemp(path.join(tmpdir(), 'cni-'));
+  directory = temporaryDirectory('cni-');
 });
 afterEach(async () => {
   signals.restore();
-  await rm(directory, { recursive: true, force: true });
 });
 
 function node(index: number): Node {

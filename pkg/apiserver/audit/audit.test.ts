@@ -1,9 +1,9 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { RequestAttributes } from '../contracts/request-attributes.ts';
 import { nodeOutgoing } from '../outgoing/node-outgoing.ts';
 import { HttpsPeer } from '../testdata/https-peer.ts';
@@ -181,9 +181,8 @@ const logOf = (file: string, more: object = {}): NonNullable<AuditConfig['log']>
 describe('the log', () => {
   let directory: string;
   beforeEach(() => {
-    directory = mkdtempSync(path.join(tmpdir(), 'audit-'));
+    directory = temporaryDirectory('audit-');
   });
-  afterEach(() => rmSync(directory, { recursive: true }));
   const lines = (): string[] => readFileSync(path.join(directory, 'audit.log'), 'utf8').trimEnd().split('\n');
 
   test('has one line per stage, in the detail of the level', async () => {

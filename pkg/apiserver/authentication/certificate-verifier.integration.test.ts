@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { createCa, createCertificate } from '../../pki/certificates.ts';
 import { CertificateVerifier } from './certificate-verifier.ts';
 
@@ -43,7 +43,7 @@ test("a connection's certificate is verified once, until the CAs are replaced", 
 });
 
 test('a client is accepted once it sends the issuer that it had left out', () => {
-  const cwd = mkdtempSync(path.join(tmpdir(), 'issuers-'));
+  const cwd = temporaryDirectory('issuers-');
   const make = (name: string, extension: string, issuer: string): X509Certificate => {
     const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', `${name}.key`];
     const run = (...words: readonly string[]): Buffer => execFileSync('openssl', words, { cwd, stdio: 'pipe' });
@@ -54,16 +54,10 @@ test('a client is accepted once it sends the issuer that it had left out', () =>
     run('x509', '-req', '-in', `${name}.csr`, ...by, ...rest);
     return new X509Certificate(readFileSync(path.join(cwd, `${name}.pem`)));
   };
-  try {
-    const root = make('root', 'basicConstraints=critical,CA:TRUE', 'root');
-    const middle = make('middle', 'basicConstraints=critical,CA:TRUE', 'root');
-    const jane = make('jane', 'extendedKeyUsage=clientAuth', 'middle');
-    const verifier = new CertificateVerifier([root]);
-    expect(verifier.signed(jane)).toBe(false);
-    expect(verifier.signed(Object.create(jane, { issuerCertificate: { value: middle } }) as X509Certificate)).toBe(
-      true,
-    );
-  } finally {
-    rmSync(cwd, { recursive: true });
-  }
+  const root = make('root', 'basicConstraints=critical,CA:TRUE', 'root');
+  const middle = make('middle', 'basicConstraints=critical,CA:TRUE', 'root');
+  const jane = make('jane', 'extendedKeyUsage=clientAuth', 'middle');
+  const verifier = new CertificateVerifier([root]);
+  expect(verifier.signed(jane)).toBe(false);
+  expect(verifier.signed(Object.create(jane, { issuerCertificate: { value: middle } }) as X509Certificate)).toBe(true);
 });

@@ -1,10 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { readCas } from './system-cas.ts';
 
 test('uses the first file that contains certificates', () => {
-  const directory = mkdtempSync(path.join(tmpdir(), 'authorities-'));
+  const directory = temporaryDirectory('authorities-');
   const file = (name: string, text: string): string => {
     writeFileSync(path.join(directory, name), text);
     return path.join(directory, name);
@@ -13,5 +13,4 @@ test('uses the first file that contains certificates', () => {
   const missing = path.join(directory, 'missing');
   expect(readCas([missing, file('empty', ''), file('company', pem), file('later', 'x')])).toBe(pem);
   expect(readCas([missing])).toBeUndefined();
-  rmSync(directory, { recursive: true });
 });

@@ -1,10 +1,10 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { AuditEvent } from '../audit/event.ts';
 import { TestServer, type Reply } from '../testdata/api-server.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'audit-'));
+const directory = temporaryDirectory('audit-');
 const file = path.join(directory, 'audit.log');
 const server = new TestServer();
 /** The last event of a request is written after its response. */
@@ -28,7 +28,6 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await server.end();
-  rmSync(directory, { recursive: true });
 });
 
 test('the log records the submitted object with its defaults', async () => {

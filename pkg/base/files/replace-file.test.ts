@@ -1,15 +1,14 @@
 import * as fs from 'node:fs';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import { isTemporaryName, replaceFile, replaceFileSync } from './replace-file.ts';
 
 let directory: string;
 let file: string;
 beforeEach(() => {
-  directory = fs.mkdtempSync(path.join(tmpdir(), 'replace-file-'));
+  directory = temporaryDirectory('replace-file-');
   file = path.join(directory, 'state');
 });
-afterEach(() => fs.rmSync(directory, { recursive: true }));
 
 describe.each([replaceFile, replaceFileSync])('%p', (replace) => {
   test('replaces a symbolic link without following it, with the exact mode', async () => {

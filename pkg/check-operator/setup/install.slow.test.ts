@@ -1,11 +1,10 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { CheckOptions } from '../check-options.ts';
 import { install } from './install.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'check-operator-install-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = temporaryDirectory('check-operator-install-');
 jest.setTimeout(120_000);
 
 function installFiles(name: string, files: Readonly<Record<string, string>>, skipInstall: readonly string[] = []) {

@@ -1,12 +1,11 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { databaseInstall, upgradeReportOf } from '../testing/run-check.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'planted-changes-'));
+const directory = temporaryDirectory('planted-changes-');
 const { crd, rbac } = databaseInstall;
 const first = ['--only=01-create'];
-afterAll(() => rmSync(directory, { recursive: true }));
 jest.setTimeout(600_000);
 
 function save(name: string, text: string): string {

@@ -1,9 +1,8 @@
-import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import protobuf from 'protobufjs/light.js';
 import { SystemClock } from '../../base/clock.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { criDescriptor } from '../../generated/grpc/cri.ts';
 import { GrpcServer, type CallHandler } from '../../transport/grpc/grpc-server.ts';
 import { CriChannel } from './cri-channel.ts';
@@ -12,7 +11,7 @@ const root = protobuf.Root.fromJSON(criDescriptor as protobuf.INamespace).resolv
 const encoded = (type: string, value: object): Buffer =>
   Buffer.from(root.lookupType(`runtime.v1.${type}`).encode(value).finish());
 const clock = new SystemClock();
-const dir = mkdtempSync(path.join(tmpdir(), 'cri-'));
+const dir = temporaryDirectory('cri-');
 const socket = path.join(dir, 'runtime.sock');
 const channels: CriChannel[] = [];
 let stop: () => Promise<void> = () => Promise.resolve();
@@ -50,7 +49,6 @@ afterEach(async () => {
   await stop();
   stop = () => Promise.resolve();
 });
-afterAll(() => rmSync(dir, { recursive: true }));
 
 test('calls fail immediately while the runtime is down, and succeed when it is back', async () => {
   const channel = open();

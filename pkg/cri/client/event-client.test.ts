@@ -1,8 +1,7 @@
-import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer, type Server } from 'node:net';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { SystemClock } from '../../base/clock.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { GrpcServer } from '../../transport/grpc/grpc-server.ts';
 import { CriClient } from './cri-client.ts';
 import { EventClient } from './event-client.ts';
@@ -14,7 +13,7 @@ let server: Server;
 let cri: CriClient;
 let client: EventClient;
 beforeEach(async () => {
-  directory = await mkdtemp(path.join(tmpdir(), 'events-'));
+  directory = temporaryDirectory('events-');
   socket = path.join(directory, 'cri.sock');
   grpc = new GrpcServer({ clock: new SystemClock(), messageBytesMax: 2 ** 20, streamsMax: 10 });
   server = createServer((connection) => grpc.serve(connection));
@@ -31,7 +30,6 @@ afterEach(async () => {
   await new Promise((resolve) => {
     server.close(resolve);
   });
-  await rm(directory, { recursive: true });
 });
 
 test.each([

@@ -1,21 +1,20 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { TestServer } from '../../apiserver/testdata/api-server.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { StaticFiles } from './static-files.ts';
 
 const server = new TestServer();
 let directory = '';
 beforeAll(async () => {
-  directory = mkdtempSync(path.join(tmpdir(), 'dashboard-mount-'));
+  directory = temporaryDirectory('dashboard-mount-');
   const bundle = path.join(directory, 'page.json');
   writeFileSync(bundle, JSON.stringify({ 'index.html': gzipSync('<!doctype html>').toString('base64') }));
   await server.start({ publicHandler: new StaticFiles(bundle) });
 });
 afterAll(async () => {
   await server.end();
-  rmSync(directory, { recursive: true });
 });
 
 const anonymous = { admin: false };

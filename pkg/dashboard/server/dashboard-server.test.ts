@@ -1,12 +1,12 @@
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { createServer, request, type IncomingHttpHeaders, type Server } from 'node:http';
 import { createServer as createSocket, type AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { WebSocket, WebSocketServer } from 'ws';
 import { SystemClock } from '../../base/clock.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { StaticFiles } from './static-files.ts';
 import { ApiProxy } from './api-proxy.ts';
 import { DashboardServer } from './dashboard-server.ts';
@@ -36,7 +36,7 @@ async function startCluster(): Promise<number> {
 }
 
 beforeAll(async () => {
-  directory = mkdtempSync(path.join(tmpdir(), 'page-server-'));
+  directory = temporaryDirectory('page-server-');
   writeFileSync(
     path.join(directory, 'page.json'),
     JSON.stringify({ 'index.html': gzipSync('page').toString('base64') }),
@@ -53,7 +53,6 @@ afterAll(async () => {
   stop.abort();
   await running;
   cluster.close();
-  rmSync(directory, { recursive: true });
 });
 
 function send(url: string, headers: Readonly<Record<string, string>> = {}, body = ''): Promise<[number, string]> {

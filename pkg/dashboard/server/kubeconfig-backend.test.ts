@@ -1,19 +1,18 @@
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { SystemClock } from '../../base/clock.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { KubeconfigBackend } from './kubeconfig-backend.ts';
 import { RecordingBackend } from './recording-backend.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'kubeconfig-cluster-'));
+const directory = temporaryDirectory('kubeconfig-cluster-');
 const file = path.join(directory, 'config');
 const servers: Server[] = [];
 afterAll(() => {
   for (const server of servers) server.close().closeAllConnections();
-  rmSync(directory, { recursive: true });
 });
 
 async function serve(listener: RequestListener) {

@@ -1,17 +1,16 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { findDashboardBundle, StaticFiles, type StaticResponse } from './static-files.ts';
 
 let directory = '';
 beforeAll(() => {
-  directory = mkdtempSync(path.join(tmpdir(), 'page-files-'));
+  directory = temporaryDirectory('page-files-');
   const zip = (text: string): string => gzipSync(text).toString('base64');
   const files = { 'index.html': zip('<p>'), 'page.js': zip('run()'), 'why-ABCD1234.js': zip('more()') };
   writeFileSync(path.join(directory, 'page.json'), JSON.stringify(files));
 });
-afterAll(() => rmSync(directory, { recursive: true }));
 
 async function get(url: string, headers = {}, method = 'GET'): Promise<StaticResponse | undefined> {
   return new StaticFiles(findDashboardBundle(directory) ?? '').serve({ method, path: url, headers });

@@ -1,14 +1,13 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { checkSaveFile, writeSaveFile } from './save-file.ts';
 
 let directory = '';
 beforeEach(() => {
-  directory = mkdtempSync(path.join(tmpdir(), 'save-file-'));
+  directory = temporaryDirectory('save-file-');
   mkdirSync(path.join(directory, 'existing'));
 });
-afterEach(() => rmSync(directory, { recursive: true }));
 
 test.each([
   ['existing', 'not a regular file'],

@@ -1,11 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { connect as dial, Socket } from 'node:net';
 import { connect } from 'node:tls';
 import { Server } from '@grpc/grpc-js';
 import { VirtualClock } from '../../base/clock.ts';
 import { silentLogger, type Logger } from '../../base/log.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { createCa, createCertificate, type KeyPair } from '../../pki/certificates.ts';
 import type { PeerCertRule } from '../cluster-config.ts';
 import { PeerPort } from './peer-port.ts';
@@ -87,12 +87,11 @@ describe('PeerPort over TLS', () => {
     });
   }
   beforeAll(async () => {
-    directory = mkdtempSync(path.join(tmpdir(), 'peer-port-'));
+    directory = temporaryDirectory('peer-port-');
     ca = await createCa('etcd-ca', notBeforeMs, notAfterMs);
     writeFileSync(file('ca.crt'), ca.certPem);
     writeOwn(await leaf('first'));
   });
-  afterAll(() => rmSync(directory, { recursive: true, force: true }));
   afterEach(() => port.close());
 
   test('accepts peers from its CA, rejects others, and logs each rejection once', async () => {

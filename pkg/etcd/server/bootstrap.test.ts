@@ -1,12 +1,12 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { plainConf } from '../raft/types.ts';
 import { NodeFileSystem } from '../wal/node-file-system.ts';
 import { Wal } from '../wal/wal.ts';
 import { identityInLog } from './bootstrap.ts';
 
-const root = mkdtempSync(path.join(tmpdir(), 'etcd-identity-'));
+const root = temporaryDirectory('etcd-identity-');
 const files = new NodeFileSystem();
 const identity = { clusterId: 5n, memberId: 1n };
 const segmentBytes = 64 * 1024;
@@ -17,7 +17,6 @@ beforeEach(() => {
 });
 afterAll(async () => {
   await files.close();
-  rmSync(root, { recursive: true });
 });
 
 function firstSegment(): string {

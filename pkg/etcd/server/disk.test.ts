@@ -1,7 +1,7 @@
-import { existsSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { silentLogger } from '../../base/log.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { plainConf } from '../raft/types.ts';
 import { DatabaseFormat } from '../snapshot/database-format.ts';
 import { SnapshotDirectory } from '../snapshot/snapshot-directory.ts';
@@ -11,10 +11,9 @@ import { Wal } from '../wal/wal.ts';
 import { openDisk, type OpenedDisk } from './disk.ts';
 
 const files = new NodeFileSystem();
-const directory = mkdtempSync(path.join(tmpdir(), 'etcd-disk-'));
+const directory = temporaryDirectory('etcd-disk-');
 afterAll(async () => {
   await files.close();
-  rmSync(directory, { recursive: true, force: true });
 });
 
 const identity = { clusterId: 5n, memberId: 1n };

@@ -1,15 +1,13 @@
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
+import { readdirSync } from 'node:fs';
 import { silentLogger } from '../../base/log.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { plainConf, type SnapshotMark } from '../raft/types.ts';
 import { NodeFileSystem } from '../wal/node-file-system.ts';
 import { DatabaseFormat } from './database-format.ts';
 import { SnapshotDirectory, snapshotName } from './snapshot-directory.ts';
 
 describe('purging snapshots', () => {
-  const directory = mkdtempSync(path.join(tmpdir(), 'snapshots-'));
-  afterAll(() => rmSync(directory, { recursive: true, force: true }));
+  const directory = temporaryDirectory('snapshots-');
   const markAt = (index: number): SnapshotMark => ({ index, term: 1, conf: plainConf([1n]) });
   const names = (...indexes: readonly number[]): string[] => indexes.map((index) => snapshotName(markAt(index)));
 

@@ -1,9 +1,9 @@
 import { generateKeyPairSync } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
 import { SeededRandom } from '../../base/random.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { JwtTokens } from './jwt-tokens.ts';
 import { hashPassword, passwordMatches } from './passwords.ts';
 import { SimpleTokens } from './simple-tokens.ts';
@@ -98,21 +98,17 @@ describe('JWT', () => {
     expect(signed.verify(none)).toBeUndefined();
   });
   test('checks the options at startup', () => {
-    const directory = mkdtempSync(path.join(tmpdir(), 'jwt-'));
+    const directory = temporaryDirectory('jwt-');
     const key = path.join(directory, 'key.pem');
     writeFileSync(key, rsa.privateKey);
     const create = (authToken: string) => () => createTokens({ authToken, simpleTtlMs: 1 }, clock, new SeededRandom(1));
-    try {
-      expect(create(`jwt,priv-key=${key},sign-method=RS256,ttl=10m`)).not.toThrow();
-      expect(create(`jwt,priv-key=${key},sign-method=ES256`)).toThrow('needs a key of type ec');
-      expect(create(`jwt,priv-key=${key}`)).toThrow('sign-method');
-      expect(create('jwt,sign-method=RS256')).toThrow('priv-key');
-      expect(create(`jwt,priv-key=${directory}/none,sign-method=RS256`)).toThrow('cannot read');
-      expect(create('jwt,what=ever')).toThrow('"what=ever"');
-      expect(create('cookie')).toThrow('must be simple or jwt');
-    } finally {
-      rmSync(directory, { recursive: true });
-    }
+    expect(create(`jwt,priv-key=${key},sign-method=RS256,ttl=10m`)).not.toThrow();
+    expect(create(`jwt,priv-key=${key},sign-method=ES256`)).toThrow('needs a key of type ec');
+    expect(create(`jwt,priv-key=${key}`)).toThrow('sign-method');
+    expect(create('jwt,sign-method=RS256')).toThrow('priv-key');
+    expect(create(`jwt,priv-key=${directory}/none,sign-method=RS256`)).toThrow('cannot read');
+    expect(create('jwt,what=ever')).toThrow('"what=ever"');
+    expect(create('cookie')).toThrow('must be simple or jwt');
   });
 });
 

@@ -1,18 +1,17 @@
-import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { closeSync, openSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { LogThread } from './log-thread.ts';
 
 describe('the log thread', () => {
   let directory: string;
   let thread: LogThread;
   beforeEach(() => {
-    directory = mkdtempSync(path.join(tmpdir(), 'log-thread-'));
+    directory = temporaryDirectory('log-thread-');
     thread = new LogThread();
   });
   afterEach(async () => {
     await thread.close();
-    rmSync(directory, { recursive: true });
   });
 
   test('writes at the given offsets in call order, and splits large writes', async () => {

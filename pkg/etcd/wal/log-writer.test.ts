@@ -1,6 +1,6 @@
-import fs, { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import fs, { closeSync, openSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { LogThread } from './log-thread.ts';
 import { LogWriter } from './log-writer.ts';
 
@@ -16,7 +16,7 @@ describe('the log writer', () => {
   let wakeMs: number;
   let byThread: jest.SpyInstance;
   beforeEach(() => {
-    directory = mkdtempSync(path.join(tmpdir(), 'log-writer-'));
+    directory = temporaryDirectory('log-writer-');
     fd = openSync(path.join(directory, 'log'), 'w+');
     nowMs = 0;
     threadMs = 0;
@@ -37,7 +37,6 @@ describe('the log writer', () => {
     byThread.mockRestore();
     await writer.close();
     closeSync(fd);
-    rmSync(directory, { recursive: true });
   });
   async function write(times: number, bytes = 100): Promise<number> {
     const before = byThread.mock.calls.length;

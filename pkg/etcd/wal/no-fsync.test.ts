@@ -1,11 +1,11 @@
 import fs from 'node:fs';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { LogWriter } from './log-writer.ts';
 import { NodeFileSystem } from './node-file-system.ts';
 
 test.each([true, false])('syncs: %s controls whether the log and its directory are synced', async (syncs) => {
-  const directory = fs.mkdtempSync(path.join(tmpdir(), 'no-fsync-'));
+  const directory = temporaryDirectory('no-fsync-');
   const file = path.join(directory, 'log');
   fs.writeFileSync(file, 'old');
   const [write, fsync] = [jest.spyOn(LogWriter.prototype, 'write'), jest.spyOn(fs, 'fsyncSync')];
@@ -18,5 +18,4 @@ test.each([true, false])('syncs: %s controls whether the log and its directory a
   log.close();
   await files.close();
   expect([fs.readFileSync(file, 'utf8'), ...synced]).toEqual(['new', syncs, syncs]);
-  fs.rmSync(directory, { recursive: true });
 });

@@ -1,7 +1,7 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import fc from 'fast-check';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { plainConf, type Entry } from '../raft/types.ts';
 import { WalError } from './errors.ts';
 import type { FileSystem } from './file-system.ts';
@@ -16,9 +16,8 @@ afterAll(() => files.close());
 
 let directory: string;
 beforeEach(() => {
-  directory = mkdtempSync(path.join(tmpdir(), 'wal-'));
+  directory = temporaryDirectory('wal-');
 });
-afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 /** The real file system, with replaced functions. */
 function withChanges(changes: Partial<FileSystem>): FileSystem {

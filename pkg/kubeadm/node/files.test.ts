@@ -1,12 +1,12 @@
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, symlinkSync, watch, writeFileSync } from 'node:fs';
+import { symlinkSync, watch, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { NodeFiles } from './files.ts';
 
 test('an unreadable file is not treated as missing', async () => {
-  const root = mkdtempSync(path.join(tmpdir(), 'files-'));
+  const root = temporaryDirectory('files-');
   const files = new NodeFiles(root);
   await files.write('/pki/ca.key', 'key');
   // A symlink loop fails even for root.
@@ -24,11 +24,10 @@ test('an unreadable file is not treated as missing', async () => {
   expect(() => files.exists('/loop')).toThrow('ELOOP');
   await expect(files.readIfExists('/loop')).rejects.toThrow('ELOOP');
   await expect(files.isEmptyDirectory('/loop')).rejects.toThrow('ELOOP');
-  rmSync(root, { recursive: true });
 });
 
 test('a manifest is written under a name that the kubelet skips, and leftovers are removed', async () => {
-  const root = mkdtempSync(path.join(tmpdir(), 'files-'));
+  const root = temporaryDirectory('files-');
   const files = new NodeFiles(root);
   const seen = new Set<string>();
   const watcher = watch(root);
@@ -45,11 +44,10 @@ test('a manifest is written under a name that the kubelet skips, and leftovers a
   for (const name of ['etcd.yaml.new', '.etcd.yaml.1-0-0.tmp']) writeFileSync(path.join(root, name), 'half');
   await files.write('/etcd.yaml', 'b');
   expect(await files.list('/')).toEqual(['etcd.yaml']);
-  rmSync(root, { recursive: true });
 });
 
 test('a directory is copied without its sockets', async () => {
-  const root = mkdtempSync(path.join(tmpdir(), 'files-'));
+  const root = temporaryDirectory('files-');
   const files = new NodeFiles(root);
   await files.write('/etcd/db', 'data');
   const lock = createServer().listen(path.join(root, 'etcd/lock'));
@@ -59,6 +57,5 @@ test('a directory is copied without its sockets', async () => {
     expect(await files.list('/backup')).toEqual(['db']);
   } finally {
     lock.close();
-    rmSync(root, { recursive: true });
   }
 });

@@ -1,24 +1,14 @@
-import {
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  readdirSync,
-  rmSync,
-  statSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, readdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
 import { Header, type HeaderData } from 'tar';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { archives } from './archives.ts';
 
 let directoryPath: string;
 beforeEach(() => {
-  directoryPath = mkdtempSync(path.join(tmpdir(), 'archives-'));
+  directoryPath = temporaryDirectory('archives-');
 });
-afterEach(() => rmSync(directoryPath, { recursive: true, force: true }));
 
 async function copy(from: string, to: string, prefix: string): Promise<readonly string[]> {
   const warnings: string[] = [];

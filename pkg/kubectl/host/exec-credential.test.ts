@@ -1,13 +1,12 @@
-import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { Fields } from '../kubeconfig/kubeconfig.ts';
 import { withExecCredential } from './exec-credential.ts';
 import { KubeconfigFiles } from './kubeconfig-files.ts';
 
 const apiVersion = 'client.authentication.k8s.io/v1';
-const directoryPath = mkdtempSync(path.join(tmpdir(), 'exec-credential-'));
-afterAll(() => rmSync(directoryPath, { recursive: true }));
+const directoryPath = temporaryDirectory('exec-credential-');
 
 /** Returns a credential plugin that records its input and prints this status. */
 function program(status: object, version = apiVersion): string {

@@ -1,10 +1,9 @@
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { ProcessGroups } from './process-groups.ts';
 
-const root = mkdtempSync(path.join(tmpdir(), 'process-groups-'));
-afterAll(() => rmSync(root, { recursive: true }));
+const root = temporaryDirectory('process-groups-');
 const paths = { proc: path.join(root, 'proc'), tasks: path.join(root, 'tasks') };
 
 function addProcess(pid: number, namespace: string, ticks: number, anonymousKb: number): void {

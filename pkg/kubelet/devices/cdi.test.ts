@@ -1,6 +1,6 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { ContainerConfig } from '../../cri/client/messages.ts';
 import { withCdiEdits } from './cdi-config.ts';
 import { cdiEdits } from './cdi-files.ts';
@@ -8,11 +8,10 @@ import { cdiEdits } from './cdi-files.ts';
 let directory: string;
 let directories: readonly string[];
 beforeEach(() => {
-  directory = mkdtempSync(path.join(tmpdir(), 'cdi-'));
+  directory = temporaryDirectory('cdi-');
   directories = ['etc', 'run', 'absent'].map((name) => path.join(directory, name));
   for (const each of directories.slice(0, 2)) mkdirSync(each);
 });
-afterEach(() => rmSync(directory, { recursive: true }));
 
 function write(name: string, content: unknown): void {
   writeFileSync(path.join(directory, name), typeof content === 'string' ? content : JSON.stringify(content));

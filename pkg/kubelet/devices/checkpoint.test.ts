@@ -1,15 +1,14 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { decodeResponse, encodeResponse, readCheckpoint, writeCheckpoint } from './checkpoint.ts';
 
 let directory: string;
 let file: string;
-beforeEach(async () => {
-  directory = await mkdtemp(path.join(tmpdir(), 'checkpoint-'));
+beforeEach(() => {
+  directory = temporaryDirectory('checkpoint-');
   file = path.join(directory, 'kubelet_internal_checkpoint');
 });
-afterEach(async () => rm(directory, { recursive: true, force: true }));
 
 const entry = {
   PodUID: 'bf52b2cd-b611-4e79-86b1-280b283185c3',

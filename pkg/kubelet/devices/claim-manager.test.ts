@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { pods, resourceClaims, resourceSlices } from '../../client/resources.ts';
 import { until } from '../../base/testing/until.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
@@ -197,7 +197,7 @@ test.each(['is removed', 'was killed'])('devices of a driver that %s are no long
 });
 
 test("the file has upstream's format", async () => {
-  const directory = await mkdtemp(path.join(tmpdir(), 'claims-'));
+  const directory = temporaryDirectory('claims-');
   const file = path.join(directory, 'dra_manager_state');
   const claims = [
     {
@@ -224,17 +224,13 @@ test("the file has upstream's format", async () => {
     apiVersion: 'checkpoint.dra.kubelet.k8s.io/v1',
     ClaimInfoStateList: claims,
   });
-  try {
-    await writeFile(file, JSON.stringify({ Data: data, Checksum: 1656016162 }));
-    expect(await readClaims(file)).toEqual(claims);
-    await writeClaims(file, claims);
-    expect(await readClaims(file)).toEqual(claims);
-    await writeFile(file, JSON.stringify({ Data: data, Checksum: 1 }));
-    await expect(readClaims(file)).rejects.toThrow('checkpoint is corrupted');
-    // Otherwise the next write would lose track of the prepared devices.
-    const manager = new ClaimManager({ file } as unknown as ClaimManagerDeps);
-    await expect(manager.load()).rejects.toThrow('checkpoint is corrupted');
-  } finally {
-    await rm(directory, { recursive: true, force: true });
-  }
+  await writeFile(file, JSON.stringify({ Data: data, Checksum: 1656016162 }));
+  expect(await readClaims(file)).toEqual(claims);
+  await writeClaims(file, claims);
+  expect(await readClaims(file)).toEqual(claims);
+  await writeFile(file, JSON.stringify({ Data: data, Checksum: 1 }));
+  await expect(readClaims(file)).rejects.toThrow('checkpoint is corrupted');
+  // Otherwise the next write would lose track of the prepared devices.
+  const manager = new ClaimManager({ file } as unknown as ClaimManagerDeps);
+  await expect(manager.load()).rejects.toThrow('checkpoint is corrupted');
 });

@@ -1,9 +1,8 @@
 import { existsSync } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { SystemClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { until } from '../../base/testing/until.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
 import { FixtureDevicePlugin } from '../testing/fixture-device-plugin.ts';
@@ -73,7 +72,7 @@ const pod = (uid: string, containers: readonly Container[], initContainers: read
 });
 
 beforeEach(async () => {
-  directory = await mkdtemp(path.join(tmpdir(), 'devices-'));
+  directory = temporaryDirectory('devices-');
   [active, changedPods, lost] = [undefined, [], []];
   runningNames.clear();
   await startKubelet();
@@ -81,7 +80,6 @@ beforeEach(async () => {
 afterEach(async () => {
   await stopKubelet();
   for (const made of plugins.splice(0)) made.stop();
-  await rm(directory, { recursive: true, force: true });
 });
 
 test('healthy devices are allocatable; none is when the plugin is gone', async () => {

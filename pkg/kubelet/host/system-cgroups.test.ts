@@ -1,13 +1,12 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { SystemCgroups } from './system-cgroups.ts';
 
 let directory: string;
 beforeEach(() => {
-  directory = mkdtempSync(path.join(tmpdir(), 'proc-'));
+  directory = temporaryDirectory('proc-');
 });
-afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 function runs(pid: string, comm: string, cgroup: string): void {
   mkdirSync(path.join(directory, pid), { recursive: true });

@@ -1,15 +1,14 @@
-import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { CredentialProviders } from './credential-providers.ts';
 import { nodeCredentials } from './node-credentials.ts';
 import { readProviderConfig } from './provider-config.ts';
 
 let directory: string;
-beforeEach(() => (directory = mkdtempSync(path.join(tmpdir(), 'providers-'))));
-afterEach(() => rmSync(directory, { recursive: true }));
+beforeEach(() => (directory = temporaryDirectory('providers-')));
 
 const clock = new VirtualClock();
 const apiVersion = 'credentialprovider.kubelet.k8s.io/v1';

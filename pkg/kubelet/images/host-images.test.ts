@@ -1,12 +1,12 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { once } from 'node:events';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { encryptText } from '../../base/crypto/aes-gcm.ts';
 import { VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { Image } from '../../cri/client/messages.ts';
 import type { AuthConfig } from '../../generated/grpc/cri.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
@@ -15,10 +15,9 @@ import { HostImages } from './host-images.ts';
 import { ImagePuller } from './image-puller.ts';
 import type { PullCredential } from './pull-secrets.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'host-images-'));
+const directory = temporaryDirectory('host-images-');
 const file = path.join(directory, 'images.json');
 const hostImages = new HostImages({ logger: silentLogger }, file);
-afterAll(() => rmSync(directory, { recursive: true }));
 
 /** Starts a container on a node that has the built-in nginx. A pull gives the image `pulled`, or fails. */
 async function start(

@@ -1,8 +1,8 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync } from 'node:fs';
 import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { criError } from '../../cri/client/cri-error.ts';
 import type { CallOptions } from '../../cri/client/cri-channel.ts';
 import type { Image, ImageSpec } from '../../cri/client/messages.ts';
@@ -80,7 +80,7 @@ test('events report the progress of a long pull', async () => {
 
 test('a cached private image is pulled again for a pod with other credentials, and denied without any', async () => {
   const clock = new VirtualClock();
-  const directory = mkdtempSync(path.join(tmpdir(), 'image-puller-'));
+  const directory = temporaryDirectory('image-puller-');
   const requested: (string | undefined)[] = [];
   let there: Image | undefined;
   const puller = new ImagePuller(
@@ -131,7 +131,6 @@ test('a cached private image is pulled again for a pod with other credentials, a
     'SignatureValidationFailed: image pull failed for private.example/app:1 because the signature validation failed: no key',
   );
   expect(await start('offline', undefined, 'Never')).toMatch('ErrImageNeverPull');
-  rmSync(directory, { recursive: true });
 });
 
 test('a pull is cancelled when no pod waits for it, which frees its slot', async () => {
@@ -168,8 +167,7 @@ test('a pull is cancelled when no pod waits for it, which frees its slot', async
 });
 
 describe('a private image', () => {
-  const directory = mkdtempSync(path.join(tmpdir(), 'image-puller-'));
-  afterAll(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryDirectory('image-puller-');
 
   /** `pull` simulates the registry, and calls `store` to put the image on the node. */
   function nodeWith(

@@ -1,15 +1,14 @@
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { Image } from '../../cri/client/messages.ts';
 import { PullRecords, type VerificationRules } from './pull-records.ts';
 import type { PullCredential } from './pull-secrets.ts';
 
 let directory: string;
-beforeEach(() => (directory = mkdtempSync(path.join(tmpdir(), 'pull-records-'))));
-afterEach(() => rmSync(directory, { recursive: true }));
+beforeEach(() => (directory = temporaryDirectory('pull-records-')));
 
 const clock = new VirtualClock(Date.parse('2026-12-01T00:00:00Z'));
 const records = (rules: Partial<VerificationRules> = {}): PullRecords =>

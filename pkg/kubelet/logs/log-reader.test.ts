@@ -1,16 +1,15 @@
-import { appendFileSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { readLog, type LogOptions } from './log-reader.ts';
 
 let directory: string;
 let file: string;
 beforeEach(() => {
-  directory = mkdtempSync(path.join(tmpdir(), 'log-'));
+  directory = temporaryDirectory('log-');
   file = path.join(directory, '0.log');
 });
-afterEach(() => rmSync(directory, { recursive: true }));
 
 const at = (second: number): string => `2026-11-20T14:00:${String(second).padStart(2, '0')}.000000000Z`;
 

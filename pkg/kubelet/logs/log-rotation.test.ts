@@ -1,18 +1,17 @@
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { VirtualClock } from '../../base/clock.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { PodRuntimeState, RuntimeContainer } from '../pod/runtime-state.ts';
 import { rotateLogs } from './log-rotation.ts';
 
 let directory: string;
 let log: string;
 beforeEach(() => {
-  directory = mkdtempSync(path.join(tmpdir(), 'rotation-'));
+  directory = temporaryDirectory('rotation-');
   log = path.join(directory, '0.log');
 });
-afterEach(() => rmSync(directory, { recursive: true }));
 
 const state = (over: Partial<RuntimeContainer> = {}): PodRuntimeState => ({
   uid: 'u',

@@ -1,10 +1,10 @@
 import { X509Certificate } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { SystemClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
 import { SeededRandom } from '../../base/random.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { connectClient } from '../../client/connect-client.ts';
 import type { ClientConfig } from '../../client/kubeconfig.ts';
 import { certificateSigningRequests } from '../../client/resources.ts';
@@ -14,7 +14,7 @@ import { certifiedClientConfig } from './client-certificate.ts';
 
 const day = 24 * 3600_000;
 const deps = { clock: new SystemClock(), random: new SeededRandom(1), logger: silentLogger };
-const directory = mkdtempSync(path.join(tmpdir(), 'client-certificate-'));
+const directory = temporaryDirectory('client-certificate-');
 const paths = {
   kubeconfig: path.join(directory, 'kubelet.conf'),
   bootstrapKubeconfig: path.join(directory, 'bootstrap-kubelet.conf'),
@@ -25,7 +25,6 @@ const server = new FakeApiServer(deps);
 beforeAll(async () => server.start());
 afterAll(async () => {
   await server.stop();
-  rmSync(directory, { recursive: true });
 });
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');

@@ -1,8 +1,6 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { createCa, createCertificate } from '../../pki/certificates.ts';
 import { SeededRandom } from '../../base/random.ts';
 import type { ApiClient } from '../../client/api-client.ts';
@@ -30,7 +28,7 @@ class Cluster {
 }
 
 test('requests a certificate until it is approved, and again before it expires', async () => {
-  const certDir = mkdtempSync(path.join(tmpdir(), 'serving-'));
+  const certDir = temporaryDirectory('serving-');
   const clock = new VirtualClock(Date.parse('2026-12-01T00:00:00Z'));
   const cluster = new Cluster();
   const names = { certDir, nodeName: 'w1', addresses: ['192.168.1.101'] };
@@ -70,5 +68,4 @@ test('requests a certificate until it is approved, and again before it expires',
 
   stop.abort();
   await running;
-  rmSync(certDir, { recursive: true });
 });

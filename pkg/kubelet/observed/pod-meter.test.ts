@@ -1,6 +1,6 @@
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { ContainerStats } from '../../cri/client/messages.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { containerNameLabel } from '../contracts/labels.ts';
@@ -8,10 +8,7 @@ import { diskAmount, noDisk, PodMeter } from './pod-meter.ts';
 
 let directory: string;
 beforeEach(() => {
-  directory = mkdtempSync(path.join(tmpdir(), 'meter-'));
-});
-afterEach(() => {
-  rmSync(directory, { recursive: true, force: true });
+  directory = temporaryDirectory('meter-');
 });
 
 test('measures a directory recursively without following links', async () => {

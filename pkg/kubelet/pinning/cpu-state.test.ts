@@ -1,15 +1,14 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { readCpuState, writeCpuState } from './cpu-state.ts';
 
 let directory: string;
 let file: string;
-beforeEach(async () => {
-  directory = await mkdtemp(path.join(tmpdir(), 'cpu-state-'));
+beforeEach(() => {
+  directory = temporaryDirectory('cpu-state-');
   file = path.join(directory, 'cpu_manager_state');
 });
-afterEach(async () => rm(directory, { recursive: true, force: true }));
 
 test.each([
   ['without policy', { policyName: 'none', defaultCpuSet: '', checksum: 1353318690 }, { shared: [], exclusive: {} }],

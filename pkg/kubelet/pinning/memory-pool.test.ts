@@ -1,7 +1,7 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { fnv1a32 } from '../../api/hash.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
 import { MemoryPool } from './memory-pool.ts';
 import { allocatableMemory, memoryReservation } from './memory-reservation.ts';
@@ -80,45 +80,41 @@ test('per-node reservations must add up to the total reservation', () => {
 });
 
 test('reads an upstream checkpoint, matches its checksum, and rejects another policy', async () => {
-  const directory = await mkdtemp(path.join(tmpdir(), 'memory-state-'));
+  const directory = temporaryDirectory('memory-state-');
   const file = path.join(directory, 'memory_manager_state');
-  try {
-    const unused = { policyName: 'None', machineState: {}, checksum: 4236770233 };
-    await writeFile(file, JSON.stringify(unused));
-    expect(await readMemoryState(file, 'None')).toEqual(unused);
-    const memory = { total: 2048, systemReserved: 512, allocatable: 1536, reserved: 512, free: 1024 };
-    const stored = {
-      policyName: 'static',
-      machineState: { 0: { numberOfAssignments: 0, memoryMap: { memory }, cells: [] } },
-      entries: { pod: { container1: [{ numaAffinity: [0], type: 'memory', size: 512 }] } },
-      checksum: 4215593881,
-    };
-    await writeFile(file, JSON.stringify(stored));
-    expect(await readMemoryState(file, 'static' as never)).toEqual(stored);
-    await expect(readMemoryState(file, 'Static')).rejects.toThrow(
-      'configured policy "Static" differs from state checkpoint policy "static", please drain this node and delete',
-    );
-    await writeFile(file, JSON.stringify({ ...stored, policyName: 'Static' }));
-    await expect(readMemoryState(file, 'Static')).rejects.toThrow('checkpoint is corrupted');
-    const pool = new MemoryPool(new Map([[0, 700]]));
-    give(pool, 'a', 300);
-    await writeMemoryState(file, 'Static', machineState(nodes, pool.nodes()), pool.assignments);
-    expect(await readMemoryState(file, 'Static')).toMatchObject({
-      machineState: {
-        0: {
-          numberOfAssignments: 1,
-          memoryMap: {
-            'hugepages-2Mi': { total: 100, free: 100 },
-            memory: { total: 1000, systemReserved: 200, allocatable: 700, reserved: 300, free: 400 },
-          },
-          cells: [0],
+  const unused = { policyName: 'None', machineState: {}, checksum: 4236770233 };
+  await writeFile(file, JSON.stringify(unused));
+  expect(await readMemoryState(file, 'None')).toEqual(unused);
+  const memory = { total: 2048, systemReserved: 512, allocatable: 1536, reserved: 512, free: 1024 };
+  const stored = {
+    policyName: 'static',
+    machineState: { 0: { numberOfAssignments: 0, memoryMap: { memory }, cells: [] } },
+    entries: { pod: { container1: [{ numaAffinity: [0], type: 'memory', size: 512 }] } },
+    checksum: 4215593881,
+  };
+  await writeFile(file, JSON.stringify(stored));
+  expect(await readMemoryState(file, 'static' as never)).toEqual(stored);
+  await expect(readMemoryState(file, 'Static')).rejects.toThrow(
+    'configured policy "Static" differs from state checkpoint policy "static", please drain this node and delete',
+  );
+  await writeFile(file, JSON.stringify({ ...stored, policyName: 'Static' }));
+  await expect(readMemoryState(file, 'Static')).rejects.toThrow('checkpoint is corrupted');
+  const pool = new MemoryPool(new Map([[0, 700]]));
+  give(pool, 'a', 300);
+  await writeMemoryState(file, 'Static', machineState(nodes, pool.nodes()), pool.assignments);
+  expect(await readMemoryState(file, 'Static')).toMatchObject({
+    machineState: {
+      0: {
+        numberOfAssignments: 1,
+        memoryMap: {
+          'hugepages-2Mi': { total: 100, free: 100 },
+          memory: { total: 1000, systemReserved: 200, allocatable: 700, reserved: 300, free: 400 },
         },
+        cells: [0],
       },
-      entries: pool.assignments,
-    });
-  } finally {
-    await rm(directory, { recursive: true, force: true });
-  }
+    },
+    entries: pool.assignments,
+  });
 });
 
 test('the checksum sorts containers by name, even numeric names', () => {

@@ -1,8 +1,7 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { Pod, PodCondition } from '../../generated/types/core-v1.ts';
 import { PodAllocations } from './pod-allocations.ts';
 import type { PodRuntimeState } from '../pod/runtime-state.ts';
@@ -10,10 +9,7 @@ import { PodEvents } from '../contracts/events.ts';
 
 let directory: string;
 beforeEach(() => {
-  directory = mkdtempSync(path.join(tmpdir(), 'allocations-'));
-});
-afterEach(() => {
-  rmSync(directory, { recursive: true, force: true });
+  directory = temporaryDirectory('allocations-');
 });
 
 function pod(uid: string, cpu: string, generation = 1, spec: Partial<Pod['spec']> = {}): Pod {

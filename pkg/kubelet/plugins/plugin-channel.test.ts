@@ -1,14 +1,14 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync } from 'node:fs';
 import path from 'node:path';
 import { Server, ServerCredentials, status, type handleUnaryCall } from '@grpc/grpc-js';
 import { fromJSON, type ServiceDefinition } from '@grpc/proto-loader';
 import { VirtualClock } from '../../base/clock.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { csiDescriptor } from '../../generated/grpc/csi.ts';
 import { loaderOptions } from '../../generated/grpc/wire.ts';
 import { PluginChannel } from './plugin-channel.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'plugin-'));
+const directory = temporaryDirectory('plugin-');
 const socket = path.join(directory, 'csi.sock');
 const clock = new VirtualClock();
 let channel: PluginChannel;
@@ -23,7 +23,6 @@ afterEach(() => {
   server.forceShutdown();
   rmSync(socket, { force: true });
 });
-afterAll(() => rmSync(directory, { recursive: true }));
 
 async function serve(NodeGetInfo: handleUnaryCall<object, object>): Promise<void> {
   server.addService(fromJSON(csiDescriptor, loaderOptions)['csi.v1.Node'] as ServiceDefinition, { NodeGetInfo });

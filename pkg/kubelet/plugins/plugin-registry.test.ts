@@ -1,11 +1,11 @@
-import { mkdtemp, rename, rm, utimes } from 'node:fs/promises';
+import { rename, rm, utimes } from 'node:fs/promises';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { loadPackageDefinition, Server, ServerCredentials, type ServiceClientConstructor } from '@grpc/grpc-js';
 import { fromJSON } from '@grpc/proto-loader';
 import { SystemClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { until } from '../../base/testing/until.ts';
 import { csiDescriptor, type RegistrationStatus } from '../../generated/grpc/csi.ts';
 import { loaderOptions } from '../../generated/grpc/wire.ts';
@@ -72,13 +72,12 @@ async function withRegistry(body: () => Promise<void>): Promise<void> {
   }
 }
 
-beforeEach(async () => {
-  directory = await mkdtemp(path.join(tmpdir(), 'plugins-'));
+beforeEach(() => {
+  directory = temporaryDirectory('plugins-');
   [reported, registered, gone, failures] = [[], [], [], 0];
 });
 afterEach(async () => {
   for (const server of servers.splice(0)) server.forceShutdown();
-  await rm(directory, { recursive: true, force: true });
 });
 
 test('a plugin is registered while its socket exists, whether it starts before or after the kubelet', async () => {

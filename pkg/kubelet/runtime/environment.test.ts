@@ -1,13 +1,12 @@
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { EnvVar, Pod } from '../../generated/types/core-v1.ts';
 import type { ClusterObjects } from '../cluster/cluster-objects.ts';
 import type { NodeFacts } from '../pod/downward.ts';
 import { containerEnvironment } from './environment.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'environment-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = temporaryDirectory('environment-');
 const volume = path.join(directory, 'volume');
 mkdirSync(volume);
 writeFileSync(path.join(volume, 'app.env'), "PORT='80'\n");

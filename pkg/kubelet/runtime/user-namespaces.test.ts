@@ -1,6 +1,6 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { RuntimeHandler } from '../../cri/client/messages.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { KubeletRig } from '../testing/kubelet-rig.ts';
@@ -18,10 +18,7 @@ const supporting: readonly RuntimeHandler[] = [
 ];
 let podsDir: string;
 beforeEach(() => {
-  podsDir = mkdtempSync(path.join(tmpdir(), 'userns-'));
-});
-afterEach(() => {
-  rmSync(podsDir, { recursive: true, force: true });
+  podsDir = temporaryDirectory('userns-');
 });
 
 async function namespaces(ids?: IdRange, mappedIds?: number): Promise<UserNamespaces> {

@@ -1,10 +1,10 @@
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { connect } from 'node:tls';
 import { get, type RequestOptions } from 'node:https';
 import { type Clock, SystemClock, VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { createCa, createCertificate } from '../../pki/certificates.ts';
 import { freePort } from '../../base/testing/free-ports.ts';
 import { listening } from '../../base/testing/listening.ts';
@@ -14,8 +14,7 @@ import { RequestAuth } from './request-auth.ts';
 
 const address = '127.0.0.1';
 
-const logs = mkdtempSync(path.join(tmpdir(), 'kubelet-logs-'));
-afterAll(() => rmSync(logs, { recursive: true }));
+const logs = temporaryDirectory('kubelet-logs-');
 
 let pair: { readonly certPem: string; readonly keyPem: string };
 /** Replaces the serving certificate. */

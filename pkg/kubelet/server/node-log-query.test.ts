@@ -1,13 +1,12 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import type { ServerResponse } from 'node:http';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { serveLogQuery, parseLogQuery } from './node-log-query.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'node-logs-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = temporaryDirectory('node-logs-');
 const journalctl = path.join(directory, 'journalctl');
 // A fake journalctl that knows one service and echoes its arguments.
 writeFileSync(

@@ -1,10 +1,9 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { readConfigFiles } from './config-files.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'kubelet-config-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = temporaryDirectory('kubelet-config-');
 
 const header = 'apiVersion: kubelet.config.k8s.io/v1beta1\nkind: KubeletConfiguration\n';
 const write = (name: string, text: string): string => {

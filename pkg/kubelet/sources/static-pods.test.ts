@@ -1,18 +1,17 @@
-import { mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, unlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, renameSync, rmSync, symlinkSync, unlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { podDefaults } from '../../api/kinds/core/pod-defaults.ts';
 import { VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { advanceSeconds } from '../../client/testing/virtual-time.ts';
 import { StaticPods } from './static-pods.ts';
 
 let root: string;
 beforeEach(() => {
-  root = mkdtempSync(path.join(tmpdir(), 'manifests-'));
+  root = temporaryDirectory('manifests-');
   mkdirSync(path.join(root, 'manifests'));
 });
-afterEach(() => rmSync(root, { recursive: true }));
 
 const file = (name: string): string => path.join(root, 'manifests', name);
 const write = (name: string, spec = '', container = ''): void =>

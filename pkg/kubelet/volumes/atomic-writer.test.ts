@@ -1,7 +1,7 @@
-import { mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { type Payload, writeAtomically } from './atomic-writer.ts';
 import { type BindMounter, bindSubPath } from './sub-path.ts';
 import { symlinkSync, mkdirSync } from 'node:fs';
@@ -9,9 +9,8 @@ import { cleanPath } from './clean-path.ts';
 
 let directory: string;
 beforeEach(() => {
-  directory = mkdtempSync(path.join(tmpdir(), 'volume-'));
+  directory = temporaryDirectory('volume-');
 });
-afterEach(() => rmSync(directory, { recursive: true }));
 
 const payload = (files: Record<string, string>, mode = 0o644): Payload =>
   new Map(Object.entries(files).map(([name, text]) => [name, { content: Buffer.from(text), mode }]));

@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs';
-import { chmod, mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { chmod, mkdir, readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { removalAnnotation } from '../../api/claim-directories.ts';
 import { copiesOf, copyAnnotation, type DirectoryCopy } from '../../api/directory-copies.ts';
 import { silentLogger } from '../../base/log.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { VirtualClock } from '../../base/clock.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { nodes } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
 import { MemoryTransport } from '../../client/testing/memory-transport.ts';
@@ -15,11 +15,10 @@ import { ClaimDirectories } from './claim-directories.ts';
 
 let root: string;
 let mounts: readonly string[];
-beforeEach(async () => {
+beforeEach(() => {
   mounts = [];
-  root = await mkdtemp(path.join(tmpdir(), 'folders-'));
+  root = temporaryDirectory('folders-');
 });
-afterEach(async () => rm(root, { recursive: true, force: true }));
 
 /**
  * Returns the Node's annotations once the kubelet has responded to each request. `first` is requested slightly earlier.

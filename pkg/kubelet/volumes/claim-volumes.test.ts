@@ -1,7 +1,7 @@
-import { mkdir, mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, mkdtemp } from 'node:fs/promises';
 import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { type ClaimVolumesDeps, ClaimVolumes, localFileSystem } from './claim-volumes.ts';
 
@@ -16,32 +16,28 @@ test.each([
 });
 
 test('a second pod on the node does not get a volume whose access mode is ReadWriteOncePod', async () => {
-  const rootDir = await mkdtemp(path.join(tmpdir(), 'claims-'));
-  try {
-    const objects = {
-      claim: async () => Promise.resolve({ metadata: {}, spec: { volumeName: 'v' }, status: { phase: 'Bound' } }),
-      volume: async () =>
-        Promise.resolve({
-          metadata: { name: 'v' },
-          spec: { accessModes: ['ReadWriteOncePod'], local: { path: rootDir } },
-        }),
-    };
-    const volumes = new ClaimVolumes({
-      rootDir,
-      objects,
-      mounter,
-      sizes: { add: async () => Promise.resolve() },
-    } as unknown as ClaimVolumesDeps);
-    const setUp = async (uid: string): Promise<string> => {
-      await mkdir(path.join(rootDir, 'pods', uid), { recursive: true });
-      const pod = { metadata: { name: uid, uid }, spec: { containers: [] } } as unknown as Pod;
-      return volumes.setUp(pod, { name: 'data', claimName: 'c', readOnly: false, isEphemeral: false, isSetUp: false });
-    };
-    await expect(setUp('a')).resolves.toBe(path.join(rootDir, 'pods/a/volumes/kubernetes.io~local-volume/v'));
-    await expect(setUp('b')).rejects.toThrow('is already in use by another pod');
-  } finally {
-    await rm(rootDir, { recursive: true });
-  }
+  const rootDir = temporaryDirectory('claims-');
+  const objects = {
+    claim: async () => Promise.resolve({ metadata: {}, spec: { volumeName: 'v' }, status: { phase: 'Bound' } }),
+    volume: async () =>
+      Promise.resolve({
+        metadata: { name: 'v' },
+        spec: { accessModes: ['ReadWriteOncePod'], local: { path: rootDir } },
+      }),
+  };
+  const volumes = new ClaimVolumes({
+    rootDir,
+    objects,
+    mounter,
+    sizes: { add: async () => Promise.resolve() },
+  } as unknown as ClaimVolumesDeps);
+  const setUp = async (uid: string): Promise<string> => {
+    await mkdir(path.join(rootDir, 'pods', uid), { recursive: true });
+    const pod = { metadata: { name: uid, uid }, spec: { containers: [] } } as unknown as Pod;
+    return volumes.setUp(pod, { name: 'data', claimName: 'c', readOnly: false, isEphemeral: false, isSetUp: false });
+  };
+  await expect(setUp('a')).resolves.toBe(path.join(rootDir, 'pods/a/volumes/kubernetes.io~local-volume/v'));
+  await expect(setUp('b')).rejects.toThrow('is already in use by another pod');
 });
 
 test('a claim that is being deleted is mounted only while its finalizer protects it', async () => {
@@ -60,29 +56,25 @@ test('a claim that is being deleted is mounted only while its finalizer protects
 });
 
 test('a pod is warned if another pod uses its local volume with a different fsGroup', async () => {
-  const rootDir = await mkdtemp(path.join(tmpdir(), 'claims-'));
-  try {
-    const local = { path: await mkdtemp(path.join(rootDir, 'data-')) };
-    const warned: string[] = [];
-    const volumes = new ClaimVolumes({
-      rootDir,
-      mounter,
-      clock: new VirtualClock(),
-      objects: {
-        claim: async () => Promise.resolve({ metadata: {}, spec: { volumeName: 'v' }, status: { phase: 'Bound' } }),
-        volume: async () => Promise.resolve({ metadata: { name: 'v' }, spec: { local } }),
-      },
-      sizes: { add: async () => Promise.resolve() },
-      events: { pod: ({ metadata }: Pod, _: string, reason: string) => warned.push(`${metadata.uid} ${reason}`) },
-    } as unknown as ClaimVolumesDeps);
-    const group = process.getgid?.() ?? 0;
-    for (const [uid, fsGroup] of Object.entries({ a: group, b: group, c: group + 1 })) {
-      await mkdir(path.join(rootDir, 'pods', uid), { recursive: true });
-      const pod = { metadata: { uid }, spec: { containers: [], securityContext: { fsGroup } } } as unknown as Pod;
-      await volumes.setUp(pod, { name: 'data', claimName: 'c', readOnly: false, isEphemeral: false, isSetUp: false });
-    }
-    expect(warned).toEqual(['c AlreadyMountedVolume']);
-  } finally {
-    await rm(rootDir, { recursive: true });
+  const rootDir = temporaryDirectory('claims-');
+  const local = { path: await mkdtemp(path.join(rootDir, 'data-')) };
+  const warned: string[] = [];
+  const volumes = new ClaimVolumes({
+    rootDir,
+    mounter,
+    clock: new VirtualClock(),
+    objects: {
+      claim: async () => Promise.resolve({ metadata: {}, spec: { volumeName: 'v' }, status: { phase: 'Bound' } }),
+      volume: async () => Promise.resolve({ metadata: { name: 'v' }, spec: { local } }),
+    },
+    sizes: { add: async () => Promise.resolve() },
+    events: { pod: ({ metadata }: Pod, _: string, reason: string) => warned.push(`${metadata.uid} ${reason}`) },
+  } as unknown as ClaimVolumesDeps);
+  const group = process.getgid?.() ?? 0;
+  for (const [uid, fsGroup] of Object.entries({ a: group, b: group, c: group + 1 })) {
+    await mkdir(path.join(rootDir, 'pods', uid), { recursive: true });
+    const pod = { metadata: { uid }, spec: { containers: [], securityContext: { fsGroup } } } as unknown as Pod;
+    await volumes.setUp(pod, { name: 'data', claimName: 'c', readOnly: false, isEphemeral: false, isSetUp: false });
   }
+  expect(warned).toEqual(['c AlreadyMountedVolume']);
 });

@@ -1,13 +1,12 @@
-import { mkdir, mkdtemp, readdir, readlink, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, readdir, readlink, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { isMountedDevice, linkDevice, unlinkLocalDevices } from './device-links.ts';
 
 let rootDir: string;
-beforeEach(async () => {
-  rootDir = await mkdtemp(path.join(tmpdir(), 'devices-'));
+beforeEach(() => {
+  rootDir = temporaryDirectory('devices-');
 });
-afterEach(async () => rm(rootDir, { recursive: true, force: true }));
 
 test("local device links use upstream's paths and are removed with their pod", async () => {
   const ofVolume = path.join(rootDir, 'plugins/kubernetes.io/local-volume/volumeDevices/disk');

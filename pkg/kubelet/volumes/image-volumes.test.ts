@@ -1,6 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { LayerMount } from '../../cri/client/snapshot-client.ts';
 import type { SandboxConfig } from '../../cri/client/messages.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
@@ -79,11 +77,8 @@ class Node {
 }
 
 let root = '';
-beforeEach(async () => {
-  root = await mkdtemp(path.join(tmpdir(), 'image-volumes-'));
-});
-afterEach(async () => {
-  await rm(root, { recursive: true });
+beforeEach(() => {
+  root = temporaryDirectory('image-volumes-');
 });
 
 test('with an old containerd the image is pulled and mounted once for each pod, and released with it', async () => {

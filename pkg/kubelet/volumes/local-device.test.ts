@@ -1,6 +1,6 @@
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { localVolumeDirectory, mountedLocalDevices, mountLocalDevice, releaseLocalDevice } from './local-device.ts';
 
 const onNode = 'plugins/kubernetes.io/local-volume/mounts/data';
@@ -10,11 +10,10 @@ let rootDir: string;
 let mounts: Set<string>;
 let calls: string[];
 beforeEach(() => {
-  rootDir = mkdtempSync(path.join(tmpdir(), 'local-device-'));
+  rootDir = temporaryDirectory('local-device-');
   mounts = new Set();
   calls = [];
 });
-afterEach(() => rmSync(rootDir, { recursive: true }));
 
 async function record(...words: readonly string[]): Promise<void> {
   calls.push(words.join(' ').replaceAll(`${rootDir}/`, ''));

@@ -1,8 +1,8 @@
-import { lstatSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { lstatSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
 import { SeededRandom } from '../../base/random.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { Pod, VolumeMount } from '../../generated/types/core-v1.ts';
 import type { NodeFacts } from '../pod/downward.ts';
 import { nestedMounts } from './nested-mounts.ts';
@@ -20,7 +20,7 @@ let persistentVolume: object;
 let mounted: unknown[][];
 
 beforeEach(() => {
-  rootDir = mkdtempSync(path.join(tmpdir(), 'pod-volumes-'));
+  rootDir = temporaryDirectory('pod-volumes-');
   data = { 'app.conf': 'one', old: 'x' };
   mounted = [];
   const object = (encode: (text: string) => string) => async (_: string, name: string) =>
@@ -48,7 +48,6 @@ beforeEach(() => {
     sizes: { refresh: nothing },
   } as unknown as PodVolumesDeps);
 });
-afterEach(() => rmSync(rootDir, { recursive: true }));
 
 function podOf(sources: Readonly<Record<string, object>>, mounts?: readonly VolumeMount[], spec?: object): Pod {
   const volumeMounts = mounts ?? Object.keys(sources).map((name) => ({ name, mountPath: `/${name}` }));

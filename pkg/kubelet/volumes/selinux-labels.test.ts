@@ -1,7 +1,7 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { Features } from '../../api/features/features.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { PersistentVolume, Pod, PodSecurityContext, SELinuxOptions } from '../../generated/types/core-v1.ts';
 import { readSeLinuxHost } from '../host/selinux.ts';
 import { KubeletRig } from '../testing/kubelet-rig.ts';
@@ -45,28 +45,24 @@ test('containers that share a volume need the same label', () => {
 });
 
 test("reads the policy's file context, and which file systems have labels", async () => {
-  const root = mkdtempSync(path.join(tmpdir(), 'selinux-'));
+  const root = temporaryDirectory('selinux-');
   const write = (file: string, text: string): void => {
     mkdirSync(path.dirname(path.join(root, file)), { recursive: true });
     writeFileSync(path.join(root, file), text);
   };
-  try {
-    write('etc/selinux/config', '# SELINUXTYPE=mls\nSELINUXTYPE=targeted\n');
-    write('etc/selinux/targeted/contexts/lxc_contexts', `ro_file="a:b:c:d"\nfile = "${host.fileContext}"\n`);
-    write('proc/self/mountinfo', '1 0 8:1 / / rw - xfs /dev/a rw,seclabel\n2 1 0:5 / /nfs rw - nfs s:/ rw\n');
-    write('proc/self/attr/current', 'kernel\0');
-    expect(await readSeLinuxHost(root)).toBeUndefined();
-    write('proc/self/attr/current', 'system_u:system_r:kubelet_t:s0\0');
-    const found = await readSeLinuxHost(root);
-    expect(found?.fileContext).toBe(host.fileContext);
-    expect(await Promise.all(['/nfs', '/nfs/a', '/nfs2'].map(async (each) => found?.hasLabels(each)))).toEqual([
-      false,
-      false,
-      true,
-    ]);
-  } finally {
-    rmSync(root, { recursive: true });
-  }
+  write('etc/selinux/config', '# SELINUXTYPE=mls\nSELINUXTYPE=targeted\n');
+  write('etc/selinux/targeted/contexts/lxc_contexts', `ro_file="a:b:c:d"\nfile = "${host.fileContext}"\n`);
+  write('proc/self/mountinfo', '1 0 8:1 / / rw - xfs /dev/a rw,seclabel\n2 1 0:5 / /nfs rw - nfs s:/ rw\n');
+  write('proc/self/attr/current', 'kernel\0');
+  expect(await readSeLinuxHost(root)).toBeUndefined();
+  write('proc/self/attr/current', 'system_u:system_r:kubelet_t:s0\0');
+  const found = await readSeLinuxHost(root);
+  expect(found?.fileContext).toBe(host.fileContext);
+  expect(await Promise.all(['/nfs', '/nfs/a', '/nfs2'].map(async (each) => found?.hasLabels(each)))).toEqual([
+    false,
+    false,
+    true,
+  ]);
 });
 
 test("the runtime relabels the kubelet's own volumes and files, and no hostPath", async () => {

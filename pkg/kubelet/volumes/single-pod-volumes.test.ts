@@ -1,15 +1,14 @@
-import { mkdir, mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, rm } from 'node:fs/promises';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { PersistentVolume, Pod } from '../../generated/types/core-v1.ts';
 import { SinglePodVolumes } from './single-pod-volumes.ts';
 
 let rootDir: string;
 beforeEach(async () => {
-  rootDir = await mkdtemp(path.join(tmpdir(), 'single-pod-'));
+  rootDir = temporaryDirectory('single-pod-');
   for (const uid of ['a', 'b']) await mkdir(path.join(rootDir, 'pods', uid), { recursive: true });
 });
-afterEach(async () => rm(rootDir, { recursive: true }));
 
 const volume = (...accessModes: string[]): PersistentVolume =>
   ({ metadata: { name: 'v' }, spec: { accessModes } }) as unknown as PersistentVolume;

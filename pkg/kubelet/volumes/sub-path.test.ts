@@ -1,7 +1,7 @@
-import { chmod, mkdir, mkdtemp, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { chmod, mkdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { type BindMounter, bindSubPath } from './sub-path.ts';
 
 let root: string;
@@ -24,13 +24,12 @@ const mounter: BindMounter = {
 };
 
 beforeEach(async () => {
-  root = await mkdtemp(path.join(tmpdir(), 'sub-path-'));
+  root = temporaryDirectory('sub-path-');
   volume = path.join(root, 'volume');
   mounted = new Set();
   calls.length = 0;
   await mkdir(volume);
 });
-afterEach(async () => rm(root, { recursive: true, force: true }));
 
 test('created directories get the mode of the volume, so that the same users can write', async () => {
   await chmod(volume, 0o2777);

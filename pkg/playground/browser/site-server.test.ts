@@ -1,12 +1,12 @@
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { findSite, SiteServer } from './site-server.ts';
 
 test("serves the playground's files and nothing outside its directory", async () => {
-  const home = mkdtempSync(path.join(tmpdir(), 'play-'));
+  const home = temporaryDirectory('play-');
   const stop = new AbortController();
   let running = Promise.resolve();
   try {
@@ -38,6 +38,5 @@ test("serves the playground's files and nothing outside its directory", async ()
   } finally {
     stop.abort();
     await running;
-    rmSync(home, { recursive: true });
   }
 });

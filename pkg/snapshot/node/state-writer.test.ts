@@ -5,15 +5,15 @@ import { gunzipSync } from 'node:zlib';
 import { VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
 import { testIdempotence } from '../../base/testing/idempotence.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { type Snapshot, startControlPlane } from '../../embedded/control-plane.ts';
 import { readNodeFile } from '../node-file.ts';
 import { StateWriter, reserveRevisions } from './state-writer.ts';
 import { readState } from './open-node.ts';
 import { ObjectPacker } from '../state/packed-objects.ts';
 
-const folder = mkdtempSync(path.join(tmpdir(), 'kept-state-'));
+const folder = temporaryDirectory('kept-state-');
 const file = path.join(folder, 'state.tar');
-afterAll(() => rmSync(folder, { recursive: true }));
 
 const resource = (name: string, kind: string): object => ({
   resource: { name, kind, prefix: `/registry/${name}`, storageVersion: 'v1' },

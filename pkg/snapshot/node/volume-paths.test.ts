@@ -1,8 +1,9 @@
-import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { removeTree } from '../../base/files/file-tree.ts';
 import { latin1File, makeDeepTree } from '../../base/testing/odd-files.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { isArchivedRecursively, volumePaths, writtenSince } from './volume-paths.ts';
 import { snapshotOf } from '../testing/snapshot-of.ts';
 
@@ -52,20 +53,16 @@ test('manually created volumes are treated as node directories, and provisioned 
 });
 
 test('only the entries that were written since the given time are listed, individually', async () => {
-  const root = mkdtempSync(path.join(tmpdir(), 'written-since-'));
-  try {
-    mkdirSync(path.join(root, 'old'));
-    writeFileSync(path.join(root, 'old/file'), '');
-    const sinceMs = statSync(path.join(root, 'old/file')).ctimeMs + 1;
-    while (Date.now() <= sinceMs + 20) await new Promise(setImmediate);
-    mkdirSync(path.join(root, 'new'));
-    writeFileSync(path.join(root, 'new/file'), '');
-    const found = await writtenSince(root, sinceMs);
-    expect(found.map((name) => path.relative(root, String(name))).sort()).toEqual(['', 'new', 'new/file']);
-    expect(await writtenSince(path.join(root, 'absent'), 0)).toEqual([]);
-  } finally {
-    rmSync(root, { recursive: true });
-  }
+  const root = temporaryDirectory('written-since-');
+  mkdirSync(path.join(root, 'old'));
+  writeFileSync(path.join(root, 'old/file'), '');
+  const sinceMs = statSync(path.join(root, 'old/file')).ctimeMs + 1;
+  while (Date.now() <= sinceMs + 20) await new Promise(setImmediate);
+  mkdirSync(path.join(root, 'new'));
+  writeFileSync(path.join(root, 'new/file'), '');
+  const found = await writtenSince(root, sinceMs);
+  expect(found.map((name) => path.relative(root, String(name))).sort()).toEqual(['', 'new', 'new/file']);
+  expect(await writtenSince(path.join(root, 'absent'), 0)).toEqual([]);
 });
 
 test('names that are not UTF-8 are found as bytes, and a directory near PATH_MAX as a whole', async () => {

@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync, appendFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, truncateSync, writeFileSync, appendFileSync } from 'node:fs';
 import path from 'node:path';
 import { tarCreateFlags } from '../../base/archive/extract-tar.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { startControlPlane } from '../../embedded/control-plane.ts';
 import { extractDiskFiles } from '../disk-files.ts';
 import { openSavedFile } from '../open-saved-file.ts';
@@ -32,7 +32,7 @@ test.each([
 });
 
 test('a sparse file is extracted with its holes, and counts against the limit with its full size', async () => {
-  const directory = mkdtempSync(path.join(tmpdir(), 'disk-files-'));
+  const directory = temporaryDirectory('disk-files-');
   const [source, target] = [path.join(directory, 'log'), path.join(directory, 'out')];
   writeFileSync(source, 'start');
   truncateSync(source, 2 ** 21);
@@ -46,5 +46,4 @@ test('a sparse file is extracted with its holes, and counts against the limit wi
   expect(await extractDiskFiles(saved, /^log$/, target, 2 ** 22)).toEqual(['log']);
   expect(readFileSync(path.join(target, 'log')).equals(readFileSync(source))).toBe(true);
   await expect(extractDiskFiles(saved, /^log$/, target, 2 ** 20)).rejects.toThrow('more than 1 MiB');
-  rmSync(directory, { recursive: true });
 });

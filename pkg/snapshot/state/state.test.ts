@@ -1,9 +1,9 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { AppsV1Api, CoreV1Api, KubeConfig } from '@kubernetes/client-node';
 import { stringify } from 'yaml';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { databaseStatus } from '../../etcd/snapshot/database-status.ts';
 import { openDatabase } from '../../etcd/snapshot/database-format.ts';
 import { ControlPlaneServer } from '../../embedded/server/control-plane-server.ts';
@@ -12,12 +12,11 @@ import { readStateBytes, readSavedState } from './read-state.ts';
 import type { SavedState } from './saved-state.ts';
 
 const nowMs = Date.parse('2026-01-01T00:00:00Z');
-const folder = mkdtempSync(path.join(tmpdir(), 'saved-state-'));
+const folder = temporaryDirectory('saved-state-');
 const started: ControlPlaneServer[] = [];
 afterEach(async () => {
   await Promise.all(started.splice(0).map((plane) => plane.stop()));
 });
-afterAll(() => rmSync(folder, { recursive: true }));
 
 /** Starts a control plane without controllers or a scheduler. */
 async function open(state?: SavedState): Promise<{ readonly config: KubeConfig; readonly kubeconfig: string }> {

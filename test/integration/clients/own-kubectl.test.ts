@@ -1,7 +1,7 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { SystemClock } from '../../../pkg/base/clock.ts';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { CredentialFiles } from '../../../pkg/client/credentials.ts';
 import { TlsTransport } from '../../../pkg/client/http2-transport.ts';
 import { parseKubeconfig } from '../../../pkg/client/kubeconfig.ts';
@@ -132,7 +132,7 @@ let transport: TlsTransport;
 beforeAll(async () => {
   if (program === undefined) return;
   plane = await startControlPlane({ nodes: 1 });
-  directory = mkdtempSync(path.join(tmpdir(), 'coxswain-kubectl-'));
+  directory = temporaryDirectory('coxswain-kubectl-');
   const config = parseKubeconfig(plane.kubeconfig, { file: 'test' });
   transport = new TlsTransport(config, new CredentialFiles(config, clock), clock);
   writeFileSync(path.join(directory, 'config'), plane.kubeconfig);
@@ -143,7 +143,6 @@ afterAll(async () => {
   if (program === undefined) return;
   transport.close();
   await plane.stop();
-  rmSync(directory, { recursive: true, force: true });
 });
 
 function upstream(line: string): Promise<Outcome> {

@@ -1,8 +1,8 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { JsonObject } from '../../../pkg/base/json.ts';
 import { freePorts } from '../../../pkg/base/testing/free-ports.ts';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { until } from '../../../pkg/base/testing/until.ts';
 import { ControlPlane } from '../../support/control-plane/control-plane.ts';
 import { writeCredentials } from '../../support/control-plane/credentials.ts';
@@ -10,8 +10,7 @@ import { at, itemsOf } from './read-field.ts';
 import { bundle, clock } from './server.ts';
 import { WireClient } from './wire-client.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'coxswain-emulated-version-'));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = temporaryDirectory('coxswain-emulated-version-');
 
 test('objects of beta APIs that 1.36 stored are served as v1 after a restart with --emulated-version=1.37', async () => {
   const [api = 0, etcdClient = 0, etcdPeer = 0, controllerManager = 0, scheduler = 0] = await freePorts(5);

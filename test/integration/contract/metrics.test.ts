@@ -1,14 +1,14 @@
 import { spawn } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { request } from 'node:https';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { HealthMetrics } from '../../../pkg/base/metrics/health-metrics.ts';
 import { sleep } from '../../../pkg/base/clock.ts';
 import type { JsonObject } from '../../../pkg/base/json.ts';
 import { silentLogger } from '../../../pkg/base/log.ts';
 import { freePorts } from '../../../pkg/base/testing/free-ports.ts';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { EtcdClient } from '../../../pkg/etcd/client/etcd-client.ts';
 import { resourceMetrics } from '../../../pkg/kubelet/server/stats-summary.ts';
 import { ControlPlane } from '../../support/control-plane/control-plane.ts';
@@ -57,7 +57,7 @@ afterEach(() => {
 });
 
 describe('the control plane', () => {
-  const directory = mkdtempSync(path.join(tmpdir(), 'coxswain-metrics-'));
+  const directory = temporaryDirectory('coxswain-metrics-');
   let plane: ControlPlane;
   let credentials: Credentials;
   let client: WireClient;
@@ -79,7 +79,6 @@ describe('the control plane', () => {
   afterAll(async () => {
     client.close();
     await plane.stop();
-    rmSync(directory, { recursive: true, force: true });
   });
 
   /** Scrapes a component. Returns '' while it does not respond. */
@@ -230,7 +229,7 @@ test('the kubelet and kube-proxy serve every stable metric', async () => {
 
 test('etcd serves the metrics of its public alerts and dashboard', async () => {
   const [clientA = 0, peerA = 0, clientB = 0, peerB = 0] = await freePorts(4);
-  const directory = mkdtempSync(path.join(tmpdir(), 'coxswain-etcd-metrics-'));
+  const directory = temporaryDirectory('coxswain-etcd-metrics-');
   const url = (port: number): string => `http://127.0.0.1:${port}`;
   const members = [
     ['a', clientA, peerA],
@@ -267,6 +266,5 @@ test('etcd serves the metrics of its public alerts and dashboard', async () => {
     await store.close();
     for (const { child } of running) child.kill('SIGKILL');
     await Promise.all(running.map(({ gone }) => gone));
-    rmSync(directory, { recursive: true, force: true });
   }
 }, 120_000);

@@ -1,17 +1,17 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { blockOf, repository } from '../../docs/code-blocks.ts';
 
 let home = '';
 let cluster: Server;
 
 beforeAll(async () => {
-  home = mkdtempSync(path.join(tmpdir(), 'page-command-'));
+  home = temporaryDirectory('page-command-');
   cluster = createServer((_request, response) => response.end('{"kind":"PodList"}'));
   await once(cluster.listen(0, '127.0.0.1'), 'listening');
   const server = `http://127.0.0.1:${(cluster.address() as AddressInfo).port}`;
@@ -26,7 +26,6 @@ beforeAll(async () => {
 });
 afterAll(() => {
   cluster.close();
-  rmSync(home, { recursive: true });
 });
 
 /** Starts a command, waits for the URL that it prints, and passes that to `use`. */

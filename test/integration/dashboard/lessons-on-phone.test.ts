@@ -1,8 +1,6 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
 import type { Browser } from 'playwright-core';
 import { writeSite } from '../../../deploy/build/write-site.ts';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { browserErrorsOf, openBrowser } from './browser.ts';
 import { serveSite, type ServedSite } from './site-server.ts';
 import { runCommand } from './terminal.ts';
@@ -12,14 +10,13 @@ let served: ServedSite;
 let browser: Browser;
 
 beforeAll(async () => {
-  folder = mkdtempSync(path.join(tmpdir(), 'lessons-site-'));
+  folder = temporaryDirectory('lessons-site-');
   await writeSite(folder);
   [served, browser] = await Promise.all([serveSite(folder), openBrowser()]);
 });
 afterAll(async () => {
   await browser?.close();
   await served?.stop();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 test('completes a playground lesson on a phone, in Korean', async () => {

@@ -1,8 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { SystemClock } from '../../../pkg/base/clock.ts';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { type ControlPlane, startControlPlane } from '../../../pkg/embedded/control-plane.ts';
 import { KubeconfigBackend } from '../../../pkg/dashboard/server/kubeconfig-backend.ts';
 import { browserErrorsOf, openBrowser } from './browser.ts';
@@ -18,7 +18,7 @@ let browserErrors: readonly string[];
 
 beforeAll(async () => {
   [plane, browser] = await Promise.all([startControlPlane({ nodes: 2, containers: 'simulated' }), openBrowser()]);
-  folder = mkdtempSync(path.join(tmpdir(), 'lessons-'));
+  folder = temporaryDirectory('lessons-');
   const kubeconfig = path.join(folder, 'kubeconfig');
   writeFileSync(kubeconfig, plane.kubeconfig, { mode: 0o600 });
   served = await serveDashboard(new KubeconfigBackend(kubeconfig, undefined, new SystemClock()));
@@ -30,7 +30,6 @@ afterAll(async () => {
   await browser?.close();
   await served?.stop();
   await plane?.stop();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 /** No test may cause a browser error. */

@@ -1,8 +1,6 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { writeSite } from '../../../deploy/build/write-site.ts';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { browserErrorsOf, openBrowser } from './browser.ts';
 import { serveSite, type ServedSite } from './site-server.ts';
 import { enterLine, runCommand, waitForOutput } from './terminal.ts';
@@ -16,13 +14,12 @@ let page: Page;
 let browserErrors: readonly string[];
 
 beforeAll(async () => {
-  directory = mkdtempSync(path.join(tmpdir(), 'playground-'));
+  directory = temporaryDirectory('playground-');
   await writeSite(directory);
   browser = await openBrowser();
 });
 afterAll(async () => {
   await browser?.close();
-  rmSync(directory, { recursive: true, force: true });
 });
 beforeEach(async () => {
   served = await serveSite(directory);

@@ -1,7 +1,7 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { History } from '../../../pkg/history/history.ts';
 import { recordingText } from '../../../pkg/history/recording.ts';
 import { Steps } from '../../../pkg/history/steps.ts';
@@ -22,7 +22,7 @@ let page: Page;
 let browserErrors: readonly string[];
 
 beforeAll(async () => {
-  directory = mkdtempSync(path.join(tmpdir(), 'page-recording-'));
+  directory = temporaryDirectory('page-recording-');
   file = path.join(directory, 'shop.json.gz');
   const history = recordedHistory();
   const savedAt = (history.changes.at(-1)?.at ?? 0) + 1000;
@@ -39,7 +39,6 @@ beforeAll(async () => {
 afterAll(async () => {
   await browser?.close();
   await served?.stop();
-  rmSync(directory, { recursive: true, force: true });
 });
 afterAll(() => expect(browserErrors).toEqual([]));
 

@@ -1,7 +1,5 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
 import { writeSite } from '../../../deploy/build/write-site.ts';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { openFirefox, type FirefoxPage } from './firefox.ts';
 import { serveSite, type ServedSite } from './site-server.ts';
 import { until as poll } from '../../../pkg/base/testing/until.ts';
@@ -11,7 +9,7 @@ let served: ServedSite;
 let page: FirefoxPage;
 
 beforeAll(async () => {
-  folder = mkdtempSync(path.join(tmpdir(), 'site-'));
+  folder = temporaryDirectory('site-');
   await writeSite(folder);
   served = await serveSite(folder);
   page = await openFirefox();
@@ -19,7 +17,6 @@ beforeAll(async () => {
 afterAll(async () => {
   await page?.close();
   await served?.stop();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 /** Waits until an expression's value matches a pattern, and returns it. */

@@ -1,8 +1,6 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { firstPaintFiles, writeSite } from '../../../deploy/build/write-site.ts';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { browserErrorsOf, openBrowser } from './browser.ts';
 import { serveSite, type ServedSite } from './site-server.ts';
 import { enterLine, runCommand, waitForOutput } from './terminal.ts';
@@ -15,7 +13,7 @@ let page: Page;
 const browserErrors: (readonly string[])[] = [];
 
 beforeAll(async () => {
-  folder = mkdtempSync(path.join(tmpdir(), 'site-'));
+  folder = temporaryDirectory('site-');
   await writeSite(folder);
   served = await serveSite(folder);
   browser = await openBrowser();
@@ -25,7 +23,6 @@ beforeAll(async () => {
 afterAll(async () => {
   await browser?.close();
   await served?.stop();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 /** No test may cause a browser error. */

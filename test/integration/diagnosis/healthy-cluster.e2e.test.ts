@@ -1,14 +1,14 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import { diagnose } from '../../../pkg/recording/diagnose-on-failure.ts';
 import { blockOf, repository } from '../../docs/code-blocks.ts';
 
 jest.setTimeout(600_000);
 
-const root = mkdtempSync(path.join(tmpdir(), 'healthy-'));
+const root = temporaryDirectory('healthy-');
 const env = { XDG_STATE_HOME: root, KUBECONFIG: path.join(root, 'kubeconfig') };
 
 async function run(commands: string): Promise<void> {
@@ -18,7 +18,6 @@ async function run(commands: string): Promise<void> {
 }
 
 afterEach(() => run('coxswain delete --all'));
-afterAll(() => rmSync(root, { recursive: true }));
 
 /** Waits until the cluster has no findings without a grace period, which could hide one that appears later. */
 async function expectNoFindings(): Promise<void> {

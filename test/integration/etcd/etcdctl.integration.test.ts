@@ -1,7 +1,7 @@
 import { execFile, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { createCa, createCertificate } from '../../../pkg/pki/certificates.ts';
 import { eventually, TestCluster } from './test-cluster.ts';
 
@@ -58,7 +58,7 @@ describeWithEtcdctl.each(['http', 'https'] as const)('etcdctl over %s', (scheme)
   let flags: readonly string[];
   let directory: string;
   beforeAll(async () => {
-    directory = mkdtempSync(path.join(tmpdir(), 'etcdctl-test-'));
+    directory = temporaryDirectory('etcdctl-test-');
     const files = await makeCertificates(directory);
     const serve = [
       '--cert-file',
@@ -88,7 +88,6 @@ describeWithEtcdctl.each(['http', 'https'] as const)('etcdctl over %s', (scheme)
   });
   afterAll(async () => {
     await cluster.destroy();
-    rmSync(directory, { recursive: true, force: true });
   });
 
   test('put, get, delete', async () => {

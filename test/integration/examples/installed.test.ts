@@ -1,14 +1,14 @@
 import { execFile } from 'node:child_process';
-import { copyFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { copyFileSync, cpSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { blockOf } from '../../docs/code-blocks.ts';
 import { listFiles } from '../../lint/source-tree.ts';
 
 const examples = path.join(__dirname, 'project');
 const testTimeoutMs = 120_000;
-const directory = mkdtempSync(path.join(tmpdir(), 'coxswain-projects-'));
+const directory = temporaryDirectory('coxswain-projects-');
 /** The packages that the README recommends: the latest versions, and the last ones that support Node.js 20. */
 const projects = {
   'the newest packages, with Node 24': ['jest', 'vitest', '@kubernetes/client-node', 'typescript', '@types/node'],
@@ -46,8 +46,6 @@ beforeAll(async () => {
   archive =
     (await run('.', process.execPath, 'deploy/package/pack-archive.mjs', directory)).trim().split('\n')[0] ?? '';
 });
-
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const hasPython = existsSync('/usr/lib/python3/dist-packages/kubernetes/__init__.py');
 const files = ['readme', 'controller', ...(hasPython ? ['python'] : [])];

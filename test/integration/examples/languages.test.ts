@@ -1,17 +1,16 @@
 import { spawnSync } from 'node:child_process';
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { shellQuote } from '../../../pkg/base/shell/quote.ts';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'coxswain-languages-'));
+const directory = temporaryDirectory('coxswain-languages-');
 beforeAll(() => {
   const program = path.resolve(__dirname, '../../../dist/coxswain/start.cjs');
   const command = path.join(directory, 'coxswain');
   writeFileSync(command, `#!/bin/sh\nexec ${shellQuote(process.execPath)} ${shellQuote(program)} "$@"\n`);
   chmodSync(command, 0o755);
 });
-afterAll(() => rmSync(directory, { recursive: true }));
 
 const isMissing = (program: string, ...args: readonly string[]): boolean =>
   spawnSync(program, args, { stdio: 'ignore' }).status !== 0;

@@ -1,12 +1,12 @@
 // Installs the packed archive and uses it with this checkout's Jest, client and compiler, so nothing is downloaded.
 // installed.test.ts does the same with the registry's newest packages.
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { blockOf, repository } from '../../docs/code-blocks.ts';
 
-const project = mkdtempSync(path.join(tmpdir(), 'coxswain-packed-'));
+const project = temporaryDirectory('coxswain-packed-');
 const inProject = (file: string): string => path.join(project, file);
 const tool = (file: string): string => path.join(repository, 'node_modules', file);
 let installed: readonly string[] = [];
@@ -34,8 +34,6 @@ beforeAll(() => {
     symlinkSync(tool(name), inProject(`node_modules/${name}`));
   }
 });
-
-afterAll(() => rmSync(project, { recursive: true, force: true }));
 
 test('the archive installs no other packages, and includes the notices of bundled ones', () => {
   expect(installed).toEqual(['coxswain']);

@@ -1,13 +1,13 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { transformSync } from 'esbuild';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 
 /** Longer than any startup on a busy host. Only a Jest process that hangs reaches this timeout. */
 const patienceMs = 120_000;
-const directory = mkdtempSync(path.join(tmpdir(), 'coxswain-ends-'));
+const directory = temporaryDirectory('coxswain-ends-');
 const temporary = path.join(directory, 'tmp');
 const library = path.resolve('dist/testing');
 
@@ -35,7 +35,6 @@ beforeAll(() => {
   const jest = { testMatch: ['**/*.test.cjs'], transform: {}, cacheDirectory: path.join(directory, 'cache') };
   writeFileSync(path.join(directory, 'package.json'), JSON.stringify({ jest }));
 });
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 interface Ended {
   readonly code: number | null;

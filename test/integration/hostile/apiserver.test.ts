@@ -1,14 +1,15 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { connect as connectHttp2 } from 'node:http2';
 import { Agent, request } from 'node:https';
 import { connect, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { SystemClock } from '../../../pkg/base/clock.ts';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { ControlPlane } from '../../support/control-plane/control-plane.ts';
 import { writeCredentials } from '../../support/control-plane/credentials.ts';
-import { send, openTls, raw, residentMb, type Access, type Reply } from './wire.ts';
+import { residentMb } from '../../support/process-usage.ts';
+import { send, openTls, raw, type Access, type Reply } from './wire.ts';
 import { freePorts } from '../../../pkg/base/testing/free-ports.ts';
 
 const configMaps = '/api/v1/namespaces/default/configmaps';
@@ -25,7 +26,7 @@ let controlPlane: ControlPlane;
 let directory: string;
 beforeAll(async () => {
   const clock = new SystemClock();
-  directory = mkdtempSync(path.join(tmpdir(), 'coxswain-hostile-'));
+  directory = temporaryDirectory('coxswain-hostile-');
   const [api = 0, etcdClient = 0, etcdPeer = 0, controllerManager = 0, scheduler = 0] = await freePorts(5);
   const credentials = await writeCredentials(path.join(directory, 'pki'), `https://127.0.0.1:${api}`, clock.nowMs());
   controlPlane = new ControlPlane({
@@ -54,7 +55,6 @@ afterEach(async () => {
 afterAll(async () => {
   expect(residentMb(controlPlane.pid('kube-apiserver'))).toBeLessThan(residentMaxMb);
   await controlPlane.stop();
-  rmSync(directory, { recursive: true, force: true });
 });
 
 function create(

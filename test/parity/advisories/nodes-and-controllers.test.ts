@@ -1,7 +1,7 @@
-import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, symlinkSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import { NodeRestriction } from '../../../pkg/apiserver/admission/node-restriction.ts';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { objectPath } from '../../../pkg/client/resource.ts';
 import { pods } from '../../../pkg/client/resources.ts';
 import { statefulPod, templateOf } from '../../../pkg/controller/statefulset/stateful-pod.ts';
@@ -16,9 +16,8 @@ import { type BindMounter, bindSubPath } from '../../../pkg/kubelet/volumes/sub-
 
 let root: string;
 beforeEach(() => {
-  root = mkdtempSync(path.join(tmpdir(), 'advisories-'));
+  root = temporaryDirectory('advisories-');
 });
-afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 test.each(['x/proxy', 'x%2Fproxy', '..', '.', 'a/../../services/x/proxy'])(
   'an owner reference name like %j does not redirect requests or credentials',

@@ -1,7 +1,7 @@
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { VirtualClock } from '../../../pkg/base/clock.ts';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { runPlugin } from '../../../pkg/cri/docker/network/plugins.ts';
 import type { Query, Reply } from '../../../pkg/addons/dns/message.ts';
 import { cachePlugin } from '../../../pkg/addons/dns/plugins/cache.ts';
@@ -68,16 +68,12 @@ test('DNS: a response cached with the CD bit is not served to queries without it
 });
 
 test('CNI: a plugin type cannot name a binary outside the plugin directories', async () => {
-  const root = mkdtempSync(path.join(tmpdir(), 'cni-'));
-  try {
-    mkdirSync(path.join(root, 'bin'));
-    writeFileSync(path.join(root, 'evil'), '#!/bin/sh\necho "{}"\n');
-    chmodSync(path.join(root, 'evil'), 0o755);
-    const attachment = { containerId: 'c', namespace: '', interfaceName: 'eth0', args: '' };
-    await expect(runPlugin([path.join(root, 'bin')], 'ADD', '../evil', attachment as never, {})).rejects.toThrow(
-      'failed to find plugin "../evil"',
-    );
-  } finally {
-    rmSync(root, { recursive: true });
-  }
+  const root = temporaryDirectory('cni-');
+  mkdirSync(path.join(root, 'bin'));
+  writeFileSync(path.join(root, 'evil'), '#!/bin/sh\necho "{}"\n');
+  chmodSync(path.join(root, 'evil'), 0o755);
+  const attachment = { containerId: 'c', namespace: '', interfaceName: 'eth0', args: '' };
+  await expect(runPlugin([path.join(root, 'bin')], 'ADD', '../evil', attachment as never, {})).rejects.toThrow(
+    'failed to find plugin "../evil"',
+  );
 });

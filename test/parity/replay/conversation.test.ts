@@ -1,10 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { SystemClock } from '../../../pkg/base/clock.ts';
 import { SeededRandom } from '../../../pkg/base/random.ts';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { ApiConnection } from './api-connection.ts';
 import { Conversation } from './conversation.ts';
 import type { Scenario, Step } from './recording.ts';
@@ -57,7 +57,7 @@ let server: Server;
 let connection: ApiConnection;
 
 beforeEach(async () => {
-  folder = mkdtempSync(path.join(tmpdir(), 'conversation-'));
+  folder = temporaryDirectory('conversation-');
   small = new SmallServer();
   server = createServer((request, response) => {
     let body = '';
@@ -76,7 +76,6 @@ afterEach(async () => {
   connection.close();
   server.closeAllConnections();
   await new Promise((resolve) => server.close(resolve));
-  rmSync(folder, { recursive: true, force: true });
 });
 
 const maps = '/api/v1/namespaces/${ns}/configmaps';

@@ -1,14 +1,13 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import type { Scenario } from './recording.ts';
 import { isChosen, readRecordings, recordScenario, writeRecordings } from './recordings.ts';
 
 let folder: string;
 beforeEach(() => {
-  folder = mkdtempSync(path.join(tmpdir(), 'recordings-'));
+  folder = temporaryDirectory('recordings-');
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 const scenario = (name: string, area = 'x'): Scenario => ({ name, area, steps: [] });
 

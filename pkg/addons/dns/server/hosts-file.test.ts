@@ -1,12 +1,12 @@
-import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { VirtualClock } from '../../../base/clock.ts';
+import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 import { advanceSeconds, settled } from '../../../client/testing/virtual-time.ts';
 import { followHostsFile } from './hosts-file.ts';
 
 test('names are kept while their file is missing', async () => {
-  const directory = mkdtempSync(path.join(tmpdir(), 'hosts-'));
+  const directory = temporaryDirectory('hosts-');
   const file = path.join(directory, 'hosts');
   const clock = new VirtualClock(0);
   const stop = new AbortController();
@@ -26,5 +26,4 @@ test('names are kept while their file is missing', async () => {
   expect(tables).toEqual(['printer', 'scanner']);
   stop.abort();
   await following;
-  rmSync(directory, { recursive: true });
 });

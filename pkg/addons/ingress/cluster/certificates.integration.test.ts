@@ -1,22 +1,18 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 import { certificateOf } from './certificates.ts';
 import type { ClusterView } from './cluster-view.ts';
 
 /** A self-signed certificate with its key. */
 function make(bits: number): { readonly cert: string; readonly key: string } {
-  const directory = mkdtempSync(path.join(tmpdir(), 'coxswain-certificate-'));
+  const directory = temporaryDirectory('coxswain-certificate-');
   const [cert, key] = [path.join(directory, 'cert'), path.join(directory, 'key')];
-  try {
-    const request = ['req', '-x509', '-nodes', '-newkey', `rsa:${bits}`, '-subj', '/CN=a.example.com'];
-    execFileSync('openssl', [...request, '-keyout', key, '-out', cert], { stdio: 'ignore' });
-    return { cert: readFileSync(cert, 'utf8'), key: readFileSync(key, 'utf8') };
-  } finally {
-    rmSync(directory, { recursive: true });
-  }
+  const request = ['req', '-x509', '-nodes', '-newkey', `rsa:${bits}`, '-subj', '/CN=a.example.com'];
+  execFileSync('openssl', [...request, '-keyout', key, '-out', cert], { stdio: 'ignore' });
+  return { cert: readFileSync(cert, 'utf8'), key: readFileSync(key, 'utf8') };
 }
 
 test('a certificate that the proxy would reject is reported as a problem with its Secret', () => {

@@ -1,15 +1,15 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 import type { Action, Match, ProxyModel } from '../model.ts';
 import { isPattern, toPcre } from './patterns.ts';
 import { render } from './render.ts';
 
 /** Returns HAProxy's configuration errors for this route. */
 function configErrors(match: Partial<Match>, actions: readonly Action[]): string {
-  const directory = mkdtempSync(path.join(tmpdir(), 'coxswain-texts-'));
+  const directory = temporaryDirectory('coxswain-texts-');
   const route = {
     hostname: '',
     match: { path: { kind: 'prefix', value: '/' }, ...match },
@@ -21,14 +21,10 @@ function configErrors(match: Partial<Match>, actions: readonly Action[]): string
     frontends: [{ name: 'f', ports: [{ port: 80 }], wildcardLabels: 'one', forwarded: 'drop', sections }],
   };
   const options = { directory, socketDirectory: directory, ipv6: false, accessLog: false, slotsOf: () => [] };
-  try {
-    for (const [name, text] of Object.entries(render(model, options).files))
-      writeFileSync(path.join(directory, name), text);
-    const { status, stderr } = spawnSync('haproxy', ['-c', '-f', path.join(directory, 'haproxy.cfg')]);
-    return status === 0 ? '' : String(stderr);
-  } finally {
-    rmSync(directory, { recursive: true });
-  }
+  for (const [name, text] of Object.entries(render(model, options).files))
+    writeFileSync(path.join(directory, name), text);
+  const { status, stderr } = spawnSync('haproxy', ['-c', '-f', path.join(directory, 'haproxy.cfg')]);
+  return status === 0 ? '' : String(stderr);
 }
 
 const patterns = [

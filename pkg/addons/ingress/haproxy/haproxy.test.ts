@@ -1,9 +1,9 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
 import { VirtualClock } from '../../../base/clock.ts';
 import { silentLogger } from '../../../base/log.ts';
+import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 import { advanceSeconds } from '../../../client/testing/virtual-time.ts';
 import type { Frontend, ProxyModel, Route, Server } from '../model.ts';
 import { FakeProxyProcess } from '../testing/fake-proxy-process.ts';
@@ -111,7 +111,7 @@ describe('Proxy', () => {
   let clock: VirtualClock;
   let proxy: Proxy;
   beforeEach(() => {
-    directory = mkdtempSync(path.join(tmpdir(), 'coxswain-proxy-'));
+    directory = temporaryDirectory('coxswain-proxy-');
     running = new FakeProxyProcess(directory);
     clock = new VirtualClock(1_000_000);
     proxy = new Proxy(
@@ -119,7 +119,6 @@ describe('Proxy', () => {
       { clock, logger: silentLogger, runtimeApi: running.runtimeApi },
     );
   });
-  afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
   const model = (path_ = '/'): ProxyModel => ({
     frontends: [

@@ -1,12 +1,12 @@
-import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { silentLogger } from '../../../base/log.ts';
+import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 import { until } from '../../../base/testing/until.ts';
 import { CniResults } from './cni-results.ts';
 
 test('a pod keeps its address while its result cannot be read, and loses it with the file', async () => {
-  const directory = mkdtempSync(path.join(tmpdir(), 'results-'));
+  const directory = temporaryDirectory('results-');
   const file = path.join(directory, 'net-1');
   const warnings: string[] = [];
   const logger = { ...silentLogger, warn: (_: object, message: string) => void warnings.push(message) };
@@ -17,22 +17,18 @@ test('a pod keeps its address while its result cannot be read, and loses it with
       .list()
       .flatMap((each) => each.addresses)
       .join();
-  try {
-    writeFileSync(
-      file,
-      JSON.stringify({ cniArgs: [['K8S_POD_NAME', 'web']], result: { ips: [{ address: '10.0.0.2/24' }] } }),
-    );
-    const running = results.run(stop.signal);
-    await until('the address', () => addresses() === '10.0.0.2');
-    rmSync(file);
-    symlinkSync('net-1', file);
-    await until('the warning', () => warnings.includes('cannot read a CNI result'));
-    expect(addresses()).toBe('10.0.0.2');
-    rmSync(file);
-    await until('no address', () => addresses() === '');
-    stop.abort();
-    await running;
-  } finally {
-    rmSync(directory, { recursive: true });
-  }
+  writeFileSync(
+    file,
+    JSON.stringify({ cniArgs: [['K8S_POD_NAME', 'web']], result: { ips: [{ address: '10.0.0.2/24' }] } }),
+  );
+  const running = results.run(stop.signal);
+  await until('the address', () => addresses() === '10.0.0.2');
+  rmSync(file);
+  symlinkSync('net-1', file);
+  await until('the warning', () => warnings.includes('cannot read a CNI result'));
+  expect(addresses()).toBe('10.0.0.2');
+  rmSync(file);
+  await until('no address', () => addresses() === '');
+  stop.abort();
+  await running;
 });

@@ -1,11 +1,11 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { VirtualClock } from '../../../base/clock.ts';
 import { runServices } from '../../../base/lifecycle.ts';
 import { silentLogger } from '../../../base/log.ts';
 import { SeededRandom } from '../../../base/random.ts';
 import { aborted } from '../../../base/signals.ts';
+import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 import { Informer } from '../../../client/informer.ts';
 import { namespaces, networkPolicies, nodes, pods } from '../../../client/resources.ts';
 import { FakeApiServer } from '../../../client/testing/fake-api-server.ts';
@@ -125,7 +125,7 @@ test('rules exist only while there are policies, and a pod has its own before th
 });
 
 test("reads addresses from the runtime's cache, the newest owner last", async () => {
-  const directory = await mkdtemp(path.join(tmpdir(), 'results-'));
+  const directory = temporaryDirectory('results-');
   const results = new CniResults(directory, 'coxswain', silentLogger);
   const write = (id: string, name: string, address: string): Promise<void> =>
     writeFile(
@@ -160,5 +160,4 @@ test("reads addresses from the runtime's cache, the newest owner last", async ()
   expect(results.list()).toHaveLength(1);
   stop.abort(new Error('test over'));
   await running;
-  await rm(directory, { recursive: true });
 });

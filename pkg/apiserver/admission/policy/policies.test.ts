@@ -1,6 +1,6 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 import { TestServer, type Reply } from '../../testdata/api-server.ts';
 import { Features } from '../../../api/features/features.ts';
 
@@ -442,7 +442,7 @@ test.each([
   ['1.36', [1]],
   ['1.37', [1, 2]],
 ] as const)('denials and annotations are written to the audit log in %s', async (version, failures) => {
-  const directory = mkdtempSync(path.join(tmpdir(), 'policies-'));
+  const directory = temporaryDirectory('policies-');
   const file = path.join(directory, 'audit.log');
   const audited = new TestServer();
   audited.files.set(
@@ -512,7 +512,6 @@ test.each([
     });
   } finally {
     await audited.end();
-    rmSync(directory, { recursive: true, force: true });
   }
 });
 

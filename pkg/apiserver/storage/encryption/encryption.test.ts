@@ -1,14 +1,12 @@
 import { createDecipheriv, createHmac, randomBytes } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
 import { inspect } from 'node:util';
 import { Server, ServerCredentials, status } from '@grpc/grpc-js';
 import protobuf from 'protobufjs/light.js';
 import { VirtualClock } from '../../../base/clock.ts';
 import { silentLogger } from '../../../base/log.ts';
 import { SystemRandom } from '../../../base/random.ts';
+import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 import { storageResource } from '../../contracts/stored-resources.ts';
 import type { StorageResource } from '../storage.ts';
 import { createValueCodec, encryptedCodec, type ValueCodec } from '../value-codec.ts';
@@ -211,7 +209,7 @@ describe('kms v2', () => {
   const mask = (bytes: Buffer): Buffer => Buffer.from(bytes.map((byte) => byte ^ 0x5a));
 
   beforeAll(async () => {
-    directory = mkdtempSync(path.join(tmpdir(), 'kms-'));
+    directory = temporaryDirectory('kms-');
     server = new Server();
     const bytes = (buffer: Buffer): Buffer => buffer;
     const call = (name: string, answer: (wire: Buffer) => Buffer) => ({
@@ -270,7 +268,6 @@ describe('kms v2', () => {
   });
   afterAll(() => {
     server.forceShutdown();
-    rmSync(directory, { recursive: true });
   });
 
   const config = (): string =>

@@ -1,16 +1,15 @@
-import { existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import { VirtualClock } from '../../../base/clock.ts';
 import { type Logger, silentLogger } from '../../../base/log.ts';
+import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 import type { Listed } from '../listing.ts';
 import type { ContainerRecord } from '../record.ts';
 import { ContainerLogs } from './container-logs.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'container-logs-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = temporaryDirectory('container-logs-');
 
 test('the file exists before the container has printed anything', async () => {
   const docker = { getContainer: () => ({ logs: () => Promise.reject({ statusCode: 404 }) }) } as unknown as Docker;

@@ -1,10 +1,9 @@
-import { existsSync, lstatSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, lstatSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 import { PodNetwork } from './pod-network.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'pod-network-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = temporaryDirectory('pod-network-');
 
 const calls = path.join(directory, 'calls');
 writeFileSync(path.join(directory, 'fixture'), `#!/bin/sh\necho "$CNI_COMMAND $CNI_CONTAINERID" >> ${calls}\n`, {

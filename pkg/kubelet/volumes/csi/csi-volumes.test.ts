@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, readdir, readlink, rename, rm, stat, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, readdir, readlink, rename, rm, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { Features } from '../../../api/features/features.ts';
 import { type Clock, SystemClock, VirtualClock } from '../../../base/clock.ts';
+import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
 import type { NodePublishVolumeRequest, NodeServiceCapability_RPC_Type } from '../../../generated/grpc/csi.ts';
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../../../generated/types/core-v1.ts';
@@ -142,8 +142,8 @@ const source = (spec: object = {}): CsiSource => {
   return found;
 };
 
-beforeEach(async () => {
-  rootDir = await mkdtemp(path.join(tmpdir(), 'csi-'));
+beforeEach(() => {
+  rootDir = temporaryDirectory('csi-');
   calls = [];
   published = [];
   capabilities = new Set(['STAGE_UNSTAGE_VOLUME', 'EXPAND_VOLUME']);
@@ -160,7 +160,6 @@ beforeEach(async () => {
   deletionTimestamp = undefined;
   stuck = undefined;
 });
-afterEach(async () => rm(rootDir, { recursive: true, force: true }));
 
 test('a volume stays staged until the last pod on the node is gone, even across a kubelet restart', async () => {
   const first = volumes();

@@ -1,10 +1,10 @@
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { Agent, type AgentOptions } from 'node:https';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { CoreV1Api, createConfiguration, KubeConfig, ServerConfiguration } from '@kubernetes/client-node';
+import { temporaryDirectory } from '../../../../pkg/base/testing/temporary-directory.ts';
 import { endWithParent } from '../../../support/control-plane/end-with-parent.ts';
 import { bundle } from '../../contract/server.ts';
 import { fetched, run } from '../server.ts';
@@ -57,7 +57,7 @@ for (const major of majors) {
 
     beforeAll(async () => {
       expect((await run(node ?? '', ['--version'])).stdout).toMatch(`v${major}.`);
-      directory = mkdtempSync(path.join(tmpdir(), 'coxswain-keep-alive-'));
+      directory = temporaryDirectory('coxswain-keep-alive-');
       kubeconfig = path.join(directory, 'kubeconfig');
       const server = start(bundle, 'control-plane', `--kubeconfig=${kubeconfig}`, '--exit-with-parent');
       await once(server.stdout ?? server, 'data');
@@ -66,7 +66,6 @@ for (const major of majors) {
     afterAll(async () => {
       const running = children.filter(({ exitCode, signalCode }) => exitCode === null && signalCode === null);
       await Promise.all(running.map((child) => (child.kill('SIGKILL') ? once(child, 'exit') : Promise.resolve([]))));
-      rmSync(directory, { recursive: true, force: true });
     });
 
     test('serves the JavaScript client on one connection', async () => {

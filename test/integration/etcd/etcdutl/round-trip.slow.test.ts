@@ -1,6 +1,6 @@
-import { mkdtempSync, readdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, truncateSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../../../pkg/base/testing/temporary-directory.ts';
 import { eventually } from '../test-cluster.ts';
 import { dump, type Dump } from './test-dump.ts';
 import { load, loadUsers, runLoad } from './test-load.ts';
@@ -13,11 +13,10 @@ let etcd: string;
 let utility: string;
 const servers: TestServer[] = [];
 beforeAll(() => {
-  directory = mkdtempSync(path.join(tmpdir(), 'etcdutl-test-'));
+  directory = temporaryDirectory('etcdutl-test-');
   etcd = bundledBinary('etcd');
   utility = bundledBinary('etcdutl');
 });
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
 afterEach(async () => {
   await Promise.all(servers.splice(0).map((server) => server.stop('SIGKILL')));
 });
