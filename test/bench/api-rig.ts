@@ -8,6 +8,7 @@ import { ControlPlane } from '../support/control-plane/control-plane.ts';
 import { writeCredentials, type Credentials } from '../support/control-plane/credentials.ts';
 import { endWithParent } from '../support/control-plane/end-with-parent.ts';
 import { launch } from '../support/control-plane/launcher.ts';
+import { cpuSecondsOf, residentMb } from '../support/process-usage.ts';
 import { ApiConnection } from './apiserver/api.ts';
 import type { Target } from './apiserver/workloads.ts';
 
@@ -141,9 +142,7 @@ export interface Usage {
 }
 
 export function usage({ pid = 0 }: Pick<ChildProcess, 'pid'>): Usage {
-  const resident = /^VmRSS:\s+(\d+) kB/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1];
-  const stat = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ') ?? [];
-  return { residentMb: Number(resident) / 1024, cpuSeconds: (Number(stat[11]) + Number(stat[12])) / 100 };
+  return { residentMb: residentMb(pid), cpuSeconds: cpuSecondsOf(pid).own };
 }
 
 /** Formats a table cell: our value, and if there is an upstream value, that one and the ratio. */

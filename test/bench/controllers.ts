@@ -1,7 +1,7 @@
 import { freePorts } from '../../pkg/base/testing/free-ports.ts';
 import { until as poll } from '../../pkg/base/testing/until.ts';
 import { cell, endProgram, many, openRig, request, startProgram, usage, type ApiRig, type Usage } from './api-rig.ts';
-import { median } from './median.ts';
+import { median } from '../support/median.ts';
 
 /**
  * Measures how quickly kube-controller-manager handles a burst of work, without nodes. KUBE_CONTROLLER_MANAGER_BIN runs

@@ -1,3 +1,5 @@
+import { median } from '../support/median.ts';
+
 export interface Point {
   readonly seconds: number;
   readonly value: number;
@@ -28,7 +30,7 @@ const fittedPointsMax = 400;
  */
 export function trendOf(points: readonly Point[], { absolute, relative }: Tolerance): Trend {
   const steady = points.slice(Math.floor(points.length / 3));
-  const typical = median(steady.map(({ value }) => value));
+  const typical = median(steady.map(({ value }) => value)) || 0;
   const allowed = absolute + relative * typical;
   if (points.length < pointsMin) return { verdict: 'too short', typical, growth: 0, allowed };
   const growth = riseOf(steady);
@@ -43,9 +45,5 @@ function riseOf(all: readonly Point[]): number {
   const slopes = points.flatMap((first, index) =>
     points.slice(index + 1).map((second) => (second.value - first.value) / (second.seconds - first.seconds)),
   );
-  return median(slopes) * ((all.at(-1)?.seconds ?? 0) - (all[0]?.seconds ?? 0));
-}
-
-function median(values: readonly number[]): number {
-  return values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? 0;
+  return (median(slopes) || 0) * ((all.at(-1)?.seconds ?? 0) - (all[0]?.seconds ?? 0));
 }

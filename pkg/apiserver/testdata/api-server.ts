@@ -3,6 +3,7 @@ import { readJson } from '../../api/decode/json-text.ts';
 import { behaviorsWith } from '../../api/kinds/behaviors.ts';
 import { keyPairErrors } from '../../base/crypto/key-pair.ts';
 import { SystemClock } from '../../base/clock.ts';
+import { readTextResponse, responseTo } from '../../base/http/client-response.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { runServices } from '../../base/lifecycle.ts';
 import { silentLogger } from '../../base/log.ts';
@@ -111,45 +112,32 @@ export class TestServer {
     await until(holds, { intervalMs: 1 });
   }
 
-  send(
+  async send(
     method: string,
     path: string,
     { body, headers = {}, admin = true, options = {} }: SendOptions = {},
   ): Promise<Reply> {
-    return new Promise((resolve, reject) => {
-      const sent = body === undefined || typeof body === 'string' || Buffer.isBuffer(body) ? body : jsonText(body);
-      const outgoing = request(
-        {
-          host: '127.0.0.1',
-          port: this.port,
-          method,
-          path,
-          ca: this.ca.certPem,
-          agent: false,
-          ...(admin ? { cert: this.admin.certPem, key: this.admin.keyPem } : {}),
-          headers: {
-            ...(sent === undefined
-              ? {}
-              : { 'content-type': 'application/json', 'content-length': String(Buffer.byteLength(sent)) }),
-            ...headers,
-          },
-          ...options,
-        },
-        (response) => {
-          const chunks: Buffer[] = [];
-          response.on('data', (chunk: Buffer) => chunks.push(chunk));
-          response.on('end', () => {
-            const text = Buffer.concat(chunks).toString();
-            const json =
-              text.startsWith('{') && !text.includes('}\n{') ? (readJson(text) as Record<string, unknown>) : {};
-            resolve({ status: response.statusCode ?? 0, headers: response.headers, text, body: json });
-          });
-          response.on('error', reject);
-        },
-      );
-      outgoing.on('error', reject);
-      outgoing.end(sent);
+    const sent = body === undefined || typeof body === 'string' || Buffer.isBuffer(body) ? body : jsonText(body);
+    const outgoing = request({
+      host: '127.0.0.1',
+      port: this.port,
+      method,
+      path,
+      ca: this.ca.certPem,
+      agent: false,
+      ...(admin ? { cert: this.admin.certPem, key: this.admin.keyPem } : {}),
+      headers: {
+        ...(sent === undefined
+          ? {}
+          : { 'content-type': 'application/json', 'content-length': String(Buffer.byteLength(sent)) }),
+        ...headers,
+      },
+      ...options,
     });
+    const response = await responseTo(outgoing, sent);
+    const { status, text } = await readTextResponse(response);
+    const json = text.startsWith('{') && !text.includes('}\n{') ? (readJson(text) as Record<string, unknown>) : {};
+    return { status, headers: response.headers, text, body: json };
   }
 
   async end(): Promise<void> {

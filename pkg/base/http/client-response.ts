@@ -4,10 +4,10 @@ import { pipeline } from 'node:stream/promises';
 import { readBounded } from './read-bounded.ts';
 
 /** Sends a request with this body, and resolves when the response's headers have arrived. */
-export function responseTo(request: ClientRequest, body?: string | Readable): Promise<IncomingMessage> {
+export function responseTo(request: ClientRequest, body?: string | Buffer | Readable): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
     request.on('response', resolve).on('error', reject);
-    if (typeof body !== 'object') request.end(body);
+    if (typeof body !== 'object' || Buffer.isBuffer(body)) request.end(body);
     // The server may respond before it has read the whole body. Its response is more useful than the broken pipe.
     else pipeline(body, request).catch(() => undefined);
   });

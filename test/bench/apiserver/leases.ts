@@ -16,7 +16,7 @@ import { Informer } from '../../../pkg/client/informer.ts';
 import { leases } from '../../../pkg/client/resources.ts';
 import type { Lease } from '../../../pkg/generated/types/coordination-v1.ts';
 import { bundle, many } from '../api-rig.ts';
-import { median } from '../median.ts';
+import { median } from '../../support/median.ts';
 import { readHeapMetrics } from '../nodes/heap-metrics.ts';
 import { ScaleCluster } from '../nodes/scale-cluster.ts';
 

@@ -5,6 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { SystemClock } from '../../../pkg/base/clock.ts';
 import { ControlPlane } from '../../support/control-plane/control-plane.ts';
 import { writeCredentials } from '../../support/control-plane/credentials.ts';
+import { residentMb } from '../../support/process-usage.ts';
 import { ApiConnection } from './api.ts';
 import { runLoad } from './memory-load.ts';
 import { freePorts } from '../../../pkg/base/testing/free-ports.ts';
@@ -23,12 +24,6 @@ const snapshots = process.env['BENCH_SNAPSHOTS'];
 const write = (text: string): void => {
   process.stdout.write(text);
 };
-
-/** Returns resident memory in MiB, as top shows it. */
-function residentMib(pid: number): number {
-  const status = readFileSync(`/proc/${pid}/status`, 'utf8');
-  return Number(/^VmRSS:\s+(\d+)/m.exec(status)?.[1] ?? 0) / 1024;
-}
 
 async function snapshot(pid: number): Promise<void> {
   if (snapshots === undefined) return;
@@ -69,15 +64,15 @@ async function main(): Promise<void> {
     first.close();
     await delay(idleMs);
     await snapshot(pid);
-    const idle = residentMib(pid);
+    const idle = residentMb(pid);
     write(`idle after the start        ${idle.toFixed(0).padStart(5)} MiB\n`);
     await runLoad(target, (name) => {
-      write(`${name.padEnd(28)}${residentMib(pid).toFixed(0).padStart(5)} MiB\n`);
+      write(`${name.padEnd(28)}${residentMb(pid).toFixed(0).padStart(5)} MiB\n`);
     });
-    let held = residentMib(pid);
+    let held = residentMb(pid);
     for (let waitedMs = 0; waitedMs < afterMs; waitedMs += 15_000) {
       await delay(15_000);
-      held = residentMib(pid);
+      held = residentMb(pid);
       write(
         `idle for ${String((waitedMs + 15_000) / 1000).padStart(3)} s             ${held.toFixed(0).padStart(6)} MiB\n`,
       );

@@ -1,4 +1,4 @@
-import { median } from '../median.ts';
+import { median } from '../../support/median.ts';
 import type { Measurement } from './workloads.ts';
 
 export interface Measured extends Measurement {

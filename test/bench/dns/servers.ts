@@ -6,10 +6,10 @@ import { SystemClock } from '../../../pkg/base/clock.ts';
 import { encode } from 'dns-packet';
 import { freePort } from '../../../pkg/base/testing/free-ports.ts';
 import { endWithParent } from '../../support/control-plane/end-with-parent.ts';
+import { cpuSecondsOf, residentMb } from '../../support/process-usage.ts';
 
 export const zone = 'cluster.local';
 const startMaxMs = 30_000;
-const millisecondsPerTick = 10;
 
 /** Returns whether the name has an address. */
 export async function lookUp(port: number, name: string): Promise<boolean> {
@@ -149,16 +149,11 @@ export class ServerUnderTest {
   }
 
   cpuMs(): number {
-    return this.#pids().reduce((sum, pid) => {
-      const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ') ?? [];
-      return sum + (Number(fields[11]) + Number(fields[12])) * millisecondsPerTick;
-    }, 0);
+    return this.#pids().reduce((sum, pid) => sum + cpuSecondsOf(pid).own * 1000, 0);
   }
 
   residentMb(): number {
-    return (
-      Number(/^VmRSS:\s+(\d+) kB/m.exec(readFileSync(`/proc/${String(this.#child.pid)}/status`, 'utf8'))?.[1]) / 1024
-    );
+    return residentMb(this.#child.pid ?? 0);
   }
 
   async stop(): Promise<void> {

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { median } from '../median.ts';
+import { median } from '../../support/median.ts';
 import { StoreUnderTest, type Implementation } from './store.ts';
 import { fill, get, keepAlive, put, rangeThousand, watchFanOut, type Measurement } from './workloads.ts';
 

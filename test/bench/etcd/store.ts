@@ -1,10 +1,12 @@
-import { spawn, type ChildProcess } from 'node:child_process';
-import { mkdirSync, openSync, readFileSync, rmSync } from 'node:fs';
+import type { ChildProcess } from 'node:child_process';
+import { mkdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { MoveLeaderRequest, StatusResponse } from '../../../pkg/generated/grpc/etcd.ts';
 import { codec } from '../../../pkg/etcd/wire/codec.ts';
 import { launch } from '../../support/control-plane/launcher.ts';
+import { memberFlags, startMember, stopMember } from '../../support/etcd-member.ts';
+import { cpuSecondsOf, residentMb } from '../../support/process-usage.ts';
 import { Connection, frame } from './wire.ts';
 import { freePort } from '../../../pkg/base/testing/free-ports.ts';
 import { endWithParent } from '../../support/control-plane/end-with-parent.ts';
@@ -12,8 +14,6 @@ import { endWithParent } from '../../support/control-plane/end-with-parent.ts';
 export type Implementation = 'ours' | 'etcd';
 
 const startMaxMs = 60_000;
-/** Linux reports CPU time in hundredths of a second. */
-const millisecondsPerTick = 10;
 const probe = frame(codec<object>('etcdserverpb.RangeRequest').encode({ key: Buffer.from('probe') }));
 
 interface Member {
@@ -65,23 +65,12 @@ export class StoreUnderTest {
 
   /** Returns the resident memory of the largest member, in bytes. */
   residentBytes(): number {
-    return Math.max(
-      ...this.#members.map((member) => {
-        const status = readFileSync(`/proc/${String(member.child?.pid)}/status`, 'utf8');
-        return Number(/^VmRSS:\s+(\d+) kB/m.exec(status)?.[1]) * 1024;
-      }),
-    );
+    return Math.max(...this.#members.map(({ child }) => residentMb(child?.pid ?? 0) * 2 ** 20));
   }
 
   /** Returns the total CPU time of all members so far, in milliseconds. */
   cpuMs(): number {
-    return this.#members.reduce((sum, member) => {
-      const fields =
-        readFileSync(`/proc/${String(member.child?.pid)}/stat`, 'utf8')
-          .split(') ')[1]
-          ?.split(' ') ?? [];
-      return sum + (Number(fields[11]) + Number(fields[12])) * millisecondsPerTick;
-    }, 0);
+    return this.#members.reduce((sum, { child }) => sum + cpuSecondsOf(child?.pid ?? 0).own * 1000, 0);
   }
 
   async kill(signal: NodeJS.Signals): Promise<void> {
@@ -89,12 +78,7 @@ export class StoreUnderTest {
       this.#members.map(async (member) => {
         const { child } = member;
         member.child = undefined;
-        if (child === undefined || child.exitCode !== null) return;
-        const gone = new Promise((resolve) => {
-          child.once('exit', resolve);
-        });
-        child.kill(signal);
-        await gone;
+        await stopMember(child, signal);
       }),
     );
   }
@@ -122,30 +106,18 @@ export class StoreUnderTest {
   }
   #spawn(member: Member): ChildProcess {
     const cluster = this.#members.map((one) => `${one.name}=${origin(one.peerPort)}`).join(',');
+    const { name, clientPort, peerPort } = member;
+    const dataDirectory = path.join(this.#directory, name);
     const flags = [
-      '--name',
-      member.name,
-      '--data-dir',
-      path.join(this.#directory, member.name),
-      '--initial-cluster',
-      cluster,
-      '--listen-client-urls',
-      origin(member.clientPort),
-      '--advertise-client-urls',
-      origin(member.clientPort),
-      '--listen-peer-urls',
-      origin(member.peerPort),
-      '--initial-advertise-peer-urls',
-      origin(member.peerPort),
-      '--snapshot-count',
-      '10000',
+      ...memberFlags({ name, dataDirectory, clientUrl: origin(clientPort), peerUrl: origin(peerPort) }),
+      `--initial-cluster=${cluster}`,
+      '--snapshot-count=10000',
     ];
-    const log = openSync(path.join(this.#directory, `${member.name}.log`), 'a');
-    const [program = '', ...args] =
+    const command =
       this.implementation === 'ours'
         ? launch(bundle, 'etcd', flags)
         : [process.env['ETCD_BIN'] ?? 'etcd', '--logger=zap', '--log-level=error', ...flags];
-    return endWithParent(spawn(program, args, { stdio: ['ignore', log, log] }));
+    return endWithParent(startMember(command, `${dataDirectory}.log`));
   }
 }
 

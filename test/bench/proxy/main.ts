@@ -9,18 +9,10 @@ import type { ApiClient } from '../../../pkg/client/api-client.ts';
 import { connectClient } from '../../../pkg/client/connect-client.ts';
 import { loadKubeconfig } from '../../../pkg/client/kubeconfig.ts';
 import { startControlPlane } from '../../../pkg/embedded/library.ts';
-import { median } from '../median.ts';
+import { median } from '../../support/median.ts';
+import { residentMb } from '../../support/process-usage.ts';
 import { backendPort, buildNetwork } from './network.ts';
-import {
-  cpuSeconds,
-  isPossible,
-  removeRules,
-  residentMb,
-  startProxy,
-  ways,
-  type ProxyPlace,
-  type Way,
-} from './processes.ts';
+import { cpuSeconds, isPossible, removeRules, startProxy, ways, type ProxyPlace, type Way } from './processes.ts';
 import { backendPorts, makeNode, makeServices, moveBackends } from './services.ts';
 
 /**

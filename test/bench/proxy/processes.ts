@@ -2,6 +2,7 @@ import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import { launch } from '../../support/control-plane/launcher.ts';
+import { cpuSecondsOf } from '../../support/process-usage.ts';
 import { backendRange, nodeName } from './services.ts';
 import { endWithParent } from '../../support/control-plane/end-with-parent.ts';
 
@@ -71,30 +72,19 @@ export function startProxy(
   return endWithParent(child);
 }
 
-/** Returns the CPU seconds of a process, and those of the children that it has waited for. */
-function ownSeconds(pid: number): readonly [own: number, waitedFor: number] {
-  const stat = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ') ?? [];
-  const [user = 0, system = 0, childUser = 0, childSystem = 0] = stat.slice(11, 15).map((ticks) => Number(ticks) / 100);
-  return [user + system, childUser + childSystem];
-}
-
 /** Returns the CPU seconds of a process and all of its descendants. */
 export function cpuSeconds(pid: number): number {
-  const [own, waitedFor] = ownSeconds(pid);
+  const { own, waitedFor } = cpuSecondsOf(pid);
   try {
     // A Go process can start children from any of its threads.
     const children = readdirSync(`/proc/${pid}/task`).flatMap((thread) =>
       readFileSync(`/proc/${pid}/task/${thread}/children`, 'utf8').split(' ').filter(Boolean),
     );
     const running = children.reduce((sum, child) => sum + cpuSeconds(Number(child)), 0);
-    if (ownSeconds(pid)[1] === waitedFor) return own + waitedFor + running;
+    if (cpuSecondsOf(pid).waitedFor === waitedFor) return own + waitedFor + running;
   } catch (err) {
     if (!existsSync(`/proc/${pid}`)) throw err;
   }
   // A child exited in the meantime, so its time is now counted in its parent.
   return cpuSeconds(pid);
-}
-
-export function residentMb(pid: number): number {
-  return Number(/^VmRSS:\s+(\d+) kB/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
 }

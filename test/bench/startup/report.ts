@@ -1,4 +1,4 @@
-import { median } from '../median.ts';
+import { median } from '../../support/median.ts';
 import type { ProgramUsage } from './meter.ts';
 
 /** The values of one round, by their description. */

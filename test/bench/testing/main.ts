@@ -6,6 +6,7 @@
 import { execFile } from 'node:child_process';
 import path from 'node:path';
 import { promisify } from 'node:util';
+import { median } from '../../support/median.ts';
 import { packageSize } from './package-size.ts';
 import { runInParallel } from './parallel.ts';
 
@@ -42,9 +43,6 @@ async function timesOf(dist: string): Promise<Times> {
   const { stdout } = await execute(process.execPath, [path.join(__dirname, 'first.cjs'), path.resolve(dist)]);
   return JSON.parse(stdout) as Times;
 }
-
-const median = (values: readonly number[]): number =>
-  values.toSorted((a, b) => a - b)[Math.floor((values.length - 1) / 2)] ?? 0;
 
 async function inProcess(): Promise<void> {
   const [own, others]: [Times[], Times[]] = [[], []];

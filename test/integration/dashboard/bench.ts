@@ -6,6 +6,7 @@ import { recordingText } from '../../../pkg/history/recording.ts';
 import { Steps } from '../../../pkg/history/steps.ts';
 import { RecordingBackend } from '../../../pkg/dashboard/server/recording-backend.ts';
 import { compressRecording } from '../../../pkg/recording/compression.ts';
+import { median } from '../../support/median.ts';
 import { openBrowser } from './browser.ts';
 import { busyHistory, largeCluster } from './large-cluster.ts';
 import { FakeServer } from './fake-server.ts';
@@ -14,9 +15,6 @@ import { serveDashboard, type Served } from './serve.ts';
 const rounds = Number(process.env['BENCH_ROUNDS'] ?? 5);
 /** The number of cursor steps per measurement. */
 const steps = 40;
-
-const median = (values: readonly number[]): number =>
-  [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)] ?? Number.NaN;
 
 const print = (what: string, value: string): boolean =>
   process.stdout.write(`${what.padEnd(58)} ${value.padStart(10)}\n`);

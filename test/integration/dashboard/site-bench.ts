@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { Browser } from 'playwright-core';
+import { median } from '../../support/median.ts';
 import { openBrowser } from './browser.ts';
 import { serveSite } from './site-server.ts';
 import { runCommand } from './terminal.ts';
@@ -79,23 +80,23 @@ async function visit(): Promise<Visit> {
   }
 }
 
-function median(values: readonly number[]): number {
-  const sorted = [...values].sort((a, b) => a - b);
-  return Math.round(sorted[Math.floor(sorted.length / 2)] ?? 0);
-}
-
 async function main(): Promise<void> {
   const visits: Visit[] = [];
   for (let round = 0; round < Number(process.env['BENCH_ROUNDS'] ?? 5); round++) visits.push(await visit());
   for (const [place, name] of ['first paint', 'first answer', 'three pods'].entries()) {
     const moments = visits.flatMap(({ moments: all }) => all[place] ?? []);
-    const [ms, processor] = [median(moments.map((one) => one.ms)), median(moments.map((one) => one.processorMs))];
+    const [ms, processor] = [
+      Math.round(median(moments.map((one) => one.ms))),
+      Math.round(median(moments.map((one) => one.processorMs))),
+    ];
     process.stdout.write(`${name}: ${ms} ms, ${processor} ms of processor time\n`);
   }
   process.stdout.write(
-    `loaded until the first answer: ${median(visits.map((one) => one.loadedKilobytes))} KB compressed\n`,
+    `loaded until the first answer: ${Math.round(median(visits.map((one) => one.loadedKilobytes)))} KB compressed\n`,
   );
-  process.stdout.write(`memory: ${median(visits.map((one) => one.memoryMegabytes))} MB more than an empty page\n`);
+  process.stdout.write(
+    `memory: ${Math.round(median(visits.map((one) => one.memoryMegabytes)))} MB more than an empty page\n`,
+  );
 }
 
 void main();

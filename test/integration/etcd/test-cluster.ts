@@ -1,6 +1,6 @@
-import { spawn, type ChildProcess } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { credentials, makeGenericClientConstructor, type Client } from '@grpc/grpc-js';
@@ -8,6 +8,7 @@ import { serviceDefinition } from '../../../pkg/etcd/wire/codec.ts';
 import { bundledBinary } from '../../../pkg/base/testing/bundled-binary.ts';
 import { freePort } from '../../../pkg/base/testing/free-ports.ts';
 import { until } from '../../../pkg/base/testing/until.ts';
+import { isRunning, memberFlags, startMember, stopMember } from '../../support/etcd-member.ts';
 
 /** For tests: member processes on loopback ports, run from a bundle like the shipped one. */
 export interface TestMember {
@@ -62,35 +63,17 @@ export class TestCluster {
   }
   start(member: TestMember, ...flags: readonly string[]): void {
     const cluster = this.members.map((one) => `${one.name}=${this.url(one.peerPort)}`).join(',');
-    // A file, not a pipe, so that the last messages survive the process.
-    const log = openSync(path.join(this.directory, `${member.name}.log`), 'a');
-    member.process = spawn(
-      process.execPath,
-      [
-        bundledBinary('etcd'),
-        '--name',
-        member.name,
-        '--data-dir',
-        path.join(this.directory, member.name),
-        ...(flags.includes('--initial-cluster') ? [] : ['--initial-cluster', cluster]),
-        '--listen-client-urls',
-        this.url(member.clientPort),
-        '--advertise-client-urls',
-        this.url(member.clientPort),
-        '--listen-peer-urls',
-        this.url(member.peerPort),
-        '--initial-advertise-peer-urls',
-        this.url(member.peerPort),
-        '--heartbeat-interval',
-        '50',
-        '--election-timeout',
-        '500',
-        ...(this.#options.flags ?? []),
-        ...flags,
-      ],
-      { stdio: ['ignore', 'ignore', log] },
-    );
-    closeSync(log);
+    const { name, clientPort, peerPort } = member;
+    const dataDirectory = path.join(this.directory, name);
+    const args = [
+      ...memberFlags({ name, dataDirectory, clientUrl: this.url(clientPort), peerUrl: this.url(peerPort) }),
+      ...(flags.includes('--initial-cluster') ? [] : [`--initial-cluster=${cluster}`]),
+      '--heartbeat-interval=50',
+      '--election-timeout=500',
+      ...(this.#options.flags ?? []),
+      ...flags,
+    ];
+    member.process = startMember([process.execPath, bundledBinary('etcd'), ...args], `${dataDirectory}.log`);
   }
   startAll(): void {
     for (const member of this.members) this.start(member);
@@ -119,7 +102,7 @@ export class TestCluster {
   async exitCode(member: TestMember): Promise<number | null> {
     const { process: child } = member;
     if (child === undefined) throw new Error(`${member.name} was not started`);
-    if (child.exitCode === null && child.signalCode === null)
+    if (isRunning(child))
       await once(child, 'exit', { signal: AbortSignal.timeout(exitTimeoutMs) }).catch(() => {
         throw new Error(`${member.name} is still running:\n${this.log(member).slice(-4000)}`);
       });
@@ -128,14 +111,8 @@ export class TestCluster {
   /** Ends the process and resolves when it has exited. */
   async end(member: TestMember, signal: NodeJS.Signals): Promise<void> {
     const { process: child } = member;
-    if (child === undefined) return;
     member.process = undefined;
-    if (child.exitCode !== null || child.signalCode !== null) return;
-    const gone = new Promise((resolve) => {
-      child.once('exit', resolve);
-    });
-    child.kill(signal);
-    await gone;
+    await stopMember(child, signal);
   }
   async destroy(): Promise<void> {
     await Promise.all(this.members.map((member) => this.end(member, 'SIGKILL')));

@@ -1,7 +1,8 @@
-import { spawn, type ChildProcess } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import type { ChildProcess } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { singleMemberFlags, startMember, stopMember } from '../../support/etcd-member.ts';
 import { tools34, type RealTools } from './test-tools.ts';
 import { bundledBinary } from '../../../pkg/base/testing/bundled-binary.ts';
 import { freePort } from '../../../pkg/base/testing/free-ports.ts';
@@ -16,7 +17,6 @@ export class TestServer {
   readonly clientPort: number;
   readonly peerPort: number;
   #process: ChildProcess | undefined;
-  #log = '';
   private constructor(kind: 'ours' | 'real', clientPort: number, peerPort: number) {
     this.kind = kind;
     this.directory = mkdtempSync(path.join(tmpdir(), `etcd-${kind}-`));
@@ -32,29 +32,11 @@ export class TestServer {
   ): Promise<TestServer> {
     const server = new TestServer(kind, await freePort(), await freePort());
     const client = `${scheme}://127.0.0.1:${server.clientPort}`;
-    const peer = `http://127.0.0.1:${server.peerPort}`;
-    const args = [
-      '--data-dir',
-      path.join(server.directory, 'data'),
-      '--listen-client-urls',
-      client,
-      '--advertise-client-urls',
-      client,
-      '--listen-peer-urls',
-      peer,
-      '--initial-advertise-peer-urls',
-      peer,
-      '--initial-cluster',
-      `default=${peer}`,
-      ...flags,
-    ];
-    server.#process =
-      kind === 'real'
-        ? spawn(tools.etcd, args, { stdio: ['ignore', 'ignore', 'pipe'] })
-        : spawn(process.execPath, [bundledBinary('etcd'), ...args], { stdio: ['ignore', 'ignore', 'pipe'] });
-    server.#process.stderr?.on('data', (chunk: Buffer) => {
-      server.#log += chunk.toString();
-    });
+    const peerUrl = `http://127.0.0.1:${server.peerPort}`;
+    const dataDirectory = path.join(server.directory, 'data');
+    const command = kind === 'real' ? [tools.etcd] : [process.execPath, bundledBinary('etcd')];
+    const args = [...singleMemberFlags({ name: 'default', dataDirectory, clientUrl: client, peerUrl }), ...flags];
+    server.#process = startMember([...command, ...args], path.join(server.directory, 'log'));
     const probe = scheme === 'http' ? client : undefined;
     try {
       await server.#healthy(probe);
@@ -71,14 +53,7 @@ export class TestServer {
     return this.#process?.pid ?? 0;
   }
   async destroy(): Promise<void> {
-    const child = this.#process;
-    if (child !== undefined && child.exitCode === null && child.signalCode === null) {
-      const gone = new Promise((resolve) => {
-        child.once('exit', resolve);
-      });
-      child.kill('SIGKILL');
-      await gone;
-    }
+    await stopMember(this.#process, 'SIGKILL');
     rmSync(this.directory, { recursive: true, force: true });
   }
   async #healthy(probe: string | undefined): Promise<void> {
@@ -100,6 +75,6 @@ export class TestServer {
     }
   }
   log(): string {
-    return this.#log;
+    return readFileSync(path.join(this.directory, 'log'), 'utf8');
   }
 }

@@ -1,6 +1,7 @@
-import { readFileSync } from 'node:fs';
 import { request, type Agent } from 'node:https';
 import { connect, type TLSSocket } from 'node:tls';
+import { readTextResponse, responseTo } from '../../../pkg/base/http/client-response.ts';
+import { parseJsonObject } from '../../../pkg/base/json.ts';
 
 export interface Access {
   readonly port: number;
@@ -23,46 +24,27 @@ export interface RequestOptions {
 }
 
 /** Sends a request with the path exactly as given, without escaping or normalization. */
-export function send(
+export async function send(
   access: Access,
   path: string,
   { method = 'GET', body, type = 'application/json', headers = {}, agent }: RequestOptions = {},
 ): Promise<Reply> {
-  return new Promise((resolve, reject) => {
-    const outgoing = request(
-      {
-        host: '127.0.0.1',
-        port: access.port,
-        ca: access.ca,
-        servername: 'kubernetes',
-        agent: agent ?? false,
-        method,
-        path,
-        headers: {
-          authorization: `Bearer ${access.token}`,
-          ...(body === undefined ? {} : { 'content-type': type, 'content-length': Buffer.byteLength(body) }),
-          ...headers,
-        },
-      },
-      (response) => {
-        const chunks: Buffer[] = [];
-        response.on('data', (chunk: Buffer) => chunks.push(chunk));
-        response.on('error', reject);
-        response.on('end', () => {
-          const text = Buffer.concat(chunks).toString();
-          let parsed: Record<string, unknown> = {};
-          try {
-            parsed = JSON.parse(text) as Record<string, unknown>;
-          } catch {
-            /* not every response is JSON */
-          }
-          resolve({ status: response.statusCode ?? 0, text, body: parsed });
-        });
-      },
-    );
-    outgoing.on('error', reject);
-    outgoing.end(body);
+  const outgoing = request({
+    host: '127.0.0.1',
+    port: access.port,
+    ca: access.ca,
+    servername: 'kubernetes',
+    agent: agent ?? false,
+    method,
+    path,
+    headers: {
+      authorization: `Bearer ${access.token}`,
+      ...(body === undefined ? {} : { 'content-type': type, 'content-length': Buffer.byteLength(body) }),
+      ...headers,
+    },
   });
+  const { status, text } = await readTextResponse(await responseTo(outgoing, body), Infinity);
+  return { status, text, body: parseJsonObject(text) ?? {} };
 }
 
 export function openTls(access: Access): Promise<TLSSocket> {
@@ -102,8 +84,4 @@ export async function raw(access: Access, text: string, quietMs = 1500): Promise
     });
     socket.write(text, 'latin1');
   });
-}
-
-export function residentMb(pid: number): number {
-  return Number(/^VmRSS:\s+(\d+) kB/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
 }

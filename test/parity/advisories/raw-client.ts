@@ -1,5 +1,6 @@
 import { request, type RequestOptions } from 'node:https';
 import { KubeConfig } from '@kubernetes/client-node';
+import { readTextResponse, responseTo } from '../../../pkg/base/http/client-response.ts';
 
 export interface Answer {
   readonly status: number;
@@ -23,21 +24,14 @@ export function rawClient(kubeconfig: string): Send {
     // The library declares different types for the same options.
     await config.applyToHTTPSOptions(options as Parameters<KubeConfig['applyToHTTPSOptions']>[0]);
     const type = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
-    return new Promise((resolve, reject) => {
-      const call = request(
-        { ...options, hostname, port, method, path, headers: { ...options.headers, 'content-type': type, ...headers } },
-        (response) => {
-          let text = '';
-          response.setEncoding('utf8');
-          response.on('data', (chunk: string) => {
-            text += chunk;
-          });
-          response.on('end', () => resolve({ status: response.statusCode ?? 0, text }));
-          response.on('error', reject);
-        },
-      );
-      call.on('error', reject);
-      call.end(body === undefined ? undefined : JSON.stringify(body));
+    const call = request({
+      ...options,
+      hostname,
+      port,
+      method,
+      path,
+      headers: { ...options.headers, 'content-type': type, ...headers },
     });
+    return readTextResponse(await responseTo(call, body === undefined ? undefined : JSON.stringify(body)));
   };
 }

@@ -4,6 +4,7 @@ import https from 'node:https';
 import path from 'node:path';
 import { sleep, type Clock } from '../../../pkg/base/clock.ts';
 import { errorCode } from '../../../pkg/base/errors.ts';
+import { responseTo } from '../../../pkg/base/http/client-response.ts';
 import type { JsonValue } from '../../../pkg/base/json.ts';
 
 /** How a user of the scenarios authenticates. */
@@ -86,24 +87,18 @@ export class ApiConnection {
     timeoutMs = answerTimeoutMs,
   }: ApiRequest): Promise<http.IncomingMessage> {
     const user = this.#user(as);
-    return new Promise((resolve, reject) => {
-      const request = (this.#server.protocol === 'http:' ? http : https).request(
-        {
-          host: this.#server.hostname,
-          port: this.#server.port,
-          servername: 'kubernetes',
-          method,
-          path: target,
-          headers: { ...withDefaults(headers ?? {}, method, body), ...credentialHeaders(user) },
-          agent: this.#agent(user),
-          timeout: timeoutMs,
-        },
-        resolve,
-      );
-      request.once('timeout', () => request.destroy(new Error('timeout')));
-      request.on('error', reject);
-      request.end(body);
+    const request = (this.#server.protocol === 'http:' ? http : https).request({
+      host: this.#server.hostname,
+      port: this.#server.port,
+      servername: 'kubernetes',
+      method,
+      path: target,
+      headers: { ...withDefaults(headers ?? {}, method, body), ...credentialHeaders(user) },
+      agent: this.#agent(user),
+      timeout: timeoutMs,
     });
+    request.once('timeout', () => request.destroy(new Error('timeout')));
+    return responseTo(request, body);
   }
 
   async send(request: ApiRequest): Promise<Reply> {

@@ -1,4 +1,5 @@
 import path from 'node:path';
+import { singleMemberFlags } from '../etcd-member.ts';
 import type { Credentials } from './credentials.ts';
 
 export interface FlagOptions {
@@ -24,16 +25,10 @@ export interface FlagOptions {
 }
 
 export function etcdFlags({ ports, dir, storeFlags = [] }: FlagOptions): readonly string[] {
-  const client = `http://127.0.0.1:${ports.etcdClient}`;
-  const peer = `http://127.0.0.1:${ports.etcdPeer}`;
+  const clientUrl = `http://127.0.0.1:${ports.etcdClient}`;
+  const peerUrl = `http://127.0.0.1:${ports.etcdPeer}`;
   return [
-    '--name=test',
-    `--data-dir=${path.join(dir, 'etcd')}`,
-    `--listen-client-urls=${client}`,
-    `--advertise-client-urls=${client}`,
-    `--listen-peer-urls=${peer}`,
-    `--initial-advertise-peer-urls=${peer}`,
-    `--initial-cluster=test=${peer}`,
+    ...singleMemberFlags({ name: 'test', dataDirectory: path.join(dir, 'etcd'), clientUrl, peerUrl }),
     '--initial-cluster-state=new',
     ...storeFlags,
   ];

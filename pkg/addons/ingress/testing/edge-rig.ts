@@ -5,10 +5,11 @@ import { createServer as createHttp2 } from 'node:http2';
 import { createServer, request, type IncomingHttpHeaders, type Server } from 'node:http';
 import { request as requestTls } from 'node:https';
 import type { Server as SocketServer } from 'node:net';
-import type { ConnectionOptions } from 'node:tls';
+import type { ConnectionOptions, TLSSocket } from 'node:tls';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { SystemClock } from '../../../base/clock.ts';
+import { readTextResponse, responseTo } from '../../../base/http/client-response.ts';
 import { listen } from '../../../base/http/listen.ts';
 import { silentLogger, type Logger } from '../../../base/log.ts';
 import { createSelfSigned } from '../../../pki/certificates.ts';
@@ -294,7 +295,7 @@ export class EdgeRig {
     return Number(service?.spec.ports?.find((row) => row.port === port)?.targetPort ?? 0);
   }
 
-  send({
+  async send({
     port,
     host = 'localhost',
     path: url = '/',
@@ -303,46 +304,26 @@ export class EdgeRig {
     body,
     tls = false,
   }: EdgeRequest): Promise<EdgeResponse> {
-    return new Promise((resolve, reject) => {
-      const options = {
-        host: '127.0.0.1',
-        port,
-        path: url,
-        method,
-        headers: { host, ...headers },
-        agent: false,
-      } as const;
-      const send = tls ? requestTls : request;
-      const sent = send(
-        {
-          ...options,
-          ...(tls && { servername: host.replace(/:.*/, ''), rejectUnauthorized: false }),
-          ...(typeof tls === 'object' && tls),
-        },
-        (response) => {
-          let text = '';
-          const peer = tls
-            ? (
-                response.socket as unknown as { getPeerCertificate(): { subject?: { CN?: string } } }
-              ).getPeerCertificate()
-            : undefined;
-          response.setEncoding('utf8').on('data', (piece: string) => {
-            text += piece;
-          });
-          response.once('end', () => {
-            const isJson = response.headers['content-type'] === 'application/json';
-            resolve({
-              status: response.statusCode ?? 0,
-              headers: response.headers,
-              text,
-              ...(isJson && (JSON.parse(text) as object)),
-              ...(peer?.subject?.CN !== undefined && { certificate: peer.subject.CN }),
-            });
-          });
-        },
-      );
-      sent.once('error', reject);
-      sent.end(body);
+    const sent = (tls ? requestTls : request)({
+      host: '127.0.0.1',
+      port,
+      path: url,
+      method,
+      headers: { host, ...headers },
+      agent: false,
+      ...(tls && { servername: host.replace(/:.*/, ''), rejectUnauthorized: false }),
+      ...(typeof tls === 'object' && tls),
     });
+    const response = await responseTo(sent, body);
+    const certificate = tls ? (response.socket as TLSSocket).getPeerCertificate().subject?.CN : undefined;
+    const { status, text } = await readTextResponse(response);
+    const isJson = response.headers['content-type'] === 'application/json';
+    return {
+      status,
+      headers: response.headers,
+      text,
+      ...(isJson && (JSON.parse(text) as object)),
+      ...(certificate !== undefined && { certificate: String(certificate) }),
+    };
   }
 }

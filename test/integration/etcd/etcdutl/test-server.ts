@@ -1,6 +1,8 @@
-import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
-import { closeSync, existsSync, mkdirSync, openSync } from 'node:fs';
+import { spawnSync, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdirSync } from 'node:fs';
 import path from 'node:path';
+import { isRunning, singleMemberFlags, startMember, stopMember } from '../../../support/etcd-member.ts';
 
 /** For tests: upstream's binaries, installed or in .cache/etcd-tools (fetched by node test/support/fetch-etcd.mjs). */
 export interface RealTools {
@@ -33,7 +35,7 @@ export class TestServer {
   readonly dataDirectory: string;
   readonly #flags: readonly string[];
   #process: ChildProcess | undefined;
-  /** The file with its stderr. */
+  /** The file with its output. */
   readonly logFile: string;
   constructor(
     command: readonly string[],
@@ -68,39 +70,23 @@ export class TestServer {
     ];
   }
   start(): void {
-    const [executable = '', ...first] = this.command;
     mkdirSync(path.dirname(this.dataDirectory), { recursive: true });
-    const log = openSync(this.logFile, 'a');
-    this.#process = spawn(
-      executable,
-      [
-        ...first,
-        ...this.restoreFlags,
-        '--listen-client-urls',
-        this.clientUrl,
-        '--advertise-client-urls',
-        this.clientUrl,
-        '--listen-peer-urls',
-        this.peerUrl,
-        ...this.#flags,
-      ],
-      { stdio: ['ignore', 'ignore', log] },
+    const { dataDirectory, clientUrl, peerUrl } = this;
+    const flags = singleMemberFlags({ name: 'm1', dataDirectory, clientUrl, peerUrl });
+    this.#process = startMember(
+      [...this.command, ...flags, '--initial-cluster-token=moved', ...this.#flags],
+      this.logFile,
     );
-    closeSync(log);
   }
   /** Resolves with the exit code, or with the signal that ended the process. */
   async ended(): Promise<number | string> {
     const child = this.#process;
     if (child === undefined) return 0;
-    if (child.exitCode === null && child.signalCode === null)
-      await new Promise((resolve) => {
-        child.once('exit', resolve);
-      });
+    if (isRunning(child)) await once(child, 'exit');
     return child.exitCode ?? child.signalCode ?? 0;
   }
   async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
-    if (this.#process?.exitCode === null && this.#process.signalCode === null) this.#process.kill(signal);
-    await this.ended();
+    await stopMember(this.#process, signal);
     this.#process = undefined;
   }
 }
