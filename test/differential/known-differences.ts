@@ -92,6 +92,19 @@ const knownDifferences: readonly KnownDifference[] = [
     steps: /"metadata":\{[^{}]*"(example|externalDocs)":/,
   },
   {
+    reason:
+      "Upstream leaves a DaemonSet's status stale when a node with one of its pods gains or loses a NoSchedule taint.",
+    difference: /^returns settled state with other daemonsets\.status/,
+    steps: /"effect":"NoSchedule"/,
+  },
+  {
+    reason:
+      "Upstream updates a DaemonSet's nodes in random order, so a later change of a node affects any of its pods.",
+    difference: /^returns settled state/,
+    steps:
+      /daemonsets\/w".*"image":"unready".*"\/api\/v1\/nodes\/|"image":"unready".*daemonsets\/w".*"\/api\/v1\/nodes\//,
+  },
+  {
     reason: "The kernel version in a node's row includes the architecture, as in 1.36.",
     difference: /^returns (Table|watch) with other .*\n.*cells\[8\]: ".* \(.*\)", but/s,
     upstream: /"Kernel-Version"/,

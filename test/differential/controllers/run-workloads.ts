@@ -9,7 +9,7 @@ import type { SessionPair } from '../servers.ts';
 import type { Session } from '../session.ts';
 import { caseName, type Step } from '../step.ts';
 import { kubeletSteps } from './simulated-kubelet.ts';
-import { sorted, summaryOf } from './summary.ts';
+import { sorted, summaryOf, daemonNodes } from './summary.ts';
 import { firstPod, workloadRounds, namespacePath } from './workload.ts';
 import { sendToBoth } from '../play.ts';
 import { knownDifference } from '../known-differences.ts';
@@ -51,7 +51,9 @@ async function observe(session: Session, steps: string): Promise<JsonObject> {
     if (!(cause?.test(steps) ?? steps.includes(resource))) continue;
     const objects = await list(session, prefix, resource);
     state[resource] = sorted(objects.map((object) => summaryOf(resource, object)));
-    if (resource === 'pods') for (const step of objects.flatMap(kubeletSteps)) await session.client.send(step);
+    if (resource !== 'pods') continue;
+    state['daemonNodes'] = daemonNodes(objects);
+    for (const step of objects.flatMap(kubeletSteps)) await session.client.send(step);
   }
   return JSON.parse(JSON.stringify(state).replaceAll(session.name, caseName)) as JsonObject;
 }

@@ -24,7 +24,6 @@ export function summaryOf(resource: string, object: JsonObject): JsonObject {
   const hasFixedName =
     (generateName === undefined && !/replicasets|revisions/.test(resource)) || /^w-\d$/.test(String(name));
   const node = at(object, 'spec', 'nodeName');
-  const isDaemon = at(labels, 'pod-template-generation') !== undefined;
   const count = (list: JsonValue | undefined): number => jsonObjects(list).length;
   return {
     name: hasFixedName ? name : undefined,
@@ -32,7 +31,7 @@ export function summaryOf(resource: string, object: JsonObject): JsonObject {
     revision: object['revision'] ?? at(annotations, 'deployment.kubernetes.io/revision'),
     replicas: at(object, 'spec', 'replicas'),
     index: at(labels, 'batch.kubernetes.io/job-completion-index'),
-    node: isDaemon ? String(node).slice(-1) : node !== undefined,
+    node: node !== undefined,
     owners: jsonObjects(ownerReferences).map((owner) => owner['kind'] ?? null),
     isDeleted: deletionTimestamp !== undefined,
     finalizers,
@@ -47,4 +46,10 @@ export function summaryOf(resource: string, object: JsonObject): JsonObject {
     endpoints: sorted(jsonObjects(object['endpoints']).map((each) => each['conditions'] ?? null)),
     subsets: jsonObjects(object['subsets']).map((each) => [count(each['addresses']), count(each['notReadyAddresses'])]),
   };
+}
+
+/** Returns the nodes that have a DaemonSet's pod. Upstream updates them in random order, so no summary names its node. */
+export function daemonNodes(pods: readonly JsonObject[]): readonly JsonValue[] {
+  const daemons = pods.filter((pod) => at(pod, 'metadata', 'labels', 'pod-template-generation') !== undefined);
+  return sorted([...new Set(daemons.map((pod) => at(pod, 'spec', 'nodeName') ?? null))]);
 }
