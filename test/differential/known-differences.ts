@@ -105,6 +105,11 @@ const knownDifferences: readonly KnownDifference[] = [
       /daemonsets\/w".*"image":"unready".*"\/api\/v1\/nodes\/|"image":"unready".*daemonsets\/w".*"\/api\/v1\/nodes\//,
   },
   {
+    reason: 'The review of a token that starts with a space fails. Upstream authenticates it as the anonymous user.',
+    difference: /^returns TokenReview with \w+ status/,
+    upstream: /"system:anonymous"/,
+  },
+  {
     reason: "The kernel version in a node's row includes the architecture, as in 1.36.",
     difference: /^returns (Table|watch) with other .*\n.*cells\[8\]: ".* \(.*\)", but/s,
     upstream: /"Kernel-Version"/,

@@ -6,6 +6,7 @@ import { memberShape, sameShape, shapeFor, type ListShape, type MapShape, type S
 import { asList, asMap, isEmptyMap, memberOf, unionOfKeys } from './values.ts';
 import { sameJson } from '../../base/same-json.ts';
 import { ApplyError } from './errors.ts';
+import { hasShape } from './check-applied.ts';
 
 export interface FieldComparison {
   readonly added: FieldSet;
@@ -75,6 +76,9 @@ class Comparer implements FieldComparison {
       // Most writes leave large parts (the spec, the metadata) unchanged, so the equality check saves the walk. Deeper
       // down the walk is as cheap.
       if (own === other || (this.#path.length < equalityDepth && sameJson(own, other))) continue;
+      // Decoding has checked the type of every field of a template, except for what its managers own.
+      if (key === 'managedFields' && !hasShape({ map }, { [key]: other }))
+        throw new ApplyError('internal', 'the managed fields of a template are not maps');
       this.#below(fieldElement(key), memberShape(map, key), own, other);
     }
   }

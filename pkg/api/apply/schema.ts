@@ -101,8 +101,9 @@ function shapeOfForm(form: JsonForm): Shape {
       return anyScalar;
     case 'array':
       return { list: { atomic: true, keys: [], item: () => scalarShapes.string } };
-    case 'any':
     case 'object':
+      return { map: anyShape.map as MapShape };
+    case 'any':
     case 'schema-or-array':
     case 'schema-or-bool':
     case 'schema-or-string-array':

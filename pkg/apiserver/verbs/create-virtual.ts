@@ -13,6 +13,7 @@ import { partialMetadata } from '../responses/table.ts';
 import { must } from '../../base/assert.ts';
 import { checkNamespace, metaText, withoutSystemFields } from '../contracts/object-meta.ts';
 import { inSlices } from '../responses/slices.ts';
+import { withoutRepeatedOwners } from '../objects/repeated-owners.ts';
 
 /** Handles POST to a resource that computes a response and stores nothing. */
 export async function createVirtual(target: Target, handler: VirtualResource): Promise<ApiResponse> {
@@ -36,7 +37,7 @@ export async function createVirtual(target: Target, handler: VirtualResource): P
     options.fieldValidation,
   );
   const placed = checkNamespace(
-    subresource === '' ? withoutSystemFields(decoded) : decoded,
+    withoutRepeatedOwners(exchange, subresource === '' ? withoutSystemFields(decoded) : decoded, false),
     served.namespaced,
     target.namespace,
   );
