@@ -23,7 +23,8 @@ const knownDifferences: readonly KnownDifference[] = [
   },
   {
     reason: "Go's zero time is always treated as absent. Upstream stores it as null in an optional field.",
-    difference: /^(returns|accepts|rejects) .*(Time|Timestamp|time|timeAdded|managedFields|event\.namespace|taints)\b/s,
+    difference:
+      /^(returns|accepts|rejects) .*(Time|Timestamp|time|timeAdded|managedFields|event\.namespace|taints|generation)\b/s,
     steps: /"0001-01-01T00:00:00/,
   },
   {

@@ -14,6 +14,7 @@ import { difference, noFields, type FieldSet } from './field-set.ts';
 import { fieldsOfObject } from './owned-fields.ts';
 import type { Shape } from './schema.ts';
 import { keysOf } from './values.ts';
+import { mapMember, withMembers } from '../strategy.ts';
 
 export const migratingManager = 'kubectl';
 const annotation = 'kubectl.kubernetes.io/last-applied-configuration';
@@ -62,16 +63,13 @@ export function withLastApplied(object: JsonObject, applied: JsonObject): JsonOb
   return { ...object, metadata: { ...metadataOf(object), annotations: kept } };
 }
 
+/** Upstream reads the other annotations as texts, and writes them back. */
 function withoutAnnotation(applied: JsonObject): JsonObject {
-  const { annotations, ...metadata } = metadataOf(applied);
-  if (!isJsonObject(annotations) || !Object.hasOwn(annotations, annotation)) return applied;
-  return {
-    ...applied,
-    metadata: {
-      ...metadata,
-      annotations: Object.fromEntries(Object.entries(annotations).filter(([key]) => key !== annotation)),
-    },
-  };
+  const others = Object.entries(annotationsOf(applied)).filter(([key]) => key !== annotation);
+  const annotations = Object.fromEntries(others.map(([key, value]) => [key, value ?? '']));
+  return mapMember(applied, 'metadata', (metadata) =>
+    withMembers(metadata, { annotations: isJsonObject(metadata['annotations']) ? annotations : undefined }),
+  );
 }
 
 /** Formats JSON as upstream does here: fields sorted by name, and characters that HTML treats as markup escaped. */

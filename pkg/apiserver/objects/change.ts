@@ -18,6 +18,7 @@ import {
   unreserved,
   withoutVersion,
   type Written,
+  withoutSelfLink,
 } from './creation.ts';
 import { authorizeCreation } from './extra-authorization.ts';
 import type { Reservation } from './kind-hooks.ts';
@@ -138,8 +139,7 @@ async function store(
     async (current) => {
       const next = await run(current);
       if (current !== undefined && mayBeRemoved(target, next)) return current.object;
-      // Only a dry run returns a client's selfLink.
-      return metaText(next, 'selfLink') === '' ? next : setMeta(next, { selfLink: undefined });
+      return withoutSelfLink(next);
     },
     { ...ttl(target), rewrites },
   );
@@ -239,11 +239,11 @@ async function changeAttempt(
     await reservation.rollback();
     throw err;
   }
-  const stored = served.behavior.whenStored?.(reservation.object) ?? reservation.object;
+  const remove = mayBeRemoved(target, reservation.object);
+  const stored = (remove ? undefined : served.behavior.whenStored?.(reservation.object)) ?? reservation.object;
   const next = stored === prepared ? prepared : served.storedSchema.canonical(stored);
   const object = equalExceptTimes(next, old) ? old : next;
-  const remove = mayBeRemoved(target, object);
-  const isRewritten = !remove && stored !== reservation.object && !equalExceptTimes(reservation.object, old);
+  const isRewritten = stored !== reservation.object && !equalExceptTimes(reservation.object, old);
   return { object, created: false, remove, isRewritten, reservation: { ...reservation, object } };
 }
 

@@ -233,7 +233,9 @@ async function storeNew(target: Target, object: JsonObject, { dryRun }: WriteOpt
   if (isHeavy(target.exchange)) await pause(target.exchange);
   if (!dryRun) {
     try {
-      return { stored: await server.storage.create(resource, key, withoutVersion(object), ttl(target)) };
+      return {
+        stored: await server.storage.create(resource, key, withoutSelfLink(withoutVersion(object)), ttl(target)),
+      };
     } catch (err) {
       if (!mayFitUntracked(err, object)) throw err;
       return {
@@ -261,4 +263,9 @@ export function ttl(target: Target): { readonly ttlSeconds?: number } {
 /** A create by PUT or apply gets its name from the URL; a resourceVersion in the body is ignored. */
 export function withoutVersion(object: JsonObject): JsonObject {
   return metaText(object, 'resourceVersion') === '' ? object : setMeta(object, { resourceVersion: undefined });
+}
+
+/** Storage drops a selfLink, so only a dry run returns one. */
+export function withoutSelfLink(object: JsonObject): JsonObject {
+  return metaText(object, 'selfLink') === '' ? object : setMeta(object, { selfLink: undefined });
 }
