@@ -37,11 +37,13 @@ class Pruner {
   }
 
   #list(items: readonly JsonValue[], schema: StructuralSchema | undefined, path: string): JsonValue {
-    // A list that preserves unknown fields and has no schema for its items keeps them unchanged.
-    if (schema?.preserveUnknownFields === true && schema.items === undefined) return items;
+    const isPreserved = schema?.preserveUnknownFields === true;
+    // A list passes this on to its items.
+    const itemSchema = isPreserved ? schema.items && { ...schema.items, preserveUnknownFields: true } : schema?.items;
+    if (isPreserved && itemSchema === undefined) return items;
     let changed = false;
     const next = items.map((item, index) => {
-      const pruned = this.value(item, schema?.items, `${path}[${String(index)}]`);
+      const pruned = this.value(item, itemSchema, `${path}[${String(index)}]`);
       changed ||= pruned !== item;
       return pruned;
     });
@@ -67,8 +69,7 @@ class Pruner {
     if (schema?.embeddedResource === true && metaFields.has(key)) return member;
     const own = schema?.properties.get(key);
     if (own !== undefined) return this.value(member, own, path);
-    if (schema?.additionalProperties !== undefined && schema.additionalProperties !== false)
-      return this.value(member, elementSchema(schema), path);
+    if (schema?.additionalProperties !== undefined) return this.value(member, elementSchema(schema), path);
     if (schema?.preserveUnknownFields === true) return member;
     spend(8 + path.length / 8);
     this.unknown.push(path);

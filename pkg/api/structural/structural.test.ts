@@ -33,6 +33,17 @@ const errorsOfSchema = (schema: JsonObject, hasStatus = false): readonly string[
   );
 
 describe('pruning', () => {
+  test('a list that preserves unknown fields keeps those of its items', () => {
+    const list = { type: 'array', 'x-kubernetes-preserve-unknown-fields': true, items: { type: 'object' } };
+    const object = { list: [{ a: 1 }] };
+    expect(pruneObject(object, structuralOf({ type: 'object', properties: { list } })).value).toEqual(object);
+  });
+
+  test('a field that `additionalProperties: false` forbids is left for validation', () => {
+    const schema = { type: 'object', properties: { map: { type: 'object', additionalProperties: false } } };
+    expect(valueErrors(schema, pruneObject({ map: { a: 1 } }, structuralOf(schema)).value)).toHaveLength(1);
+  });
+
   const schema = structuralOf({
     type: 'object',
     properties: {

@@ -104,6 +104,11 @@ function propertiesOf(schema: JsonObject): ReadonlyMap<string, JsonObject> {
   return made;
 }
 
+/** Upstream converts a value to the type of each allowed one, which truncates a fraction. */
+function inTypeOf(allowed: JsonValue, value: JsonValue): JsonValue {
+  return Number.isInteger(allowed) && typeof value === 'number' ? Math.trunc(value) : value;
+}
+
 function numberOf(value: JsonValue | undefined): number | undefined {
   return typeof value === 'number' ? value : undefined;
 }
@@ -184,7 +189,7 @@ class ValueCheck {
     if (!Array.isArray(allowed) || allowed.length === 0) return noErrors;
     const values = allowed as readonly JsonValue[];
     spend(values.length / (typeof value === 'object' ? 1 : 3));
-    if (values.some((item) => sameJson(item, value))) return valid;
+    if (value !== null && values.some((item) => sameJson(item, inTypeOf(item, value)))) return valid;
     return failed(
       notSupported(
         this.#field(name),

@@ -7,11 +7,13 @@ import { startStep, endStep, pluginPassed, type RunningStep } from './admission-
 import type { FieldError } from '../../api/behavior.ts';
 import { withoutNulls } from '../../api/without-nulls.ts';
 import { toServed } from '../resources/conversion.ts';
-import { metaText } from '../contracts/object-meta.ts';
+import { metaText, setMeta } from '../contracts/object-meta.ts';
 import { invalidObject } from '../contracts/api-error.ts';
 import { WorkLimitError, type Sliced } from '../../base/work.ts';
 import { inSlice, inSlices, type Workload } from '../responses/slices.ts';
 import { fieldErrorsMax, noteErrors } from '../../api/field-errors.ts';
+import { metadataOf } from '../../api/meta/accessors.ts';
+import { decodeManagers } from '../../api/apply/managers.ts';
 
 /** Sets the defaults of the kind; decoding has set those of the schema. */
 export function setDefaults(served: ServedResource, object: JsonObject): JsonObject {
@@ -32,7 +34,13 @@ export async function mutate(
   let made = await once(server, { ...attributes, rounds }, object, running);
   if (rounds.reinvoke) made = await once(server, { ...attributes, rounds: { ...rounds, round: 1 } }, made, running);
   endStep(running);
-  return made;
+  const before = metadataOf(object)['managedFields'];
+  const after = metadataOf(made)['managedFields'];
+  if (after === before || decodeManagers(after) !== undefined) return made;
+  attributes.warn(
+    '.metadata.managedFields was in an invalid state after admission; this could be caused by an outdated mutating admission controller; please fix your requests',
+  );
+  return setMeta(made, { managedFields: before });
 }
 
 async function once(

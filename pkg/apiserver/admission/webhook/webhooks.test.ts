@@ -338,6 +338,14 @@ test('rules, selectors and match conditions select the webhooks', async () => {
   await stop();
 });
 
+test('managed fields that a webhook has damaged are restored', async () => {
+  const stop = await configure('Mutating', 'damaging', hook('damage'));
+  hooks.set('/damage', () => patch({ op: 'remove', path: '/metadata/managedFields/0/fieldsType' }));
+  const { body } = await make('a', { data: { a: 'b' } }, '?dryRun=All');
+  expect(body).toMatchObject({ metadata: { managedFields: [{ fieldsType: 'FieldsV1' }] } });
+  await stop();
+});
+
 test('a deletion shows the old object and cannot be patched; a dry run is marked', async () => {
   const stops = [
     await configure('Mutating', 'going-away', hook('going', { rules: [{ ...rule, operations: ['DELETE'] }] })),
