@@ -23,22 +23,22 @@ export const configLabel = 'io.coxswain.config';
 /** The ports of the container's loopback interface that lead to the host's, separated by commas. */
 export const loopbackLabel = 'io.coxswain.loopback-ports';
 
-export const digestOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 12);
+export const shortHash = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 12);
 
 /** Returns the name of a cluster's container and network. `label` is the value of `clusterLabel`. */
 export function containerName(label: string): string {
   const directory = path.win32.basename(label).replace(/^\.?coxswain$|[^\w-]/g, '');
-  return ['coxswain', directory.slice(0, 30), digestOf(label)].filter((part) => part !== '').join('-');
+  return ['coxswain', directory.slice(0, 30), shortHash(label)].filter((part) => part !== '').join('-');
 }
 
 /** Returns the directory of a cluster in the volume. */
-export const clusterDirectory = (label: string): string => `${volumeMount.Target}/clusters/${digestOf(label)}`;
+export const clusterDirectory = (label: string): string => `${volumeMount.Target}/clusters/${shortHash(label)}`;
 
 /** Returns the mounts with the paths that their sources have in the container. */
 export function mountsInContainer(mounts: readonly HostMount[]): readonly HostMount[] {
   return mounts.map((mount) => ({
     ...mount,
-    hostPath: `/mnt/${digestOf(mount.hostPath)}/${path.win32.basename(mount.hostPath) || 'root'}`,
+    hostPath: `/mnt/${shortHash(mount.hostPath)}/${path.win32.basename(mount.hostPath) || 'root'}`,
   }));
 }
 
@@ -113,7 +113,7 @@ export function containerConfig(request: ContainerRequest): Docker.ContainerCrea
       [clusterLabel]: label,
       [portLabel]: String(hostPort),
       [loopbackLabel]: loopback,
-      [configLabel]: digestOf(JSON.stringify([binds, registry, loopback, variables, cas])),
+      [configLabel]: shortHash(JSON.stringify([binds, registry, loopback, variables, cas])),
     },
     ExposedPorts: Object.fromEntries(Object.keys(ports).map((port) => [port, {}])),
     HostConfig: {

@@ -82,7 +82,7 @@ export class DockerDriver {
     });
     const [row] = rows;
     const isRunning = row?.State === 'running';
-    // A running container keeps the image of an earlier release.
+    // A new image is no reason to restart the nodes.
     const hasUsableImage = isRunning || row?.Labels[inputsLabel] === (await imageInputs(this.#options));
     const hasSettings = [configLabel, portLabel].every((name) => row?.Labels[name] === config.Labels?.[name]);
     const fits = row !== undefined && hasUsableImage && hasSettings;

@@ -3,7 +3,7 @@ import { imageTag } from '../../../base/kubernetes-version.ts';
 import type { DownOptions } from '../../contracts/node.ts';
 import { cacheOf, stateFiles } from '../../state/layout.ts';
 import { connectClusterEngine, labelFilter, recordEngine, type ClusterEngine } from './cluster-engine.ts';
-import { digestOf, portLabel } from './container-config.ts';
+import { shortHash, portLabel } from './container-config.ts';
 import { killContainer } from './container-exec.ts';
 import { engineFacts, type EngineFacts } from './engine.ts';
 import { inputsLabel } from './image-names.ts';
@@ -79,7 +79,7 @@ export class EngineObjects {
   async #removeBuilds(keepsImages: boolean): Promise<void> {
     const { docker } = this.engine;
     // Release 2.1.0 and older had a builder for each cache, and a second image.
-    const builder = `coxswain-build-${digestOf(cacheOf(this.#stateDirectory))}`;
+    const builder = `coxswain-build-${shortHash(cacheOf(this.#stateDirectory))}`;
     const built = keepsImages ? [] : await docker.listImages({ filters: JSON.stringify({ label: [inputsLabel] }) });
     const images = keepsImages ? [] : [`coxswain/base:${imageTag}`, ...built.map(({ Id }) => Id)];
     for (const object of [

@@ -54,8 +54,6 @@ export interface FirstNodeOptions extends NodeSettings {
 }
 
 const corefilePath = '/etc/coredns/Corefile';
-/** The health check of the node image reads the API server's address here. */
-const readyFile = '/run/cluster-ready';
 /** Must match /etc/containerd/certs.d/_default/hosts.toml in the node image. */
 const registryAddress = { host: '127.0.0.1', port: 5000 };
 
@@ -63,6 +61,12 @@ async function writeCorefile(files: NodeFiles, address: string): Promise<void> {
   const hostsFile = (await files.readIfExists('/etc/hosts')) ?? '';
   const { dnsDomain } = completeCluster({}).networking;
   await files.write(corefilePath, dnsCorefile(dnsDomain, kubeadmPaths.adminConf, address, hostsFile), 0o644);
+}
+
+/** The node image's health check reads this file, and the Testcontainers module waits for this line. */
+async function announceReady(files: NodeFiles, apiServer: string, logger: Logger): Promise<void> {
+  await files.write('/run/cluster-ready', apiServer, 0o644);
+  logger.info({}, 'the cluster is ready');
 }
 
 /** Runs until `signal` aborts. If a component exits, it ends the process. */
@@ -192,9 +196,7 @@ export async function runFirstNode(
         }),
     });
     if ((await isHubReachable) === false) process.stderr.write(`warning: ${unreachableHubWarning}\n`);
-    await files.write(readyFile, controlPlane.url, 0o644);
-    // testcontainers waits for this line.
-    logger.info({ node: nodeName, address }, 'the cluster is ready');
+    await announceReady(files, controlPlane.url, logger.child({ node: nodeName, address }));
     await Promise.all(running);
   } finally {
     // The API server stops first, so that the file has every write that it has acknowledged.
