@@ -49,7 +49,7 @@ const knownDifferences: readonly KnownDifference[] = [
   {
     reason:
       "A DaemonSet's deprecated template generation is replaced if it is not a number. Upstream cannot decode it.",
-    difference: /^accepts 4\d\d .*\n.*strconv\.ParseInt/,
+    difference: /^accepts 4\d\d .*strconv\.ParseInt/s,
     steps: /deprecated\.daemonset\.template\.generation/,
   },
   {

@@ -77,7 +77,7 @@ class Comparer implements FieldComparison {
       // down the walk is as cheap.
       if (own === other || (this.#path.length < equalityDepth && sameJson(own, other))) continue;
       // Decoding has checked the type of every field of a template, except for what its managers own.
-      if (key === 'managedFields' && !hasShape({ map }, { [key]: other }))
+      if ((key === 'managedFields' || key === 'volumeClaimTemplates') && !hasShape({ map }, { [key]: other }))
         throw new ApplyError('internal', 'the managed fields of a template are not maps');
       this.#below(fieldElement(key), memberShape(map, key), own, other);
     }

@@ -141,7 +141,11 @@ export class ReviewedRequest {
     if (object === undefined || served === undefined || match.served === undefined || object['kind'] !== served.kind)
       return object;
     if (this.attributes.subresource === 'scale') return scaleOf(object, served.custom?.scale);
-    return convert(served.custom === undefined ? toServed(served, object) : object, served, match.served);
+    if (served.custom !== undefined) return convert(object, served, match.served);
+    // Until it is prepared, the new object lacks the nulls that upstream writes for some absent fields.
+    const isDecoded = this.attributes.rounds !== undefined && object === this.attributes.object;
+    const shown = toServed(served, object);
+    return convert(isDecoded ? served.schema.canonical(shown) : shown, served, match.served);
   }
 
   /**

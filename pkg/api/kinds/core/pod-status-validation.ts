@@ -42,7 +42,7 @@ export function validatePodStatus(pod: Pod, old: Pod, features = defaultFeatures
     ...nominationErrors(status.nominatedNodeName, old, features),
     ...generationErrors(status.observedGeneration, 'status.observedGeneration'),
     ...immutable('status.qosClass', status.qosClass, before.qosClass),
-    ...lists.flatMap((list) => transitionErrors(status, old, list)),
+    ...lists.flatMap((list) => transitionErrors(status, old, list, features)),
     ...claimErrors(status, spec),
     ...extendedClaimErrors(status, spec),
     ...addressListErrors(status.podIPs, before.podIPs, 'status.podIPs'),
@@ -79,14 +79,17 @@ function nominationErrors(name = '', { spec, status }: Pod, features: Features):
 }
 
 /** A terminated container that will not be restarted stays terminated. */
-function transitionErrors(status: PodStatus, old: Pod, list: StatusList): readonly FieldError[] {
+function transitionErrors(status: PodStatus, old: Pod, list: StatusList, features: Features): readonly FieldError[] {
   const { containers = [], initContainers = [] } = old.spec;
   const isDebug = list === 'ephemeralContainerStatuses';
   if (!isDebug && mayRestartAll(old)) return [];
+  // Without restart rules, the pod's policy applies even to a container that the spec does not have.
+  const policy = isDebug || features.enabled('ContainerRestartRules') ? 'Never' : old.spec.restartPolicy;
   const candidates: readonly Container[] = isDebug ? [] : list === 'containerStatuses' ? containers : initContainers;
   return (old.status?.[list] ?? []).flatMap(({ name, state }, index) => {
     const next = searched(status[list] ?? []).find((one) => one.name === name);
     if (state?.terminated === undefined || next === undefined || next.state?.terminated !== undefined) return [];
+    if (policy === 'Always' || (policy === 'OnFailure' && state.terminated.exitCode !== 0)) return [];
     const container = searched(candidates).find((one) => one.name === name);
     if (container !== undefined && afterExit(old, container, state.terminated.exitCode ?? 0) !== 'stay') return [];
     return [forbidden(`status.${list}[${String(index)}].state`, 'may not be transitioned to non-terminated state')];
