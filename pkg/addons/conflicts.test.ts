@@ -34,7 +34,6 @@ import type { CloudController } from './cloud/controllers.ts';
 import { localControllers } from './cloud/controllers.ts';
 import { AddressAnnouncer, addressesAnnotation } from './cloud/local/address-announcer.ts';
 import { poolName } from './cloud/local/local-provider.ts';
-import { NodeController } from './cloud/node-controller.ts';
 import { ClusterState } from './ingress/cluster/cluster-state.ts';
 import { gatewayControllerName } from './ingress/gateway/attach-routes.ts';
 import { GatewayApi } from './ingress/gateway/gateway-api.ts';
@@ -71,12 +70,12 @@ const cloud =
   };
 const local = (name: string): CloudController['make'] =>
   (localControllers.find((row) => row.name === name) as CloudController).make;
-const node = (index: number, spec: object = {}, ready = 'True'): Step =>
+const node = (index: number, spec: object = {}): Step =>
   create(nodes, `w${index}`, {
     spec: { podCIDRs: [`172.16.${index}.0/24`], podCIDR: `172.16.${index}.0/24`, ...spec },
     status: {
       addresses: [{ type: 'InternalIP', address: `192.168.1.10${index}` }],
-      conditions: [{ type: 'Ready', status: ready }],
+      conditions: [{ type: 'Ready', status: 'True' }],
     },
   });
 const balancer = (name: string): Step =>
@@ -193,10 +192,6 @@ const trials = {
   'cloud-node-controller': [
     cloud(local('cloud-node-controller')),
     { start: node(1, { taints: [{ key: 'node.cloudprovider.kubernetes.io/uninitialized', effect: 'NoSchedule' }] }) },
-  ],
-  'cloud node lifecycle': [
-    cloud((context) => new NodeController(context, { find: () => Promise.resolve(undefined) })),
-    { start: node(1, {}, 'Unknown') },
   ],
   'ingress controller': [
     ingressController,

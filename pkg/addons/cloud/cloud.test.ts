@@ -15,7 +15,6 @@ import { allocateAddresses, parsePool, type AddressClaim } from './local/address
 import { assignAddresses } from './local/assignment.ts';
 import { LocalProvider, poolName } from './local/local-provider.ts';
 import { NodeController } from './node-controller.ts';
-import type { InstanceMetadata } from './provider.ts';
 import { ServiceController } from './service-controller.ts';
 
 describe('the pool', () => {
@@ -292,16 +291,13 @@ test('with externalTrafficPolicy Local, the address goes to a node whose health 
   await done;
 });
 
-test('initializes a waiting node from the provider, and deletes a node without an instance', async () => {
+test('initializes a waiting node, and keeps an unreachable one', async () => {
   const { clock, server, context } = rig();
   const taint = { key: 'node.cloudprovider.kubernetes.io/uninitialized', effect: 'NoSchedule' as const };
   server.seed(nodes, node('new', '10.0.0.1', { taints: [taint, { key: 'mine', effect: 'NoSchedule' }] }));
-  server.seed(nodes, node('gone', '10.0.0.2', {}, 'Unknown'));
   server.seed(nodes, node('away', '10.0.0.3', {}, 'Unknown'));
-  const find = ({ metadata: { name } }: Node): Promise<InstanceMetadata | undefined> =>
-    Promise.resolve(name === 'gone' ? undefined : { providerId: `test://${name}`, zone: 'a' });
   const stop = new AbortController();
-  const done = runServices([context.informers, new NodeController(context, { find })], stop.signal);
+  const done = runServices([context.informers, new NodeController(context)], stop.signal);
   await advanceSeconds(clock, 1);
   expect(
     server
@@ -310,8 +306,8 @@ test('initializes a waiting node from the provider, and deletes a node without a
       .sort(),
   ).toEqual(['away', 'new']);
   expect(server.get(nodes, 'new')).toMatchObject({
-    metadata: { labels: { 'topology.kubernetes.io/zone': 'a' } },
-    spec: { providerID: 'test://new', taints: [{ key: 'mine' }] },
+    metadata: { labels: { 'node.kubernetes.io/instance-type': 'local' } },
+    spec: { providerID: 'local://new', taints: [{ key: 'mine' }] },
   });
   stop.abort(new Error('test over'));
   await done;

@@ -51,11 +51,6 @@ export const localControllers: readonly CloudController[] = [
     name: 'cloud-node-controller',
     alias: 'cloud-node',
     account: 'node-controller',
-    make: (context) =>
-      new NodeController(context, {
-        // An unreachable node may come back, so only its owner can decide that it is gone.
-        find: ({ metadata, spec }) =>
-          Promise.resolve({ providerId: spec.providerID ?? `local://${metadata.name ?? ''}`, instanceType: 'local' }),
-      }),
+    make: (context) => new NodeController(context),
   },
 ];

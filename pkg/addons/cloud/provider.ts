@@ -1,18 +1,4 @@
-import type { LoadBalancerStatus, Node, Service } from '../../generated/types/core-v1.ts';
-
-/** The provider's metadata for a node's instance. */
-export interface InstanceMetadata {
-  /** PROVIDER://ID, for `spec.providerID`. */
-  readonly providerId: string;
-  readonly instanceType?: string;
-  readonly zone?: string;
-  readonly region?: string;
-}
-
-export interface Instances {
-  /** Returns undefined if the instance no longer exists. Throws if the provider cannot tell. */
-  find(node: Node): Promise<InstanceMetadata | undefined>;
-}
+import type { LoadBalancerStatus, Service } from '../../generated/types/core-v1.ts';
 
 export interface Balancers {
   /** Recorded in the Services that this provider serves. */
