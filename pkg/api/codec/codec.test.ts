@@ -4,7 +4,7 @@ import { orderFields } from './canonical.ts';
 import { CodecError } from './codec-error.ts';
 import { decodeEnvelope, decodeMessage, decodeObject, encodeMessage, encodeObject } from './codec.ts';
 import { findType, typeOfObject } from './find-type.ts';
-import { decodeWatchEvent, encodeWatchEvent, listSlices, splitFrames } from './frames.ts';
+import { decodeWatchEvent, listSlices, splitFrames, watchFrame } from './frames.ts';
 import { recordedFacts } from '../../base/testing/recorded.ts';
 
 interface StoredSample {
@@ -99,7 +99,7 @@ describe('HTTP bodies of a real server', () => {
     expect(frames.length).toBeGreaterThan(0);
     const again = frames.map((frame) => {
       const { type, object } = decodeWatchEvent(frame);
-      return encodeWatchEvent(type as 'ADDED', object);
+      return Buffer.concat(watchFrame(type as 'ADDED', encodeObject(object)));
     });
     expect(Buffer.concat(again).toString('hex')).toBe(body(name).toString('hex'));
   });

@@ -1,7 +1,7 @@
 import type { JsonObject } from '../../base/json.ts';
 import { varint, varintBytes, writeVarint } from '../../base/varints.ts';
 import { CodecError } from './codec-error.ts';
-import { decodeObject, encodeMessage, encodeObject, magic } from './codec.ts';
+import { decodeObject, encodeMessage, magic } from './codec.ts';
 import { WireReader } from './wire-reader.ts';
 
 const listMetaType = 'io.k8s.apimachinery.pkg.apis.meta.v1.ListMeta';
@@ -32,11 +32,6 @@ export function watchFrame(type: WatchEventType, envelope: Uint8Array): readonly
   const length = Buffer.alloc(4);
   length.writeUInt32BE(body.length + envelope.length);
   return [Buffer.concat([length, body]), envelope];
-}
-
-/** Encodes an object and returns its watch frame. Throws CodecError. */
-export function encodeWatchEvent(type: WatchEventType, object: JsonObject): Buffer {
-  return Buffer.concat(watchFrame(type, encodeObject(object)));
 }
 
 /**

@@ -85,13 +85,6 @@ export function buildOpenApiV3Document(path: string, served: ServedApis = defaul
   return operations && documentV3(operations, served.version);
 }
 
-/** Returns the document of a group and version (the legacy group is ''). Throws for one that is not served. */
-export function buildOpenApiV3(group: string, version: string): JsonObject {
-  const document = buildOpenApiV3Document(group === '' ? `api/${version}` : `apis/${group}/${version}`);
-  if (!document) throw new Error(`no such group and version: ${group}/${version}`);
-  return document;
-}
-
 /**
  * Returns one Swagger 2.0 document of everything that is served: 1.4 MB of JSON. Encode it and keep the bytes, not the
  * object. Each path and each definition is built when it is read and not kept, so only one of them is in memory at a

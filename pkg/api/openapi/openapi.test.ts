@@ -4,13 +4,7 @@ import { must } from '../../base/assert.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { runSliced } from '../../base/work.ts';
 import { kinds as allKinds, types } from '../../generated/schema.ts';
-import {
-  buildOpenApiV2,
-  buildOpenApiV3,
-  buildOpenApiV3Document,
-  openApiV3DocumentPaths,
-  openApiV3Paths,
-} from './documents.ts';
+import { buildOpenApiV2, buildOpenApiV3Document, openApiV3DocumentPaths, openApiV3Paths } from './documents.ts';
 import { type Operation, operationsOfKind } from './operations.ts';
 import { groupOperation, resourcesOperation, rootOperations } from './root-operations.ts';
 import { encodeOpenApiV3 } from './openapi-v3-protobuf.ts';
@@ -162,7 +156,7 @@ describe('v3', () => {
   });
 
   test('fields carry types, defaults, enums and extensions', () => {
-    const schemas = (buildOpenApiV3('', 'v1')['components'] as JsonObject)['schemas'] as Readonly<
+    const schemas = (buildOpenApiV3Document('api/v1')?.['components'] as JsonObject)['schemas'] as Readonly<
       Record<string, { readonly properties: JsonObject; readonly required: unknown } & JsonObject>
     >;
     const container = schemas['io.k8s.api.core.v1.Container'];

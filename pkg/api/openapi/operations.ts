@@ -1,5 +1,6 @@
 import type { KindRow, SubresourceRow } from '../../generated/schema-types.ts';
 import { findType } from '../codec/find-type.ts';
+import { deletionReturnsObject } from '../deletion-response.ts';
 import { mediaTypeLists, optionFields, querySets } from './parameters.ts';
 
 export type Gvk = readonly [group: string, version: string, kind: string];
@@ -21,36 +22,12 @@ export interface Operation {
   readonly response?: string;
   readonly consumes: readonly string[];
   readonly produces: readonly string[];
-  /** Served without authentication. */
-  readonly public?: true;
 }
 
 const meta = 'io.k8s.apimachinery.pkg.apis.meta.v1';
 const statusType = `${meta}.Status`;
-const patchType = `${meta}.Patch`;
 const deleteOptionsType = `${meta}.DeleteOptions`;
 const watchEventType = `${meta}.WatchEvent`;
-
-/** DELETE of these kinds returns the object; of any other kind it returns a Status. */
-const deleteReturnsObject = new Set([
-  'persistentvolumeclaims',
-  'persistentvolumes',
-  'pods',
-  'podtemplates',
-  'resourcequotas',
-  'serviceaccounts',
-  'services',
-  'csidrivers',
-  'csinodes',
-  'storageclasses',
-  'volumeattachments',
-  'volumeattributesclasses',
-  'deviceclasses',
-  'devicetaintrules',
-  'resourceclaims',
-  'resourceclaimtemplates',
-  'resourceslices',
-]);
 
 /**
  * Returns the group's part of an operation id: RbacAuthorization for rbac.authorization.k8s.io, Core for the legacy
@@ -117,77 +94,50 @@ export function operationsOfKind(kind: KindRow, nameOf: TypeNamer = requiredType
   ];
 }
 
-function read(
-  path: string,
-  id: string,
-  action: string,
-  gvk: Gvk,
-  query: readonly string[],
-  response: string,
-  stream: boolean,
-): Operation {
-  return {
-    path,
-    method: 'get',
-    id,
-    action,
-    gvk,
-    query,
-    codes: [200],
-    response,
-    consumes: mediaTypeLists.any,
-    produces: stream ? mediaTypeLists.stream : mediaTypeLists.objects,
-  };
-}
+/** How the operations of a verb differ from those of other verbs. */
+type Form = Pick<Operation, 'method' | 'action' | 'query'> &
+  Partial<Pick<Operation, 'body' | 'bodyRequired' | 'codes' | 'consumes' | 'produces'>>;
 
-function create(path: string, id: string, gvk: Gvk, type: string): Operation {
-  return {
-    path,
-    method: 'post',
-    id,
-    action: 'post',
-    gvk,
-    query: querySets.write,
-    body: type,
-    bodyRequired: true,
-    codes: [200, 201, 202],
-    response: type,
-    consumes: mediaTypeLists.any,
-    produces: mediaTypeLists.objects,
-  };
-}
+const streamed = { method: 'get', query: querySets.list, produces: mediaTypeLists.stream } as const;
 
-function replace(path: string, id: string, gvk: Gvk, type: string): Operation {
-  return {
-    path,
-    method: 'put',
-    id,
-    action: 'put',
-    gvk,
-    query: querySets.write,
-    body: type,
-    bodyRequired: true,
-    codes: [200, 201],
-    response: type,
-    consumes: mediaTypeLists.any,
-    produces: mediaTypeLists.objects,
-  };
-}
-
-function patch(path: string, id: string, gvk: Gvk, type: string, consumes: readonly string[]): Operation {
-  return {
-    path,
+const forms = {
+  read: { method: 'get', action: 'get', query: querySets.get },
+  list: { ...streamed, action: 'list' },
+  watch: { ...streamed, action: 'watch' },
+  watchList: { ...streamed, action: 'watchlist' },
+  log: { method: 'get', action: 'get', query: querySets.log, produces: mediaTypeLists.log },
+  create: { method: 'post', action: 'post', query: querySets.write, bodyRequired: true, codes: [200, 201, 202] },
+  replace: { method: 'put', action: 'put', query: querySets.write, bodyRequired: true, codes: [200, 201] },
+  patch: {
     method: 'patch',
-    id,
     action: 'patch',
-    gvk,
     query: querySets.patch,
-    body: patchType,
+    body: `${meta}.Patch`,
     bodyRequired: true,
     codes: [200, 201],
-    response: type,
-    consumes,
+    consumes: mediaTypeLists.patches,
+  },
+  delete: { method: 'delete', action: 'delete', query: querySets.delete, body: deleteOptionsType, codes: [200, 202] },
+  deleteCollection: {
+    method: 'delete',
+    action: 'deletecollection',
+    query: querySets.deleteCollection,
+    body: deleteOptionsType,
+  },
+} satisfies Record<string, Form>;
+
+/** A required body has the type of the response, unless the form names another. */
+function operation(form: Form, path: string, id: string, gvk: Gvk, response: string): Operation {
+  return {
+    path,
+    id,
+    gvk,
+    response,
+    codes: [200],
+    consumes: mediaTypeLists.any,
     produces: mediaTypeLists.objects,
+    ...(form.bodyRequired && { body: response }),
+    ...form,
   };
 }
 
@@ -196,28 +146,17 @@ function collectionOperations({ prefix, scope, kind, gvk, type, typeOf, collecti
   const has = (verb: string): boolean => kind.verbs.includes(verb);
   if (has('list')) {
     const list = typeOf(kind.group, kind.version, `${kind.kind}List`);
-    found.push(read(collection, `list${prefix}${scope}${kind.kind}`, 'list', gvk, querySets.list, list, true));
+    found.push(operation(forms.list, collection, `list${prefix}${scope}${kind.kind}`, gvk, list));
     if (kind.namespaced) {
       const all = `${groupVersionPath(kind.group, kind.version)}/${kind.plural}`;
-      found.push(read(all, `list${prefix}${kind.kind}ForAllNamespaces`, 'list', gvk, querySets.list, list, true));
+      found.push(operation(forms.list, all, `list${prefix}${kind.kind}ForAllNamespaces`, gvk, list));
     }
   }
-  if (has('create')) found.push(create(collection, `create${prefix}${scope}${kind.kind}`, gvk, type));
-  if (has('deletecollection')) {
-    found.push({
-      path: collection,
-      method: 'delete',
-      id: `delete${prefix}Collection${scope}${kind.kind}`,
-      action: 'deletecollection',
-      gvk,
-      query: querySets.deleteCollection,
-      body: deleteOptionsType,
-      codes: [200],
-      response: statusType,
-      consumes: mediaTypeLists.any,
-      produces: mediaTypeLists.objects,
-    });
-  }
+  if (has('create')) found.push(operation(forms.create, collection, `create${prefix}${scope}${kind.kind}`, gvk, type));
+  if (has('deletecollection'))
+    found.push(
+      operation(forms.deleteCollection, collection, `delete${prefix}Collection${scope}${kind.kind}`, gvk, statusType),
+    );
   return found;
 }
 
@@ -225,37 +164,23 @@ function itemOperations({ prefix, scope, kind, gvk, type, item }: Naming): reado
   const found: Operation[] = [];
   const id = (verb: string): string => `${verb}${prefix}${scope}${kind.kind}`;
   const has = (verb: string): boolean => kind.verbs.includes(verb);
-  if (has('get')) found.push(read(item, id('read'), 'get', gvk, querySets.get, type, false));
-  if (has('update')) found.push(replace(item, id('replace'), gvk, type));
-  if (has('patch')) found.push(patch(item, id('patch'), gvk, type, mediaTypeLists.patches));
-  if (has('delete')) {
-    found.push({
-      path: item,
-      method: 'delete',
-      id: id('delete'),
-      action: 'delete',
-      gvk,
-      query: querySets.delete,
-      body: deleteOptionsType,
-      codes: [200, 202],
-      response: deleteReturnsObject.has(kind.plural) ? type : statusType,
-      consumes: mediaTypeLists.any,
-      produces: mediaTypeLists.objects,
-    });
-  }
+  if (has('get')) found.push(operation(forms.read, item, id('read'), gvk, type));
+  if (has('update')) found.push(operation(forms.replace, item, id('replace'), gvk, type));
+  if (has('patch')) found.push(operation(forms.patch, item, id('patch'), gvk, type));
+  const returnsObject = deletionReturnsObject.has(kind.group === '' ? kind.plural : `${kind.plural}.${kind.group}`);
+  if (has('delete')) found.push(operation(forms.delete, item, id('delete'), gvk, returnsObject ? type : statusType));
   return found;
 }
 
 /** Returns the operations below /watch, which are deprecated but served. */
 function watchOperations({ prefix, scope, kind, gvk, item, collection }: Naming, base: string): readonly Operation[] {
   const below = (path: string): string => `${base}/watch${path.slice(base.length)}`;
-  const watch = (path: string, id: string, action: string): Operation =>
-    read(path, id, action, gvk, querySets.list, watchEventType, true);
+  const watch = (path: string, id: string, form: Form): Operation => operation(form, path, id, gvk, watchEventType);
   return [
-    watch(below(item), `watch${prefix}${scope}${kind.kind}`, 'watch'),
-    watch(below(collection), `watch${prefix}${scope}${kind.kind}List`, 'watchlist'),
+    watch(below(item), `watch${prefix}${scope}${kind.kind}`, forms.watch),
+    watch(below(collection), `watch${prefix}${scope}${kind.kind}List`, forms.watchList),
     ...(kind.namespaced
-      ? [watch(`${base}/watch/${kind.plural}`, `watch${prefix}${kind.kind}ListForAllNamespaces`, 'watchlist')]
+      ? [watch(`${base}/watch/${kind.plural}`, `watch${prefix}${kind.kind}ListForAllNamespaces`, forms.watchList)]
       : []),
   ];
 }
@@ -279,31 +204,16 @@ function subresourceOperations(
     subresource.kind,
   ];
   const name = `${prefix}${scope}${kind.kind}${title(subresource.name)}`;
-  if (subresource.name === 'log') {
-    return [
-      {
-        path,
-        method: 'get',
-        id: `read${name}`,
-        action: 'get',
-        gvk,
-        query: querySets.log,
-        codes: [200],
-        response: 'string',
-        consumes: mediaTypeLists.any,
-        produces: mediaTypeLists.log,
-      },
-    ];
-  }
+  if (subresource.name === 'log') return [operation(forms.log, path, `read${name}`, gvk, 'string')];
   if (subresource.kind.endsWith('Options'))
     return connectOperations(path, prefix, `${scope}${kind.kind}${title(subresource.name)}`, target, subresource);
   const type = typeOf(...target);
   const found: Operation[] = [];
   for (const verb of subresource.verbs) {
-    if (verb === 'get') found.push(read(path, `read${name}`, 'get', target, querySets.get, type, false));
-    else if (verb === 'update') found.push(replace(path, `replace${name}`, target, type));
-    else if (verb === 'patch') found.push(patch(path, `patch${name}`, target, type, mediaTypeLists.patches));
-    else if (verb === 'create') found.push(create(path, `create${name}`, target, type));
+    if (verb === 'get') found.push(operation(forms.read, path, `read${name}`, target, type));
+    else if (verb === 'update') found.push(operation(forms.replace, path, `replace${name}`, target, type));
+    else if (verb === 'patch') found.push(operation(forms.patch, path, `patch${name}`, target, type));
+    else if (verb === 'create') found.push(operation(forms.create, path, `create${name}`, target, type));
     else throw new Error(`unknown subresource verb ${verb}`);
   }
   return found;
@@ -325,17 +235,9 @@ function connectOperations(
   if (proxy) methods.push('head', 'options');
   const query = optionFields(requiredTypeName(...gvk));
   const build = (at: string, suffix: string): readonly Operation[] =>
-    methods.map((method) => ({
-      path: at,
-      method,
-      id: `connect${prefix}${title(method)}${name}${suffix}`,
-      action: 'connect',
-      gvk,
-      query,
-      codes: [200],
-      response: 'string',
-      consumes: mediaTypeLists.any,
-      produces: mediaTypeLists.any,
-    }));
+    methods.map((method) => {
+      const form = { method, action: 'connect', query, produces: mediaTypeLists.any };
+      return operation(form, at, `connect${prefix}${title(method)}${name}${suffix}`, gvk, 'string');
+    });
   return [...build(path, ''), ...(proxy ? build(`${path}/{path}`, 'WithPath') : [])];
 }

@@ -54,34 +54,17 @@ export const querySets = {
   log: without(set(['io.k8s.api.core.v1.PodLogOptions'], 'pretty'), 'sinceTime'),
 } satisfies Record<string, readonly string[]>;
 
-const integers = new Set([
-  'gracePeriodSeconds',
-  'limit',
-  'limitBytes',
-  'ports',
-  'sinceSeconds',
-  'tailLines',
-  'timeoutSeconds',
-]);
-const booleans = new Set([
-  'allowWatchBookmarks',
-  'follow',
-  'force',
-  'ignoreStoreReadErrorWithClusterBreakingPotential',
-  'insecureSkipTLSVerifyBackend',
-  'orphanDependents',
-  'previous',
-  'sendInitialEvents',
-  'stderr',
-  'stdin',
-  'stdout',
-  'timestamps',
-  'tty',
-  'watch',
-]);
+/** The field type of each query parameter. Other options types add only strings. */
+const scalars = new Map(
+  [
+    ...['List', 'Delete', 'Patch'].map((name) => `${meta}.${name}Options`),
+    ...['Log', 'Exec', 'PortForward'].map((name) => `io.k8s.api.core.v1.Pod${name}Options`),
+  ].flatMap((typeName) => (types[typeName]?.fields ?? []).map(({ name, type }) => [name, type])),
+);
 
 export function queryParameterType(name: string): 'integer' | 'boolean' | 'string' {
-  return integers.has(name) ? 'integer' : booleans.has(name) ? 'boolean' : 'string';
+  const scalar = scalars.get(name);
+  return scalar === 'int32' || scalar === 'int64' ? 'integer' : scalar === 'bool' ? 'boolean' : 'string';
 }
 
 const docs: Readonly<Record<string, string>> = {

@@ -7,8 +7,8 @@ function document(
   path: string,
   id: string,
   response: string | undefined,
-  consumes: readonly string[],
   produces: readonly string[],
+  consumes = produces,
 ): Operation {
   return {
     path,
@@ -24,86 +24,30 @@ function document(
 
 /** Returns the operations of the index documents that belong to no group, by index path. */
 export function rootOperations(): ReadonlyMap<string, readonly Operation[]> {
+  const { none, json, jwks, discovery } = mediaTypeLists;
+  const issuer = 'getServiceAccountIssuerOpenID';
   return new Map([
     [
       '.well-known/openid-configuration',
-      [
-        document(
-          '/.well-known/openid-configuration/',
-          'getServiceAccountIssuerOpenIDConfiguration',
-          'string',
-          mediaTypeLists.none,
-          mediaTypeLists.json,
-        ),
-      ],
+      [document('/.well-known/openid-configuration/', `${issuer}Configuration`, 'string', json, none)],
     ],
-    [
-      'api',
-      [
-        document(
-          '/api/',
-          'getCoreAPIVersions',
-          `${meta}.APIVersions`,
-          mediaTypeLists.discovery,
-          mediaTypeLists.discovery,
-        ),
-      ],
-    ],
-    [
-      'apis',
-      [
-        document(
-          '/apis/',
-          'getAPIVersions',
-          `${meta}.APIGroupList`,
-          mediaTypeLists.discovery,
-          mediaTypeLists.discovery,
-        ),
-      ],
-    ],
+    ['api', [document('/api/', 'getCoreAPIVersions', `${meta}.APIVersions`, discovery)]],
+    ['apis', [document('/apis/', 'getAPIVersions', `${meta}.APIGroupList`, discovery)]],
     [
       'logs',
       [
-        document('/logs/', 'logFileListHandler', undefined, mediaTypeLists.none, mediaTypeLists.none),
-        document('/logs/{logpath}', 'logFileHandler', undefined, mediaTypeLists.none, mediaTypeLists.none),
+        document('/logs/', 'logFileListHandler', undefined, none),
+        document('/logs/{logpath}', 'logFileHandler', undefined, none),
       ],
     ],
-    [
-      'openid/v1/jwks',
-      [
-        document(
-          '/openid/v1/jwks/',
-          'getServiceAccountIssuerOpenIDKeyset',
-          'string',
-          mediaTypeLists.none,
-          mediaTypeLists.jwks,
-        ),
-      ],
-    ],
-    [
-      'version',
-      [
-        document(
-          '/version/',
-          'getCodeVersion',
-          'io.k8s.apimachinery.pkg.version.Info',
-          mediaTypeLists.json,
-          mediaTypeLists.json,
-        ),
-      ],
-    ],
+    ['openid/v1/jwks', [document('/openid/v1/jwks/', `${issuer}Keyset`, 'string', jwks, none)]],
+    ['version', [document('/version/', 'getCodeVersion', 'io.k8s.apimachinery.pkg.version.Info', json)]],
   ]);
 }
 
 /** Returns the operation GET /apis/GROUP/. */
 export function groupOperation(group: string): Operation {
-  return document(
-    `/apis/${group}/`,
-    `get${groupTitle(group)}APIGroup`,
-    `${meta}.APIGroup`,
-    mediaTypeLists.discovery,
-    mediaTypeLists.discovery,
-  );
+  return document(`/apis/${group}/`, `get${groupTitle(group)}APIGroup`, `${meta}.APIGroup`, mediaTypeLists.discovery);
 }
 
 /** Returns the operation that lists the resources of a group and version. */
@@ -113,7 +57,6 @@ export function resourcesOperation(group: string, version: string): Operation {
     `${groupVersionPath(group, version)}/`,
     `get${title}APIResources`,
     `${meta}.APIResourceList`,
-    mediaTypeLists.objects,
     mediaTypeLists.objects,
   );
 }

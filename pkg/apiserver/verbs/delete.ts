@@ -1,3 +1,4 @@
+import { deletionReturnsObject } from '../../api/deletion-response.ts';
 import { forbiddenRequest, resourceName } from '../contracts/api-error.ts';
 import type { ApiResponse } from '../responses/exchange.ts';
 import type { Target } from '../objects/target.ts';
@@ -8,28 +9,6 @@ import { metaText } from '../contracts/object-meta.ts';
 import { successStatus } from '../contracts/status.ts';
 import { allowsUnsafeDeletion, deleteUnreadable, objectReadError } from '../objects/unreadable-objects.ts';
 import { hidePlaceholder } from './placeholders.ts';
-
-/** Resources whose deletion returns the object even when it is gone; others return a Status. */
-const returnsObject: ReadonlySet<string> = new Set([
-  'pods',
-  'podtemplates',
-  'persistentvolumes',
-  'persistentvolumeclaims',
-  'resourcequotas',
-  'serviceaccounts',
-  'services',
-  'namespaces',
-  'csidrivers.storage.k8s.io',
-  'csinodes.storage.k8s.io',
-  'storageclasses.storage.k8s.io',
-  'volumeattachments.storage.k8s.io',
-  'volumeattributesclasses.storage.k8s.io',
-  'deviceclasses.resource.k8s.io',
-  'resourceclaims.resource.k8s.io',
-  'resourceclaimtemplates.resource.k8s.io',
-  'resourceslices.resource.k8s.io',
-  'devicetaintrules.resource.k8s.io',
-]);
 
 const systemPriorities: ReadonlySet<string> = new Set(['system-cluster-critical', 'system-node-critical']);
 
@@ -56,7 +35,9 @@ export async function remove(target: Target): Promise<ApiResponse> {
     throw objectReadError(target, err);
   });
   const status = !gone && options.orphanDependents === false ? 202 : 200;
-  if (gone && !returnsObject.has(served.qualified)) return deletedStatus(target, { uid: metaText(object, 'uid') });
+  // The OpenAPI document promises a Status for a Namespace, as upstream's does.
+  const returnsObject = deletionReturnsObject.has(served.qualified) || served.qualified === 'namespaces';
+  if (gone && !returnsObject) return deletedStatus(target, { uid: metaText(object, 'uid') });
   return { kind: 'object', status, object: toResponse(served, object), served, representation };
 }
 

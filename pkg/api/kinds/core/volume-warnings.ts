@@ -4,6 +4,7 @@ import { isWholeQuantity } from '../../quantity.ts';
 import { withoutTrailingSlashes } from '../../text.ts';
 import { searched } from '../../list-search.ts';
 
+/** In the order of upstream's warnings for pods. */
 const retired: Readonly<Record<string, string>> = {
   photonPersistentDisk: 'deprecated in v1.11, non-functional in v1.16+',
   gitRepo: 'deprecated in v1.11, and disabled by default in v1.33+',
@@ -16,22 +17,11 @@ const retired: Readonly<Record<string, string>> = {
   rbd: 'deprecated in v1.28, non-functional in v1.31+',
 };
 
-const retiredOrder = [
-  'photonPersistentDisk',
-  'gitRepo',
-  'scaleIO',
-  'flocker',
-  'storageos',
-  'quobyte',
-  'glusterfs',
-  'cephfs',
-  'rbd',
-] as const;
 const retiredOfVolumes = ['cephfs', 'photonPersistentDisk', 'scaleIO', 'storageos', 'glusterfs', 'rbd'] as const;
 
 /** Warns about removed drivers in a volume of a pod, or in a PersistentVolume. */
 export function retiredSourceWarnings(source: object, field: string, persistent: boolean): readonly string[] {
-  const order: readonly string[] = persistent ? retiredOfVolumes : retiredOrder;
+  const order: readonly string[] = persistent ? retiredOfVolumes : Object.keys(retired);
   return order.flatMap((name) =>
     name in source ? [`${field}.${name === 'storageos' ? 'storageOS' : name}: ${retired[name] ?? ''}`] : [],
   );
