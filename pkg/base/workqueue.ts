@@ -6,7 +6,7 @@ import { errorMessage } from './errors.ts';
 
 /** The result of a reconcile: done, or run again after a delay. */
 export interface ReconcileResult {
-  readonly requeueAfterMs?: number;
+  readonly requeueAfterMs?: number | undefined;
 }
 
 export type Reconcile = (key: string, signal: AbortSignal) => Promise<ReconcileResult | void>;

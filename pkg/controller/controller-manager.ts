@@ -3,7 +3,7 @@ import type { ApiClient, ClientDependencies } from '../client/api-client.ts';
 import { recordersOf } from '../client/event-recorder.ts';
 import { InformerSet } from '../client/informer-set.ts';
 import type { ControllerContext } from './contracts.ts';
-import { controllers, upstreamControllers, type ControllerEntry, type ControllerOptions } from './registry.ts';
+import { unimplementedControllers, type ControllerEntry, type ControllerOptions } from './registry.ts';
 
 export interface ControllerManagerConfig {
   /** Reads for all controllers. */
@@ -34,11 +34,7 @@ export async function runControllers(
     }
     services.push(made(contextFor(entry, config, informers, deps)));
   }
-  const present = new Set(controllers.map(({ name }) => name));
-  deps.logger.warn(
-    { controllers: upstreamControllers.filter((name) => !present.has(name)) },
-    'some upstream controllers are not implemented',
-  );
+  deps.logger.warn({ controllers: unimplementedControllers }, 'some upstream controllers are not implemented');
   deps.logger.info({ controllers: services.map(({ name }) => name) }, 'starting controllers');
   await runServices([informers, ...services], signal);
 }

@@ -53,7 +53,7 @@ export class ControllerLoop implements Runnable {
   async #reconcile(key: string, signal: AbortSignal): Promise<ReconcileResult | void> {
     try {
       return await (this.#context.steps?.wanted === true
-        ? this.#noted(key, signal)
+        ? this.#traced(key, signal)
         : this.#options.reconcile(key, signal));
     } catch (err) {
       if (!isNamespaceTerminating(err)) throw err;
@@ -61,7 +61,7 @@ export class ControllerLoop implements Runnable {
   }
 
   /** While a dashboard is connected, a reconcile that writes something is recorded as a step. */
-  #noted(key: string, signal: AbortSignal): Promise<ReconcileResult | void> {
+  #traced(key: string, signal: AbortSignal): Promise<ReconcileResult | void> {
     const { reconcile, name, waitFor } = this.#options;
     const { steps, clock } = this.#context;
     const [owners] = waitFor;

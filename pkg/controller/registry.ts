@@ -387,56 +387,10 @@ export const controllers: readonly ControllerEntry[] = [
   },
 ];
 
-/**
- * All controllers of Kubernetes 1.36. Those without an entry above are not implemented; the manager lists them in a
- * warning when it starts.
- */
-export const upstreamControllers: readonly string[] = [
-  'bootstrap-signer-controller',
-  'certificatesigningrequest-approving-controller',
-  'certificatesigningrequest-cleaner-controller',
-  'certificatesigningrequest-signing-controller',
-  'clusterrole-aggregation-controller',
-  'cronjob-controller',
-  'daemonset-controller',
-  'deployment-controller',
-  'device-taint-eviction-controller',
-  'disruption-controller',
-  'endpoints-controller',
-  'endpointslice-controller',
-  'endpointslice-mirroring-controller',
-  'ephemeral-volume-controller',
-  'garbage-collector-controller',
-  'horizontal-pod-autoscaler-controller',
-  'job-controller',
-  'legacy-serviceaccount-token-cleaner-controller',
-  'namespace-controller',
-  'node-ipam-controller',
-  'node-lifecycle-controller',
-  'persistentvolume-attach-detach-controller',
-  'persistentvolume-binder-controller',
-  'persistentvolume-expander-controller',
-  'persistentvolume-protection-controller',
-  'persistentvolumeclaim-protection-controller',
-  'pod-garbage-collector-controller',
-  'replicaset-controller',
-  'replicationcontroller-controller',
-  'resourceclaim-controller',
-  'resourcequota-controller',
-  'root-ca-certificate-publisher-controller',
+/** The controllers of Kubernetes 1.36 without an entry above. The manager lists them in a warning when it starts. */
+export const unimplementedControllers: readonly string[] = [
   'selinux-warning-controller',
-  'service-cidr-controller',
-  'serviceaccount-controller',
-  'serviceaccount-token-controller',
-  'statefulset-controller',
-  'storage-version-migrator-controller',
   'storageversion-garbage-collector-controller',
-  'taint-eviction-controller',
-  'token-cleaner-controller',
-  'ttl-after-finished-controller',
-  'ttl-controller',
-  'validatingadmissionpolicy-status-controller',
-  'volumeattributesclass-protection-controller',
 ];
 
 /** --controllers also accepts the names of controllers that need an alpha API or a cloud, and their aliases. */
@@ -460,7 +414,7 @@ export function selectControllers(
   words: readonly string[],
 ): readonly ControllerEntry[] {
   const known = new Set([
-    ...upstreamControllers,
+    ...unimplementedControllers,
     ...otherNames,
     ...entries.flatMap(({ name, alias = name }) => [name, alias]),
   ]);

@@ -1,5 +1,4 @@
 import type { JsonValue } from '../../base/json.ts';
-import type { Runnable } from '../../base/lifecycle.ts';
 import type { ReconcileResult } from '../../base/workqueue.ts';
 import { controllerOf, splitKey } from '../../api/meta/accessors.ts';
 import { isPodAvailable, isPodReady } from '../../api/pod.ts';
@@ -44,7 +43,7 @@ const requiredStatusFields = [
 ];
 
 /** Runs one pod on every eligible node and updates them node by node. */
-class DaemonSetController implements Runnable {
+class DaemonSetController {
   readonly name = 'daemonset-controller';
   readonly #context: ControllerContext;
   readonly #sets: Informer<DaemonSet>;
@@ -55,7 +54,7 @@ class DaemonSetController implements Runnable {
   readonly #events: EventRecorder;
   readonly #control: PodControl;
   readonly #status: StatusWriter<DaemonSet>;
-  readonly #loop: ControllerLoop;
+  readonly loop: ControllerLoop;
   readonly #failures = new FailedPods();
   constructor(context: ControllerContext) {
     this.#context = context;
@@ -68,23 +67,23 @@ class DaemonSetController implements Runnable {
     this.#nodes = context.informers.informer(nodes);
     this.#revisions = context.informers.informer(controllerRevisions, { indexes });
     this.#status = new StatusWriter(context, daemonSets, requiredStatusFields);
-    this.#loop = new ControllerLoop(context, {
+    this.loop = new ControllerLoop(context, {
       name: this.name,
       workers: 2,
       waitFor: [this.#sets, this.#pods, this.#nodes, this.#revisions],
       reconcile: (key, signal) => this.#reconcile(key, signal),
     });
     forgetDeleted(this.#sets, (key) => this.#forget(key));
-    enqueueChanges(this.#sets, this.#loop.queue, keyOf);
+    enqueueChanges(this.#sets, this.loop.queue, keyOf);
     // Look up by name, because a recreated set may use its predecessor's revision until that is deleted.
-    enqueueChanges(this.#revisions, this.#loop.queue, (revision) => {
+    enqueueChanges(this.#revisions, this.loop.queue, (revision) => {
       const owner = controllerOf(revision);
       return owner?.kind === 'DaemonSet' ? `${revision.metadata.namespace ?? ''}/${owner.name}` : undefined;
     });
     followPods({
       pods: this.#pods,
       owners: this.#sets,
-      queue: this.#loop.queue,
+      queue: this.loop.queue,
       expectations: this.#expectations,
       selectorOf: ({ spec }) => requirementsOfSelector(spec.selector) ?? [],
     });
@@ -95,12 +94,8 @@ class DaemonSetController implements Runnable {
         node.metadata.deletionTimestamp,
       ];
       if (previous !== undefined && sameTyped(visible(object), visible(previous))) return;
-      for (const set of this.#sets.list()) this.#loop.queue.add(keyOf(set));
+      for (const set of this.#sets.list()) this.loop.queue.add(keyOf(set));
     });
-  }
-
-  run(signal: AbortSignal): Promise<void> {
-    return this.#loop.run(signal);
   }
 
   async #reconcile(key: string, signal: AbortSignal): Promise<ReconcileResult | void> {
@@ -282,4 +277,4 @@ function nextAvailabilityMs({ set, pods: owned, nowMs }: DaemonView): number | u
     : undefined;
 }
 
-export const daemonSetController: ControllerFactory = (context) => new DaemonSetController(context);
+export const daemonSetController: ControllerFactory = (context) => new DaemonSetController(context).loop;

@@ -1,4 +1,3 @@
-import type { Runnable } from '../../base/lifecycle.ts';
 import type { ReconcileResult } from '../../base/workqueue.ts';
 import { controllerOf, splitKey } from '../../api/meta/accessors.ts';
 import { findCondition } from '../../api/meta/conditions.ts';
@@ -38,7 +37,7 @@ interface Sets {
 }
 
 /** Replaces a Deployment's pods with those of a new template by resizing its ReplicaSets. */
-class DeploymentController implements Runnable {
+class DeploymentController {
   readonly name = 'deployment-controller';
   readonly #context: ControllerContext;
   readonly #deployments: Informer<Deployment>;
@@ -46,7 +45,7 @@ class DeploymentController implements Runnable {
   readonly #pods: Informer<Pod>;
   readonly #writer: ReplicaSetWriter;
   readonly #status: StatusWriter<Deployment>;
-  readonly #loop: ControllerLoop;
+  readonly loop: ControllerLoop;
   constructor(context: ControllerContext) {
     this.#context = context;
     this.#deployments = context.informers.informer(deployments);
@@ -54,20 +53,16 @@ class DeploymentController implements Runnable {
     this.#pods = context.informers.informer(pods, { indexes: { [controllerIndex]: controllerIndexValues } });
     this.#writer = new ReplicaSetWriter(context.client, context.recorder(this.name));
     this.#status = new StatusWriter(context, deployments, ['terminatingReplicas']);
-    this.#loop = new ControllerLoop(context, {
+    this.loop = new ControllerLoop(context, {
       name: this.name,
       waitFor: [this.#deployments, this.#sets, this.#pods],
       reconcile: (key, signal) => this.#reconcile(key, signal),
     });
-    enqueueChanges(this.#deployments, this.#loop.queue, keyOf);
-    enqueueChanges(this.#sets, this.#loop.queue, (set) => this.#onSet(set));
+    enqueueChanges(this.#deployments, this.loop.queue, keyOf);
+    enqueueChanges(this.#sets, this.loop.queue, (set) => this.#onSet(set));
     this.#pods.onChange(({ kind, object }) => {
       if (kind === 'deleted') this.#onPodDeleted(object);
     });
-  }
-
-  run(signal: AbortSignal): Promise<void> {
-    return this.#loop.run(signal);
   }
 
   #onSet(set: ReplicaSet): string | undefined {
@@ -76,7 +71,7 @@ class DeploymentController implements Runnable {
     if (owner !== undefined) return undefined;
     for (const deployment of this.#deployments.list(set.metadata.namespace)) {
       const selector = requirementsOfSelector(deployment.spec.selector) ?? [];
-      if (selector.length > 0 && matchesLabels(selector, set.metadata.labels)) this.#loop.queue.add(keyOf(deployment));
+      if (selector.length > 0 && matchesLabels(selector, set.metadata.labels)) this.loop.queue.add(keyOf(deployment));
     }
     return undefined;
   }
@@ -87,7 +82,7 @@ class DeploymentController implements Runnable {
     const owner = set === undefined ? undefined : controllerOf(set);
     const key = `${pod.metadata.namespace ?? ''}/${owner?.name ?? ''}`;
     const deployment = this.#deployments.get(key);
-    if (deployment !== undefined && !isRolling(deployment)) this.#loop.queue.add(key);
+    if (deployment !== undefined && !isRolling(deployment)) this.loop.queue.add(key);
   }
 
   async #reconcile(key: string, signal: AbortSignal): Promise<ReconcileResult | void> {
@@ -351,4 +346,4 @@ function withProgress(deployment: Deployment, condition: ReturnType<typeof newCo
   };
 }
 
-export const deploymentController: ControllerFactory = (context) => new DeploymentController(context);
+export const deploymentController: ControllerFactory = (context) => new DeploymentController(context).loop;

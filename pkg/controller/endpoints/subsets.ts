@@ -2,6 +2,7 @@ import { canonicalJson } from '../../api/hash.ts';
 
 import { isPodReady } from '../../api/pod.ts';
 import { isHeadless } from '../../api/service-backends.ts';
+import { groupBy } from '../../base/collections/group-by.ts';
 import type { EndpointAddress, EndpointPort, EndpointSubset, Pod, Service } from '../../generated/types/core-v1.ts';
 import { addressesOfType, familiesOf, isEndpoint, serviceHostname, targetPort } from '../endpointslice/service-pods.ts';
 
@@ -41,11 +42,7 @@ export function endpointSubsets(
 }
 
 function groupByPorts(rows: readonly Row[]): readonly EndpointSubset[] {
-  const groups = new Map<string, Row[]>();
-  for (const row of rows) {
-    const key = canonicalJson(row.ports);
-    groups.set(key, [...(groups.get(key) ?? []), row]);
-  }
+  const groups = groupBy(rows, (row) => canonicalJson(row.ports));
   return [...groups]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([, group]) => {

@@ -1,4 +1,3 @@
-import type { Runnable } from '../../base/lifecycle.ts';
 import type { ReconcileResult } from '../../base/workqueue.ts';
 import { hasCode, isNamespaceTerminating } from '../../client/client-error.ts';
 import type { EventRecorder } from '../../client/event-recorder.ts';
@@ -23,7 +22,7 @@ const serviceIndex = 'service';
 const expectationCheckMs = 30_000;
 
 /** Keeps the EndpointSlices of every service with a selector in sync with the pods it selects. */
-class EndpointSliceController implements Runnable {
+class EndpointSliceController {
   readonly name = 'endpointslice-controller';
   readonly #context: ControllerContext;
   readonly #services: Informer<Service>;
@@ -33,7 +32,7 @@ class EndpointSliceController implements Runnable {
   readonly #expectations: Expectations;
   readonly #writes: OwnWrites;
   readonly #events: EventRecorder;
-  readonly #loop: ControllerLoop;
+  readonly loop: ControllerLoop;
   readonly #endpointsMax: number;
   readonly #hints: TopologyHints;
   readonly #triggers = new TriggerTimes();
@@ -50,28 +49,24 @@ class EndpointSliceController implements Runnable {
     this.#slices = context.informers.informer(endpointSlices, {
       indexes: { [serviceIndex]: (slice) => ownKey(slice) },
     });
-    this.#loop = new ControllerLoop(context, {
+    this.loop = new ControllerLoop(context, {
       name: this.name,
       waitFor: [this.#services, this.#pods, this.#nodes, this.#slices],
       reconcile: (key, signal) => this.#reconcile(key, signal),
     });
     forgetDeleted(this.#services, (key) => this.#forget(key));
-    enqueueChanges(this.#services, this.#loop.queue, keyOf);
-    enqueueServicesOfPods(this.#services, this.#pods, this.#loop.queue);
-    enqueueServicesOfNodes(this.#services, this.#nodes, this.#loop.queue);
+    enqueueChanges(this.#services, this.loop.queue, keyOf);
+    enqueueServicesOfPods(this.#services, this.#pods, this.loop.queue);
+    enqueueServicesOfNodes(this.#services, this.#nodes, this.loop.queue);
     this.#slices.onChange(({ kind, object, previous }) => {
       for (const key of ownKey(object)) {
         if (kind === 'added') this.#expectations.creationObserved(key);
         if (kind === 'deleted') this.#expectations.deletionObserved(key, object.metadata.uid);
-        this.#loop.queue.add(key);
+        this.loop.queue.add(key);
       }
       // If a slice's labels were changed, it no longer belongs to the service and must be replaced.
-      if (previous !== undefined) for (const key of ownKey(previous)) this.#loop.queue.add(key);
+      if (previous !== undefined) for (const key of ownKey(previous)) this.loop.queue.add(key);
     });
-  }
-
-  run(signal: AbortSignal): Promise<void> {
-    return this.#loop.run(signal);
   }
 
   async #reconcile(key: string, signal: AbortSignal): Promise<ReconcileResult | void> {
@@ -173,4 +168,4 @@ function ownKey(slice: EndpointSlice): readonly string[] {
 export const endpointSliceController =
   (endpointsMax: number): ControllerFactory =>
   (context) =>
-    new EndpointSliceController(context, endpointsMax);
+    new EndpointSliceController(context, endpointsMax).loop;

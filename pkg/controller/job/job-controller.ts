@@ -1,4 +1,3 @@
-import type { Runnable } from '../../base/lifecycle.ts';
 import type { ReconcileResult } from '../../base/workqueue.ts';
 import { controllerOf, splitKey } from '../../api/meta/accessors.ts';
 import { requirementsOfSelector } from '../../api/selectors/label-selector.ts';
@@ -33,7 +32,7 @@ const expectationCheckMs = 60_000;
 const generatedPrefixMax = 58;
 
 /** Runs pods to completion and counts each finished pod exactly once. */
-class JobController implements Runnable {
+class JobController {
   readonly name = 'job-controller';
   readonly #context: ControllerContext;
   readonly #jobs: Informer<Job>;
@@ -45,7 +44,7 @@ class JobController implements Runnable {
   readonly #streaks = new Map<string, FailureStreak>();
   readonly #events: EventRecorder;
   readonly #control: PodControl;
-  readonly #loop: ControllerLoop;
+  readonly loop: ControllerLoop;
   constructor(context: ControllerContext) {
     this.#context = context;
     this.#expectations = new Expectations(context.clock);
@@ -54,17 +53,17 @@ class JobController implements Runnable {
     this.#control = new PodControl(context.client, this.#events);
     this.#jobs = context.informers.informer(jobs);
     this.#pods = context.informers.informer(pods, { indexes: { [controllerIndex]: controllerIndexValues } });
-    this.#loop = new ControllerLoop(context, {
+    this.loop = new ControllerLoop(context, {
       name: this.name,
       waitFor: [this.#jobs, this.#pods],
       reconcile: (key, signal) => this.#reconcile(key, signal),
     });
     forgetDeleted(this.#jobs, (key) => this.#forget(key));
-    enqueueChanges(this.#jobs, this.#loop.queue, keyOf);
+    enqueueChanges(this.#jobs, this.loop.queue, keyOf);
     followPods({
       pods: this.#pods,
       owners: this.#jobs,
-      queue: this.#loop.queue,
+      queue: this.loop.queue,
       expectations: this.#expectations,
       selectorOf: ({ spec }) => requirementsOfSelector(spec.selector) ?? [],
     });
@@ -77,10 +76,6 @@ class JobController implements Runnable {
     });
   }
 
-  run(signal: AbortSignal): Promise<void> {
-    return this.#loop.run(signal);
-  }
-
   /**
    * Enqueues a pod that has the tracking finalizer but no existing job as controller, because the job was deleted or
    * the pod was orphaned. The finalizer would prevent its deletion. It is added again when a job adopts the pod.
@@ -88,7 +83,7 @@ class JobController implements Runnable {
   #enqueueOrphan(pod: Pod): void {
     const owner = controllerOf(pod);
     if (isTracked(pod) && (owner === undefined || owner.kind === 'Job') && ownerKey(this.#jobs, pod) === undefined)
-      this.#loop.queue.add(`${orphanPrefix}${keyOf(pod)}`);
+      this.loop.queue.add(`${orphanPrefix}${keyOf(pod)}`);
   }
 
   #forget(key: string): void {
@@ -298,4 +293,4 @@ function jobPod(job: Persisted<Job>, index: number | undefined, annotations: Job
   };
 }
 
-export const jobController: ControllerFactory = (context) => new JobController(context);
+export const jobController: ControllerFactory = (context) => new JobController(context).loop;

@@ -1,3 +1,4 @@
+import { groupBy } from '../../base/collections/group-by.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 import { readiness } from './node-health.ts';
 
@@ -42,8 +43,7 @@ export function isOutage(nodes: readonly Node[]): boolean {
 
 /** Returns the eviction rate of each zone, in nodes per second; 0 stops evictions. */
 export function evictionRates(nodes: readonly Node[], rates: EvictionRates): ReadonlyMap<string, number> {
-  const zones = new Map<string, Node[]>();
-  for (const node of nodes) zones.set(zoneKey(node), [...(zones.get(zoneKey(node)) ?? []), node]);
+  const zones = groupBy(nodes, zoneKey);
   const isOut = isOutage(nodes);
   return new Map(
     [...zones].map(([zone, members]) => {

@@ -1,5 +1,4 @@
 import { errorMessage } from '../../base/errors.ts';
-import type { Runnable } from '../../base/lifecycle.ts';
 import type { ReconcileResult } from '../../base/workqueue.ts';
 import { controllerOf, splitKey } from '../../api/meta/accessors.ts';
 import { isPodActive } from '../../api/pod.ts';
@@ -34,7 +33,7 @@ export interface ReplicaKind<T extends ApiObject> {
 }
 
 /** Maintains the desired number of pods for a ReplicaSet or ReplicationController. */
-export class ReplicaController<T extends ApiObject> implements Runnable {
+export class ReplicaController<T extends ApiObject> {
   readonly name: string;
   readonly #context: ControllerContext;
   readonly #kind: ReplicaKind<T>;
@@ -44,7 +43,7 @@ export class ReplicaController<T extends ApiObject> implements Runnable {
   readonly #control: PodControl;
   readonly #events: EventRecorder;
   readonly #status: StatusWriter<T>;
-  readonly #loop: ControllerLoop;
+  readonly loop: ControllerLoop;
   constructor(context: ControllerContext, kind: ReplicaKind<T>) {
     this.name = kind.name;
     this.#context = context;
@@ -55,24 +54,20 @@ export class ReplicaController<T extends ApiObject> implements Runnable {
     this.#owners = context.informers.informer(kind.resource, { indexes: { [controllerIndex]: controllerIndexValues } });
     this.#pods = context.informers.informer(pods, { indexes: { [controllerIndex]: controllerIndexValues } });
     this.#status = new StatusWriter(context, kind.resource, ['replicas', 'terminatingReplicas']);
-    this.#loop = new ControllerLoop(context, {
+    this.loop = new ControllerLoop(context, {
       name: kind.name,
       waitFor: [this.#owners, this.#pods],
       reconcile: (key, signal) => this.#reconcile(key, signal),
     });
     forgetDeleted(this.#owners, (key) => this.#expectations.forget(key));
-    enqueueChanges(this.#owners, this.#loop.queue, keyOf);
+    enqueueChanges(this.#owners, this.loop.queue, keyOf);
     followPods({
       pods: this.#pods,
       owners: this.#owners,
-      queue: this.#loop.queue,
+      queue: this.loop.queue,
       expectations: this.#expectations,
       selectorOf: (owner) => kind.view(owner).selector,
     });
-  }
-
-  run(signal: AbortSignal): Promise<void> {
-    return this.#loop.run(signal);
   }
 
   async #reconcile(key: string, signal: AbortSignal): Promise<ReconcileResult | void> {

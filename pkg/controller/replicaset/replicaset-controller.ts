@@ -11,4 +11,4 @@ export const replicaSetController: ControllerFactory = (context) =>
     view: context.features.enabled('DeploymentReplicaSetTerminatingReplicas')
       ? ofReplicaSet
       : (set) => ({ ...ofReplicaSet(set), reportsTerminating: false }),
-  });
+  }).loop;

@@ -9,4 +9,4 @@ export const replicationController: ControllerFactory = (context) =>
     component: 'replication-controller',
     resource: replicationControllers,
     view: ofReplicationController,
-  });
+  }).loop;

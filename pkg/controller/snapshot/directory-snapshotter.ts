@@ -8,13 +8,12 @@ import {
 } from '../../api/directory-copies.ts';
 import { quantityToInteger } from '../../api/quantity.ts';
 import { type Runnable, runServices } from '../../base/lifecycle.ts';
-import { ignoreCodes } from '../../client/client-error.ts';
 import type { EventRecorder } from '../../client/event-recorder.ts';
 import type { AnyInformer, Informer } from '../../client/informer.ts';
 import { nodes, persistentVolumes } from '../../client/resources.ts';
 import type { PersistentVolume } from '../../generated/types/core-v1.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
-import { ControllerLoop } from '../loop.ts';
+import { kindsLoop } from '../kinds-loop.ts';
 import { ServedInformers } from './served-informers.ts';
 import {
   beingDeleted,
@@ -203,25 +202,25 @@ class DirectorySnapshotter {
     }
   }
 
-  watch(addContent: (name: string) => void, addDirectory: (directory: string) => void): void {
+  watch(add: (kind: 'content' | 'directory', key: string) => void): void {
     const directoryOf = (content: VolumeSnapshotContent): string =>
       parseSnapshotHandle(content.status?.snapshotHandle ?? content.spec.source.snapshotHandle ?? '')?.directory ??
       `snapshot-${content.spec.volumeSnapshotRef.uid ?? ''}`;
     this.#contents.onChange(({ object, kind }) => {
       if (!isOurs(object)) return;
       const directory = directoryOf(object);
-      if (kind !== 'deleted') addContent(object.metadata.name);
-      else addDirectory(directory);
+      if (kind !== 'deleted') add('content', object.metadata.name);
+      else add('directory', directory);
     });
     this.#classes.onChange(({ object }) => {
       if (object.driver !== directoryProvisioner) return;
-      for (const content of this.#contents.list()) if (isOurs(content)) addContent(content.metadata.name);
+      for (const content of this.#contents.list()) if (isOurs(content)) add('content', content.metadata.name);
     });
     this.#requests.watch((directory) => {
       if (!isSnapshotDirectoryName(directory)) return;
       const owner = this.#contents.list().find((content) => isOurs(content) && directoryOf(content) === directory);
-      if (owner === undefined) addDirectory(directory);
-      else addContent(owner.metadata.name);
+      if (owner === undefined) add('directory', directory);
+      else add('content', owner.metadata.name);
     });
   }
 }
@@ -229,19 +228,14 @@ class DirectorySnapshotter {
 export const directorySnapshotterController: ControllerFactory = (context): Runnable => {
   const served = new ServedInformers(context);
   const snapshotter = new DirectorySnapshotter(context, served);
-  const loop = new ControllerLoop(context, {
+  const loop = kindsLoop(context, {
     name: 'folder-snapshotter-controller',
     waitFor: snapshotter.informers,
-    reconcile: async (key, signal) => {
-      const [kind, rest] = [key.slice(0, 2), key.slice(2)];
-      await (kind === 'c:' ? snapshotter.syncContent(rest, signal) : snapshotter.syncDirectory(rest, signal)).catch(
-        ignoreCodes('notFound'),
-      );
+    syncs: {
+      content: (name, signal) => snapshotter.syncContent(name, signal),
+      directory: (directory, signal) => snapshotter.syncDirectory(directory, signal),
     },
+    watch: (add) => snapshotter.watch(add),
   });
-  snapshotter.watch(
-    (name) => loop.queue.add(`c:${name}`),
-    (directory) => loop.queue.add(`f:${directory}`),
-  );
   return { name: loop.name, run: (signal) => runServices([served, loop], signal) };
 };

@@ -24,7 +24,7 @@ import {
   volumeGroupSnapshots,
 } from './group-types.ts';
 import { GroupWriter } from './group-writer.ts';
-import { kindsLoop } from './kinds-loop.ts';
+import { kindsLoop } from '../kinds-loop.ts';
 import type { OtherController } from './other-controller.ts';
 import { ServedInformers } from './served-informers.ts';
 import { restoredSnapshot } from './snapshot-deletion.ts';

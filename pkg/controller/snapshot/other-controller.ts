@@ -2,7 +2,7 @@ import type { AnyInformer, Informer } from '../../client/informer.ts';
 import { deployments, statefulSets } from '../../client/resources.ts';
 import type { Deployment, StatefulSet } from '../../generated/types/apps-v1.ts';
 import type { ControllerContext } from '../contracts.ts';
-import type { Sync } from './kinds-loop.ts';
+import type { Sync } from '../kinds-loop.ts';
 
 /** Upstream's image has this name in every registry. Some mirrors give it a prefix. */
 const controllerImage = /(^|[/-])snapshot-controller(:[^/]*|@[^/]*)?$/;

@@ -9,7 +9,7 @@ import type { PersistentVolume, PersistentVolumeClaim } from '../../generated/ty
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
 import { deletionSecret, snapshotSecretKeys } from './deletion-secret.ts';
 import { groupSnapshotService } from './group-controller.ts';
-import { kindsLoop } from './kinds-loop.ts';
+import { kindsLoop } from '../kinds-loop.ts';
 import { OtherController } from './other-controller.ts';
 import { ServedInformers } from './served-informers.ts';
 import { contentNameOf, restoredSnapshot, SnapshotDeletion } from './snapshot-deletion.ts';

@@ -1,4 +1,3 @@
-import type { Runnable } from '../../base/lifecycle.ts';
 import type { ReconcileResult } from '../../base/workqueue.ts';
 import { requirementsOfSelector } from '../../api/selectors/label-selector.ts';
 import { isPodAvailable, isPodReady } from '../../api/pod.ts';
@@ -27,7 +26,7 @@ const defaultHistoryLimit = 10;
 const expectationCheckMs = 60_000;
 
 /** Runs pods with stable names and volumes, which are created, updated and deleted in order. */
-class StatefulSetController implements Runnable {
+class StatefulSetController {
   readonly name = 'statefulset-controller';
   readonly #context: ControllerContext;
   readonly #sets: Informer<StatefulSet>;
@@ -37,7 +36,7 @@ class StatefulSetController implements Runnable {
   readonly #expectations: Expectations;
   readonly #control: StatefulPodControl;
   readonly #status: StatusWriter<StatefulSet>;
-  readonly #loop: ControllerLoop;
+  readonly loop: ControllerLoop;
   constructor(context: ControllerContext) {
     this.#context = context;
     this.#expectations = new Expectations(context.clock);
@@ -48,17 +47,17 @@ class StatefulSetController implements Runnable {
     this.#claims = context.informers.informer(persistentVolumeClaims);
     this.#control = new StatefulPodControl(context.client, this.#claims, context.recorder(this.name));
     this.#status = new StatusWriter(context, statefulSets, ['replicas', 'availableReplicas', 'collisionCount']);
-    this.#loop = new ControllerLoop(context, {
+    this.loop = new ControllerLoop(context, {
       name: this.name,
       waitFor: [this.#sets, this.#pods, this.#revisions, this.#claims],
       reconcile: (key, signal) => this.#reconcile(key, signal),
     });
     forgetDeleted(this.#sets, (key) => this.#expectations.forget(key));
-    enqueueChanges(this.#sets, this.#loop.queue, keyOf);
+    enqueueChanges(this.#sets, this.loop.queue, keyOf);
     followPods({
       pods: this.#pods,
       owners: this.#sets,
-      queue: this.#loop.queue,
+      queue: this.loop.queue,
       expectations: this.#expectations,
       selectorOf: ({ spec }) => requirementsOfSelector(spec.selector) ?? [],
     });
@@ -66,23 +65,19 @@ class StatefulSetController implements Runnable {
     this.#pods.onChange(({ kind, object }) => {
       if (kind !== 'deleted' || ownerKey(this.#sets, object) !== undefined) return;
       for (const set of this.#sets.list(object.metadata.namespace))
-        if (ordinalOf(set, object) !== undefined) this.#loop.queue.add(keyOf(set));
+        if (ordinalOf(set, object) !== undefined) this.loop.queue.add(keyOf(set));
     });
     this.#revisions.onChange(({ kind, object }) => {
       const owner = controllerOf(object);
       if (kind === 'deleted' && owner?.kind === 'StatefulSet')
-        this.#loop.queue.add(`${object.metadata.namespace ?? ''}/${owner.name}`);
+        this.loop.queue.add(`${object.metadata.namespace ?? ''}/${owner.name}`);
     });
     // A pod may be waiting for a claim, or for the deletion of one.
     this.#claims.onChange(({ kind, object }) => {
       if (kind !== 'deleted') return;
       for (const set of this.#sets.list(object.metadata.namespace))
-        if (isClaimOf(set, object)) this.#loop.queue.add(keyOf(set));
+        if (isClaimOf(set, object)) this.loop.queue.add(keyOf(set));
     });
-  }
-
-  run(signal: AbortSignal): Promise<void> {
-    return this.#loop.run(signal);
   }
 
   async #reconcile(key: string, signal: AbortSignal): Promise<ReconcileResult | void> {
@@ -225,4 +220,4 @@ class StatefulSetController implements Runnable {
   }
 }
 
-export const statefulSetController: ControllerFactory = (context) => new StatefulSetController(context);
+export const statefulSetController: ControllerFactory = (context) => new StatefulSetController(context).loop;

@@ -1,6 +1,5 @@
 import type { Features } from '../../api/features/features.ts';
 import { parseTime } from '../../api/meta/time.ts';
-import type { Runnable } from '../../base/lifecycle.ts';
 import type { ReconcileResult } from '../../base/workqueue.ts';
 import { readOrUndefined } from '../../client/client-error.ts';
 import { discoverResources } from '../../client/discovery.ts';
@@ -48,28 +47,24 @@ const recheckMs = 2_000;
  * Runs StorageVersionMigrations, one at a time for each resource. Each sync takes one step: it marks the migration as
  * running, records the current resource version, or rewrites the objects and ends the migration.
  */
-class StorageVersionMigrator implements Runnable {
+class StorageVersionMigrator {
   readonly name = 'storage-version-migrator-controller';
   readonly #context: ControllerContext;
   readonly #migrations: Informer<StorageVersionMigration>;
   readonly #ownWrites: OwnWrites;
-  readonly #loop: ControllerLoop;
+  readonly loop: ControllerLoop;
   constructor(context: ControllerContext) {
     this.#context = context;
     this.#ownWrites = new OwnWrites(context.clock);
     this.#migrations = context.informers.informer(migrationsIn(context.features), {
       indexes: { target: (migration) => [targetOf(migration)] },
     });
-    this.#loop = new ControllerLoop(context, {
+    this.loop = new ControllerLoop(context, {
       name: this.name,
       waitFor: [this.#migrations],
       reconcile: (target, signal) => this.#reconcile(target, signal),
     });
-    enqueueChanges(this.#migrations, this.#loop.queue, targetOf);
-  }
-
-  run(signal: AbortSignal): Promise<void> {
-    return this.#loop.run(signal);
+    enqueueChanges(this.#migrations, this.loop.queue, targetOf);
   }
 
   async #reconcile(target: string, signal: AbortSignal): Promise<ReconcileResult | void> {
@@ -158,4 +153,4 @@ class StorageVersionMigrator implements Runnable {
   }
 }
 
-export const storageVersionMigrator: ControllerFactory = (context) => new StorageVersionMigrator(context);
+export const storageVersionMigrator: ControllerFactory = (context) => new StorageVersionMigrator(context).loop;

@@ -10,7 +10,7 @@ import { tryAll, tryEach } from '../../client/try-each.ts';
 import type { Node, PersistentVolume, Pod } from '../../generated/types/core-v1.ts';
 import type { CSIDriver, VolumeAttachment } from '../../generated/types/storage-v1.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
-import { ControllerLoop } from '../loop.ts';
+import { kindsLoop } from '../kinds-loop.ts';
 import {
   allowsManyNodes,
   attachmentName,
@@ -208,9 +208,9 @@ class AttachDetach {
       );
   }
 
-  watch(queue: (uniqueName: string) => void, nodeQueue: (name: string) => void): void {
+  watch(add: (kind: 'volume' | 'node', key: string) => void): void {
     const volumeQueue = (volume: Persisted<PersistentVolume> | undefined): void => {
-      if (volume?.spec.csi !== undefined) queue(uniqueVolumeName(volume));
+      if (volume?.spec.csi !== undefined) add('volume', uniqueVolumeName(volume));
     };
     const attachmentQueue = ({ metadata, spec }: VolumeAttachment): void => {
       const source = this.#volumes.get(spec.source.persistentVolumeName ?? '');
@@ -236,12 +236,12 @@ class AttachDetach {
     this.#attachments.onChange(({ kind, object, previous }) => {
       this.#expected.delete(object.metadata.name);
       attachmentQueue(object);
-      nodeQueue(object.spec.nodeName);
+      add('node', object.spec.nodeName);
       if (kind !== 'deleted') this.#report(object, previous);
     });
     this.#nodes.onChange(({ object, previous, kind }) => {
       // An earlier leader may have stopped between deleting an attachment and updating the status.
-      if (kind === 'added' && (object.status.volumesAttached ?? []).length > 0) nodeQueue(object.metadata.name);
+      if (kind === 'added' && (object.status.volumesAttached ?? []).length > 0) add('node', object.metadata.name);
       if (
         kind !== 'deleted' &&
         sameJson(
@@ -279,27 +279,13 @@ function multiAttachError(
 
 export const attachDetachController: ControllerFactory = (context) => {
   const attachDetach = new AttachDetach(context);
-  const loop: ControllerLoop = new ControllerLoop(context, {
+  return kindsLoop(context, {
     name: 'persistentvolume-attach-detach-controller',
     waitFor: attachDetach.informers,
-    reconcile: async (key, signal) => {
-      const [kind, name] = [key.slice(0, 2), key.slice(2)];
-      try {
-        if (kind === 'n:') {
-          await attachDetach.syncNode(name, signal);
-          return undefined;
-        }
-        const nextMs = await attachDetach.syncVolume(name, signal);
-        return nextMs === undefined ? undefined : { requeueAfterMs: nextMs };
-      } catch (err) {
-        if (hasCode(err, 'notFound')) return undefined;
-        throw err;
-      }
+    syncs: {
+      volume: async (name, signal) => ({ requeueAfterMs: await attachDetach.syncVolume(name, signal) }),
+      node: (name, signal) => attachDetach.syncNode(name, signal),
     },
+    watch: (add) => attachDetach.watch(add),
   });
-  attachDetach.watch(
-    (name) => loop.queue.add(`v:${name}`),
-    (name) => loop.queue.add(`n:${name}`),
-  );
-  return loop;
 };

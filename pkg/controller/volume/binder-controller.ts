@@ -1,4 +1,3 @@
-import type { Runnable } from '../../base/lifecycle.ts';
 import { directoryProvisioner, provisionedBy } from '../../api/claim-directories.ts';
 import { defaultClass, storageClassMarkers } from '../../api/default-class.ts';
 import { isPodTerminal } from '../../api/pod.ts';
@@ -13,7 +12,7 @@ import {
   mismatch,
   selectedNodeAnnotation,
 } from '../../api/volumes.ts';
-import { hasCode, readOrUndefined } from '../../client/client-error.ts';
+import { readOrUndefined } from '../../client/client-error.ts';
 import type { EventRecorder } from '../../client/event-recorder.ts';
 import type { AnyInformer, Informer } from '../../client/informer.ts';
 import { keyOf } from '../../client/resource.ts';
@@ -21,7 +20,8 @@ import { persistentVolumeClaims, persistentVolumes, pods, storageClasses } from 
 import type { ObjectReference, PersistentVolume, PersistentVolumeClaim, Pod } from '../../generated/types/core-v1.ts';
 import type { StorageClass } from '../../generated/types/storage-v1.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
-import { ControllerLoop } from '../loop.ts';
+import { kindsLoop } from '../kinds-loop.ts';
+import type { ControllerLoop } from '../loop.ts';
 import { VolumeWriter } from './volume-writer.ts';
 
 const noProvisioner = 'kubernetes.io/no-provisioner';
@@ -58,7 +58,9 @@ class Binder {
   /**
    * Syncs one claim. Returns the milliseconds until the next attempt; undefined when only a change can make progress.
    */
-  async syncClaim(claim: PersistentVolumeClaim, signal: AbortSignal): Promise<number | undefined> {
+  async syncClaim(key: string, signal: AbortSignal): Promise<number | undefined> {
+    const claim = this.#claims.get(key);
+    if (claim === undefined) return undefined;
     if (claim.metadata.annotations?.[bindCompleted] !== undefined) return this.#checkBound(claim, signal);
     return (claim.spec.volumeName ?? '') === '' ? this.#findVolume(claim, signal) : this.#bindToNamed(claim, signal);
   }
@@ -214,7 +216,9 @@ class Binder {
     return this.#bind(claim, volume, signal);
   }
 
-  async syncVolume(volume: PersistentVolume, enqueueClaim: (key: string) => void, signal: AbortSignal): Promise<void> {
+  async syncVolume(name: string, enqueueClaim: (key: string) => void, signal: AbortSignal): Promise<void> {
+    const volume = this.#volumes.get(name);
+    if (volume === undefined) return;
     const { claimRef } = volume.spec;
     if (claimRef === undefined || (claimRef.uid ?? '') === '') {
       await this.#writer.setPhase(volume, 'Available', '', signal);
@@ -285,18 +289,18 @@ class Binder {
     await this.#writer.setPhase(volume, 'Failed', message, signal);
   }
 
-  watch(claimQueue: (key: string) => void, volumeQueue: (key: string) => void): void {
+  watch(add: (kind: 'claim' | 'volume', key: string) => void): void {
     this.#claims.onChange(({ object, kind }) => {
-      claimQueue(keyOf(object));
+      add('claim', keyOf(object));
       const volume = object.spec.volumeName ?? '';
-      if (volume !== '') volumeQueue(volume);
+      if (volume !== '') add('volume', volume);
       // A claim that is deleted before its volumeName was set may still be referenced by a volume.
       if (kind === 'deleted')
         for (const one of this.#volumes.list())
-          if (one.spec.claimRef?.uid === object.metadata.uid) volumeQueue(one.metadata.name);
+          if (one.spec.claimRef?.uid === object.metadata.uid) add('volume', one.metadata.name);
     });
     this.#volumes.onChange(({ object }) => {
-      volumeQueue(object.metadata.name);
+      add('volume', object.metadata.name);
       for (const claim of this.#claims.list()) {
         if (
           claim.spec.volumeName === object.metadata.name ||
@@ -304,51 +308,29 @@ class Binder {
             claim.status.phase !== 'Bound' &&
             classOf(claim) === classOf(object))
         )
-          claimQueue(keyOf(claim));
+          add('claim', keyOf(claim));
       }
     });
     this.#classes.onChange(({ object }) => {
       for (const claim of this.#claims.list())
         if (claim.status.phase === 'Pending' && (classOf(claim) === object.metadata.name || leavesClassOpen(claim)))
-          claimQueue(keyOf(claim));
+          add('claim', keyOf(claim));
     });
-  }
-
-  claim(key: string): PersistentVolumeClaim | undefined {
-    return this.#claims.get(key);
-  }
-  volume(key: string): PersistentVolume | undefined {
-    return this.#volumes.get(key);
   }
 }
 
 /** Syncs volumes and claims with a single worker, so that no volume is bound twice. */
-export const volumeBinderController: ControllerFactory = (context): Runnable => {
+export const volumeBinderController: ControllerFactory = (context) => {
   const binder = new Binder(context);
-  const loop: ControllerLoop = new ControllerLoop(context, {
+  const loop: ControllerLoop = kindsLoop(context, {
     name: 'persistentvolume-binder-controller',
     workers: 1,
     waitFor: binder.informers,
-    reconcile: async (key, signal) => {
-      const [kind, rest] = [key.slice(0, 2), key.slice(2)];
-      try {
-        if (kind === 'v:') {
-          const volume = binder.volume(rest);
-          if (volume !== undefined) await binder.syncVolume(volume, (claim) => loop.queue.add(`c:${claim}`), signal);
-          return undefined;
-        }
-        const claim = binder.claim(rest);
-        const nextAttemptMs = claim === undefined ? undefined : await binder.syncClaim(claim, signal);
-        return nextAttemptMs === undefined ? undefined : { requeueAfterMs: nextAttemptMs };
-      } catch (err) {
-        if (hasCode(err, 'notFound')) return undefined;
-        throw err;
-      }
+    syncs: {
+      volume: (name, signal) => binder.syncVolume(name, (claim) => loop.queue.add(`claim:${claim}`), signal),
+      claim: async (key, signal) => ({ requeueAfterMs: await binder.syncClaim(key, signal) }),
     },
+    watch: (add) => binder.watch(add),
   });
-  binder.watch(
-    (key) => loop.queue.add(`c:${key}`),
-    (key) => loop.queue.add(`v:${key}`),
-  );
   return loop;
 };

@@ -9,14 +9,14 @@ import { compareQuantities } from '../../api/quantity.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { bindCompleted, classOf, selectedNodeAnnotation } from '../../api/volumes.ts';
 import type { EventRecorder } from '../../client/event-recorder.ts';
-import { hasCode, ignoreCodes, readOrUndefined } from '../../client/client-error.ts';
+import { ignoreCodes, readOrUndefined } from '../../client/client-error.ts';
 import type { AnyInformer, Informer } from '../../client/informer.ts';
 import { keyOf, type Persisted } from '../../client/resource.ts';
 import { nodes, persistentVolumeClaims, persistentVolumes, storageClasses } from '../../client/resources.ts';
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../generated/types/core-v1.ts';
 import type { StorageClass } from '../../generated/types/storage-v1.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
-import { ControllerLoop } from '../loop.ts';
+import { kindsLoop } from '../kinds-loop.ts';
 import { DirectoryRequests, workOn } from './directory-requests.ts';
 import { cloneOf, dataSourceOf, type DirectorySource, DirectorySources } from './directory-sources.ts';
 import { unsupportedClaimReason, directoryVolume, volumeHostname } from './directory-volume.ts';
@@ -233,25 +233,25 @@ class DirectoryProvisioner {
       );
   }
 
-  watch(claimQueue: (key: string) => void, volumeQueue: (name: string) => void): void {
+  watch(add: (kind: 'claim' | 'volume', key: string) => void): void {
     this.#claims.onChange(({ object, kind }) => {
-      if (kind === 'deleted') volumeQueue(directoryVolumeName(object));
-      else claimQueue(keyOf(object));
+      if (kind === 'deleted') add('volume', directoryVolumeName(object));
+      else add('claim', keyOf(object));
       const cloned = cloneOf(object);
-      if (cloned !== undefined) claimQueue(cloned);
+      if (cloned !== undefined) add('claim', cloned);
     });
     this.#volumes.onChange(({ object }) => {
-      if (isDirectoryVolume(object)) volumeQueue(object.metadata.name);
+      if (isDirectoryVolume(object)) add('volume', object.metadata.name);
     });
     this.#requests.watch((directory) => {
       if (!isDirectoryVolumeName(directory)) return;
-      volumeQueue(directory);
-      for (const claim of this.#claims.list()) if (directoryVolumeName(claim) === directory) claimQueue(keyOf(claim));
+      add('volume', directory);
+      for (const claim of this.#claims.list()) if (directoryVolumeName(claim) === directory) add('claim', keyOf(claim));
     });
     this.#nodes.onChange(({ kind }) => {
       // Requeue volumes that wait for the removal of a directory on the deleted node.
       if (kind === 'deleted')
-        for (const volume of this.#volumes.list()) if (isDirectoryVolume(volume)) volumeQueue(volume.metadata.name);
+        for (const volume of this.#volumes.list()) if (isDirectoryVolume(volume)) add('volume', volume.metadata.name);
     });
   }
 }
@@ -261,21 +261,13 @@ export const directoryProvisionerController =
   (sources: readonly DirectorySource[]): ControllerFactory =>
   (context) => {
     const provisioner = new DirectoryProvisioner(context, sources);
-    const loop: ControllerLoop = new ControllerLoop(context, {
+    return kindsLoop(context, {
       name: 'folder-provisioner-controller',
       waitFor: provisioner.informers,
-      reconcile: async (key, signal) => {
-        const [kind, rest] = [key.slice(0, 2), key.slice(2)];
-        try {
-          await (kind === 'v:' ? provisioner.syncVolume(rest, signal) : provisioner.syncClaim(rest, signal));
-        } catch (err) {
-          if (!hasCode(err, 'notFound')) throw err;
-        }
+      syncs: {
+        claim: (key, signal) => provisioner.syncClaim(key, signal),
+        volume: (name, signal) => provisioner.syncVolume(name, signal),
       },
+      watch: (add) => provisioner.watch(add),
     });
-    provisioner.watch(
-      (key) => loop.queue.add(`c:${key}`),
-      (name) => loop.queue.add(`v:${name}`),
-    );
-    return loop;
   };

@@ -4,7 +4,7 @@ import { isMirrorPod, isPodActive, isPodScheduled, podCondition } from '../../ap
 import type { ApiObject } from '../../client/resource.ts';
 import type { Snapshot } from '../../embedded/core-types.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
-import { groupBy } from './group.ts';
+import { groupBy } from '../../base/collections/group-by.ts';
 import type { WaitingPod, Workload } from './outcome.ts';
 
 /** A read-only view of the objects in a snapshot. */

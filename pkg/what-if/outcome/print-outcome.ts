@@ -1,6 +1,6 @@
 import { describeLayout, alignColumns } from '../../kubectl/output/align-columns.ts';
 import { groupByWorkload } from './cluster-view.ts';
-import { groupBy } from './group.ts';
+import { groupBy } from '../../base/collections/group-by.ts';
 import { abbreviate } from './notes.ts';
 import type { BlockedPod, Outcome, ServiceOutcome, UpgradedNode, WaitingPod, Workload } from './outcome.ts';
 
