@@ -45,7 +45,7 @@ import { virtualResources } from './reviews/virtual-resources.ts';
 import type { ServerContext } from './request/server-context.ts';
 import { AddressAllocator } from './services/address-allocator.ts';
 import { parseServiceRanges } from './services/service-range.ts';
-import { allocationMetrics } from './services/allocation-metrics.ts';
+import { AllocationMetrics } from './services/allocation-metrics.ts';
 import { PortAllocator } from './services/port-allocator.ts';
 import { AllocationRepair } from './services/repair.ts';
 import { podCertificateRequestHooks, withCertificateRules } from './certificates/certificate-rules.ts';
@@ -182,7 +182,8 @@ export async function buildApiServer(config: ApiServerConfig, deps: ApiServerDep
     { authentication, authorizer: authorization.authorizer },
     parts,
   );
-  const allocations = allocationMetrics(deps.registry);
+  const allocations = new AllocationMetrics();
+  deps.registry.register(...Object.values(allocations));
   const addresses = new AddressAllocator(parseServiceRanges(config.serviceRanges), storage, {
     clock,
     random,

@@ -1,3 +1,4 @@
+import { groupBy } from '../base/collections/group-by.ts';
 import { CheckError } from './check-options.ts';
 import { buildPlans, causeOf, type Plan, selectPlans } from './plans.ts';
 import {
@@ -175,9 +176,7 @@ export class FaultCheck {
       }),
     );
     this.#results.plansPerMinute = Math.round((plans.length * 60_000) / (performance.now() - startMs));
-    const groups = new Map<string, (readonly [Plan, RunResult])[]>();
-    for (const entry of results.flat())
-      groups.set(signatureOf(entry[1]), [...(groups.get(signatureOf(entry[1])) ?? []), entry]);
+    const groups = groupBy(results.flat(), ([, result]) => signatureOf(result));
     return [...groups.values()];
   }
 

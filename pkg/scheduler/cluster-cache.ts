@@ -1,4 +1,5 @@
 import { defaultFeatures, type Features } from '../api/features/features.ts';
+import { groupBy } from '../base/collections/group-by.ts';
 import { sameJson } from '../base/same-json.ts';
 import { isPodTerminal } from '../api/pod.ts';
 import { keyOf } from '../client/resource.ts';
@@ -192,13 +193,7 @@ export class ClusterCache {
 
   /** Orders nodes by name within a zone, alternating between zones. */
   #reorder(): void {
-    const zones = new Map<string, string[]>();
-    for (const name of [...this.#nodes.keys()].sort()) {
-      const zone = zoneOf(this.#nodes.get(name) as Node);
-      const column = zones.get(zone);
-      if (column === undefined) zones.set(zone, [name]);
-      else column.push(name);
-    }
+    const zones = groupBy([...this.#nodes.keys()].sort(), (name) => zoneOf(this.#nodes.get(name) as Node));
     const columns = [...zones.values()];
     const names = Array.from({ length: Math.max(0, ...columns.map(({ length }) => length)) }, (_, row) =>
       columns.flatMap((column) => column[row] ?? []),

@@ -1,5 +1,5 @@
-import type { Outgoing, OutgoingRequest, Sender, Upgraded } from '../apiserver/contracts/outgoing.ts';
-import { functionOutgoing } from '../apiserver/outgoing/function-outgoing.ts';
+import type { Outgoing, OutgoingRequest, Upgraded } from '../apiserver/contracts/outgoing.ts';
+import { functionOutgoing, splitOutgoing } from '../apiserver/outgoing/function-outgoing.ts';
 import { cidrContains, parseCidr } from '../api/addresses.ts';
 import type { Clock } from '../base/clock.ts';
 import type { Runnable } from '../base/lifecycle.ts';
@@ -81,18 +81,7 @@ export class SimulatedCluster {
         return { status: 501, body: 'streaming connections are not supported by this control plane' };
       return this.#join(request, nodes);
     });
-    const choose = (sender: Sender): Sender => ({
-      send: (request) => (isSimulated(request) ? inside : sender).send(request),
-      upgrade: (request) => (isSimulated(request) ? inside : sender).upgrade(request),
-    });
-    return {
-      ...choose(outside),
-      keepAlive: (perServerMax) => {
-        const record = outside.keepAlive(perServerMax);
-        return { ...choose(record), close: () => record.close() };
-      },
-      lookup: (host) => outside.lookup(host),
-    };
+    return splitOutgoing(isSimulated, inside, outside);
   }
 
   /** Serves a request to the proxy subresource of a pod or Service. */

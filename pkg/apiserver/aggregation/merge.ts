@@ -1,4 +1,5 @@
 import { at } from '../../api/behavior.ts';
+import { groupBy } from '../../base/collections/group-by.ts';
 import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { compareVersions } from '../../api/compare-versions.ts';
 
@@ -19,8 +20,7 @@ function ordered(versions: readonly RemoteVersion[]): readonly RemoteVersion[] {
 }
 
 function byGroup(remote: readonly RemoteVersion[]): readonly (readonly [string, readonly RemoteVersion[]])[] {
-  const groups = new Map<string, RemoteVersion[]>();
-  for (const one of remote) groups.set(one.group, [...(groups.get(one.group) ?? []), one]);
+  const groups = groupBy(remote, ({ group }) => group);
   return [...groups].map(([group, versions]) => [group, ordered(versions)]);
 }
 

@@ -1,3 +1,4 @@
+import { groupBy } from '../../base/collections/group-by.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { sha512Hex } from '../../base/digest.ts';
 import type { CustomDocument } from '../../api/openapi/documents.ts';
@@ -17,12 +18,7 @@ function hashOf(served: ServedResource): string {
 }
 
 function byPath(resources: readonly ServedResource[]): ReadonlyMap<string, readonly ServedResource[]> {
-  const found = new Map<string, ServedResource[]>();
-  for (const served of resources) {
-    const path = `apis/${served.apiVersion}`;
-    found.set(path, [...(found.get(path) ?? []), served]);
-  }
-  return found;
+  return groupBy(resources, (served) => `apis/${served.apiVersion}`);
 }
 
 /** Returns the hash of every OpenAPI v3 document with custom kinds, by path. */

@@ -54,7 +54,7 @@ const assumedMs = 3;
  *                      \\--queue full, timeout, client disconnected--> rejected
  */
 export class QueueSet {
-  readonly #options: QueueSetOptions;
+  readonly options: QueueSetOptions;
   readonly #clock: Clock;
   readonly queues: readonly Queue[];
   /** The queues with requests that wait or run. */
@@ -70,7 +70,7 @@ export class QueueSet {
   #executing = 0;
   #waiting = 0;
   constructor(options: QueueSetOptions, limit: number, clock: Clock) {
-    this.#options = options;
+    this.options = options;
     this.#clock = clock;
     this.#limit = limit;
     this.#syncedMs = clock.monotonicMs();
@@ -96,9 +96,6 @@ export class QueueSet {
   get limit(): number {
     return this.#limit;
   }
-  get options(): QueueSetOptions {
-    return this.#options;
-  }
 
   /**
    * Changes the number of seats. More seats may start waiting requests at once; fewer take effect as requests finish.
@@ -122,7 +119,7 @@ export class QueueSet {
       return Promise.resolve(this.#fits(work.seats) ? this.#begin(work.seats, undefined) : 'concurrency-limit');
     }
     const queue = this.#pick(work.shard);
-    if (this.#seatsInUse >= this.#limit && queue.waiting.length >= this.#options.lengthMax)
+    if (this.#seatsInUse >= this.#limit && queue.waiting.length >= this.options.lengthMax)
       return Promise.resolve('queue-full');
     if (queue.waiting.length === 0 && queue.executing === 0) queue.nextR = this.#currentR;
     this.#busy.add(queue);
@@ -145,7 +142,7 @@ export class QueueSet {
         decide,
       };
       const gone = (): void => this.#leave(waiting, 'cancelled');
-      const timer = this.#clock.after(this.#options.waitMsMax, () => this.#leave(waiting, 'time-out'));
+      const timer = this.#clock.after(this.options.waitMsMax, () => this.#leave(waiting, 'time-out'));
       signal.addEventListener('abort', gone, { once: true });
       queue.waiting.push(waiting);
       this.#waiting++;

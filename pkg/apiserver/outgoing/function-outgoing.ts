@@ -85,3 +85,23 @@ async function* readUntil(signal: AbortSignal, body: AsyncIterable<Buffer>, done
     void pieces.return?.();
   }
 }
+
+/** Sends the requests that `isInside` selects to `inside`, and all others to `outside`. */
+export function splitOutgoing(
+  isInside: (request: OutgoingRequest) => boolean,
+  inside: Sender,
+  outside: Outgoing,
+): Outgoing {
+  const split = (sender: Sender): Sender => ({
+    send: (request) => (isInside(request) ? inside : sender).send(request),
+    upgrade: (request) => (isInside(request) ? inside : sender).upgrade(request),
+  });
+  return {
+    ...split(outside),
+    keepAlive: (perServerMax) => {
+      const pool = outside.keepAlive(perServerMax);
+      return { ...split(pool), close: () => pool.close() };
+    },
+    lookup: (host) => outside.lookup(host),
+  };
+}

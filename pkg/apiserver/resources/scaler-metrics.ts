@@ -13,58 +13,40 @@ import { jsonText } from '../../base/json-text.ts';
 /** Fields of the flat form and their place in the nested one: [flat, outer, inner]. */
 type Names = readonly (readonly [flat: string, outer: string, inner?: string])[];
 
-const utilized = (prefix: string, outer: string): Names => [
-  ['name', 'name'],
-  ['container', 'container'],
-  [`${prefix}AverageUtilization`, outer, 'averageUtilization'],
-  [`${prefix}AverageValue`, outer, 'averageValue'],
-];
+/** Returns the names by metric type. The targets of a spec and the current values of a status have the same form. */
+function namesOf(side: 'target' | 'current'): Readonly<Record<string, Names>> {
+  const utilized: Names = [
+    ['name', 'name'],
+    ['container', 'container'],
+    [`${side}AverageUtilization`, side, 'averageUtilization'],
+    [`${side}AverageValue`, side, 'averageValue'],
+  ];
+  return {
+    resource: utilized,
+    containerResource: utilized,
+    pods: [
+      ['metricName', 'metric', 'name'],
+      ['selector', 'metric', 'selector'],
+      [`${side}AverageValue`, side, 'averageValue'],
+    ],
+    object: [
+      ['target', 'describedObject'],
+      ['metricName', 'metric', 'name'],
+      ['selector', 'metric', 'selector'],
+      [`${side}Value`, side, 'value'],
+      ['averageValue', side, 'averageValue'],
+    ],
+    external: [
+      ['metricName', 'metric', 'name'],
+      ['metricSelector', 'metric', 'selector'],
+      [`${side}Value`, side, 'value'],
+      [`${side}AverageValue`, side, 'averageValue'],
+    ],
+  };
+}
 
-const targets: Readonly<Record<string, Names>> = {
-  resource: utilized('target', 'target'),
-  containerResource: utilized('target', 'target'),
-  pods: [
-    ['metricName', 'metric', 'name'],
-    ['selector', 'metric', 'selector'],
-    ['targetAverageValue', 'target', 'averageValue'],
-  ],
-  object: [
-    ['target', 'describedObject'],
-    ['metricName', 'metric', 'name'],
-    ['selector', 'metric', 'selector'],
-    ['targetValue', 'target', 'value'],
-    ['averageValue', 'target', 'averageValue'],
-  ],
-  external: [
-    ['metricName', 'metric', 'name'],
-    ['metricSelector', 'metric', 'selector'],
-    ['targetValue', 'target', 'value'],
-    ['targetAverageValue', 'target', 'averageValue'],
-  ],
-};
-
-const currents: Readonly<Record<string, Names>> = {
-  resource: utilized('current', 'current'),
-  containerResource: utilized('current', 'current'),
-  pods: [
-    ['metricName', 'metric', 'name'],
-    ['selector', 'metric', 'selector'],
-    ['currentAverageValue', 'current', 'averageValue'],
-  ],
-  object: [
-    ['target', 'describedObject'],
-    ['metricName', 'metric', 'name'],
-    ['selector', 'metric', 'selector'],
-    ['currentValue', 'current', 'value'],
-    ['averageValue', 'current', 'averageValue'],
-  ],
-  external: [
-    ['metricName', 'metric', 'name'],
-    ['metricSelector', 'metric', 'selector'],
-    ['currentValue', 'current', 'value'],
-    ['currentAverageValue', 'current', 'averageValue'],
-  ],
-};
+const targets = namesOf('target');
+const currents = namesOf('current');
 
 /** Quantities that the flat form always contains, as zero when unset. */
 const zero = '0';

@@ -11,7 +11,7 @@ import { metaText } from '../contracts/object-meta.ts';
 import { storageResource } from '../contracts/stored-resources.ts';
 import { StorageError, type Storage, type StorageResource } from '../storage/storage.ts';
 import type { ServiceRange } from './service-range.ts';
-import { noMetrics, type AllocationMetrics } from './allocation-metrics.ts';
+import { AllocationMetrics } from './allocation-metrics.ts';
 import { ServiceNetworks } from './service-networks.ts';
 
 export type AllocationErrorCode = 'taken' | 'outside' | 'full';
@@ -50,7 +50,7 @@ export class AddressAllocator {
     this.networks = new ServiceNetworks(ranges, storage);
     this.#storage = storage;
     this.#deps = deps;
-    this.#metrics = deps.metrics ?? noMetrics;
+    this.#metrics = deps.metrics ?? new AllocationMetrics();
   }
 
   /** Allocates a given address. Throws `taken` and `outside`. A dry run only checks that the address is in a range. */
@@ -68,10 +68,10 @@ export class AddressAllocator {
     }
     if (dryRun) return name;
     if (!(await this.#create(family, name, service))) {
-      this.#metrics.addressFailed(range.text, 'static');
+      this.#metrics.addressesFailed.add([range.text, 'static']);
       throw new AllocationError('taken', 'provided IP is already allocated');
     }
-    this.#metrics.addressTaken(range.text, 'static');
+    this.#metrics.addressesTaken.add([range.text, 'static']);
     return name;
   }
 
@@ -85,12 +85,12 @@ export class AddressAllocator {
       let tries = 0;
       for (const address of range.candidates(this.#deps.random)) {
         if (await this.#create(family, address, service)) {
-          this.#metrics.addressTaken(range.text, 'dynamic');
+          this.#metrics.addressesTaken.add([range.text, 'dynamic']);
           return address;
         }
         if (++tries >= triesMax) break;
       }
-      this.#metrics.addressFailed(range.text, 'dynamic');
+      this.#metrics.addressesFailed.add([range.text, 'dynamic']);
     }
     throw new AllocationError('full', 'range is full');
   }

@@ -64,13 +64,14 @@ export class AddressRepair {
         clock.nowMs() - created < graceMs
       )
         continue;
-      metrics.addressRepaired('leak');
+      metrics.addressProblems.add(['leak']);
       await allocator.release(key.name, parent);
     }
     for (const range of await allocator.networks.all()) {
       const taken = [...records.keys()].filter((address) => range.contains(address)).length;
       const free = range.size - BigInt(taken);
-      metrics.addressCounts(range.text, taken, Number(free < 0n ? 0n : free));
+      metrics.addressesAllocated.set([range.text], taken);
+      metrics.addressesAvailable.set([range.text], Number(free < 0n ? 0n : free));
     }
   }
 
@@ -117,7 +118,7 @@ export class AddressRepair {
     }
     if (isFor(record.object, name)) {
       if (hasLabels(record.object, addressLabels(family))) return;
-      this.#parts.metrics.addressRepaired('repair');
+      this.#parts.metrics.addressProblems.add(['repair']);
       await allocator.replace(family, address, name);
       return;
     }
@@ -147,7 +148,7 @@ export class AddressRepair {
   }
 
   async #report(service: JsonObject, kind: AddressProblem, problem: RepairProblem): Promise<void> {
-    this.#parts.metrics.addressRepaired(kind);
+    this.#parts.metrics.addressProblems.add([kind]);
     await this.#parts.events.warn(component, service, problem);
   }
 }

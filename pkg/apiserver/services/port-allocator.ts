@@ -2,7 +2,7 @@ import { randomInt, type Random } from '../../base/random.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { Storage, StorageResource } from '../storage/storage.ts';
 import { AllocationError } from './address-allocator.ts';
-import { noMetrics, type AllocationMetrics } from './allocation-metrics.ts';
+import { AllocationMetrics } from './allocation-metrics.ts';
 
 /**
  * The node port allocation map, stored at upstream's key and in its format, so that both servers can share one etcd.
@@ -31,7 +31,7 @@ export class PortAllocator {
   readonly #storage: Storage;
   readonly #random: Random;
   readonly #metrics: AllocationMetrics;
-  constructor(range: PortRange, storage: Storage, random: Random, metrics: AllocationMetrics = noMetrics) {
+  constructor(range: PortRange, storage: Storage, random: Random, metrics = new AllocationMetrics()) {
     this.range = range;
     this.#storage = storage;
     this.#random = random;
@@ -46,10 +46,10 @@ export class PortAllocator {
     const scope = wanted.length > 0 ? 'static' : 'dynamic';
     try {
       const chosen = await this.#take(wanted, count, dryRun);
-      if (!dryRun && wanted.length + count > 0) this.#metrics.portTaken(scope);
+      if (!dryRun && wanted.length + count > 0) this.#metrics.portsTaken.add([scope]);
       return chosen;
     } catch (err) {
-      if (!dryRun && err instanceof AllocationError) this.#metrics.portFailed(scope);
+      if (!dryRun && err instanceof AllocationError) this.#metrics.portsFailed.add([scope]);
       throw err;
     }
   }

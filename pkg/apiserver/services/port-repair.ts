@@ -54,15 +54,16 @@ export class PortRepair {
     const leaks = new Map(
       [...recorded].filter((port) => !inUse.has(port)).map((port) => [port, (this.#leaks.get(port) ?? 0) + 1]),
     );
-    for (const count of leaks.values()) if (count >= leakChecks) metrics.portRepaired('leak');
+    for (const count of leaks.values()) if (count >= leakChecks) metrics.portProblems.add(['leak']);
     await ports.replace(inUse, (port) => (leaks.get(port) ?? 0) < leakChecks);
     this.#leaks = new Map([...leaks].filter(([, count]) => count < leakChecks));
     const taken = (await ports.taken()).size;
-    metrics.portCounts(taken, last - first + 1 - taken);
+    metrics.portsAllocated.set([], taken);
+    metrics.portsAvailable.set([], last - first + 1 - taken);
   }
 
   async #report(service: JsonObject, kind: PortProblem, reason: string, note: string): Promise<void> {
-    this.#parts.metrics.portRepaired(kind);
+    this.#parts.metrics.portProblems.add([kind]);
     await this.#parts.events.warn(component, service, { reason, action: 'PortAllocation', note });
   }
 }

@@ -8,7 +8,7 @@ import { storageResource } from '../contracts/stored-resources.ts';
 import type { Storage } from '../storage/storage.ts';
 import type { AddressAllocator } from './address-allocator.ts';
 import { AddressRepair } from './address-repair.ts';
-import { noMetrics, type AllocationMetrics } from './allocation-metrics.ts';
+import { AllocationMetrics } from './allocation-metrics.ts';
 import type { PortAllocator } from './port-allocator.ts';
 import { PortRepair } from './port-repair.ts';
 import { RepairEvents } from './repair-events.ts';
@@ -35,7 +35,7 @@ export class AllocationRepair implements Runnable {
   readonly #ports: PortRepair;
   constructor(parts: AllocationRepairParts) {
     this.#parts = parts;
-    this.#metrics = parts.metrics ?? noMetrics;
+    this.#metrics = parts.metrics ?? new AllocationMetrics();
     const shared = { ...parts, metrics: this.#metrics, events: new RepairEvents(parts) };
     this.#addresses = new AddressRepair(shared);
     this.#ports = new PortRepair(shared);
@@ -48,7 +48,7 @@ export class AllocationRepair implements Runnable {
         await this.pass();
       } catch (err) {
         waitMs = retryMs;
-        this.#metrics.repairFailed();
+        this.#metrics.repairsFailed.add();
         this.#parts.logger.warn({ cause: errorMessage(err) }, 'checking service allocations failed; will retry');
       }
       await sleep(this.#parts.clock, waitMs, { signal }).catch(() => undefined);

@@ -1,5 +1,5 @@
-import type { Outgoing, Sender } from '../../apiserver/contracts/outgoing.ts';
-import { functionOutgoing } from '../../apiserver/outgoing/function-outgoing.ts';
+import type { Outgoing } from '../../apiserver/contracts/outgoing.ts';
+import { functionOutgoing, splitOutgoing } from '../../apiserver/outgoing/function-outgoing.ts';
 import { acceptCommand } from '../simulated-streams.ts';
 import type { FakeExec } from './fake-exec.ts';
 import { isFakeAddress } from './fake-node.ts';
@@ -23,16 +23,5 @@ export function fakeNodeOutgoing(network: Outgoing, exec: FakeExec): Outgoing {
       return rule.exitCode ?? 0;
     });
   });
-  const route = (sender: Sender): Sender => ({
-    send: (request) => (isFakeAddress(request.host) ? kubelet : sender).send(request),
-    upgrade: (request) => (isFakeAddress(request.host) ? kubelet : sender).upgrade(request),
-  });
-  return {
-    ...route(network),
-    keepAlive: (perServerMax) => {
-      const pool = network.keepAlive(perServerMax);
-      return { ...route(pool), close: () => pool.close() };
-    },
-    lookup: (host) => network.lookup(host),
-  };
+  return splitOutgoing(({ host }) => isFakeAddress(host), kubelet, network);
 }

@@ -36,7 +36,7 @@ export interface StoreState {
  */
 export class Store {
   readonly #index = new KeyIndex();
-  readonly #log = new RevisionLog();
+  readonly log = new RevisionLog();
   #values = new ValueArena();
   readonly #onCommit: CommitListener;
   /** Since the start, for metrics. */
@@ -73,7 +73,7 @@ export class Store {
   }
   /** The number of all stored versions. */
   get storedCount(): number {
-    return this.#log.storedCount;
+    return this.log.storedCount;
   }
   /** Bytes of all stored keys and values, including past versions. */
   get bytes(): number {
@@ -81,7 +81,7 @@ export class Store {
   }
   /** The estimated size of a snapshot. */
   get databaseBytes(): number {
-    const records = this.#bytes + Math.max(this.#log.length, this.#index.size) * recordOverheadBytes;
+    const records = this.#bytes + Math.max(this.log.length, this.#index.size) * recordOverheadBytes;
     return emptyDatabaseBytes + Math.ceil(records / pageFill / pageBytes) * pageBytes;
   }
   /**
@@ -92,9 +92,6 @@ export class Store {
     const keyBytes = this.#bytes - this.#values.liveBytes;
     const entryBytes = this.storedCount * heapBytesOf.version + this.keyCount * heapBytesOf.key;
     return keyBytes + entryBytes - this.#lastTombstoneBytes;
-  }
-  get log(): RevisionLog {
-    return this.#log;
   }
 
   /** Throws MvccError compacted or futureRevision. */
@@ -172,7 +169,7 @@ export class Store {
       const version = this.#values.store(fields, value);
       version.older = history.newest;
       history.newest = version;
-      this.#log.push(version);
+      this.log.push(version);
       this.#bytes += version.key.length + version.valueBytes;
       this.#events.push(version);
     };
@@ -232,10 +229,10 @@ export class Store {
     if (revision <= this.#compactRevision) throw new MvccError('compacted');
     if (revision > this.#revision) throw new MvccError('futureRevision');
     this.#compactRevision = revision;
-    this.#log.compact(revision, (ended) => {
+    this.log.compact(revision, (ended) => {
       const touched = new Set(ended.map((version) => version.key));
       // If a key's newest past version is exactly at `revision`, its older versions are removed too.
-      for (const version of this.#log.from(revision)) {
+      for (const version of this.log.from(revision)) {
         if (version.modRevision > revision) break;
         touched.add(version.key);
       }
@@ -290,7 +287,7 @@ export class Store {
 
   /** Returns an immutable snapshot of the present state. It costs one copy of the list of versions. */
   capture(): StoreState {
-    return { revision: this.#revision, compactRevision: this.#compactRevision, versions: this.#log.all() };
+    return { revision: this.#revision, compactRevision: this.#compactRevision, versions: this.log.all() };
   }
   /** Returns the present version of each key that is attached to a lease. */
   *leased(): Generator<Version> {
@@ -310,7 +307,7 @@ export class Store {
       this.#bytes += version.key.length + version.valueBytes;
     }
     this.#index.replace(versions);
-    this.#log.replace(versions, compactRevision);
+    this.log.replace(versions, compactRevision);
     this.#revision = revision;
     this.#compactRevision = compactRevision;
     this.#countLastTombstones();
@@ -318,7 +315,7 @@ export class Store {
 
   #countLastTombstones(): void {
     this.#lastTombstoneBytes = 0;
-    for (const { modRevision, version, key } of this.#log.from(this.#compactRevision)) {
+    for (const { modRevision, version, key } of this.log.from(this.#compactRevision)) {
       if (modRevision > this.#compactRevision) return;
       if (version === 0) this.#lastTombstoneBytes += key.length + heapBytesOf.version + heapBytesOf.key;
     }

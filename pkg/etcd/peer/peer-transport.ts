@@ -1,4 +1,5 @@
 import type { Client } from '@grpc/grpc-js';
+import { groupBy } from '../../base/collections/group-by.ts';
 import type { Message } from '../raft/types.ts';
 import type { MessageTransport, Peer } from '../server/raft-node.ts';
 import { PeerLink, type PeerLinkOptions } from './peer-link.ts';
@@ -61,12 +62,7 @@ export class PeerTransport implements MessageTransport {
   }
   send(messages: readonly Message[]): void {
     if (messages.length === 0) return;
-    const byPeer = new Map<bigint, Message[]>();
-    for (const message of messages) {
-      const batch = byPeer.get(message.to);
-      if (batch === undefined) byPeer.set(message.to, [message]);
-      else batch.push(message);
-    }
+    const byPeer = groupBy(messages, (message) => message.to);
     for (const [peer, batch] of byPeer) this.#links.get(peer)?.send(batch);
   }
   close(): void {

@@ -22,14 +22,14 @@ export class Configuration {
   readonly #voters: ReadonlySet<MemberId>;
   readonly #outgoing: ReadonlySet<MemberId>;
   readonly #learners: ReadonlySet<MemberId>;
-  readonly #state: ConfState;
+  readonly state: ConfState;
   /** All members that receive entries, without duplicates, in order of id. */
   readonly members: readonly MemberId[];
   /** All members whose vote counts in at least one half. */
   readonly electors: readonly MemberId[];
 
   constructor(state: ConfState) {
-    this.#state = {
+    this.state = {
       voters: sorted(state.voters),
       learners: sorted(state.learners),
       votersOutgoing: sorted(state.votersOutgoing),
@@ -44,23 +44,20 @@ export class Configuration {
     assert(
       state.learners.every((member) => !this.isElector(member)),
       'a learner is also a voter',
-      this.#state,
+      this.state,
     );
     assert(
       state.learnersNext.every((member) => this.#outgoing.has(member) && !this.#voters.has(member)),
       'a future learner is not an outgoing voter',
-      this.#state,
+      this.state,
     );
   }
 
-  get state(): ConfState {
-    return this.#state;
-  }
   get isJoint(): boolean {
     return this.#outgoing.size > 0;
   }
   get autoLeave(): boolean {
-    return this.#state.autoLeave;
+    return this.state.autoLeave;
   }
   /** True for a joining member, which does not know any member yet, not even itself. */
   get isEmpty(): boolean {
@@ -80,13 +77,13 @@ export class Configuration {
   /** Returns the highest index that a majority of each half has reached; 0 for an empty configuration. */
   committedIndex(indexOf: (member: MemberId) => number): number {
     if (this.isEmpty) return 0;
-    return Math.min(majorityIndex(this.#state.voters, indexOf), majorityIndex(this.#state.votersOutgoing, indexOf));
+    return Math.min(majorityIndex(this.state.voters, indexOf), majorityIndex(this.state.votersOutgoing, indexOf));
   }
   /** Returns 'won' when both halves are won, and 'lost' when one half is lost. */
   voteResult(voteOf: (member: MemberId) => boolean | undefined): VoteResult {
-    const incoming = majorityVote(this.#state.voters, voteOf);
+    const incoming = majorityVote(this.state.voters, voteOf);
     if (incoming === 'lost') return 'lost';
-    const outgoing = majorityVote(this.#state.votersOutgoing, voteOf);
+    const outgoing = majorityVote(this.state.votersOutgoing, voteOf);
     if (outgoing === 'lost') return 'lost';
     return incoming === 'won' && outgoing === 'won' ? 'won' : 'pending';
   }
@@ -120,7 +117,7 @@ export class Configuration {
     });
   }
   #left(): Configuration {
-    const { voters, learners, learnersNext } = this.#state;
+    const { voters, learners, learnersNext } = this.state;
     return new Configuration({
       voters,
       learners: [...learners, ...learnersNext],

@@ -68,7 +68,7 @@ export interface RaftNodeOptions {
  */
 export class RaftNode {
   readonly #options: RaftNodeOptions;
-  readonly #raft: Raft;
+  readonly raft: Raft;
   /** Fires at or before the next tick that may do something. */
   #timer: Timer | undefined;
   /** Infinity: no timer is set. */
@@ -93,7 +93,7 @@ export class RaftNode {
 
   constructor(options: RaftNodeOptions) {
     this.#options = options;
-    this.#raft = options.raft;
+    this.raft = options.raft;
     this.failure = new Promise<never>((_, reject) => {
       this.#fail = reject;
     });
@@ -112,10 +112,7 @@ export class RaftNode {
   }
 
   get status(): RaftStatus {
-    return this.#raft.status();
-  }
-  get raft(): Raft {
-    return this.#raft;
+    return this.raft.status();
   }
   /** Never throws. A failed assertion is not the peer's fault, and stops this member through `failure`. */
   receive(message: Message): void {
@@ -145,7 +142,7 @@ export class RaftNode {
   }
   applyConfChange(change: ConfChange | ConfChangeSet): ConfState {
     this.#countIdleTicks();
-    return this.#raft.applyConfChange(change);
+    return this.raft.applyConfChange(change);
   }
   /** Records a snapshot whose file is durable in the log, after pending writes. */
   async recordSnapshot(mark: SnapshotMark): Promise<void> {
@@ -165,14 +162,14 @@ export class RaftNode {
   #end(cause: unknown): void {
     this.#stopped = true;
     this.#timer?.cancel();
-    this.#fail(cause instanceof AssertionError ? withState(cause, this.#raft.status()) : (cause as Error));
+    this.#fail(cause instanceof AssertionError ? withState(cause, this.raft.status()) : (cause as Error));
   }
 
   #change<T>(work: (raft: Raft) => T): T {
     this.#countIdleTicks();
-    const result = work(this.#raft);
+    const result = work(this.raft);
     // The heartbeats of an idle cluster cause no work.
-    if (this.#raft.hasReady() || this.#hasUpdates) this.#schedule();
+    if (this.raft.hasReady() || this.#hasUpdates) this.#schedule();
     else this.#tickLater();
     return result;
   }
@@ -181,13 +178,13 @@ export class RaftNode {
    * message that arrived before it is handled first.
    */
   #countIdleTicks(): void {
-    const { idleTicks } = this.#raft;
+    const { idleTicks } = this.raft;
     if (idleTicks === 0) return;
     const { clock, tickMs } = this.#options;
     const nowMs = clock.monotonicMs();
     const ticks = Math.min(idleTicks, Math.floor((nowMs + earlyMaxMs - this.#tickedMs) / tickMs));
     if (ticks <= 0) return;
-    this.#raft.idle(ticks);
+    this.raft.idle(ticks);
     // At most the one due tick remains.
     this.#tickedMs = Math.max(this.#tickedMs + ticks * tickMs, nowMs - tickMs);
   }
@@ -197,7 +194,7 @@ export class RaftNode {
    */
   #tickLater(): void {
     const { clock, tickMs } = this.#options;
-    const dueMs = this.#tickedMs + (this.#raft.idleTicks + 1) * tickMs;
+    const dueMs = this.#tickedMs + (this.raft.idleTicks + 1) * tickMs;
     if (this.#stopped || this.#timerDueMs <= dueMs) return;
     this.#timer?.cancel();
     this.#timerDueMs = dueMs;
@@ -214,7 +211,7 @@ export class RaftNode {
     if (nowMs + earlyMaxMs - this.#tickedMs < tickMs) return;
     // Count only one tick: ticks that were missed while the process was suspended are not replayed.
     this.#tickedMs = nowMs;
-    this.#raft.tick();
+    this.raft.tick();
     this.#schedule();
   }
   #schedule(): void {
@@ -232,9 +229,9 @@ export class RaftNode {
   #turn(): void {
     this.#countIdleTicks();
     const sliceEndMs = this.#options.clock.monotonicMs() + applySliceMs;
-    while (!this.#stopped && this.#raft.hasReady(this.#announcementDue)) {
+    while (!this.#stopped && this.raft.hasReady(this.#announcementDue)) {
       const mayPersist = this.#syncing === undefined;
-      const ready = this.#raft.ready(mayPersist, this.#announcementDue);
+      const ready = this.raft.ready(mayPersist, this.#announcementDue);
       this.#announcementDue = false;
       this.#options.transport.send(ready.messages);
       if (ready.persist !== undefined) this.#persist(ready.persist);
@@ -243,12 +240,12 @@ export class RaftNode {
       if (!this.#applyUntil(sliceEndMs)) break;
       if (this.#isElectionDue && ready.committed.length > 0) {
         this.#isElectionDue = false;
-        this.#raft.hastenElection(0);
+        this.raft.hastenElection(0);
       }
       if (!mayPersist && ready.messages.length === 0 && ready.committed.length === 0 && ready.readStates.length === 0)
         break;
     }
-    this.#announcementDue = this.#raft.hasUnannouncedCommit;
+    this.#announcementDue = this.raft.hasUnannouncedCommit;
     if (!this.#stopped && (!this.#applyUntil(sliceEndMs) || this.#announcementDue)) this.#schedule();
     this.#announce();
     this.#tickLater();
@@ -258,12 +255,12 @@ export class RaftNode {
     const { clock, listener } = this.#options;
     // Raft has accepted a snapshot from the leader that covers the remaining entries. The state is restored once the
     // snapshot is recorded in the log.
-    if ((this.#toApply[0]?.index ?? Infinity) <= this.#raft.appliedIndex) this.#toApply = [];
+    if ((this.#toApply[0]?.index ?? Infinity) <= this.raft.appliedIndex) this.#toApply = [];
     let at = 0;
     while (at < this.#toApply.length) {
       const entry = must(this.#toApply[at++], 'an entry to apply');
       listener.apply(entry);
-      this.#raft.applied(entry.index);
+      this.raft.applied(entry.index);
       if (this.#stopped) break;
       // Reading the clock costs about as much as applying a small entry.
       if (at % applyBatch === 0 && clock.monotonicMs() > sliceEndMs) break;
@@ -272,13 +269,13 @@ export class RaftNode {
     return this.#toApply.length === 0;
   }
   get #hasUpdates(): boolean {
-    const { term, leader, role } = this.#raft;
+    const { term, leader, role } = this.raft;
     const before = this.#announced;
     return term !== before?.term || leader !== before.leader || role !== before.role;
   }
   #announce(): void {
     if (!this.#hasUpdates) return;
-    const status = this.#raft.status();
+    const status = this.raft.status();
     this.#announced = status;
     this.#options.listener.stateChanged(status);
   }
@@ -305,7 +302,7 @@ export class RaftNode {
     if (this.#stopped) return;
     this.#countIdleTicks();
     if (persist.snapshot !== undefined) this.#options.listener.restore(persist.snapshot);
-    this.#options.transport.send(this.#raft.persisted(persist));
+    this.#options.transport.send(this.raft.persisted(persist));
   }
   async #runExclusively(work: Promise<void>): Promise<void> {
     assert(this.#syncing === undefined, 'concurrent writes to the log');

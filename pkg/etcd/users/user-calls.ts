@@ -3,16 +3,10 @@ import type {
   AuthUserAddResponse,
   AuthUserChangePasswordRequest,
   AuthUserChangePasswordResponse,
-  AuthUserDeleteRequest,
-  AuthUserDeleteResponse,
   AuthUserGetRequest,
   AuthUserGetResponse,
-  AuthUserGrantRoleRequest,
-  AuthUserGrantRoleResponse,
   AuthUserListRequest,
   AuthUserListResponse,
-  AuthUserRevokeRoleRequest,
-  AuthUserRevokeRoleResponse,
 } from '../../generated/grpc/etcd.ts';
 import type { Caller } from '../server/access-rules.ts';
 import { EtcdError } from '../wire/errors.ts';
@@ -46,30 +40,6 @@ export async function userChangePassword(
   return member.server.proposeFor(caller, {
     auth_user_change_password: { name, hashedPassword: await hashedForLog(member, password) },
   });
-}
-
-export async function userDelete(
-  { server }: RpcMember,
-  request: AuthUserDeleteRequest,
-  caller: Caller,
-): Promise<AuthUserDeleteResponse> {
-  return server.proposeFor(caller, { auth_user_delete: request });
-}
-
-export async function userGrantRole(
-  { server }: RpcMember,
-  request: AuthUserGrantRoleRequest,
-  caller: Caller,
-): Promise<AuthUserGrantRoleResponse> {
-  return server.proposeFor(caller, { auth_user_grant_role: request });
-}
-
-export async function userRevokeRole(
-  { server }: RpcMember,
-  request: AuthUserRevokeRoleRequest,
-  caller: Caller,
-): Promise<AuthUserRevokeRoleResponse> {
-  return server.proposeFor(caller, { auth_user_revoke_role: request });
 }
 
 /** Users may read their own entry; others require the role root. */

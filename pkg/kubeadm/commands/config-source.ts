@@ -2,7 +2,8 @@ import { readFileSync } from 'node:fs';
 import { isNotFound } from '../../base/errors.ts';
 import type { JsonObject, JsonValue } from '../../base/json.ts';
 import { OptionError, type Options } from '../../base/options.ts';
-import { apiVersion, timeoutNames } from '../config/kinds.ts';
+import { defaultTimeouts } from '../config/defaults.ts';
+import { apiVersion } from '../config/kinds.ts';
 import { readDocuments, type ConfigDocument } from '../config/read-documents.ts';
 import type { Invocation } from './invocation.ts';
 import type { OptionName } from './options.ts';
@@ -102,7 +103,8 @@ export function configDocuments(
   const documents = file === undefined ? fromFlags(options) : readConfigFile(file);
   const node = given({ name: options.text('node-name'), criSocket: options.text('cri-socket') });
   const timeout = options.duration('timeout');
-  const timeouts = timeout === undefined ? undefined : Object.fromEntries(timeoutNames.map((name) => [name, timeout]));
+  const timeouts =
+    timeout === undefined ? undefined : Object.fromEntries(Object.keys(defaultTimeouts).map((name) => [name, timeout]));
   if (node === undefined && timeouts === undefined) return documents;
   const own = documents.find((document) => document.kind === kind) ?? { apiVersion, kind, fields: {} };
   const fields: JsonObject = {

@@ -4,7 +4,6 @@ import { defaultGitVersion, imageTag } from '../../base/kubernetes-version.ts';
 export const kubeadmPaths = {
   kubernetes: '/etc/kubernetes',
   pki: '/etc/kubernetes/pki',
-  etcdPki: '/etc/kubernetes/pki/etcd',
   manifests: '/etc/kubernetes/manifests',
   adminConf: '/etc/kubernetes/admin.conf',
   superAdminConf: '/etc/kubernetes/super-admin.conf',

@@ -179,15 +179,5 @@ export interface UpgradeConfiguration {
   readonly timeouts: Timeouts;
 }
 
-export const timeoutNames: readonly (keyof Timeouts)[] = [
-  'controlPlaneComponentHealthCheck',
-  'discovery',
-  'etcdAPICall',
-  'kubeletHealthCheck',
-  'kubernetesAPICall',
-  'tlsBootstrap',
-  'upgradeManifests',
-];
-
 /** Marks a ClusterConfiguration whose `encryptionAlgorithm` was not defaulted. A symbol is not written to YAML. */
 export const algorithmIsGiven = Symbol('algorithmIsGiven');

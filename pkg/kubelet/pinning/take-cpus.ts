@@ -1,3 +1,4 @@
+import { groupBy } from '../../base/collections/group-by.ts';
 import { type CpuList, cpuList } from './cpu-list.ts';
 import { countGroups, type LogicalCpu, type CpuGroup, threadsPerCore } from './cpu.ts';
 
@@ -10,12 +11,7 @@ function groupsOf(
   [kind, ...inner]: readonly CpuGroup[],
 ): readonly (readonly LogicalCpu[])[] {
   if (kind === undefined) return [free];
-  const groups = new Map<number, LogicalCpu[]>();
-  for (const cpu of free) {
-    const group = groups.get(cpu[kind]);
-    if (group === undefined) groups.set(cpu[kind], [cpu]);
-    else group.push(cpu);
-  }
+  const groups = groupBy(free, (cpu) => cpu[kind]);
   return [...groups]
     .sort(([a, left], [b, right]) => left.length - right.length || a - b)
     .flatMap(([, group]) => groupsOf(group, inner));

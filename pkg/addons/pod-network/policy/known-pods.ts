@@ -1,3 +1,4 @@
+import { getOrCompute } from '../../../base/collections/get-or-compute.ts';
 import type { Attachments } from './cni-results.ts';
 import type { PolicyPod } from './policy-pod.ts';
 
@@ -13,12 +14,7 @@ export function knownPods(
   const ownerOf = new Map<string, (typeof attachments)[number]>();
   for (const attachment of attachments) for (const address of attachment.addresses) ownerOf.set(address, attachment);
   const addressesOf = new Map<string, string[]>();
-  for (const [address, { key, uid }] of ownerOf) {
-    const id = `${key} ${uid}`;
-    const addresses = addressesOf.get(id);
-    if (addresses === undefined) addressesOf.set(id, [address]);
-    else addresses.push(address);
-  }
+  for (const [address, { key, uid }] of ownerOf) getOrCompute(addressesOf, `${key} ${uid}`, () => []).push(address);
   return pods.map((pod) => {
     if (pod.nodeName !== nodeName) return pod;
     const attached = addressesOf.get(`${pod.key} ${pod.uid}`) ?? addressesOf.get(`${pod.key} `);

@@ -1,3 +1,4 @@
+import { groupBy } from '../../../base/collections/group-by.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
 import type { JsonObject } from '../../../base/json.ts';
 import { Mirrored, type MirrorDeps } from '../mirrored.ts';
@@ -13,8 +14,7 @@ export function bindPolicies<Body>(
   policies: readonly Policy<Body>[],
   all: readonly PolicyBinding[],
 ): readonly BoundPolicy<Body>[] {
-  const byPolicy = new Map<string, PolicyBinding[]>();
-  for (const binding of all) byPolicy.set(binding.policyName, [...(byPolicy.get(binding.policyName) ?? []), binding]);
+  const byPolicy = groupBy(all, (binding) => binding.policyName);
   return policies.flatMap((policy) => {
     const bindings = byPolicy.get(policy.name);
     return bindings === undefined ? [] : [{ policy, bindings }];

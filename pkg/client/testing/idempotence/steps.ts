@@ -1,3 +1,4 @@
+import { groupBy } from '../../../base/collections/group-by.ts';
 import { apiVersionOf, type ApiObject, keyOf, type Resource } from '../../resource.ts';
 import type { MemoryCluster } from './memory-cluster.ts';
 
@@ -99,13 +100,11 @@ function marked(object: ApiObject): ApiObject {
 export const serveOnly =
   (...resources: readonly (Resource & { readonly verbs?: readonly string[] })[]): Step =>
   ({ server }) => {
-    const versions = new Map<string, (typeof resources)[number][]>();
-    for (const resource of resources) {
-      const path = resource.group === '' ? `/api/${resource.version}` : `/apis/${resource.group}/${resource.version}`;
-      versions.set(path, [...(versions.get(path) ?? []), resource]);
-    }
+    const versions = groupBy(resources, ({ group, version }) =>
+      group === '' ? `/api/${version}` : `/apis/${group}/${version}`,
+    );
     const groups = [...versions.values()].flatMap(([first]) =>
-      first === undefined || first.group === '' ? [] : [{ name: first.group, versions: [{ version: first.version }] }],
+      first.group === '' ? [] : [{ name: first.group, versions: [{ version: first.version }] }],
     );
     server.documents.set('/apis', { kind: 'APIGroupList', groups });
     for (const [path, served] of versions)

@@ -14,21 +14,6 @@ import {
 import { changeOf } from './change-text.ts';
 import { Invariants } from './invariants.ts';
 
-type Action =
-  | 'tick'
-  | 'deliver'
-  | 'turn'
-  | 'finish'
-  | 'propose'
-  | 'read'
-  | 'compact'
-  | 'crash'
-  | 'partition'
-  | 'transfer'
-  | 'pause'
-  | 'jump'
-  | 'change';
-
 /** The conditions of one run; each set reveals other bugs. */
 interface Conditions {
   readonly weights: Readonly<Record<Action, number>>;
@@ -42,7 +27,7 @@ interface Conditions {
   readonly isolateLeader: number;
 }
 
-const baseWeights: Conditions['weights'] = {
+const baseWeights = {
   tick: 110,
   deliver: 380,
   turn: 330,
@@ -57,6 +42,8 @@ const baseWeights: Conditions['weights'] = {
   jump: 1,
   change: 15,
 };
+type Action = keyof typeof baseWeights;
+
 const allConditions = {
   mild: { weights: baseWeights, loss: 0.05, disorder: 8, immediateSync: 0.7, messageBytesMax: 64, isolateLeader: 0 },
   split: {
