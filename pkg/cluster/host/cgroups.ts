@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto';
-import { accessSync, constants, existsSync, readdirSync, rmdirSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, rmdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { attempt } from '../../base/errors.ts';
+import { canAccess } from '../../base/files/can-access.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { poll } from './poll.ts';
 import { isRunning, listDirectory, readValue, signalProcess } from './proc.ts';
@@ -25,14 +26,7 @@ export function isUnified(root = cgroupRoot): boolean {
 
 /** Whether this process may create top-level cgroups. */
 export function canCreateCgroups(root = cgroupRoot): boolean {
-  return ['cgroup.procs', 'memory/tasks'].some((name) => {
-    try {
-      accessSync(path.join(root, name), constants.W_OK);
-      return true;
-    } catch {
-      return false;
-    }
-  });
+  return ['cgroup.procs', 'memory/tasks'].some((name) => canAccess(path.join(root, name), 'write'));
 }
 
 /** Returns the directory of a top-level cgroup in each hierarchy that has it. */

@@ -1,4 +1,5 @@
 import type { ListenOptions, Server } from 'node:net';
+import { listen } from '../../base/http/listen.ts';
 import { aborted } from '../../base/signals.ts';
 
 /** An address, the path of a socket, or an inherited socket. */
@@ -10,9 +11,7 @@ export async function serveUntil(
   place: ListenAddress,
   signal: AbortSignal,
 ): Promise<void> {
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', reject).listen(place, resolve);
-  });
+  await listen(server, place);
   await aborted(signal);
   server.close();
   server.closeAllConnections?.();

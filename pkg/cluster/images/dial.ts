@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { BlockList, connect, isIP, type LookupFunction, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { connect as connectTls, type ConnectionOptions } from 'node:tls';
+import { CodedError } from '../../base/errors.ts';
 import { openTunnel, TunnelError } from '../../base/http/proxy-tunnel.ts';
 import { hostnameOf, isLoopback, portOf, proxyFor } from './host-proxy.ts';
 import type { Environment } from '../host/host-user.ts';
@@ -25,13 +26,8 @@ export function isHostOnly(hostname: string): boolean {
   return hostOnly.check(hostname, family === 6 ? 'ipv6' : 'ipv4');
 }
 
-export class DialError extends Error {
+export class DialError extends CodedError<'forbidden' | 'proxy'> {
   override readonly name = 'DialError';
-  readonly code: 'forbidden' | 'proxy';
-  constructor(code: 'forbidden' | 'proxy', message: string) {
-    super(message);
-    this.code = code;
-  }
 }
 
 const forbidden = (hostname: string): DialError =>

@@ -1,8 +1,7 @@
 import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
-import { attempt } from '../../base/errors.ts';
-import { isJsonObject, type JsonObject } from '../../base/json.ts';
+import { objectOrEmpty, parseJsonObject, textOrEmpty, type JsonObject } from '../../base/json.ts';
 import type { HostUser } from '../host/host-user.ts';
 
 /** One entry of `auths` in Docker's config.json. */
@@ -19,8 +18,7 @@ const hubServer = 'https://index.docker.io/v1/';
 const helperMsMax = 30_000;
 
 function parseObject(text: string): JsonObject {
-  const value = attempt((): unknown => JSON.parse(text.replace(/^\uFEFF/, '')));
-  return isJsonObject(value) ? value : {};
+  return parseJsonObject(text.replace(/^\uFEFF/, '')) ?? {};
 }
 
 /** The logins of a CI job, then Docker's configuration, then Podman's. */
@@ -42,23 +40,16 @@ function registryOf(server: string): string {
   return /^(index|registry-1)\.docker\.io$/.test(host) ? 'docker.io' : host;
 }
 
-function tableOf(config: JsonObject, name: string): JsonObject {
-  const value = config[name];
-  return isJsonObject(value) ? value : {};
-}
-
 /** Returns the key for a registry in a table. The exact spelling wins. */
 function keyIn(table: JsonObject, registry: string): string | undefined {
   return Object.hasOwn(table, registry) ? registry : Object.keys(table).find((key) => registryOf(key) === registry);
 }
 
-const textOf = (entry: JsonObject, name: string): string => (typeof entry[name] === 'string' ? entry[name] : '');
-
 function storedLogin(entry: JsonObject): RegistryLogin | undefined {
-  const [user = '', ...rest] = Buffer.from(textOf(entry, 'auth'), 'base64').toString().split(':');
-  const [username, password] =
-    user === '' ? [textOf(entry, 'username'), textOf(entry, 'password')] : [user, rest.join(':')];
-  const identitytoken = textOf(entry, 'identitytoken');
+  const [user = '', ...rest] = Buffer.from(textOrEmpty(entry['auth']), 'base64').toString().split(':');
+  const username = user === '' ? textOrEmpty(entry['username']) : user;
+  const password = user === '' ? textOrEmpty(entry['password']) : rest.join(':');
+  const identitytoken = textOrEmpty(entry['identitytoken']);
   // containerd uses the token only when there is no user name.
   if (identitytoken !== '') return { username: '', password: '', identitytoken };
   return username === '' ? undefined : { username, password };
@@ -77,8 +68,8 @@ function runHelper(name: string, verb: 'get' | 'list', input: string, user: Host
 
 async function queryHelper(name: string, server: string, user: HostUser): Promise<RegistryLogin | undefined> {
   const result = await runHelper(name, 'get', server, user);
-  const username = textOf(result, 'Username');
-  const password = textOf(result, 'Secret');
+  const username = textOrEmpty(result['Username']);
+  const password = textOrEmpty(result['Secret']);
   if (password === '') return undefined;
   return username === '<token>' ? storedLogin({ identitytoken: password }) : { username, password };
 }
@@ -89,12 +80,13 @@ async function loginIn(
   user: HostUser,
   onlyHelpers: boolean,
 ): Promise<RegistryLogin | undefined> {
-  const [auths, helpers] = [tableOf(config, 'auths'), tableOf(config, 'credHelpers')];
+  const auths = objectOrEmpty(config['auths']);
+  const helpers = objectOrEmpty(config['credHelpers']);
   const [authKey, helperKey] = [keyIn(auths, registry), keyIn(helpers, registry)];
   const helper = helperKey === undefined ? config['credsStore'] : helpers[helperKey];
   const server = authKey ?? (registry === 'docker.io' ? hubServer : registry);
   const stored = typeof helper === 'string' && helper !== '' ? await queryHelper(helper, server, user) : undefined;
-  return stored ?? (authKey === undefined || onlyHelpers ? undefined : storedLogin(tableOf(auths, authKey)));
+  return stored ?? (authKey === undefined || onlyHelpers ? undefined : storedLogin(objectOrEmpty(auths[authKey])));
 }
 
 /** Returns what `docker login` or `podman login` stored for a registry, from the file or from its credential helper. */
@@ -117,9 +109,11 @@ export async function hostCredentials(
 export async function hostDockerConfig(user: HostUser): Promise<string> {
   const servers: string[] = [];
   for (const config of await readConfigs(user)) {
-    const store = textOf(config, 'credsStore');
+    const store = textOrEmpty(config['credsStore']);
     const stored = store === '' ? {} : await runHelper(store, 'list', '', user);
-    servers.push(...[tableOf(config, 'auths'), tableOf(config, 'credHelpers'), stored].flatMap(Object.keys));
+    servers.push(
+      ...[objectOrEmpty(config['auths']), objectOrEmpty(config['credHelpers']), stored].flatMap(Object.keys),
+    );
   }
   const auths: Record<string, RegistryLogin> = {};
   // One at a time, so that a locked keyring prompts once.

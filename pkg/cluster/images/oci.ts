@@ -1,8 +1,7 @@
 import { createHash } from 'node:crypto';
 import { createReadStream, existsSync } from 'node:fs';
 import path from 'node:path';
-import { attempt } from '../../base/errors.ts';
-import { isJsonObject } from '../../base/json.ts';
+import { isJsonObject, parseJsonObject } from '../../base/json.ts';
 
 export interface Descriptor {
   readonly mediaType?: string;
@@ -53,8 +52,8 @@ export function blobFile(directory: string, digest: string): string {
 
 /** Returns undefined unless the text is a manifest or an index whose descriptors all have a SHA-256 digest. */
 export function parseOciManifest(text: string): OciManifest | undefined {
-  const value = attempt((): unknown => JSON.parse(text));
-  if (!isJsonObject(value)) return undefined;
+  const value = parseJsonObject(text);
+  if (value === undefined) return undefined;
   const { manifests, config, layers = [] } = value;
   const parts = manifests ?? (Array.isArray(layers) ? [config, ...(layers as readonly unknown[])] : undefined);
   const isValid = Array.isArray(parts) && parts.every((part) => isJsonObject(part) && isDigest(part['digest']));

@@ -1,8 +1,7 @@
 /** Edits the text of a kubeconfig. Comments, unknown fields and the order of entries stay as they are. */
 import { isMap, isScalar, isSeq, parseDocument, YAMLSeq, type Document, type YAMLMap } from 'yaml';
 import { readYaml } from '../../api/yaml/read-yaml.ts';
-import { attempt } from '../../base/errors.ts';
-import { isJsonObject, jsonObjects, type JsonObject } from '../../base/json.ts';
+import { isJsonObject, jsonObjects, parseJsonObject, type JsonObject } from '../../base/json.ts';
 
 /** The context, cluster and user entries for one cluster. */
 export interface ContextEntries {
@@ -66,7 +65,7 @@ export function parseEditable(text: string): Document {
 
 /** Writes the document in the style of the text that it was read from. */
 function print(document: Document, original: string): string {
-  const text = isJsonObject(attempt(() => JSON.parse(original)))
+  const text = parseJsonObject(original)
     ? `${JSON.stringify(document.toJS(), (_, value: unknown) => (typeof value === 'bigint' ? Number(value) : value), 2)}\n`
     : document.toString({
         lineWidth: 0,
