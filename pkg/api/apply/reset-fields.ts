@@ -9,6 +9,7 @@ const metadata = ['f:metadata'];
 
 /** Fields that a status write cannot change, besides the spec. Keyed by `plural.group`. */
 const alsoResetByStatus: Readonly<Record<string, readonly (readonly string[])[]>> = {
+  'certificatesigningrequests.certificates.k8s.io': [['f:status', 'f:conditions']],
   'deployments.apps': [['f:metadata', 'f:labels']],
   pods: [
     ['f:metadata', 'f:deletionTimestamp'],

@@ -206,9 +206,10 @@ class Decoder {
 
   private noteIfEmpty({ shape, row }: JsonFieldPlan, read: JsonValue | undefined): void {
     if (shape === 'single' || !hasNoItems(read)) return;
-    const isTracked = this.isInAtomicList || row.omit === 'never';
+    const isShown = row.omit === 'never';
+    const isTracked = isShown || this.isInAtomicList;
     if (this.emptyFields.length < emptyFieldsMax)
-      this.emptyFields.push({ path: [...this.path], value: read ?? null, isTracked });
+      this.emptyFields.push({ path: [...this.path], value: read ?? null, isShown, isTracked });
   }
 
   private list(field: JsonFieldPlan, value: unknown): JsonValue | undefined {

@@ -8,7 +8,9 @@ import { at } from '../behavior.ts';
 export interface EmptyField {
   readonly path: readonly (string | number)[];
   readonly value: JsonValue;
-  /** Field managers see it: JSON does not omit it, or it is part of an atomic list. */
+  /** JSON does not omit it. */
+  readonly isShown: boolean;
+  /** Field managers see it: it is shown, or part of an atomic list. */
   readonly isTracked: boolean;
 }
 
@@ -31,13 +33,21 @@ export function withTrackedEmptyFields(object: JsonObject, fields: readonly Empt
 }
 
 /** Upstream's rules compare these with nil, or with the stored value, in which an empty field is nil. */
-const checkedWhenEmpty = /^(data|binaryData|parameters|spec\.overhead)$|\bspec\.resources\.claims$/;
+const checkedWhenEmpty: Readonly<Record<string, RegExp>> = {
+  create: /^spec\.overhead$|\bspec\.resources\.claims$/,
+  update: /^(data|binaryData|parameters)$|\bspec\.resources\.claims$/,
+  ephemeralcontainers: /^spec\.ephemeralContainers\.\d+\.(ports|resizePolicy|resources\.\w+)$/,
+};
 
-/** Restores the fields that validation and validating admission tell from absent ones. */
-export function withCheckedEmptyFields(object: JsonObject, fields: readonly EmptyField[] | undefined): JsonObject {
+/** Restores the fields that validation tells from absent ones. `write` is `create`, `update` or a subresource. */
+export function withCheckedEmptyFields(
+  object: JsonObject,
+  fields: readonly EmptyField[] | undefined,
+  write: string,
+): JsonObject {
   return withEmptyFields(
     object,
-    fields?.filter(({ path }) => checkedWhenEmpty.test(path.join('.'))),
+    fields?.filter(({ path }) => checkedWhenEmpty[write]?.test(path.join('.'))),
   );
 }
 

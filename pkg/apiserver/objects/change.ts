@@ -116,7 +116,10 @@ export async function changeObject(target: Target, change: ObjectChange): Promis
         await server.hooks(resource.group, served.resource)?.afterDelete?.(written.stored.object);
       }
       await (change.options.dryRun ? reservation?.rollback() : reservation?.commit());
-      return { written: remove ? { object: (attempt as Attempt).object } : written, created };
+      if (!remove) return { written, created };
+      // The response has not been through storage, which drops empty lists.
+      const shown = target.exchange.emptyFields?.filter(({ isShown }) => isShown && target.subresource === '');
+      return { written: { object: withEmptyFields((attempt as Attempt).object, shown) }, created };
     }
   } catch (err) {
     await reservation?.rollback();
@@ -225,7 +228,7 @@ async function changeAttempt(
   const allocating = target.subresource === '' ? hooks?.beforeUpdate?.(prepared, old, options) : undefined;
   const reservation = (allocating && (await allocating)) ?? unreserved(prepared);
   try {
-    const checked = withCheckedEmptyFields(reservation.object, change.rules ? undefined : exchange.emptyFields);
+    const checked = withCheckedEmptyFields(reservation.object, exchange.emptyFields, target.subresource || 'update');
     await runValidation(exchange, served, checked, () => rules.validate(served, checked, old));
     const warnings = change.rules === undefined ? served.behavior.warnings : served.behavior.statusWarnings;
     const texts = await warningsOf(exchange, () => warnings?.(validationForm(served, reservation.object), old));

@@ -141,7 +141,7 @@ export async function checkNew(
       ? unreserved(prepared)
       : { ...reserved, object: served.storedSchema.canonical(reserved.object) };
   try {
-    const object = withCheckedEmptyFields(reservation.object, exchange.emptyFields);
+    const object = withCheckedEmptyFields(reservation.object, exchange.emptyFields, 'create');
     await runValidation(exchange, served, object, () => validateNew(served, object));
     const warnings = await warningsOf(exchange, () => served.behavior.warnings?.(validationForm(served, object)));
     for (const text of warnings) warn(exchange, text);
