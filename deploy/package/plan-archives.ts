@@ -10,9 +10,9 @@ export type Entries = (readonly [name: string, entry: TarEntry])[];
 export type Trees = Readonly<Record<string, string>>;
 
 export interface ArchivePlan {
-  /** Regular files. The parts can be extracted at the same time. */
+  /** Regular files. The parts can be extracted at the same time, so each begins with all directories. */
   readonly parts: readonly Entries[];
-  /** Directories and links, which are extracted last. */
+  /** Links, which are extracted last. */
   readonly links: Entries;
   /** The files that have holes, which an archive fills with zeros. */
   readonly sparseFiles: readonly string[];
@@ -52,6 +52,7 @@ export async function planArchives(present: Trees, wanted: Trees): Promise<Archi
   };
   for (const entry of entriesOf(present)) await firstNameOf(entry);
 
+  const directories: Entries = [];
   const parts: Entries[] = [];
   const links: Entries = [];
   const sparseFiles: string[] = [];
@@ -61,7 +62,7 @@ export async function planArchives(present: Trees, wanted: Trees): Promise<Archi
     const mode = stats.mode & 0o7777;
     const firstName = await firstNameOf(entry);
     if (stats.isFile() && stats.size - 512 * stats.blocks > 2 ** 20) sparseFiles.push(name);
-    if (stats.isDirectory()) links.push([name, { type: 'directory', mode }]);
+    if (stats.isDirectory()) directories.push([name, { type: 'directory', mode }]);
     else if (stats.isSymbolicLink()) links.push([name, { type: 'symlink', target: readlinkSync(source) }]);
     else if (firstName !== name) links.push([name, { type: 'link', mode, target: firstName }]);
     else {
@@ -73,5 +74,5 @@ export async function planArchives(present: Trees, wanted: Trees): Promise<Archi
       bytes += stats.size;
     }
   }
-  return { parts, links, sparseFiles };
+  return { parts: parts.map((files) => [...directories, ...files]), links, sparseFiles };
 }

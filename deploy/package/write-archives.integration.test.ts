@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import {
+  chmodSync,
   cpSync,
   mkdirSync,
   readFileSync,
@@ -51,6 +52,9 @@ beforeAll(async () => {
   addFile('rootfs/usr/bin/second', repeated, 0o755);
   addFile(`rootfs/${'long-name/'.repeat(30)}secret`, 'text', 0o600);
   mkdirSync(at('built/rootfs/empty'), { mode: 0o700 });
+  addFile('rootfs/tmp/shared', 'text');
+  chmodSync(at('built/rootfs/tmp/shared'), 0o666);
+  chmodSync(at('built/rootfs/tmp'), 0o1777);
   symlinkSync('/usr/bin/node', at('built/rootfs/absolute'));
   symlinkSync('../missing', at('built/rootfs/usr/dangling'));
   addFile('containerd/snapshots/1/fs/usr/bin/node', inLayer, 0o755);

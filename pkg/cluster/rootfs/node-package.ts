@@ -89,8 +89,10 @@ export async function extractNodePackage(directory: string, packed: PackedTrees,
   const zstd = withOwnLibraries(path.join(directory, 'tools'), 'usr/bin/zstd');
   const extract = async (file: string, into: string): Promise<void> => {
     await mkdir(into, { recursive: true });
+    // Without root, BusyBox sets a mode only when it creates an entry. The flag makes it do the same for root.
+    const tar = '"$0" tar --no-same-permissions -xof - -C "$into"';
     // zstd also reads gzip.
-    const script = 'set -o pipefail; file=$1 into=$2; shift 2; "$@" -dc < "$file" | "$0" tar -xof - -C "$into"';
+    const script = `set -o pipefail; umask 0; file=$1 into=$2; shift 2; "$@" -dc < "$file" | ${tar}`;
     await mustRun(busybox, ['sh', '-c', script, busybox, file, into, ...zstd], { fix });
   };
   const source = new OciLayout(path.join(directory, 'layout'));
