@@ -51,15 +51,18 @@ reject_via() {
   done
 }
 
+# Prints the first IPv4 address or range of a list.
+first_ipv4() { tr ', ' '\n' <<< "$1" | grep -m 1 -v :; }
+
 # Does for a container what the sandbox and the uplink process do for other nodes.
 connect_node() {
   local host gateway range load_module="run 'sudo modprobe -a br_netfilter nf_tables nft_compat' on the Docker host"
-  route_pods "${services%,*}" || fail 'iptables does not work in this container' "$load_module"
+  route_pods "$(first_ipv4 "$services,$default_services")" || fail 'iptables does not work in this container' "$load_module"
   iptables -I COXSWAIN-GUARD -m conntrack --ctdir REPLY -j RETURN
   # The Testcontainers module shows lines of this form to the user.
   [ -e /proc/sys/net/bridge ] || echo "warning: NetworkPolicies do not apply between pods; $load_module" >&2
-  ip route replace unreachable "${pods%,*}" metric 4000
-  if [[ $pods = *,* ]]; then
+  ip route replace unreachable "$(first_ipv4 "$pods,$default_pods")" metric 4000
+  if [[ $pods$services = *:* ]]; then
     { enable_ipv6 && filter_bridge ip6tables; } || fail 'IPv6 does not work in this container' 'omit the IPv6 ranges'
     for gateway in $(ip -6 route show default | cut -d' ' -f3); do reject_via ip6 "$gateway"; done
   fi
@@ -117,7 +120,8 @@ run_node() {
   [ "${1:-}" != cluster ] || shift
   if [ -e /etc/coxswain/boot.env ]; then set -a; . /etc/coxswain/boot.env; set +a; fi
   case ${COXSWAIN_OFFLINE:-} in '' | 0 | false) offline=false ;; *) offline=true ;; esac
-  pods=172.16.0.0/16 services=10.96.0.0/12 address=$(hostname -i | tr ' ' '\n' | grep -m 1 -v :)
+  default_pods=172.16.0.0/16 default_services=10.96.0.0/12
+  pods=$default_pods services=$default_services address=$(first_ipv4 "$(hostname -i)")
   if [[ $* =~ .*--pod-network-cidr[=\ ]([^ ]+) ]]; then pods=${BASH_REMATCH[1]}; fi
   if [[ $* =~ .*--service-cidr[=\ ]([^ ]+) ]]; then services=${BASH_REMATCH[1]}; fi
   NO_PROXY=${NO_PROXY:-${no_proxy:-localhost}},$address,$pods,$services,.svc,.cluster.local
