@@ -1,12 +1,11 @@
 import type Docker from 'dockerode';
-import { imageTag } from '../../../base/kubernetes-version.ts';
 import type { DownOptions } from '../../contracts/node.ts';
 import { cacheOf, stateFiles } from '../../state/layout.ts';
 import { connectClusterEngine, labelFilter, recordEngine, type ClusterEngine } from './cluster-engine.ts';
 import { shortHash, portLabel } from './container-config.ts';
 import { killContainer } from './container-exec.ts';
 import { engineFacts, type EngineFacts } from './engine.ts';
-import { inputsLabel } from './image-names.ts';
+import { removeNodeImages } from './image-names.ts';
 import { PortForwarder } from './port-forwarder.ts';
 import { removeClusterData } from './volume.ts';
 
@@ -78,15 +77,10 @@ export class EngineObjects {
 
   async #removeBuilds(keepsImages: boolean): Promise<void> {
     const { docker } = this.engine;
-    // Release 2.1.0 and older had a builder for each cache, and a second image.
+    // Release 2.1.0 and older had a builder for each cache.
     const builder = `coxswain-build-${shortHash(cacheOf(this.#stateDirectory))}`;
-    const built = keepsImages ? [] : await docker.listImages({ filters: JSON.stringify({ label: [inputsLabel] }) });
-    const images = keepsImages ? [] : [`coxswain/base:${imageTag}`, ...built.map(({ Id }) => Id)];
-    for (const object of [
-      docker.getContainer(builder),
-      docker.getVolume(builder),
-      ...images.map((id) => docker.getImage(id)),
-    ])
+    for (const object of [docker.getContainer(builder), docker.getVolume(builder)])
       await object.remove({ force: true }).catch(() => undefined);
+    if (!keepsImages) await removeNodeImages(docker);
   }
 }

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
+import type Docker from 'dockerode';
 import manifest from '../../../../package.json';
 import { imageTag } from '../../../base/kubernetes-version.ts';
 import type { Installation } from '../../host/package-directory.ts';
@@ -37,4 +38,21 @@ export function nodeImageName(inputs: string, { version, repository = '' }: Mani
     url,
   )?.[1];
   return `${name === undefined ? 'localhost/coxswain' : `ghcr.io/${name.toLowerCase()}`}:${version}-${inputs}`;
+}
+
+/**
+ * Removes the node images that no container uses, and the base image of release 2.1.0. A user's image that extends one
+ * inherits its label, so the name decides. With force, Podman would also remove the containers of other clusters.
+ */
+export async function removeNodeImages(docker: Pick<Docker, 'getImage' | 'listImages'>): Promise<void> {
+  // Podman puts a registry before a name that has none.
+  const repositoryOf = (name: string): string => name.replace(/^(localhost|docker\.io)\/|:[^:]*$/g, '');
+  const own = [localImage, formerImage, nodeImageName('')].map(repositoryOf);
+  const labeled = await docker.listImages({ filters: JSON.stringify({ label: [inputsLabel] }) });
+  const names = labeled.flatMap(({ Id, RepoTags }) => {
+    const tags = RepoTags?.filter((tag) => tag !== '<none>:<none>') ?? [];
+    return tags.length === 0 ? [Id] : tags.filter((tag) => own.includes(repositoryOf(tag)));
+  });
+  for (const image of [...names, `coxswain/base:${imageTag}`].map((name) => docker.getImage(name)))
+    await image.remove().catch(() => undefined);
 }
