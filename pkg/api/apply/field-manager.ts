@@ -63,11 +63,9 @@ function contextOf(scope: WriteScope, writer: ManagerName): WriteContext {
 
 export type ManagedFields = readonly JsonObject[] | undefined;
 
-/** Reports whether the client sent one empty entry, which removes all managed fields. */
+/** Reports whether the client sent an empty list or one empty entry, which removes all managed fields. */
 function isReset(entries: JsonValue | undefined): boolean {
-  return (
-    Array.isArray(entries) && entries.length === 1 && isJsonObject(entries[0]) && Object.keys(entries[0]).length === 0
-  );
+  return sameJson(entries, []) || sameJson(entries, [{}]);
 }
 
 /** Returns the managers before the write: those that the client sends with the object, else the stored ones. */

@@ -237,12 +237,12 @@ describe('updates', () => {
     ]);
   });
 
-  test('one empty entry ends the tracking, an empty list does not', () => {
+  test('one empty entry or an empty list ends the tracking', () => {
     const stored = update('m', emptyOf(configMapType), object({ a: '1' }), undefined) as JsonObject[];
     const sent = (entries: readonly JsonObject[]): unknown =>
       trackUpdate(scope(configMapType, 'm'), object({ a: '1' }), object({ a: '1' }), { stored, sent: entries });
     expect(sent([{}])).toBeUndefined();
-    expect(sent([])).toEqual(stored);
+    expect(sent([])).toBeUndefined();
     const entry = (fieldsV1: JsonObject): JsonObject => ({
       manager: 'x',
       operation: 'Apply',

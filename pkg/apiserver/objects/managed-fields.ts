@@ -138,9 +138,10 @@ export function* withManagedFields(
   );
   yield;
   const before = old === undefined ? emptyOf(served) : inVersion(served, old);
+  const empty = target.exchange.emptyFields?.find(({ path }) => path.join('.') === 'metadata.managedFields');
   const fields = {
     stored: old === undefined ? undefined : metadataOf(old)['managedFields'],
-    sent: metadataOf(object)['managedFields'],
+    sent: metadataOf(object)['managedFields'] ?? empty?.value,
   };
   return setMeta(object, {
     managedFields: yield* trackUpdate(scopeOf(target, managerOf(target, options)), before, after, fields),
