@@ -256,7 +256,7 @@ export const packageRules: Readonly<Record<string, PackageRule>> = {
   'pkg/cel/extensions': {
     layer: 1,
     pure: true,
-    optional: 'CEL libraries for sets, IP addresses, formats and math',
+    optional: 'CEL libraries for sets, IP addresses and formats',
     uses: ['pkg/base', 'pkg/cel'],
   },
   'pkg/api': { layer: 1, pure: true, uses: ['pkg/base', 'pkg/generated', 'pkg/cel'] },

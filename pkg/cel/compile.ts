@@ -71,10 +71,6 @@ class CompiledProgram implements Program {
     this.#run = run;
   }
 
-  get variables(): ReadonlySet<string> {
-    return new Set(this.#globals.map(([name]) => name));
-  }
-
   usesVariable(name: string): boolean {
     return this.#globals.some(([own]) => own === name);
   }

@@ -30,7 +30,7 @@ export interface EnvironmentOptions {
   readonly variables: Readonly<Record<string, CelType>>;
   /** Constructible types; for mutating admission policies this is `mutationTypes` of schema/mutation-types.ts. */
   readonly resolveObject?: (name: string) => ObjectType | undefined;
-  /** Libraries that are not part of every expression: `jsonpatch` (mutation), `bindings`, `math`, `encoders`. */
+  /** Libraries that are not part of every expression: `jsonpatch` (mutation) and `bindings`. */
   readonly libraries?: readonly OptInLibrary[];
   /** When absent, the default version. */
   readonly libraryVersion?: LibraryVersion;
@@ -44,7 +44,7 @@ export function declareEnvironment(options: EnvironmentOptions): Environment {
     functions:
       libraries.length === 0 ? kubernetesFunctions : new Map([...kubernetesFunctions, ...optInFunctions(libraries)]),
     libraryVersion: options.libraryVersion ?? (() => defaultKubernetesVersion),
-    macros: { optionals: true, twoVariables: true, bindings: libraries.includes('bindings') },
+    macros: { bindings: libraries.includes('bindings') },
     typeNames: namedTypes,
     resolveObject: options.resolveObject ?? (() => undefined),
   };

@@ -7,7 +7,7 @@ import { dynType } from './types.ts';
 
 const environment = declareEnvironment({
   variables: { x: dynType },
-  libraries: ['math', 'encoders', 'bindings', 'jsonpatch'],
+  libraries: ['bindings', 'jsonpatch'],
 });
 const x = toCel({
   s: 'text',
@@ -431,23 +431,7 @@ const holds: Readonly<Record<string, readonly string[]>> = {
     "!format.dns1123LabelPrefix().validate('abc-').hasValue()",
     "!format.labelValue().validate('').hasValue()",
   ],
-  'opt-in libraries': [
-    'math.greatest(1, 2.5, 3) == dyn(3)',
-    'math.least([3, 1, 2]) == 1',
-    'math.ceil(1.2) == 2.0',
-    'math.round(-1.5) == -2.0',
-    'math.abs(-3) == 3',
-    'math.sign(-2.0) == -1.0',
-    'math.bitAnd(6, 3) == 2',
-    'math.bitNot(0) == -1',
-    'math.bitShiftLeft(1, 3) == 8',
-    'math.bitShiftRight(-1, 60) == 15',
-    'math.sqrt(16) == 4.0',
-    'math.isNaN(0.0 / 0.0)',
-    "base64.encode(b'hello') == 'aGVsbG8='",
-    "base64.decode('aGVsbG8') == b'hello'",
-    "jsonpatch.escapeKey('k8s.io/my~label') == 'k8s.io~1my~0label'",
-  ],
+  'opt-in libraries': ["jsonpatch.escapeKey('k8s.io/my~label') == 'k8s.io~1my~0label'"],
 };
 
 describe.each(Object.entries(holds))('%s', (_, expressions) => {

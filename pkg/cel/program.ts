@@ -18,8 +18,6 @@ export interface EvaluateOptions {
 export interface Program {
   readonly source: string;
   readonly resultType: CelType;
-  /** The variables of the environment that the expression reads. */
-  readonly variables: ReadonlySet<string>;
   /** Reports whether the expression reads a variable, such as `oldSelf`. */
   usesVariable(name: string): boolean;
   /** Estimates the cost for the sizes that the declared types of the variables allow. */

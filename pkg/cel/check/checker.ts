@@ -30,7 +30,7 @@ export interface ResolvedCall {
   readonly declaration: FunctionDeclaration;
   /** Every overload that the argument types allow. There are several only when some types are dyn. */
   readonly overloads: readonly Overload[];
-  /** The function belongs to a namespace, as in `math.greatest(1, 2)`, so its target is no operand. */
+  /** The function belongs to a namespace, as in `sets.contains(a, b)`, so its target is no operand. */
   readonly namespaced: boolean;
 }
 

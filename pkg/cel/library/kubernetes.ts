@@ -1,11 +1,9 @@
 import { type FunctionDeclaration, type Library, joinLibraries } from '../functions.ts';
 import { authorizerLibrary } from './authorizer.ts';
 import { conversionLibrary } from './conversions.ts';
-import { encoderLibrary } from '../extensions/encoders.ts';
 import { jsonPatchLibrary } from '../extensions/json-patch.ts';
 import { listExtensionLibrary } from '../extensions/list-extension.ts';
 import { includesLibrary, listLibrary } from './lists.ts';
-import { mathLibrary } from '../extensions/math.ts';
 import { namedFormatLibrary } from '../extensions/named-formats.ts';
 import { networkLibrary } from '../extensions/network.ts';
 import { operatorLibrary } from './operators.ts';
@@ -53,12 +51,10 @@ export function withoutListExtension(
 }
 
 /** Libraries that an environment must opt in to: mutating policies use `jsonpatch`, device selectors `bindings`. */
-export type OptInLibrary = 'jsonpatch' | 'math' | 'encoders' | 'bindings';
+export type OptInLibrary = 'jsonpatch' | 'bindings';
 
 const optIn: Readonly<Record<OptInLibrary, Library>> = {
   jsonpatch: jsonPatchLibrary,
-  math: mathLibrary,
-  encoders: encoderLibrary,
   bindings: [],
 };
 

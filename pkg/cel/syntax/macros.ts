@@ -1,10 +1,8 @@
 import { type CallExpr, type Expr, accumulatorName } from './ast.ts';
 import type { Problems } from './problems.ts';
 
-/** The macros of an environment besides those of the language. */
+/** The macros that an environment must opt in to. */
 export interface MacroSet {
-  readonly optionals: boolean;
-  readonly twoVariables: boolean;
   /** Enables `cel.bind`. */
   readonly bindings: boolean;
 }
@@ -33,12 +31,10 @@ export function expandMacro(
     return expandBind(scope, args);
   const one = oneVariable[call.function];
   if (one !== undefined && one.arities.includes(args.length)) return one.expand(scope, target, args);
-  const two = macros.twoVariables ? twoVariables[call.function] : undefined;
+  const two = twoVariables[call.function];
   if (two !== undefined && two.arities.includes(args.length)) return two.expand(scope, target, args);
-  if (macros.optionals && args.length === 2 && call.function === 'optMap')
-    return expandOptMap(scope, target, args, true);
-  if (macros.optionals && args.length === 2 && call.function === 'optFlatMap')
-    return expandOptMap(scope, target, args, false);
+  if (args.length === 2 && call.function === 'optMap') return expandOptMap(scope, target, args, true);
+  if (args.length === 2 && call.function === 'optFlatMap') return expandOptMap(scope, target, args, false);
   return undefined;
 }
 

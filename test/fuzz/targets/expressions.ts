@@ -29,10 +29,10 @@ const celValues = [
 ];
 
 export function cel(): Target {
-  const libraries = ['bindings', 'math', 'encoders', 'jsonpatch'] as const;
+  const libraries = ['bindings', 'jsonpatch'] as const;
   const environment = declareEnvironment({ variables: { self: dynType }, libraries });
   const self = toCel({ b: true, d: -2.5, i: 5, j: 0, l: ['', 'ünï'], m: { a: 1 }, n: [3, 3], s: '10', t: 'abc' });
-  const macros = ['.map(x, ', '.all(k, v, ', '.format([', '.matches(', '.replace(', 'cel.bind(x, ', 'math.abs('];
+  const macros = ['.map(x, ', '.all(k, v, ', '.format([', '.matches(', '.replace(', 'cel.bind(x, '];
   return {
     seeds: utf8(recordedCelRules()),
     tokens: [
