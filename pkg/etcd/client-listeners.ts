@@ -6,7 +6,7 @@ import type { MemberConfig } from './config.ts';
 import type { PeerTraffic } from './peer/peer-traffic.ts';
 import { listenAt } from './startup-errors.ts';
 import { ClientPort } from './rpc/client-port.ts';
-import { ClientTls } from './rpc/client-tls.ts';
+import { ServerTls } from './server-tls.ts';
 import { addHealthService } from './rpc/health-service.ts';
 import { httpEndpoints } from './rpc/http-endpoints.ts';
 import type { RpcMember } from './rpc/member.ts';
@@ -48,7 +48,7 @@ export async function openClientListeners(
   const clients = httpEndpoints({ ...pages, ...(client.gateway ? { gateway: createGateway(member) } : {}) });
   const probes = httpEndpoints(pages);
   const open = async (url: URL, withGrpc: boolean): Promise<ClientPort> => {
-    const tls = url.protocol === 'https:' ? { tls: new ClientTls(config.clientTls, client.tlsRules) } : {};
+    const tls = url.protocol === 'https:' ? { tls: new ServerTls(config.clientTls, client.tlsRules) } : {};
     const address = urlAddress(url);
     const port = new ClientPort({
       address,

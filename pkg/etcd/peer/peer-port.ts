@@ -1,10 +1,9 @@
-import { readFileSync, statSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { connect as dialPlain, createServer as createPlain, type Server as NetServer, type Socket } from 'node:net';
 import {
   createSecureContext,
   createServer as createTls,
   type SecureContext,
-  type SecureContextOptions,
   type Server as TlsServer,
   type TLSSocket,
 } from 'node:tls';
@@ -18,23 +17,13 @@ import type { Logger } from '../../base/log.ts';
 import type { PeerCertRule } from '../cluster-config.ts';
 import type { TlsFiles } from '../config.ts';
 import { connectionLimits, endIfSilent } from '../connection-limits.ts';
+import { renewalCheckMs, ServerTls } from '../server-tls.ts';
 import { urlAddress } from '../url-address.ts';
 import { peerGreeting } from '../wire/definitions.ts';
 import type { PeerStreams } from './peer-stream.ts';
 import { verifyingCredentials } from '../../pki/grpc-credentials.ts';
-import {
-  allowedHostError,
-  clientCertificateError,
-  connectVerified,
-  noResumption,
-  peerCertificate,
-} from '../../pki/verify-peer.ts';
+import { allowedHostError, connectVerified, peerCertificate } from '../../pki/verify-peer.ts';
 
-/**
- * How often the certificate files are checked for changes. New connections use renewed certificates; existing ones
- * continue.
- */
-const renewalCheckMs = 5000;
 /** The limit on logged rejections. */
 const loggedRejectionsMax = 64;
 
@@ -57,8 +46,6 @@ export class PeerPort {
   readonly #sockets = new Set<Socket>();
   readonly #rejected = new Set<string>();
   #timer: Timer | undefined;
-  #ca: SecureContextOptions['ca'];
-  #stamp = '';
   constructor(options: PeerPortOptions) {
     this.#options = options;
     const injector = options.grpc.createConnectionInjector(ServerCredentials.createInsecure());
@@ -77,28 +64,15 @@ export class PeerPort {
       this.#server = createPlain(connectionLimits, take);
       return;
     }
-    const { tls } = options;
-    this.#stamp = stampOf(tls);
-    const context = secureContext(tls);
-    this.#ca = context.ca;
-    const server = createTls(
-      {
-        ...context,
-        ...connectionLimits,
-        requestCert: tls.clientCertAuth,
-        // With a CA file, #rejection verifies the peer.
-        rejectUnauthorized: tls.clientCertAuth && tls.trustedCaFile === undefined,
-        ALPNProtocols: ['h2'],
-      },
-      (socket) => {
-        const wrong = this.#rejection(socket);
-        if (wrong === undefined) take(socket);
-        else this.#reject(socket, wrong);
-      },
-    );
+    const tls = new ServerTls(options.tls);
+    const server = createTls({ ...tls.options(), ...connectionLimits, ALPNProtocols: ['h2'] }, (socket) => {
+      const wrong = tls.rejectionReason(socket) ?? this.#rejection(socket);
+      if (wrong === undefined) take(socket);
+      else this.#reject(socket, wrong);
+    });
     server.on('tlsClientError', (err, socket) => this.#reject(socket, err.message));
     this.#server = server;
-    this.#renewLater(server);
+    this.#renewLater(server, tls);
   }
   async listen(): Promise<void> {
     await listen(this.#server, urlAddress(this.#options.url));
@@ -113,9 +87,7 @@ export class PeerPort {
   }
 
   #rejection(socket: TLSSocket): string | undefined {
-    const { rule, tls } = this.#options;
-    const fault = tls.clientCertAuth && this.#ca !== undefined ? clientCertificateError(socket, this.#ca) : undefined;
-    if (fault !== undefined) return fault.message;
+    const { rule } = this.#options;
     if (rule === undefined) return undefined;
     const certificate = peerCertificate(socket);
     const commonName = certificate && attempt(() => certificateUser(certificate).name);
@@ -131,26 +103,20 @@ export class PeerPort {
     }
     socket.destroy();
   }
-  #renewLater(server: TlsServer): void {
+  #renewLater(server: TlsServer, tls: ServerTls): void {
     this.#timer = relaxed(this.#options.clock).after(renewalCheckMs, () => {
-      this.#renew(server);
-      this.#renewLater(server);
+      this.#renew(server, tls);
+      this.#renewLater(server, tls);
     });
   }
-  #renew(server: TlsServer): void {
-    const { tls, logger } = this.#options;
+  #renew(server: TlsServer, tls: ServerTls): void {
+    const { tls: files, logger } = this.#options;
     try {
-      const stamp = stampOf(tls);
-      if (stamp === this.#stamp) return;
-      const context = secureContext(tls);
-      server.setSecureContext(context);
-      this.#ca = context.ca;
-      this.#stamp = stamp;
-      logger.info({ certificate: tls.certFile }, 'reloaded the peer certificate');
+      if (tls.renew(server)) logger.info({ certificate: files.certFile }, 'reloaded the peer certificate');
     } catch (cause) {
       // The file may be incomplete; the next check reads it again.
       logger.warn(
-        { certificate: tls.certFile, err: errorMessage(cause) },
+        { certificate: files.certFile, err: errorMessage(cause) },
         'failed to reload the peer certificate; keeping the previous one',
       );
     }
@@ -180,27 +146,6 @@ function sniff(socket: Socket, raft: () => void, grpc: () => void): void {
     }
   };
   socket.on('data', take);
-}
-
-function secureContext(files: TlsFiles): SecureContextOptions {
-  return {
-    cert: readFileSync(files.certFile ?? ''),
-    key: readFileSync(files.keyFile ?? ''),
-    minVersion: 'TLSv1.2',
-    ...noResumption,
-    ...(files.trustedCaFile === undefined ? {} : { ca: readFileSync(files.trustedCaFile) }),
-  };
-}
-
-/** Returns a string that changes when a file is written or replaced. */
-function stampOf(files: TlsFiles): string {
-  return [files.certFile, files.keyFile, files.trustedCaFile]
-    .map((file) => {
-      if (file === undefined) return '';
-      const { mtimeMs, ino, size } = statSync(file);
-      return `${mtimeMs}/${ino}/${size}`;
-    })
-    .join();
 }
 
 /** Returns the credentials for gRPC calls to another member. Reads the certificate files and throws when that fails. */

@@ -4,7 +4,7 @@ import { SystemClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
 import { GrpcServer } from '../../transport/grpc/grpc-server.ts';
 import { ClientPort } from './client-port.ts';
-import type { ClientTls } from './client-tls.ts';
+import type { ServerTls } from '../server-tls.ts';
 import { RpcCounters } from './rpc-counters.ts';
 
 /** The initial flow-control window of a connection. */
@@ -84,7 +84,7 @@ it.each([
 ])('%s', async (_, limitMs, tls) => {
   const port = new ClientPort({
     address: { host: '127.0.0.1', port: 0 },
-    ...(tls === undefined ? {} : { tls: tls as unknown as ClientTls }),
+    ...(tls === undefined ? {} : { tls: tls as unknown as ServerTls }),
     http: () => undefined,
     clock: new SystemClock(),
     logger: silentLogger,

@@ -10,16 +10,11 @@ import { listen } from '../../base/http/listen.ts';
 import type { Logger } from '../../base/log.ts';
 import type { GrpcServer } from '../../transport/grpc/grpc-server.ts';
 import { connectionLimits, endIfSilent } from '../connection-limits.ts';
-import type { ClientTls } from './client-tls.ts';
+import { renewalCheckMs, type ServerTls } from '../server-tls.ts';
 import type { RpcCounters } from './rpc-counters.ts';
 
 /** The first bytes of every HTTP/2 connection, and so of gRPC; HTTP/1.1 never begins with them. */
 const http2Preface = 'PRI ';
-/**
- * How often the certificate files are checked for changes. New connections use renewed certificates; existing ones
- * continue.
- */
-const renewalCheckMs = 5000;
 
 export interface PortAddress {
   readonly host: string;
@@ -28,7 +23,7 @@ export interface PortAddress {
 
 export interface ClientPortOptions {
   readonly address: PortAddress;
-  readonly tls?: ClientTls;
+  readonly tls?: ServerTls;
   /** Absent on ports without gRPC. */
   readonly grpc?: GrpcServer;
   readonly http: RequestListener;
@@ -107,21 +102,18 @@ export class ClientPort {
     });
     socket.on('error', () => socket.destroy());
   }
-  #renewLater(server: TlsServer, tls: ClientTls): void {
+  #renewLater(server: TlsServer, tls: ServerTls): void {
     const { clock, logger } = this.#options;
     this.#timer = relaxed(clock).after(renewalCheckMs, () => {
       this.#renewLater(server, tls);
       try {
-        const context = tls.renewed();
-        if (context === undefined) return;
-        server.setSecureContext(context);
-        logger.info({ port: this.#options.address.port }, 'reloaded the server certificate');
+        if (tls.renew(server)) logger.info({ port: this.#options.address.port }, 'reloaded the server certificate');
       } catch (cause) {
         logger.warn({ err: errorMessage(cause) }, 'failed to reload the server certificate; keeping the previous one');
       }
     });
   }
-  #negotiated(socket: TLSSocket, tls: ClientTls): void {
+  #negotiated(socket: TLSSocket, tls: ServerTls): void {
     this.#track(socket);
     const wrong = tls.rejectionReason(socket);
     if (wrong !== undefined) {

@@ -1,8 +1,23 @@
 import { readFileSync, statSync } from 'node:fs';
-import { type SecureContextOptions, type TLSSocket, type TlsOptions } from 'node:tls';
-import type { ClientTlsRules } from '../client-config.ts';
-import type { TlsFiles } from '../config.ts';
-import { allowedHostError, clientCertificateError, noResumption } from '../../pki/verify-peer.ts';
+import { type SecureContextOptions, type Server, type TLSSocket, type TlsOptions } from 'node:tls';
+import type { ClientTlsRules } from './client-config.ts';
+import type { TlsFiles } from './config.ts';
+import { allowedHostError, clientCertificateError, noResumption } from '../pki/verify-peer.ts';
+
+/**
+ * How often the certificate files are checked for changes. New connections use renewed certificates; existing ones
+ * continue.
+ */
+export const renewalCheckMs = 5000;
+
+/** The peer port has no flags for these settings. */
+const noRules: ClientTlsRules = {
+  crlFile: undefined,
+  allowedHostnames: [],
+  ciphers: undefined,
+  minVersion: 'TLSv1.2',
+  maxVersion: 'TLSv1.3',
+};
 
 function contextOf(files: TlsFiles, rules: ClientTlsRules): SecureContextOptions {
   return {
@@ -18,19 +33,19 @@ function contextOf(files: TlsFiles, rules: ClientTlsRules): SecureContextOptions
 }
 
 /**
- * The TLS settings of the client port. The files are read again when they change, so that renewed certificates need no
+ * The TLS settings of a port. The files are read again when they change, so that renewed certificates need no
  * restart.
  */
-export class ClientTls {
+export class ServerTls {
   readonly #files: TlsFiles;
   readonly #rules: ClientTlsRules;
   #stamp = '';
   #ca: SecureContextOptions['ca'];
-  /** Throws when a file cannot be read or used. */
-  constructor(files: TlsFiles, rules: ClientTlsRules) {
+  constructor(files: TlsFiles, rules = noRules) {
     this.#files = files;
     this.#rules = rules;
   }
+  /** Throws when a file cannot be read. */
   options(): TlsOptions {
     this.#stamp = this.#stampNow();
     const context = contextOf(this.#files, this.#rules);
@@ -42,17 +57,15 @@ export class ClientTls {
       rejectUnauthorized: this.#files.clientCertAuth && (context.ca === undefined || context.crl !== undefined),
     };
   }
-  /**
-   * Returns new settings when a file has changed, otherwise undefined. Throws when a file is incomplete; call again
-   * later.
-   */
-  renewed(): SecureContextOptions | undefined {
+  /** Updates the server and returns true if a file has changed. Throws when a file is incomplete; call again later. */
+  renew(server: Server): boolean {
     const stamp = this.#stampNow();
-    if (stamp === this.#stamp) return undefined;
+    if (stamp === this.#stamp) return false;
     const context = contextOf(this.#files, this.#rules);
+    server.setSecureContext(context);
     this.#stamp = stamp;
     this.#ca = context.ca;
-    return context;
+    return true;
   }
   /** Returns the reason to reject a client; undefined when it is accepted. */
   rejectionReason(socket: TLSSocket): string | undefined {
