@@ -7,7 +7,7 @@ import { directList } from './direct-list.ts';
 import { EtcdWriter, type StoreWriteOptions } from './etcd-writer.ts';
 import { DeliveryPace } from './delivery-pace.ts';
 import { Freshness } from './freshness.ts';
-import type { CacheLimits } from './resource-cache.ts';
+import { type CacheLimits, cacheWatchOf } from './resource-cache.ts';
 import { KeyReader } from './key-reader.ts';
 import { ResourceFeed } from './resource-feed.ts';
 import { etcdKeyOf, prefixOf, readStored, type StoreContext } from './store-context.ts';
@@ -209,8 +209,9 @@ export class EtcdStorage implements Storage {
   /** Returns undefined when the signal has aborted. */
   async #open(
     resource: StorageResource,
-    { fromRevision, initialEvents = false, signal, ...options }: WatchOptions,
+    options: WatchOptions,
   ): Promise<AsyncIterator<StorageEvent, undefined> | undefined> {
+    const { fromRevision, initialEvents = false, signal } = options;
     if (signal.aborted) return undefined;
     let feed: ResourceFeed;
     try {
@@ -222,18 +223,7 @@ export class EtcdStorage implements Storage {
       if (signal.aborted) return undefined;
       throw err;
     }
-    const first = fromRevision === undefined || fromRevision === 0 || initialEvents;
-    return feed.cache.watch(
-      {
-        namespace: options.namespace ?? '',
-        field: options.field,
-        bookmarks: options.bookmarks ?? false,
-        onOpen: options.onOpen,
-        after: first ? undefined : fromRevision,
-        initialEventsEnd: initialEvents,
-      },
-      signal,
-    );
+    return feed.cache.watch(cacheWatchOf(options), signal);
   }
 
   async release({ prefix }: StorageResource): Promise<void> {

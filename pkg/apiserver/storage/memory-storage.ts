@@ -2,7 +2,7 @@ import type { Clock, Timer } from '../../base/clock.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { deepFreeze, frozenCopy } from './frozen-copy.ts';
 import { sameContent, storeKey, withoutRevision } from './keys.ts';
-import { defaultCacheLimits, ResourceCache, type CacheLimits } from './resource-cache.ts';
+import { cacheWatchOf, defaultCacheLimits, ResourceCache, type CacheLimits } from './resource-cache.ts';
 import { StoredObject } from './stored-object.ts';
 import {
   StorageError,
@@ -155,20 +155,8 @@ export class MemoryStorage implements Storage {
 
   async *watch(resource: StorageResource, options: WatchOptions): AsyncGenerator<StorageEvent, void, undefined> {
     this.#checkAvailable();
-    const { fromRevision, initialEvents = false } = options;
-    if (initialEvents) this.#notNewer(fromRevision);
-    const first = fromRevision === undefined || fromRevision === 0 || initialEvents;
-    yield* this.#cache(resource).watch(
-      {
-        namespace: options.namespace ?? '',
-        field: options.field,
-        bookmarks: options.bookmarks ?? false,
-        onOpen: options.onOpen,
-        after: first ? undefined : fromRevision,
-        initialEventsEnd: initialEvents,
-      },
-      options.signal,
-    );
+    if (options.initialEvents === true) this.#notNewer(options.fromRevision);
+    yield* this.#cache(resource).watch(cacheWatchOf(options), options.signal);
   }
 
   async release({ prefix }: StorageResource): Promise<void> {

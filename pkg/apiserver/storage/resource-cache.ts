@@ -311,3 +311,10 @@ export class ResourceCache {
     for (const watcher of [...this.#watchers]) watcher.end(error);
   }
 }
+
+/** Returns what a watch of the storage asks of the cache. */
+export function cacheWatchOf(options: WatchOptions): CacheWatch {
+  const { namespace = '', field, bookmarks = false, onOpen, fromRevision, initialEvents = false } = options;
+  const after = fromRevision === 0 || initialEvents ? undefined : fromRevision;
+  return { namespace, field, bookmarks, onOpen, after, initialEventsEnd: initialEvents };
+}

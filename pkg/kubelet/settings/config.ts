@@ -395,33 +395,8 @@ function idsPerPod(read: Reader): number {
   return ids;
 }
 
-/** Returns the settings of the kubelet's server. */
-function serverSettings(
-  read: Reader,
-): Pick<
-  KubeletSettings,
-  | 'enableServer'
-  | 'debuggingHandlers'
-  | 'logHandler'
-  | 'logQuery'
-  | 'tlsLimits'
-  | 'address'
-  | 'port'
-  | 'readOnlyPort'
-  | 'healthzPort'
-  | 'healthzBindAddress'
-  | 'tlsCertFile'
-  | 'tlsPrivateKeyFile'
-  | 'rotateCertificates'
-  | 'serverTlsBootstrap'
-  | 'clientCaFile'
-  | 'anonymousAuth'
-  | 'webhookAuth'
-  | 'webhookAuthTtlMs'
-  | 'authorizationMode'
-  | 'authorizedTtlMs'
-  | 'unauthorizedTtlMs'
-> {
+/** Returns the settings of the kubelet's server. `build` checks their types. */
+function serverSettings(read: Reader) {
   const mode = read.text('authorization', 'mode');
   if (mode !== 'Webhook' && mode !== 'AlwaysAllow')
     throw invalidField('authorization.mode', `${JSON.stringify(mode)} is neither AlwaysAllow nor Webhook`);
