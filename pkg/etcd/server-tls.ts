@@ -19,7 +19,7 @@ const noRules: ClientTlsRules = {
   maxVersion: 'TLSv1.3',
 };
 
-function contextOf(files: TlsFiles, rules: ClientTlsRules): SecureContextOptions {
+export function contextOf(files: TlsFiles, rules = noRules): SecureContextOptions {
   return {
     cert: readFileSync(files.certFile ?? ''),
     key: readFileSync(files.keyFile ?? ''),
@@ -30,6 +30,17 @@ function contextOf(files: TlsFiles, rules: ClientTlsRules): SecureContextOptions
     ...(rules.crlFile === undefined ? {} : { crl: readFileSync(rules.crlFile) }),
     ...(rules.ciphers === undefined ? {} : { ciphers: rules.ciphers }),
   };
+}
+
+/** Returns a string that changes when a file is written or replaced. */
+export function stampOf(files: TlsFiles, rules = noRules): string {
+  return [files.certFile, files.keyFile, files.trustedCaFile, rules.crlFile]
+    .map((file) => {
+      if (file === undefined) return '';
+      const { mtimeMs, ino, size } = statSync(file);
+      return `${mtimeMs}/${ino}/${size}`;
+    })
+    .join();
 }
 
 /**
@@ -47,7 +58,7 @@ export class ServerTls {
   }
   /** Throws when a file cannot be read. */
   options(): TlsOptions {
-    this.#stamp = this.#stampNow();
+    this.#stamp = stampOf(this.#files, this.#rules);
     const context = contextOf(this.#files, this.#rules);
     this.#ca = context.ca;
     return {
@@ -59,7 +70,7 @@ export class ServerTls {
   }
   /** Updates the server and returns true if a file has changed. Throws when a file is incomplete; call again later. */
   renew(server: Server): boolean {
-    const stamp = this.#stampNow();
+    const stamp = stampOf(this.#files, this.#rules);
     if (stamp === this.#stamp) return false;
     const context = contextOf(this.#files, this.#rules);
     server.setSecureContext(context);
@@ -73,14 +84,5 @@ export class ServerTls {
       this.#files.clientCertAuth && this.#ca !== undefined ? clientCertificateError(socket, this.#ca) : undefined;
     if (fault !== undefined) return fault.message;
     return allowedHostError(socket, this.#rules.allowedHostnames, '--client-cert-allowed-hostname');
-  }
-  #stampNow(): string {
-    return [this.#files.certFile, this.#files.keyFile, this.#files.trustedCaFile, this.#rules.crlFile]
-      .map((file) => {
-        if (file === undefined) return '';
-        const { mtimeMs, ino, size } = statSync(file);
-        return `${mtimeMs}/${ino}/${size}`;
-      })
-      .join();
   }
 }

@@ -17,7 +17,7 @@ import type { Logger } from '../../base/log.ts';
 import type { PeerCertRule } from '../cluster-config.ts';
 import type { TlsFiles } from '../config.ts';
 import { connectionLimits, endIfSilent } from '../connection-limits.ts';
-import { renewalCheckMs, ServerTls } from '../server-tls.ts';
+import { contextOf, renewalCheckMs, ServerTls, stampOf } from '../server-tls.ts';
 import { urlAddress } from '../url-address.ts';
 import { peerGreeting } from '../wire/definitions.ts';
 import type { PeerStreams } from './peer-stream.ts';
@@ -163,7 +163,7 @@ export function dialPeer(url: string, files: TlsFiles): Socket {
   const parsed = new URL(url);
   const address = urlAddress(parsed);
   if (parsed.protocol !== 'https:') return dialPlain(address);
-  return connectVerified({ ...address, secureContext: dialContext(files), ca: secureContext(files).ca });
+  return connectVerified({ ...address, secureContext: dialContext(files), ca: contextOf(files).ca });
 }
 
 /** Cached, because a secure context costs as much as the rest of a connection. */
