@@ -395,7 +395,7 @@ function idsPerPod(read: Reader): number {
   return ids;
 }
 
-/** Returns the settings of the kubelet's server. `build` checks their types. */
+/** Returns the settings of the kubelet's server. */
 function serverSettings(read: Reader) {
   const mode = read.text('authorization', 'mode');
   if (mode !== 'Webhook' && mode !== 'AlwaysAllow')
@@ -422,7 +422,7 @@ function serverSettings(read: Reader) {
     authorizationMode: mode,
     authorizedTtlMs: read.durationMs('authorization', 'webhook', 'cacheAuthorizedTTL'),
     unauthorizedTtlMs: read.durationMs('authorization', 'webhook', 'cacheUnauthorizedTTL'),
-  };
+  } satisfies Partial<KubeletSettings>;
 }
 
 function build(read: Reader): Omit<KubeletSettings, 'source' | 'features' | 'memoryQos'> {
