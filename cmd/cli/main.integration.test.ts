@@ -1,21 +1,11 @@
 import { spawnSync } from 'node:child_process';
-import {
-  chownSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chownSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { version } from '../../package.json';
+import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { withContext } from '../../pkg/cluster/named/kubeconfig-text.ts';
 
-const root = mkdtempSync(path.join(tmpdir(), 'cli-'));
+const root = temporaryDirectory('cli-');
 const [home, state] = [path.join(root, 'home'), path.join(root, 'state')];
 const start = path.join(__dirname, '../../dist/coxswain/start.cjs');
 
@@ -41,7 +31,6 @@ beforeAll(() => {
   symlinkSync(start, path.join(root, 'coxswain'));
   for (const name of ['dev', 'test', 'third']) stoppedCluster(name);
 });
-afterAll(() => rmSync(root, { recursive: true }));
 
 test('the version names Coxswain and Kubernetes', () => {
   expect(bash('coxswain --version').stdout).toContain(`coxswain ${version} (Kubernetes v1.36`);

@@ -1,14 +1,14 @@
 /** The files that release b1412221 wrote, opened with the commands that its users run. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { runCommand } from '../../pkg/cluster/host/run-command.ts';
 import { repository } from '../docs/code-blocks.ts';
 
 jest.setTimeout(600_000);
 
 const samples = path.join(repository, 'test/recorded/stores/b1412221');
-const root = mkdtempSync(path.join(tmpdir(), 'released-'));
+const root = temporaryDirectory('released-');
 const env = { XDG_STATE_HOME: root, KUBECONFIG: path.join(root, 'kubeconfig'), SAMPLES: samples };
 
 async function run(commands: string): Promise<string> {
@@ -22,7 +22,6 @@ const nodeSettings = (): Promise<string> =>
   run('coxswain kubectl get nodes -o jsonpath="{..nodeInfo.kubeletVersion} {..capacity.pods}"');
 
 afterEach(() => run('coxswain delete --all'));
-afterAll(() => rmSync(root, { recursive: true }));
 
 test('a snapshot of format 3 keeps its version, flags, objects and volumes', async () => {
   await run('coxswain create --from "$SAMPLES/quick-cluster-1.37.tar"');

@@ -1,11 +1,11 @@
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { withContext } from '../../../pkg/cluster/named/kubeconfig-text.ts';
 import { kindScript } from './install.ts';
 
-const root = mkdtempSync(path.join(tmpdir(), 'kind command-'));
+const root = temporaryDirectory('kind command-');
 const clusters = path.join(root, 'state/coxswain/clusters');
 const start = path.join(__dirname, '../../../dist/coxswain/start.cjs');
 
@@ -37,7 +37,6 @@ beforeAll(() => {
   stoppedCluster('fork', { kindName: 'dev' });
   bash(`node '${start}' kind --install bin`);
 });
-afterAll(() => rmSync(root, { recursive: true }));
 
 test.each([
   ['kind get clusters', 'dev\nkind\n'],

@@ -1,7 +1,8 @@
 import { createServer, type Server } from 'node:http';
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { LocalCluster } from '../lifecycle/local-cluster.ts';
 import type { ClusterSpec } from '../settings/cluster-spec.ts';
 import { completeSpec } from '../settings/resolve.ts';
@@ -14,7 +15,7 @@ let engine: Server;
 let containers: readonly object[] = [];
 
 beforeAll(async () => {
-  directory = await mkdtemp(path.join(tmpdir(), 'docker-driver-'));
+  directory = temporaryDirectory('docker-driver-');
   const socket = path.join(directory, 'docker.sock');
   engine = createServer(({ url = '' }, response) => {
     response.setHeader('content-type', 'application/json');
@@ -32,7 +33,6 @@ afterAll(async () => {
   else process.env['DOCKER_HOST'] = previous;
   engine.closeAllConnections();
   await new Promise((resolve) => engine.close(resolve));
-  await rm(directory, { recursive: true });
 });
 
 const cluster = () => new LocalCluster(path.join(directory, 'state'), quietHost(openBackend), { driver: 'docker' });

@@ -1,10 +1,10 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
 import { SeededRandom } from '../../base/random.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
 import type { IngressClass } from '../../generated/types/networking-v1.ts';
 import type { ForwardedPort } from '../contracts/node.ts';
@@ -32,7 +32,7 @@ test.each([
   ['as root', 0, 80],
   ['without root', 1024, 8080],
 ])('the first Service with endpoints gets the best port, %s', async (_, lowestPort, best) => {
-  const directory = mkdtempSync(path.join(tmpdir(), 'forward-'));
+  const directory = temporaryDirectory('forward-');
   const stateFile = path.join(directory, 'ports.json');
   const taken = new Set<number>();
   let opened = 0;
@@ -63,5 +63,4 @@ test.each([
   expect(await holderWith(3, 'mesh', 'ingress')).toBe('a/mesh');
   expect(await holderWith(3, 'mesh', 'ingress', 'nginx')).toBe('a/nginx');
   expect(await holderWith(1, 'ingress')).toBe('a/ingress');
-  rmSync(directory, { recursive: true });
 });

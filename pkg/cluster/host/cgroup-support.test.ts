@@ -1,14 +1,11 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { controllerProblem, delegationProblem } from './cgroup-support.ts';
 
 let root = '';
 beforeEach(() => {
-  root = mkdtempSync(path.join(tmpdir(), 'cgroup-'));
-});
-afterEach(() => {
-  rmSync(root, { recursive: true });
+  root = temporaryDirectory('cgroup-');
 });
 
 test('a cgroup v2 host is accepted if it has the required controllers', () => {

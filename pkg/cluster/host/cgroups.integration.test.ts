@@ -1,8 +1,8 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readdirSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { linkTestRootfs } from '../rootfs/rootfs.fixture.ts';
 import { freezeCgroup, sweepCgroups, thawCgroup } from './cgroups.ts';
 
@@ -31,21 +31,17 @@ const canMakeGroups = isRoot && controller !== undefined;
 });
 
 test('a sweep keeps the cgroups of a sandbox that runs in another PID namespace (cgroup v1)', async () => {
-  const root = mkdtempSync(path.join(tmpdir(), 'cgroups-'));
+  const root = temporaryDirectory('cgroups-');
   const name = 'coxswain-lab.0123abcd.99999999';
   const [count, leaf] = [`${root}/pids/${name}/pids.current`, `${root}/memory/${name}/kubepods`];
-  try {
-    for (const directory of [path.dirname(count), leaf]) mkdirSync(directory, { recursive: true });
-    writeFileSync(`${root}/memory/tasks`, '');
-    writeFileSync(count, '40\n');
-    await sweepCgroups(undefined, root);
-    expect(existsSync(leaf)).toBe(true);
-    rmSync(count);
-    await sweepCgroups(undefined, root);
-    expect(existsSync(leaf)).toBe(false);
-  } finally {
-    rmSync(root, { recursive: true });
-  }
+  for (const directory of [path.dirname(count), leaf]) mkdirSync(directory, { recursive: true });
+  writeFileSync(`${root}/memory/tasks`, '');
+  writeFileSync(count, '40\n');
+  await sweepCgroups(undefined, root);
+  expect(existsSync(leaf)).toBe(true);
+  rmSync(count);
+  await sweepCgroups(undefined, root);
+  expect(existsSync(leaf)).toBe(false);
 });
 
 const hasFreezer = isRoot && existsSync('/sys/fs/cgroup/freezer');
@@ -101,7 +97,7 @@ cd /sys/fs/cgroup; find . -type d | sort | xargs`;
 (isRoot && unified !== undefined ? test : test.skip)(
   'with only cgroup v2, processes run in leaf cgroups, a node can reboot, and no cgroup remains (needs root)',
   async () => {
-    const work = mkdtempSync(path.join(tmpdir(), 'cgroups-'));
+    const work = temporaryDirectory('cgroups-');
     await linkTestRootfs(work);
     mkdirSync(path.join(work, 'lab'));
     const group = path.join(unified ?? '', path.basename(work));
@@ -124,7 +120,6 @@ cd /sys/fs/cgroup; find . -type d | sort | xargs`;
       ]);
     } finally {
       spawnSync('find', [group, '-depth', '-type', 'd', '-exec', 'rmdir', '{}', '+']);
-      rmSync(work, { recursive: true, force: true });
     }
   },
   300_000,

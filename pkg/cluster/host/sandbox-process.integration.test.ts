@@ -1,7 +1,7 @@
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { bootSandbox } from '../drivers/namespaces/boot.ts';
 import { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
 import { sandboxPid, nodePids, uplinkPid } from './sandbox-process.ts';
@@ -28,13 +28,12 @@ const isAlive = (pid: number): boolean =>
   existsSync(`/proc/${pid}`) && /^State:\s+[^Z]/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'));
 
 beforeEach(() => {
-  stateDirectory = mkdtempSync(path.join(tmpdir(), 'lab-process-'));
+  stateDirectory = temporaryDirectory('lab-process-');
   root = path.join(stateDirectory, 'lab');
   mkdirSync(path.join(root, 'nodes/m-k8s'), { recursive: true });
 });
 afterEach(() => {
   for (const process of unrelatedProcesses.splice(0)) process.kill();
-  rmSync(stateDirectory, { recursive: true, force: true });
 });
 
 test('processes that reuse the PIDs in the state files after a reboot are left alone', async () => {

@@ -1,6 +1,6 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
 import { claimDirectories, isOwnKubeconfig } from './state-directory.ts';
 import { completeSpec } from '../settings/resolve.ts';
@@ -17,9 +17,8 @@ const purge = (): Promise<void> =>
   });
 
 beforeEach(() => {
-  home = mkdtempSync(path.join(tmpdir(), 'home '));
+  home = temporaryDirectory('home ');
 });
-afterEach(() => rmSync(home, { recursive: true, force: true }));
 
 const tools = readdirSync(path.join(deployDirectory, 'node/tools')).map((name) => `bin/${name}`);
 const clusterFiles = [

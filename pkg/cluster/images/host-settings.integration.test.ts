@@ -1,15 +1,14 @@
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { X509Certificate } from 'node:crypto';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { mustRun } from '../host/run-command.ts';
 import { hostCaBundle } from './host-cas.ts';
 import { hostCredentials, hostDockerConfig } from './host-credentials.ts';
 import { invokingUser } from '../host/host-user.ts';
 
-const home = mkdtempSync(path.join(tmpdir(), 'host-settings-'));
+const home = temporaryDirectory('host-settings-');
 chmodSync(home, 0o755);
-afterAll(() => rmSync(home, { recursive: true }));
 
 function write(name: string, content: string | Buffer): string {
   const file = path.join(home, name);

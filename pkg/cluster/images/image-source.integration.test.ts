@@ -1,14 +1,13 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { tarOf } from '../testing/sample-images.ts';
 import { writeBlob } from './blob-writer.ts';
 import { openSource } from './image-source.ts';
 
 jest.mock('./blob-writer.ts');
-const directory = mkdtempSync(path.join(tmpdir(), 'image-source-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = temporaryDirectory('image-source-');
 
 const archive = tarOf({ a: 'small', b: Buffer.alloc(300_000, 'b') });
 

@@ -1,23 +1,19 @@
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { ImageStore } from './image-store.ts';
 
 test('images are unpacked only if a node has none yet', async () => {
-  const directory = await mkdtemp(path.join(tmpdir(), 'image-store-'));
-  try {
-    const [seeded, added] = [path.join(directory, 'seeded'), path.join(directory, 'added')];
-    await mkdir(seeded);
-    await writeFile(`${seeded}.images`, 'before an image was loaded');
-    await writeFile(path.join(directory, 'index.json'), '{"manifests":[]}');
-    const store = new ImageStore(path.join(directory, 'store'));
-    // Stops the import before it starts containerd.
-    const progress = (detail: string): never => {
-      throw new Error(detail);
-    };
-    await store.prepareFor([seeded], directory, progress);
-    await expect(store.prepareFor([seeded, added], directory, progress)).rejects.toThrow('unpacking images');
-  } finally {
-    await rm(directory, { recursive: true, force: true });
-  }
+  const directory = temporaryDirectory('image-store-');
+  const [seeded, added] = [path.join(directory, 'seeded'), path.join(directory, 'added')];
+  await mkdir(seeded);
+  await writeFile(`${seeded}.images`, 'before an image was loaded');
+  await writeFile(path.join(directory, 'index.json'), '{"manifests":[]}');
+  const store = new ImageStore(path.join(directory, 'store'));
+  // Stops the import before it starts containerd.
+  const progress = (detail: string): never => {
+    throw new Error(detail);
+  };
+  await store.prepareFor([seeded], directory, progress);
+  await expect(store.prepareFor([seeded, added], directory, progress)).rejects.toThrow('unpacking images');
 });

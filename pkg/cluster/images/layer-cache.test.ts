@@ -1,8 +1,8 @@
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { silentLogger } from '../../base/log.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { sampleImage, sampleLayer, type SampleBlob } from '../testing/sample-images.ts';
 import { LayerCache } from './layer-cache.ts';
 import { blobFile } from './oci.ts';
@@ -11,13 +11,12 @@ let directory: string;
 let cache: LayerCache;
 const warn = jest.fn();
 beforeEach(() => {
-  directory = mkdtempSync(path.join(tmpdir(), 'layer-cache-'));
+  directory = temporaryDirectory('layer-cache-');
   cache = new LayerCache(
     path.join(directory, 'cache'),
     Object.assign(Object.create(silentLogger) as typeof silentLogger, { warn }),
   );
 });
-afterEach(() => rmSync(directory, { recursive: true }));
 
 /** Returns the cache's response when a node requests a blob of REGISTRY/REPOSITORY. */
 async function fetchLayer(node: string, name: string, { digest, mediaType }: SampleBlob): Promise<Buffer | undefined> {

@@ -1,12 +1,12 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { freePort } from '../../base/testing/free-ports.ts';
 import { listening } from '../../base/testing/listening.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { sampleImage, writeSampleLayout } from '../testing/sample-images.ts';
 import { layoutRegistry } from './layout-registry.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'registry-'));
+const directory = temporaryDirectory('registry-');
 const stop = new AbortController();
 let [port, isReachable, running] = [0, false, Promise.resolve()];
 
@@ -44,7 +44,6 @@ beforeEach(() => (isReachable = false));
 afterAll(async () => {
   stop.abort();
   await running;
-  rmSync(directory, { recursive: true });
 });
 
 function send(url: string, key = 'k1', method = 'GET'): Promise<Response> {

@@ -1,10 +1,9 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { linkDuplicates } from './link-duplicates.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'link-duplicates-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = temporaryDirectory('link-duplicates-');
 const at = (name: string): string => path.join(directory, name);
 
 test('only files with the same content and mode become links to one file', async () => {

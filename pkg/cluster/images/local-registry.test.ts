@@ -1,14 +1,14 @@
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { get } from 'node:http';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { freePort } from '../../base/testing/free-ports.ts';
 import { listening } from '../../base/testing/listening.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { sampleImage, type SampleBlob, type SampleImage } from '../testing/sample-images.ts';
 import { LocalRegistry } from './local-registry.ts';
 import { digestOf } from './oci.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'local-registry-'));
+const directory = temporaryDirectory('local-registry-');
 const stop = new AbortController();
 let [port, running] = [0, Promise.resolve()];
 beforeAll(async () => {
@@ -19,7 +19,6 @@ beforeAll(async () => {
 afterAll(async () => {
   stop.abort();
   await running;
-  rmSync(directory, { recursive: true });
 });
 
 function call(method: string, url: string, body?: Buffer, headers: Record<string, string> = {}): Promise<Response> {

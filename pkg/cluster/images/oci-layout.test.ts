@@ -1,10 +1,10 @@
-import { linkSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { linkSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { PassThrough } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { Parser, type ReadEntry } from 'tar';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { exportImages } from './export-images.ts';
 import { ociArchive } from './image-archives.ts';
 import { Layer } from './layer.ts';
@@ -15,10 +15,9 @@ import { blobFile, digestOf } from './oci.ts';
 let directory = '';
 let layout: OciLayout;
 beforeEach(() => {
-  directory = mkdtempSync(path.join(tmpdir(), 'oci-layout-'));
+  directory = temporaryDirectory('oci-layout-');
   layout = new OciLayout(path.join(directory, 'layout'));
 });
-afterEach(() => rmSync(directory, { recursive: true }));
 
 /** Maps each entry of a tar archive to its mode and its content or link target. */
 function entriesOf(archive: Buffer): Readonly<Record<string, readonly [mode: number, text: string]>> {

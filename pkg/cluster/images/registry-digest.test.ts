@@ -1,18 +1,18 @@
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { freePort } from '../../base/testing/free-ports.ts';
 import { listening } from '../../base/testing/listening.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { sampleImage, sampleLayoutFiles, tarOf, writeSampleLayout } from '../testing/sample-images.ts';
 import { layoutRegistry } from './layout-registry.ts';
 import { loadImages } from './load-images.ts';
 import { digestOf } from './oci.ts';
 import { absentTag, registryDigest } from './registry-digest.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'registry-digest-'));
+const directory = temporaryDirectory('registry-digest-');
 const network = { offline: false, mirrors: [], caFiles: [] };
 const env = { HOME: directory, DOCKER_CONFIG: directory };
 let host = '';
@@ -31,7 +31,6 @@ beforeAll(async () => {
 });
 afterAll(() => {
   registry.close().closeAllConnections();
-  rmSync(directory, { recursive: true });
 });
 
 test('an offline cluster asks only its mirrors, and a stopped local registry has no tags', async () => {

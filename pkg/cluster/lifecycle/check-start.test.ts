@@ -1,9 +1,9 @@
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { createCa } from '../../pki/certificates.ts';
 import type { ClusterSpec, CompleteSpec } from '../settings/cluster-spec.ts';
 import { parseConfig } from '../settings/config-file.ts';
@@ -20,12 +20,11 @@ const at = (file: string): string => path.join(root, file);
 const specOf = (text: string): ClusterSpec => parseConfig(text, root, root).spec;
 
 beforeEach(async () => {
-  root = mkdtempSync(path.join(tmpdir(), 'prepare-start-'));
+  root = temporaryDirectory('prepare-start-');
   for (const directory of ['src', 'audit']) mkdirSync(at(directory));
   writeFileSync(at('audit/policy.yaml'), 'rules');
   writeFileSync(at('ca.cer'), new X509Certificate((await createCa('example', 0, Date.now())).certPem).raw);
 });
-afterEach(() => rmSync(root, { recursive: true }));
 
 /** A cluster whose real back end checks the settings, and only records those of each boot. */
 function rig(driver: DriverName = 'namespaces') {

@@ -1,6 +1,6 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { ClusterBackend } from '../backends/backend.ts';
 import { openBackend } from '../backends/drivers.ts';
 import { NamespacesBackend } from '../backends/namespaces-backend.ts';
@@ -37,10 +37,9 @@ function write(name: string, text: string): void {
 }
 
 beforeEach(() => {
-  home = mkdtempSync(path.join(tmpdir(), 'damaged-files-'));
+  home = temporaryDirectory('damaged-files-');
   for (const [name, text] of Object.entries(files)) write(name, text);
 });
-afterEach(() => rmSync(home, { recursive: true }));
 
 describe.each([
   ['lost', (name: string) => rmSync(inCluster(name))],

@@ -1,6 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { ForwardedPort } from '../contracts/node.ts';
 import { connectEngine } from '../drivers/docker/engine.ts';
 import { startPortRelay } from '../drivers/docker/port-relay.ts';
@@ -14,7 +12,7 @@ jest.mock('../drivers/docker/port-relay.ts');
 jest.mock('../forwarding/open-ports.ts');
 jest.mocked(openMappedPort).mockRejectedValue(Object.assign(new Error('denied'), { code: 'EACCES' }));
 
-const stateDirectory = mkdtempSync(path.join(tmpdir(), 'host-ports-'));
+const stateDirectory = temporaryDirectory('host-ports-');
 const mappings = ['443:443', '80:80', '8080:30080'].map(parsePort);
 const engine = { docker: {}, address: { url: 'unix:///docker.sock' } } as never;
 
@@ -31,7 +29,6 @@ const cluster = { stateDirectory, backend: { publishedPorts }, host: { bundle: '
 const command = 'To publish ports 443 and 80, run: sudo sysctl net.ipv4.ip_unprivileged_port_start=80';
 
 beforeEach(() => writePortMappings(stateDirectory, mappings));
-afterAll(() => rmSync(stateDirectory, { recursive: true }));
 
 test('without an engine, one command allows all privileged ports', async () => {
   jest.mocked(connectEngine).mockRejectedValue(new Error('none'));

@@ -1,7 +1,7 @@
 /** Fails or interrupts each step of each plan. Only the back end and the content of snapshots are fakes. */
-import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { fakeBackend, quietHost } from '../testing/fake-backend.ts';
 import { LocalCluster } from './local-cluster.ts';
 import type { Plan } from './plan.ts';
@@ -27,11 +27,10 @@ jest.mock('../snapshot/open-cluster.ts', () => ({
 }));
 
 beforeEach(() => {
-  root = mkdtempSync(path.join(tmpdir(), 'plan-steps-'));
+  root = temporaryDirectory('plan-steps-');
   afterStep = () => undefined;
   running.clear();
 });
-afterEach(() => rmSync(root, { recursive: true }));
 
 function clusterIn(name: string, signal = new AbortController().signal): LocalCluster {
   const host = quietHost((context) => fakeBackend(context, running), { signal });

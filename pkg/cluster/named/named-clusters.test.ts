@@ -1,6 +1,6 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { poll } from '../host/poll.ts';
 import { withClusterSelector } from './fix-commands.ts';
@@ -14,8 +14,7 @@ import { fakeBackend, quietHost } from '../testing/fake-backend.ts';
 import type { ClusterBackend, BackendContext } from '../backends/backend.ts';
 
 let home = '';
-beforeEach(() => void (home = mkdtempSync(path.join(tmpdir(), 'named-clusters-'))));
-afterEach(() => rmSync(home, { recursive: true }));
+beforeEach(() => void (home = temporaryDirectory('named-clusters-')));
 
 const docker: ClusterSpec = { driver: 'docker' };
 const userFile = (): string => path.join(home, '.kube', 'config');

@@ -1,16 +1,15 @@
-import { cpSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { buildRootfs } from './build-rootfs.ts';
 import { packageSources } from './package-sources.ts';
 import { linkTestRootfs } from './rootfs.fixture.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'build-rootfs-'));
+const directory = temporaryDirectory('build-rootfs-');
 const [cache, deployDirectory] = [path.join(directory, 'cache'), path.join(directory, 'deploy')];
 const { version } = process;
 afterAll(() => {
   Object.defineProperty(process, 'version', { value: version });
-  rmSync(directory, { recursive: true });
 });
 
 test('the root filesystem is kept when the host has another Node.js, or cannot download newer packages', async () => {

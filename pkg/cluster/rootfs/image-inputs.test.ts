@@ -1,17 +1,16 @@
-import { linkSync, mkdirSync, mkdtempSync, renameSync, rmSync, statSync } from 'node:fs';
+import { linkSync, mkdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { symlinkSync, utimesSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { fingerprint } from './fingerprint.ts';
 import { resolveInRoot } from './rootfs-files.ts';
 import { nginxTags } from './workload-images.ts';
 
 let directory = '';
 beforeEach(() => {
-  directory = mkdtempSync(path.join(tmpdir(), 'image-inputs-'));
+  directory = temporaryDirectory('image-inputs-');
   mkdirSync(path.join(directory, 'usr/lib'), { recursive: true });
 });
-afterEach(() => rmSync(directory, { recursive: true }));
 
 test('a fingerprint changes when a file is written or replaced, but not when it gets a hard link', () => {
   const [file, other] = [path.join(directory, 'usr/lib/file'), path.join(directory, 'other')];

@@ -1,7 +1,7 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { buildSync } from 'esbuild';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { Toolbox } from '../host/toolbox.ts';
 import { bindOwnSymbols } from './bind-symbols.ts';
 import { provideNodeCommands } from './bundle-files.ts';
@@ -11,10 +11,9 @@ import { linkTestRootfs } from './rootfs.fixture.ts';
 import { asDefaultSnapshot } from './startup-snapshot.ts';
 
 const repository = path.resolve(__dirname, '../../..');
-const directory = mkdtempSync(path.join(tmpdir(), 'nodejs-'));
+const directory = temporaryDirectory('nodejs-');
 const cache = path.join(directory, 'cache');
 beforeAll(() => linkTestRootfs(directory), 300_000);
-afterAll(() => rmSync(directory, { recursive: true }));
 
 function run(snapshot: string, ...args: readonly string[]): Promise<string> {
   const flags = [`--snapshot-blob=/usr/lib/coxswain/js/${snapshot}`, '--max-semi-space-size=1'];

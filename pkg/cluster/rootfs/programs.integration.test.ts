@@ -1,13 +1,10 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { Toolbox } from '../host/toolbox.ts';
 import { linkTestRootfs } from './rootfs.fixture.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'programs-'));
+const directory = temporaryDirectory('programs-');
 const shell = (script: string): Promise<string> => new Toolbox(directory).mustRun(['sh', '-ec', script]);
 beforeAll(() => linkTestRootfs(directory), 300_000);
-afterAll(() => rmSync(directory, { recursive: true }));
 
 test('every program has its libraries, although some dependencies are not installed', async () => {
   const script = 'for file in /usr/bin/* /usr/sbin/*; do ldd $file 2>&1 | sed -n "s|=> not found|for $file|p"; done';

@@ -1,12 +1,11 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { keepSharedCache } from './shared-cache.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'shared-cache-'));
+const directory = temporaryDirectory('shared-cache-');
 afterAll(() => {
   jest.restoreAllMocks();
-  rmSync(directory, { recursive: true });
 });
 
 test('a newer build replaces the shared one, without the root filesystems that are no longer current', async () => {

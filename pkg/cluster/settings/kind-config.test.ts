@@ -1,13 +1,11 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { kubernetesVersions } from '../../base/kubernetes-version.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { withKubeadmPatches } from '../config/kubeadm-patches.ts';
 import { parseConfig } from './config-file.ts';
 import { checkConflicts } from './setting-conflicts.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'kind-config-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = temporaryDirectory('kind-config-');
 
 const kind = (text: string, image?: string) =>
   parseConfig(`kind: Cluster\napiVersion: kind.x-k8s.io/v1alpha4\n${text}`, '/', directory, { image });

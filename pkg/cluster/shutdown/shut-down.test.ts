@@ -1,8 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { VirtualClock } from '../../base/clock.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { BringUpOptions } from '../bootstrap/bring-up.ts';
 import type { CommandOptions, CommandResult } from '../contracts/node.ts';
 import { Progress } from '../contracts/progress.ts';
@@ -10,8 +10,7 @@ import { FakeNode } from '../testing/fake-node.ts';
 import { isHalfStopped, shutDown, shutDownFirst } from './shut-down.ts';
 
 let stateDirectory = '';
-beforeEach(() => void (stateDirectory = mkdtempSync(path.join(tmpdir(), 'shut-down-'))));
-afterEach(() => rmSync(stateDirectory, { recursive: true }));
+beforeEach(() => void (stateDirectory = temporaryDirectory('shut-down-')));
 
 /** A node whose pods exit when the test says so. */
 class SlowNode extends FakeNode {

@@ -1,13 +1,12 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { listedImages } from '../images/ctr-tables.ts';
 import type { LayoutImage } from '../images/layout-index.ts';
 import { blobFile, digestOf } from '../images/oci.ts';
 import { userImages, isBuiltImage, writeLayout } from './node-images.ts';
 
-const folder = mkdtempSync(path.join(tmpdir(), 'machine-images-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryDirectory('machine-images-');
 
 const row = (name: string, digest: string): LayoutImage => ({
   digest,

@@ -1,12 +1,11 @@
-import fs, { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import fs, { readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { lockHolder, withClusterLock } from './cluster-lock.ts';
 
 let directory = '';
-beforeEach(() => void (directory = mkdtempSync(path.join(tmpdir(), 'cluster-lock-'))));
-afterEach(() => rmSync(directory, { recursive: true }));
+beforeEach(() => void (directory = temporaryDirectory('cluster-lock-')));
 
 test('holders acquire the lock one at a time, and a failure releases it', async () => {
   const events: string[] = [];

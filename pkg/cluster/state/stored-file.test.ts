@@ -1,13 +1,12 @@
-import { mkdirSync, mkdtempSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { forwarderFiles, sandboxFiles, stateFiles } from './layout.ts';
 import { StoredFile } from './stored-file.ts';
 import { checkContents, recordContents } from './tree-contents.ts';
 
 let directory = '';
-beforeEach(() => void (directory = mkdtempSync(path.join(tmpdir(), 'stored-file-'))));
-afterEach(() => rmSync(directory, { recursive: true }));
+beforeEach(() => void (directory = temporaryDirectory('stored-file-')));
 
 const files = [stateFiles, sandboxFiles, forwarderFiles]
   .flatMap((table) => Object.values(table))

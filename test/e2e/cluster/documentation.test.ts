@@ -1,7 +1,7 @@
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import { blockOf } from '../../docs/code-blocks.ts';
 import { apply, eventually, kubeconfig, kubectl, clusterNode, readyPods, repository, tryKubectl } from './cluster.ts';
@@ -10,8 +10,7 @@ import { shellQuote } from '../../../pkg/base/shell/quote.ts';
 
 useCluster('shared');
 
-const folder = mkdtempSync(path.join(tmpdir(), 'pages-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryDirectory('pages-');
 
 /** Runs commands from the documentation in this checkout. Throws if one fails. */
 async function run(commands: string): Promise<string> {

@@ -1,7 +1,7 @@
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import { kubeconfig, kubectl, repository, tryKubectl } from './cluster.ts';
 import { useCluster } from './use-cluster.ts';
@@ -17,11 +17,10 @@ const program = path.join(repository, '.cache/clients/helm');
 (existsSync(program) ? describe : describe.skip)('helm, with running pods', () => {
   let directory = '';
   beforeAll(() => {
-    directory = mkdtempSync(path.join(tmpdir(), 'coxswain-helm-'));
+    directory = temporaryDirectory('coxswain-helm-');
   });
   afterAll(async () => {
     await tryKubectl(['delete', 'namespace', 'shop', '--ignore-not-found', '--wait=false']);
-    rmSync(directory, { recursive: true, force: true });
   });
 
   const helm = async (...args: readonly string[]): Promise<string> => {

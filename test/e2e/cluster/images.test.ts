@@ -1,18 +1,15 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { eventually, json, kubectl, readyPods, tryKubectl, type PodRow } from './cluster.ts';
 import { loadImage } from './load-image.ts';
 import { useCluster } from './use-cluster.ts';
 
 useCluster('shared');
 
-const folder = mkdtempSync(path.join(tmpdir(), 'images-'));
+const folder = temporaryDirectory('images-');
 
 afterAll(async () => {
   await tryKubectl(['delete', 'pod', 'absent', 'old', 'new', 'names', '--ignore-not-found', '--grace-period=1']);
-  rmSync(folder, { recursive: true });
 });
 
 const onW1 = '--overrides={"spec":{"nodeName":"w1-k8s"}}';

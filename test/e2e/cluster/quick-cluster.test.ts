@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { startCluster } from '../../../pkg/cluster/start-cluster.ts';
 import { driver, eventually, stateDirectory } from './cluster.ts';
 import { cluster, kubectlOf, must, withImages } from './cluster-command.ts';
@@ -12,7 +12,7 @@ import { useCluster } from './use-cluster.ts';
 useCluster('shared');
 
 // A separate cluster, which reuses the shared cluster's images.
-const home = mkdtempSync(path.join(tmpdir(), 'quick cluster '));
+const home = temporaryDirectory('quick cluster ');
 const [state, file] = [path.join(home, 'state'), path.join(home, 'app.tar')];
 const port = driver.hostPort + 1400;
 const kubectl = kubectlOf(state);
@@ -75,7 +75,6 @@ beforeAll(async () => {
 
 afterAll(() => {
   cluster('down', '--purge', `--state-dir=${state}`);
-  rmSync(home, { recursive: true, force: true });
 });
 
 test('a two-node quick cluster has DNS, Services across nodes, and load balancers', async () => {

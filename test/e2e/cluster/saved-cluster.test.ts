@@ -1,7 +1,7 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { apply, driver, eventually, kubectl, readyPods, stateDirectory } from './cluster.ts';
 import { cluster, kubectlOf, must, withImages } from './cluster-command.ts';
 import { loadImage } from './load-image.ts';
@@ -10,7 +10,7 @@ import { useCluster } from './use-cluster.ts';
 useCluster('shared');
 
 // A separate directory, port and name, as on another host. It reuses the shared cluster's images.
-const home = mkdtempSync(path.join(tmpdir(), 'saved cluster '));
+const home = temporaryDirectory('saved cluster ');
 const [file, other, namespace] = [path.join(home, 'app.tar'), path.join(home, 'other'), 'saved'];
 const port = driver.hostPort + 1300;
 
@@ -65,7 +65,6 @@ beforeAll(async () => {
 
 afterAll(async () => {
   cluster('down', '--purge', `--state-dir=${other}`);
-  rmSync(home, { recursive: true, force: true });
   await kubectl('delete', 'namespace', namespace, '--wait=false');
 });
 

@@ -1,10 +1,10 @@
 import { execFile } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { CoreV1Api, KubeConfig, NetworkingV1Api, Watch } from '@kubernetes/client-node';
 import { GenericContainer, Network, type StartedNetwork } from 'testcontainers';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { CoxswainContainer, type StartedCoxswainContainer } from '../../../pkg/cluster/testcontainers/library.ts';
 import { blockOf } from '../../docs/code-blocks.ts';
 import { makeLocalImage } from './local-image.ts';
@@ -13,7 +13,7 @@ import { until } from './until.ts';
 
 const prometheus = path.resolve('.cache/containers/prometheus');
 const localImage = 'hello:latest';
-const folder = mkdtempSync(path.join(tmpdir(), 'coxswain-containers-'));
+const folder = temporaryDirectory('coxswain-containers-');
 let network: StartedNetwork;
 let cluster: StartedCoxswainContainer;
 let config: KubeConfig;
@@ -62,7 +62,6 @@ beforeAll(async () => {
 afterAll(async () => {
   await cluster?.stop();
   await network?.stop();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 test("a local image serves pods through its Service's name, and other containers through a node port", async () => {

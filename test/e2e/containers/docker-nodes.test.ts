@@ -1,11 +1,11 @@
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { freePort } from '../../../pkg/base/testing/free-ports.ts';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import type { CommandResult } from '../../../pkg/cluster/contracts/node.ts';
 import { mustRun, runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import { makeLocalImage } from './local-image.ts';
@@ -14,7 +14,7 @@ import { until } from './until.ts';
 
 jest.setTimeout(600_000);
 
-const directory = mkdtempSync(path.join(tmpdir(), 'docker-nodes-'));
+const directory = temporaryDirectory('docker-nodes-');
 const shared = path.join(directory, 'shared');
 const loopbackServers = [0, 1].map(() => createServer((_, response) => response.end('loopback')));
 const portOf = (server: Server | undefined): number => (server?.address() as AddressInfo).port;
@@ -54,7 +54,6 @@ afterAll(async () => {
   await coxswain('delete', '--force');
   hub.close();
   for (const server of loopbackServers) server.close();
-  rmSync(directory, { recursive: true });
 });
 
 test("a pull uses the host's proxy, CA and login, and the node port and load balancer respond at localhost", async () => {

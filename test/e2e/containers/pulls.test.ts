@@ -1,13 +1,11 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { CoxswainContainer } from '../../../pkg/cluster/testcontainers/library.ts';
 import { startMockHub } from './mock-hub.ts';
 
 jest.setTimeout(600_000);
 
 test("a cluster in a container pulls with the host's proxy, CA and login, and prefers the registry's image", async () => {
-  const directory = mkdtempSync(path.join(tmpdir(), 'container-pulls-'));
+  const directory = temporaryDirectory('container-pulls-');
   const hub = await startMockHub(directory);
   const environment = jest.replaceProperty(process, 'env', { ...process.env, ...hub.env });
   const cluster = await new CoxswainContainer().start().finally(() => environment.restore());
@@ -18,6 +16,5 @@ test("a cluster in a container pulls with the host's proxy, CA and login, and pr
   } finally {
     await cluster.stop();
     hub.close();
-    rmSync(directory, { recursive: true });
   }
 });

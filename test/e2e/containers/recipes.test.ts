@@ -1,15 +1,15 @@
 import { execFile, execFileSync } from 'node:child_process';
-import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { findExecutable } from '../../../pkg/cluster/host/find-executable.ts';
 import { blockOf } from '../../docs/code-blocks.ts';
 import { nodeImage } from './node-image.ts';
 
 jest.setTimeout(600_000);
 
-const directory = mkdtempSync(path.join(tmpdir(), 'recipes-'));
+const directory = temporaryDirectory('recipes-');
 /** recipes/fetch.sh fills it. */
 const libraries = path.resolve('.cache/containers/recipes');
 /** The node image, but offline, as the clusters of all tests are. */
@@ -32,7 +32,6 @@ beforeAll(async () => {
 
 afterAll(() => {
   docker('rmi', '--force', image);
-  rmSync(directory, { recursive: true });
 });
 
 test('docker run starts a cluster, and prints its kubeconfig', async () => {

@@ -1,17 +1,17 @@
 import { execFile } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { gunzipSync } from 'node:zlib';
 import { AdmissionregistrationV1Api, AppsV1Api, CoreV1Api, KubeConfig, StorageV1Api } from '@kubernetes/client-node';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { createCa, createCertificate } from '../../../pkg/pki/certificates.ts';
 import { CoxswainContainer, type StartedCoxswainContainer } from '../../../pkg/cluster/testcontainers/library.ts';
 import { blockOf } from '../../docs/code-blocks.ts';
 import { makeLocalImage } from './local-image.ts';
 import { until } from './until.ts';
 
-const folder = mkdtempSync(path.join(tmpdir(), 'coxswain-saved-'));
+const folder = temporaryDirectory('coxswain-saved-');
 const file = path.join(folder, 'app.tar');
 const image = 'kept:latest';
 const namespace = 'default';
@@ -19,7 +19,6 @@ let cluster: StartedCoxswainContainer | undefined;
 
 afterAll(async () => {
   await cluster?.stop();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 function configOf({ kubeConfig }: StartedCoxswainContainer): KubeConfig {

@@ -1,11 +1,10 @@
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 import { containerUrl } from './container-address.ts';
 
-const directory = mkdtempSync(path.join(tmpdir(), 'engine-'));
+const directory = temporaryDirectory('engine-');
 const socket = path.join(directory, 'docker.sock');
 const container = (name: string, network: string, PublicPort?: number): object => ({
   Id: name,
@@ -24,7 +23,6 @@ const engine = createServer(({ url }, response) =>
 beforeAll(() => once(engine.listen(socket), 'listening'));
 afterAll(() => {
   engine.close().closeAllConnections();
-  rmSync(directory, { recursive: true });
 });
 
 test.each([

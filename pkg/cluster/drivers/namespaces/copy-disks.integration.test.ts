@@ -1,8 +1,8 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 import { bootSandbox, cleanUpSandbox, killSandbox } from './boot.ts';
 import { addToSandboxCgroup, freezerOf } from '../../host/cgroups.ts';
 import { copyDisks } from './copy-disks.ts';
@@ -17,7 +17,7 @@ const canBoot =
 (canBoot ? test : test.skip)(
   'a copy of the disks is consistent, and the cluster resumes even if the copy is killed (needs root)',
   async () => {
-    const state = mkdtempSync(path.join(tmpdir(), 'copy disks '));
+    const state = temporaryDirectory('copy disks ');
     const paths = sandboxPathsOf(state);
     const nodes = path.join(paths.root, 'nodes');
     mkdirSync(path.join(nodes, 'w1-k8s/srv'), { recursive: true });
@@ -48,7 +48,6 @@ const canBoot =
       writer.kill('SIGKILL');
       await killSandbox(paths.root);
       await cleanUpSandbox(paths.root);
-      rmSync(state, { recursive: true, force: true });
     }
   },
 );

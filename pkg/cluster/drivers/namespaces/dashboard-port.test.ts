@@ -1,8 +1,8 @@
-import { chmodSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { chmodSync, statSync, writeFileSync } from 'node:fs';
 import { connect, type Server } from 'node:net';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
+import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 import { sandboxFiles } from '../../state/layout.ts';
 import { dashboardUrl, listenForDashboard } from './dashboard-port.ts';
 
@@ -10,11 +10,10 @@ let directory = '';
 const port = (): number | undefined => sandboxFiles.dashboard.read(directory)?.port;
 const open: Server[] = [];
 beforeEach(() => {
-  directory = mkdtempSync(path.join(tmpdir(), 'page-port-'));
+  directory = temporaryDirectory('page-port-');
 });
 afterEach(() => {
   for (const server of open.splice(0)) server.close();
-  rmSync(directory, { recursive: true });
 });
 
 async function listen(): Promise<Server> {

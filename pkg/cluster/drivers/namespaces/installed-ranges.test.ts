@@ -1,6 +1,6 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 import { installedRanges } from './installed-ranges.ts';
 
 const manifest = 'nodes/m-k8s/etc/upper/kubernetes/manifests/kube-controller-manager.yaml';
@@ -15,12 +15,8 @@ test.each([
   ],
   [manifest, '- --cluster-cidr=10.1.0.0/16;x\n', { pods: ['172.16.0.0/16'], services: ['10.96.0.0/12'] }],
 ])('the ranges of a cluster with the file %s (%#)', (name, content, ranges) => {
-  const root = mkdtempSync(path.join(tmpdir(), 'ranges-'));
-  try {
-    mkdirSync(path.dirname(path.join(root, name)), { recursive: true });
-    writeFileSync(path.join(root, name), content);
-    expect(installedRanges(root, 'm-k8s')).toEqual(ranges);
-  } finally {
-    rmSync(root, { recursive: true });
-  }
+  const root = temporaryDirectory('ranges-');
+  mkdirSync(path.dirname(path.join(root, name)), { recursive: true });
+  writeFileSync(path.join(root, name), content);
+  expect(installedRanges(root, 'm-k8s')).toEqual(ranges);
 });

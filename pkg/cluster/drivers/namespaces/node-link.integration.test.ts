@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 import { bootSandbox } from './boot.ts';
 import { NamespaceDriver } from './namespace-driver.ts';
 import { enter, NamespaceNode } from './namespace-node.ts';
@@ -16,7 +16,7 @@ const canBoot = isRoot && spawnSync('sh', ['-c', 'command -v tini-static && unsh
 (canBoot ? test : test.skip)(
   "a disconnected node's link stays down until it is reconnected (needs root)",
   async () => {
-    const stateDirectory = mkdtempSync(path.join(tmpdir(), 'lab-link-'));
+    const stateDirectory = temporaryDirectory('lab-link-');
     const root = path.join(stateDirectory, 'lab');
     mkdirSync(path.join(root, 'nodes/m-k8s'), { recursive: true });
     const paths = sandboxPathsOf(stateDirectory);
@@ -47,7 +47,6 @@ const canBoot = isRoot && spawnSync('sh', ['-c', 'command -v tini-static && unsh
       await new NamespaceDriver({ stateDirectory, deployDirectory, bundle: '', spec: completeSpec({}) }).down({
         purge: false,
       });
-      rmSync(stateDirectory, { recursive: true, force: true });
     }
   },
   30_000,

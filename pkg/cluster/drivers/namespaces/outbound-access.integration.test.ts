@@ -1,7 +1,6 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 
 /** Four network namespaces simulate a node, its sandbox, the host, and an internet with one name and one server. */
 const world = `
@@ -55,21 +54,17 @@ const usable = spawnSync('sh', ['-c', 'command -v slirp4netns && unshare -n true
 (usable ? test : test.skip)(
   'nodes reach what the host reaches, through its resolvers, and the host gets no firewall rule',
   () => {
-    const root = mkdtempSync(path.join(tmpdir(), 'uplink-'));
-    try {
-      const { stdout, stderr } = spawnSync(
-        'bash',
-        ['-c', world, root, path.resolve(__dirname, '../../../..'), process.execPath],
-        {
-          timeout: 110_000,
-        },
-      );
-      expect([String(stdout), String(stderr)]).toEqual([
-        `${'203.0.113.1 hello 203.0.113.2\n'.repeat(2)}rules on the host: 0\n`,
-        '',
-      ]);
-    } finally {
-      rmSync(root, { recursive: true, force: true });
-    }
+    const root = temporaryDirectory('uplink-');
+    const { stdout, stderr } = spawnSync(
+      'bash',
+      ['-c', world, root, path.resolve(__dirname, '../../../..'), process.execPath],
+      {
+        timeout: 110_000,
+      },
+    );
+    expect([String(stdout), String(stderr)]).toEqual([
+      `${'203.0.113.1 hello 203.0.113.2\n'.repeat(2)}rules on the host: 0\n`,
+      '',
+    ]);
   },
 );

@@ -1,8 +1,8 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 import type { Target } from '../../forwarding/forward-plan.ts';
 import { hostNameServers, relayQueries } from './uplink-resolver.ts';
 
@@ -45,7 +45,7 @@ test('the next server is asked if one is down, silent or failing, but not if the
 });
 
 test("the host's name servers include those with IPv6 addresses, and default to the loopback", () => {
-  const directory = mkdtempSync(path.join(tmpdir(), 'resolver-'));
+  const directory = temporaryDirectory('resolver-');
   const file = path.join(directory, 'resolv.conf');
   const hosts = (): readonly string[] => hostNameServers(file).map(({ host }) => host);
   expect(hosts()).toEqual(['127.0.0.1']);
@@ -54,5 +54,4 @@ test("the host's name servers include those with IPv6 addresses, and default to 
     '# nameserver 192.0.2.9\r\nnameserver fe80::1%eth0\r\nnameserver x\nnameserver\t192.0.2.1 # home\n',
   );
   expect(hosts()).toEqual(['fe80::1%eth0', '192.0.2.1']);
-  rmSync(directory, { recursive: true });
 });

@@ -1,20 +1,20 @@
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { createServer, request } from 'node:http';
 import { connect, type AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { buffer, text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { decryptText } from '../../../base/crypto/aes-gcm.ts';
 import { silentLogger } from '../../../base/log.ts';
+import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 import { writeSampleLayout } from '../../testing/sample-images.ts';
 import { rangesOf } from '../../config/address-ranges.ts';
 import { proxiedRegistry } from './registry-config.ts';
 import { writeRegistryFiles } from './registry-node-files.ts';
 import { uplink } from './uplink.ts';
 
-const root = mkdtempSync(path.join(tmpdir(), 'uplink-'));
+const root = temporaryDirectory('uplink-');
 const [socket, stop] = [path.join(root, 'socket'), new AbortController()];
 const large = Buffer.alloc(8 * 2 ** 20, 'layer');
 const encryptionKey = 'ab'.repeat(32);
@@ -47,7 +47,6 @@ afterAll(async () => {
   stop.abort();
   await running;
   mirror.close();
-  rmSync(root, { recursive: true });
 });
 
 function get(url: string, headers: Readonly<Record<string, string>> = {}): Promise<string> {

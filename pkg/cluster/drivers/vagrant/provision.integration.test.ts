@@ -1,14 +1,14 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 
 const scripts = path.resolve(__dirname, '../../../../vagrant');
 let root: string;
 const at = (file: string): string => path.join(root, file);
 
 beforeEach(() => {
-  root = mkdtempSync(path.join(tmpdir(), 'provision-'));
+  root = temporaryDirectory('provision-');
   for (const directory of ['bin', 'home/vagrant', 'root', 'etc/kubernetes/tmp'])
     mkdirSync(at(directory), { recursive: true });
   writeFileSync(
@@ -21,7 +21,6 @@ beforeEach(() => {
   // A fake kubectl that succeeds if its kubeconfig is valid.
   writeFileSync(at('bin/kubectl'), '#!/bin/sh\ngrep -q works "${1#--kubeconfig=}"\n', { mode: 0o755 });
 });
-afterEach(() => rmSync(root, { recursive: true }));
 
 /** Runs a provisioning script with a directory as the VM's root. Returns how often kubeadm has run so far. */
 function provision(script: string): number {

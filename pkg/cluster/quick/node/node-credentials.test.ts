@@ -1,10 +1,10 @@
 import { X509Certificate } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { SystemClock } from '../../../base/clock.ts';
 import { silentLogger } from '../../../base/log.ts';
 import { SystemRandom } from '../../../base/random.ts';
+import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
 import { connectClient } from '../../../client/connect-client.ts';
 import { parseKubeconfig } from '../../../client/kubeconfig.ts';
@@ -16,7 +16,7 @@ import { grantNodeNetwork, nodeKubeconfig, splitKubeconfig } from './node-creden
 
 jest.setTimeout(120_000);
 
-const root = mkdtempSync(path.join(tmpdir(), 'node-credentials-'));
+const root = temporaryDirectory('node-credentials-');
 const clients: ApiClient[] = [];
 let identity: Identity;
 let plane: ControlPlane;
@@ -38,7 +38,6 @@ beforeAll(async () => {
 afterAll(async () => {
   for (const client of clients) client.close();
   await plane.stop();
-  rmSync(root, { recursive: true });
 });
 
 test('each component of a node has only its own permissions', async () => {
