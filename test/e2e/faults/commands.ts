@@ -21,6 +21,8 @@ export interface Attempt {
   readonly isAcknowledged: boolean;
   /** Whether it has failed, and left all files outside the nodes' disks as they were. The next case repeats it. */
   readonly hasChangedNothing?: boolean;
+  /** What it has printed on a full disk. */
+  readonly output?: string;
 }
 
 /** A new cluster is either complete and starts, or can be deleted. */
@@ -202,9 +204,9 @@ const remove: Command = {
     user.kind = undefined;
     return { args: ['delete', 'dev'] };
   },
-  async recover(user, { args, isAcknowledged }) {
+  async recover(user, { args, isAcknowledged, output = '' }) {
     if (!isAcknowledged) await user.must(...args);
-    await user.expectDeleted();
+    await user.expectDeleted('dev', { keepsContext: /Warning: cannot update the kubeconfig .*ENOSPC/.test(output) });
   },
   worksOnFullDisk: true,
 };

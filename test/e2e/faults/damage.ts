@@ -112,7 +112,7 @@ export async function stateFiles(user: User): Promise<Cases> {
     for (const kind of ['removed', 'emptied', 'truncated'] as const) {
       const files = batch.map((name) => `${state}/${name}`);
       const damage = async (): Promise<void> => {
-        await user.laptop.root('mkdir -p intact; cp -p "$@" intact', ...files);
+        await user.laptop.root('mkdir -p intact; cp -p --parents "$@" intact', ...files);
         await damageAll(user, kind, files);
         expect(await user.must('list')).toContain('dev');
       };
@@ -122,7 +122,7 @@ export async function stateFiles(user: User): Promise<Cases> {
         if (code === 0) return user.expectData();
         const named = damaged.find((file) => new RegExp(`failed: .*/${path.basename(file)} .*\nfix: `).test(output));
         if (named === undefined) throw new Error(`start names no damaged file:\n${output}`);
-        await user.laptop.root('cp -p "intact/${1##*/}" "$1"', named);
+        await user.laptop.root('cp -p "intact/$1" "$1"', named);
         await start(damaged.filter((file) => file !== named));
       };
       cases.set(`${nameOf(batch)} ${kind}, then delete`, async () => {
@@ -141,7 +141,7 @@ export async function stateFiles(user: User): Promise<Cases> {
         expect((await user.laptop.run(['pgrep', 'tini-static'])).output).toBe('');
         await start(files);
         // A start does not write every file again, and the next case damages only its own.
-        await user.laptop.root('for file; do [ -s "$file" ] || cp -p "intact/${file##*/}" "$file"; done', ...files);
+        await user.laptop.root('for file; do [ -s "$file" ] || cp -p "intact/$file" "$file"; done', ...files);
       });
     }
   return cases;

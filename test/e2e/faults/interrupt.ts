@@ -100,6 +100,7 @@ async function fillDisk(user: User, command: Command, point: string): Promise<re
     args,
     note: (isAcknowledged ? await command.onSuccess?.(user) : undefined) ?? note,
     isAcknowledged,
+    output: outcome.output,
     hasChangedNothing: !isAcknowledged && isRunning && before === (await laptop.fingerprint('without disks')),
   });
   await recovery.catch((err: unknown) => {

@@ -135,13 +135,15 @@ export class Laptop {
     const { home, work } = this;
     const [init] = childPids(must(this.#system?.pid, 'the laptop is on'));
     const preload = `NODE_OPTIONS=--require=${work}/count-writes.cjs`;
-    const child = spawn('nsenter', [
+    const args = [
       ...[`--target=${init}`, '--pid', '--mount', '--net', '--setuid=4321', '--setgid=4321'],
       ...['env', '-i', `--chdir=${home}`, `HOME=${home}`, `PATH=${work}/bin:/usr/sbin:/usr/bin:/sbin:/bin`],
       ...['COXSWAIN_OFFLINE=1', `KUBECONFIG=${home}/kubeconfig`, `DOCKER_HOST=unix://${home}/none.sock`],
       ...(pause === undefined ? [] : [preload, `FAULT_POINT=${pause.point}`]),
       ...command,
-    ]);
+    ];
+    // As in a terminal of its own. The kernel shares the CPU between sessions.
+    const child = spawn('nsenter', args, { detached: true });
     const lines: string[] = [];
     const points: string[] = [];
     const actions: Promise<void>[] = [];

@@ -111,8 +111,9 @@ export class User {
     await this.expectData(name);
   }
 
-  async expectDeleted(name = 'dev'): Promise<void> {
+  async expectDeleted(name = 'dev', { keepsContext = false } = {}): Promise<void> {
     expect(await this.laptop.root(`[ ! -e "$1" ] || find "$1" -maxdepth 2`, `${clustersDirectory}/${name}`)).toBe('');
+    if (keepsContext) return;
     expect(await this.laptop.root('[ ! -e home/kubeconfig ] || cat home/kubeconfig')).not.toContain(`coxswain-${name}`);
   }
 
