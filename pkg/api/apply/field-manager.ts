@@ -8,7 +8,7 @@
  * For a new object, `before` is the canonical form of an empty one, so that no manager owns the fields that every
  * object of the kind has.
  */
-import { type JsonObject, type JsonValue, isJsonObject } from '../../base/json.ts';
+import { type JsonObject, type JsonValue } from '../../base/json.ts';
 import { metadataOf, splitApiVersion } from '../meta/accessors.ts';
 import { appliedProblem, hasShape } from './check-applied.ts';
 import { conflictError, pathsOfConflicts, withoutAllowed } from './conflicts.ts';
