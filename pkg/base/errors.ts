@@ -18,13 +18,21 @@ export function errorCode(thrown: unknown): string | undefined {
   return undefined;
 }
 
-/** Returns undefined if `parse` throws, as parsers do for malformed input. */
-export function attempt<T>(parse: () => T): T | undefined {
+/** Returns undefined if `work` throws, as parsers do for malformed input. With `codes`, it throws any other error. */
+export function attempt<T>(work: () => T, ...codes: readonly string[]): T | undefined {
   try {
-    return parse();
-  } catch {
-    return undefined;
+    return work();
+  } catch (thrown) {
+    return codes.length === 0 ? undefined : ignoreCodes(...codes)(thrown);
   }
+}
+
+/** Returns a `catch` handler that ignores errors with one of these codes, and throws any other error. */
+export function ignoreCodes(...codes: readonly string[]): (thrown: unknown) => undefined {
+  return (thrown) => {
+    if (codes.includes(errorCode(thrown) ?? '')) return undefined;
+    throw thrown;
+  };
 }
 
 export function isNotFound(thrown: unknown): boolean {

@@ -1,8 +1,7 @@
 import { sleep, type Clock } from '../../base/clock.ts';
-import { errorMessage } from '../../base/errors.ts';
+import { errorMessage, ignoreCodes } from '../../base/errors.ts';
 import { SystemRandom } from '../../base/random.ts';
 import type { ApiClient } from '../../client/api-client.ts';
-import { hasCode } from '../../client/client-error.ts';
 import type { Secret } from '../../generated/types/core-v1.ts';
 import { randomToken, tokenFrom } from '../../kubeadm/cluster/tokens.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
@@ -22,9 +21,7 @@ const clusterInfo = '/api/v1/namespaces/kube-public/configmaps/cluster-info';
 /** etcd may still be electing a leader, and the virtual IP may still move. */
 const attemptsMax = 15;
 
-function ignoreNotFound(err: unknown): void {
-  if (!hasCode(err, 'notFound')) throw err;
-}
+const ignoreNotFound = ignoreCodes('notFound');
 
 /** The bootstrap token of one start. A start that joins no node creates none. */
 export class JoinToken {

@@ -1,6 +1,6 @@
 import { must } from '../../base/assert.ts';
 import { sleep } from '../../base/clock.ts';
-import { hasCode } from '../../client/client-error.ts';
+import { ignoreCodes } from '../../base/errors.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import { apiPort, balancerPool, hostnameOfNode, isControlPlane } from '../contracts/topology.ts';
@@ -129,9 +129,9 @@ export class KubeadmBootstrap extends Bootstrap {
     const pool = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { addresses } };
     // kind has no load balancer, and projects install their own.
     if (this.options.spec.kindName === undefined)
-      await this.#client.raw('POST', '/api/v1/namespaces/kube-system/configmaps', pool).catch((err: unknown) => {
-        if (!hasCode(err, 'alreadyExists')) throw err;
-      });
+      await this.#client
+        .raw('POST', '/api/v1/namespaces/kube-system/configmaps', pool)
+        .catch(ignoreCodes('alreadyExists'));
     await this.control.writeFile(setupMarker, `${addresses}\n`);
   }
 }

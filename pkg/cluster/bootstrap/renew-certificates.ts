@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { errorMessage } from '../../base/errors.ts';
+import { attempt, errorMessage } from '../../base/errors.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import { hasFile, mustExec, readFileIfExists } from './node-commands.ts';
@@ -62,12 +62,8 @@ const kubeletPki = '/var/lib/kubelet/pki';
 const kubeletPair = `${kubeletPki}/kubelet-client-current.pem`;
 
 function expiryMs(pem: string): number {
-  try {
-    return Date.parse(new X509Certificate(pem).validTo);
-  } catch {
-    // A damaged file is as unusable as an expired one.
-    return 0;
-  }
+  // A damaged file is as unusable as an expired one.
+  return attempt(() => Date.parse(new X509Certificate(pem).validTo)) ?? 0;
 }
 
 /**

@@ -1,4 +1,5 @@
 import { Socket as DatagramSocket } from 'node:dgram';
+import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import type { Runnable } from '../../base/lifecycle.ts';
 import { serveUntil } from '../host/serve-until.ts';
@@ -11,25 +12,21 @@ const connectTimeoutMs = 1_000;
 /** Connects to the first target that accepts; rejects when none does. */
 export async function connectFirst(targets: readonly Target[]): Promise<Socket> {
   let cause: unknown = new Error('there is no target');
-  for (const [index, { host, port }] of targets.entries())
+  for (const [index, { host, port }] of targets.entries()) {
+    let timer: NodeJS.Timeout | undefined;
     try {
-      return await new Promise<Socket>((resolve, reject) => {
-        const socket = connect({ host, port, allowHalfOpen: true, noDelay: true });
-        // The last target gets the operating system's timeout.
-        const timer = setTimeout(() => socket.destroy(new Error('timed out')), connectTimeoutMs);
-        if (index === targets.length - 1) clearTimeout(timer);
-        socket.once('error', (err) => {
-          clearTimeout(timer);
-          reject(err);
-        });
-        socket.once('connect', () => {
-          clearTimeout(timer);
-          resolve(socket);
-        });
-      });
+      const socket = connect({ host, port, allowHalfOpen: true, noDelay: true }).on('error', () => undefined);
+      // The last target gets the operating system's timeout.
+      if (index < targets.length - 1)
+        timer = setTimeout(() => socket.destroy(new Error('timed out')), connectTimeoutMs);
+      await once(socket, 'connect');
+      return socket;
     } catch (err) {
       cause = err;
+    } finally {
+      clearTimeout(timer);
     }
+  }
   throw cause;
 }
 

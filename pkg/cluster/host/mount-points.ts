@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { errorCode } from '../../base/errors.ts';
+import { attempt } from '../../base/errors.ts';
 
 export interface MountPoint {
   readonly path: string;
@@ -27,10 +27,5 @@ export function parseMountPoints(text: string): readonly MountPoint[] {
 
 /** Returns the mounts that a process sees, or none on a host without /proc. */
 export function mountPoints(pid: number | 'self' = 'self'): readonly MountPoint[] {
-  try {
-    return parseMountPoints(readFileSync(`/proc/${pid}/mountinfo`, 'latin1'));
-  } catch (err) {
-    if (errorCode(err) === 'ENOENT') return [];
-    throw err;
-  }
+  return parseMountPoints(attempt(() => readFileSync(`/proc/${pid}/mountinfo`, 'latin1'), 'ENOENT') ?? '');
 }

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { attempt, errorCode } from '../../base/errors.ts';
+import { attempt } from '../../base/errors.ts';
 
 /** Returns the trimmed text of a small file, or '' if it cannot be read, as when its process has exited. */
 export function readValue(file: string): string {
@@ -35,9 +35,5 @@ export function childPids(pid: number, proc = '/proc'): readonly number[] {
 
 /** Sends a signal, unless the process has exited already. */
 export function signalProcess(pid: number, signal: NodeJS.Signals | number): void {
-  try {
-    process.kill(pid, signal);
-  } catch (err) {
-    if (errorCode(err) !== 'ESRCH') throw err;
-  }
+  attempt(() => process.kill(pid, signal), 'ESRCH');
 }

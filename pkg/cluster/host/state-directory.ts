@@ -1,17 +1,12 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
-import { errorCode } from '../../base/errors.ts';
+import { ignoreCodes } from '../../base/errors.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { ownedDirectories, type DirectoryName, type OwnedDirectory, isDeclared } from '../state/layout.ts';
 
 /** Lists a directory, or returns nothing if there is none. */
 export async function namesIn(directory: string): Promise<readonly string[]> {
-  try {
-    return await readdir(directory);
-  } catch (err) {
-    if (['ENOENT', 'ENOTDIR'].includes(errorCode(err) ?? '')) return [];
-    throw err;
-  }
+  return (await readdir(directory).catch(ignoreCodes('ENOENT', 'ENOTDIR'))) ?? [];
 }
 
 /**

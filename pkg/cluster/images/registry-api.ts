@@ -1,17 +1,15 @@
 import { open } from 'node:fs/promises';
 import type { IncomingMessage, OutgoingHttpHeaders, RequestListener, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
-import { errorMessage } from '../../base/errors.ts';
+import { CodedError, errorMessage } from '../../base/errors.ts';
 
 /** A request that a registry rejects. `code` is an error code of the OCI distribution specification. */
-export class RegistryError extends Error {
+export class RegistryError extends CodedError<string> {
   override readonly name = 'RegistryError';
   readonly status: number;
-  readonly code: string;
   constructor(status: number, code: string, message: string) {
-    super(message);
+    super(code, message);
     this.status = status;
-    this.code = code;
   }
 }
 

@@ -3,7 +3,7 @@ import { devNull, homedir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { readYaml } from '../../api/yaml/read-yaml.ts';
-import { attempt, errorCode, errorMessage, isNotFound } from '../../base/errors.ts';
+import { attempt, errorCode, errorMessage } from '../../base/errors.ts';
 import { replaceFile, syncDirectory } from '../../base/files/replace-file.ts';
 import { readTextFile } from '../../base/files/text-file.ts';
 import { isJsonObject } from '../../base/json.ts';
@@ -41,11 +41,8 @@ export function currentContext(env: Environment): unknown {
 
 /** Resolves symbolic links, including one whose target does not exist yet. */
 function realFile(file: string): string {
-  try {
-    return fs.realpathSync(file);
-  } catch (err) {
-    if (!isNotFound(err)) throw err;
-  }
+  const real = attempt(() => fs.realpathSync(file), 'ENOENT');
+  if (real !== undefined) return real;
   if (fs.lstatSync(file, { throwIfNoEntry: false })?.isSymbolicLink() !== true) return file;
   return realFile(path.resolve(fs.realpathSync(path.dirname(file)), fs.readlinkSync(file)));
 }
@@ -104,11 +101,8 @@ const ownLockMode = 0o600;
 async function lock(file: string, timeoutMs: number): Promise<void> {
   const deadline = performance.now() + timeoutMs;
   for (;;) {
-    try {
-      return fs.closeSync(fs.openSync(`${file}.lock`, 'wx', ownLockMode));
-    } catch (err) {
-      if (errorCode(err) !== 'EEXIST') throw err;
-    }
+    const descriptor = attempt(() => fs.openSync(`${file}.lock`, 'wx', ownLockMode), 'EEXIST');
+    if (descriptor !== undefined) return fs.closeSync(descriptor);
     const held = fs.statSync(`${file}.lock`, { throwIfNoEntry: false });
     if (held !== undefined && (held.mode & 0o777) === ownLockMode && Math.abs(Date.now() - held.mtimeMs) > timeoutMs)
       fs.rmSync(`${file}.lock`, { force: true });

@@ -2,7 +2,7 @@ import { chmodSync, existsSync, linkSync, mkdirSync, readdirSync, statSync } fro
 import { copyFile, mkdir, readlink, rename, rm, stat, symlink } from 'node:fs/promises';
 import path from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { errorCode } from '../../base/errors.ts';
+import { attempt, errorCode } from '../../base/errors.ts';
 import { cacheDirectory, type Environment } from '../host/host-user.ts';
 import { isRunning } from '../host/proc.ts';
 import { removePath } from '../host/removal.ts';
@@ -34,13 +34,11 @@ async function linkTree(from: string, to: string, includes = (_name: string): bo
 }
 
 function tryLink(source: string, target: string): boolean {
-  try {
+  const link = (): boolean => {
     linkSync(source, target);
     return true;
-  } catch (err) {
-    if (errorCode(err) === 'EXDEV' || errorCode(err) === 'EMLINK') return false;
-    throw err;
-  }
+  };
+  return attempt(link, 'EXDEV', 'EMLINK') ?? false;
 }
 
 /** Replaces `to` with a copy of `from`, or leaves it alone: sharing only saves time, so a failure is not an error. */

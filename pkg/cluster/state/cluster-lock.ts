@@ -2,7 +2,7 @@ import { randomInt } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { errorCode, errorMessage, isNotFound } from '../../base/errors.ts';
+import { attempt, errorCode, errorMessage, isNotFound } from '../../base/errors.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { isFullDisk } from './disk-full.ts';
 
@@ -34,15 +34,11 @@ function isAlive(pid: number, token: string): boolean {
 }
 
 function contenders(directory: string): readonly { name: string; pid: number; isAlive: boolean }[] {
-  try {
-    return readdirSync(directory).flatMap((name) => {
-      const [, pid, token = ''] = lockName.exec(name) ?? [];
-      return pid === undefined ? [] : [{ name, pid: Number(pid), isAlive: isAlive(Number(pid), token) }];
-    });
-  } catch (err) {
-    if (isNotFound(err)) return [];
-    throw err;
-  }
+  const names = attempt(() => readdirSync(directory), 'ENOENT') ?? [];
+  return names.flatMap((name) => {
+    const [, pid, token = ''] = lockName.exec(name) ?? [];
+    return pid === undefined ? [] : [{ name, pid: Number(pid), isAlive: isAlive(Number(pid), token) }];
+  });
 }
 
 /** The pid of the command that is changing the cluster. */

@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { mkdir, rm } from 'node:fs/promises';
 import path from 'node:path';
-import { errorCode, errorMessage } from '../../base/errors.ts';
+import { attempt, errorCode, errorMessage } from '../../base/errors.ts';
 import { replaceFile, syncDirectory } from '../../base/files/replace-file.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 
@@ -58,7 +58,7 @@ export class StoredFile<Value> extends StoredPath {
       const message = `cannot read ${file}: ${errorMessage(cause)}`;
       throw new ClusterError('bad-file', message, code === 'EACCES' ? asOwner : fix, { cause });
     }
-    const value = this.#decode(text);
+    const value = attempt(() => this.#format.decode(text));
     if (value !== undefined || fix === undefined) return value;
     throw new ClusterError('bad-file', `${file} is damaged, or a later release of Coxswain wrote it`, fix);
   }
@@ -79,14 +79,6 @@ export class StoredFile<Value> extends StoredPath {
     }
   }
 
-  #decode(text: string): Value | undefined {
-    try {
-      return this.#format.decode(text);
-    } catch {
-      return undefined;
-    }
-  }
-
   /** Resolves when the value is on the disk. A file that has it already is left alone, so that needs no free space. */
   async write(directory: string, value: Value): Promise<void> {
     const text = this.#format.encode(value);
@@ -103,11 +95,7 @@ export class StoredFile<Value> extends StoredPath {
 }
 
 export function hasText(file: string, text: string): boolean {
-  try {
-    return readFileSync(file, 'utf8') === text;
-  } catch {
-    return false;
-  }
+  return attempt(() => readFileSync(file, 'utf8')) === text;
 }
 
 /** A file that was not synced can be empty after a power cut. */

@@ -4,7 +4,7 @@
  */
 import { lstatSync, readdirSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
-import { errorCode } from '../../base/errors.ts';
+import { attempt } from '../../base/errors.ts';
 import { listFormat } from './formats.ts';
 import { StoredFile } from './stored-file.ts';
 
@@ -15,13 +15,8 @@ export const contentsFile = new StoredFile('.coxswain-contents', listFormat<stri
 const sliceEntries = 1000;
 
 function namesBelow(directory: string): readonly string[] {
-  try {
-    return readdirSync(directory);
-  } catch (err) {
-    // A directory of an image can belong to one of the user's subordinate IDs.
-    if (errorCode(err) === 'EACCES') return [];
-    throw err;
-  }
+  // A directory of an image can belong to one of the user's subordinate IDs.
+  return attempt(() => readdirSync(directory), 'EACCES') ?? [];
 }
 
 /** Marks a tree as complete. Its files must not change afterwards. */
@@ -40,12 +35,8 @@ export async function recordContents(tree: string): Promise<void> {
 
 function hasEntry(tree: string, line: string): boolean {
   const space = line.indexOf(' ');
-  try {
-    const stats = lstatSync(`${tree}/${line.slice(space + 1)}`);
-    return line.slice(0, space) === (stats.isFile() ? String(stats.size) : '-');
-  } catch {
-    return false;
-  }
+  const stats = attempt(() => lstatSync(`${tree}/${line.slice(space + 1)}`));
+  return stats !== undefined && line.slice(0, space) === (stats.isFile() ? String(stats.size) : '-');
 }
 
 /** Returns `unknown` for a tree without a list: it is missing or incomplete, or release 2.1.0 or older built it. */

@@ -1,7 +1,8 @@
 import { spawn } from 'node:child_process';
-import { closeSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import type { Duplex } from 'node:stream';
+import { attempt } from '../../../base/errors.ts';
 import { linkSignal } from '../../../base/signals.ts';
 import type { ClientDependencies } from '../../../client/api-client.ts';
 import type { ForwardedPort } from '../../contracts/node.ts';
@@ -28,12 +29,8 @@ export class PortForwarder {
   }
 
   get #isRunning(): boolean {
-    try {
-      const pid = Number(readFileSync(forwarderFiles.pid.pathIn(this.#stateDirectory), 'utf8'));
-      return pid > 0 && process.kill(pid, 0);
-    } catch {
-      return false;
-    }
+    const pid = Number(readValue(forwarderFiles.pid.pathIn(this.#stateDirectory)));
+    return pid > 0 && attempt(() => process.kill(pid, 0)) === true;
   }
 
   ports(): readonly ForwardedPort[] {

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, rm, rmdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { errorCode, errorMessage } from '../../../base/errors.ts';
+import { errorCode, errorMessage, ignoreCodes } from '../../../base/errors.ts';
 import { atimeOptions } from '../atime-options.ts';
 import { runCommand } from '../run-command.ts';
 import { hasIdMapTools, isInUserNamespace, isRoot, subordinateRanges } from '../user-namespace.ts';
@@ -142,11 +142,8 @@ async function addRules(probe: ProbeProcess, step: RunStep): Promise<readonly Mi
       missing.push({ module: 'nf_tables nft_compat nft_chain_nat', feature: 'network policies' });
     }),
   );
-  const load = (name: string): Promise<void> =>
-    find(probe, name).catch((err: unknown) => {
-      // The extension exists, but only in later revisions.
-      if (errorCode(err) !== 'EPROTONOSUPPORT') throw err;
-    });
+  // This code means that the extension exists, but only in later revisions.
+  const load = (name: string): Promise<void> => find(probe, name).catch(ignoreCodes('EPROTONOSUPPORT'));
   for (const [name, module] of Object.entries(extensions)) await step('packet rules', [module], () => load(name));
   for (const [name, feature] of Object.entries(optionalExtensions)) await load(name).catch(() => missing.push(feature));
   return missing;

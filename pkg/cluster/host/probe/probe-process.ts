@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { getSystemErrorName } from 'node:util';
-import { errorCode } from '../../../base/errors.ts';
+import { CodedError, errorCode } from '../../../base/errors.ts';
 import { packageDirectory } from '../package-directory.ts';
 
 /** The numbers of the system calls on x86-64 and on arm64. */
@@ -28,11 +28,9 @@ const [callBytes, argumentsOffset, dataOffset] = [1024, 16, 64];
 const timeoutMs = 60_000;
 
 /** A step of the probe has failed. `code` is the name of an errno, or of the signal that ended the probe. */
-export class ProbeError extends Error {
-  readonly code: string;
+export class ProbeError extends CodedError<string> {
   constructor(action: string, code: string) {
-    super(`cannot ${action} (${code})`);
-    this.code = code;
+    super(code, `cannot ${action} (${code})`);
   }
 }
 

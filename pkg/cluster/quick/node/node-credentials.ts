@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
+import { ignoreCodes } from '../../../base/errors.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
-import { hasCode } from '../../../client/client-error.ts';
 import type { Identity } from '../../../embedded/identity.ts';
 import { nodeNetworkRules } from '../../../kubeadm/cluster/node-daemons.ts';
 import { kubeadmPaths } from '../../../kubeadm/config/constants.ts';
@@ -75,7 +75,5 @@ export async function grantNodeNetwork(client: Pick<ApiClient, 'raw'>): Promise<
     },
   };
   for (const [resource, object] of Object.entries(objects))
-    await client.raw('POST', `/apis/${apiGroup}/v1/${resource}`, object).catch((err: unknown) => {
-      if (!hasCode(err, 'alreadyExists')) throw err;
-    });
+    await client.raw('POST', `/apis/${apiGroup}/v1/${resource}`, object).catch(ignoreCodes('alreadyExists'));
 }
