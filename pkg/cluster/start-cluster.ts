@@ -53,7 +53,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
     ...ownInstallation(),
     backendOf: openBackend,
     env: process.env,
-    progress: new Progress(onProgress, () => performance.now(), false),
+    progress: new Progress(onProgress),
     print: (line: string) => onProgress(`${line}\n`),
   };
   // The directory may have the cluster of another driver too.

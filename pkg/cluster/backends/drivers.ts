@@ -9,7 +9,7 @@ import { EngineObjects } from '../drivers/docker/engine-objects.ts';
 import type { ClusterBackend, BackendContext } from './backend.ts';
 import { NamespacesBackend } from './namespaces-backend.ts';
 import { DockerBackend } from './docker-backend.ts';
-import { LegacyDockerBackend } from './legacy-docker-backend.ts';
+import { legacyDockerBackend } from './legacy-docker-backend.ts';
 import { driverTraits, requireFeatures, type DriverName } from '../contracts/driver-features.ts';
 import { vagrantBackend } from './vagrant-backend.ts';
 
@@ -19,7 +19,7 @@ export async function openBackend(context: BackendContext): Promise<ClusterBacke
       return NamespacesBackend.open(context);
     case 'docker': {
       const objects = await EngineObjects.connect(context.stateDirectory);
-      return objects.isLegacy ? new LegacyDockerBackend(context, objects) : new DockerBackend(context, objects);
+      return objects.isLegacy ? legacyDockerBackend(context, objects) : new DockerBackend(context, objects);
     }
     case 'vagrant':
       return vagrantBackend(context);

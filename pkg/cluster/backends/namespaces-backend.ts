@@ -24,8 +24,7 @@ import { clusterSettingsOf, withChanges, type CompleteSpec } from '../settings/c
 import { checkConflicts } from '../settings/setting-conflicts.ts';
 import { shutDown, type ShutdownResult } from '../shutdown/shut-down.ts';
 import { stopWorkloads } from '../shutdown/stop-workloads.ts';
-import { checkSavedVersion } from '../snapshot/check-saved-version.ts';
-import { finishReset, resetDisks } from '../snapshot/open-cluster.ts';
+import { checkSavedVersion, finishReset, resetDisks } from '../snapshot/open-cluster.ts';
 import { binOf, cacheOf, layoutOf, sandboxFiles, sandboxOf, stateFiles } from '../state/layout.ts';
 import { runsOtherRelease, upgradeNodes } from '../upgrade/upgrade.ts';
 import {

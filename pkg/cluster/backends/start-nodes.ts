@@ -6,9 +6,10 @@ import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
 import type { ClusterNode, NodeDriver } from '../contracts/node.ts';
 import { isControlPlane } from '../contracts/topology.ts';
 import { isQuick, QuickBootstrap } from '../quick/quick-cluster.ts';
-import { isHalfStopped, shutDownFirst } from '../shutdown/shut-down.ts';
+import type { ClusterSpec } from '../settings/cluster-spec.ts';
+import { isHalfStopped, shutDown, shutDownFirst } from '../shutdown/shut-down.ts';
 import { changeVersion, runningVersion } from '../upgrade/change-version.ts';
-import type { BackendContext, ClusterStatus, StartedCluster } from './backend.ts';
+import type { BackendContext, ClusterBackend, StartedCluster } from './backend.ts';
 import { unrecordedVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 
 export function bringUpOptions<Driver extends NodeDriver>(
@@ -22,12 +23,6 @@ export function bringUpOptions<Driver extends NodeDriver>(
     shutDown: (): Promise<void> => shutDownFirst(options, host),
   };
   return options;
-}
-
-/** Returns the state of a cluster whose nodes are listed even while they are off. */
-export function stateOfNodes(nodes: readonly ClusterNode[]): ClusterStatus['state'] {
-  if (nodes.length === 0) return 'none';
-  return nodes.some(({ isUp }) => isUp) ? 'running' : 'stopped';
 }
 
 /** Boots the nodes, and completes whatever Kubernetes lacks on them. */
@@ -70,13 +65,28 @@ export function workloadsNotReady(start: Promise<unknown>): Promise<readonly str
   );
 }
 
-/** Tells the user if the cluster has more workers than requested, because its driver cannot remove any. */
-export function reportKeptWorkers(
-  nodes: readonly ClusterNode[],
-  wanted: number | undefined,
+/**
+ * Returns the operations for a driver that lists its nodes even while they are off, and cannot remove any.
+ * `settingsOf` returns the settings that the nodes are known to have.
+ */
+export function fixedNodeOperations(
+  options: BringUpOptions,
   context: BackendContext,
-): void {
-  const count = nodes.filter((node) => !isControlPlane(node)).length;
-  if (wanted !== undefined && count > wanted)
-    context.host.print(`Keeping all ${count} workers: the ${context.spec.driver} driver cannot remove nodes`);
+  settingsOf: (nodes: readonly ClusterNode[]) => ClusterSpec,
+): Pick<ClusterBackend, 'status' | 'start' | 'stop'> {
+  return {
+    async status() {
+      const nodes = await options.driver.nodes();
+      const state = nodes.some(({ isUp }) => isUp) ? 'running' : nodes.length > 0 ? 'stopped' : 'none';
+      return { state, nodes, installed: settingsOf(nodes) };
+    },
+    async start({ changes, hasImages = false }) {
+      const started = await startNodes({ hasImages, ...options }, context);
+      const count = started.nodes.filter((node) => !isControlPlane(node)).length;
+      if (count > (changes.workers ?? count))
+        context.host.print(`Keeping all ${count} workers: the ${context.spec.driver} driver cannot remove nodes`);
+      return { ...started, actual: settingsOf(started.nodes) };
+    },
+    stop: (force) => shutDown(options, context.host, force),
+  };
 }

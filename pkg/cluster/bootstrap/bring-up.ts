@@ -12,13 +12,16 @@ import { isControlPlane } from '../contracts/topology.ts';
 import { refreshedKubeconfig, withServer } from '../host/admin-kubeconfig.ts';
 import { isOwnKubeconfig } from '../host/state-directory.ts';
 import { buildImages } from '../rootfs/build-images.ts';
+import type { CompleteSpec } from '../settings/cluster-spec.ts';
 import { trackBoots, type BootTimes } from './boot-times.ts';
-import type { KubeadmOptions } from './run-kubeadm.ts';
 import { waitForNodes, type ApiPoller, type NodeWait } from './wait-for-nodes.ts';
 import { stateFiles, layoutOf, kubeconfigOf } from '../state/layout.ts';
 import type { Installation } from '../host/package-directory.ts';
 
-export interface BringUpOptions extends Installation, KubeadmOptions {
+export interface BringUpOptions extends Installation {
+  readonly spec: CompleteSpec;
+  readonly driver: NodeDriver;
+  readonly signal?: AbortSignal | undefined;
   /** Holds the kubeconfig, and the caches of packages and images. */
   readonly stateDirectory: string;
   readonly progress: Progress;
@@ -44,11 +47,14 @@ export interface BringUpDependencies {
   readonly api: (file: string, clock: Clock) => AdminClient;
 }
 
+/** An in-process client: each run of kubectl would take 100 ms of CPU time away from the starting nodes. */
+function connectKubeconfig(file: string, clock: Clock): ApiClient {
+  return connectClient(loadKubeconfig(file), { clock, random: new SystemRandom(), logger: silentLogger });
+}
+
 const defaultDependencies: BringUpDependencies = {
   images: (options) => buildImages({ ...options, caFiles: options.spec.caFiles }),
-  // An in-process client: each run of kubectl would take 100 ms of CPU time away from the starting nodes.
-  api: (file, clock) =>
-    connectClient(loadKubeconfig(file), { clock, random: new SystemRandom(), logger: silentLogger }),
+  api: connectKubeconfig,
 };
 
 /** Returns the OCI layout with this build's images, and builds it unless the caller has them. */
@@ -80,8 +86,8 @@ export function createApiPoller(
 }
 
 /** Connects to a running cluster as its administrator. */
-export function connectAdmin({ stateDirectory, clock }: BringUpOptions): AdminClient {
-  return defaultDependencies.api(kubeconfigOf(stateDirectory), clock);
+export function connectAdmin({ stateDirectory, clock }: Pick<BringUpOptions, 'stateDirectory' | 'clock'>): ApiClient {
+  return connectKubeconfig(kubeconfigOf(stateDirectory), clock);
 }
 
 /** Waits for the nodes of a running cluster, as its administrator. */

@@ -3,12 +3,13 @@ import { errorMessage } from '../../base/errors.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { hasCode } from '../../client/client-error.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
+import type { BringUpOptions } from './bring-up.ts';
 import type { JoinToken } from './join-token.ts';
 import { joinArguments } from './kubeadm-arguments.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import { hostnameOfNode, isControlPlane } from '../contracts/topology.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
-import { hasJoined, kubeadm, type KubeadmOptions } from './run-kubeadm.ts';
+import { hasJoined, kubeadm } from './run-kubeadm.ts';
 
 /**
  * Joins control-plane nodes one at a time, because etcd adds only one member at a time. `first` uploads the shared
@@ -18,7 +19,7 @@ export async function joinControlPlanes(
   nodes: readonly ClusterNode[],
   first: ClusterNode,
   { endpoint, token }: { readonly endpoint: string; readonly token: JoinToken },
-  { spec, signal }: Omit<KubeadmOptions, 'driver'>,
+  { spec, signal }: Pick<BringUpOptions, 'spec' | 'signal'>,
   onLine?: (line: string) => void,
 ): Promise<void> {
   const missing: ClusterNode[] = [];

@@ -2,7 +2,7 @@ import { sleep, type Clock } from '../../base/clock.ts';
 import { errorMessage, ignoreCodes } from '../../base/errors.ts';
 import { SystemRandom } from '../../base/random.ts';
 import type { ApiClient } from '../../client/api-client.ts';
-import type { Secret } from '../../generated/types/core-v1.ts';
+import type { SecretList } from '../../generated/types/core-v1.ts';
 import { randomToken, tokenFrom } from '../../kubeadm/cluster/tokens.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import type { ClusterNode } from '../contracts/node.ts';
@@ -68,7 +68,7 @@ export class JoinToken {
 
   async #revokeEarlier(client: Pick<ApiClient, 'raw'>): Promise<void> {
     const own = await this.#token;
-    const { items } = await client.raw<{ readonly items: readonly Secret[] }>(
+    const { items } = await client.raw<SecretList>(
       'GET',
       `${kubeSystemSecrets}?fieldSelector=type%3Dbootstrap.kubernetes.io%2Ftoken`,
     );

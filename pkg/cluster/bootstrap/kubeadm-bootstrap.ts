@@ -1,20 +1,21 @@
 import { must } from '../../base/assert.ts';
 import { sleep } from '../../base/clock.ts';
 import { ignoreCodes } from '../../base/errors.ts';
+import type { Pod, PodList } from '../../generated/types/core-v1.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import { apiPort, balancerPool, hostnameOfNode, isControlPlane } from '../contracts/topology.ts';
+import { finishAll } from '../host/in-parallel.ts';
 import type { BootTimes } from './boot-times.ts';
 import { type AdminClient, Bootstrap, createApiPoller, installsPodNetwork, writeKubeconfig } from './bring-up.ts';
 import { joinControlPlanes, untaintControlPlanes } from './control-planes.ts';
 import { JoinToken, removeFixedTokenFromConfig } from './join-token.ts';
-import { WorkerJoiner } from './join-workers.ts';
 import { hasFile } from './node-commands.ts';
 import { releaseLeases } from './release-leases.ts';
 import { renewControlPlanes, renewKubelets } from './renew-certificates.ts';
 import { initControlPlane, join, resumeHint } from './run-kubeadm.ts';
 import { waitForNodes } from './wait-for-nodes.ts';
-import { isFailingSystemPod, waitForPods, type PodRow } from './wait-for-pods.ts';
+import { isFailingSystemPod, waitForPods } from './wait-for-pods.ts';
 
 /** Marks one-time setup as done. It stays on the first control-plane node until `kubeadm reset`. */
 const setupMarker = '/var/lib/kubelet/load-balancer-addresses';
@@ -22,9 +23,10 @@ const setupMarker = '/var/lib/kubelet/load-balancer-addresses';
 /** Runs `kubeadm init` on the first control-plane node, and `kubeadm join` on the others. */
 export class KubeadmBootstrap extends Bootstrap {
   #connected: AdminClient | undefined;
-  #joins: { readonly token: JoinToken; readonly workers: WorkerJoiner } | undefined;
+  #token: JoinToken | undefined;
+  #joining: Promise<void> | undefined;
   #isExisting = false;
-  #initialPods: readonly PodRow[] | undefined;
+  #initialPods: readonly Pod[] | undefined;
   #releasing: Promise<void> | undefined;
 
   get #client(): AdminClient {
@@ -42,16 +44,16 @@ export class KubeadmBootstrap extends Bootstrap {
   async startControlPlane(): Promise<void> {
     const { options, nodes, control } = this;
     const token = new JoinToken(control);
-    const workers = new WorkerJoiner(this.workers, (worker) => join(worker, this.#endpoint, token, options));
-    this.#joins = { token, workers };
+    this.#token = token;
     await options.progress.phase('control plane (kubeadm init)', async (detail) => {
       const onInitLine = (line: string): void => {
         detail(line);
         // Any earlier, the workers would only poll. Additional control-plane nodes must join before them.
-        if (line.startsWith('[upload-config]') && this.#otherControlPlanes.length === 0) workers.start();
+        if (line.startsWith('[upload-config]') && this.#otherControlPlanes.length === 0)
+          this.#joinWorkers(token).catch(() => undefined);
       };
       this.#isExisting = await initControlPlane(control, options, token, onInitLine).catch(async (err: unknown) => {
-        await workers.cancel();
+        await this.#cancelJoins();
         throw err;
       });
       if (this.#isExisting)
@@ -72,12 +74,12 @@ export class KubeadmBootstrap extends Bootstrap {
 
   async joinNodes(): Promise<void> {
     const { options, control } = this;
-    const { token, workers } = must(this.#joins, 'the control plane starts first');
+    const token = must(this.#token, 'the control plane starts first');
     if (this.#otherControlPlanes.length > 0)
       await options.progress.phase('control planes (kubeadm join --control-plane)', (detail) =>
         joinControlPlanes(this.#otherControlPlanes, control, { endpoint: this.#endpoint, token }, options, detail),
       );
-    if (this.workers.length > 0) await options.progress.phase('workers (kubeadm join)', () => workers.finish());
+    if (this.workers.length > 0) await options.progress.phase('workers (kubeadm join)', () => this.#joinWorkers(token));
     // Only once, because the user may have restored the taint or deleted the address pool.
     if (await hasFile(control, setupMarker)) return;
     if (this.workers.length === 0) await untaintControlPlanes(this.#client);
@@ -102,9 +104,23 @@ export class KubeadmBootstrap extends Bootstrap {
     this.#connected?.close();
   }
 
-  #podLister(): () => Promise<readonly PodRow[] | undefined> {
+  /** Starts the joins once. `kubeadm join` waits for the API server, so half of it can overlap with `kubeadm init`. */
+  #joinWorkers(token: JoinToken): Promise<void> {
+    this.#joining ??= finishAll(this.workers.map((worker) => join(worker, this.#endpoint, token, this.options)));
+    return this.#joining;
+  }
+
+  /** Terminates joins that are waiting for a control plane that failed to start. */
+  async #cancelJoins(): Promise<void> {
+    if (this.#joining === undefined) return;
+    // Aborting the exec would end only the client on the host, such as docker exec or ssh.
+    await Promise.all(this.workers.map((worker) => worker.exec(['pkill', '-f', 'kubeadm join '])));
+    await this.#joining.catch(() => undefined);
+  }
+
+  #podLister(): () => Promise<readonly Pod[] | undefined> {
     const poll = createApiPoller(this.#client, this.options);
-    return async () => (await poll<{ readonly items: readonly PodRow[] }>('/api/v1/pods'))?.items;
+    return async () => (await poll<PodList>('/api/v1/pods'))?.items;
   }
 
   async #waitForApi(): Promise<void> {

@@ -1,9 +1,5 @@
 import type { ApiClient } from '../../client/api-client.ts';
-
-interface LeaseRow {
-  readonly metadata: { readonly name: string; readonly namespace: string; readonly resourceVersion: string };
-  readonly spec?: { readonly holderIdentity?: string; readonly renewTime?: string };
-}
+import type { LeaseList } from '../../generated/types/coordination-v1.ts';
 
 /** Kubelets renew these Leases themselves, and no leader election waits for them. */
 const nodeLeases = 'kube-node-lease';
@@ -14,10 +10,7 @@ const nodeLeases = 'kube-node-lease';
  * renewed since then are kept.
  */
 export async function releaseLeases(client: Pick<ApiClient, 'raw'>, offMs: number): Promise<void> {
-  const { items } = await client.raw<{ readonly items: readonly LeaseRow[] }>(
-    'GET',
-    '/apis/coordination.k8s.io/v1/leases',
-  );
+  const { items } = await client.raw<LeaseList>('GET', '/apis/coordination.k8s.io/v1/leases');
   const left = items.filter(
     ({ metadata, spec }) =>
       metadata.namespace !== nodeLeases &&

@@ -1,16 +1,11 @@
 import { argsOf } from '../config/component-settings.ts';
+import type { BringUpOptions } from './bring-up.ts';
 import type { JoinToken } from './join-token.ts';
 import { initArguments, joinArguments } from './kubeadm-arguments.ts';
-import type { ClusterNode, NodeDriver } from '../contracts/node.ts';
+import type { ClusterNode } from '../contracts/node.ts';
 import { renewIfExpiring } from './renew-certificates.ts';
 import { hasFile, mustExec, type NodeCommandOptions } from './node-commands.ts';
 import type { CompleteSpec } from '../settings/cluster-spec.ts';
-
-export interface KubeadmOptions {
-  readonly spec: CompleteSpec;
-  readonly driver: NodeDriver;
-  readonly signal?: AbortSignal | undefined;
-}
 
 /** Deleting the cluster loses its data, so it is never the first suggestion. */
 export const resumeHint = 'run "coxswain start" to resume, or "coxswain delete" to delete the cluster';
@@ -48,7 +43,7 @@ async function addProxyFlags(control: ClusterNode, settings: CompleteSpec): Prom
 /** Runs `kubeadm init` unless the node has a control plane already, and returns whether it had one. */
 export async function initControlPlane(
   control: ClusterNode,
-  options: KubeadmOptions,
+  options: BringUpOptions,
   token: JoinToken,
   detail: (text: string) => void,
 ): Promise<boolean> {
@@ -67,7 +62,7 @@ export async function join(
   worker: ClusterNode,
   endpoint: string,
   token: JoinToken,
-  options: KubeadmOptions,
+  options: BringUpOptions,
 ): Promise<void> {
   if (await hasJoined(worker)) return;
   const args = await joinArguments(worker, { endpoint, token: await token.forJoin() }, options.spec);

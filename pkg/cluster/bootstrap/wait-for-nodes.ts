@@ -1,6 +1,7 @@
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { nodes as nodeResource } from '../../client/resources.ts';
+import type { Node, NodeList } from '../../generated/types/core-v1.ts';
 import { type BootTimes, isBefore } from './boot-times.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import type { ClusterNode } from '../contracts/node.ts';
@@ -8,24 +9,6 @@ import { hostnameOfNode } from '../contracts/topology.ts';
 
 /** Sends a GET request to the API server. Resolves with undefined if the request fails. */
 export type ApiPoller = <T>(path: string) => Promise<T | undefined>;
-
-interface NodeRow {
-  readonly metadata: { readonly name: string };
-  readonly status?: {
-    readonly nodeInfo?: { readonly kubeletVersion?: string };
-    readonly conditions?: readonly {
-      readonly type: string;
-      readonly status: string;
-      readonly message?: string;
-      readonly lastHeartbeatTime?: string;
-    }[];
-  };
-}
-
-interface NodeList {
-  readonly metadata?: { readonly resourceVersion?: string };
-  readonly items: readonly NodeRow[];
-}
 
 export interface NodeWait {
   readonly poll: ApiPoller;
@@ -41,14 +24,11 @@ export interface NodeWait {
 }
 
 /** Returns why a node is not ready yet, or undefined if it is. */
-function problemOf(
-  node: NodeRow | undefined,
-  { boots, needsReady = true, kubeletVersion }: NodeWait,
-): string | undefined {
+function problemOf(node: Node | undefined, { boots, needsReady = true, kubeletVersion }: NodeWait): string | undefined {
   if (node === undefined) return 'it is not registered';
   const ready = node.status?.conditions?.find(({ type }) => type === 'Ready');
   // In a stopped or saved cluster, every node stays Ready until the node controller notices the missing heartbeats.
-  if (isBefore(ready?.lastHeartbeatTime, boots.get(node.metadata.name) ?? 0))
+  if (isBefore(ready?.lastHeartbeatTime, boots.get(node.metadata.name ?? '') ?? 0))
     return 'its kubelet has not reported since the boot';
   if (kubeletVersion !== undefined && node.status?.nodeInfo?.kubeletVersion !== kubeletVersion)
     return `its kubelet has not reported version ${kubeletVersion}`;
@@ -61,7 +41,7 @@ const watchMs = 10_000;
 /** Lists the nodes, and answers from a watch for as long as it lasts. */
 class NodeFollower {
   readonly #wait: NodeWait;
-  #rows: Map<string, NodeRow> | undefined;
+  #rows: Map<string, Node> | undefined;
   #stop: AbortController | undefined;
   #changed = new AbortController();
   constructor(wait: NodeWait) {
@@ -69,7 +49,7 @@ class NodeFollower {
   }
 
   /** Resolves with undefined if the API server does not respond. */
-  async list(): Promise<readonly NodeRow[] | undefined> {
+  async list(): Promise<readonly Node[] | undefined> {
     this.#wait.signal?.throwIfAborted();
     if (this.#rows !== undefined) return [...this.#rows.values()];
     const list = await this.#wait.poll<NodeList>('/api/v1/nodes');
@@ -78,14 +58,14 @@ class NodeFollower {
   }
 
   async #follow({ metadata, items }: NodeList): Promise<void> {
-    const [rows, stop] = [new Map(items.map((row) => [row.metadata.name, row])), new AbortController()];
+    const [rows, stop] = [new Map(items.map((row) => [row.metadata.name ?? '', row])), new AbortController()];
     [this.#rows, this.#stop] = [rows, stop];
     const timer = this.#wait.clock.after(watchMs, () => stop.abort());
     try {
       const query = { resourceVersion: metadata?.resourceVersion ?? '' };
       for await (const { type, object } of this.#wait.client.watch(nodeResource, query, { signal: stop.signal })) {
         if (type === 'DELETED') rows.delete(object.metadata.name ?? '');
-        else if (type !== 'BOOKMARK') rows.set(object.metadata.name ?? '', object as NodeRow);
+        else if (type !== 'BOOKMARK') rows.set(object.metadata.name ?? '', object);
         this.#changed.abort();
       }
     } catch {

@@ -1,15 +1,18 @@
 import { VirtualClock } from '../../base/clock.ts';
-import { type PodRow, type PodWait, waitForPods, WorkloadsNotReadyError } from './wait-for-pods.ts';
+import type { Pod } from '../../generated/types/core-v1.ts';
+import { type PodWait, waitForPods, WorkloadsNotReadyError } from './wait-for-pods.ts';
 
-type State = Pick<NonNullable<PodRow['status']>, 'conditions'> & { readonly lastState?: object };
+type State = Pick<Pod['status'], 'conditions'> & { readonly lastState?: object };
 
-const pod = ({ lastState, conditions = [], ...state }: State): PodRow => ({
+const pod = ({ lastState, conditions = [], ...state }: State): Pod => ({
+  apiVersion: 'v1',
+  kind: 'Pod',
   metadata: { namespace: 'n', name: 'p', creationTimestamp: '1970-01-01T00:00:00Z' },
-  spec: { restartPolicy: 'Always', nodeName: 'w1' },
+  spec: { restartPolicy: 'Always', nodeName: 'w1', containers: [] },
   status: {
     phase: 'Running',
     conditions,
-    containerStatuses: [{ state, ...(lastState !== undefined && { lastState }) }],
+    containerStatuses: [{ name: 'c', image: '', imageID: '', ready: false, restartCount: 0, state, lastState }],
   },
 });
 const runningSince = (second: number): object => ({ running: { startedAt: `1970-01-01T00:00:0${second}Z` } });
@@ -41,7 +44,7 @@ test.each([
 ])('after a boot "up" waits for pods: %s', async (_, states, seconds) => {
   const clock = new VirtualClock();
   let requested = 0;
-  const pods = (): Promise<readonly PodRow[]> =>
+  const pods = (): Promise<readonly Pod[]> =>
     Promise.resolve((states[Math.min(requested++, states.length - 1)] ?? []).map((state) => pod(state)));
   let isOver = false;
   const ended = waitForPods({ listPods: pods, clock, detail: () => undefined, boots })
@@ -59,7 +62,7 @@ test.each([
 });
 
 /** Runs the wait to its end against these responses, of which the last repeats. Returns its error, if any. */
-async function outcome(responses: (readonly PodRow[] | undefined)[], changes: Partial<PodWait> = {}): Promise<unknown> {
+async function outcome(responses: (readonly Pod[] | undefined)[], changes: Partial<PodWait> = {}): Promise<unknown> {
   const clock = new VirtualClock();
   const listPods = async () => (responses.length > 1 ? responses.shift() : responses[0]);
   const result = waitForPods({ listPods, clock, detail: () => undefined, boots, ...changes }).catch(
@@ -95,12 +98,12 @@ test('new pods, and pods on nodes that did not boot, do not fail the start', asy
 });
 
 describe('a system pod', () => {
-  const system = (state: object, priorityClassName = 'system-node-critical'): PodRow => {
-    const { spec, status } = pod(state as State);
+  const system = (state: object, priorityClassName = 'system-node-critical'): Pod => {
+    const { spec, ...others } = pod(state as State);
     return {
+      ...others,
       metadata: { namespace: 'kube-system', name: 'kube-proxy' },
       spec: { ...spec, priorityClassName },
-      ...(status && { status }),
     };
   };
   const crashing = { waiting: { reason: 'CrashLoopBackOff' } };

@@ -1,34 +1,7 @@
 import { type Clock, sleep } from '../../base/clock.ts';
+import type { Pod } from '../../generated/types/core-v1.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { type BootTimes, isBefore } from './boot-times.ts';
-
-/** The fields of a Pod that show whether it has restarted. */
-export interface PodRow {
-  readonly metadata?: {
-    readonly namespace?: string;
-    readonly name?: string;
-    readonly uid?: string;
-    readonly creationTimestamp?: string;
-    readonly deletionTimestamp?: string;
-  };
-  readonly spec: { readonly restartPolicy?: string; readonly nodeName?: string; readonly priorityClassName?: string };
-  readonly status?: {
-    readonly phase?: string;
-    readonly conditions?: readonly {
-      readonly type: string;
-      readonly status: string;
-      readonly lastTransitionTime?: string;
-    }[];
-    readonly containerStatuses?: readonly {
-      readonly state?: {
-        readonly terminated?: { readonly startedAt?: string };
-        readonly running?: { readonly startedAt?: string };
-        readonly waiting?: { readonly reason?: string };
-      };
-      readonly lastState?: { readonly terminated?: object };
-    }[];
-  };
-}
 
 const namesMax = 10;
 
@@ -58,16 +31,16 @@ const pollMs = 300;
 const stableMs = 5_000;
 const creatingReasons = ['ContainerCreating', 'PodInitializing'];
 
-const conditionOf = ({ status }: PodRow, name: string) => status?.conditions?.find(({ type }) => type === name);
+const conditionOf = ({ status }: Pod, name: string) => status?.conditions?.find(({ type }) => type === name);
 
 /** The node controller clears Ready on the pods of a node that is down, but only the kubelet sets ContainersReady. */
-function wasFailing(pod: PodRow, bootMs: number): boolean {
+function wasFailing(pod: Pod, bootMs: number): boolean {
   const ready = conditionOf(pod, 'ContainersReady') ?? conditionOf(pod, 'Ready');
   return ready?.status === 'False' && isBefore(ready.lastTransitionTime, bootMs);
 }
 
 /** Reports whether a container that the reboot stopped has not started again yet. */
-function isRestarting({ spec, status }: PodRow, bootMs: number): boolean {
+function isRestarting({ spec, status }: Pod, bootMs: number): boolean {
   return (status?.containerStatuses ?? []).some(({ state, lastState }) => {
     const isRecreating = lastState?.terminated !== undefined && creatingReasons.includes(state?.waiting?.reason ?? '');
     if (status?.phase !== 'Running') return status?.phase === 'Pending' && isRecreating;
@@ -80,17 +53,17 @@ function isRestarting({ spec, status }: PodRow, bootMs: number): boolean {
   });
 }
 
-function isUnready(pod: PodRow): boolean {
+function isUnready(pod: Pod): boolean {
   return ['Pending', 'Running'].includes(pod.status?.phase ?? '') && conditionOf(pod, 'Ready')?.status === 'False';
 }
 
-const waitingReasons = ({ status }: PodRow): readonly string[] =>
+const waitingReasons = ({ status }: Pod): readonly string[] =>
   (status?.containerStatuses ?? []).flatMap(({ state }) => state?.waiting?.reason ?? []);
 
 /** Reports whether a pod that the cluster needs cannot start, or has exited since `bootMs`. */
-export function isFailingSystemPod(pod: PodRow, bootMs = 0): boolean {
+export function isFailingSystemPod(pod: Pod, bootMs = 0): boolean {
   const { metadata, spec, status } = pod;
-  if (metadata?.namespace !== 'kube-system' || spec.priorityClassName?.startsWith('system-') !== true) return false;
+  if (metadata.namespace !== 'kube-system' || spec.priorityClassName?.startsWith('system-') !== true) return false;
   if (spec.restartPolicy !== 'Always' || !['Pending', 'Running'].includes(status?.phase ?? '')) return false;
   return (
     waitingReasons(pod).some((reason) => !creatingReasons.includes(reason)) ||
@@ -100,16 +73,16 @@ export function isFailingSystemPod(pod: PodRow, bootMs = 0): boolean {
   );
 }
 
-const idOf = ({ metadata }: PodRow): string => metadata?.uid ?? `${metadata?.namespace}/${metadata?.name}`;
+const idOf = ({ metadata }: Pod): string => metadata.uid ?? `${metadata.namespace}/${metadata.name}`;
 
 export interface PodWait {
   /** Resolves with undefined if the API server does not respond. */
-  readonly listPods: () => Promise<readonly PodRow[] | undefined>;
+  readonly listPods: () => Promise<readonly Pod[] | undefined>;
   readonly clock: Clock;
   readonly detail: (text: string) => void;
   readonly boots: BootTimes;
   /** The pods as the API server had them when it came up. The kubelets soon overwrite what shows an earlier failure. */
-  readonly initialPods?: readonly PodRow[] | undefined;
+  readonly initialPods?: readonly Pod[] | undefined;
 }
 
 /**
@@ -118,11 +91,11 @@ export interface PodWait {
  * except for system pods.
  */
 export async function waitForPods({ listPods, clock, detail, boots, initialPods = [] }: PodWait): Promise<void> {
-  const bootMsOf = ({ spec }: PodRow): number => boots.get(spec.nodeName ?? '') ?? 0;
+  const bootMsOf = ({ spec }: Pod): number => boots.get(spec.nodeName ?? '') ?? 0;
   const failing = new Set<string>();
   /** When each system pod was last seen failing. */
   const failedMs = new Map<string, number>();
-  const isPending = (pod: PodRow): boolean => {
+  const isPending = (pod: Pod): boolean => {
     const id = idOf(pod);
     if (wasFailing(pod, bootMsOf(pod))) failing.add(id);
     if (isFailingSystemPod(pod, bootMsOf(pod))) failedMs.set(id, clock.monotonicMs());
@@ -132,8 +105,8 @@ export async function waitForPods({ listPods, clock, detail, boots, initialPods 
       boots.has(pod.spec.nodeName ?? '') && !failing.has(id) && (isRestarting(pod, bootMsOf(pod)) || isUnready(pod))
     );
   };
-  const pendingOf = (pods: readonly PodRow[]): readonly PodRow[] =>
-    pods.filter((pod) => pod.metadata?.deletionTimestamp === undefined && isPending(pod));
+  const pendingOf = (pods: readonly Pod[]): readonly Pod[] =>
+    pods.filter((pod) => pod.metadata.deletionTimestamp === undefined && isPending(pod));
   pendingOf(initialPods);
   let [progressMs, fewest] = [clock.monotonicMs(), Infinity];
   for (;;) {
@@ -151,10 +124,8 @@ export async function waitForPods({ listPods, clock, detail, boots, initialPods 
         throw new ClusterError('timeout', 'timed out listing pods', 'check the API server with "coxswain status"');
       // A pod that was created since the boot, by a CronJob for example, has never been ready.
       const missing = pending
-        .filter((pod) => failedMs.has(idOf(pod)) || isBefore(pod.metadata?.creationTimestamp, bootMsOf(pod)))
-        .map(
-          (pod) => `pod ${pod.metadata?.namespace}/${pod.metadata?.name} (${waitingReasons(pod)[0] ?? 'not ready'})`,
-        );
+        .filter((pod) => failedMs.has(idOf(pod)) || isBefore(pod.metadata.creationTimestamp, bootMsOf(pod)))
+        .map((pod) => `pod ${pod.metadata.namespace}/${pod.metadata.name} (${waitingReasons(pod)[0] ?? 'not ready'})`);
       if (missing.length === 0) return;
       throw new WorkloadsNotReadyError(missing);
     }

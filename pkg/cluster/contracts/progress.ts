@@ -4,7 +4,7 @@ export class Progress {
   readonly isTerminal: boolean;
   readonly #nowMs: () => number;
   readonly #startMs: number;
-  constructor(write: (text: string) => void, nowMs: () => number, terminal: boolean) {
+  constructor(write: (text: string) => void, nowMs = (): number => performance.now(), terminal = false) {
     this.write = write;
     this.#nowMs = nowMs;
     this.#startMs = nowMs();

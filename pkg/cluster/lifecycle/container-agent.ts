@@ -15,7 +15,7 @@ import { ownInstallation, packageDirectory } from '../host/package-directory.ts'
 import type { ClusterSpec } from '../settings/cluster-spec.ts';
 import { LocalCluster } from './local-cluster.ts';
 import type { EngineHost } from '../config/cluster-settings.ts';
-import type { ClusterHost, Versions } from '../backends/backend.ts';
+import type { ClusterHost } from '../backends/backend.ts';
 import type { AgentEngine, AgentMethods, StartedState } from '../backends/docker-backend.ts';
 import { sandboxFiles, sandboxOf } from '../state/layout.ts';
 import { NamespacesBackend } from '../backends/namespaces-backend.ts';
@@ -27,16 +27,12 @@ const lookupMs = 5_000;
 const nodeStates = (nodes: readonly ClusterNode[]): readonly NodeState[] =>
   nodes.map(({ name, hostname, ip, ipv6, isUp, notice }) => ({ name, hostname, ip, ipv6, isUp, notice }));
 
-function versionsOf({ record }: LocalCluster): Versions {
-  return { kubernetesVersion: record?.spec.kubernetesVersion, upgradingTo: record?.upgradingTo };
-}
-
 /** Waits for a start, and describes the cluster. A cluster whose workloads do not recover is still running. */
 async function stateAfter(cluster: LocalCluster, start: Promise<unknown>): Promise<StartedState> {
   const notReady = await workloadsNotReady(start);
   const { nodes, installed } = await cluster.status();
   return {
-    ...versionsOf(cluster),
+    ...cluster.versions,
     nodes: nodeStates(nodes),
     kubeconfig: await readFile(cluster.kubeconfigFile, 'utf8'),
     notReady,
@@ -85,7 +81,7 @@ function methodsOf(
       const engineHost = await findHost(cluster.record?.spec ?? {}, engine);
       await open(engineHost).upgrade(kubernetesVersion);
     },
-    version: () => Promise.resolve(versionsOf(cluster)),
+    version: () => Promise.resolve(cluster.versions),
     stop: (options) => cluster.stop(options),
     save: ({ file }) => cluster.save(file),
     remove: ({ file }) => rm(file, { force: true }),
@@ -118,11 +114,7 @@ export async function runAgent(): Promise<void> {
   const host: Omit<ClusterHost, 'backendOf'> = {
     ...ownInstallation(),
     env: process.env,
-    progress: new Progress(
-      (text) => send({ type: 'progress', text }),
-      () => performance.now(),
-      isTerminal,
-    ),
+    progress: new Progress((text) => send({ type: 'progress', text }), undefined, isTerminal),
     print: (text) => send({ type: 'print', text }),
     onInterrupt: (listener) => {
       listeners.push(listener);

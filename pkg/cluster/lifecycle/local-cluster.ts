@@ -75,7 +75,7 @@ function requireWritable(file: string): void {
 async function stopPodsWithin(limitMs: number, backend: ClusterBackend, { bundle }: ClusterHost): Promise<void> {
   const nodes = (await backend.status()).nodes.filter(({ isUp }) => isUp);
   const print = (): void => undefined;
-  const options = { bundle, print, progress: new Progress(print, () => 0, false), clock: new SystemClock() };
+  const options = { bundle, print, progress: new Progress(print), clock: new SystemClock() };
   await stopWorkloads(nodes, options, AbortSignal.timeout(limitMs));
 }
 
@@ -110,6 +110,11 @@ export class LocalCluster {
     return isRequested(migrated) ? migrated : undefined;
   }
 
+  get versions(): Versions {
+    const { spec, upgradingTo } = this.record ?? {};
+    return { kubernetesVersion: spec?.kubernetesVersion, upgradingTo };
+  }
+
   /** The settings of the cluster as it is recorded. */
   get spec(): CompleteSpec {
     return this.#resolve(this.record?.spec ?? this.#requested);
@@ -124,10 +129,7 @@ export class LocalCluster {
   /** Returns the cluster's back end, for an operation that does not start it. */
   open(spec = this.spec): Promise<ClusterBackend> {
     const versions = {
-      read: (): Versions => {
-        const { spec: stored, upgradingTo } = this.record ?? {};
-        return { kubernetesVersion: stored?.kubernetesVersion, upgradingTo };
-      },
+      read: (): Versions => this.versions,
       write: async ({ kubernetesVersion, upgradingTo }: Versions): Promise<void> => {
         const { record } = this;
         if (record?.isComplete !== true) return;

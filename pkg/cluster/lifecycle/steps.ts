@@ -1,14 +1,17 @@
+import { isDeepStrictEqual } from 'node:util';
 import { must } from '../../base/assert.ts';
+import { SystemClock } from '../../base/clock.ts';
 import { isAtLeast, unrecordedVersion } from '../../base/kubernetes-version.ts';
+import { configMaps } from '../../client/resources.ts';
 import type { ClusterBackend, ClusterHost, StartedCluster } from '../backends/backend.ts';
-import { announceRegistry } from '../images/announce-registry.ts';
-import { withChanges, hasSetting } from '../settings/cluster-spec.ts';
+import { connectAdmin } from '../bootstrap/bring-up.ts';
+import { checkFlagFiles, checkMountPoints } from '../host/host-paths.ts';
+import { differingSettings, hasSetting, withChanges } from '../settings/cluster-spec.ts';
 import { hiddenHostNetworks } from '../settings/range-conflicts.ts';
+import { checkConflicts } from '../settings/setting-conflicts.ts';
 import { writeRecord } from '../state/cluster-record.ts';
 import { reportFullDisk } from '../state/disk-full.ts';
-import { kubeconfigOf } from '../state/layout.ts';
-import { checkStart } from './check-start.ts';
-import { publishMappings, writePortMappings } from './host-ports.ts';
+import { checkHostPorts, publishMappings, writePortMappings } from './host-ports.ts';
 import type { ClusterRequest, ObservedState, Plan } from './plan.ts';
 
 /** One run of a plan. */
@@ -29,10 +32,25 @@ function warn(host: ClusterHost, warnings: readonly string[]): void {
   for (const warning of warnings) host.print(`Warning: ${warning}`);
 }
 
+/** Throws if a cluster cannot start with its settings, before anything is created or stopped. */
 async function checkSettings({ plan, request, observed, backend, host }: PlanRun): Promise<void> {
-  warn(host, await checkStart(plan, request.changes, backend, observed.state !== 'none'));
-  if (observed.state === 'none' && !plan.spec.offline && hasSetting(plan.spec, 'nodeNetwork'))
-    warn(host, hiddenHostNetworks(plan.spec, observed.host.routes ?? []));
+  const { name, spec, before, existing, version } = plan;
+  if (name === 'restore') backend.require('--from');
+  const hasOtherVersion = version !== undefined && version !== before?.kubernetesVersion;
+  if (existing !== undefined && observed.state !== 'none' && name !== 'reset' && hasOtherVersion)
+    backend.require('upgrade --kubernetes-version');
+  checkConflicts(spec, before);
+  if (before === undefined) checkFlagFiles(spec);
+  if (!isDeepStrictEqual(spec.mounts, before?.mounts)) checkMountPoints(spec.mounts);
+  const warnings = await backend.check();
+  await checkHostPorts(spec, existing && before, backend.publishedPorts());
+  const unlikeStored = existing === undefined ? [] : differingSettings(request.changes, existing.spec);
+  const ignored = differingSettings(request.changes, before)
+    .filter((row) => unlikeStored.includes(row) && !row.isChangeable && row.name !== 'driver')
+    .map(({ label }) => `ignoring the new ${label}, which cannot change after a cluster was created`);
+  warn(host, [...warnings, ...ignored]);
+  if (observed.state === 'none' && !spec.offline && hasSetting(spec, 'nodeNetwork'))
+    warn(host, hiddenHostNetworks(spec, observed.host.routes ?? []));
 }
 
 /** The record precedes the first node, so that `delete` finds whatever a killed command leaves. */
@@ -49,10 +67,20 @@ async function startBackend(run: PlanRun): Promise<void> {
   run.started = await reportFullDisk(stateDirectory, starting);
 }
 
+/** Writes the ConfigMap in which Tilt, Skaffold and ko look for a cluster's local registry (KEP-1755). */
+async function announceRegistry(stateDirectory: string, port: number): Promise<void> {
+  const client = connectAdmin({ stateDirectory, clock: new SystemClock() });
+  const metadata = { namespace: 'kube-public', name: 'local-registry-hosting' };
+  const data = { 'localRegistryHosting.v1': `host: "localhost:${port}"\n` };
+  const body = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data };
+  const patch = { type: 'apply', body, fieldManager: 'coxswain', force: true } as const;
+  await client.patch(configMaps, metadata, patch).finally(() => client.close());
+}
+
 async function publishPorts(run: PlanRun): Promise<void> {
   const { ports, registryPort } = run.plan.record.spec;
   if (ports !== undefined) warn(run.host, await publishMappings(run, ports));
-  if (registryPort !== undefined) await announceRegistry(kubeconfigOf(run.stateDirectory), registryPort);
+  if (registryPort !== undefined) await announceRegistry(run.stateDirectory, registryPort);
 }
 
 /** Records the settings and the version that the cluster really has, and says where they differ from the request. */

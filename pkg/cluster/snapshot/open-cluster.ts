@@ -1,11 +1,14 @@
 import { createReadStream } from 'node:fs';
 import { mkdir, readFile, rename, stat } from 'node:fs/promises';
 import path from 'node:path';
+import { isAtLeast, unrecordedVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { savedAtFile } from '../../kubelet/contracts/restored-node.ts';
 import { errorCode, errorMessage, isNotFound } from '../../base/errors.ts';
 import { extractTar, outputOf } from '../../base/archive/extract-tar.ts';
 import { replaceFile } from '../../base/files/replace-file.ts';
 import { TarError } from '../../base/archive/tar-header.ts';
+import { builtInCommand } from '../host/built-in-kubectl.ts';
+import { runCommand } from '../host/run-command.ts';
 import { toolboxFor } from '../host/toolbox.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { claimDirectories } from '../host/state-directory.ts';
@@ -37,6 +40,28 @@ export function readManifest(file: string): Promise<ClusterManifest> {
     requireArchitecture(file, manifest);
     return manifest;
   });
+}
+
+/**
+ * Throws if a snapshot would lose data with this Kubernetes version, before any node is created. A short-lived control
+ * plane opens the file, so that the commands that manage clusters need not load the API server.
+ */
+export async function checkSavedVersion(file: string, version: KubernetesVersion, bundle: string): Promise<void> {
+  const { kubernetesVersion: saved = unrecordedVersion } = await readManifest(file);
+  if (isAtLeast(version, saved)) return;
+  const flags = [`--state=${file}`, `--kubernetes-version=${version}`, '--controllers=', '--exit-with-parent'];
+  const [program, ...args] = builtInCommand(bundle, ['control-plane', ...flags]);
+  const { code, stderr } = await runCommand(program, args, { input: '' });
+  if (code === 0) return;
+  const lines = stderr
+    .trim()
+    .split('\n')
+    .filter((line) => !line.startsWith('left out: '));
+  throw new ClusterError(
+    'bad-file',
+    `${file}: ${lines.join('\n').replace(/^error: /, '')}`,
+    `restore the file without --kubernetes-version, as Kubernetes ${saved}`,
+  );
 }
 
 /** Returns the manifest of the snapshot that a cluster was restored from, if it was. */

@@ -92,11 +92,7 @@ export class CoxswainContainer extends GenericContainer {
       const image = await ensureNodeImage(dockerode, {
         ...ownInstallation(),
         stateDirectory: path.resolve(defaultStateDirectory),
-        progress: new Progress(
-          (text) => log.info(text.trim()),
-          () => performance.now(),
-          false,
-        ),
+        progress: new Progress((text) => log.info(text.trim())),
         // This honors TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX.
         baseImage: ImageName.fromString(officialImage).string,
       });

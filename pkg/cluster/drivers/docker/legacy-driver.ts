@@ -22,18 +22,6 @@ const addressLabel = 'io.coxswain.ip';
 const settingsLabel = 'io.coxswain.settings';
 const noSettings: ClusterSettings = { network: { offline: false, mirrors: [], caFiles: [] }, mounts: [] };
 
-/** Rejects the settings that the existing containers, which were created with `created`, cannot honor. */
-function checkLegacySettings(settings: ClusterSettings, created: ClusterSettings): void {
-  const mountsOf = ({ mounts }: ClusterSettings): string =>
-    JSON.stringify(mounts.map(({ hostPath, nodePath, readOnly }) => [hostPath, nodePath, readOnly]));
-  const { localRegistryPort, hostLoopbackPorts = [], offline, mirrors } = settings.network;
-  if (mountsOf(settings) !== mountsOf(created)) throw legacyClusterError('changing --mount');
-  if (localRegistryPort !== created.network.localRegistryPort) throw legacyClusterError('changing --registry');
-  if (hostLoopbackPorts.length > 0) throw legacyClusterError('--host-loopback-port');
-  if (offline && mirrors.length > 0)
-    throw new ClusterError('boot-failed', 'offline nodes cannot reach a mirror', 'leave out --mirror or --offline');
-}
-
 export class LegacyDriver implements NodeDriver {
   readonly sharedAddress = undefined;
   readonly #options: DockerDriverOptions;
@@ -59,7 +47,16 @@ export class LegacyDriver implements NodeDriver {
 
   /** Throws for settings that only new containers could have. */
   check(): void {
-    checkLegacySettings(clusterSettingsOf(this.#options.spec), this.createdSettings ?? noSettings);
+    const { spec } = this.#options;
+    const created = this.createdSettings ?? noSettings;
+    const mountsOf = ({ mounts }: Pick<ClusterSettings, 'mounts'>): string =>
+      JSON.stringify(mounts.map(({ hostPath, nodePath, readOnly }) => [hostPath, nodePath, readOnly]));
+    if (spec.extraCniPlugins) throw legacyClusterError('--extra-cni-plugins');
+    if (mountsOf(spec) !== mountsOf(created)) throw legacyClusterError('changing --mount');
+    if (spec.registryPort !== created.network.localRegistryPort) throw legacyClusterError('changing --registry');
+    if (spec.hostLoopbackPorts.length > 0) throw legacyClusterError('--host-loopback-port');
+    if (spec.offline && spec.mirrors.length > 0)
+      throw new ClusterError('boot-failed', 'offline nodes cannot reach a mirror', 'leave out --mirror or --offline');
   }
 
   async nodes(): Promise<readonly LegacyNode[]> {
