@@ -23,9 +23,13 @@ export type CompleteSpec = Pick<ClusterSpec, OptionalName> & {
   readonly [Name in Exclude<SettingName, OptionalName>]: NonNullable<ClusterSpec[Name]>;
 };
 
+type FieldOf<Name extends SettingName, Field = NonNullable<Table[Name]['field']>> = [Field] extends [never]
+  ? Name
+  : Field;
+
 /** The settings as the fields of a config file. */
 export type SettingFields = {
-  readonly [Name in SettingName as Exclude<Table[Name]['field'], false>]?: NonNullable<Table[Name]['type']['example']>;
+  readonly [Name in SettingName as Exclude<FieldOf<Name>, false>]?: NonNullable<Table[Name]['type']['example']>;
 };
 
 /** The content of a config file. */
@@ -43,6 +47,7 @@ export interface ClusterConfig {
 
 export interface SettingRow extends Setting {
   readonly name: SettingName;
+  readonly field: string | false;
   /** Names the setting in messages. */
   readonly label: string;
 }
@@ -50,6 +55,7 @@ export interface SettingRow extends Setting {
 export const settingRows: readonly SettingRow[] = Object.entries<Setting>(settings).map(([name, row]) => ({
   ...row,
   name: name as SettingName,
+  field: row.field ?? name,
   label: row.flag === false ? name : `--${row.flag}`,
 }));
 

@@ -37,8 +37,8 @@ export interface Setting<Value = unknown, Field = unknown, Name extends string |
   readonly flag: string | false;
   readonly short?: string;
   readonly hidden?: true;
-  /** The field of a config file, and the option of `startCluster()`. */
-  readonly field: Name;
+  /** The field of a config file, and the option of `startCluster()`, if that is not the setting's key. */
+  readonly field?: Name;
   readonly type: SettingType<Value, Field>;
   /** A value, or a description of the one that resolve.ts computes from the host or from other settings. */
   readonly default: NoInfer<Value> | { readonly computed: string };
@@ -59,9 +59,9 @@ export interface Setting<Value = unknown, Field = unknown, Name extends string |
   readonly isForked: boolean;
 }
 
-export function setting<Value, Field, const Name extends string | false>(
+export function setting<Value, Field, const Name extends string | false = never>(
   row: Setting<Value, Field, Name>,
-): Setting<Value, Field, Name> {
+): Setting<Value, Field, NoInfer<Name>> {
   return row;
 }
 

@@ -15,7 +15,7 @@ import { caFile, parsePort } from './spec-values.ts';
 const drivers = ['namespaces', 'docker'] as const;
 
 /** A part of the cluster itself, which is fixed when the cluster is created. */
-const ofCluster = { drivers, isSaved: true, isChangeable: false, isForked: true } as const;
+const ofCluster = { drivers, isSaved: true, isChangeable: false, isForked: true, withQuick: true } as const;
 /** Only a kind file or command sets it. */
 const ofKind = { ...ofCluster, flag: false, field: false } as const;
 /** Fits the cluster to the host that it runs on. */
@@ -27,7 +27,6 @@ export const settings = {
   kubernetesVersion: setting({
     ...ofInstance,
     flag: 'kubernetes-version',
-    field: 'kubernetesVersion',
     type: types.version,
     default: { computed: `${defaultKubernetesVersion}, or that of the snapshot` },
     description: `Run this Kubernetes version: ${kubernetesVersions.join(', ')}.`,
@@ -37,7 +36,6 @@ export const settings = {
   workers: setting({
     ...ofInstance,
     flag: 'workers',
-    field: 'workers',
     type: integer('N', 0, 20),
     default: { computed: '2, or 0 with --quick or several control planes' },
     description: 'Set the number of workers. With 0, pods run on the control plane.',
@@ -47,7 +45,6 @@ export const settings = {
   controlPlanes: setting({
     ...ofCluster,
     flag: 'control-planes',
-    field: 'controlPlanes',
     type: types.controlPlaneCount,
     default: 1,
     description: 'Run up to 5 control-plane nodes. It takes 3 to tolerate a failure.',
@@ -57,7 +54,6 @@ export const settings = {
   etcdMembers: setting({
     ...ofCluster,
     flag: 'etcd-members',
-    field: 'etcdMembers',
     type: types.etcdMemberCount,
     default: { computed: '1, or 3 for an unnamed cluster' },
     description: 'Run 1 or 3 etcd members on the only control-plane node. Three show Raft replication.',
@@ -66,17 +62,14 @@ export const settings = {
   quick: setting({
     ...ofCluster,
     flag: 'quick',
-    field: 'quick',
     type: boolean,
     default: false,
     description: 'Run each node as one process, without kubeadm. Starts faster; intended for tests.',
-    withQuick: true,
   }),
   mounts: setting({
     ...ofHost,
     flag: 'mount',
     short: 'v',
-    field: 'mounts',
     type: types.mountList,
     default: [],
     description: 'Mount a host directory on all nodes.',
@@ -85,7 +78,6 @@ export const settings = {
     ...ofInstance,
     flag: 'port',
     short: 'p',
-    field: 'ports',
     type: listOf({ value: 'HOST:NODE' }, 'List of port mappings', parsePort),
     default: [],
     description: 'Forward a host port to a port of m-k8s. The full form is [ADDRESS:]HOST:NODE[/udp][@NAME].',
@@ -93,7 +85,6 @@ export const settings = {
   hostLoopbackPorts: setting({
     ...ofHost,
     flag: 'host-loopback-port',
-    field: 'hostLoopbackPorts',
     type: types.portList,
     default: [],
     description: "Let pods reach this port of the host's 127.0.0.1 as host.coxswain.internal.",
@@ -101,7 +92,6 @@ export const settings = {
   offline: setting({
     ...ofHost,
     flag: 'offline',
-    field: 'offline',
     type: boolean,
     default: { computed: '$COXSWAIN_OFFLINE' },
     description: 'Block outbound network access from nodes and pods.',
@@ -117,7 +107,6 @@ export const settings = {
   mirrors: setting({
     ...ofHost,
     flag: 'mirror',
-    field: 'mirrors',
     type: types.mirrorMap,
     default: [],
     description: 'Pull the images of a registry from a mirror.',
@@ -125,7 +114,6 @@ export const settings = {
   caFiles: setting({
     ...ofHost,
     flag: 'ca',
-    field: 'caFiles',
     type: listOf({ value: 'FILE', completes: 'file' }, 'List of PEM or DER files', caFile),
     default: [],
     description: "Trust this CA in addition to the host's.",
@@ -133,7 +121,6 @@ export const settings = {
   extraCniPlugins: setting({
     ...ofHost,
     flag: 'extra-cni-plugins',
-    field: 'extraCniPlugins',
     type: boolean,
     default: false,
     description: 'Give the nodes ten more CNI plugins, such as macvlan, ipvlan, static and tuning.',
@@ -141,7 +128,6 @@ export const settings = {
   disable: setting({
     ...ofCluster,
     flag: 'disable',
-    field: 'disable',
     type: types.addOnList,
     default: [],
     description: `Disable add-ons: ${types.addOnNames.join(', ')}.`,
@@ -150,34 +136,28 @@ export const settings = {
   featureGates: setting({
     ...ofCluster,
     flag: 'feature-gates',
-    field: 'featureGates',
     type: types.gateMap,
     default: {},
     description: 'Set feature gates of the control plane and the kubelets.',
-    withQuick: true,
   }),
   extraArgs: setting({
     ...ofCluster,
     flag: 'arg',
-    field: 'extraArgs',
     type: types.argList,
     default: [],
     description: 'Pass a flag to a component, for example kube-apiserver:--event-ttl=10m.',
-    withQuick: true,
   }),
   extraVolumes: setting({
     ...ofKind,
     type: ofKindFile<readonly ComponentVolume[]>(),
     default: [],
     description: 'Mount a path of the node in a control-plane pod.',
-    withQuick: true,
   }),
   kubeadmPatches: setting({
     ...ofKind,
     type: ofKindFile<readonly KubeadmPatch[]>(),
     default: [],
     description: "Merge fields into kubeadm's configuration. A quick cluster ignores them, with a warning.",
-    withQuick: true,
   }),
   kindName: setting({
     ...ofKind,
@@ -189,7 +169,6 @@ export const settings = {
   driver: setting({
     ...ofHost,
     flag: 'driver',
-    field: 'driver',
     type: oneOf(driverNames, parseDriver),
     default: { computed: 'the first that works' },
     description: 'Run nodes with the namespaces, docker or vagrant driver.',
@@ -199,7 +178,6 @@ export const settings = {
   apiPort: setting({
     ...ofInstance,
     flag: 'api-port',
-    field: 'apiPort',
     type: integer('PORT', 1, 65535),
     default: { computed: 'a free port, or 6443 for an unnamed cluster' },
     description: 'Publish the API server on this port of 127.0.0.1.',
@@ -209,44 +187,35 @@ export const settings = {
   podNetworkCidr: setting({
     ...ofCluster,
     flag: 'pod-network-cidr',
-    field: 'podNetworkCidr',
     type: types.podRange,
     default: podNetworkCidr,
     description: 'Set the pod CIDR. For dual-stack, add an IPv6 CIDR.',
-    withQuick: true,
   }),
   serviceCidr: setting({
     ...ofCluster,
     flag: 'service-cidr',
-    field: 'serviceCidr',
     type: types.serviceRange,
     default: defaultServiceCidr,
     description: 'Set the Service CIDR. For dual-stack, add an IPv6 CIDR.',
-    withQuick: true,
   }),
   ipFamily: setting({
     ...ofCluster,
     flag: 'ip-family',
-    field: 'ipFamily',
     type: types.ipFamily,
     default: { computed: 'ipv4, or dual if an IPv6 CIDR is given' },
     description: 'Give nodes, pods and Services ipv4 addresses, or dual for IPv6 too.',
-    withQuick: true,
   }),
   nodeNetwork: setting({
     ...ofCluster,
     flag: 'node-network',
-    field: 'nodeNetwork',
     type: types.nodeNetwork,
     default: { computed: 'a network that the host does not use' },
     description: "Take the nodes' addresses from this /24. With Vagrant, use --network.",
-    withQuick: true,
   }),
   allInOne: setting({
     ...ofCluster,
     flag: 'all-in-one',
     hidden: true,
-    field: 'allInOne',
     type: boolean,
     default: false,
     description: 'Run the control plane in two processes, to save memory. Prefer --quick.',
@@ -255,7 +224,6 @@ export const settings = {
   runtime: setting({
     ...ofCluster,
     flag: 'runtime',
-    field: 'runtime',
     type: oneOf(['containerd', 'docker']),
     default: 'containerd',
     description: 'Run pods with containerd or docker.',
