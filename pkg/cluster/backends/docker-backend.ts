@@ -147,7 +147,7 @@ export class DockerBackend implements ClusterBackend {
     const { from, source, force = false } = request;
     const { stateDirectory, spec, host } = this.#context;
     const shutDown = async (): Promise<void> => throwIfInterrupted(await this.stop(false));
-    const container = await this.#driver.startContainer({ ...host, shutDown });
+    const container = await this.#driver.startContainer(shutDown);
     const { transferFile } = container;
     if (from !== undefined)
       await host.progress.phase('snapshot copied', () => uploadFile(container.container, from, transferFile));
@@ -219,7 +219,7 @@ export class DockerBackend implements ClusterBackend {
 
   async upgrade(kubernetesVersion: KubernetesVersion | undefined): Promise<void> {
     const container = await this.#running();
-    await this.#driver.update(container, this.#context.host);
+    await this.#driver.update(container);
     const { reachesHostLoopback } = await this.#objects.facts();
     await this.#call(container, 'upgrade', { kubernetesVersion, reachesHostLoopback }).finally(() =>
       this.#recordVersions(container),

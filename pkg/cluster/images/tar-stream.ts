@@ -11,14 +11,17 @@ export type TarEntry =
   /** A regular file whose content is read from `source` on the host. */
   | { readonly type: 'copy'; readonly mode: number; readonly source: string };
 
-function encodeHeader(data: HeaderData): Buffer {
+function encodeHeader(data: HeaderData, mtime = new Date(0)): Buffer {
   const block = Buffer.alloc(tarBlockBytes);
-  const needsPax = new Header({ size: 0, uid: 0, gid: 0, mtime: new Date(0), ...data }).encode(block, 0);
+  const needsPax = new Header({ size: 0, uid: 0, gid: 0, mtime, ...data }).encode(block, 0);
   return needsPax ? Buffer.concat([new Pax(data).encode(), block]) : block;
 }
 
-/** Streams a reproducible tar archive: all entries belong to root and have a modification time of zero. */
-export async function* tarStream(entries: Iterable<readonly [name: string, entry: TarEntry]>): AsyncGenerator<Buffer> {
+/** Streams a tar archive whose entries belong to root. It is reproducible unless its files get a modification time. */
+export async function* tarStream(
+  entries: Iterable<readonly [name: string, entry: TarEntry]>,
+  mtime = new Date(0),
+): AsyncGenerator<Buffer> {
   for (const [name, entry] of entries) {
     if (entry.type === 'directory') yield encodeHeader({ path: `${name}/`, type: 'Directory', mode: entry.mode });
     else if (entry.type === 'symlink')
@@ -27,18 +30,18 @@ export async function* tarStream(entries: Iterable<readonly [name: string, entry
       yield encodeHeader({ path: name, type: 'Link', mode: entry.mode, linkpath: entry.target });
     else if (entry.type === 'file') {
       const content = Buffer.from(entry.content);
-      const header = encodeHeader({ path: name, type: 'File', mode: entry.mode, size: content.length });
+      const header = encodeHeader({ path: name, type: 'File', mode: entry.mode, size: content.length }, mtime);
       yield Buffer.concat([header, content, tarPadding(content.length)]);
-    } else yield* copyFile(name, entry.source, entry.mode);
+    } else yield* copyFile(name, entry.source, entry.mode, mtime);
   }
   yield tarEnd();
 }
 
-async function* copyFile(name: string, source: string, mode: number): AsyncGenerator<Buffer> {
+async function* copyFile(name: string, source: string, mode: number, mtime: Date): AsyncGenerator<Buffer> {
   const handle = await open(source);
   try {
     const { size } = await handle.stat();
-    yield encodeHeader({ path: name, type: 'File', mode, size });
+    yield encodeHeader({ path: name, type: 'File', mode, size }, mtime);
     if (size > 0)
       yield* handle.createReadStream({ autoClose: false, end: size - 1, highWaterMark: Math.min(size, 2 ** 20) });
     if (size % tarBlockBytes > 0) yield tarPadding(size);

@@ -1,4 +1,5 @@
-import { fileOfArchive, startFailure, warningsIn } from './container-output.ts';
+import { fileOfArchive } from '../drivers/docker/container-files.ts';
+import { startFailure, warningsIn } from './container-output.ts';
 
 function archive(text: string): Buffer {
   const block = Buffer.alloc(1024);

@@ -1,14 +1,3 @@
-import { Header } from 'tar/header';
-
-const headerBytes = 512;
-
-/** Returns the text of the only file in a tar archive. */
-export function fileOfArchive(archive: Buffer): string {
-  const { size = Infinity } = archive.length < headerBytes ? {} : new Header(archive);
-  if (archive.length < headerBytes + size) throw new Error('the container returned a truncated archive');
-  return archive.toString('utf8', headerBytes, headerBytes + size);
-}
-
 /**
  * Returns the error for a container that failed to start, with the cause and fix that it printed, or its last lines.
  */

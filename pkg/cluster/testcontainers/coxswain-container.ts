@@ -1,6 +1,7 @@
 import path from 'node:path';
 import type { Readable } from 'node:stream';
-import { buffer } from 'node:stream/consumers';
+import type Docker from 'dockerode';
+import { text } from 'node:stream/consumers';
 import {
   AbstractStartedContainer,
   GenericContainer,
@@ -12,6 +13,7 @@ import {
 } from 'testcontainers';
 import { parseKubernetesVersion } from '../../base/parse-kubernetes-version.ts';
 import { parseKubeconfig } from '../../client/kubeconfig.ts';
+import { fileOfArchive } from '../drivers/docker/container-files.ts';
 import { formerImage } from '../drivers/docker/image-names.ts';
 import { ensureNodeImage } from '../drivers/docker/node-image.ts';
 import { officialImage } from '../drivers/docker/pull-image.ts';
@@ -26,7 +28,7 @@ import { defaultStateDirectory } from '../state/layout.ts';
 import { noteCluster, recordCluster, type RecordOptions } from '../../recording/record-on-failure.ts';
 import { withServer } from '../host/admin-kubeconfig.ts';
 import { ControlClient } from '../quick/control-client.ts';
-import { fileOfArchive, startFailure, warningsIn } from './container-output.ts';
+import { startFailure, warningsIn } from './container-output.ts';
 import { openSavedFile } from '../../snapshot/open-saved-file.ts';
 import { describeFailure } from '../../snapshot/saved-file-error.ts';
 import { clusterSettingsOf } from '../settings/cluster-spec.ts';
@@ -87,12 +89,13 @@ export class CoxswainContainer extends GenericContainer {
     // Validate the file first, so that a bad one fails immediately.
     const savedFlags = this.#saved === undefined ? [] : await this.#copySavedCluster(this.#saved);
     const runtime = await getContainerRuntimeClient();
-    const { dockerode } = runtime.container;
+    // Testcontainers has the types of another version of the library.
+    const dockerode = runtime.container.dockerode as unknown as Docker;
     if (this.#image === formerImage) {
       const image = await ensureNodeImage(dockerode, {
         ...ownInstallation(),
         stateDirectory: path.resolve(defaultStateDirectory),
-        progress: new Progress((text) => log.info(text.trim())),
+        progress: new Progress((line) => log.info(line.trim())),
         // This honors TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX.
         baseImage: ImageName.fromString(officialImage).string,
       });
@@ -279,5 +282,5 @@ export class StartedCoxswainContainer extends AbstractStartedContainer {
 }
 
 async function readKubeconfig(started: StartedTestContainer): Promise<string> {
-  return fileOfArchive(await buffer(await started.copyArchiveFromContainer(kubeconfigFile)));
+  return text(await fileOfArchive(await started.copyArchiveFromContainer(kubeconfigFile)));
 }

@@ -5,7 +5,7 @@ import type { LoadedImage } from '../../images/load-images.ts';
 import { callAgent, type AgentCaller, type NodeState } from './agent-protocol.ts';
 import { clusterDirectory, volumeMount } from './container-config.ts';
 import { openCommand } from './container-exec.ts';
-import { archiveOf, downloadFile, installationArchives, installationStamp, uploadFile } from './container-files.ts';
+import { archiveOf, downloadFile, installationArchive, installationStamp, uploadFile } from './container-files.ts';
 import { NestedNode } from './container-node.ts';
 import { unlessMissing } from './engine.ts';
 import type { Installation } from '../../host/package-directory.ts';
@@ -53,7 +53,7 @@ export class ClusterContainer {
   async install(installation: Installation): Promise<void> {
     const target = inVolume(this.installationDirectory);
     const stamp = archiveOf([{ target: `${target}/stamp`, content: installationStamp(installation), mode: 0o644 }]);
-    for (const part of [...installationArchives(installation, target), stamp])
+    for (const part of [installationArchive(installation, target), stamp])
       await this.container.putArchive(part, { path: volumeMount.Target });
   }
 

@@ -4,32 +4,25 @@ import { errorMessage } from '../../../base/errors.ts';
 import { rangesOverlap } from '../../config/address-ranges.ts';
 import { chooseNodeNetwork } from '../../config/node-network.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
-import { isConflict, hasStatus } from './engine.ts';
+import { isConflict, unlessMissing } from './engine.ts';
 
 const mtuOption = 'com.docker.network.driver.mtu';
 const createAttempts = 5;
 
-interface NetworkDetails {
-  readonly IPAM: { readonly Config: readonly { readonly Subnet: string }[] };
-  readonly Options?: Readonly<Record<string, string>> | null;
-}
-
 type NetworkEngine = Pick<Docker, 'createNetwork' | 'getNetwork' | 'listNetworks'>;
 
+function subnetsOf({ IPAM }: Docker.NetworkInspectInfo): readonly string[] {
+  return (IPAM?.Config ?? []).flatMap(({ Subnet }) => Subnet ?? []);
+}
+
 export async function subnetOf(docker: NetworkEngine, id: string): Promise<string> {
-  const { IPAM } = (await docker.getNetwork(id).inspect()) as NetworkDetails;
-  return IPAM.Config.find(({ Subnet }) => !Subnet.includes(':'))?.Subnet ?? '';
+  return subnetsOf(await docker.getNetwork(id).inspect()).find((subnet) => !subnet.includes(':')) ?? '';
 }
 
 /** The MTU of the engine's default network, which users lower for a VPN. New networks do not inherit it. */
 async function defaultMtu(docker: NetworkEngine): Promise<string | undefined> {
-  try {
-    const { Options } = (await docker.getNetwork('bridge').inspect()) as NetworkDetails;
-    return Options?.[mtuOption] ?? Options?.['mtu'];
-  } catch (err) {
-    if (hasStatus(err, 404)) return undefined;
-    throw err;
-  }
+  const options = (await unlessMissing(docker.getNetwork('bridge').inspect()))?.Options;
+  return options?.[mtuOption] ?? options?.['mtu'];
 }
 
 export interface NetworkRequest {
@@ -67,9 +60,7 @@ export async function createNetwork(docker: NetworkEngine, request: NetworkReque
     const fits =
       offered !== undefined && !reserved.some((cidr) => rangesOverlap(cidr, offered)) && !isRouted(offered, hostRoutes);
     if (fits) return offered;
-    const others = (await docker.listNetworks()).flatMap(({ IPAM }) =>
-      (IPAM?.Config ?? []).flatMap(({ Subnet }) => Subnet ?? []),
-    );
+    const others = (await docker.listNetworks()).flatMap(subnetsOf);
     return chooseNodeNetwork([...reserved, ...others], hostRoutes);
   };
   for (let attempt = 1; ; attempt++)

@@ -2,14 +2,14 @@
 import type { Readable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import type Docker from 'dockerode';
-import type { Container, ContainerCreateOptions } from 'dockerode';
+import type { Container } from 'dockerode';
 import { untilAborted } from '../../../base/signals.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { hostCaBundle } from '../../images/host-cas.ts';
 import type { ImageBuild } from '../../rootfs/build-images.ts';
 import { downloadVariables, loopbackPortsOf, sharedCache, volumeMount } from './container-config.ts';
 import { openCommand } from './container-exec.ts';
-import { archiveOf, downloadFile, installationArchives } from './container-files.ts';
+import { archiveOf, downloadFile, installationArchive } from './container-files.ts';
 import { hasStatus, isConflict, unlessMissing } from './engine.ts';
 import { serveLoopback } from './loopback-relay.ts';
 import { officialImage, pullImage } from './pull-image.ts';
@@ -25,23 +25,6 @@ const caFile = `${home}/host-cas.crt`;
 const stoppedMsMax = 120_000;
 const pollMs = 500;
 
-type BuildContainer = Pick<
-  Container,
-  'attach' | 'exec' | 'getArchive' | 'modem' | 'putArchive' | 'remove' | 'start' | 'wait'
->;
-
-interface BuilderInfo {
-  readonly Id: string;
-  readonly Created: string;
-  readonly State: { readonly Running: boolean; readonly FinishedAt: string };
-}
-
-/** The subset of dockerode that a build uses. The client may come from another version of the library. */
-export interface BuildEngine extends Pick<Docker, 'getImage' | 'modem' | 'pull'> {
-  createContainer(options: ContainerCreateOptions): Promise<BuildContainer>;
-  getContainer(id: string): Pick<Container, 'remove'> & { inspect(): Promise<BuilderInfo> };
-}
-
 export interface ContainerBuild extends ImageBuild {
   /** The engine's architecture. */
   readonly architecture: string;
@@ -54,7 +37,7 @@ export interface ContainerBuild extends ImageBuild {
  * waits for that one instead, and returns false.
  */
 export function buildInContainer(
-  docker: BuildEngine,
+  docker: Docker,
   build: ContainerBuild,
   use: (archive: Readable, progress: (detail: string) => void) => Promise<void>,
 ): Promise<boolean> {
@@ -73,7 +56,7 @@ export function buildInContainer(
     try {
       progress('copying the sources');
       const cas = archiveOf([{ target: caFile, content: await hostCaBundle(process.env, caFiles), mode: 0o644 }]);
-      for (const part of [cas, ...installationArchives(build, home)]) await container.putArchive(part, { path: '/' });
+      for (const part of [cas, installationArchive(build, home)]) await container.putArchive(part, { path: '/' });
       await untilAborted(runBuild(container, progress), signal);
       await use(await downloadFile(container, '/node.tar'), progress);
     } finally {
@@ -84,7 +67,7 @@ export function buildInContainer(
 }
 
 /** Waits until the builder is gone, and removes one that its owner has abandoned. It never stops a running build. */
-async function waitForBuilder(docker: BuildEngine, signal: AbortSignal | undefined): Promise<void> {
+async function waitForBuilder(docker: Docker, signal: AbortSignal | undefined): Promise<void> {
   for (;;) {
     await delay(pollMs, undefined, { signal });
     const builder = await unlessMissing(docker.getContainer(builderName).inspect());
@@ -95,7 +78,7 @@ async function waitForBuilder(docker: BuildEngine, signal: AbortSignal | undefin
   }
 }
 
-function createBuilder(docker: BuildEngine, Image: string): Promise<BuildContainer> {
+function createBuilder(docker: Docker, Image: string): Promise<Container> {
   return docker.createContainer({
     name: builderName,
     Image,
@@ -116,7 +99,7 @@ function createBuilder(docker: BuildEngine, Image: string): Promise<BuildContain
   });
 }
 
-async function runBuild(container: BuildContainer, progress: (detail: string) => void): Promise<void> {
+async function runBuild(container: Container, progress: (detail: string) => void): Promise<void> {
   const output = await container.attach({ stream: true, stdout: true, stderr: true });
   let text = '';
   output.on('data', (chunk: Buffer) => {

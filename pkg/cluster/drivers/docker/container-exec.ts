@@ -10,9 +10,7 @@ const pollMs = 20;
 
 export type ExecOptions = Pick<CommandOptions, 'onLine'> & { readonly input?: string | Readable | undefined };
 
-type ExecTarget = Pick<Container, 'exec' | 'modem'>;
-
-async function start(container: ExecTarget, command: readonly string[], hasInput: boolean) {
+async function start(container: Container, command: readonly string[], hasInput: boolean) {
   const run = await container.exec({
     Cmd: [...command],
     AttachStdin: hasInput,
@@ -51,7 +49,7 @@ export async function execCommand(
 }
 
 /** Starts a command in a container, and returns its standard input and output. */
-export async function openCommand(container: ExecTarget, command: readonly string[]): Promise<Duplex> {
+export async function openCommand(container: Container, command: readonly string[]): Promise<Duplex> {
   const { stream, stdout, stderr } = await start(container, command, true);
   stderr.pipe(process.stderr, { end: false });
   return Duplex.from({ readable: stdout, writable: stream });

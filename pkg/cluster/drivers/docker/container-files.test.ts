@@ -5,7 +5,7 @@ import { Readable } from 'node:stream';
 import { buffer, text } from 'node:stream/consumers';
 import type { Container } from 'dockerode';
 import { list } from 'tar';
-import { downloadFile, installationArchives, installationStamp, uploadFile } from './container-files.ts';
+import { downloadFile, installationArchive, installationStamp, uploadFile } from './container-files.ts';
 
 const root = mkdtempSync(path.join(tmpdir(), 'container-files-'));
 const at = (name: string): string => path.join(root, name);
@@ -18,11 +18,10 @@ test('an installation arrives executable and without links, under fixed names', 
   linkSync(at('d/node/a.sh'), at('d/node/b.sh'));
   const installation = { deployDirectory: at('d'), bundle: at('out/other.cjs') };
   const files: string[] = [];
-  for (const archive of installationArchives(installation, '/to'))
-    list({
-      onReadEntry: ({ type, path: name, mode }) =>
-        type !== 'Directory' && files.push(`${type} ${mode?.toString(8)} ${name}`),
-    }).end(await buffer(archive));
+  list({
+    onReadEntry: ({ type, path: name, mode }) =>
+      type !== 'Directory' && files.push(`${type} ${mode?.toString(8)} ${name}`),
+  }).end(await buffer(installationArchive(installation, '/to')));
   const names = ['deploy/node/a.sh', 'deploy/node/b.sh', 'dist/coxswain.cjs', 'dist/coxswain/start.cjs'];
   expect(files.sort()).toEqual(names.map((name) => `File 755 to/${name}`));
   const stamp = installationStamp(installation);

@@ -1,10 +1,11 @@
 /** Copies files to and from containers as tar archives, because an engine may share no files with this process. */
-import { createReadStream, existsSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import path from 'node:path';
 import { Readable } from 'node:stream';
 import type { Container } from 'dockerode';
-import { create, Header, Parser, type ReadEntry } from 'tar';
+import { Parser, type ReadEntry } from 'tar';
+import { tarStream, type TarEntry } from '../../images/tar-stream.ts';
 import { fingerprint } from '../../rootfs/fingerprint.ts';
 import type { Installation } from '../../host/package-directory.ts';
 
@@ -15,38 +16,30 @@ export interface ContainerFile {
   readonly mode: number;
 }
 
-const blockBytes = 512;
-const paddingOf = (size: number): Buffer => Buffer.alloc((blockBytes - (size % blockBytes)) % blockBytes);
-
-function headerOf(target: string, mode: number, size: number): Buffer {
-  const header = Buffer.alloc(blockBytes);
-  new Header({ path: target.slice(1), type: 'File', mode, uid: 0, gid: 0, size, mtime: new Date() }).encode(header);
-  return header;
+function streamOf(entries: Iterable<readonly [name: string, entry: TarEntry]>): Readable {
+  return Readable.from(tarStream(entries, new Date()), { objectMode: false });
 }
 
 /** Returns the files as a tar archive for the root of a container. */
-export function archiveOf(files: readonly ContainerFile[]): Buffer {
-  const entries = files.flatMap(({ target, content, mode }) => {
-    const body = Buffer.from(content);
-    return [headerOf(target, mode, body.length), body, paddingOf(body.length)];
-  });
-  return Buffer.concat([...entries, Buffer.alloc(2 * blockBytes)]);
+export function archiveOf(files: readonly ContainerFile[]): Readable {
+  return streamOf(files.map(({ target, content, mode }) => [target.slice(1), { type: 'file', content, mode }]));
 }
 
 /** Streams a file of the host to `target`, whose directory must exist. Only root can read it. */
-export async function uploadFile(container: Container, file: string, target: string): Promise<void> {
-  const { size } = await stat(file);
-  async function* archive(): AsyncGenerator<Buffer> {
-    yield headerOf(`/${path.posix.basename(target)}`, 0o600, size);
-    yield* createReadStream(file);
-    yield Buffer.concat([paddingOf(size), Buffer.alloc(2 * blockBytes)]);
-  }
-  await container.putArchive(Readable.from(archive(), { objectMode: false }), { path: path.posix.dirname(target) });
+export async function uploadFile(container: Container, source: string, target: string): Promise<void> {
+  // A missing file fails here, and not in the middle of the request.
+  await stat(source);
+  const archive = streamOf([[path.posix.basename(target), { type: 'copy', source, mode: 0o600 }]]);
+  await container.putArchive(archive, { path: path.posix.dirname(target) });
 }
 
-/** Streams the content of a file in a container. The stream fails if the engine sends only a part of it. */
-export async function downloadFile(container: Pick<Container, 'getArchive'>, source: string): Promise<Readable> {
-  const tar = await container.getArchive({ path: source });
+/** Streams the content of a file in a container. */
+export async function downloadFile(container: Container, source: string): Promise<Readable> {
+  return fileOfArchive(await container.getArchive({ path: source }));
+}
+
+/** Streams the first file of a tar archive. The stream fails if the engine sends only a part of it. */
+export function fileOfArchive(tar: NodeJS.ReadableStream): Promise<Readable> {
   return new Promise((resolve, reject) => {
     let file: Readable | undefined;
     const fail = (err: Error): void => {
@@ -62,34 +55,27 @@ export async function downloadFile(container: Pick<Container, 'getArchive'>, sou
 const deployParts = ['images', 'node', 'probe'];
 const commandsOf = (bundle: string): string => bundle.replace(/(\.cjs)?$/, (suffix) => (suffix === '' ? '.none' : ''));
 
-/** Changes whenever the files of `installationArchives` do. */
+/** Changes whenever the files of `installationArchive` do. */
 export function installationStamp({ deployDirectory, bundle }: Installation): string {
   return fingerprint([...deployParts.map((name) => path.join(deployDirectory, name)), bundle, commandsOf(bundle)]);
 }
 
-/** Returns archives that put `deploy` and `dist` into `target`, below the place where they are extracted. */
-export function installationArchives({ deployDirectory, bundle }: Installation, target: string): readonly Readable[] {
-  const pack = (cwd: string, names: readonly string[], pathOf: (name: string) => string): Readable => {
-    const onWriteEntry = (entry: { path: string; stat?: { mode: number } }): void => {
-      entry.path = `${target.slice(1)}/${pathOf(entry.path)}`;
-      // Windows has no executable bits, and a umask may have taken those for other users.
-      if (entry.stat !== undefined) entry.stat.mode |= 0o755;
-    };
-    // A package manager may link files to its store, or to each other.
-    const options = { cwd, portable: true, follow: true, linkCache: new NoLinks(), onWriteEntry };
-    return Readable.from(create(options, [...names]), { objectMode: false });
+/** Returns an archive that puts `deploy` and `dist` into `target`, below the place where it is extracted. */
+export function installationArchive({ deployDirectory, bundle }: Installation, target: string): Readable {
+  // Windows has no executable bits, and a umask may have taken those for other users.
+  const mode = 0o755;
+  const entries = new Map<string, TarEntry>();
+  const add = (source: string, name: string): void => {
+    // A package manager may link files to its store, so links are followed.
+    const isDirectory = statSync(source).isDirectory();
+    entries.set(
+      `${target.slice(1)}/${name}`,
+      isDirectory ? { type: 'directory', mode } : { type: 'copy', source, mode },
+    );
+    if (isDirectory) for (const entry of readdirSync(source)) add(path.join(source, entry), `${name}/${entry}`);
   };
-  const commands = commandsOf(bundle);
-  return [
-    pack(deployDirectory, deployParts, (name) => `deploy/${name}`),
-    pack(path.dirname(bundle), [path.basename(bundle)], () => 'dist/coxswain.cjs'),
-    ...(existsSync(commands) ? [pack(commands, ['.'], (name) => path.posix.join('dist/coxswain', name))] : []),
-  ];
-}
-
-/** Makes tar store each hard link as a file of its own. */
-class NoLinks extends Map<`${number}:${number}`, string> {
-  override set(): this {
-    return this;
-  }
+  for (const name of deployParts) add(path.join(deployDirectory, name), `deploy/${name}`);
+  add(bundle, 'dist/coxswain.cjs');
+  if (existsSync(commandsOf(bundle))) add(commandsOf(bundle), 'dist/coxswain');
+  return streamOf(entries);
 }

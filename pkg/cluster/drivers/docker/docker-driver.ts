@@ -27,16 +27,8 @@ export interface DockerDriverOptions extends Installation {
   /** Identifies the cluster. Its container has this path as a label. */
   readonly stateDirectory: string;
   readonly spec: CompleteSpec;
-}
-
-export interface ImageProgress {
   readonly progress: Progress;
   readonly signal?: AbortSignal | undefined;
-}
-
-export interface ContainerStart extends ImageProgress {
-  /** Stops a running cluster whose container must be replaced. */
-  readonly shutDown: () => Promise<void>;
 }
 
 /**
@@ -63,11 +55,14 @@ export class DockerDriver {
     return row?.State === 'running' ? new ClusterContainer(docker.getContainer(row.Id), label) : undefined;
   }
 
-  /** Starts the cluster's container with this installation and the host's current settings, but not its nodes. */
-  async startContainer(start: ContainerStart): Promise<ClusterContainer> {
+  /**
+   * Starts the cluster's container with this installation and the host's current settings, but not its nodes.
+   * `shutDown` stops a running cluster whose container must be replaced.
+   */
+  async startContainer(shutDown: () => Promise<void>): Promise<ClusterContainer> {
     const rows = await this.#objects.list();
     const { docker, label } = this.#objects.engine;
-    const { spec } = this.#options;
+    const { spec, progress } = this.#options;
     const settings = clusterSettingsOf(spec);
     const [engine, cas] = await Promise.all([this.#objects.facts(), hostCaBundle(process.env, spec.caFiles)]);
     const aliases = ['m-k8s', ...(spec.kindName === undefined ? [] : [kindHostname(spec.kindName, 'm-k8s')])];
@@ -86,11 +81,11 @@ export class DockerDriver {
     const hasUsableImage = isRunning || row?.Labels[inputsLabel] === (await imageInputs(this.#options));
     const hasSettings = [configLabel, portLabel].every((name) => row?.Labels[name] === config.Labels?.[name]);
     const fits = row !== undefined && hasUsableImage && hasSettings;
-    if (isRunning && !fits) await start.shutDown();
-    const container = fits ? docker.getContainer(row.Id) : await this.#replaceContainer(config, start);
+    if (isRunning && !fits) await shutDown();
+    const container = fits ? docker.getContainer(row.Id) : await this.#replaceContainer(config);
     const cluster = new ClusterContainer(container, label);
-    if (isRunning && fits) await this.update(cluster, start);
-    await start.progress.phase('container started', async (detail) => {
+    if (isRunning && fits) await this.update(cluster);
+    await progress.phase('container started', async (detail) => {
       detail('copying Coxswain');
       if (!(await cluster.has(this.#options))) await cluster.install(this.#options);
       const { offline, mirrors } = settings.network;
@@ -112,23 +107,23 @@ export class DockerDriver {
   }
 
   /** Gives a running container this installation, and the nodes from the image of this release. */
-  async update(cluster: ClusterContainer, start: ImageProgress): Promise<void> {
+  async update(cluster: ClusterContainer): Promise<void> {
     if (await cluster.has(this.#options)) return;
     const copy = [imageScript, 'copy-nodes', cluster.installationDirectory];
-    if ((await runOnVolume(this.#objects.engine.docker, await this.#ensureImage(start), copy)) !== 0)
+    if ((await runOnVolume(this.#objects.engine.docker, await this.#ensureImage(), copy)) !== 0)
       throw new ClusterError('command-failed', "cannot copy the nodes into the engine's volume", engineRefusalFix);
     await cluster.install(this.#options);
   }
 
-  #ensureImage({ progress, signal }: ImageProgress): Promise<string> {
+  #ensureImage(): Promise<string> {
     const { caFiles, build } = this.#options.spec;
-    return ensureNodeImage(this.#objects.engine.docker, { ...this.#options, progress, signal, caFiles }, build);
+    return ensureNodeImage(this.#objects.engine.docker, { ...this.#options, caFiles }, build);
   }
 
-  async #replaceContainer(config: Docker.ContainerCreateOptions, start: ContainerStart): Promise<Docker.Container> {
+  async #replaceContainer(config: Docker.ContainerCreateOptions): Promise<Docker.Container> {
     const rows = await this.#objects.list();
     const { docker, label } = this.#objects.engine;
-    const image = await this.#ensureImage(start);
+    const image = await this.#ensureImage();
     await this.#objects.record(image);
     for (const { Id } of rows) await docker.getContainer(Id).remove({ force: true, v: true });
     const name = containerName(label);

@@ -34,17 +34,8 @@ interface EngineInfo {
   readonly MemTotal?: number;
 }
 
-interface EngineVersion {
-  readonly Version: string;
-  readonly Arch: string;
-  readonly Components?: readonly { readonly Name: string }[];
-}
-
-export async function engineFacts(docker: {
-  info(): Promise<unknown>;
-  version(): Promise<unknown>;
-}): Promise<EngineFacts> {
-  const [info, version] = (await Promise.all([docker.info(), docker.version()])) as [EngineInfo, EngineVersion];
+export async function engineFacts(docker: Docker): Promise<EngineFacts> {
+  const [info, version] = await Promise.all([docker.info() as Promise<EngineInfo>, docker.version()]);
   return {
     product: version.Components?.some(({ Name }) => Name.includes('Podman')) === true ? 'Podman' : 'Docker',
     version: version.Version,

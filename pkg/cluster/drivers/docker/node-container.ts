@@ -1,3 +1,4 @@
+import type { HostConfig } from 'dockerode';
 import type { EngineFacts } from './engine.ts';
 
 /**
@@ -18,17 +19,8 @@ export const nodeContainer = {
 /** The name by which containers reach the host. */
 export const hostName = 'host.docker.internal';
 
-export interface EngineSettings {
-  readonly SecurityOpt: string[];
-  readonly CapDrop?: string[];
-  readonly DeviceCgroupRules?: string[];
-  readonly ExtraHosts?: string[];
-  readonly Privileged?: boolean;
-  readonly PidsLimit?: number;
-}
-
 /** The part of a node's HostConfig that depends on the engine. */
-export function engineSettings({ product, version, isRootless, reachesHostLoopback }: EngineFacts): EngineSettings {
+export function engineSettings({ product, version, isRootless, reachesHostLoopback }: EngineFacts): HostConfig {
   return {
     SecurityOpt: [...nodeContainer.HostConfig.SecurityOpt, ...(product === 'Podman' ? ['unmask=ALL'] : [])],
     // Before version 23, "ALL" includes what the engine itself lacks, which in a container is often this capability.

@@ -4,7 +4,6 @@ import { createServer, type IncomingMessage } from 'node:http';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import Docker from 'dockerode';
 import { Progress } from '../../contracts/progress.ts';
 import { hostArchitecture } from '../../host/architecture.ts';
 import { archiveOf } from './container-files.ts';
@@ -27,6 +26,7 @@ const parts = {
   progress: new Progress((text) => output.push(text), Date.now, false),
 };
 
+let builtArchive: Buffer;
 let calls: string[];
 let output: string[];
 let pulled: string[];
@@ -54,8 +54,7 @@ function answer({ method, url = '', headers }: IncomingMessage): readonly [numbe
   if (call === 'POST /images/load') isLoaded = true;
   if (call === 'POST /containers/create') return otherBuilder.length > 0 ? [409, {}] : [201, { Id: 'own' }];
   if (/^GET \/containers\/.*json$/.test(call)) return [200, { Id: 'other', State: otherBuilder.shift() }];
-  if (call === 'GET /containers/own/archive')
-    return [200, archiveOf([{ target: '/node.tar', content: 'x', mode: 0o644 }])];
+  if (call === 'GET /containers/own/archive') return [200, builtArchive];
   return [/(start|DELETE.*)$/.test(call) ? 204 : 200, { StatusCode: 0 }];
 }
 
@@ -70,6 +69,7 @@ beforeAll(async () => {
   for (const name of ['images', 'node/docker', 'probe'])
     mkdirSync(path.join(parts.deployDirectory, name), { recursive: true });
   writeFileSync(parts.bundle, '');
+  builtArchive = await buffer(archiveOf([{ target: '/node.tar', content: 'x', mode: 0o644 }]));
   const DOCKER_AUTH_CONFIG = JSON.stringify({ auths: { 'docker.io': { auth: btoa('user:expired') } } });
   jest.replaceProperty(process, 'env', { HOME: directory, DOCKER_AUTH_CONFIG });
   await once(engine.listen(socketPath), 'listening');

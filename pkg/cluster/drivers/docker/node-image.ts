@@ -9,7 +9,7 @@ import { ClusterError } from '../../contracts/cluster-error.ts';
 import { hostArchitecture } from '../../host/architecture.ts';
 import { requireBuildHost } from '../../host/namespace-checks.ts';
 import { withClusterLock } from '../../state/cluster-lock.ts';
-import { buildInContainer, type BuildEngine, type ContainerBuild } from './container-build.ts';
+import { buildInContainer, type ContainerBuild } from './container-build.ts';
 import { followEngine } from './engine-progress.ts';
 import { engineFacts, unlessMissing } from './engine.ts';
 import { imageInputs, localImage, nodeImageName } from './image-names.ts';
@@ -17,9 +17,6 @@ import { buildNodeImage } from './image-recipe.ts';
 import { hasImage, pullImage } from './pull-image.ts';
 
 type BuildPlace = 'host' | 'container';
-
-/** The subset of dockerode that this file uses. The client may come from another version of the library. */
-type ImageEngine = BuildEngine & Pick<Docker, 'info' | 'loadImage' | 'version'>;
 
 /**
  * Chooses where to build for an engine with the given architecture, in GOARCH notation. Throws if a build on the host
@@ -47,7 +44,7 @@ export async function buildPlace(
 }
 
 /** Loads the image, and removes the previous build unless a container uses it. */
-async function loadImage(docker: ImageEngine, archive: AsyncIterable<Buffer>): Promise<void> {
+async function loadImage(docker: Docker, archive: AsyncIterable<Buffer>): Promise<void> {
   const lastBuild = async (): Promise<string | undefined> =>
     (await unlessMissing(docker.getImage(localImage).inspect()))?.Id;
   const previous = await lastBuild();
@@ -69,7 +66,7 @@ async function loadImage(docker: ImageEngine, archive: AsyncIterable<Buffer>): P
  * pulled, or if `requested` says where. Of several processes, one does the work and the others wait.
  */
 export async function ensureNodeImage(
-  docker: ImageEngine,
+  docker: Docker,
   options: Omit<ContainerBuild, 'architecture'>,
   requested?: BuildPlace,
 ): Promise<string> {

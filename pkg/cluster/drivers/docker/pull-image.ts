@@ -10,18 +10,14 @@ import { unlessMissing } from './engine.ts';
 export const officialImage = 'node:24-trixie-slim';
 
 /** Whether the engine has an image. If `architecture` is given, a copy that would run under emulation does not count. */
-export async function hasImage(
-  docker: Pick<Docker, 'getImage'>,
-  name: string,
-  architecture?: string,
-): Promise<boolean> {
+export async function hasImage(docker: Docker, name: string, architecture?: string): Promise<boolean> {
   const image: { readonly Architecture?: string } | undefined = await unlessMissing(docker.getImage(name).inspect());
   return image !== undefined && (architecture === undefined || (image.Architecture ?? architecture) === architecture);
 }
 
 /** Pulls an image unless the engine has it. It tries the user's login, and then no login. */
 export async function pullImage(
-  docker: Pick<Docker, 'getImage' | 'modem' | 'pull'>,
+  docker: Docker,
   name: string,
   progress: (detail: string) => void,
   architecture?: string,
