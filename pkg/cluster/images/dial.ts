@@ -1,10 +1,11 @@
 import { lookup as lookUp, type LookupAddress } from 'node:dns';
 import { once } from 'node:events';
+import type { OutgoingHttpHeaders, RequestOptions } from 'node:http';
 import { BlockList, connect, isIP, type LookupFunction, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { connect as connectTls, type ConnectionOptions } from 'node:tls';
 import { CodedError } from '../../base/errors.ts';
-import { openTunnel, TunnelError } from '../../base/http/proxy-tunnel.ts';
+import { openTunnel, proxyHeaders, TunnelError } from '../../base/http/proxy-tunnel.ts';
 import { hostnameOf, isLoopback, portOf, proxyFor } from './host-proxy.ts';
 import type { Environment } from '../host/host-user.ts';
 
@@ -107,6 +108,20 @@ export async function dial(
     throw new DialError('proxy', `the proxy ${proxy.host} responded with ${err.message} for ${authority}`);
   });
   return { socket };
+}
+
+/** Returns the options of an HTTP request over a connection from `dial`. */
+export function requestOver(
+  socket: Socket,
+  url: URL,
+  via: URL | undefined,
+  headers: OutgoingHttpHeaders,
+): RequestOptions {
+  return {
+    createConnection: () => socket,
+    path: via === undefined ? url.pathname + url.search : url.href,
+    headers: { host: url.host, ...headers, ...(via && proxyHeaders(via)) },
+  };
 }
 
 /** Copies data in both directions. When one side closes, the other is closed after its buffered data is sent. */

@@ -2,11 +2,10 @@
 import { request, type IncomingMessage } from 'node:http';
 import { readTextResponse, responseTo } from '../../base/http/client-response.ts';
 import { errorCode } from '../../base/errors.ts';
-import { proxyHeaders } from '../../base/http/proxy-tunnel.ts';
 import { untilAborted } from '../../base/signals.ts';
 import type { NetworkSettings } from '../config/cluster-settings.ts';
 import { invokingUser, type Environment } from '../host/host-user.ts';
-import { dial, secure } from './dial.ts';
+import { dial, requestOver, secure } from './dial.ts';
 import { hostCaBundle } from './host-cas.ts';
 import { hostCredentials } from './host-credentials.ts';
 import { hostnameOf, isLoopback } from './host-proxy.ts';
@@ -35,9 +34,8 @@ async function send(method: string, url: URL, query: Query, authorization?: stri
   const ca = url.protocol === 'https:' ? await hostCaBundle(env, network.caFiles) : undefined;
   const { socket: plain, via } = await dial(url, { env, signal, isTrusted, ca });
   const socket = await secure(plain, url, signal, { ca });
-  const headers = { host: url.host, accept, ...(authorization && { authorization }), ...(via && proxyHeaders(via)) };
-  const path = via === undefined ? url.pathname + url.search : url.href;
-  return responseTo(request({ createConnection: () => socket, method, path, headers, signal }));
+  const headers = { accept, ...(authorization && { authorization }) };
+  return responseTo(request({ ...requestOver(socket, url, via, headers), method, signal }));
 }
 
 /** Answers a registry's challenge with the user's login, or anonymously. */

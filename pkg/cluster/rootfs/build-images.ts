@@ -15,7 +15,7 @@ import { fingerprint } from './fingerprint.ts';
 import { discardBuildPackages, fetchImagePackages, imagePackages, requireSuite } from './image-packages.ts';
 import { finishAll } from '../host/in-parallel.ts';
 import { findNodePackage, unpackNodePackage } from './node-package.ts';
-import { packageSources } from './package-sources.ts';
+import { packageSources, type SourceOptions } from './package-sources.ts';
 import { currentRootfs } from '../host/rootfs.ts';
 import { takeSharedCache, keepSharedCache } from './shared-cache.ts';
 import { buildBusyboxImages, buildNginxImages } from './workload-images.ts';
@@ -25,14 +25,11 @@ import { reportFullDisk } from '../state/disk-full.ts';
 import { ImageStore } from '../images/image-store.ts';
 import type { Installation } from '../host/package-directory.ts';
 
-export interface ImageBuild extends Installation {
+export interface ImageBuild extends Installation, SourceOptions {
   readonly stateDirectory: string;
   readonly progress: Progress;
-  /** Downloads trust these CAs in addition to the host's. */
-  readonly caFiles?: readonly string[] | undefined;
   /** Keeps the Debian packages, so that the nodes and images can be built again offline. */
   readonly keepsPackages?: boolean | undefined;
-  readonly signal?: AbortSignal | undefined;
 }
 
 function inputFingerprint(cache: string, { deployDirectory, bundle }: ImageBuild): string {

@@ -4,20 +4,18 @@ import path from 'node:path';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { fetchPackages, missingRelease } from './fetch-packages.ts';
 import { pinnedGroup, type PackageGroup, packageName } from './package-list.ts';
-import { packageSources, withoutRetries, type PackageSources } from './package-sources.ts';
+import { packageSources, withoutRetries, type PackageSources, type SourceOptions } from './package-sources.ts';
 import { nodejsRecipe, prepareNodejs } from './nodejs.ts';
 import { hasRootfs, installRootfs, hasUsableRootfs, selectRootfs } from '../host/rootfs.ts';
 import { singleIdFilter } from './single-id-filter.ts';
 import { excludedFiles, missingUnpackTools, unpackPackages } from './unpack-packages.ts';
 import { cacheFiles } from '../state/layout.ts';
 
-export interface RootfsBuild {
+export interface RootfsBuild extends SourceOptions {
   readonly cache: string;
-  readonly deployDirectory: string;
   readonly progress: (detail: string) => void;
   /** Defaults to the sources that the environment selects, with `caFiles`. */
   readonly sources?: PackageSources;
-  readonly caFiles?: readonly string[] | undefined;
   /** Provides the packages even if the root filesystem exists. */
   readonly keepsPackages?: boolean | undefined;
 }
@@ -76,18 +74,16 @@ async function fetchGroup(group: PackageGroup, build: RootfsBuild, only?: string
   return debs;
 }
 
-/** Downloads a group of packages into the cache, and extracts them into `target`. */
-export async function addPackages(group: PackageGroup, target: string, build: RootfsBuild): Promise<void> {
-  const debs = await fetchGroup(group, build);
+/** Extracts a group of packages into `target`, or `only` one of them with the files that nodes usually lack. */
+export async function addPackages(
+  group: PackageGroup,
+  target: string,
+  build: RootfsBuild,
+  only?: string,
+): Promise<void> {
+  const debs = await fetchGroup(group, build, only);
   await mkdir(target, { recursive: true });
-  await unpackPackages(debs, target, build.progress);
-}
-
-/** Extracts a package of the root filesystem into `target`, with the files that nodes usually lack. */
-export async function addPackage(name: string, target: string, build: RootfsBuild): Promise<void> {
-  const debs = await fetchGroup('rootfs', build, name);
-  await mkdir(target, { recursive: true });
-  await unpackPackages(debs, target, build.progress, []);
+  await unpackPackages(debs, target, build.progress, only === undefined ? excludedFiles : []);
 }
 
 async function configure(rootfs: string): Promise<void> {

@@ -2,17 +2,9 @@ import { ClusterError } from '../contracts/cluster-error.ts';
 import { compareVersions, packageVersion } from './debian-version.ts';
 import { download } from './download.ts';
 import { HttpError } from './http-get.ts';
-import { fetchIndex, type PackageIndex } from './package-index.ts';
+import { fetchIndex, type ArchiveRequest, type PackageIndex } from './package-index.ts';
 import { securitySuite, testingSuite, type DebianFile, type IndexedPackage } from './package-list.ts';
 import type { PackageSources } from './package-sources.ts';
-
-export interface ArchiveRequest {
-  /** The Debian release on which the packages must run. */
-  readonly release: string;
-  readonly architecture: string;
-  /** For each suite, the date of the oldest index that is accepted. */
-  readonly publishedMs: Readonly<Record<string, number>>;
-}
 
 /** A package, with the suite that lists it. */
 export type SuitePackage = IndexedPackage & { readonly suite: string };
@@ -44,9 +36,8 @@ export class DebianArchives {
 
   /** Returns undefined if the server does not have the suite. */
   index(suite: string): Promise<PackageIndex | undefined> {
-    const { architecture, publishedMs } = this.#request;
-    const request = { suite, architecture, notBeforeMs: publishedMs[suite] ?? 0 };
-    const index = this.#indexes.get(suite) ?? this.#ask(suite, (base) => fetchIndex(base, request, this.#sources));
+    const fetchFrom = (base: string) => fetchIndex(base, suite, this.#request, this.#sources);
+    const index = this.#indexes.get(suite) ?? this.#ask(suite, fetchFrom);
     this.#indexes.set(suite, index);
     return index;
   }

@@ -3,8 +3,7 @@ import { lookup as lookUp } from 'node:dns/promises';
 import { request, type IncomingMessage } from 'node:http';
 import type { LookupFunction } from 'node:net';
 import { createSecureContext, type SecureContext } from 'node:tls';
-import { proxyHeaders } from '../../base/http/proxy-tunnel.ts';
-import { dial, secure } from '../images/dial.ts';
+import { dial, requestOver, secure } from '../images/dial.ts';
 import { proxyFor } from '../images/host-proxy.ts';
 import type { Environment } from '../host/host-user.ts';
 import { responseTo } from '../../base/http/client-response.ts';
@@ -67,13 +66,7 @@ async function getOnce(
   const { socket: plain, via } = await dial(url, { env, signal, isTrusted: true, lookup, ca });
   const socket = url.protocol === 'https:' ? await secure(plain, url, signal, { secureContext }) : plain;
   socket.setTimeout(timeoutMs, () => socket.destroy(new Error(`no response for ${timeoutMs / 1000} s`)));
-  const headers = {
-    host: url.host,
-    ...(fromByte > 0 && { range: `bytes=${fromByte}-` }),
-    ...(via && proxyHeaders(via)),
-  };
-  const path = via === undefined ? url.pathname + url.search : url.href;
-  return responseTo(request({ createConnection: () => socket, path, headers }));
+  return responseTo(request(requestOver(socket, url, via, fromByte > 0 ? { range: `bytes=${fromByte}-` } : {})));
 }
 
 /** Returns a client that uses the proxy of `env`. It calls `readCas` once, for the first TLS connection. */

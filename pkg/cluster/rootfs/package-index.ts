@@ -18,11 +18,12 @@ export interface PackageIndex {
   readonly packages: ReadonlyMap<string, IndexedPackage>;
 }
 
-export interface IndexRequest {
-  readonly suite: string;
+export interface ArchiveRequest {
+  /** The Debian release on which the packages must run. */
+  readonly release: string;
   readonly architecture: string;
-  /** An older index is rejected, so that a server cannot bring back packages that Debian has replaced. */
-  readonly notBeforeMs: number;
+  /** By suite. An older index is rejected, so that a server cannot bring back packages that Debian has replaced. */
+  readonly publishedMs: Readonly<Record<string, number>>;
 }
 
 /** Debian's have about 150 kB. */
@@ -43,7 +44,8 @@ async function signedRelease(url: string, work: string, sources: PackageSources)
 /** Returns a release's packages as Debian signed them, or undefined when the server does not have that release. */
 export async function fetchIndex(
   base: string,
-  { suite, architecture, notBeforeMs }: IndexRequest,
+  suite: string,
+  { architecture, publishedMs }: ArchiveRequest,
   sources: PackageSources,
 ): Promise<PackageIndex | undefined> {
   const directory = `${base}/dists/${suite}`;
@@ -59,7 +61,7 @@ export async function fetchIndex(
     if (release === undefined) return undefined;
     if (/^Codename: (.*)$/m.exec(release)?.[1] !== suite) throw rejected(`is not the index of Debian ${suite}`);
     const dateMs = Date.parse(/^Date: (.*)$/m.exec(release)?.[1] ?? '');
-    if (!(dateMs >= notBeforeMs)) throw rejected('is older than the packages that Coxswain needs');
+    if (!(dateMs >= (publishedMs[suite] ?? 0))) throw rejected('is older than the packages that Coxswain needs');
     const sha256 = [...release.matchAll(/^ ([0-9a-f]{64}) +\d+ (.*)$/gm)].find((row) => row[2] === name)?.[1];
     if (sha256 === undefined) throw rejected(`does not list ${name}`);
     if (!(await download(directory, { path: name, sha256 }, work, sources)))

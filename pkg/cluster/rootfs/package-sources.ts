@@ -33,19 +33,14 @@ function debianUrl(hostname: string, env: Environment): string {
   }
 }
 
-/** `caFiles` are trusted in addition to the host's CAs. */
-export function packageSources(
-  env: Environment,
-  {
-    deployDirectory,
-    caFiles,
-    signal,
-  }: {
-    readonly deployDirectory: string;
-    readonly caFiles?: readonly string[] | undefined;
-    readonly signal?: AbortSignal | undefined;
-  },
-): PackageSources {
+export interface SourceOptions {
+  readonly deployDirectory: string;
+  /** Downloads trust these CAs in addition to the host's. */
+  readonly caFiles?: readonly string[] | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+export function packageSources(env: Environment, { deployDirectory, caFiles, signal }: SourceOptions): PackageSources {
   const base = (name: string, hostname: string): string => (env[name] || debianUrl(hostname, env)).replace(/\/$/, '');
   const mirror = base('DEBIAN_MIRROR', 'deb.debian.org');
   const security = env['DEBIAN_SECURITY_MIRROR']?.replace(/\/$/, '');

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { listDirectory } from '../../host/proc.ts';
 import { removePath } from '../../host/removal.ts';
 import { linkOrCopy } from '../../images/oci-layout.ts';
-import { addPackage, type RootfsBuild } from '../../rootfs/build-rootfs.ts';
+import { addPackages, type RootfsBuild } from '../../rootfs/build-rootfs.ts';
 import { extraCniPlugins } from '../../rootfs/unpack-packages.ts';
 import { binFiles } from '../../state/layout.ts';
 import { isIntact, recordContents } from '../../state/tree-contents.ts';
@@ -36,7 +36,7 @@ export async function provideCniPlugins(
   if (!(await isIntact(directory))) {
     const unpacked = `${directory}.new`;
     const former = formerPlugins(build.cache);
-    if (former === undefined) await addPackage('containernetworking-plugins', unpacked, build);
+    if (former === undefined) await addPackages('rootfs', unpacked, build, 'containernetworking-plugins');
     await mkdir(directory, { recursive: true });
     for (const name of extraCniPlugins)
       await linkOrCopy(path.join(former ?? path.join(unpacked, inPackage), name), path.join(directory, name));

@@ -8,7 +8,6 @@ import { isDeepStrictEqual } from 'node:util';
 import { errorMessage } from '../../../base/errors.ts';
 import { canConnect } from '../../../base/http/can-connect.ts';
 import { responseTo } from '../../../base/http/client-response.ts';
-import type { ClusterRanges } from '../../config/address-ranges.ts';
 import type { NetworkSettings, EngineHost } from '../../config/cluster-settings.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import type { ForwardedPort } from '../../contracts/node.ts';
@@ -17,6 +16,7 @@ import { tunFix, tunProblem } from '../../host/namespace-checks.ts';
 import { signalProcess } from '../../host/proc.ts';
 import { poll } from '../../host/poll.ts';
 import { keyHeader } from '../../images/layout-registry.ts';
+import type { SandboxAddresses } from './boot.ts';
 import { isListening } from './is-listening.ts';
 import { startOutboundAccess } from './outbound-access.ts';
 import { sandboxPid, uplinkPid, type SandboxPaths } from '../../host/sandbox-process.ts';
@@ -28,11 +28,8 @@ import type { RegistryConfig } from '../../state/formats.ts';
 import { sandboxFiles } from '../../state/layout.ts';
 
 /** The properties of a cluster that its network depends on. */
-export interface NetworkedCluster {
+export interface NetworkedCluster extends SandboxAddresses {
   readonly specs: readonly NodeSpec[];
-  /** The sandbox's address on the node network. */
-  readonly gateway: string;
-  readonly ranges: ClusterRanges;
   readonly sharedAddress: string | undefined;
   readonly runtime: 'containerd' | 'docker';
   /** The port of 127.0.0.1 for the API server. */

@@ -3,9 +3,8 @@ import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { errorMessage } from '../../../base/errors.ts';
-import { proxyHeaders } from '../../../base/http/proxy-tunnel.ts';
 import type { NetworkSettings } from '../../config/cluster-settings.ts';
-import { dial, DialError, isHostOnly, secure, splice } from '../../images/dial.ts';
+import { dial, DialError, isHostOnly, requestOver, secure, splice } from '../../images/dial.ts';
 import { hostnameOf, portOf } from '../../images/host-proxy.ts';
 import type { Environment } from '../../host/host-user.ts';
 import { mirrorApi } from '../../images/hosts-files.ts';
@@ -79,10 +78,8 @@ export class UplinkProxy {
       if (response.destroyed) socket.destroy();
       response.once('close', () => socket.destroy());
       const passed = Object.entries(request.headers).filter(([name]) => passedHeaders.test(name));
-      const headers = { ...Object.fromEntries(passed), host: target.host, ...(via && proxyHeaders(via)) };
-      const path = via === undefined ? target.pathname + target.search : target.href;
       upstreamResponse = await new Promise((resolve, reject) => {
-        const options = { createConnection: () => socket, method: request.method, path, headers };
+        const options = { ...requestOver(socket, target, via, Object.fromEntries(passed)), method: request.method };
         request.pipe(httpRequest(options, resolve).on('error', reject));
       });
     } catch (err) {
