@@ -35,7 +35,7 @@ test('a file survives the way to a container and back, and a truncated one is an
     putArchive: async (archive: Readable) => void (stored = await buffer(archive)),
     getArchive: () => Promise.resolve(Readable.from([stored])),
   } as unknown as Container;
-  const content = 'snapshot'.repeat(1000);
+  const content = 'snäpshot'.repeat(1000);
   writeFileSync(at('file'), content);
   await uploadFile(container, at('file'), '/file');
   expect(await text(await downloadFile(container, '/file'))).toBe(content);
