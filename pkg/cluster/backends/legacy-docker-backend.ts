@@ -1,7 +1,6 @@
 import { legacyClusterError } from '../contracts/driver-features.ts';
 import type { EngineObjects } from '../drivers/docker/engine-objects.ts';
 import { LegacyDriver } from '../drivers/docker/legacy-driver.ts';
-import { loadIntoNodes } from '../drivers/docker/legacy-images.ts';
 import { withoutGoneCas } from '../host/host-paths.ts';
 import { specOfNodes } from '../settings/cluster-spec.ts';
 import type { BackendContext, ClusterBackend } from './backend.ts';
@@ -31,9 +30,6 @@ export function legacyDockerBackend(context: BackendContext, objects: EngineObje
       if (version === undefined) throw legacyClusterError('upgrade');
       await moveToVersion(options, context, await startNodes(options, context), version);
     },
-    async load(sources, progress) {
-      const { architecture } = await objects.facts();
-      return loadIntoNodes(await driver.nodes(), { sources, progress, architecture });
-    },
+    load: (sources, progress) => driver.load(sources, progress),
   };
 }

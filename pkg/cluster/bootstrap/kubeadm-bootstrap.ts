@@ -1,11 +1,11 @@
 import { must } from '../../base/assert.ts';
-import { sleep } from '../../base/clock.ts';
 import { ignoreCodes } from '../../base/errors.ts';
 import type { Pod, PodList } from '../../generated/types/core-v1.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import { apiPort, balancerPool, hostnameOfNode, isControlPlane } from '../contracts/topology.ts';
 import { finishAll } from '../host/in-parallel.ts';
+import { poll } from '../host/poll.ts';
 import type { BootTimes } from './boot-times.ts';
 import { type AdminClient, Bootstrap, createApiPoller, installsPodNetwork, writeKubeconfig } from './bring-up.ts';
 import { joinControlPlanes, untaintControlPlanes } from './control-planes.ts';
@@ -89,9 +89,10 @@ export class KubeadmBootstrap extends Bootstrap {
   async waitUntilReady(): Promise<void> {
     const { progress, clock, signal } = this.options;
     const boots: BootTimes = this.#isExisting ? await this.bootTimes() : new Map();
-    const [poll, needsReady] = [createApiPoller(this.#client, this.options), installsPodNetwork(this.options)];
+    const needsReady = installsPodNetwork(this.options);
+    const api = { client: this.#client, poll: createApiPoller(this.#client, this.options) };
     await progress.phase(needsReady ? 'nodes ready' : 'nodes registered', (detail) =>
-      waitForNodes(this.nodes, { poll, client: this.#client, clock, signal, detail, boots, needsReady }),
+      waitForNodes(this.nodes, { ...api, clock, signal, detail, boots, needsReady }),
     );
     if (boots.size > 0 || this.#initialPods?.some((pod) => isFailingSystemPod(pod)) === true)
       await progress.phase('pods ready', (detail) =>
@@ -119,23 +120,17 @@ export class KubeadmBootstrap extends Bootstrap {
   }
 
   #podLister(): () => Promise<readonly Pod[] | undefined> {
-    const poll = createApiPoller(this.#client, this.options);
-    return async () => (await poll<PodList>('/api/v1/pods'))?.items;
+    const ask = createApiPoller(this.#client, this.options);
+    return async () => (await ask<PodList>('/api/v1/pods'))?.items;
   }
 
   async #waitForApi(): Promise<void> {
     const { kubeletLog, readyTimeoutMs } = this.control;
-    const { clock } = this.options;
-    const [poll, deadline] = [createApiPoller(this.#client, this.options), clock.monotonicMs() + readyTimeoutMs];
-    while ((await poll('/readyz')) === undefined) {
-      if (clock.monotonicMs() > deadline)
-        throw new ClusterError(
-          'timeout',
-          `timed out waiting for the API server on ${hostnameOfNode(this.control)}`,
-          `${kubeletLog}; ${resumeHint}`,
-        );
-      await sleep(clock, 200);
-    }
+    const ask = createApiPoller(this.#client, this.options);
+    const isReady = async (): Promise<boolean> => (await ask('/readyz')) !== undefined;
+    if (await poll(isReady, readyTimeoutMs, 200, this.options.clock)) return;
+    const message = `timed out waiting for the API server on ${hostnameOfNode(this.control)}`;
+    throw new ClusterError('timeout', message, `${kubeletLog}; ${resumeHint}`);
   }
 
   /** Creates the address pool for Services of type LoadBalancer. An existing pool is kept. */

@@ -49,9 +49,3 @@ export async function readFileIfExists(node: ClusterNode, file: string): Promise
 export async function hasFile(node: ClusterNode, file: string): Promise<boolean> {
   return (await readFileIfExists(node, file)) !== undefined;
 }
-
-/** Lists objects with the node's own kubectl. `args` follow `kubectl get`. */
-export async function listObjects<T>(node: ClusterNode, args: readonly string[], fix: string): Promise<readonly T[]> {
-  const list = await mustExec(node, ['kubectl', 'get', ...args, '--output=json'], { fix });
-  return (JSON.parse(list) as { readonly items: readonly T[] }).items;
-}

@@ -1,8 +1,8 @@
-import type { PersistentVolume } from '../../generated/types/core-v1.ts';
+import type { PersistentVolume, PersistentVolumeList } from '../../generated/types/core-v1.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import type { Progress } from '../contracts/progress.ts';
-import { listObjects, mustExec } from './node-commands.ts';
+import { mustExec } from './node-commands.ts';
 import { hostnameOfNode } from '../contracts/topology.ts';
 
 export interface WorkerRemoval {
@@ -41,11 +41,13 @@ export async function removeWorkers({
   remove,
   progress,
 }: WorkerRemoval): Promise<void> {
+  const again = { fix: 'run the command again' };
   if (workers.length > 0 && left === 0) await untaint();
   for (const worker of workers.toReversed())
     await progress.phase(`${hostnameOfNode(worker)} drained and removed`, async (detail) => {
       const name = hostnameOfNode(worker);
-      const claims = claimsOnNode(await listObjects(control, ['pv'], 'run the command again'), name);
+      const volumes = await mustExec(control, ['kubectl', 'get', 'pv', '--output=json'], again);
+      const claims = claimsOnNode((JSON.parse(volumes) as PersistentVolumeList).items, name);
       if (claims.length > 0)
         throw new ClusterError(
           'command-failed',
@@ -58,9 +60,7 @@ export async function removeWorkers({
         fix: `fix the error above or run "kubectl drain ${name}" with other flags, then run the command again; to keep the node, run "kubectl uncordon ${name}"`,
       });
       await powerOff(worker);
-      await mustExec(control, ['kubectl', 'delete', 'node', name, '--ignore-not-found'], {
-        fix: 'run the command again',
-      });
+      await mustExec(control, ['kubectl', 'delete', 'node', name, '--ignore-not-found'], again);
       await remove(worker);
     });
 }

@@ -14,13 +14,9 @@ import {
 } from './layout-index.ts';
 import { linkOrCopy, OciLayout } from './oci-layout.ts';
 import { blobFile, digestOf } from './oci.ts';
-import type { StagedImage } from './read-images.ts';
+import type { ReadOptions, StagedImage } from './read-images.ts';
 
-export interface AddOptions {
-  /** The directory with the content of the images. */
-  readonly blobs: string;
-  /** The nodes' architecture. */
-  readonly architecture: string;
+export interface AddOptions extends Pick<ReadOptions, 'blobs' | 'architecture'> {
   /** What the registries have under the names of the images, as far as that is known. */
   readonly registryDigests: ReadonlyMap<string, string | undefined>;
 }

@@ -20,7 +20,6 @@ import { type ShutdownResult, throwIfInterrupted } from '../shutdown/shut-down.t
 import { stopWorkloads } from '../shutdown/stop-workloads.ts';
 import { observeCluster } from './observe.ts';
 import { planCluster, type ClusterRequest } from './plan.ts';
-import { runPlan } from './run-plan.ts';
 import {
   type ClusterHost,
   type SaveResult,
@@ -41,6 +40,7 @@ import { profiles } from '../settings/profiles.ts';
 import { isOfflineEnvironment } from '../config/cluster-settings.ts';
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
 import type { LoadedImage } from '../images/load-images.ts';
+import { runPlan } from './steps.ts';
 
 export type StartOptions = Partial<
   Pick<ClusterRequest, 'profile' | 'from' | 'source' | 'hasImages' | 'reservedPorts' | 'cleansUp'>

@@ -1,21 +1,23 @@
 import { isDeepStrictEqual } from 'node:util';
 import { must } from '../../base/assert.ts';
 import { SystemClock } from '../../base/clock.ts';
+import { errorMessage } from '../../base/errors.ts';
 import { isAtLeast, unrecordedVersion } from '../../base/kubernetes-version.ts';
 import { configMaps } from '../../client/resources.ts';
 import type { ClusterBackend, ClusterHost, StartedCluster } from '../backends/backend.ts';
 import { connectAdmin } from '../bootstrap/bring-up.ts';
+import { ClusterError, isNodeFailure } from '../contracts/cluster-error.ts';
 import { checkFlagFiles, checkMountPoints } from '../host/host-paths.ts';
 import { differingSettings, hasSetting, withChanges } from '../settings/cluster-spec.ts';
 import { hiddenHostNetworks } from '../settings/range-conflicts.ts';
 import { checkConflicts } from '../settings/setting-conflicts.ts';
-import { writeRecord } from '../state/cluster-record.ts';
+import { hasRecord, writeRecord } from '../state/cluster-record.ts';
 import { reportFullDisk } from '../state/disk-full.ts';
 import { checkHostPorts, publishMappings, writePortMappings } from './host-ports.ts';
 import type { ClusterRequest, ObservedState, Plan } from './plan.ts';
 
 /** One run of a plan. */
-export interface PlanRun {
+interface PlanRun {
   readonly stateDirectory: string;
   readonly plan: Plan;
   readonly request: ClusterRequest;
@@ -26,7 +28,7 @@ export interface PlanRun {
   started?: StartedCluster;
 }
 
-export const startedOf = ({ started }: PlanRun): StartedCluster => must(started, 'the cluster has started');
+const startedOf = ({ started }: PlanRun): StartedCluster => must(started, 'the cluster has started');
 
 function warn(host: ClusterHost, warnings: readonly string[]): void {
   for (const warning of warnings) host.print(`Warning: ${warning}`);
@@ -115,3 +117,27 @@ export const steps = {
   completeRecord,
   changeVersion,
 };
+
+/**
+ * Runs the steps in order. A step that can take long watches the signal too, and has ended before the cleanup begins.
+ * There is one cleanup rule: after a failure or an interruption, `remove` deletes the cluster if the plan says so.
+ */
+export async function runPlan(run: PlanRun, remove: () => Promise<void>): Promise<StartedCluster> {
+  const { signal, print } = run.host;
+  try {
+    for (const step of Object.values(steps)) {
+      signal?.throwIfAborted();
+      await step(run);
+    }
+    return startedOf(run);
+  } catch (err) {
+    // Ctrl+C also reaches child processes, whose failure is then not the cause.
+    const cause: unknown = signal?.aborted === true ? signal.reason : err;
+    if (run.plan.onFailure === 'keep') throw cause;
+    const hadNodes = hasRecord(run.stateDirectory);
+    await remove().catch((failure: unknown) => print(`Cannot remove the incomplete cluster: ${errorMessage(failure)}`));
+    if (!isNodeFailure(cause) || !hadNodes) throw cause;
+    const fix = `${cause.fix}\n        The incomplete cluster was deleted. To inspect it, create it again with --retain.`;
+    throw new ClusterError(cause.code, cause.message, fix, { cause });
+  }
+}

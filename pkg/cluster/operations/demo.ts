@@ -5,16 +5,13 @@ import { ClusterError } from '../contracts/cluster-error.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import type { Progress } from '../contracts/progress.ts';
 import { checkResult } from '../host/run-command.ts';
-import { type ClusterSpec, hasSetting } from '../settings/cluster-spec.ts';
+import type { RunningCluster } from '../lifecycle/local-cluster.ts';
+import { hasSetting } from '../settings/cluster-spec.ts';
 import type { ClusterBackend } from '../backends/backend.ts';
 import type { Installation } from '../host/package-directory.ts';
 import { poll } from '../host/poll.ts';
 
-export interface DemoOptions extends Installation {
-  readonly backend: ClusterBackend;
-  readonly nodes: readonly ClusterNode[];
-  readonly spec: ClusterSpec;
-  readonly stateDirectory: string;
+export interface DemoOptions extends Installation, RunningCluster {
   readonly progress: Progress;
   readonly write: (text: string) => void;
 }

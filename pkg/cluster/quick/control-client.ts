@@ -1,4 +1,4 @@
-import type { FileHandle } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
 import { Agent, request } from 'node:https';
 import type { Readable } from 'node:stream';
@@ -36,10 +36,7 @@ export class ControlClient {
   /** Writes a response to a file, which is replaced atomically. */
   async download(path: string, file: string): Promise<void> {
     const response = await this.#send('GET', path);
-    const write = async (handle: FileHandle): Promise<void> => {
-      for await (const chunk of response) await handle.writeFile(chunk as Buffer);
-    };
-    await replaceFile(file, write, { mode: 0o600 }).finally(() => response.destroy());
+    await replaceFile(file, (handle) => writeFile(handle, response), { mode: 0o600 }).finally(() => response.destroy());
   }
 
   close(): void {

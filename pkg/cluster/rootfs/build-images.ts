@@ -12,7 +12,7 @@ import { commandFiles, provideNodeCommands } from './bundle-files.ts';
 import { provideBusybox } from './busybox.ts';
 import { baseLayerFile, buildComponentImages, buildPauseImage, componentVersion } from './component-images.ts';
 import { fingerprint } from './fingerprint.ts';
-import { discardBuildPackages, fetchImagePackages, imagePackages, requireSuite } from './image-packages.ts';
+import { discardBuildPackages, fetchImagePackages, imagePackages } from './image-packages.ts';
 import { finishAll } from '../host/in-parallel.ts';
 import { findNodePackage, unpackNodePackage } from './node-package.ts';
 import { packageSources, type SourceOptions } from './package-sources.ts';
@@ -66,9 +66,8 @@ async function updateImages(cache: string, build: ImageBuild, progress: (detail:
   const busybox = await compiling;
   const [rootfs, work] = [realpathSync(currentRootfs(cache)), await mkdtemp(path.join(cache, '.build-'))];
   try {
-    const fetchSuite = (suite: string): Promise<void> =>
-      requireSuite(cache, deployDirectory, suite, packageSources(process.env, build));
-    const context = { cache, deployDirectory, bundle, rootfs, work, layout, busybox, fetchSuite, progress };
+    const sources = packageSources(process.env, build);
+    const context = { cache, deployDirectory, bundle, rootfs, work, layout, busybox, sources, progress };
     const builders = [buildComponentImages, buildPauseImage, buildBusyboxImages, buildNginxImages];
     await finishAll(builders.map(async (buildImage) => buildImage(context)));
   } finally {

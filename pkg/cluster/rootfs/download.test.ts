@@ -4,10 +4,11 @@ import { chmodSync, mkdirSync, readdirSync, readFileSync, statSync, utimesSync, 
 import { createServer } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import path from 'node:path';
+import { listen } from '../../base/http/listen.ts';
 import { createCa, createCertificate } from '../../pki/certificates.ts';
 import { poll } from '../host/poll.ts';
 import { download } from './download.ts';
-import { listen, MockMirror, sha256Of, type Fault } from './mirror.fixture.ts';
+import { MockMirror, sha256Of, type Fault } from './mirror.fixture.ts';
 import type { PackageSources } from './package-sources.ts';
 
 const mirror = new MockMirror();
@@ -140,7 +141,7 @@ describe('behind a proxy with its own CA', () => {
       socket.write('HTTP/1.1 200 OK\r\n\r\n');
       intercepted.emit('connection', socket);
     });
-    [address, caPem] = [`http://127.0.0.1:${await listen(proxy)}`, ca.certPem];
+    [address, caPem] = [`http://127.0.0.1:${await listen(proxy, { host: '127.0.0.1', port: 0 })}`, ca.certPem];
   });
   beforeEach(() => writeFileSync(inHome('ca.crt'), caPem));
   afterAll(() => proxy.close().closeAllConnections());

@@ -19,10 +19,8 @@ export function trimIcuData(library: Buffer): readonly [start: number, end: numb
     table + library.readUInt32LE(table + 4 + 8 * index + field);
   const last = library.readUInt32LE(table) - 1;
   // The size of the last item is not recorded, so it stays where it is.
-  const [lastEntry, end] = [
-    Buffer.from(library.subarray(table + 4 + 8 * last, table + 12 + 8 * last)),
-    offsetAt(last, 4),
-  ];
+  const lastEntry = Buffer.from(library.subarray(table + 4 + 8 * last, table + 12 + 8 * last));
+  const end = offsetAt(last, 4);
   const items = Array.from({ length: last }, (_, index) => ({
     name: offsetAt(index, 0),
     content: library.subarray(offsetAt(index, 4), offsetAt(index + 1, 4)),

@@ -7,6 +7,7 @@ import type { Layer } from '../images/layer.ts';
 import type { OciLayout } from '../images/oci-layout.ts';
 import type { Busybox } from './busybox.ts';
 import { hostArchitecture } from '../host/architecture.ts';
+import type { PackageSources } from './package-sources.ts';
 import { libraryDirectory } from './rootfs-files.ts';
 import { hasText } from '../state/stored-file.ts';
 import type { Installation } from '../host/package-directory.ts';
@@ -23,8 +24,7 @@ export interface ImageBuildContext extends Installation {
   readonly work: string;
   readonly layout: OciLayout;
   readonly busybox: Busybox;
-  /** Provides the nginx packages of a Debian release again, if they were discarded. */
-  readonly fetchSuite: (suite: string) => Promise<void>;
+  readonly sources: PackageSources;
   readonly progress: (detail: string) => void;
 }
 

@@ -26,18 +26,6 @@ export async function discardBuildPackages(cache: string, { store }: PackageSour
   await store.discardAdded();
 }
 
-/** Downloads the nginx packages of a Debian release, unless the cache has them. */
-export async function requireSuite(
-  cache: string,
-  deployDirectory: string,
-  name: string,
-  sources: PackageSources,
-): Promise<void> {
-  const suite = suites.find((each) => each === name) ?? requiredSuite;
-  const [directory, group] = [path.join(cacheFiles.debs.pathIn(cache), suite), pinnedGroup(deployDirectory, suite)];
-  if (!(await fetchPackages(directory, group, sources, () => undefined))) throw missingRelease(suite, sources);
-}
-
 /**
  * Downloads the inputs of the nginx and busybox images. Only the newest Debian release is required. Returns a warning
  * for each of the other inputs that is unavailable; the next call tries those again. Discarded packages are

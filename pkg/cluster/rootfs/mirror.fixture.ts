@@ -1,12 +1,11 @@
 import { execFileSync } from 'node:child_process';
 import { createHash, generateKeyPairSync, sign, type KeyObject } from 'node:crypto';
-import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
-import type { AddressInfo, Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
+import { listen } from '../../base/http/listen.ts';
 import type { Environment } from '../host/host-user.ts';
 import { hostArchitecture } from '../host/architecture.ts';
 import { type DebianFile } from './package-list.ts';
@@ -17,11 +16,6 @@ export const sha256Of = (content: string | Buffer): string => createHash('sha256
 
 /** A package whose content is its name. */
 export const debian = (name: string): DebianFile => ({ path: `pool/${name}.deb`, sha256: sha256Of(name) });
-
-export async function listen(server: Server): Promise<number> {
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  return (server.address() as AddressInfo).port;
-}
 
 const counted = (count: number, bytes: Buffer): Buffer => Buffer.concat([Buffer.of(count >> 8, count & 255), bytes]);
 const integer = (bytes: Buffer): Buffer => counted(8 * bytes.length, bytes);
@@ -72,7 +66,9 @@ export class MockMirror {
 
   constructor() {
     const server = serveInOrder(createServer(this.serve));
-    beforeAll(async () => void (this.base = `http://127.0.0.1:${await listen(server)}`));
+    beforeAll(
+      async () => void (this.base = `http://127.0.0.1:${await listen(server, { host: '127.0.0.1', port: 0 })}`),
+    );
     beforeEach(() => {
       this.files.clear();
       this.requests.length = 0;

@@ -10,7 +10,7 @@ import { download, downloadError, downloadUrl } from './download.ts';
 import { signedText } from './openpgp.ts';
 import { parseIndex, securitySuite, type IndexedPackage } from './package-list.ts';
 import type { PackageSources } from './package-sources.ts';
-import { readXz } from './read-xz.ts';
+import { readXz } from './unpack-packages.ts';
 
 export interface PackageIndex {
   /** When Debian published the index. */

@@ -3,8 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, truncateSync, wr
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { findExecutable } from '../host/find-executable.ts';
-import { readXz } from './read-xz.ts';
-import { unpackPackages } from './unpack-packages.ts';
+import { readXz, unpackPackages } from './unpack-packages.ts';
 
 jest.mock('../host/find-executable.ts');
 

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createReadStream } from 'node:fs';
-import { open, readdir, stat } from 'node:fs/promises';
+import { open, readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { Readable } from 'node:stream';
@@ -10,7 +10,7 @@ import { pipeline } from 'node:stream/promises';
 import { isMainThread } from 'node:worker_threads';
 import { findExecutable } from '../host/find-executable.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
-import { checkResult, runCommand } from '../host/run-command.ts';
+import { checkResult, mustRun, runCommand } from '../host/run-command.ts';
 import { inParallel } from '../host/in-parallel.ts';
 
 /** The nodes of kind lack these CNI plugins too. */
@@ -55,6 +55,24 @@ async function locateData(file: string): Promise<readonly [offset: number, bytes
   } finally {
     await handle.close();
   }
+}
+
+function archiveMember(name: string, content: Buffer): Buffer {
+  const header = `${name.padEnd(48)}${String(content.length).padEnd(10)}\`\n`;
+  return Buffer.concat([Buffer.from(header), content, Buffer.alloc(content.length % 2, '\n')]);
+}
+
+/** Returns the text in an xz file. Without xz, dpkg-deb reads it from a package that is written next to the file. */
+export async function readXz(file: string): Promise<string> {
+  const options = { fix: 'install xz' };
+  if (findExecutable('xz') !== undefined) return mustRun('xz', ['-dc', file], options);
+  await writeFile(`${file}.deb`, [
+    '!<arch>\n',
+    archiveMember('debian-binary', Buffer.from('2.0\n')),
+    archiveMember('control.tar', Buffer.alloc(0)),
+    archiveMember('data.tar.xz', await readFile(file)),
+  ]);
+  return mustRun('dpkg-deb', ['--fsys-tarfile', `${file}.deb`], options);
 }
 
 /** Returns the tools for unpacking packages that the host lacks. Node.js cannot decompress xz. */

@@ -12,8 +12,9 @@ import {
   tryInLayer,
   type ImageBuildContext,
 } from './image-build.ts';
-import { fetchedNames } from './fetch-packages.ts';
+import { fetchedNames, fetchPackages, missingRelease } from './fetch-packages.ts';
 import { hostArchitecture } from '../host/architecture.ts';
+import { pinnedGroup, type PackageGroup } from './package-list.ts';
 import { libraryDirectory, resolveInRoot } from './rootfs-files.ts';
 import { unpackPackages } from './unpack-packages.ts';
 import { cacheFiles } from '../state/layout.ts';
@@ -27,7 +28,7 @@ const nginxSuites = [
   { suite: 'bullseye', ownTags: ['1.18.0', '1.18'], aliases: ['1.14.2', '1.14', '1.15.12'] },
   { suite: 'bookworm', ownTags: ['1.22.1', '1.22'], aliases: ['1.16.0', '1.16.1'] },
   { suite: 'trixie', ownTags: [], aliases: ['latest'] },
-];
+] as const;
 
 /** The libraries that nginx and bash load in any of these releases. */
 const nginxLibraries = [
@@ -37,8 +38,8 @@ const nginxLibraries = [
 ];
 
 /** Maps each available release to its additional tags. A release takes over the tags of older, unavailable ones. */
-export function nginxTags(isAvailable: (suite: string) => boolean): ReadonlyMap<string, readonly string[]> {
-  const tags = new Map<string, readonly string[]>();
+export function nginxTags(isAvailable: (suite: string) => boolean): ReadonlyMap<PackageGroup, readonly string[]> {
+  const tags = new Map<PackageGroup, readonly string[]>();
   let inherited: readonly string[] = [];
   for (const { suite, ownTags, aliases } of nginxSuites) {
     if (isAvailable(suite)) tags.set(suite, [...inherited, ...aliases]);
@@ -84,8 +85,12 @@ function nginxLayer(packages: string, config: Readonly<Record<string, Buffer>>, 
   return layer;
 }
 
-async function buildNginxImage(context: ImageBuildContext, suite: string, aliases: readonly string[]): Promise<void> {
-  const { cache, deployDirectory, layout, work } = context;
+async function buildNginxImage(
+  context: ImageBuildContext,
+  suite: PackageGroup,
+  aliases: readonly string[],
+): Promise<void> {
+  const { cache, deployDirectory, layout, work, sources } = context;
   const debs = path.join(cacheFiles.debs.pathIn(cache), suite);
   const files = fetchedNames(debs);
   const version = files.map((name) => /^nginx(?:-light)?_([\d.]+)-/.exec(name)?.[1]).find(Boolean);
@@ -97,7 +102,9 @@ async function buildNginxImage(context: ImageBuildContext, suite: string, aliase
     'etc/nginx/conf.d/default.conf': readFileSync(path.join(deployDirectory, 'images/nginx-default.conf')),
   };
   await buildIfChanged(context, `nginx-${version}`, [...tags, ...files, ...Object.values(config)], async () => {
-    await context.fetchSuite(suite);
+    // The packages may have been discarded.
+    const group = pinnedGroup(deployDirectory, suite);
+    if (!(await fetchPackages(debs, group, sources, () => undefined))) throw missingRelease(suite, sources);
     const packages = path.join(work, suite);
     await mkdir(packages);
     await unpackPackages(debs, packages, () => undefined);

@@ -1,18 +1,13 @@
 import { readFile } from 'node:fs/promises';
-import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
+import type { BringUpOptions } from '../bootstrap/bring-up.ts';
 import { checkResult } from '../host/run-command.ts';
 import type { ClusterNode, CommandOptions } from '../contracts/node.ts';
 import { hostnameOfNode } from '../contracts/topology.ts';
-import type { Progress } from '../contracts/progress.ts';
 import { graceSecondsMax, parsePodReport } from './pod-report.ts';
 import { withinTime } from './within-time.ts';
 
-export interface StopWorkloadsOptions {
-  /** The path of dist/coxswain.cjs. */
-  readonly bundle: string;
-  readonly clock: Clock;
-  readonly progress: Progress;
+export interface StopWorkloadsOptions extends Pick<BringUpOptions, 'bundle' | 'clock' | 'progress'> {
   readonly print: (line: string) => void;
 }
 

@@ -1,8 +1,8 @@
 /** Stand-ins for a container engine and for Vagrant, for tests of what a cluster removes. */
-import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import path from 'node:path';
+import { closeServer, listen } from '../../base/http/listen.ts';
 
 export interface FakeEngine {
   readonly url: string;
@@ -31,13 +31,9 @@ export async function startFakeEngine(socket: string): Promise<FakeEngine> {
     }
     const isRemoved = method === 'DELETE' && containers.delete(pathname.replace('/containers/', ''));
     return isRemoved ? void response.writeHead(204).end() : reply(404, { message: 'no such object' });
-  }).listen(socket);
-  await once(server, 'listening');
-  const close = async (): Promise<void> => {
-    server.closeAllConnections();
-    await once(server.close(), 'close');
-  };
-  return { url: `unix://${socket}`, containers, close };
+  });
+  await listen(server, { path: socket });
+  return { url: `unix://${socket}`, containers, close: () => closeServer(server) };
 }
 
 /** Like Vagrant, it applies a command without names to every VM that the Vagrantfile defines. */

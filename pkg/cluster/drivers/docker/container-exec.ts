@@ -8,8 +8,6 @@ import type { CommandOptions, CommandResult } from '../../contracts/node.ts';
 
 const pollMs = 20;
 
-export type ExecOptions = Pick<CommandOptions, 'onLine'> & { readonly input?: string | Readable | undefined };
-
 async function start(container: Container, command: readonly string[], hasInput: boolean) {
   const run = await container.exec({
     Cmd: [...command],
@@ -33,7 +31,7 @@ async function start(container: Container, command: readonly string[], hasInput:
 export async function execCommand(
   container: Container,
   command: readonly string[],
-  { input, onLine }: ExecOptions = {},
+  { input, onLine }: Pick<CommandOptions, 'input' | 'onLine'> = {},
 ): Promise<CommandResult> {
   const { run, stream, stdout, stderr } = await start(container, command, input !== undefined);
   const chunks: Buffer[] = [];

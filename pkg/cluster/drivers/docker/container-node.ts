@@ -3,7 +3,7 @@ import { hostnameOfNode } from '../../contracts/topology.ts';
 import type { ClusterNode, CommandOptions, CommandResult } from '../../contracts/node.ts';
 import { RemoteNode } from '../../host/remote-node.ts';
 import type { NodeAction, NodeState } from './agent-protocol.ts';
-import { attachCommand, execCommand, type ExecOptions } from './container-exec.ts';
+import { attachCommand, execCommand } from './container-exec.ts';
 
 /** A node whose commands run through `docker exec`. */
 export abstract class ContainerNode extends RemoteNode implements ClusterNode {
@@ -32,7 +32,7 @@ export abstract class ContainerNode extends RemoteNode implements ClusterNode {
     return `read /var/log/kubelet.log on ${hostnameOfNode(this)} ("coxswain shell ${hostnameOfNode(this)}")`;
   }
 
-  exec(command: readonly string[], options: ExecOptions & Pick<CommandOptions, 'env'> = {}): Promise<CommandResult> {
+  exec(command: readonly string[], options: CommandOptions = {}): Promise<CommandResult> {
     const variables = Object.entries(options.env ?? {});
     const changes = [
       ...variables.flatMap(([name, value]) => (value === undefined ? ['-u', name] : [])),

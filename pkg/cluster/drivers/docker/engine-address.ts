@@ -25,11 +25,8 @@ const contextFix = 'run "docker context ls", and choose a context with "docker c
 /** Returns undefined if the file does not exist. */
 export function readJson<T>(file: string, fix = 'fix the file, or set DOCKER_HOST'): T | undefined {
   try {
-    return JSON.parse(
-      readFileSync(file, 'utf8')
-        .replace(/^\uFEFF/, '')
-        .trim() || '{}',
-    ) as T;
+    // This also trims a byte-order mark.
+    return JSON.parse(readFileSync(file, 'utf8').trim() || '{}') as T;
   } catch (cause) {
     if (errorCode(cause) === 'ENOENT') return undefined;
     throw new ClusterError('bad-file', `cannot read ${file}: ${errorMessage(cause)}`, fix, { cause });

@@ -1,9 +1,13 @@
 /** Clusters of releases 1.36.0 and 2.0.0 have a container for each node. They keep working, but no new ones are created. */
+import { createReadStream } from 'node:fs';
 import { rangesOf } from '../../config/address-ranges.ts';
 import type { ClusterSettings } from '../../config/cluster-settings.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { legacyClusterError } from '../../contracts/driver-features.ts';
 import { isControlPlane, addressOfNode } from '../../contracts/topology.ts';
+import { listedImages } from '../../images/ctr-tables.ts';
+import { decodeIndex, encodeIndex, imageName, markLoaded, type LayoutImage } from '../../images/layout-index.ts';
+import { importCommand, loadImages, type ImportArchive, type LoadedImage } from '../../images/load-images.ts';
 import { subnetOf } from './cluster-network.ts';
 import { engineRefusalFix } from './engine.ts';
 import { LegacyNode } from './legacy-node.ts';
@@ -21,6 +25,21 @@ const addressLabel = 'io.coxswain.ip';
 /** The cluster's settings as JSON. The containers of release 1.36.0 lack it. */
 const settingsLabel = 'io.coxswain.settings';
 const noSettings: ClusterSettings = { network: { offline: false, mirrors: [], caFiles: [] }, mounts: [] };
+
+/** The index of the control plane's registry, which serves blobs from that node's containerd. */
+const servedIndex = '/var/lib/coxswain/served/index.json';
+
+/** Adds the images to the cluster's registry, for pods whose pull policy is Always and for nodes that join later. */
+async function serve(control: LegacyNode, loaded: readonly LoadedImage[]): Promise<void> {
+  const { code, stdout } = await control.exec(['cat', servedIndex]);
+  // A node of release 1.36.0 has no such registry.
+  if (code !== 0) return;
+  const isLoaded = (image: LayoutImage): boolean => loaded.some(({ name }) => name === imageName(image));
+  const before = decodeIndex(stdout);
+  const present = listedImages(await control.mustExec(['ctr', '--namespace', 'k8s.io', 'images', 'ls']));
+  const manifests = [...present.filter(isLoaded).map(markLoaded), ...before.filter((image) => !isLoaded(image))];
+  await control.writeFile(servedIndex, encodeIndex(manifests));
+}
 
 export class LegacyDriver implements NodeDriver {
   readonly sharedAddress = undefined;
@@ -135,6 +154,18 @@ export class LegacyDriver implements NodeDriver {
     control?.warn(...warnings);
     if ((await Promise.all(nodes.map((node) => node.needsRestart(files)))).includes(true)) await shutDown();
     await Promise.all(nodes.map((node) => node.configure(files)));
+  }
+
+  /** Imports images into each node. */
+  async load(sources: readonly string[], progress: (detail: string) => void): Promise<readonly LoadedImage[]> {
+    const { architecture } = await this.#objects.facts();
+    const nodes = await this.nodes();
+    const importArchive: ImportArchive = async ({ name }, file) => {
+      await nodes.find((node) => node.name === name)?.mustExec(importCommand, { input: createReadStream(file) });
+    };
+    const loaded = await loadImages({ sources, progress, architecture, nodes, delivery: { importArchive } });
+    for (const control of nodes.filter(isControlPlane)) await serve(control, loaded);
+    return loaded;
   }
 
   halt(): Promise<void> {

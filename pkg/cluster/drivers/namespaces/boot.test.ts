@@ -95,7 +95,7 @@ test("a 1.36.0 node's additional disks are mounted, except for empty, linked and
   create('disk/%/upper/file', 'disk/%tmp/upper/file', 'disk/%boot/upper/', 'home/user/', 'root/');
   create('disk/%usr/upper/bin/tool', 'disk/%usr/upper/local/bin/tool', 'disk/%usr/upper/local/etc/file');
   symlinkSync('/etc', path.join(directory, 'disk/%usr/upper/link'));
-  expect(legacyDiskPaths(directory).map(({ target }) => target)).toEqual(['/tmp', '/usr/local/etc', '/home']);
+  expect(legacyDiskPaths(directory).map(({ nodePath }) => nodePath)).toEqual(['/tmp', '/usr/local/etc', '/home']);
 });
 
 test("a copy of the disks leaves out containerd's data, IP allocations and overlay work directories", () => {

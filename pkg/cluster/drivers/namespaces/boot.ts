@@ -225,8 +225,8 @@ async function writeBootFiles(
     service_ranges: ranges.services,
     cgroup_links: cgroupLinks(cgroups),
     spec_edits: atimeSpecEdits(),
-    share_sources: shared.map(({ source }) => source),
-    share_targets: shared.map(({ target }) => target),
+    share_sources: shared.map(({ hostPath }) => hostPath),
+    share_targets: shared.map(({ nodePath }) => nodePath),
     share_options: shared.map(({ readOnly }) => (readOnly ? 'rbind,ro=recursive' : 'rbind')),
   };
   const lines = Object.entries(arrays).map(([key, values]) => `${key}=(${values.map(shellQuote).join(' ')})\n`);

@@ -16,13 +16,6 @@ export type CgroupLayout =
   /** systemd mounts some controllers together, and creates a symbolic link for each of them. */
   | { readonly version: 'v1'; readonly hierarchies: readonly string[]; readonly links: ReadonlyMap<string, string> };
 
-/** A path that is bind-mounted from the sandbox into a node. */
-export interface SharedPath {
-  readonly source: string;
-  readonly target: string;
-  readonly readOnly: boolean;
-}
-
 /** The node's root directory until it calls pivot_root. */
 const newRoot = '/run/disk';
 // The node's directory and the root filesystem are mounted here first, because a path in an overlay's options cannot
@@ -127,20 +120,20 @@ export function nodeMounts({ name, directory, rootfs, cgroups, inUserNamespace }
 const mergedDirectories = new Set(['/usr', '/usr/local', '/var', '/opt']);
 const systemDirectories = /^\/(usr\/(s?bin|lib.*|share|local\/bin)|var\/(lib|log|run)|opt\/cni)$/;
 
-function legacyPaths(source: string, target: string): readonly SharedPath[] {
+function legacyPaths(source: string, target: string): readonly HostMount[] {
   const stats = lstatSync(source, { throwIfNoEntry: false });
   const entries = stats?.isDirectory() === true ? listDirectory(source) : [];
   if (mergedDirectories.has(target))
     return entries.flatMap((name) => legacyPaths(path.join(source, name), `${target}/${name}`));
   const hasContent = entries.length > 0 || stats?.isFile() === true;
-  return hasContent && !systemDirectories.test(target) ? [{ source, target, readOnly: false }] : [];
+  return hasContent && !systemDirectories.test(target) ? [{ hostPath: source, nodePath: target, readOnly: false }] : [];
 }
 
 /**
  * Returns what a node of release 1.36.0 wrote outside its root overlay, unless it would hide files that nodes need.
  * Those nodes had an overlay over each of the host's file systems, and their own /home and /root.
  */
-export function legacyDiskPaths(directory: string): readonly SharedPath[] {
+export function legacyDiskPaths(directory: string): readonly HostMount[] {
   const disks = listDirectory(path.join(directory, 'disk')).filter((name) => /^%./.test(name));
   return [
     ...disks.flatMap((name) => legacyPaths(path.join(directory, 'disk', name, 'upper'), name.replaceAll('%', '/'))),
@@ -149,17 +142,13 @@ export function legacyDiskPaths(directory: string): readonly SharedPath[] {
 }
 
 /** The sandbox has its own /run and /usr, and sees the host's root at /.host. */
-export function hostMountPaths(mounts: readonly HostMount[]): readonly SharedPath[] {
-  return mounts.map(({ hostPath, nodePath, readOnly }) => ({
-    source: `/.host${hostPath}`,
-    target: nodePath,
-    readOnly,
-  }));
+export function hostMountPaths(mounts: readonly HostMount[]): readonly HostMount[] {
+  return mounts.map((mount) => ({ ...mount, hostPath: `/.host${mount.hostPath}` }));
 }
 
 /** Returns read-only mounts, at the same paths as on the host, for those of the directories that exist. */
-export function readOnlyPaths(directories: readonly string[]): readonly SharedPath[] {
+export function readOnlyPaths(directories: readonly string[]): readonly HostMount[] {
   return directories
     .filter((directory) => statSync(directory, { throwIfNoEntry: false })?.isDirectory())
-    .map((directory) => ({ source: directory, target: directory, readOnly: true }));
+    .map((directory) => ({ hostPath: directory, nodePath: directory, readOnly: true }));
 }

@@ -5,10 +5,7 @@ import { RemoteNode } from '../../host/remote-node.ts';
 import { runCommand } from '../../host/run-command.ts';
 import { shellQuote } from '../../../base/shell/quote.ts';
 
-export interface VagrantNodeOptions {
-  readonly name: string;
-  readonly ip: string;
-  readonly isUp: boolean;
+export interface VagrantNodeOptions extends Pick<ClusterNode, 'name' | 'ip' | 'isUp'> {
   /** The output of `vagrant ssh-config`, cached because Vagrant takes seconds to start. */
   readonly sshConfig: string;
   /** Runs `vagrant ARGUMENT...` and throws when it fails. */

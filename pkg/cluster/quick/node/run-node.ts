@@ -1,5 +1,6 @@
 /** The process of a quick cluster's first node: the control plane, DNS and the node's components. */
 import { readFile } from 'node:fs/promises';
+import { poolName } from '../../../addons/cloud/local/local-provider.ts';
 import { featuresOfVersion } from '../../../api/features/features-of-version.ts';
 import type { Features } from '../../../api/features/features.ts';
 import { versionOfSnapshot } from '../../../apiserver/storage/data-version.ts';
@@ -9,11 +10,13 @@ import { decodeText } from '../../../base/files/text-file.ts';
 import { runServices } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/log.ts';
 import { SystemRandom } from '../../../base/random.ts';
+import type { ApiClient } from '../../../client/api-client.ts';
 import { connectClient } from '../../../client/connect-client.ts';
 import { loadKubeconfig } from '../../../client/kubeconfig.ts';
 import { adminKubeconfig } from '../../../embedded/admin-kubeconfig.ts';
 import { startControlPlane } from '../../../embedded/control-plane.ts';
 import { createIdentity, tokenKeyOf } from '../../../embedded/identity.ts';
+import { standardClass } from '../../../kubeadm/cluster/local-storage.ts';
 import { completeCluster } from '../../../kubeadm/config/defaults.ts';
 import { nthAddress } from '../../../kubeadm/plan/control-plane-node.ts';
 import { NodeFiles } from '../../../kubeadm/node/files.ts';
@@ -22,8 +25,7 @@ import { isOfflineEnvironment } from '../../config/cluster-settings.ts';
 import { layoutRegistry } from '../../images/layout-registry.ts';
 import { Reachability, unreachableHubWarning } from '../../images/reachability.ts';
 import { ControlServer, type ControlHandlers } from './control-server.ts';
-import { dnsCorefile } from './dns.ts';
-import { initialObjects } from './initial-objects.ts';
+import { dnsCorefile, dnsObjects } from './dns.ts';
 import { ImageIndex } from '../../images/image-index.ts';
 import { grantNodeNetwork, nodeKubeconfig, splitKubeconfig } from './node-credentials.ts';
 import { systemPodProcesses } from './pod-processes.ts';
@@ -61,6 +63,16 @@ async function writeCorefile(files: NodeFiles, address: string): Promise<void> {
   const hostsFile = (await files.readIfExists('/etc/hosts')) ?? '';
   const { dnsDomain } = completeCluster({}).networking;
   await files.write(corefilePath, dnsCorefile(dnsDomain, kubeadmPaths.adminConf, address, hostsFile), 0o644);
+}
+
+/** Creates the objects of a new cluster. `address` is the node's. */
+async function createInitialObjects(client: ApiClient, address: string, options: FirstNodeOptions): Promise<void> {
+  const { ranges, balancerAddresses: addresses } = options;
+  for (const [path, object] of dnsObjects(address, ranges.services[0])) await client.raw('POST', path, object);
+  await client.raw('POST', '/apis/storage.k8s.io/v1/storageclasses', standardClass);
+  if (addresses === undefined) return;
+  const pool = { metadata: { name: poolName, namespace: 'kube-system' }, data: { addresses } };
+  await client.raw('POST', '/api/v1/namespaces/kube-system/configmaps', pool);
 }
 
 /** The node image's health check reads this file, and the Testcontainers module waits for this line. */
@@ -132,8 +144,7 @@ export async function runFirstNode(
   ]);
   const client = connectClient(loadKubeconfig(kubeadmPaths.adminConf), { clock, random: new SystemRandom(), logger });
   // A restored cluster already has these objects.
-  const objects = saved === undefined ? initialObjects(address, serviceCidr, balancerAddresses) : [];
-  for (const [path, object] of objects) await client.raw('POST', path, object);
+  if (saved === undefined) await createInitialObjects(client, address, options);
   await grantNodeNetwork(client);
   const parts = {
     node: nodeName,
