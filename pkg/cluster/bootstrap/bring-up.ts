@@ -10,20 +10,16 @@ import type { ClusterNode, NodeDriver } from '../contracts/node.ts';
 import type { Progress } from '../contracts/progress.ts';
 import { isControlPlane } from '../contracts/topology.ts';
 import { refreshedKubeconfig, withServer } from '../host/admin-kubeconfig.ts';
+import type { DriverOptions } from '../host/driver-options.ts';
 import { isOwnKubeconfig } from '../host/state-directory.ts';
 import { buildImages } from '../rootfs/build-images.ts';
-import type { CompleteSpec } from '../settings/cluster-spec.ts';
 import { trackBoots, type BootTimes } from './boot-times.ts';
 import { waitForNodes, type ApiPoller, type NodeWait } from './wait-for-nodes.ts';
 import { stateFiles, layoutOf, kubeconfigOf } from '../state/layout.ts';
-import type { Installation } from '../host/package-directory.ts';
 
-export interface BringUpOptions extends Installation {
-  readonly spec: CompleteSpec;
+export interface BringUpOptions extends DriverOptions {
   readonly driver: NodeDriver;
   readonly signal?: AbortSignal | undefined;
-  /** Holds the kubeconfig, and the caches of packages and images. */
-  readonly stateDirectory: string;
   readonly progress: Progress;
   readonly clock: Clock;
   /** Uses the existing images without checking that they are up to date. */

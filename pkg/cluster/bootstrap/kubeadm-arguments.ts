@@ -3,7 +3,7 @@ import type { JsonObject } from '../../base/json.ts';
 import { defaultKubernetesVersion, gitVersionOf } from '../../base/kubernetes-version.ts';
 import { rangesOf } from '../config/address-ranges.ts';
 import { isAtOrBelow, mountsOfNode } from '../config/cluster-settings.ts';
-import { argsOf, mountsNamedBy, type ComponentName } from '../config/component-settings.ts';
+import { argsOf, type ComponentName } from '../config/component-settings.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import { sharedDiskFlags } from '../config/shared-disk.ts';
 import { apiPort, hostnameOfNode } from '../contracts/topology.ts';
@@ -48,14 +48,15 @@ function staticPod(settings: CompleteSpec, component: ComponentName): object {
     owner === component ? [volume] : [],
   );
   const uncovered = extraArgs.filter(({ value }) => !given.some(({ mountPath }) => isAtOrBelow(value, mountPath)));
-  const automatic = mountsNamedBy(uncovered, mountsOfNode(settings.mounts, 'm-k8s')).map(
-    ({ nodePath, readOnly }, index) => ({
+  // A static pod needs each mount that contains a file that one of its flags refers to.
+  const automatic = mountsOfNode(settings.mounts, 'm-k8s')
+    .filter(({ nodePath }) => uncovered.some(({ value }) => isAtOrBelow(value, nodePath)))
+    .map(({ nodePath, readOnly }, index) => ({
       name: `${component}-mount-${index}`,
       hostPath: nodePath,
       mountPath: nodePath,
       readOnly,
-    }),
-  );
+    }));
   return { extraArgs, extraVolumes: [...automatic, ...given] };
 }
 

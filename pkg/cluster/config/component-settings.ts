@@ -1,6 +1,5 @@
 import type { JsonObject } from '../../base/json.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
-import { isAtOrBelow, type HostMount } from './cluster-settings.ts';
 
 export const componentNames = [
   'etcd',
@@ -95,12 +94,4 @@ export function argsOf(
       .filter((arg) => arg.component === component && (arg.node === undefined || arg.node === node))
       .map(({ name, value }) => ({ name, value })),
   ];
-}
-
-/** Returns the mounts that contain a file that one of these flags refers to. A static pod needs them as volumes. */
-export function mountsNamedBy(
-  args: readonly Pick<ComponentArg, 'value'>[],
-  mounts: readonly HostMount[],
-): readonly HostMount[] {
-  return mounts.filter(({ nodePath }) => args.some(({ value }) => isAtOrBelow(value, nodePath)));
 }

@@ -4,12 +4,12 @@ import path from 'node:path';
 import type { JsonValue } from '../../base/json.ts';
 import { kubernetesVersions, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { OptionError } from '../../base/option-error.ts';
+import { parseRangeList, rangesOf } from '../config/address-ranges.ts';
 import type { HostMount } from '../config/cluster-settings.ts';
 import { apiPort, nodeSpecsOf } from '../contracts/topology.ts';
 import { settingRows, specOf, type ClusterConfig, type ClusterSpec } from './cluster-spec.ts';
 import { Fields } from './config-fields.ts';
 import { applyKubeadmPatches } from './kind-patches.ts';
-import { kindRanges } from './kind-ranges.ts';
 import { applyContainerdPatches } from './kind-registries.ts';
 import { Translation, type KindNode } from './kind-translation.ts';
 import { choiceOf, hostMount, hostPathOf, nodePathOf, portMapping, withSource } from './spec-values.ts';
@@ -67,6 +67,7 @@ function applyNode(node: KindNode, result: Translation): void {
   applyKubeadmPatches(fields, [node], result);
 }
 
+KINDRANGES;
 function networkingOf(fields: Fields, result: Translation): ClusterSpec {
   result.ignore(fields, 'dnsSearch', 'the DNS search domains of nodes cannot be set');
   const mode = fields.parsed('kubeProxyMode', (text) => choiceOf(text, ['iptables', 'ipvs', 'nftables', 'none']));

@@ -34,24 +34,22 @@ export function containerName(label: string): string {
 /** Returns the directory of a cluster in the volume. */
 export const clusterDirectory = (label: string): string => `${volumeMount.Target}/clusters/${shortHash(label)}`;
 
+function pathInContainer(hostPath: string): string {
+  return `/mnt/${shortHash(hostPath)}/${path.win32.basename(hostPath) || 'root'}`;
+}
+
 /** Returns the mounts with the paths that their sources have in the container. */
 export function mountsInContainer(mounts: readonly HostMount[]): readonly HostMount[] {
-  return mounts.map((mount) => ({
-    ...mount,
-    hostPath: `/mnt/${shortHash(mount.hostPath)}/${path.win32.basename(mount.hostPath) || 'root'}`,
-  }));
+  return mounts.map((mount) => ({ ...mount, hostPath: pathInContainer(mount.hostPath) }));
 }
 
 function bindsOf(mounts: readonly HostMount[]): Docker.MountConfig {
-  const targets = mountsInContainer(mounts).map(({ hostPath }) => hostPath);
-  return [...new Map(mounts.map(({ hostPath }, index) => [hostPath, targets[index] ?? '']))].map(
-    ([Source, Target]) => ({
-      Type: 'bind',
-      Source,
-      Target,
-      ReadOnly: mounts.every(({ hostPath, readOnly }) => hostPath !== Source || readOnly),
-    }),
-  );
+  return [...new Set(mounts.map(({ hostPath }) => hostPath))].map((Source) => ({
+    Type: 'bind',
+    Source,
+    Target: pathInContainer(Source),
+    ReadOnly: mounts.every(({ hostPath, readOnly }) => hostPath !== Source || readOnly),
+  }));
 }
 
 /** Returns the variables with which a container downloads as the host would. */

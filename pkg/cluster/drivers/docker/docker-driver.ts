@@ -4,6 +4,7 @@ import { allRanges, rangesOf } from '../../config/address-ranges.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { kindHostname } from '../../contracts/topology.ts';
 import type { Progress } from '../../contracts/progress.ts';
+import type { DriverOptions } from '../../host/driver-options.ts';
 import { hostRoutes } from '../../host/host-networks.ts';
 import { invokingUser } from '../../host/host-user.ts';
 import { hostCaBundle } from '../../images/host-cas.ts';
@@ -19,14 +20,10 @@ import { imageInputs, inputsLabel } from './image-names.ts';
 import { imageScript } from './image-recipe.ts';
 import { ensureNodeImage } from './node-image.ts';
 import { runOnVolume } from './volume.ts';
-import { type CompleteSpec, clusterSettingsOf } from '../../settings/cluster-spec.ts';
+import { clusterSettingsOf } from '../../settings/cluster-spec.ts';
 import type { EngineObjects } from './engine-objects.ts';
-import type { Installation } from '../../host/package-directory.ts';
 
-export interface DockerDriverOptions extends Installation {
-  /** Identifies the cluster. Its container has this path as a label. */
-  readonly stateDirectory: string;
-  readonly spec: CompleteSpec;
+export interface DockerDriverOptions extends DriverOptions {
   readonly progress: Progress;
   readonly signal?: AbortSignal | undefined;
 }

@@ -9,9 +9,11 @@ import { listedImages } from '../../images/ctr-tables.ts';
 import { decodeIndex, encodeIndex, imageName, markLoaded, type LayoutImage } from '../../images/layout-index.ts';
 import { importCommand, loadImages, type ImportArchive, type LoadedImage } from '../../images/load-images.ts';
 import { subnetOf } from './cluster-network.ts';
-import { engineRefusalFix } from './engine.ts';
-import { LegacyNode } from './legacy-node.ts';
-import { nodeSetup } from './node-files.ts';
+import { execCommand, isContainerRunning, killContainer, waitForBoot } from './container-exec.ts';
+import { archiveOf } from './container-files.ts';
+import { ContainerNode } from './container-node.ts';
+import { engineRefusalFix, startContainer } from './engine.ts';
+import { bootSettingsFile, nodeSetup } from './node-files.ts';
 import { clusterSettingsOf } from '../../settings/cluster-spec.ts';
 import { plannedNodes } from '../../settings/resolve.ts';
 import { nodeLabel, type EngineObjects } from './engine-objects.ts';
@@ -25,6 +27,28 @@ const addressLabel = 'io.coxswain.ip';
 /** The cluster's settings as JSON. The containers of release 1.36.0 lack it. */
 const settingsLabel = 'io.coxswain.settings';
 const noSettings: ClusterSettings = { network: { offline: false, mirrors: [], caFiles: [] }, mounts: [] };
+
+/** A node that is a container of its own. */
+class LegacyNode extends ContainerNode {
+  #warnings: readonly string[] = [];
+
+  warn(...warnings: readonly string[]): void {
+    this.#warnings = [...new Set([...this.#warnings, ...warnings])];
+    if (this.#warnings.length > 0) this.notice = `has a warning: ${this.#warnings.join('; ')}`;
+  }
+
+  async powerOff(): Promise<void> {
+    await killContainer(this.container);
+    this.isUp = false;
+  }
+
+  async powerOn(): Promise<void> {
+    if (!(await isContainerRunning(this.container)))
+      await startContainer(this.container, `the container of ${this.name}`);
+    this.warn(...(await waitForBoot(this.container, this.name)));
+    this.isUp = true;
+  }
+}
 
 /** The index of the control plane's registry, which serves blobs from that node's containerd. */
 const servedIndex = '/var/lib/coxswain/served/index.json';
@@ -152,8 +176,11 @@ export class LegacyDriver implements NodeDriver {
       ranges: rangesOf(spec),
     });
     control?.warn(...warnings);
-    if ((await Promise.all(nodes.map((node) => node.needsRestart(files)))).includes(true)) await shutDown();
-    await Promise.all(nodes.map((node) => node.configure(files)));
+    const wanted = files.find(({ target }) => target === bootSettingsFile)?.content;
+    const runsOtherSettings = async ({ isUp, container }: LegacyNode): Promise<boolean> =>
+      isUp && (await execCommand(container, ['cat', bootSettingsFile])).stdout !== wanted;
+    if ((await Promise.all(nodes.map(runsOtherSettings))).includes(true)) await shutDown();
+    await Promise.all(nodes.map(({ container }) => container.putArchive(archiveOf(files), { path: '/' })));
   }
 
   /** Imports images into each node. */

@@ -4,6 +4,7 @@ import path from 'node:path';
 import { isDualStack } from '../../config/address-ranges.ts';
 import type { HostMount, EngineHost } from '../../config/cluster-settings.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
+import type { DriverOptions } from '../../host/driver-options.ts';
 import { finishAll } from '../../host/in-parallel.ts';
 import { checkResult } from '../../host/run-command.ts';
 import type { ClusterNode, NodeDriver } from '../../contracts/node.ts';
@@ -44,16 +45,12 @@ import { containerd, prepareBoot, startCommand } from './services.ts';
 import { isRoot } from '../../host/user-namespace.ts';
 import { adminFile, externalAdminFile, singleNodeService } from '../../config/quick-node.ts';
 import { sandboxFiles, cacheFiles, binFiles, cacheOf, nodeDirectory } from '../../state/layout.ts';
-import { type CompleteSpec, type ClusterSpec, specOfNodes } from '../../settings/cluster-spec.ts';
+import { type ClusterSpec, specOfNodes } from '../../settings/cluster-spec.ts';
 import { installScripts, installCommands } from './node-programs.ts';
 import { provideCniPlugins, hasExtraCniPlugins } from './cni-plugins.ts';
 import { type SandboxConfig, sandboxConfigOf } from './sandbox-config.ts';
-import type { Installation } from '../../host/package-directory.ts';
 
-export interface NamespaceDriverOptions extends Installation {
-  /** Holds the nodes' disks, logs and PID files. */
-  readonly stateDirectory: string;
-  readonly spec: CompleteSpec;
+export interface NamespaceDriverOptions extends DriverOptions {
   /** The address for the ports of the API server and the local registry. Defaults to 127.0.0.1. */
   readonly listenAddress?: string | undefined;
   readonly engineHost?: EngineHost | undefined;

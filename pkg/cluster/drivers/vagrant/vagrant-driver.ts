@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import type { ClusterNode, DownOptions, NodeDriver } from '../../contracts/node.ts';
+import type { DriverOptions } from '../../host/driver-options.ts';
 import { mustRun, runCommand } from '../../host/run-command.ts';
 import { VagrantNode } from './vagrant-node.ts';
 import { removeKubeconfig } from '../../host/removal.ts';
@@ -11,13 +12,6 @@ import { OwnedVms } from './owned-vms.ts';
 import { stateFiles, cacheOf } from '../../state/layout.ts';
 import type { CompleteSpec } from '../../settings/cluster-spec.ts';
 import { plannedNodes } from '../../settings/resolve.ts';
-import type { Installation } from '../../host/package-directory.ts';
-
-export interface VagrantDriverOptions extends Installation {
-  /** Where the SSH settings are kept. */
-  readonly stateDirectory: string;
-  readonly spec: CompleteSpec;
-}
 
 /** Returns the input of the Vagrantfile. It must define each of the `known` VMs, even if fewer are wanted now. */
 export function vagrantVariables(spec: CompleteSpec, known: readonly string[]): Readonly<Record<string, string>> {
@@ -35,11 +29,11 @@ export function vagrantVariables(spec: CompleteSpec, known: readonly string[]): 
 export class VagrantDriver implements NodeDriver {
   readonly apiServer = undefined;
   readonly sharedAddress = undefined;
-  readonly #options: VagrantDriverOptions;
+  readonly #options: DriverOptions;
   /** The directory of the Vagrantfile. */
   readonly #directory: string;
   readonly #vms: OwnedVms;
-  constructor(options: VagrantDriverOptions) {
+  constructor(options: DriverOptions) {
     this.#options = options;
     this.#directory = path.join(options.deployDirectory, '..', 'vagrant');
     this.#vms = new OwnedVms(options.stateDirectory, this.#directory);
