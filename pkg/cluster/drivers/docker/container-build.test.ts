@@ -102,7 +102,7 @@ test('returns the archive that the container built, and removes the container', 
     Mounts: [{ Type: 'volume', Source: 'coxswain', Target: '/coxswain' }],
   });
   const copied: string[] = [];
-  const listing = list({ onReadEntry: (entry) => copied.push(entry.path) });
+  const listing = list({ onReadEntry: (entry) => entry.type === 'File' && copied.push(entry.path) });
   listing.end(bodies.get('PUT /containers/made/archive') ?? '');
   expect(copied).toEqual(['opt/coxswain/dist/coxswain.cjs']);
 });

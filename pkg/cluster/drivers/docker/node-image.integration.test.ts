@@ -4,6 +4,7 @@ import { createServer, type IncomingMessage } from 'node:http';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { buffer } from 'node:stream/consumers';
+import Docker from 'dockerode';
 import { Progress } from '../../contracts/progress.ts';
 import { hostArchitecture } from '../../host/architecture.ts';
 import { archiveOf } from './container-files.ts';
