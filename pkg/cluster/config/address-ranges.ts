@@ -46,7 +46,7 @@ export function rangesOverlap(first: string, second: string): boolean {
   return cidrContains(a, formatIp(b.bytes)) || cidrContains(b, formatIp(a.bytes));
 }
 
-const isIpv6 = (cidr: string): boolean => cidr.includes(':');
+export const isIpv6 = (cidr: string): boolean => cidr.includes(':');
 
 /**
  * Validates an IPv4 range that an IPv6 range may follow, and returns the list without host bits. `subject` starts the

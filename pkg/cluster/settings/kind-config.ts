@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { JsonValue } from '../../base/json.ts';
 import { kubernetesVersions, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { OptionError } from '../../base/option-error.ts';
-import { parseRangeList, rangesOf } from '../config/address-ranges.ts';
+import { isIpv6, parseRangeList, rangesOf } from '../config/address-ranges.ts';
 import type { HostMount } from '../config/cluster-settings.ts';
 import { apiPort, nodeSpecsOf } from '../contracts/topology.ts';
 import { settingRows, specOf, type ClusterConfig, type ClusterSpec } from './cluster-spec.ts';
@@ -66,8 +66,6 @@ function applyNode(node: KindNode, result: Translation): void {
   if (value !== '') result.extraArgs.push({ component: 'kubelet', name: 'node-labels', value, node: name });
   applyKubeadmPatches(fields, [node], result);
 }
-
-const isIpv6 = (cidr: string): boolean => cidr.includes(':');
 
 /** Translates `ipFamily`, `podSubnet` and `serviceSubnet` of a kind file's `networking`, and adds to `warnings`. */
 function kindRanges(networking: Fields, warnings: string[]): ClusterSpec {

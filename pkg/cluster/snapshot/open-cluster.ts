@@ -25,12 +25,10 @@ import { extractClusterFile } from '../../snapshot/cluster-directory.ts';
 import { pathExists } from '../state/stored-file.ts';
 
 /** Reports the SavedFileError of `work` as a ClusterError, which is what the CLI and the library's callers handle. */
-async function withClusterErrors<T>(work: () => Promise<T>): Promise<T> {
-  try {
-    return await work();
-  } catch (cause) {
+function withClusterErrors<T>(work: () => Promise<T>): Promise<T> {
+  return work().catch((cause: unknown) => {
     throw cause instanceof SavedFileError ? new ClusterError('bad-file', cause.message, cause.fix, { cause }) : cause;
-  }
+  });
 }
 
 /** Reads the manifest of a cluster snapshot. Throws unless this release can restore the file on this host. */

@@ -1,4 +1,5 @@
 import path from 'node:path';
+import type Docker from 'dockerode';
 import { getContainerRuntimeClient } from 'testcontainers';
 import { Progress } from '../../../pkg/cluster/contracts/progress.ts';
 import { ensureNodeImage } from '../../../pkg/cluster/drivers/docker/node-image.ts';
@@ -6,7 +7,7 @@ import { ownInstallation } from '../../../pkg/cluster/host/package-directory.ts'
 
 /** Returns the name of this checkout's node image, which is built if the engine lacks it. */
 export async function nodeImage(): Promise<string> {
-  const { dockerode } = (await getContainerRuntimeClient()).container;
+  const dockerode = (await getContainerRuntimeClient()).container.dockerode as unknown as Docker;
   const progress = new Progress(() => undefined, Date.now, false);
   return ensureNodeImage(dockerode, { ...ownInstallation(), stateDirectory: path.resolve('.coxswain'), progress });
 }

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { release, tmpdir } from 'node:os';
 import path from 'node:path';
+import type Docker from 'dockerode';
 import { engineAddresses } from './engine-address.ts';
 import { engineFacts, type EngineFacts } from './engine.ts';
 import { dockerChecks, engineChecks } from './host-checks.ts';
@@ -57,7 +58,7 @@ const factsOf = (component: string, info: object): Promise<EngineFacts> =>
   engineFacts({
     info: () => Promise.resolve({ OSType: 'linux', MemTotal: 2 ** 32, CgroupVersion: '2', ...info }),
     version: () => Promise.resolve({ Version: '28.0.0', Arch: 'arm64', Components: [{ Name: component }] }),
-  });
+  } as unknown as Docker);
 
 test('rootless Podman gets a privileged container without device rules or SELinux labels', async () => {
   const settings = engineSettings(await factsOf('Podman Engine', { SecurityOptions: ['name=rootless'] }));

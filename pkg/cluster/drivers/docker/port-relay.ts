@@ -8,8 +8,7 @@ import type Docker from 'dockerode';
 import type { PortMapping } from '../../config/port-mappings.ts';
 import { relayReady } from '../../forwarding/relay-ports.ts';
 import { builtInCommand } from '../../host/built-in-kubectl.ts';
-import { followEngine } from './engine-progress.ts';
-import { hasStatus, unlessMissing } from './engine.ts';
+import { followEngine, hasStatus, unlessMissing } from './engine.ts';
 
 /** It has no files, so nothing is pulled. The container runs the host's Node.js. */
 const repo = 'coxswain/empty';

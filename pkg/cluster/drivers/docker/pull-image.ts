@@ -3,8 +3,7 @@ import { errorMessage } from '../../../base/errors.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { invokingUser } from '../../host/host-user.ts';
 import { hostCredentials } from '../../images/host-credentials.ts';
-import { followEngine, type EngineProgress } from './engine-progress.ts';
-import { unlessMissing } from './engine.ts';
+import { followEngine, unlessMissing, type EngineProgress } from './engine.ts';
 
 /** An official image for amd64 and arm64, in which the node image can be built. */
 export const officialImage = 'node:24-trixie-slim';

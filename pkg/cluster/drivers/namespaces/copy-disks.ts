@@ -29,11 +29,6 @@ function stopDescendants(pid: number, beforeStop: (pid: number) => void): boolea
   return hadStopped;
 }
 
-function stopProcessTree(pid: number, beforeStop: (pid: number) => void): Promise<void> {
-  // A process stops when it next leaves the kernel, and may have forked by then.
-  return waitUntilPaused("the cluster's processes", () => stopDescendants(pid, beforeStop), 1);
-}
-
 /** Runs `work` while all processes of a sandbox are paused. They resume even if this process is killed. */
 export async function whilePaused<T>({ root, scripts }: Paths, work: () => Promise<T>): Promise<T> {
   const pid = sandboxPid(root);
@@ -50,7 +45,9 @@ export async function whilePaused<T>({ root, scripts }: Paths, work: () => Promi
   await once(resumer, 'spawn');
   const exited = once(resumer, 'exit');
   try {
-    if (cgroup === undefined) await stopProcessTree(pid, (stopped) => resumer.stdin.write(`${stopped}\n`));
+    // A process stops when it next leaves the kernel, and may have forked by then.
+    const stopAll = (): boolean => stopDescendants(pid, (stopped) => resumer.stdin.write(`${stopped}\n`));
+    if (cgroup === undefined) await waitUntilPaused("the cluster's processes", stopAll, 1);
     else await freezeCgroup(cgroup);
     return await work();
   } finally {

@@ -1,6 +1,7 @@
 import { freeSpaceHint, isFullDisk } from '../../state/disk-full.ts';
 import path from 'node:path';
 import { shellQuote } from '../../../base/shell/quote.ts';
+import type { HostCheck } from '../host-check.ts';
 import type { ProbeFailure } from './probe-host.ts';
 
 /** The properties of the host that tell the causes of a failure apart. */
@@ -16,10 +17,7 @@ export interface FailureFacts {
   readonly sysctl: (name: string) => string | undefined;
 }
 
-interface Explanation {
-  readonly detail: string;
-  readonly fix: string;
-}
+type Explanation = Required<Pick<HostCheck, 'detail' | 'fix'>>;
 
 const moveState = 'set XDG_STATE_HOME, or for make move the clone,';
 

@@ -4,7 +4,7 @@ import { poolName } from '../../../addons/cloud/local/local-provider.ts';
 import { featuresOfVersion } from '../../../api/features/features-of-version.ts';
 import type { Features } from '../../../api/features/features.ts';
 import { versionOfSnapshot } from '../../../apiserver/storage/data-version.ts';
-import { SystemClock } from '../../../base/clock.ts';
+import { sleep, SystemClock } from '../../../base/clock.ts';
 import { processMemoryPressure } from '../../../base/memory/process-memory.ts';
 import { decodeText } from '../../../base/files/text-file.ts';
 import { runServices } from '../../../base/lifecycle.ts';
@@ -16,6 +16,7 @@ import { loadKubeconfig } from '../../../client/kubeconfig.ts';
 import { adminKubeconfig } from '../../../embedded/admin-kubeconfig.ts';
 import { startControlPlane } from '../../../embedded/control-plane.ts';
 import { createIdentity, tokenKeyOf } from '../../../embedded/identity.ts';
+import type { Node } from '../../../generated/types/core-v1.ts';
 import { standardClass } from '../../../kubeadm/cluster/local-storage.ts';
 import { completeCluster } from '../../../kubeadm/config/defaults.ts';
 import { nthAddress } from '../../../kubeadm/plan/control-plane-node.ts';
@@ -25,11 +26,10 @@ import { isOfflineEnvironment } from '../../config/cluster-settings.ts';
 import { layoutRegistry } from '../../images/layout-registry.ts';
 import { Reachability, unreachableHubWarning } from '../../images/reachability.ts';
 import { ControlServer, type ControlHandlers } from './control-server.ts';
-import { dnsCorefile, dnsObjects } from './dns.ts';
+import { dnsCorefile, dnsObjects, dnsReadyUrl } from './dns.ts';
 import { ImageIndex } from '../../images/image-index.ts';
 import { grantNodeNetwork, nodeKubeconfig, splitKubeconfig } from './node-credentials.ts';
 import { systemPodProcesses } from './pod-processes.ts';
-import { waitUntilUsable } from './readiness.ts';
 import { waitForExpected } from '../../../snapshot/node/expected-workloads.ts';
 import { StateWriter, reserveRevisions } from '../../../snapshot/node/state-writer.ts';
 import { restoreVolumesAndImages, openNode } from '../../../snapshot/node/open-node.ts';
@@ -73,6 +73,31 @@ async function createInitialObjects(client: ApiClient, address: string, options:
   if (addresses === undefined) return;
   const pool = { metadata: { name: poolName, namespace: 'kube-system' }, data: { addresses } };
   await client.raw('POST', '/api/v1/namespaces/kube-system/configmaps', pool);
+}
+
+const pollMs = 20;
+
+/** Resolves when a new pod would get a node, a service account, networking and DNS. */
+async function waitUntilUsable(client: ApiClient, nodeName: string, signal: AbortSignal): Promise<void> {
+  const exists = (path: string): Promise<boolean> =>
+    client.raw('GET', path).then(
+      () => true,
+      () => false,
+    );
+  const checks: readonly (() => Promise<boolean>)[] = [
+    () => exists('/api/v1/namespaces/default/serviceaccounts/default'),
+    () => exists('/api/v1/namespaces/default/configmaps/kube-root-ca.crt'),
+    async () => {
+      const node = await client.raw<Node>('GET', `/api/v1/nodes/${nodeName}`).catch(() => undefined);
+      return node?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
+    },
+    () =>
+      fetch(dnsReadyUrl).then(
+        ({ ok }) => ok,
+        () => false,
+      ),
+  ];
+  for (const holds of checks) while (!(await holds())) await sleep(new SystemClock(), pollMs, { signal });
 }
 
 /** The node image's health check reads this file, and the Testcontainers module waits for this line. */
