@@ -120,7 +120,7 @@ export function requestOver(
   return {
     createConnection: () => socket,
     path: via === undefined ? url.pathname + url.search : url.href,
-    headers: { host: url.host, ...headers, ...(via && proxyHeaders(via)) },
+    headers: { ...headers, host: url.host, ...(via && proxyHeaders(via)) },
   };
 }
 
