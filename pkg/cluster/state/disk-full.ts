@@ -1,5 +1,5 @@
 import { statfs } from 'node:fs/promises';
-import { errorMessage, isNotFound } from '../../base/errors.ts';
+import { errorMessage } from '../../base/errors.ts';
 import { ClusterError, isNodeFailure } from '../contracts/cluster-error.ts';
 
 /**
@@ -25,7 +25,7 @@ export async function reportFullDisk<T>(directory: string, work: Promise<T>): Pr
   return work.catch(async (cause: unknown) => {
     if (cause instanceof ClusterError && cause.code === 'disk-full') throw cause;
     // On a full disk, a node cannot even log why it has failed, and a recursive mkdir of Node.js reports ENOENT.
-    const isVague = isNodeFailure(cause) || isNotFound(cause);
+    const isVague = isNodeFailure(cause) || /ENOENT: .*, mkdir /.test(errorMessage(cause));
     const isLikely = isVague && (await freeBytes(directory).catch(() => Infinity)) < usableBytesMin;
     if (!isFullDisk(cause) && !isLikely) throw cause;
     const message = `the disk that contains ${directory} is full${isFullDisk(cause) ? '' : `: ${errorMessage(cause)}`}`;
