@@ -1,7 +1,8 @@
 import { sleep, type Clock } from '../../base/clock.ts';
-import { errorMessage, ignoreCodes } from '../../base/errors.ts';
+import { errorMessage } from '../../base/errors.ts';
 import { SystemRandom } from '../../base/random.ts';
 import type { ApiClient } from '../../client/api-client.ts';
+import { ignoreCodes } from '../../client/client-error.ts';
 import type { SecretList } from '../../generated/types/core-v1.ts';
 import { randomToken, tokenFrom } from '../../kubeadm/cluster/tokens.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
@@ -20,8 +21,6 @@ const kubeSystemSecrets = '/api/v1/namespaces/kube-system/secrets';
 const clusterInfo = '/api/v1/namespaces/kube-public/configmaps/cluster-info';
 /** etcd may still be electing a leader, and the virtual IP may still move. */
 const attemptsMax = 15;
-
-const ignoreNotFound = ignoreCodes('notFound');
 
 /** The bootstrap token of one start. A start that joins no node creates none. */
 export class JoinToken {
@@ -75,11 +74,11 @@ export class JoinToken {
     for (const secret of items) {
       const { token = '', description } = tokenFrom(secret) ?? {};
       if (token === own || (token !== fixedToken && description !== joinTokenFields.description)) continue;
-      await client.raw('DELETE', `${kubeSystemSecrets}/${secret.metadata.name}`).catch(ignoreNotFound);
+      await client.raw('DELETE', `${kubeSystemSecrets}/${secret.metadata.name}`).catch(ignoreCodes('notFound'));
       const patch = { data: { [`jws-kubeconfig-${token.slice(0, 6)}`]: null } };
       await client
         .raw('PATCH', clusterInfo, patch, { contentType: 'application/merge-patch+json' })
-        .catch(ignoreNotFound);
+        .catch(ignoreCodes('notFound'));
     }
   }
 }

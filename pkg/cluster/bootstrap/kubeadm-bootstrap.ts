@@ -1,5 +1,5 @@
 import { must } from '../../base/assert.ts';
-import { ignoreCodes } from '../../base/errors.ts';
+import { ignoreCodes } from '../../client/client-error.ts';
 import type { Pod, PodList } from '../../generated/types/core-v1.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import type { ClusterNode } from '../contracts/node.ts';

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
-import { ignoreCodes } from '../../../base/errors.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
+import { ignoreCodes } from '../../../client/client-error.ts';
 import type { Identity } from '../../../embedded/identity.ts';
 import { nodeNetworkRules } from '../../../kubeadm/cluster/node-daemons.ts';
 import { kubeadmPaths } from '../../../kubeadm/config/constants.ts';
