@@ -23,12 +23,12 @@ export function attempt<T>(work: () => T, ...codes: readonly string[]): T | unde
   try {
     return work();
   } catch (thrown) {
-    return codes.length === 0 ? undefined : ignoreCodes(...codes)(thrown);
+    return codes.length === 0 ? undefined : ignoreErrno(...codes)(thrown);
   }
 }
 
-/** Returns a `catch` handler that ignores errors with one of these codes, and throws any other error. */
-export function ignoreCodes(...codes: readonly string[]): (thrown: unknown) => undefined {
+/** Returns a `catch` handler that ignores system errors with one of these codes, and throws any other error. */
+export function ignoreErrno(...codes: readonly string[]): (thrown: unknown) => undefined {
   return (thrown) => {
     if (codes.includes(errorCode(thrown) ?? '')) return undefined;
     throw thrown;

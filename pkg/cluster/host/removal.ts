@@ -10,7 +10,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, lstatSync, realpathSync } from 'node:fs';
 import { readdir, readFile, rmdir } from 'node:fs/promises';
 import path from 'node:path';
-import { errorCode, errorMessage, ignoreCodes } from '../../base/errors.ts';
+import { errorCode, errorMessage, ignoreErrno } from '../../base/errors.ts';
 import { removeTree, walkTree } from '../../base/files/file-tree.ts';
 import { shellQuote } from '../../base/shell/quote.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
@@ -121,7 +121,7 @@ export function removePathSync(target: string): void {
 
 /** Removes a directory only if it is empty. A mount point and a symbolic link stay. */
 export async function removeEmpty(directory: string): Promise<void> {
-  await rmdir(directory).catch(ignoreCodes('ENOENT', 'ENOTEMPTY', 'EEXIST', 'ENOTDIR', 'EBUSY'));
+  await rmdir(directory).catch(ignoreErrno('ENOENT', 'ENOTEMPTY', 'EEXIST', 'ENOTDIR', 'EBUSY'));
 }
 
 /** Whether a subdirectory is a symbolic link into the state directory of another cluster. */

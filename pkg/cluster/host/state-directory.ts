@@ -1,12 +1,12 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
-import { ignoreCodes } from '../../base/errors.ts';
+import { ignoreErrno } from '../../base/errors.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { ownedDirectories, type DirectoryName, type OwnedDirectory, isDeclared } from '../state/layout.ts';
 
 /** Lists a directory, or returns nothing if there is none. */
 export async function namesIn(directory: string): Promise<readonly string[]> {
-  return (await readdir(directory).catch(ignoreCodes('ENOENT', 'ENOTDIR'))) ?? [];
+  return (await readdir(directory).catch(ignoreErrno('ENOENT', 'ENOTDIR'))) ?? [];
 }
 
 /**

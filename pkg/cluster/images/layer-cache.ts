@@ -2,7 +2,7 @@ import { constants, existsSync } from 'node:fs';
 import { link, mkdir, open, readdir, readFile, rm, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { errorMessage, ignoreCodes } from '../../base/errors.ts';
+import { errorMessage, ignoreErrno } from '../../base/errors.ts';
 import type { Logger } from '../../base/log.ts';
 import { writeBlob } from './blob-writer.ts';
 import { blobFile, childrenOf, hasDigest, manifestBytesMax, parseOciManifest } from './oci.ts';
@@ -132,7 +132,7 @@ export class LayerCache {
       if (copy.digest !== digest) throw new Error("the node's copy has a different digest");
     }
     await mkdir(path.dirname(this.#file(blob)), { recursive: true });
-    await link(content, this.#file(blob)).catch(ignoreCodes('EEXIST'));
+    await link(content, this.#file(blob)).catch(ignoreErrno('EEXIST'));
     if (blob.kind === 'manifests') await this.#adoptChildren(blob, store);
   }
 

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, rm, rmdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { errorCode, errorMessage, ignoreCodes } from '../../../base/errors.ts';
+import { errorCode, errorMessage, ignoreErrno } from '../../../base/errors.ts';
 import { atimeOptions } from '../atime-options.ts';
 import { runCommand } from '../run-command.ts';
 import { hasIdMapTools, isInUserNamespace, isRoot, subordinateRanges } from '../user-namespace.ts';
@@ -143,7 +143,7 @@ async function addRules(probe: ProbeProcess, step: RunStep): Promise<readonly Mi
     }),
   );
   // This code means that the extension exists, but only in later revisions.
-  const load = (name: string): Promise<void> => find(probe, name).catch(ignoreCodes('EPROTONOSUPPORT'));
+  const load = (name: string): Promise<void> => find(probe, name).catch(ignoreErrno('EPROTONOSUPPORT'));
   for (const [name, module] of Object.entries(extensions)) await step('packet rules', [module], () => load(name));
   for (const [name, feature] of Object.entries(optionalExtensions)) await load(name).catch(() => missing.push(feature));
   return missing;

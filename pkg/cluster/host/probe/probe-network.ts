@@ -1,5 +1,5 @@
 import { getSystemErrorName } from 'node:util';
-import { ignoreCodes } from '../../../base/errors.ts';
+import { ignoreErrno } from '../../../base/errors.ts';
 import { ProbeError, type ProbeProcess } from './probe-process.ts';
 
 // The numbers in this file are those of the kernel's headers linux/netlink.h, if_link.h, netfilter/nf_tables.h,
@@ -61,7 +61,7 @@ async function send(probe: ProbeProcess, action: string, protocol: number, reque
   const socket = await probe.call(action, 'socket', netlink, rawSocket | nonBlocking, protocol);
   await probe.call(action, 'write', socket, request, request.length);
   const reply = Buffer.alloc(20);
-  await probe.call(action, 'read', socket, reply, reply.length).catch(ignoreCodes('EAGAIN'));
+  await probe.call(action, 'read', socket, reply, reply.length).catch(ignoreErrno('EAGAIN'));
   if (reply.readUInt16LE(4) === errorMessageType)
     throw new ProbeError(action, getSystemErrorName(reply.readInt32LE(16)));
 }
