@@ -115,6 +115,19 @@ nodes:
     expect(output).toBe('hello\nshop-worker\n1000 b /opt');
   });
 
+  test.each([
+    ['65534', '65534 65534 /'],
+    ['nobody:7', '65534 7 /'],
+    ['4000', '4000 0 /'],
+  ])('docker exec -u %s has the group and the home that Docker gives', async (user, expected) => {
+    expect(await run(`docker exec -u ${user} shop-worker sh -c 'echo $(id -u) $(id -g) $HOME'`)).toBe(expected);
+  });
+
+  test("docker inspect has the ID of a node's first process", async () => {
+    const ofHost = await run(`readlink /proc/$(docker inspect --format '{{ .State.Pid }}' shop-worker)/ns/net`);
+    expect(ofHost).toBe(await run('docker exec shop-worker readlink /proc/1/ns/net'));
+  });
+
   test('exports its logs, and keeps its node names through a restart, a new worker and a restore', async () => {
     expect(await run('kind export logs --name shop logs; ls logs | grep shop')).toBe(
       'logs\nshop-control-plane\nshop-worker',

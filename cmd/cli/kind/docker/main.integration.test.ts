@@ -31,6 +31,7 @@ test.each([
     `docker inspect -f='{{json .Name}} {{.NetworkSettings.Networks.kind.IPAddress}}' dev-worker`,
     '"/dev-worker" 192.168.9.101\n',
   ],
+  [`docker inspect --format '{{ .State.Pid }}' dev-worker`, '0\n'],
   [`docker network inspect kind -f '{{(index .IPAM.Config 0).Subnet}}'`, '192.168.9.0/24\n'],
   [
     `docker exec -i my-worker ls -l; docker run --rm 'a  b'`,

@@ -20,17 +20,21 @@ function variablesOf(line: CommandLine): readonly string[] {
   });
 }
 
+/** As for Docker, a user gets the group and the home in /etc/passwd. An ID without an entry gets the group 0 and "/". */
+const asUserScript = `IFS=: read -r _ _ _ group _ home _ < <(getent passwd "\${1%%:*}")
+user=$1; shift; [[ $user == *[!0-9]* ]] || user+=:\${group:-0}
+HOME=\${home:-/} exec chroot --userspec="$user" / "$@"`;
+
 export function execInNodeContainer(bundle: string, container: NodeContainer, line: CommandLine): Promise<number> {
   if (line.passed.length === 0) throw new OptionError('"docker exec" requires at least 2 arguments');
-  // As for Docker, a user ID without a group gets the group 0.
-  const user = (line.text('user') ?? 'root').replace(/^\d+$/, '$&:0');
+  const user = line.text('user') || 'root';
   const isDetached = line.boolean('detach') === true;
   const hasInput = line.boolean('interactive') === true && !isDetached;
   const command = [
     ...(isDetached ? ['setsid', '--fork', 'sh', '-c', 'exec "$@" > /dev/null 2>&1', 'sh'] : []),
     // A socket cannot be opened as /dev/stdin, and Node.js gives its children sockets.
     ...(hasInput && fstatSync(0).isSocket() ? ['bash', '-c', 'exec "$@" < <(cat 2> /dev/null)', 'bash'] : []),
-    ...(/^(root|0)(:(root|0))?$/.test(user) ? [] : ['chroot', `--userspec=${user}`, '/']),
+    ...(/^(root|0)(:(root|0))?$/.test(user) ? [] : ['bash', '-c', asUserScript, 'bash', user]),
     ...['env', `--chdir=${line.text('workdir') ?? '/'}`, '--', ...variablesOf(line), ...line.passed],
   ];
   const stdio = [hasInput ? 'inherit' : 'ignore', 'inherit', 'inherit'] as const;

@@ -11,6 +11,7 @@ import {
   ipv6NetworkOf,
   type NodeSpec,
 } from '../../../../pkg/cluster/contracts/topology.ts';
+import { hostPidOfNode, nodePids, sandboxPathsOf } from '../../../../pkg/cluster/host/sandbox-process.ts';
 import type { LocalCluster } from '../../../../pkg/cluster/lifecycle/local-cluster.ts';
 import { plannedNodes } from '../../../../pkg/cluster/settings/resolve.ts';
 import type { Session } from '../../session.ts';
@@ -80,6 +81,12 @@ function addressesOf({ cluster, node }: NodeContainer): { readonly ip: string; r
   return { ip, ipv6: cluster.spec.ipFamily === 'dual' ? ipv6AddressOf(ip) : '' };
 }
 
+/** Scripts enter a node's namespaces by this ID. It is 0 if the node is stopped, or is not a process of this host. */
+function pidOf({ cluster, node }: NodeContainer): number {
+  const pids = nodePids(sandboxPathsOf(cluster.stateDirectory).root, node.name);
+  return (pids && hostPidOfNode(pids)) ?? 0;
+}
+
 /** Returns the result of `docker inspect`. */
 export async function inspectContainer(container: NodeContainer): Promise<JsonObject> {
   const { id, name, image, labels } = container;
@@ -92,7 +99,7 @@ export async function inspectContainer(container: NodeContainer): Promise<JsonOb
   return {
     Id: id,
     Name: `/${name}`,
-    State: { Status: isRunning ? 'running' : 'exited', Running: isRunning },
+    State: { Status: isRunning ? 'running' : 'exited', Running: isRunning, Pid: pidOf(container) },
     Config: { Hostname: name, Image: image, Labels: labels },
     HostConfig: { NetworkMode: kindNetwork, PortBindings: ports },
     NetworkSettings: { IPAddress: '', Ports: ports, Networks: { [kindNetwork]: endpoint } },
