@@ -11,7 +11,7 @@ export interface FakeEngine {
   close(): Promise<void>;
 }
 
-/** Serves the calls of the Docker API that list and remove stopped containers. It has no networks or volumes. */
+/** Serves the calls of the Docker API that list and remove stopped containers. It has nothing else. */
 export async function startFakeEngine(socket: string): Promise<FakeEngine> {
   const containers = new Map<string, string>();
   const server = createServer(({ method, url = '' }, response) => {
@@ -20,7 +20,7 @@ export async function startFakeEngine(socket: string): Promise<FakeEngine> {
     const reply = (status: number, body: unknown): void =>
       void response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
     if (pathname === '/_ping') return reply(200, 'OK');
-    if (pathname === '/networks') return reply(200, []);
+    if (pathname === '/networks' || pathname === '/images/json') return reply(200, []);
     if (pathname === '/containers/json') {
       const { label } = JSON.parse(searchParams.get('filters') ?? '') as { readonly label: readonly string[] };
       const rows = [...containers].filter(([, value]) => label.includes(`io.coxswain.cluster=${value}`));
