@@ -47,6 +47,14 @@ const knownDifferences: readonly KnownDifference[] = [
     difference: /^rejects 422 .*\n.*with format int32/,
   },
   {
+    reason: 'The formats k8s-short-name and k8s-long-name are checked, as in 1.36. Upstream 1.34 ignores them.',
+    difference: /^rejects 422 .*\n.*must be of type k8s-(short|long)-name/,
+  },
+  {
+    reason: "An integer column shows a number beyond 64 bits unchanged. In Go, the result depends on the CPU's type.",
+    difference: /^returns Table with other rows\.cells\n.*\d, but upstream has -?922337203685477580[78]$/,
+  },
+  {
     reason:
       "A DaemonSet's deprecated template generation is replaced if it is not a number. Upstream cannot decode it.",
     difference: /^accepts 4\d\d .*strconv\.ParseInt/s,

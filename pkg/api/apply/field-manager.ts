@@ -8,7 +8,7 @@
  * For a new object, `before` is the canonical form of an empty one, so that no manager owns the fields that every
  * object of the kind has.
  */
-import { type JsonObject, type JsonValue } from '../../base/json.ts';
+import { type JsonObject, type JsonValue, jsonObjects } from '../../base/json.ts';
 import { metadataOf, splitApiVersion } from '../meta/accessors.ts';
 import { appliedProblem, hasShape } from './check-applied.ts';
 import { conflictError, pathsOfConflicts, withoutAllowed } from './conflicts.ts';
@@ -111,7 +111,9 @@ export function* trackUpdate(
   }
 }
 
-function hasMistypedPart({ filter, shape }: WriteScope, before: JsonObject, after: JsonObject): boolean {
+function hasMistypedPart({ kind, filter, shape }: WriteScope, before: JsonObject, after: JsonObject): boolean {
+  // An apply can store a secret without its key, which the comparison skips while it is unchanged.
+  if (kind === 'ServiceAccount' && jsonObjects(after['secrets']).some(({ name }) => name === undefined)) return true;
   const part = filter?.unvalidated;
   return part !== undefined && !sameJson(before[part], after[part]) && !hasShape(shape, { [part]: after[part] });
 }

@@ -38,7 +38,7 @@ function collectMembers(draft: FieldSetDraft, path: readonly string[], map: MapS
   }
 }
 
-/** An element that occurs twice is owned as a whole. */
+/** An element that occurs twice is owned as a whole. An item that pruning has emptied still keeps its list. */
 function collectItems(
   draft: FieldSetDraft,
   path: readonly string[],
@@ -48,12 +48,11 @@ function collectItems(
   const counts = new Map<string, number>();
   const elements = items.map((item) => {
     const made = itemElement(list, item);
-    if ('fault' in made) return undefined;
-    counts.set(made.element, (counts.get(made.element) ?? 0) + 1);
-    return made.element;
+    const element = 'fault' in made ? '' : made.element;
+    counts.set(element, (counts.get(element) ?? 0) + 1);
+    return element;
   });
   for (const [index, element] of elements.entries()) {
-    if (element === undefined) continue;
     const below = [...path, element];
     if (counts.get(element) === 1) collect(draft, below, list.item(), items[index] as JsonValue);
     insert(draft, below);

@@ -211,8 +211,9 @@ async function changeAttempt(
   const hooks = server.hooks(storageOf(target).group, served.resource);
   function* prepare(): Sliced<JsonObject> {
     const carried = carryMeta(defaultAgain(target, mutated, owned, old), old);
+    // A webhook's patch drops the empty fields.
     const counted =
-      served.behavior.countsEmptyFields === true
+      served.behavior.countsEmptyFields === true && mutated === owned
         ? withEmptyFields(
             carried,
             exchange.emptyFields?.filter(({ path }) => path[0] !== 'metadata'),

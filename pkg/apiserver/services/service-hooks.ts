@@ -146,7 +146,9 @@ export class ServiceHooks implements KindHooks {
   ): Promise<JsonObject> {
     const { spec } = asService(object);
     const before = old === undefined ? [] : nodePortsOf(allocatable(asService(old).spec));
-    const wanted = nodePortsOf(allocatable(spec)).filter((port) => !before.includes(port));
+    // Validation rejects a change of the health check port.
+    const fixed = old !== undefined && needsHealthPort(asService(old).spec) && { healthCheckNodePort: 0 };
+    const wanted = nodePortsOf({ ...allocatable(spec), ...fixed }).filter((port) => !before.includes(port));
     const { ports, clash } =
       needsNodePorts(spec) && old === undefined
         ? shareNodePorts(spec.ports ?? [])

@@ -23,12 +23,14 @@ export async function apply(target: Target, options: WriteOptions, rules?: Chang
     checkName(inPlace, name);
     return inPlace;
   };
+  // Unlike other subresources, the status of a policy lets an apply create the object.
+  const isPolicy = served.custom === undefined && served.kind === 'ValidatingAdmissionPolicy';
   const { written, created } = await changeObject(target, {
     options,
     hasManagedFields: true,
     compute: async ({ object }) => placed(await inSlices(exchange, applyConfig(target, config, object, options))),
     ...(rules && { rules }),
-    ...(rules === undefined || served.behavior.allowCreateOnUpdate === true
+    ...(rules === undefined || isPolicy || served.behavior.allowCreateOnUpdate === true
       ? {
           createAbsent: async () => {
             const object = await inSlices(exchange, applyConfig(target, config, undefined, options));

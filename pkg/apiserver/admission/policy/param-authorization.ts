@@ -45,9 +45,8 @@ export class ParamAuthorization implements AdmissionPlugin {
   ): boolean {
     return (
       attributes.group === group &&
-      attributes.subresource === '' &&
       resources.includes(attributes.resource) &&
-      (operation === 'CREATE' || operation === 'UPDATE')
+      (operation === 'CREATE' || (operation === 'UPDATE' && attributes.subresource === ''))
     );
   }
 

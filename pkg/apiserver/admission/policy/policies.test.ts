@@ -545,6 +545,20 @@ test('writing a policy with parameters needs permission to read them', async () 
   expect((await policy('ConfigMap')).body['message']).toBe(
     `ValidatingAdmissionPolicy.admissionregistration.k8s.io "read" is invalid: spec.paramKind: Forbidden: user ${zed} must have "get" permission on all objects of the referenced paramKind (kind=ConfigMap, apiVersion=v1)`,
   );
+  const status = await server.send('PATCH', `${registration}/validatingadmissionpolicies/read/status?fieldManager=a`, {
+    body: {
+      apiVersion: 'admissionregistration.k8s.io/v1',
+      kind: 'ValidatingAdmissionPolicy',
+      metadata: { name: 'read' },
+      spec: {
+        matchConstraints: here(),
+        paramKind: { apiVersion: 'v1', kind: 'ConfigMap' },
+        validations: [{ expression: 'true' }],
+      },
+    },
+    headers: { 'impersonate-user': 'zed', 'content-type': 'application/apply-patch+yaml' },
+  });
+  expect(status.body['message']).toContain('spec.paramKind: Forbidden');
   const binding = await write('validatingadmissionpolicybindings', {
     policyName: 'absent',
     validationActions: ['Deny'],

@@ -63,7 +63,7 @@ export class MutatingWebhooks implements AdmissionPlugin {
         (allowed) => [hook.name, 'admit', attributes.operation, String(!allowed)],
         () => this.#query(hook, before, match, place),
       );
-      if (subject !== before) memory.changed();
+      if (differ(subject, before)) memory.changed();
       if (hook.reinvoked) memory.markInvoked(hook.id);
     }
     memory.setOutput(subject.attributes.object);
@@ -91,7 +91,7 @@ export class MutatingWebhooks implements AdmissionPlugin {
           'mutating webhook failed; request allowed by its failurePolicy',
         );
       }
-      if (changed !== subject && !('failure' in response))
+      if (differ(changed, subject) && !('failure' in response))
         attributes.annotate?.(
           `patch.webhook.admission.k8s.io/${at}`,
           jsonText({ ...about, patch: readJson(response.patch ?? '[]'), patchType: response.patchType }),
@@ -100,14 +100,16 @@ export class MutatingWebhooks implements AdmissionPlugin {
     } finally {
       attributes.annotate?.(
         `mutation.webhook.admission.k8s.io/${at}`,
-        JSON.stringify({ ...about, mutated: changed !== subject }),
+        JSON.stringify({ ...about, mutated: differ(changed, subject) }),
       );
     }
     return changed;
   }
 }
 
-/** Returns the same subject when the patch changes nothing. Throws 500 for an invalid patch. */
+const differ = (a: ReviewedRequest, b: ReviewedRequest): boolean => !sameJson(a.attributes.object, b.attributes.object);
+
+/** Returns the same subject when the patch is empty. Throws 500 for an invalid patch. */
 async function patched(
   hook: ConfiguredWebhook,
   subject: ReviewedRequest,
@@ -132,7 +134,7 @@ async function patched(
     throw internalError(callFailure(hook.name, `unsupported patch type ${JSON.stringify(patchType)}`));
   try {
     const made = withinWork(() => applyJsonPatch(object, operations));
-    return sameJson(made, object) ? subject : await subject.changed(match, made);
+    return await subject.changed(match, made);
   } catch (err) {
     throw err instanceof PatchError ? internalError(err.message) : err;
   }
