@@ -32,3 +32,11 @@ test.each([
 ])('when one component of a process %s, the others are stopped before the process exits', (_, work, status) => {
   expect(runBoth(work)).toMatchObject({ status, stdout: 'stopped in order' });
 });
+
+test('a component that does not stop cannot keep a failed process running', () => {
+  const work = `const { setTimeout: wait } = globalThis;
+    globalThis.setTimeout = (action, ms) => wait(action, Math.min(ms, 200));
+    void runMain(silentLogger, () => new Promise(() => wait(() => process.exit(9), 60_000)));
+    throw new Error("x");`;
+  expect(runBoth(work).status).toBe(1);
+});

@@ -6,6 +6,9 @@ import { OptionError } from './option-error.ts';
 /** Long enough for a whole cluster to start. */
 const startupCollectionMs = 25_000;
 
+/** After a component has failed, the others in its process get this long to stop. */
+const stopAfterFailureMs = 20_000;
+
 /** The components running in this process. Most processes have one. */
 const running = new Set<AbortController>();
 
@@ -50,6 +53,7 @@ export async function runMain(logger: Logger, main: (signal: AbortSignal) => Pro
     } else if (!controller.signal.aborted) {
       logger.error({ err }, 'failed');
       process.exitCode = 1;
+      if (running.size > 1) setTimeout(() => process.exit(), stopAfterFailureMs).unref();
     }
   }
   running.delete(controller);
