@@ -61,7 +61,7 @@ export class QuickBootstrap extends Bootstrap<NamespacesOptions> {
     const { driver, progress, signal } = this.options;
     const control = must(driver.nodes()[0], 'a quick cluster has a node');
     const outside = (text: string): string => withServer(text, `https://${control.ip}:${apiPort}`);
-    await progress.phase('control plane', async (detail) => {
+    const attempt = async (detail: (text: string) => void): Promise<void> => {
       detail('starting');
       const startedMs = Date.now();
       await waitForControl(startedMs, control, signal);
@@ -78,7 +78,15 @@ export class QuickBootstrap extends Bootstrap<NamespacesOptions> {
         throw (await exitErrorSince(startedMs, control)) ?? cause;
       });
       this.#notReady = report.split('\n').filter((line) => line !== '');
-    });
+    };
+    await progress.phase('control plane', (detail) =>
+      attempt(detail).catch(async (err: unknown) => {
+        // A process that ran before may exit for a cause that is gone, such as a full disk. Its supervisor restarts it.
+        const hasExited = err instanceof ClusterError && err.code === 'boot-failed';
+        if (!hasExited || (await this.bootTimes()).has(control.name)) throw err;
+        await attempt(detail);
+      }),
+    );
     await writeKubeconfig(control, this.options);
   }
 
