@@ -24,8 +24,8 @@ export const freeSpaceHint = (directory: string): string => `free up disk space;
 export async function reportFullDisk<T>(directory: string, work: Promise<T>): Promise<T> {
   return work.catch(async (cause: unknown) => {
     if (cause instanceof ClusterError && cause.code === 'disk-full') throw cause;
-    // On a full disk, a node cannot even log why it has failed, and a recursive mkdir of Node.js reports ENOENT.
-    const isVague = isNodeFailure(cause) || /ENOENT: .*, mkdir /.test(errorMessage(cause));
+    // On a full disk, processes exit without a log, and a recursive mkdir of Node.js reports ENOENT.
+    const isVague = isNodeFailure(cause) || /^E[A-Z]+: |ENOENT: .*, mkdir /.test(errorMessage(cause));
     const isLikely = isVague && (await freeBytes(directory).catch(() => Infinity)) < usableBytesMin;
     if (!isFullDisk(cause) && !isLikely) throw cause;
     const message = `the disk that contains ${directory} is full${isFullDisk(cause) ? '' : `: ${errorMessage(cause)}`}`;
