@@ -181,7 +181,10 @@ function* propertyWalks(
   rules: RuleScope | undefined,
 ): Sliced<readonly Found[]> {
   const inner = { ...scope, isRoot: false };
-  const below = scopeBelow(schema, rules, 'property');
+  const ofKnownType = ['atomic', 'granular', undefined].includes(schema['x-kubernetes-map-type'] as string | undefined);
+  const uncorrelatable = rules?.uncorrelatable ?? (ofKnownType ? undefined : path);
+  const ofProperty = scopeBelow(schema, rules, 'property');
+  const below = ofProperty && { ...ofProperty, uncorrelatable };
   const found: Found[] = [];
   for (const [name, property] of membersOf(schema['properties'])) {
     if (shouldYield()) yield;
