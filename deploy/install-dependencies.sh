@@ -39,7 +39,7 @@ tests=(
   default-jre-headless=java ecj=ecj libokhttp-java=/usr/share/java/okhttp.jar libgoogle-gson-java=/usr/share/java/gson.jar
   chromium-headless-shell=chromium-headless-shell firefox-esr=firefox-esr
   maven=mvn default-jdk-headless=javac python3-venv=/usr/share/doc/python3-venv
-  redis-server=/usr/bin/redis-server postgresql=/usr/lib/postgresql
+  redis-server=/usr/bin/redis-server postgresql=/usr/lib/postgresql xfsprogs=/usr/sbin/mkfs.xfs
 )
 # absent ENTRY...: prints the packages whose file is missing.
 absent() {
