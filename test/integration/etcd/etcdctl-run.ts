@@ -32,15 +32,19 @@ export function runEtcdctl(tools: RealTools, server: TestServer, args: readonly 
   });
 }
 
+/** Replaces the server's ports in addresses. Other numbers, such as a hash, can contain the same digits. */
+export function withoutPorts(text: string, server: Pick<TestServer, 'clientPort' | 'peerPort'>): string {
+  const names: Record<string, string> = { [server.clientPort]: 'CLIENT', [server.peerPort]: 'PEER' };
+  return text.replace(/(?<=(?:127\.0\.0\.1|localhost):)\d+/g, (port) => names[port] ?? port);
+}
+
 /** Replaces the parts that necessarily differ: ids, ports, terms, times, the sizes of files. */
 export function normalize(text: string, server: TestServer): string {
   return (
-    text
-      .replaceAll(`:${server.clientPort}`, ':CLIENT')
-      .replaceAll(`:${server.peerPort}`, ':PEER')
+    withoutPorts(text, server)
       .replace(/"(cluster_id|member_id|raft_term|ID|leader)":"?-?\d+"?/g, '"$1":0')
       .replace(/"(ClusterID|MemberID|RaftTerm|ID)" : \d+/g, '$1')
-      .replace(/\b[0-9a-f]{14,16}\b/g, 'ID')
+      .replace(/\b[0-9a-f]{11,16}\b/g, 'ID')
       .replace(/took = [\d.]+[µm]?s/g, 'took')
       .replace(/"took":"[^"]+"|\b[\d.]+[µm]s\b/g, 'took')
       .replace(/0x[0-9a-f]+\??/g, 'ADDRESS')

@@ -1,4 +1,5 @@
 import { Client, credentials } from '@grpc/grpc-js';
+import { withoutPorts } from './etcdctl-run.ts';
 import { httpRequests, absentMetrics, type HttpStep } from './http-scenario.ts';
 import { TestServer } from './test-servers.ts';
 import { tools35 } from './test-tools.ts';
@@ -36,7 +37,7 @@ function comparable(text: string, server: TestServer): string {
         return line;
       }
     });
-  return lines.join('\n').replaceAll(String(server.clientPort), 'CLIENT').replaceAll(String(server.peerPort), 'PEER');
+  return withoutPorts(lines.join('\n'), server);
 }
 
 /** Compares with Debian's etcd 3.5. */
