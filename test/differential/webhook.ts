@@ -11,8 +11,13 @@ const urlPlaceholder = 'https://webhook.invalid';
 const caPlaceholder = 'd2ViaG9vayBDQQ==';
 const validMs = 7 * 24 * 3_600_000;
 
-/** `report` copies the request into annotations, and `convert` changes the version of custom resources. */
-export type Behavior = 'allow' | 'deny' | 'fail' | 'report' | 'convert' | { readonly patch: readonly JsonValue[] };
+/**
+ * `report` copies the request into annotations, and `convert` changes the version of custom resources. `obey` takes its
+ * patch from the user's group `patch:HEX`, so that it can differ for each request.
+ */
+export type Behavior =
+  | ('allow' | 'deny' | 'fail' | 'report' | 'convert' | 'obey')
+  | { readonly patch: readonly JsonValue[] };
 
 /** The URL holds the behavior, so the server has no state, and a recorded case needs only its requests. */
 export function clientConfig(behavior: Behavior): JsonObject {
@@ -69,9 +74,13 @@ function decide(behavior: string, request: JsonObject, patch: string): JsonObjec
     const convertedObjects = jsonObjects(request['objects']).map((object) => ({ ...object, apiVersion }));
     return { result: { status: 'Success' }, convertedObjects };
   }
-  const text = behavior === 'report' ? reportPatch(request) : patch;
+  const text = behavior === 'report' ? reportPatch(request) : behavior === 'obey' ? patchOfUser(request) : patch;
   if (text === '') return { allowed: behavior !== 'deny' };
   return { allowed: true, patchType: 'JSONPatch', patch: Buffer.from(text).toString('base64') };
+}
+
+function patchOfUser({ userInfo }: JsonObject): string {
+  return Buffer.from(/"patch:(\w+)"/.exec(jsonText(userInfo))?.[1] ?? '', 'hex').toString();
 }
 
 function reportPatch({ uid: _, object, oldObject, ...rest }: JsonObject): string {
