@@ -86,8 +86,8 @@ export function specChanged(object: JsonObject, old: JsonObject): boolean {
 
 /** Returns the metadata after a write to a subresource that cannot change it. Validation still sees the other fields. */
 export function keptMetadata(object: JsonObject, old: JsonObject): JsonObject {
-  const { generateName, deletionGracePeriodSeconds } = metadataOf(object);
-  return withMembers(metadataOf(old), { generateName, deletionGracePeriodSeconds });
+  const { generateName, deletionGracePeriodSeconds, uid = metadataOf(old)['uid'] } = metadataOf(object);
+  return withMembers(metadataOf(old), { generateName, deletionGracePeriodSeconds, uid });
 }
 
 export function strategy(options: StrategyOptions): Strategy {

@@ -55,12 +55,6 @@ const knownDifferences: readonly KnownDifference[] = [
     difference: /^returns Table with other rows\.cells\n.*\d, but upstream has -?922337203685477580[78]$/,
   },
   {
-    reason:
-      "A DaemonSet's deprecated template generation is replaced if it is not a number. Upstream cannot decode it.",
-    difference: /^accepts 4\d\d .*strconv\.ParseInt/s,
-    steps: /deprecated\.daemonset\.template\.generation/,
-  },
-  {
     reason: "Upstream drops all managed fields if a custom resource has a field that another manager's version lacks.",
     difference: /^returns Thing with extra metadata\.managedFields\n/,
     steps: /\/v1\/(namespaces\/plain\/)?things.*\/v2\/|\/v2\/(namespaces\/plain\/)?things.*\/v1\//,

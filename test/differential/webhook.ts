@@ -16,8 +16,7 @@ const validMs = 7 * 24 * 3_600_000;
  * patch from the user's group `patch:HEX`, so that it can differ for each request.
  */
 export type Behavior =
-  | ('allow' | 'deny' | 'fail' | 'report' | 'convert' | 'obey')
-  | { readonly patch: readonly JsonValue[] };
+  ('allow' | 'deny' | 'fail' | 'report' | 'convert' | 'obey') | { readonly patch: readonly JsonValue[] };
 
 /** The URL holds the behavior, so the server has no state, and a recorded case needs only its requests. */
 export function clientConfig(behavior: Behavior): JsonObject {
@@ -50,6 +49,8 @@ export class Webhook {
       response.writeHead(behavior === 'fail' ? 500 : 200, { 'content-type': 'application/json' });
       response.end(jsonText({ apiVersion: review['apiVersion'], kind: review['kind'], response: answer }));
     });
+    // A connection that closes just as an API server reuses it would fail the call.
+    server.keepAliveTimeout = 0;
     await once(server.listen(0, '127.0.0.1'), 'listening');
     return new Webhook(server, ca.certPem);
   }

@@ -1,4 +1,4 @@
-import { type JsonObject, type JsonValue, isJsonObject } from '../../base/json.ts';
+import { type JsonObject, type JsonValue, jsonObjects } from '../../base/json.ts';
 import { metadataOf } from '../meta/accessors.ts';
 import { sameTyped, sameTypedExcept } from '../../base/same-json.ts';
 
@@ -17,9 +17,9 @@ export function equalExceptTimes(a: JsonObject, b: JsonObject): boolean {
   );
 }
 
-function withoutTimes(entries: JsonValue | undefined): JsonValue | undefined {
-  if (!Array.isArray(entries)) return entries;
-  return (entries as readonly JsonValue[]).map((entry) =>
-    isJsonObject(entry) ? { ...entry, time: undefined } : entry,
-  );
+/** The order of the entries follows from their times. */
+function withoutTimes(entries: JsonValue | undefined): JsonValue {
+  const writer = ({ operation, apiVersion, subresource, manager }: JsonObject): string =>
+    [operation, apiVersion, subresource, manager].join();
+  return Object.fromEntries(jsonObjects(entries).map((entry) => [writer(entry), { ...entry, time: undefined }]));
 }

@@ -80,7 +80,8 @@ export function decodeManagers(entries: JsonValue | undefined): Managers | undef
       subresource: textOrEmpty(entry['subresource']),
     } as const;
     const time = textOrEmpty(entry['time']);
-    const owned = isJsonObject(fieldsV1) ? fieldsV1 : {};
+    const owned = fieldsV1 ?? {};
+    if (!isJsonObject(owned)) return undefined;
     const fields = parseFields(owned);
     if (fields === undefined) return undefined;
     managers.set(managerId(name), {

@@ -38,8 +38,8 @@ export interface Decoded {
 export interface DecodeOptions {
   /** Truncates what overflows an int32, as upstream does in protobuf, an apply or a strategic merge patch. */
   readonly wrapsIntegers?: boolean | undefined;
-  /** Keeps the nulls that a custom resource's schema forbids, so that validation rejects them. */
-  readonly keepsNulls?: boolean | undefined;
+  /** A custom resource keeps its nulls and unknown fields until it is read, as after an apply or a webhook's patch. */
+  readonly isUnpruned?: boolean | undefined;
 }
 
 const none: ReadonlySet<string> = new Set();

@@ -39,6 +39,10 @@ const checkedWhenEmpty: Readonly<Record<string, RegExp>> = {
   ephemeralcontainers: /^spec\.ephemeralContainers\.\d+\.(ports|resizePolicy|resources\.\w+)$/,
 };
 
+/** The root of a CRD's schema, and its metadata, allow only some keywords. */
+const checkedKeyword =
+  /openAPIV3Schema\.(enum|\w+Of|definitions|patternProperties|[\w-]+-map-keys|properties\.metadata\.(required|x-[\w-]+))$/;
+
 /** Restores the fields that validation tells from absent ones. `write` is `create`, `update` or a subresource. */
 export function withCheckedEmptyFields(
   object: JsonObject,
@@ -47,7 +51,7 @@ export function withCheckedEmptyFields(
 ): JsonObject {
   return withEmptyFields(
     object,
-    fields?.filter(({ path }) => checkedWhenEmpty[write]?.test(path.join('.'))),
+    fields?.filter(({ path }) => [checkedWhenEmpty[write], checkedKeyword].some((one) => one?.test(path.join('.')))),
   );
 }
 

@@ -102,7 +102,7 @@ function apply(draft: Draft, operation: JsonObject): void {
     case 'remove':
       return remove(draft.parentOf(path), key);
     case 'replace':
-      if (path.length === 0 && operation['path'] === '') draft.root = value;
+      if (path.length === 0) draft.root = value;
       else set(draft.parentOf(path), key, value);
       return;
     case 'move': {
@@ -133,7 +133,10 @@ function pointerOf(operation: JsonObject, member: string): readonly string[] {
     .split('/')
     .slice(1)
     .map((part) => part.replaceAll('~1', '/').replaceAll('~0', '~'));
-  if (parts.length === 0 && !(member === 'path' && (operation['op'] === 'test' || operation['op'] === 'replace')))
+  if (
+    parts.length === 0 &&
+    !(member === 'path' && pointer === '' && (operation['op'] === 'test' || operation['op'] === 'replace'))
+  )
     throw failed(`${member} does not point to a member`);
   return parts;
 }
@@ -227,7 +230,7 @@ function remove(container: Container, key: string): void {
 }
 
 function parseIndex(key: string): number {
-  if (!/^-?[0-9]+$/.test(key))
+  if (!/^[+-]?[0-9]+$/.test(key))
     throw failed(
       `value was not a proper array index: '${key}': strconv.Atoi: parsing ${JSON.stringify(key)}: invalid syntax`,
     );

@@ -123,8 +123,22 @@ function applyElementOrders(
     else if (original === undefined) merged = withoutDirectives(change) ?? [];
     else merged = mergeList(original, change, member);
     changes.delete(name);
-    result.set(name, orderItems(merged as readonly JsonValue[], wanted, original ?? [], member.mergeKey));
+    const items = merged as readonly JsonValue[];
+    result.set(name, orderItems(items, wanted, serverOrder(original ?? [], items, member), member.mergeKey));
   }
+}
+
+/** Upstream merges in place, so new items count as the server's last ones, as far as deletions have made room. */
+function serverOrder(
+  original: readonly JsonValue[],
+  merged: readonly JsonValue[],
+  { mergeKey, mergeLists }: MemberSchema,
+): readonly JsonValue[] {
+  if (!mergeLists || mergeKey === '') return original;
+  const before = positions(original, mergeKey);
+  const after = positions(merged, mergeKey);
+  const kept = original.filter((item) => after.has(elementIdentity(item, mergeKey)));
+  return [...kept, ...merged.filter((item) => !before.has(elementIdentity(item, mergeKey)))].slice(0, original.length);
 }
 
 function listOf(value: JsonValue): readonly JsonValue[] {

@@ -62,12 +62,12 @@ export function decodeCustom(schema: StructuralSchema, parsed: ParsedJson, optio
 export function coerced(
   schema: StructuralSchema,
   object: JsonObject,
-  { keepsNulls = false }: DecodeOptions = {},
+  { isUnpruned = false }: DecodeOptions = {},
 ): { readonly object: JsonObject; readonly unknown: readonly string[] } {
   const pruned = pruneObject(object, schema);
   const inMetadata: string[] = [];
   const root = { ...schema, embeddedResource: true };
-  const kept = keepsNulls ? pruned.value : dropForbiddenNulls(pruned.value, schema);
+  const kept = isUnpruned ? object : dropForbiddenNulls(pruned.value, schema);
   const value = withMetadata(kept, root, '', inMetadata) as JsonObject;
   const own = (path: string): boolean => path.startsWith('metadata.');
   return {

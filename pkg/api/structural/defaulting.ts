@@ -6,7 +6,7 @@ import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.t
 import { pruneValue } from './prune.ts';
 import { elementSchema, type StructuralSchema } from './schema.ts';
 import { spend } from '../../base/work.ts';
-import { objectFromEntries } from '../apply/values.ts';
+import { memberOf, objectFromEntries } from '../apply/values.ts';
 
 function isForbiddenNull(value: JsonValue | undefined, schema: StructuralSchema | undefined): boolean {
   return value === null && schema !== undefined && !schema.nullable;
@@ -27,29 +27,22 @@ export function dropForbiddenNulls(value: JsonValue, schema: StructuralSchema | 
 /** Sets the default of fields that are absent or a forbidden null, then the defaults inside those defaults. */
 export function setSchemaDefaults(value: JsonValue, schema: StructuralSchema | undefined): JsonValue {
   if (schema === undefined) return value;
-  if (Array.isArray(value)) {
-    return eachItem(value as readonly JsonValue[], (item) =>
-      setSchemaDefaults(isForbiddenNull(item, schema.items) ? (schema.items?.default ?? null) : item, schema.items),
-    );
-  }
+  // A default below additionalProperties may have fields that its own schema does not declare.
+  if (isForbiddenNull(value, schema)) value = pruneValue(schema.default ?? null, schema);
+  if (Array.isArray(value))
+    return eachItem(value as readonly JsonValue[], (item) => setSchemaDefaults(item, schema.items));
   if (!isJsonObject(value)) return value;
-  const filled = withAbsent(value, schema);
-  return eachMember(filled, (key, member) => {
-    const own = schema.properties.get(key);
-    if (own !== undefined) return setSchemaDefaults(member, own);
-    const element = elementSchema(schema);
-    return setSchemaDefaults(isForbiddenNull(member, element) ? (element?.default ?? null) : member, element);
-  });
+  return eachMember(withAbsent(value, schema), (key, member) =>
+    setSchemaDefaults(member, schema.properties.get(key) ?? elementSchema(schema)),
+  );
 }
 
 function withAbsent(map: JsonObject, schema: StructuralSchema): JsonObject {
   const missing: [string, JsonValue][] = [];
   spend(schema.properties.size / 4);
   for (const [name, own] of schema.properties) {
-    if (own.default === undefined) continue;
-    const member = Object.hasOwn(map, name) ? map[name] : undefined;
-    // A default below additionalProperties may have fields that its own schema does not declare.
-    if (member === undefined || isForbiddenNull(member, own)) missing.push([name, pruneValue(own.default, own)]);
+    if (own.default !== undefined && memberOf(map, name) === undefined)
+      missing.push([name, pruneValue(own.default, own)]);
   }
   spend(6 * missing.length);
   return missing.length === 0 ? map : Object.fromEntries([...Object.entries(map), ...missing]);

@@ -106,6 +106,8 @@ function propertiesOf(schema: JsonObject): ReadonlyMap<string, JsonObject> {
 
 /** Upstream converts a value to the type of each allowed one, which truncates a fraction. */
 function inTypeOf(allowed: JsonValue, value: JsonValue): JsonValue {
+  if (typeof allowed === 'string' && Number.isInteger(value) && allowed.codePointAt(0) === value)
+    return String.fromCodePoint(value as number);
   return Number.isInteger(allowed) && typeof value === 'number' ? Math.trunc(value) : value;
 }
 

@@ -126,11 +126,13 @@ export class Evaluation {
     const namespaced =
       withNamespace === true && attributes.namespace !== '' && !(own.group === '' && own.resource === 'namespaces');
     const namespace = namespaced ? await subject.namespace(attributes.namespace) : undefined;
+    const requested = { group: own.group, version: own.version, resource: own.resource };
     const host = (question: AuthorizationCheck): AuthorizationDecision | undefined => answers.get(question);
     const bindings: Record<string, CelValue> = {
       object: toCel(object ?? null),
       oldObject: toCel(oldObject ?? null),
-      request: toCel(subject.request(match), requestType),
+      // Match conditions see the requested resource, but the equivalent kind.
+      request: toCel({ ...subject.request(match), ...(!withNamespace && { resource: requested }) }, requestType),
       namespaceObject: namespace === undefined ? null : toCel(namespace, namespaceType),
       params: toCel(params ?? null),
       authorizer: authorizerValue(host),

@@ -134,7 +134,7 @@ function objectsMatch(
   if (wanted === undefined) return true;
   // CONNECT options have no metadata. A Scale has metadata, but not the labels of its workload.
   if (operation === 'CONNECT') return false;
-  const labels = (one: JsonObject): Labels => (subresource === 'scale' ? {} : labelsOf(one));
+  const labels = (one: JsonObject): Labels => (subresource === 'scale' && one['kind'] !== 'Scale' ? {} : labelsOf(one));
   return [object, oldObject].some((one) => one !== undefined && matchesLabels(wanted, labels(one)));
 }
 

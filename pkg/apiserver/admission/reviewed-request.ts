@@ -1,9 +1,9 @@
 import { DecodeError } from '../../api/decode/errors.ts';
 import { parsedValue } from '../../api/decode/json-text.ts';
-import { at } from '../../api/behavior.ts';
-import { valueAt, withValueAt } from '../../api/structural/scale.ts';
+import { withEmptyFields } from '../../api/decode/empty-fields.ts';
 import { getOrCompute } from '../../base/collections/get-or-compute.ts';
-import { isJsonObject, type JsonObject } from '../../base/json.ts';
+import { sameMeaning } from '../../api/same-meaning.ts';
+import type { JsonObject, JsonValue } from '../../base/json.ts';
 import type { GroupVersionKind } from '../../generated/types/meta-v1.ts';
 import type { AdmissionAttributes } from '../contracts/admission-plugin.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
@@ -50,12 +50,15 @@ const equivalentsOf = new WeakMap<
 export class ReviewedRequest {
   readonly attributes: AdmissionAttributes;
   readonly own: ReviewedResource;
+  /** The patch that made this request has changed the object, even if defaults have then undone that. */
+  readonly isChanged: boolean;
   readonly #deps: ReviewedRequestDeps;
   #namespace: Promise<JsonObject> | undefined;
   readonly #views = new Map<ReviewedResource, Promise<View>>();
-  constructor(attributes: AdmissionAttributes, deps: ReviewedRequestDeps) {
+  constructor(attributes: AdmissionAttributes, deps: ReviewedRequestDeps, isChanged = false) {
     const { group, version, resource } = attributes;
     this.attributes = attributes;
+    this.isChanged = isChanged;
     this.#deps = deps;
     this.own = { group, version, resource, served: deps.table.find(group, version, resource) };
   }
@@ -142,10 +145,13 @@ export class ReviewedRequest {
       return object;
     if (this.attributes.subresource === 'scale') return scaleOf(object, served.custom?.scale);
     if (served.custom !== undefined) return convert(object, served, match.served);
-    // Until it is prepared, the new object lacks the nulls that upstream writes for some absent fields.
-    const isDecoded = this.attributes.rounds !== undefined && object === this.attributes.object;
+    const { rounds, decoding, subresource } = this.attributes;
     const shown = toServed(served, object);
-    return convert(isDecoded ? served.schema.canonical(shown) : shown, served, match.served);
+    if (object !== this.attributes.object) return convert(shown, served, match.served);
+    // Until it is prepared, the new object lacks the nulls that upstream writes for some absent fields.
+    const whole = rounds === undefined ? shown : served.schema.canonical(shown);
+    const empty = decoding?.emptyFields?.filter(({ isShown }) => isShown && subresource === '');
+    return convert(withEmptyFields(whole, empty), served, match.served);
   }
 
   /**
@@ -153,7 +159,9 @@ export class ReviewedRequest {
    * object of its kind.
    */
   async changed(match: ReviewedResource, patched: JsonObject): Promise<ReviewedRequest> {
-    return new ReviewedRequest({ ...this.attributes, object: await this.#accept(match, patched) }, this.#deps);
+    const object = await this.#accept(match, patched);
+    const isChanged = !sameMeaning(object, this.attributes.object) || lacks(patched, (await this.view(match)).object);
+    return new ReviewedRequest({ ...this.attributes, object }, this.#deps, isChanged);
   }
 
   async #accept(match: ReviewedResource, patched: JsonObject): Promise<JsonObject> {
@@ -161,12 +169,10 @@ export class ReviewedRequest {
     const original = this.attributes.object;
     if (served === undefined || match.served === undefined || original === undefined) return patched;
     if (original['kind'] !== served.kind) return this.#decoded(this.kindOf(match), patched);
-    if (this.attributes.subresource === 'scale')
-      return withReplicas(original, this.#decoded(this.kindOf(match), patched), served);
     const reviewed = match.served;
-    const { schema } = reviewed;
-    const decoded = decode(() => withKind(schema.decode(parsedValue(patched), { keepsNulls: true }).object, reviewed));
-    const back = await convert(decoded, match.served, served);
+    const { object, emptyFields } = decode(() => reviewed.schema.decode(parsedValue(patched), { isUnpruned: true }));
+    if (this.attributes.decoding !== undefined) this.attributes.decoding.emptyFields = emptyFields;
+    const back = await convert(withKind(object, reviewed), reviewed, served);
     return setDefaults(served, served.custom === undefined ? toStored(served, back) : back);
   }
 
@@ -184,7 +190,13 @@ export class ReviewedRequest {
   }
 }
 
-function decode(run: () => JsonObject): JsonObject {
+/** Reports whether a value of `before` is now absent or zero. */
+function lacks(after: JsonValue | undefined, before: JsonValue | undefined): boolean {
+  if (typeof before !== 'object' || before === null) return Boolean(before) && !after;
+  return Object.entries(before).some(([key, value]) => lacks((after as JsonObject | undefined)?.[key], value));
+}
+
+function decode<T>(run: () => T): T {
   try {
     return run();
   } catch (err) {
@@ -207,18 +219,6 @@ async function convert(object: JsonObject, from: ServedResource, to: ServedResou
     return (await reader.fromStored([await writer.toStored(object)]))[0] ?? object;
   const shown = toServed(to, toStored(from, object));
   return to.convertible || from.convertible ? to.schema.canonical(shown) : shown;
-}
-
-function withReplicas(object: JsonObject, scale: JsonObject, served: ServedResource): JsonObject {
-  const replicas = at(scale, 'spec', 'replicas') ?? 0;
-  const paths = served.custom?.scale;
-  if (paths !== undefined)
-    return valueAt(object, paths.specReplicasPath) === replicas
-      ? object
-      : withValueAt(object, paths.specReplicasPath, replicas);
-  return at(object, 'spec', 'replicas') === replicas
-    ? object
-    : { ...object, spec: { ...(isJsonObject(object['spec']) ? object['spec'] : {}), replicas } };
 }
 
 function kindObject({ group, version, kind }: GroupVersionKind): JsonObject {

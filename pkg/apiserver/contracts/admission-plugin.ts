@@ -1,3 +1,4 @@
+import type { EmptyField } from '../../api/decode/empty-fields.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { Cancellation } from '../../base/signals.ts';
 import type { User } from './user.ts';
@@ -20,6 +21,8 @@ export interface AdmissionAttributes {
   readonly oldObject?: JsonObject;
   readonly options?: JsonObject;
   readonly dryRun: boolean;
+  /** What decoding has dropped from `object`. A plugin that decodes the object again replaces it. */
+  readonly decoding?: { emptyFields?: readonly EmptyField[] | undefined };
   /** Adds a Warning header to the response. */
   warn(text: string): void;
   /**

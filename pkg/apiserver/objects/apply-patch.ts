@@ -10,7 +10,7 @@ import { applyStrategicMergePatch } from '../../api/patch/strategic-merge.ts';
 import { sortKeysDeep } from '../../api/structural/custom-object.ts';
 import { quoteAsGo } from '../../api/text.ts';
 import { must } from '../../base/assert.ts';
-import type { JsonObject, JsonValue } from '../../base/json.ts';
+import { textOrEmpty, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import {
   ApiError,
@@ -142,13 +142,10 @@ export class Patch {
  */
 function resultKind(patched: JsonObject, document: JsonObject, expected: PatchedKind): ExpectedKind {
   if (expected.schema.typeName === undefined) return customResultKind(patched, expected);
-  const { kind, apiVersion } = patched;
-  if (
-    typeof kind !== 'string' ||
-    typeof apiVersion !== 'string' ||
-    (kind === document['kind'] && apiVersion === document['apiVersion'])
-  )
-    return expected;
+  const kind = textOrEmpty(patched['kind']) || expected.kind;
+  const apiVersion = textOrEmpty(patched['apiVersion']);
+  if (apiVersion === '') throw badRequest('the patched object has no apiVersion');
+  if (kind === document['kind'] && apiVersion === document['apiVersion']) return expected;
   const other = kind === document['kind'] ? expected.inVersion?.(apiVersion) : undefined;
   if (other !== undefined) return other;
   const { group, version } = splitApiVersion(apiVersion);

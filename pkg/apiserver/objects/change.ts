@@ -24,6 +24,7 @@ import { authorizeCreation } from './extra-authorization.ts';
 import type { Reservation } from './kind-hooks.ts';
 import { uint64Problem } from './list-options.ts';
 import { carryMeta, finalizersOf, metaText, setMeta } from '../contracts/object-meta.ts';
+import type { AdmissionAttributes } from '../contracts/admission-plugin.ts';
 import { attributesOf } from '../contracts/request-attributes.ts';
 import {
   alreadyExists,
@@ -52,6 +53,8 @@ export interface ObjectChange {
   readonly options: WriteOptions;
   /** `compute` and `createAbsent` return objects whose defaults and managedFields are already up to date. */
   readonly hasManagedFields?: boolean;
+  /** `compute` has run mutating admission, on the object of a subresource. */
+  readonly isMutated?: boolean;
   /** Prepares and validates the part of the object behind a subresource; absent: the whole object. */
   readonly rules?: ChangeRules;
 }
@@ -179,6 +182,27 @@ async function creationAttempt(
   return { object: reservation.object, created: true, remove: false, reservation };
 }
 
+function updateAttributes(
+  target: Target,
+  object: JsonObject,
+  oldObject: JsonObject,
+  options: WriteOptions,
+): AdmissionAttributes {
+  const about = { name: target.name, dryRun: options.dryRun, options: optionsObject('UpdateOptions', target, options) };
+  return admissionAttributes(target, 'UPDATE', { ...about, object, oldObject });
+}
+
+/** Runs mutating admission for an update. */
+export async function mutateUpdate(
+  target: Target,
+  object: JsonObject,
+  old: JsonObject,
+  options: WriteOptions,
+): Promise<JsonObject> {
+  const mutated = await mutate(target.server, updateAttributes(target, object, old, options), object);
+  return withoutRepeatedOwners(target.exchange, mutated, true);
+}
+
 async function changeAttempt(
   target: Target,
   change: ObjectChange,
@@ -189,31 +213,20 @@ async function changeAttempt(
   const old = current.object;
   const rules = change.rules ?? objectRules(served);
   const wanted = withoutRepeatedOwners(exchange, await change.compute(current), options.kind === 'PatchOptions');
-  const about = {
-    name: target.name,
-    dryRun: options.dryRun,
-    oldObject: old,
-    options: optionsObject('UpdateOptions', target, options),
-  };
   const owned = await inSlices(
     exchange,
     defaultAndTrack(target, wanted, old, options, change.hasManagedFields === true),
   );
   if (isHeavy(exchange)) await pause(exchange);
   exchange.stages?.mark('defaults');
-  const mutated = withoutRepeatedOwners(
-    exchange,
-    await mutate(server, admissionAttributes(target, 'UPDATE', { ...about, object: wanted }), owned),
-    true,
-  );
+  const mutated = change.isMutated === true ? owned : await mutateUpdate(target, owned, old, options);
   exchange.stages?.mark('mutation');
   checkPreconditions(target, mutated, current, options);
   const hooks = server.hooks(storageOf(target).group, served.resource);
   function* prepare(): Sliced<JsonObject> {
     const carried = carryMeta(defaultAgain(target, mutated, owned, old), old);
-    // A webhook's patch drops the empty fields.
     const counted =
-      served.behavior.countsEmptyFields === true && mutated === owned
+      served.behavior.countsEmptyFields === true
         ? withEmptyFields(
             carried,
             exchange.emptyFields?.filter(({ path }) => path[0] !== 'metadata'),
@@ -228,6 +241,7 @@ async function changeAttempt(
     await hooks?.checkStatus?.(prepared, old, attributesOf(exchange.info, exchange.user));
   const allocating = target.subresource === '' ? hooks?.beforeUpdate?.(prepared, old, options) : undefined;
   const reservation = (allocating && (await allocating)) ?? unreserved(prepared);
+  const isUnchanged = equalExceptTimes(reservation.object, old);
   try {
     const checked = withCheckedEmptyFields(reservation.object, exchange.emptyFields, target.subresource || 'update');
     await runValidation(exchange, served, checked, () => rules.validate(served, checked, old));
@@ -236,7 +250,7 @@ async function changeAttempt(
     for (const text of texts) warn(exchange, text);
     if (isHeavy(exchange)) await pause(exchange);
     exchange.stages?.mark('validation');
-    await admit(server, admissionAttributes(target, 'UPDATE', { ...about, object: reservation.object }));
+    await admit(server, updateAttributes(target, isUnchanged ? old : reservation.object, old, options));
     exchange.stages?.mark('admission');
     if (isHeavy(exchange)) await pause(exchange);
   } catch (err) {
@@ -246,8 +260,8 @@ async function changeAttempt(
   const remove = mayBeRemoved(target, reservation.object);
   const stored = (remove ? undefined : served.behavior.whenStored?.(reservation.object)) ?? reservation.object;
   const next = stored === prepared ? prepared : served.storedSchema.canonical(stored);
-  const object = equalExceptTimes(next, old) ? old : next;
-  const isRewritten = stored !== reservation.object && !equalExceptTimes(reservation.object, old);
+  const object = (next === reservation.object ? isUnchanged : equalExceptTimes(next, old)) ? old : next;
+  const isRewritten = stored !== reservation.object && !isUnchanged;
   return { object, created: false, remove, isRewritten, reservation: { ...reservation, object } };
 }
 
@@ -256,18 +270,8 @@ function checkPreconditions(target: Target, wanted: JsonObject, current: Stored,
   const { served, name } = target;
   const uid = metaText(wanted, 'uid');
   const storedUid = metaText(current.object, 'uid');
-  if (uid !== '' && uid !== storedUid) {
-    // In a patch the uid is a field like any other, not a precondition. Upstream validates it twice, so the cause
-    // appears twice.
-    const immutable = {
-      reason: 'FieldValueInvalid',
-      field: 'metadata.uid',
-      message: `Invalid value: ${JSON.stringify(uid)}: field is immutable`,
-    } as const;
-    throw options.kind === 'PatchOptions'
-      ? invalidObject(served.group, served.kind, name, [immutable, immutable])
-      : uidConflict(target, uid, storedUid);
-  }
+  // In a patch the uid is a field like any other, not a precondition.
+  if (uid !== '' && uid !== storedUid && options.kind !== 'PatchOptions') throw uidConflict(target, uid, storedUid);
   const version = metaText(wanted, 'resourceVersion');
   const problem = version === '' ? undefined : uint64Problem(version);
   if (problem !== undefined) throw plainError(problem);

@@ -7,7 +7,7 @@ import { warn } from '../responses/exchange.ts';
 import { admissionAttributes, keyFor, storageOf, type Target } from './target.ts';
 import { StorageError, type Stored } from '../storage/storage.ts';
 import type { Reservation } from './kind-hooks.ts';
-import { metaText, setMeta, stampNew, withoutSystemFields } from '../contracts/object-meta.ts';
+import { checkNamespace, metaText, setMeta, stampNew, withoutSystemFields } from '../contracts/object-meta.ts';
 import { withManagedFields } from './managed-fields.ts';
 import { withoutRepeatedOwners } from './repeated-owners.ts';
 import { setTaintTimes, setStatusTimes } from './timestamps.ts';
@@ -61,15 +61,15 @@ export function* defaultAndTrack(
   return isTooLarge ? setMeta(tracked, { managedFields: undefined }) : tracked;
 }
 
-/** Sets the defaults again, and checks the size, if mutating admission has changed `submitted`. */
+/** Sets the defaults again, and checks the namespace and the size, if mutating admission has changed `submitted`. */
 export function defaultAgain(
-  { served, exchange }: Target,
+  { served, exchange, namespace }: Target,
   mutated: JsonObject,
   submitted: JsonObject,
   old: JsonObject | undefined,
 ): JsonObject {
   if (mutated === submitted) return mutated;
-  const defaulted = setDefaults(served, mutated);
+  const defaulted = setDefaults(served, checkNamespace(mutated, served.namespaced, namespace));
   // The object of a light request is far below the limits, and stays there after a small change.
   if (isHeavy(exchange) || !isSmallChange(defaulted, submitted)) checkSize(defaulted, old);
   return defaulted;

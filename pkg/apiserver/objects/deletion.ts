@@ -58,8 +58,8 @@ export async function deleteObject(
       throw notFound(served, name);
     checkPreconditions(served, name, current, options);
     if (isUnderWay(served, current.object, options)) return { object: current.object, gone: false, stored: current };
-    if (!isAdmitted) await admitDeletion(target, name, current, options);
     const plan = planDeletion(served, current.object, options, server.clock.nowMs());
+    if (!isAdmitted) await admitDeletion(target, name, current, withGraceOf(plan, options));
     if (options.dryRun) return { object: plan.object, gone: plan.remove };
     try {
       return await carryOut(target, current, plan);
@@ -88,6 +88,13 @@ function isUnderWay(served: ServedResource, object: JsonObject, { gracePeriodSec
 function graceInEffect(served: ServedResource, object: JsonObject): number | bigint {
   if (served.behavior.gracePeriodSeconds === undefined) return 0;
   return secondsOf(metadataOf(object)['deletionGracePeriodSeconds']) ?? 0;
+}
+
+/** Admission sees the grace period that takes effect. */
+function withGraceOf({ object, isGraceful }: Plan, options: DeleteOptions): DeleteOptions {
+  if (isGraceful !== true)
+    return (options.gracePeriodSeconds ?? 0) < 0 ? { ...options, gracePeriodSeconds: 1 } : options;
+  return { ...options, gracePeriodSeconds: secondsOf(metadataOf(object)['deletionGracePeriodSeconds']) };
 }
 
 function admitDeletion(target: Target, name: string, current: Stored, options: DeleteOptions): Promise<void> {

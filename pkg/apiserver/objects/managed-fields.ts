@@ -192,12 +192,13 @@ export function* applyConfig(
 function decodeApplied({ served, exchange }: WriterTarget, config: JsonObject, merged: JsonObject): JsonObject {
   try {
     // Validation also rejects the null that is left where an apply has emptied a field of a custom resource.
-    const options = { keepsNulls: true, wrapsIntegers: true };
+    const options = { isUnpruned: true, wrapsIntegers: true };
     const { object, emptyFields } = served.schema.decode(parsedValue(merged), options);
     exchange.emptyFields = emptyFields;
     return withKind(object, served);
   } catch (err) {
     if (!(err instanceof DecodeError)) throw err;
+    if (served.custom !== undefined) throw new ApiError(422, 'Invalid', err.message, {});
     const kind = `${served.group}/${served.version}, Kind=${served.kind}`;
     throw plainError(
       `failed to convert new object (${metaText(config, 'namespace')}/${metaText(config, 'name')}; ${kind}) to proper version: unable to convert unstructured object to ${kind}: ${err.message}`,

@@ -57,7 +57,7 @@ export function fieldManagerErrors(manager: string, field = 'fieldManager'): rea
       field,
       message: `Too long: may not be more than ${fieldManagerBytesMax} bytes`,
     });
-  const position = [...manager].findIndex((char) => /[\p{C}\p{Zl}\p{Zp}]/u.test(char));
+  const position = [...manager].findIndex((char) => /(?! )[\p{C}\p{Z}]/u.test(char));
   if (position >= 0) {
     const code = ([...manager][position] as string).codePointAt(0) ?? 0;
     errors.push({

@@ -50,6 +50,7 @@ export function admissionAttributes(
     namespace: served.resource === 'namespaces' && served.group === '' ? details.name : namespace,
     pathName: target.name,
     ...details,
+    decoding: exchange,
     warn: (text) => warn(exchange, text),
     cancellation: exchange.cancellation,
     ...(exchange.audit === undefined

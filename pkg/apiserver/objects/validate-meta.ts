@@ -2,7 +2,8 @@ import type { FieldError } from '../../api/behavior.ts';
 import { metadataOf } from '../../api/meta/accessors.ts';
 import { unqualifiedFinalizerErrors, validateObjectMeta, validateObjectMetaUpdate } from '../../api/meta/validate.ts';
 import { checkPathSegment } from '../../api/names.ts';
-import type { JsonObject } from '../../base/json.ts';
+import { jsonObjects, textOrEmpty, type JsonObject } from '../../base/json.ts';
+import { tooLong } from '../../api/field-errors.ts';
 import { fieldManagerErrors } from './request-options.ts';
 import type { ServedResource } from '../resources/served-resource.ts';
 import { sameTyped } from '../../base/same-json.ts';
@@ -62,6 +63,8 @@ interface Rounds {
   readonly changed: number;
   readonly fresh: number;
 }
+
+const subresourceBytesMax = 256;
 
 const changedOnly: Rounds = { changed: 1, fresh: 0 };
 const changedAndFresh: Rounds = { changed: 1, fresh: 1 };
@@ -150,8 +153,10 @@ function metaErrorsIn(
 /** Validates the manager names in managedFields. Entries that could not be decoded have been dropped before. */
 function managerErrors(object: JsonObject): readonly FieldError[] {
   const entries = metadataOf(object)['managedFields'];
-  if (!Array.isArray(entries)) return [];
-  return (entries as readonly JsonObject[]).flatMap(({ manager }, index) =>
-    fieldManagerErrors(typeof manager === 'string' ? manager : '', `metadata.managedFields[${String(index)}].manager`),
-  );
+  return jsonObjects(entries).flatMap(({ manager, subresource }, index) => [
+    ...fieldManagerErrors(textOrEmpty(manager), `metadata.managedFields[${String(index)}].manager`),
+    ...(Buffer.byteLength(textOrEmpty(subresource)) > subresourceBytesMax
+      ? [tooLong(`metadata.managedFields[${String(index)}].subresource`, subresourceBytesMax)]
+      : []),
+  ]);
 }

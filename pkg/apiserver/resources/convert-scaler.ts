@@ -136,3 +136,14 @@ export function scalerToV2(object: JsonObject): JsonObject {
     annotations: Object.keys(annotations).length === 0 ? undefined : (annotations as JsonObject),
   });
 }
+
+/**
+ * Upstream converts what webhooks have patched in v1 into the object that it had before. Only a CPU target replaces
+ * the metrics of that object, so they are otherwise repeated.
+ */
+export function withEarlierMetrics(patched: JsonObject, before: JsonObject): JsonObject {
+  const spec = objectAt(patched, 'spec');
+  const metrics = listAt(spec, 'metrics');
+  if (metrics.length === 0 || metrics.some((metric) => isCpuUtilization(metric, 'target'))) return patched;
+  return { ...patched, spec: { ...spec, metrics: [...metrics, ...listAt(objectAt(before, 'spec'), 'metrics')] } };
+}

@@ -2,6 +2,7 @@ import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { defaultFeatures, perFeatures, type Features } from '../../api/features/features.ts';
 import { shapeOfType, type Shape } from '../../api/apply/schema.ts';
 import { canonicalObject, decodeTyped, type Decoded, type DecodeOptions } from '../../api/decode/decode.ts';
+import { checkTemplateGeneration } from '../../api/kinds/apps/daemon-set.ts';
 import type { ParsedJson } from '../../api/decode/json-text.ts';
 import type { JsonObject } from '../../base/json.ts';
 
@@ -32,7 +33,11 @@ export function builtInSchema(typeName: string, features: Features = defaultFeat
   const schema: KindSchema = {
     typeName,
     kubernetesVersion: features.version,
-    decode: (parsed, options) => decodeTyped(typeName, parsed, features, options),
+    decode: (parsed, options) => {
+      const decoded = decodeTyped(typeName, parsed, features, options);
+      if (typeName.endsWith('.DaemonSet')) checkTemplateGeneration(decoded.object);
+      return decoded;
+    },
     canonical: (object) => canonicalObject(typeName, object, features),
     get shape() {
       return (shape ??= shapeOfType(typeName, features.version));

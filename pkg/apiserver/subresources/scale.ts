@@ -1,5 +1,7 @@
 import { numberAt, tableOf } from '../../api/columns.ts';
 import { metadataOf } from '../../api/meta/accessors.ts';
+import { validateObjectMeta } from '../../api/meta/validate.ts';
+import { invalid } from '../../api/field-errors.ts';
 import { customTable } from '../../api/structural/custom-columns.ts';
 import { valueAt, withValueAt, type ScalePaths } from '../../api/structural/scale.ts';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
@@ -9,13 +11,13 @@ import { Patch, patchTypeOf } from '../objects/apply-patch.ts';
 import { decodeBody, type ExpectedKind } from '../objects/decode.ts';
 import type { ApiResponse } from '../responses/exchange.ts';
 import { keyFor, storageOf, type Target } from '../objects/target.ts';
-import { changeObject } from '../objects/change.ts';
+import { changeObject, mutateUpdate } from '../objects/change.ts';
 import { checkName, checkNamespace, metaText, setMeta } from '../contracts/object-meta.ts';
 import { badRequest, conflict, invalidObject, notFound } from '../contracts/api-error.ts';
 import { parseWriteOptions, type WriteOptions } from '../objects/request-options.ts';
 import { builtInSchema } from '../resources/kind-schema.ts';
 import { qualifiedResource } from '../contracts/stored-resources.ts';
-import { appliedScale, updatedScale, type OwnedScale } from './scale-ownership.ts';
+import { appliedScale, parentManagers, updatedScale, withManagers } from './scale-ownership.ts';
 import type { Subresource } from './subresource.ts';
 import { scaleOf, scaleTypeName } from '../objects/scale-of.ts';
 import { runSliced, withinWork } from '../../base/work.ts';
@@ -60,14 +62,11 @@ function withCustomScale(
 /** Returns the workload with the replicas of the Scale. Preconditions of the Scale apply to the workload. */
 function withScale(object: JsonObject, scale: JsonObject, name: string): JsonObject {
   const replicas = numberAt(scale, 'spec', 'replicas');
-  if (replicas < 0)
-    throw invalidObject('autoscaling', 'Scale', name, [
-      {
-        reason: 'FieldValueInvalid',
-        field: 'spec.replicas',
-        message: `Invalid value: ${replicas}: must be greater than or equal to 0`,
-      },
-    ]);
+  const errors = [
+    ...validateObjectMeta(scale, { group: 'autoscaling', kind: 'Scale', namespaced: true }),
+    ...(replicas < 0 ? [invalid('spec.replicas', replicas, 'must be greater than or equal to 0')] : []),
+  ];
+  if (errors.length > 0) throw invalidObject('autoscaling', 'Scale', name, errors);
   const spec = isJsonObject(object['spec']) ? object['spec'] : {};
   const { uid, resourceVersion } = metadataOf(scale);
   return setMeta({ ...object, spec: { ...spec, replicas } }, { uid, resourceVersion });
@@ -99,20 +98,23 @@ function responseOf({ served, representation }: Target, scale: JsonObject): ApiR
 async function change(
   target: Target,
   options: WriteOptions,
-  compute: (live: JsonObject, parent: JsonObject) => OwnedScale,
+  compute: (live: JsonObject) => JsonObject,
 ): Promise<ApiResponse> {
   const paths = target.served.custom?.scale;
   const { written } = await changeObject(target, {
     options,
     hasManagedFields: true,
-    compute: ({ object }) => {
+    isMutated: true,
+    compute: async ({ object }) => {
       const unset = paths !== undefined && valueAt(object, paths.specReplicasPath) === undefined;
-      const live = scaleOf(unset ? withValueAt(object, paths.specReplicasPath, unsetReplicas) : object, paths);
-      const { scale, parentFields } = compute(live, object);
+      const shown = scaleOf(unset ? withValueAt(object, paths.specReplicasPath, unsetReplicas) : object, paths);
+      const live = withManagers(target, shown, object);
+      const placed = checkNamespace(compute(live), target.served.namespaced, target.namespace);
+      const scale = await mutateUpdate(target, placed, live, options);
       const scaled =
         paths === undefined ? withScale(object, scale, target.name) : withCustomScale(object, scale, paths, options);
       checkUid(target, scale, object);
-      return setMeta(scaled, { managedFields: parentFields });
+      return setMeta(scaled, { managedFields: parentManagers(target, scale, object) });
     },
   });
   return responseOf(target, scaleOf('stored' in written ? written.stored.object : written.object, paths));
@@ -129,8 +131,7 @@ export function scaleSubresource(): Subresource {
       const options = parseWriteOptions(target.exchange.info.query, 'UpdateOptions');
       const scale = await decodeBody(target.exchange, expected, options.fieldValidation);
       checkName(scale, target.name);
-      const placed = checkNamespace(scale, target.served.namespaced, target.namespace);
-      return change(target, options, (live, parent) => updatedScale(target, expected, parent, live, placed, options));
+      return change(target, options, (live) => updatedScale(target, expected, live, scale, options));
     },
     patch: async (target) => {
       const { exchange, name, served } = target;
@@ -139,18 +140,18 @@ export function scaleSubresource(): Subresource {
       const body = await readRequestBody(exchange);
       if (type === 'apply') {
         const { object: config, strict } = await parseAppliedConfig(body, exchange, target.server.table.features);
-        return change(target, options, (live, parent) => {
-          const owned = withinWork(() => appliedScale(target, expected, parent, live, config, options));
+        return change(target, options, (live) => {
+          const scale = withinWork(() => appliedScale(target, expected, live, config, options));
           checkRepeatedKeys(exchange, strict, options.fieldValidation, target.server.table.features);
-          checkName(owned.scale, name);
-          return owned;
+          checkName(scale, name);
+          return scale;
         });
       }
       const patch = new Patch(type, body);
-      return change(target, options, (live, parent) => {
+      return change(target, options, (live) => {
         const patched = withinWork(() => runSliced(patch.apply(exchange, live, expected, options.fieldValidation)));
         if (metaText(patched, 'name') !== name) checkName(patched, name);
-        return updatedScale(target, expected, parent, live, patched, options);
+        return updatedScale(target, expected, live, patched, options);
       });
     },
   };

@@ -1,5 +1,5 @@
 /** The kind CustomResourceDefinition. The defined kinds are served by pkg/apiserver/custom. */
-import { isJsonObject, type JsonObject, jsonObjects, textOrEmpty, textsOf } from '../../../base/json.ts';
+import { isJsonObject, type JsonObject, jsonObjects, objectOrEmpty, textOrEmpty, textsOf } from '../../../base/json.ts';
 import { clientConfigDefaults } from '../admissionregistration/webhooks.ts';
 import { at, type KindBehavior } from '../../behavior.ts';
 import { defaultColumns, defaultRow } from '../../columns.ts';
@@ -23,8 +23,7 @@ function defaults(object: JsonObject): JsonObject {
     mapMember(
       mapMember(setAbsent(withSharedSchema(spec), { conversion: { strategy: 'None' } }), 'names', nameDefaults),
       'conversion',
-      (conversion) =>
-        mapMember(conversion, 'webhook', (webhook) => mapMember(webhook, 'clientConfig', clientConfigDefaults)),
+      conversionDefaults,
     ),
   );
   return mapMember(next, 'status', (status) =>
@@ -40,6 +39,13 @@ function withSharedSchema(spec: JsonObject): JsonObject {
   return new Set(texts).size > 1
     ? spec
     : mapItems(spec, 'versions', (each) => ({ ...each, schema: versions[0]?.['schema'] }));
+}
+
+function conversionDefaults(conversion: JsonObject): JsonObject {
+  const { clientConfig, conversionReviewVersions } = objectOrEmpty(conversion['webhook']);
+  return clientConfig === undefined && !Array.isArray(conversionReviewVersions)
+    ? withMembers(conversion, { webhook: undefined })
+    : mapMember(conversion, 'webhook', (webhook) => mapMember(webhook, 'clientConfig', clientConfigDefaults));
 }
 
 function nameDefaults(names: JsonObject): JsonObject {
@@ -135,7 +141,10 @@ export const customResourceDefinition = perFeatures(
       };
     },
     prepareForStatusUpdate: (object, old) => base.prepareForStatusUpdate?.(object, old) ?? object,
-    whenStored: (object) => mapMember(object, 'spec', (spec) => mapItems(spec, 'versions', withStoredDefaults)),
+    whenStored: (object) =>
+      mapMember(object, 'spec', (spec) =>
+        mapItems(mapMember(spec, 'conversion', conversionDefaults), 'versions', withStoredDefaults),
+      ),
     generation: true,
     allowUnconditionalUpdate: false,
     defaults,

@@ -112,10 +112,8 @@ function brokenRules(
   field: string,
   strictness: Strictness,
 ): readonly FieldError[] {
-  const rules = compileRules(
-    structuralOf({ type: 'object', properties: { default: schema.source } }),
-    strictness.rules,
-  );
+  const source = { ...schema.source, 'x-kubernetes-embedded-resource': schema.embeddedResource };
+  const rules = compileRules(structuralOf({ type: 'object', properties: { default: source } }), strictness.rules);
   const object = { default: value };
   const found = rules?.errors(object, undefined) ?? [];
   const errors = found.length > 0 ? found : (rules?.errors(object, object) ?? []);

@@ -59,9 +59,7 @@ export function keywordErrors(
   if (strictness.knownTypes && !isTypeKnown(schema)) errors.push(notSupported(`${path}.type`, type, types));
   if (schema['default'] !== undefined && noDefaults !== undefined)
     errors.push(forbidden(`${path}.default`, `must not be set ${noDefaults}`.trim()));
-  for (const key of ['id', 'additionalItems', 'patternProperties', 'definitions', 'dependencies', '$ref']) {
-    if (schema[key] !== undefined) errors.push(forbidden(`${path}.${key}`, `${key} is not supported`));
-  }
+  for (const key of unsupportedKeywords(schema)) errors.push(forbidden(`${path}.${key}`, `${key} is not supported`));
   if (type === 'null')
     errors.push(forbidden(`${path}.type`, 'type cannot be set to null, use nullable as an alternative'));
   if (Array.isArray(schema['items']))
@@ -82,6 +80,14 @@ export function keywordErrors(
   )
     errors.push(forbidden(`${path}.additionalProperties`, 'additionalProperties and properties are mutual exclusive'));
   return errors;
+}
+
+export function unsupportedKeywords(schema: JsonObject): readonly string[] {
+  return ['id', 'additionalItems', 'patternProperties', 'definitions', 'dependencies', '$ref'].filter((key) =>
+    key === 'patternProperties' || key === 'definitions'
+      ? membersOf(schema[key]).length > 0
+      : schema[key] !== undefined,
+  );
 }
 
 function wrongType(schema: JsonObject, path: string, wanted: string, keyword: string): readonly FieldError[] {

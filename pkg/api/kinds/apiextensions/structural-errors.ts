@@ -2,6 +2,7 @@
  * Validates that a schema is structural: every declared field has a type outside of allOf, anyOf, oneOf and not, and
  * those contain only value validation.
  */
+import { unsupportedKeywords } from './schema-keywords.ts';
 import { compilePattern } from '../../../cel/safe-pattern.ts';
 import { isJsonObject, jsonObjects, type JsonObject, type JsonValue, textOrEmpty } from '../../../base/json.ts';
 import { jsonText } from '../../../base/json-text.ts';
@@ -238,12 +239,7 @@ function nestedCompleteness(
 
 /** Reports whether a schema has keywords that no structural schema has, or a list of schemas as `items`. */
 export function hasForeignKeywords(schema: JsonObject): boolean {
-  if (
-    ['id', '$schema', '$ref', 'additionalItems', 'patternProperties', 'definitions', 'dependencies'].some(
-      (key) => schema[key] !== undefined && schema[key] !== '',
-    )
-  )
-    return true;
+  if (schema['$schema'] !== undefined || unsupportedKeywords(schema).some((key) => schema[key] !== '')) return true;
   if (Array.isArray(schema['items'])) return true;
   return schemasBelow(schema).some(hasForeignKeywords);
 }

@@ -2,6 +2,7 @@ import type { JsonObject } from '../../../base/json.ts';
 import type { DaemonSet, DaemonSetSpec } from '../../../generated/types/apps-v1.ts';
 import { at, behaviorFor, type FieldError } from '../../behavior.ts';
 import { age, cells, columnsOf, containerCells, nameOf, numberAt } from '../../columns.ts';
+import { DecodeError } from '../../decode/errors.ts';
 import { podWarnings } from '../core/pod-warnings.ts';
 import { templateDefaults } from '../core/pod-defaults.ts';
 import { immutableSelector, validateAlwaysTemplate } from '../core/template-validation.ts';
@@ -11,6 +12,7 @@ import {
   formatLabels,
   formatLabelSelector,
   isEmptySelector,
+  isInt64,
   selectorMatches,
   SelectorError,
 } from '../../selectors/label-selector.ts';
@@ -23,6 +25,13 @@ import { podOptions, type PodOptions } from '../core/pod-options.ts';
 import { sameMeaning } from '../../same-meaning.ts';
 
 const generationAnnotation = 'deprecated.daemonset.template.generation';
+
+/** Throws DecodeError if the annotation is not an integer, because upstream parses it when it decodes the object. */
+export function checkTemplateGeneration(object: JsonObject): void {
+  const text = String(at(object, 'metadata', 'annotations', generationAnnotation) ?? 0);
+  if (!/^[+-]?\d+$/.test(text) || !isInt64(text))
+    throw new DecodeError('value', `annotation ${generationAnnotation} must be an integer`);
+}
 
 function templateGenerationOf(object: JsonObject, least?: bigint): bigint {
   const text = String(at(object, 'metadata', 'annotations', generationAnnotation));

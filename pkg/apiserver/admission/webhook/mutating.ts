@@ -1,7 +1,6 @@
-import { readJson } from '../../../api/decode/json-text.ts';
 import { PatchError } from '../../../api/patch/errors.ts';
 import { applyJsonPatch } from '../../../api/patch/json-patch.ts';
-import type { JsonObject, JsonValue } from '../../../base/json.ts';
+import type { JsonObject } from '../../../base/json.ts';
 import { jsonText } from '../../../base/json-text.ts';
 import type { AdmissionAttributes, AdmissionPlugin, MutationRounds } from '../../contracts/admission-plugin.ts';
 import { internalError } from '../../contracts/api-error.ts';
@@ -15,7 +14,7 @@ import { callFailure } from './webhook-errors.ts';
 import { webhookMetrics } from './webhook-metrics.ts';
 import type { ReviewResponse } from './review.ts';
 import type { WebhookPluginDeps } from './validating.ts';
-import { sameJson } from '../../../base/same-json.ts';
+import { withEarlierMetrics } from '../../resources/convert-scaler.ts';
 import { withinWork } from '../../../base/work.ts';
 
 /** Calls the mutating webhooks one after another; each sees the changes of those before it. */
@@ -36,7 +35,7 @@ export class MutatingWebhooks implements AdmissionPlugin {
   }
 
   async mutate(attributes: MutateAttributes): Promise<JsonObject> {
-    return (await this.#run(attributes)).attributes.object ?? attributes.object;
+    return (await this.#run(attributes)) ?? attributes.object;
   }
 
   /**
@@ -46,12 +45,13 @@ export class MutatingWebhooks implements AdmissionPlugin {
     if (attributes.operation === 'DELETE' || attributes.operation === 'CONNECT') await this.#run(attributes);
   }
 
-  async #run(attributes: AdmissionAttributes): Promise<ReviewedRequest> {
+  async #run(attributes: AdmissionAttributes): Promise<JsonObject | undefined> {
     const configured = await this.#configured.for(attributes);
     const { rounds } = attributes;
     const memory = Reinvocation.of(this.name, rounds, attributes.object);
     let subject = new ReviewedRequest(attributes, this.#deps);
     let index = -1;
+    let isScalerV1 = false;
     for (const hook of configured.flat()) {
       index++;
       const match = await matchWebhook(hook, subject, this.#deps);
@@ -63,11 +63,14 @@ export class MutatingWebhooks implements AdmissionPlugin {
         (allowed) => [hook.name, 'admit', attributes.operation, String(!allowed)],
         () => this.#query(hook, before, match, place),
       );
+      if (subject !== before) isScalerV1 = match.group === 'autoscaling' && match.version === 'v1';
       if (differ(subject, before)) memory.changed();
       if (hook.reinvoked) memory.markInvoked(hook.id);
     }
-    memory.setOutput(subject.attributes.object);
-    return subject;
+    const { object } = subject.attributes;
+    const result = isScalerV1 ? withEarlierMetrics(object ?? {}, attributes.object ?? {}) : object;
+    memory.setOutput(result);
+    return result;
   }
 
   async #query(
@@ -94,7 +97,7 @@ export class MutatingWebhooks implements AdmissionPlugin {
       if (differ(changed, subject) && !('failure' in response))
         attributes.annotate?.(
           `patch.webhook.admission.k8s.io/${at}`,
-          jsonText({ ...about, patch: readJson(response.patch ?? '[]'), patchType: response.patchType }),
+          jsonText({ ...about, patch: response.patch, patchType: response.patchType }),
           'content',
         );
     } finally {
@@ -107,7 +110,7 @@ export class MutatingWebhooks implements AdmissionPlugin {
   }
 }
 
-const differ = (a: ReviewedRequest, b: ReviewedRequest): boolean => !sameJson(a.attributes.object, b.attributes.object);
+const differ = (a: ReviewedRequest, b: ReviewedRequest): boolean => a !== b && a.isChanged;
 
 /** Returns the same subject when the patch is empty. Throws 500 for an invalid patch. */
 async function patched(
@@ -116,14 +119,7 @@ async function patched(
   match: ReviewedResource,
   { patch, patchType }: ReviewResponse,
 ): Promise<ReviewedRequest> {
-  if (patch === undefined) return subject;
-  let operations: JsonValue;
-  try {
-    operations = readJson(patch);
-  } catch (err) {
-    throw internalError(err instanceof Error ? err.message : String(err));
-  }
-  if (Array.isArray(operations) && operations.length === 0) return subject;
+  if (patch.length === 0) return subject;
   const { object } = await subject.view(match);
   const { operation } = subject.attributes;
   if (object === undefined || operation === 'DELETE' || operation === 'CONNECT')
@@ -133,7 +129,7 @@ async function patched(
   if (patchType !== 'JSONPatch')
     throw internalError(callFailure(hook.name, `unsupported patch type ${JSON.stringify(patchType)}`));
   try {
-    const made = withinWork(() => applyJsonPatch(object, operations));
+    const made = withinWork(() => applyJsonPatch(object, patch));
     return await subject.changed(match, made);
   } catch (err) {
     throw err instanceof PatchError ? internalError(err.message) : err;

@@ -1,6 +1,7 @@
-import { isJsonObject, type JsonObject, type JsonValue, textsOf } from '../../../base/json.ts';
+import { isJsonObject, type JsonObject, type JsonValue, textOrEmpty, textsOf } from '../../../base/json.ts';
 import type { ReviewedRequest, ReviewedResource } from '../reviewed-request.ts';
 import type { ReviewVersion } from './configured-webhook.ts';
+import { readJson } from '../../../api/decode/json-text.ts';
 import { readBase64 } from '../../../api/decode/scalars.ts';
 import { errorMessage } from '../../../base/errors.ts';
 
@@ -9,8 +10,7 @@ export interface ReviewResponse {
   readonly allowed: boolean;
   /** The Status of a denial. */
   readonly result: JsonObject | undefined;
-  /** The patch as JSON text. */
-  readonly patch: string | undefined;
+  readonly patch: readonly JsonValue[];
   readonly patchType: string;
   readonly warnings: readonly string[];
   readonly auditAnnotations: Readonly<Record<string, string>>;
@@ -45,18 +45,19 @@ export function responseOf(
   if (!isJsonObject(response)) return { fault: 'webhook response was absent' };
   const fault = version === 'v1' ? problemOf(review, response, uid, mutating) : undefined;
   if (fault !== undefined) return { fault };
-  const patch =
-    mutating && typeof response['patch'] === 'string' && response['patch'] !== '' ? response['patch'] : undefined;
+  let patch: JsonValue = null;
   try {
-    readBase64(patch ?? '');
+    const text = mutating ? Buffer.from(readBase64(textOrEmpty(response['patch'])), 'base64').toString() : '';
+    if (text !== '' && response['allowed'] === true) patch = readJson(text);
   } catch (err) {
     return { fault: errorMessage(err) };
   }
+  if (patch !== null && !Array.isArray(patch)) return { fault: 'the patch is not a list of operations' };
   return {
     allowed: response['allowed'] === true,
     result: isJsonObject(response['status']) ? response['status'] : undefined,
-    patch: patch === undefined ? undefined : Buffer.from(patch, 'base64').toString(),
-    patchType: patch === undefined ? '' : version === 'v1beta1' ? 'JSONPatch' : String(response['patchType']),
+    patch: patch ?? [],
+    patchType: version === 'v1beta1' ? 'JSONPatch' : textOrEmpty(response['patchType']),
     warnings: textsOf(response['warnings']),
     auditAnnotations: stringsOf(response['auditAnnotations']),
   };
