@@ -5,6 +5,7 @@ import { readMessage } from './decode.ts';
 import { writeMessage } from './encode.ts';
 import { findType, typeOfObject } from './find-type.ts';
 import { ReverseWriter } from '../../base/reverse-writer.ts';
+import type { SharedMessages } from './shared-values.ts';
 import { wirePlanOf } from './wire-plan.ts';
 import { WireReader } from './wire-reader.ts';
 import { spend } from '../../base/work.ts';
@@ -128,6 +129,7 @@ export function decodeEnvelope(bytes: Uint8Array): Envelope {
 export function decodeObject(
   bytes: Uint8Array,
   fallback?: { readonly apiVersion: string; readonly kind: string },
+  shared?: SharedMessages,
 ): JsonObject {
   const envelope = decodeEnvelope(bytes);
   const apiVersion = envelope.apiVersion || (fallback?.apiVersion ?? '');
@@ -136,7 +138,8 @@ export function decodeObject(
   const slash = apiVersion.indexOf('/');
   const found = findType(slash < 0 ? '' : apiVersion.slice(0, slash), apiVersion.slice(slash + 1), kind);
   if (!found) throw new CodecError('unknown-type', `no kind "${kind}" is registered for version "${apiVersion}"`);
-  return readMessage(new WireReader(envelope.raw), wirePlanOf(found.name), 0, { kind, apiVersion });
+  const reader = new WireReader(envelope.raw, 0, envelope.raw.length, shared);
+  return readMessage(reader, wirePlanOf(found.name), 0, { kind, apiVersion });
 }
 
 function decodeJsonContent(raw: Buffer): JsonObject {

@@ -1,10 +1,11 @@
 import { formatGoDuration } from '../../base/duration.ts';
-import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
+import type { JsonObject, JsonValue } from '../../base/json.ts';
 import { keepText } from '../../base/json-text.ts';
 import { readJson } from '../decode/json-text.ts';
-import { finishField, isEmpty, zeroMessage, zeroValue } from './canonical.ts';
+import { finishField, zeroMessage, zeroValue } from './canonical.ts';
 import { CodecError } from './codec-error.ts';
 import { messageDepthMax } from './encode.ts';
+import { sharedDocument } from './shared-values.ts';
 import { setKey } from './special-forms.ts';
 import { formatWireTime, type WireTime } from './time.ts';
 import { type WireFieldPlan, type WirePlan, wirePlanOf } from './wire-plan.ts';
@@ -37,7 +38,8 @@ export function readMessage(reader: WireReader, plan: WirePlan, depth: number, i
       continue;
     }
     const value = finishField(field, slot);
-    if (value !== undefined) into[field.name] = value;
+    // An array that has grown by `push` has room for 17 elements, and its copy has no more than it needs.
+    if (value !== undefined) into[field.name] = field.repeated && Array.isArray(value) ? value.slice() : value;
   }
   return into as JsonObject;
 }
@@ -72,9 +74,13 @@ function readOne(
     case 'form':
       expectWireType(plan, field, 2, wireType);
       return readForm(reader.nested(), field, depth + 1);
-    case 'message':
+    case 'message': {
       expectWireType(plan, field, 2, wireType);
-      return readMessage(reader.nested(), wirePlanOf(field.typeName), depth + 1, claimTemplate(plan, field));
+      const nested = reader.nested();
+      return nested.sharedOr(field, () =>
+        readMessage(nested, wirePlanOf(field.typeName), depth + 1, claimTemplate(plan, field)),
+      );
+    }
     case 'any':
       throw new CodecError('no-protobuf', `${plan.name}.${field.name} has no protobuf form`);
   }
@@ -209,25 +215,10 @@ function textOf(value: number | Buffer | undefined): string {
   return value === undefined || typeof value === 'number' ? '' : value.toString('utf8');
 }
 
-/**
- * A cache of documents embedded in messages: all pods of one owner have the same managedFields, which are a large part
- * of a pod. Objects share the parsed documents, which is safe because objects are immutable.
- */
-const cachedDocuments = new Map<string, JsonValue>();
-const cachedDocumentsMax = 512;
-const cachedDocumentBytesMax = 4096;
-
 function parseRaw(raw: Buffer, field: WireFieldPlan): JsonValue {
   const text = raw.toString('utf8');
-  const found = cachedDocuments.get(text);
-  if (found !== undefined) return found;
   try {
-    const value = readAny(text, field);
-    if (raw.length <= cachedDocumentBytesMax) {
-      if (cachedDocuments.size >= cachedDocumentsMax) cachedDocuments.clear();
-      cachedDocuments.set(text, deepFreeze(value));
-    }
-    return value;
+    return sharedDocument(text, () => readAny(text, field));
   } catch (error) {
     if (error instanceof TooLargeError) throw error;
     throw new CodecError('malformed', `${field.name}: the embedded document is not JSON`, { cause: error });
@@ -238,21 +229,4 @@ function parseRaw(raw: Buffer, field: WireFieldPlan): JsonValue {
 function readAny(text: string, field: WireFieldPlan): JsonValue {
   const value = readJson(text);
   return field.form === 'any' && typeof value === 'object' && value !== null ? keepText(value, text) : value;
-}
-
-const leaf: JsonObject = Object.freeze({});
-
-/**
- * Freezes shared documents, so that a change, which would reach every object that shares them, throws. Most values in
- * managedFields are empty objects, which are replaced by a single one.
- */
-function deepFreeze(value: JsonValue): JsonValue {
-  if (typeof value !== 'object' || value === null) return value;
-  const members = value as Record<string, JsonValue>;
-  for (const key of Object.keys(value)) {
-    const member = members[key] as JsonValue;
-    if (isJsonObject(member) && isEmpty(member)) members[key] = leaf;
-    else deepFreeze(member);
-  }
-  return Object.freeze(value);
 }

@@ -1,32 +1,9 @@
+import type { JsonObject } from '../../base/json.ts';
 import { CodecError } from './codec-error.ts';
+import { type SharedMessages, sharedText } from './shared-values.ts';
+import type { WireFieldPlan } from './wire-plan.ts';
 
 export type WireType = 0 | 1 | 2 | 5;
-
-/**
- * A cache of short ASCII strings, by a hash of their bytes. Thousands of objects share few names, labels and enum
- * values, so decoding them allocates no new strings. On a collision the newer text replaces the older.
- */
-const internedBytesMax = 40;
-const internedTexts = new Array<string | undefined>(8192).fill(undefined);
-
-function internText(bytes: Buffer, start: number, end: number): string {
-  let hash = end - start;
-  for (let at = start; at < end; at++) {
-    const byte = bytes[at] as number;
-    if (byte >= 0x80) return bytes.toString('utf8', start, end);
-    hash = (Math.imul(hash, 31) + byte) | 0;
-  }
-  const slot = (hash ^ (hash >>> 13)) & (internedTexts.length - 1);
-  const found = internedTexts[slot];
-  if (found !== undefined && equalsBytes(found, bytes, start, end)) return found;
-  return (internedTexts[slot] = bytes.toString('latin1', start, end));
-}
-
-function equalsBytes(text: string, bytes: Buffer, start: number, end: number): boolean {
-  if (text.length !== end - start) return false;
-  for (let at = 0; at < text.length; at++) if (text.charCodeAt(at) !== bytes[start + at]) return false;
-  return true;
-}
 
 /**
  * Reads protobuf in place; returned buffers are views of the source. Throws CodecError `malformed` on invalid bytes.
@@ -35,8 +12,10 @@ export class WireReader {
   readonly #buffer: Buffer;
   #position: number;
   readonly #end: number;
+  readonly #shared: SharedMessages | undefined;
 
-  constructor(bytes: Uint8Array, start = 0, end = bytes.length) {
+  constructor(bytes: Uint8Array, start = 0, end = bytes.length, shared?: SharedMessages) {
+    this.#shared = shared;
     this.#buffer = Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
     this.#position = start;
     this.#end = end;
@@ -123,9 +102,7 @@ export class WireReader {
     this.#need(length);
     const start = this.#position;
     this.#position += length;
-    return length <= internedBytesMax
-      ? internText(this.#buffer, start, this.#position)
-      : this.#buffer.toString('utf8', start, this.#position);
+    return sharedText(this.#buffer, start, this.#position);
   }
 
   /** Returns a reader of the nested message that follows. */
@@ -134,7 +111,12 @@ export class WireReader {
     this.#need(length);
     const start = this.#position;
     this.#position += length;
-    return new WireReader(this.#buffer, start, this.#position);
+    return new WireReader(this.#buffer, start, this.#position, this.#shared);
+  }
+
+  /** Returns the shared value of the rest of this reader if there is one, and otherwise the result of `decode`. */
+  sharedOr(field: WireFieldPlan, decode: () => JsonObject): JsonObject {
+    return this.#shared?.get(field, this.#buffer, this.#position, this.#end, decode) ?? decode();
   }
 
   skip(wireType: WireType): void {

@@ -1,5 +1,6 @@
 import { CodecError } from '../../api/codec/codec-error.ts';
 import { decodeObject, encodeObject, isEnvelope } from '../../api/codec/codec.ts';
+import { SharedMessages } from '../../api/codec/shared-values.ts';
 import { readJson } from '../../api/decode/json-text.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
@@ -35,6 +36,7 @@ const transformError = (key: string, reason: string, options?: ErrorOptions): Un
   new UnreadableValueError(`unable to transform key "${key}": ${reason}`, { key, stage: 'transform', reason }, options);
 
 export function createValueCodec(mediaType: StorageMediaType): ValueCodec {
+  const shared = new SharedMessages();
   return {
     encode(_resource, _storeKey, object) {
       const bare = withoutRevision(object);
@@ -45,7 +47,7 @@ export function createValueCodec(mediaType: StorageMediaType): ValueCodec {
       if (!isEnvelope(value) && value.subarray(0, encryptedMark.length).equals(encryptedMark))
         throw transformError(storeKey, 'identity transformer tried to read encrypted data');
       try {
-        const object: unknown = isEnvelope(value) ? decodeObject(value) : decodeJson(value);
+        const object: unknown = isEnvelope(value) ? decodeObject(value, undefined, shared) : decodeJson(value);
         if (isJsonObject(object)) return asServed(object);
         throw new Error('it is not an object');
       } catch (cause) {
