@@ -58,8 +58,10 @@ class NodeFollower {
   }
 
   async #follow({ metadata, items }: NodeList): Promise<void> {
-    const [rows, stop] = [new Map(items.map((row) => [row.metadata.name ?? '', row])), new AbortController()];
-    [this.#rows, this.#stop] = [rows, stop];
+    const rows = new Map(items.map((row) => [row.metadata.name ?? '', row]));
+    const stop = new AbortController();
+    this.#rows = rows;
+    this.#stop = stop;
     const timer = this.#wait.clock.after(watchMs, () => stop.abort());
     try {
       const query = { resourceVersion: metadata?.resourceVersion ?? '' };

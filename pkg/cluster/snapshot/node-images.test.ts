@@ -6,7 +6,7 @@ import type { LayoutImage } from '../images/layout-index.ts';
 import { blobFile, digestOf } from '../images/oci.ts';
 import { userImages, isBuiltImage, writeLayout } from './node-images.ts';
 
-const folder = temporaryDirectory('machine-images-');
+const folder = temporaryDirectory('node-images-');
 
 const row = (name: string, digest: string): LayoutImage => ({
   digest,
