@@ -18,7 +18,7 @@ import { SystemRandom } from '../../../pkg/base/random.ts';
 import { Ledger } from '../../soak/ledger.ts';
 import { ledgerNames, verify, writeContinuously } from '../../soak/writes.ts';
 import type { Usage } from '../api-rig.ts';
-import { readHeapMetrics } from './heap-metrics.ts';
+import { describeHeapChange, readHeapMetrics } from './heap-metrics.ts';
 import { Load, replicas } from './load.ts';
 import type { StartupLatency } from './pod-times.ts';
 import { readSample, storeCopies, type Sample } from './preload.ts';
@@ -37,6 +37,8 @@ interface Settings {
 const settleMs = 5000;
 /** The time that controllers get to finish their work, such as Events, after the cluster has grown. */
 const quietMs = 15_000;
+/** Each node renews its Lease twice in this time. */
+const renewalsMs = 20_000;
 const sloSeconds = { podStartup: 5, request: 1 };
 /** A component has finished its start when it uses less than this share of a core. */
 const settledShare = 0.15;
@@ -75,7 +77,7 @@ function contenders(): ReadonlyMap<string, Programs> {
 /** Runs `phase`, and prints the CPU time that each component and the load generator used meanwhile. */
 async function withCpuTime<T>(
   cluster: ScaleCluster,
-  per: (ms: number, elapsedMs: number) => string,
+  per: (ms: number, elapsedMs: number, name: string) => string,
   phase: () => Promise<T>,
 ): Promise<T> {
   const all = (): ReadonlyMap<string, Usage> => {
@@ -87,8 +89,8 @@ async function withCpuTime<T>(
   const result = await phase();
   const elapsedMs = performance.now() - startMs;
   for (const [name, { cpuSeconds, residentMb }] of all()) {
-    const cpu = per((cpuSeconds - (before.get(name)?.cpuSeconds ?? 0)) * 1000, elapsedMs);
-    print(`    ${name.padEnd(26)}${cpu.padStart(20)}${residentMb.toFixed(0).padStart(8)} MB`);
+    const cpu = per((cpuSeconds - (before.get(name)?.cpuSeconds ?? 0)) * 1000, elapsedMs, name);
+    print(`    ${name.padEnd(26)}${cpu.padStart(46)}${residentMb.toFixed(0).padStart(8)} MB`);
   }
   return result;
 }
@@ -158,9 +160,24 @@ async function grow(cluster: ScaleCluster, load: Load, nodeCount: number, podCou
     (ms) => `${(ms / nodeCount).toFixed(2)} ms per node`,
     () => register(load, nodeCount),
   );
+  // A new node's first renewal creates its Lease, which costs more.
+  await delay(quietMs);
+  print('  while the nodes only renew their Leases:');
+  const idleShares = new Map<string, number>();
   await withCpuTime(
     cluster,
-    (ms) => `${(ms / podCount).toFixed(2)} ms per pod`,
+    (ms, elapsedMs, name) => {
+      idleShares.set(name, ms / elapsedMs);
+      return shareOfCore(ms, elapsedMs);
+    },
+    () => delay(renewalsMs),
+  );
+  await withCpuTime(
+    cluster,
+    (ms, elapsedMs, name) => {
+      const leasesMs = elapsedMs * (idleShares.get(name) ?? 0);
+      return `${(ms / podCount).toFixed(2)} ms per pod, of which ${(leasesMs / podCount).toFixed(2)} for Leases`;
+    },
     () => fill(load, podCount),
   );
   await delay(quietMs);
@@ -172,12 +189,7 @@ async function measureSize(cluster: ScaleCluster, load: Load, nodeCount: number,
   const before = await readHeapMetrics(apiServer);
   const isFast = await withCpuTime(cluster, shareOfCore, () => measureChurn(cluster, load, settings));
   const after = await readHeapMetrics(apiServer);
-  if (!Number.isNaN(after.externalBytes)) {
-    const buffers = [before, after].map(({ externalBytes }) => (externalBytes / 2 ** 20).toFixed(0)).join(' to ');
-    print(
-      `  API server: ${after.fullCollections - before.fullCollections} full collections, buffers from ${buffers} MB`,
-    );
-  }
+  if (before !== undefined && after !== undefined) print(`  API server: ${describeHeapChange(before, after)}`);
   const ready = await load.countReadyNodes();
   const holds = isFast && ready === nodeCount;
   print(
