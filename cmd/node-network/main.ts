@@ -43,6 +43,12 @@ export const optionRows: readonly OptionRow[] = [
     description: 'Directory in which the container runtime reads CNI configurations.',
   },
   {
+    name: 'cni-network-name',
+    type: 'string',
+    default: cniNetworkName,
+    description: 'Name of a new CNI configuration.',
+  },
+  {
     name: 'cni-cache-dir',
     type: 'string',
     default: '/var/lib/cni/results',
@@ -97,7 +103,7 @@ export async function main(argv: readonly string[]): Promise<void> {
     const chosen = options.string('iptables-backend');
     const backend = chosen === 'auto' ? await Iptables.detect() : (chosen as IptablesBackend);
     logger.info({ backend, node: options.required('node-name') }, 'starting');
-    const attachments = (): CniResults => new CniResults(options.string('cni-cache-dir'), cniNetworkName, logger);
+    const attachments = (): CniResults => new CniResults(options.string('cni-cache-dir'), logger);
     const policies = new PolicyEnforcer(options.required('node-name'), {
       ...deps,
       client,
@@ -111,7 +117,7 @@ export async function main(argv: readonly string[]): Promise<void> {
         clusterCidrs: options.string('cluster-cidr').split(','),
         tunnel,
         cniConfDir: options.string('cni-conf-dir'),
-        bootDir: '/run/coxswain',
+        cniNetworkName: options.string('cni-network-name'),
         mtu: options.has('mtu') ? options.int('mtu') : defaultMtu(),
       },
       {

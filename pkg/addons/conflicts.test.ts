@@ -261,7 +261,6 @@ const trials = {
           clusterCidrs: ['172.16.0.0/16'],
           tunnel: 'never',
           cniConfDir: directory,
-          bootDir: directory,
           mtu: 1500,
         },
         {

@@ -1,19 +1,29 @@
 import { isDeepStrictEqual } from 'node:util';
 import { cidrContains, parseCidr } from '../../api/addresses.ts';
-import { jsonObjects, type JsonObject, parseJsonObject } from '../../base/json.ts';
+import { isJsonObject, jsonObjects, type JsonObject, parseJsonObject, textOrEmpty } from '../../base/json.ts';
 
 export const bridgeName = 'cni0';
-export const cniConfigName = '10-coxswain.conflist';
 export const cniNetworkName = 'coxswain';
+export const cniConfigName = (networkName: string): string => `10-${networkName}.conflist`;
+
+/** A device without traffic, which exists once the kernel has the rules for policies. A reboot removes both. */
+export const gateDevice = 'policies-ready';
+/**
+ * As the `resolvConf` of host-local, this file keeps pods from getting an address until the device exists. Unlike the
+ * node's files, it is also visible to a plugin that runs in a container on the node's network.
+ */
+const gateFile = `/proc/sys/net/ipv4/conf/${gateDevice}/forwarding`;
+const ipamDirectory = '/run/cni-ipam';
 
 /**
  * Returns the CNI configuration of one node: the bridge plugin with addresses from the node's pod range, host ports, and
- * limits of bandwidth. Pods get an address only while the empty file `gate` exists.
+ * limits of bandwidth.
  */
-export function cniConfig(podRanges: readonly string[], mtu: number, gate: string): JsonObject {
+export function cniConfig(name: string, podRanges: readonly string[], mtu: number, isGated: boolean): JsonObject {
   return {
-    cniVersion: '1.0.0',
-    name: cniNetworkName,
+    // Older chained plugins reject a later version, and Multus can reject an earlier one.
+    cniVersion: '0.4.0',
+    name,
     plugins: [
       {
         type: 'bridge',
@@ -26,8 +36,9 @@ export function cniConfig(podRanges: readonly string[], mtu: number, gate: strin
           type: 'host-local',
           ranges: podRanges.map((subnet) => [{ subnet }]),
           routes: [{ dst: '0.0.0.0/0' }, ...(podRanges.some(isSix) ? [{ dst: '::/0' }] : [])],
-          dataDir: '/run/cni-ipam',
-          resolvConf: gate,
+          // On kind's nodes, Multus may run this plugin in a container. It must know the addresses that are in use.
+          dataDir: name === 'kindnet' ? `/proc/1/root${ipamDirectory}` : ipamDirectory,
+          ...(isGated && { resolvConf: gateFile }),
         },
       },
       { type: 'portmap', capabilities: { portMappings: true } },
@@ -51,8 +62,20 @@ export function mergedCniConfig(own: JsonObject, currentText: string): string {
     if (found < 0) plugins.splice(index, 0, plugin);
     else plugins[index] = { ...plugins[index], ...plugin };
   }
-  const merged = { ...own, ...current, name: cniNetworkName, plugins };
+  const merged = { ...own, ...current, name: own['name'], plugins };
   return isDeepStrictEqual(merged, current) ? currentText : `${JSON.stringify(merged, null, 2)}\n`;
+}
+
+/** Adds or removes the gate wherever a configuration has our address settings. Other text is returned as it is. */
+export function withGate(text: string, isGated: boolean): string {
+  const current = parseJsonObject(text);
+  if (current === undefined) return text;
+  const edit = (key: string, value: unknown): unknown =>
+    key === 'ipam' && isJsonObject(value) && textOrEmpty(value['dataDir']).endsWith(ipamDirectory)
+      ? { ...value, resolvConf: isGated ? gateFile : undefined }
+      : value;
+  const edited = JSON.stringify(current, edit, 2);
+  return isDeepStrictEqual(JSON.parse(edited), current) ? text : `${edited}\n`;
 }
 
 /** Whether the bridge still has an address outside these ranges. `addresses` is the output of `ip -o -4 addr show`. */

@@ -1,8 +1,7 @@
-import { existsSync, lstatSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { lstatSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
-import { cniConfigName } from './cni-config.ts';
 import { CniDirectory } from './cni-directory.ts';
 
 interface Config {
@@ -11,12 +10,12 @@ interface Config {
 
 const ranges = ['172.16.1.0/24'];
 let root: string;
-let boot: string;
 let file: string;
-const start = (): CniDirectory => new CniDirectory(path.dirname(file), boot);
+const start = (): CniDirectory => new CniDirectory(path.dirname(file));
 const read = (): Config => JSON.parse(readFileSync(file, 'utf8')) as Config;
-const canStartPods = (): boolean => existsSync(read().plugins[0]?.ipam?.resolvConf ?? '');
-const reboot = (): void => rmSync(boot, { recursive: true, force: true });
+const gate = '/proc/sys/net/ipv4/conf/policies-ready/forwarding';
+const gateOfConfig = (): string | undefined => read().plugins[0]?.ipam?.resolvConf;
+const prepare = (): Promise<void> => Promise.resolve();
 
 /** Like Istio's installer, this sorts the keys and uses its own indentation. */
 function chain(): string {
@@ -30,29 +29,55 @@ function chain(): string {
 
 beforeEach(() => {
   root = temporaryDirectory('cni-');
-  boot = path.join(root, 'run');
-  file = path.join(root, 'net.d', cniConfigName);
+  file = path.join(root, 'net.d/10-coxswain.conflist');
 });
 
-test('a chained plugin stays through policies, restarts and reboots', async () => {
-  await start().writeConfig(ranges, 1500);
+test('a chained plugin stays through policies and restarts', async () => {
+  await start().writeConfig(ranges, 1500, false);
   const chained = chain();
-  for (const hasPolicies of [false, true, true, false]) {
+  expect(await start().writeConfig(ranges, 1500, false)).toBe(false);
+  expect(readFileSync(file, 'utf8')).toBe(chained);
+  for (const isGated of [true, true, false]) {
     const directory = start();
-    await directory.openGate(hasPolicies);
-    expect(await directory.writeConfig(ranges, 1500)).toBe(false);
-    expect(canStartPods()).toBe(true);
-    reboot();
-    expect(canStartPods()).toBe(!hasPolicies);
-    expect(readFileSync(file, 'utf8')).toBe(chained);
+    await directory.setGate(isGated, prepare);
+    expect(await directory.writeConfig(ranges, 1500, isGated)).toBe(false);
+    expect(gateOfConfig()).toBe(isGated ? gate : undefined);
   }
+  expect(read()).toEqual(JSON.parse(chained));
+});
+
+test("Multus's copy follows the policies, and other files stay as they are", async () => {
+  await start().writeConfig(ranges, 1500, false);
+  const copy = path.join(root, 'net.d/00-multus.conf');
+  const original = { type: 'multus', delegates: [read()] };
+  writeFileSync(copy, JSON.stringify(original), { mode: 0o600 });
+  const others = { 'a.conf': '{"ipam": {"type": "host-local", "resolvConf": "/a"}}', 'b.conf': '{"ipam' };
+  for (const [name, text] of Object.entries(others)) writeFileSync(path.join(root, 'net.d', name), text);
+  mkdirSync(path.join(root, 'net.d/c.json'));
+  await start().setGate(true, prepare);
+  expect(readFileSync(copy, 'utf8')).toContain(gate);
+  await start().setGate(false, prepare);
+  expect(JSON.parse(readFileSync(copy, 'utf8'))).toEqual(original);
+  expect(lstatSync(copy).mode & 0o777).toBe(0o600);
+  for (const [name, text] of Object.entries(others))
+    expect(readFileSync(path.join(root, 'net.d', name), 'utf8')).toBe(text);
+});
+
+test("a new node of a kind cluster has kind's file, and an existing node keeps its own", async () => {
+  const directory = path.dirname(file);
+  await new CniDirectory(directory, 'kindnet').writeConfig(ranges, 1500, false);
+  expect(readdirSync(directory)).toEqual(['10-kindnet.conflist']);
+  rmSync(directory, { recursive: true });
+  await start().writeConfig(ranges, 1500, false);
+  expect(await new CniDirectory(directory, 'kindnet').writeConfig(ranges, 1500, false)).toBe(false);
+  expect(readdirSync(directory)).toEqual([path.basename(file)]);
 });
 
 test('a new MTU or pod range changes only the bridge plugin', async () => {
   const directory = start();
-  await directory.writeConfig(ranges, 1500);
+  await directory.writeConfig(ranges, 1500, false);
   chain();
-  await directory.writeConfig(['172.16.2.0/24'], 1450);
+  await directory.writeConfig(['172.16.2.0/24'], 1450, false);
   expect(read().plugins).toMatchObject([
     { type: 'bridge', mtu: 1450, ipam: { ranges: [[{ subnet: '172.16.2.0/24' }]] } },
     ...[{ type: 'portmap' }, { type: 'bandwidth' }, { type: 'istio-cni' }],
@@ -61,13 +86,13 @@ test('a new MTU or pod range changes only the bridge plugin', async () => {
 
 test('a renamed configuration comes back only if the node has no other', async () => {
   const directory = start();
-  await directory.writeConfig(ranges, 1500);
+  await directory.writeConfig(ranges, 1500, false);
   const other = path.join(root, 'net.d/05-cilium.conflist');
   writeFileSync(other, '{}');
   renameSync(file, `${file}.cilium_bak`);
-  expect(await directory.writeConfig(ranges, 1500)).toBe(false);
+  expect(await directory.writeConfig(ranges, 1500, false)).toBe(false);
   rmSync(other);
-  expect(await directory.writeConfig(ranges, 1500)).toBe(true);
+  expect(await directory.writeConfig(ranges, 1500, false)).toBe(true);
 });
 
 test.each([
@@ -75,12 +100,12 @@ test.each([
   ['to a truncated file', '{"plugins": ['],
   ['to a configuration', '{"plugins": [{"type": "bridge", "bridge": "cni0", "ipam": {"type": "host-local"}}]}'],
 ])('replaces the link of release 2.1.0: %s', async (_, text) => {
-  for (const directory of [boot, path.dirname(file)]) mkdirSync(directory);
-  if (text !== undefined) writeFileSync(path.join(boot, cniConfigName), text);
-  symlinkSync(path.join(boot, cniConfigName), file);
-  await start().openGate(true);
-  await start().writeConfig(ranges, 1500);
+  mkdirSync(path.dirname(file));
+  if (text !== undefined) writeFileSync(path.join(root, 'target'), text);
+  symlinkSync(path.join(root, 'target'), file);
+  await start().setGate(true, prepare);
+  await start().writeConfig(ranges, 1500, true);
   expect(lstatSync(file).isFile()).toBe(true);
   expect(read().plugins.map(({ type }) => type)).toEqual(['bridge', 'portmap', 'bandwidth']);
-  expect(canStartPods()).toBe(true);
+  expect(gateOfConfig()).toBe(gate);
 });

@@ -1,71 +1,59 @@
-import { lstat, mkdir, readdir, readFile, rename, rm, stat, symlink, writeFile } from 'node:fs/promises';
+import { lstat, mkdir, readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
-import { isNotFound } from '../../base/errors.ts';
-import { cniConfig, cniConfigName, mergedCniConfig } from './cni-config.ts';
+import { ifMissing } from '../../base/errors.ts';
+import { replaceFile } from '../../base/files/replace-file.ts';
+import { cniConfig, cniConfigName, cniNetworkName, mergedCniConfig, withGate } from './cni-config.ts';
 
-/** Hidden, and without the extension of a configuration, so that runtimes and installers skip it. */
-export const gateName = '.coxswain-network-policies-ready';
-
-function undefinedIfMissing(err: unknown): undefined {
-  if (!isNotFound(err)) throw err;
-  return undefined;
-}
-
-/** Our files in the runtime's directory of CNI configurations, which the installers of chained plugins also change. */
+/** Our settings in the runtime's directory of CNI configurations, which the installers of other plugins also change. */
 export class CniDirectory {
   readonly #directory: string;
-  readonly #bootDirectory: string;
+  #name: string;
   #written = '';
-  /** `bootDirectory` is empty after a boot. The container runtime sees both directories at the same paths. */
-  constructor(directory: string, bootDirectory: string) {
+  constructor(directory: string, name = cniNetworkName) {
     this.#directory = directory;
-    this.#bootDirectory = bootDirectory;
+    this.#name = name;
   }
 
-  async isGateOpen(): Promise<boolean> {
-    return (await stat(path.join(this.#directory, gateName)).catch(undefinedIfMissing)) !== undefined;
+  async #configNames(): Promise<readonly string[]> {
+    const names = await readdir(this.#directory).catch(ifMissing([]));
+    return names.filter((name) => /\.(conf|conflist|json)$/.test(name));
   }
 
   /**
-   * Lets pods start. The gate is the `resolvConf` of host-local, which assigns no address while that file is missing.
-   * If there are policies, it links to a file that the next boot removes, so that no pod starts before its rules.
+   * Adds or removes the gate in our configuration, and in the copies that plugins such as Multus have made of it.
+   * `prepare` runs before a file changes.
    */
-  async openGate(hasPolicies: boolean): Promise<void> {
-    const gate = path.join(this.#directory, gateName);
-    const target = path.join(this.#bootDirectory, gateName);
-    if ((await this.isGateOpen()) && (await lstat(gate)).isSymbolicLink() === hasPolicies) return;
-    await mkdir(this.#directory, { recursive: true });
-    await rm(`${gate}.new`, { force: true });
-    if (hasPolicies) {
-      await mkdir(this.#bootDirectory, { recursive: true });
-      await writeFile(target, '');
-      await symlink(target, `${gate}.new`);
-    } else {
-      await writeFile(`${gate}.new`, '');
+  async setGate(isGated: boolean, prepare: () => Promise<void>): Promise<void> {
+    for (const name of await this.#configNames()) {
+      const file = path.join(this.#directory, name);
+      const details = await lstat(file).catch(ifMissing(undefined));
+      if (details?.isFile() !== true) continue;
+      const current = await readFile(file, 'utf8');
+      const text = withGate(current, isGated);
+      if (text === current) continue;
+      await prepare();
+      await replaceFile(file, text, { mode: details.mode & 0o777 });
     }
-    await rename(`${gate}.new`, gate);
   }
 
   /**
    * Updates the configuration on the first call, when the arguments change, and when the node has no configuration at
    * all. Another program can therefore edit or rename it. Returns whether the file changed.
    */
-  async writeConfig(podRanges: readonly string[], mtu: number): Promise<boolean> {
-    const own = cniConfig(podRanges, mtu, path.join(this.#directory, gateName));
+  async writeConfig(podRanges: readonly string[], mtu: number, isGated: boolean): Promise<boolean> {
+    const names = await this.#configNames();
+    // A network with another name would assign the addresses of the running pods again.
+    if (names.includes(cniConfigName(cniNetworkName))) this.#name = cniNetworkName;
+    const settings = [mtu, ...podRanges].join();
+    if (names.length > 0 && this.#written === settings) return false;
     await mkdir(this.#directory, { recursive: true });
-    const hasConfig = (await readdir(this.#directory)).some((name) => /\.(conf|conflist|json)$/.test(name));
-    if (hasConfig && this.#written === JSON.stringify(own)) return false;
-    const file = path.join(this.#directory, cniConfigName);
-    const current = await readFile(file, 'utf8').catch(undefinedIfMissing);
-    const text = mergedCniConfig(own, current ?? '');
+    const file = path.join(this.#directory, cniConfigName(this.#name));
+    const current = await readFile(file, 'utf8').catch(ifMissing(''));
+    const text = mergedCniConfig(cniConfig(this.#name, podRanges, mtu, isGated), current);
     // Release 2.1.0 left a link here while there were policies, which an installer cannot follow.
     const isChanged = text !== current || (await lstat(file)).isSymbolicLink();
-    if (isChanged) {
-      await rm(`${file}.new`, { force: true });
-      await writeFile(`${file}.new`, text);
-      await rename(`${file}.new`, file);
-    }
-    this.#written = JSON.stringify(own);
+    if (isChanged) await replaceFile(file, text);
+    this.#written = settings;
     return isChanged;
   }
 }

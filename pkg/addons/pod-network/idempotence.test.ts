@@ -47,7 +47,6 @@ async function run(world: World, faultyRun: FaultyRun, hasPolicies: boolean): Pr
       clusterCidrs: ['172.16.0.0/16'],
       tunnel: 'auto',
       cniConfDir: path.join(world.directory, 'net.d'),
-      bootDir: path.join(world.directory, 'boot'),
       mtu: 1500,
     },
     {
@@ -72,8 +71,9 @@ function outcome({ directory, kernel, problem }: World): unknown {
   const names = existsSync(config) ? readdirSync(config).filter((name) => name.endsWith('.conflist')) : [];
   return {
     problem,
-    files: names.map((name) => [name, readFileSync(path.join(config, name), 'utf8').replace(config, '')]),
+    files: names.map((name) => [name, readFileSync(path.join(config, name), 'utf8')]),
     routes: [...kernel.routes],
+    devices: [...kernel.devices],
     addresses: [...kernel.addresses],
     announced: [...kernel.announced],
     rules: kernel.tables.text().split('\n').sort(),

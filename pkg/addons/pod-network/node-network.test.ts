@@ -1,4 +1,4 @@
-import { lstat, readlink, rm, stat } from 'node:fs/promises';
+import { lstat, readFile, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
 import { runServices } from '../../base/lifecycle.ts';
@@ -13,8 +13,7 @@ import { MemoryTransport } from '../../client/testing/memory-transport.ts';
 import { advanceSeconds } from '../../client/testing/virtual-time.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 import { Iptables, type CommandRunner } from '../../iptables/iptables.ts';
-import { cniConfigName } from './cni-config.ts';
-import { gateName } from './cni-directory.ts';
+import { gateDevice } from './cni-config.ts';
 import { NodeNetwork } from './node-network.ts';
 import { Kernel } from './testing/kernel.ts';
 
@@ -30,6 +29,8 @@ beforeEach(() => {
 afterEach(async () => {
   signals.restore();
 });
+
+const configFile = (): string => path.join(directory, '10-coxswain.conflist');
 
 function node(index: number): Node {
   const podCIDR = `172.16.${index}.0/24`;
@@ -59,7 +60,6 @@ test('a route that the kernel rejects does not prevent pods on the node', async 
       clusterCidrs: ['172.16.0.0/16'],
       tunnel: 'never',
       cniConfDir: directory,
-      bootDir: path.join(directory, 'boot'),
       mtu: 1500,
     },
     {
@@ -76,7 +76,7 @@ test('a route that the kernel rejects does not prevent pods on the node', async 
   const running = runServices([informer, network], stop.signal);
   await advanceSeconds(clock, 10);
   expect(network.problem).toBe('ip rejected a route: Nexthop has invalid gateway.');
-  expect((await lstat(path.join(directory, cniConfigName))).isFile()).toBe(true);
+  expect((await lstat(configFile())).isFile()).toBe(true);
   expect(server.get(nodes, 'w1')?.status.conditions).toMatchObject([{ type: 'NetworkUnavailable', status: 'False' }]);
   stop.abort(new Error('test over'));
   await running;
@@ -98,7 +98,6 @@ test('writes nothing in ten minutes without changes; detects a new node and remo
       clusterCidrs: ['172.16.0.0/16'],
       tunnel: 'auto',
       cniConfDir: directory,
-      bootDir: path.join(directory, 'boot'),
       mtu: 1500,
     },
     {
@@ -124,13 +123,12 @@ test('writes nothing in ten minutes without changes; detects a new node and remo
     'ip -o -4 addr': 1,
     'ip -o -force -batch': 1,
     'ip -force -batch -': 1,
-    'ip -o addr show': 2,
-    'ip link set cni0': 1,
+    'ip -o addr show': 1,
     'iptables-nft -C': 3,
   });
   expect([...kernel.routes.keys()]).toEqual(['172.16.2.0/24', '172.16.3.0/24']);
   expect(kernel.rules.length).toBe(5);
-  const config = await stat(path.join(directory, cniConfigName));
+  const config = await stat(configFile());
   const listeners = signals.most;
 
   for (let second = 10; second <= 10 * minute; second += 10) {
@@ -141,7 +139,7 @@ test('writes nothing in ten minutes without changes; detects a new node and remo
   expect(calls).toEqual({});
   // The routes and one rule are checked every 30 s.
   expect(kernel.takeCalls()).toEqual({ 'ip -4 route show': 20, 'iptables-nft -C': 20 });
-  expect((await stat(path.join(directory, cniConfigName))).ctimeMs).toBe(config.ctimeMs);
+  expect((await stat(configFile())).ctimeMs).toBe(config.ctimeMs);
   expect(signals.most).toBe(listeners);
 
   // How a node is reached is cached. Only the one without a route is looked up again.
@@ -163,17 +161,24 @@ test('writes nothing in ten minutes without changes; detects a new node and remo
   policies.hasRules = true;
   notify();
   await advanceSeconds(clock, 1);
-  expect(await readlink(path.join(directory, gateName))).toBe(path.join(directory, 'boot', gateName));
-  // After a reboot, pods wait for the rules.
-  await rm(path.join(directory, 'boot'), { recursive: true });
-  policies.hasRules = undefined;
-  await advanceSeconds(clock, 60);
-  await expect(stat(path.join(directory, gateName))).rejects.toThrow('ENOENT');
-  policies.hasRules = false;
-  notify();
-  await advanceSeconds(clock, 1);
-  expect((await lstat(path.join(directory, gateName))).isFile()).toBe(true);
-  expect((await lstat(path.join(directory, cniConfigName))).ctimeMs).toBe(config.ctimeMs);
+  const gate = async (): Promise<readonly boolean[]> => [
+    (await readFile(configFile(), 'utf8')).includes(`/proc/sys/net/ipv4/conf/${gateDevice}/`),
+    kernel.devices.has(gateDevice),
+  ];
+  expect(await gate()).toEqual([true, true]);
+  // After a reboot, pods wait for the rules, or until it is known that there are no policies.
+  for (const hasRules of [true, false]) {
+    kernel.devices.clear();
+    policies.hasRules = undefined;
+    await advanceSeconds(clock, 60);
+    expect(await gate()).toEqual([true, false]);
+    kernel.takeCalls();
+    policies.hasRules = hasRules;
+    notify();
+    await advanceSeconds(clock, 1);
+    expect(await gate()).toEqual([hasRules, hasRules]);
+    expect(kernel.takeCalls()).toMatchObject({ 'ip link set cni0': 1 });
+  }
   stop.abort(new Error('test over'));
   await running;
   expect(clock.pendingTimers).toBe(0);

@@ -14,7 +14,7 @@ import { tryAll } from '../../client/try-each.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 import { type Iptables, Rounds, type CommandRunner } from '../../iptables/iptables.ts';
 import { assignedAddresses, BalancerAddresses } from './balancer-addresses.ts';
-import { bridgeIsStale, bridgeName } from './cni-config.ts';
+import { bridgeIsStale, bridgeName, gateDevice } from './cni-config.ts';
 import { CniDirectory } from './cni-directory.ts';
 import { type ClusterRule, jumps, ownRules, restoreText } from './cluster-rules.ts';
 import type { Enforcement } from './policy/policy-enforcer.ts';
@@ -37,8 +37,7 @@ export interface NodeNetworkOptions {
   /** Which nodes are reached through VXLAN: those not on a directly connected network, all, or none. */
   readonly tunnel: 'auto' | 'always' | 'never';
   readonly cniConfDir: string;
-  /** A directory that is empty after a boot, at the same path for the container runtime. */
-  readonly bootDir: string;
+  readonly cniNetworkName?: string;
   readonly mtu: number;
 }
 
@@ -86,7 +85,7 @@ export class NodeNetwork implements Runnable {
   constructor(options: NodeNetworkOptions, deps: NodeNetworkDependencies) {
     this.#options = options;
     this.#deps = deps;
-    this.#cni = new CniDirectory(options.cniConfDir, options.bootDir);
+    this.#cni = new CniDirectory(options.cniConfDir, options.cniNetworkName);
     this.#balancerAddresses = new BalancerAddresses(deps);
   }
 
@@ -133,9 +132,9 @@ export class NodeNetwork implements Runnable {
     await this.#removeStaleBridge(podRanges(self));
     const { hasRules } = this.#deps.policies;
     if (hasRules === undefined) return;
-    if (!(await this.#cni.isGateOpen())) await this.#fixBridgeAddress();
-    await this.#cni.openGate(hasRules);
-    await this.#writeCni(podRanges(self));
+    if (hasRules) await this.#openGate();
+    await this.#cni.setGate(hasRules, () => this.#fixBridgeAddress());
+    await this.#writeCni(podRanges(self), hasRules);
     await tryAll(
       () => this.#reportAvailable(self),
       () => this.#balancerAddresses.sync(self),
@@ -230,6 +229,14 @@ export class NodeNetwork implements Runnable {
     this.#bridgeRanges = ranges.join();
   }
 
+  async #openGate(): Promise<void> {
+    const { run } = this.#deps;
+    if ((await run('ip', ['link', 'show', gateDevice], '')).code === 0) return;
+    await this.#fixBridgeAddress();
+    const { code, stderr } = await run('ip', ['link', 'add', gateDevice, 'type', 'bridge'], '');
+    if (code !== 0) throw new Error(`failed to create ${gateDevice}: ${stderr.trim()}`);
+  }
+
   /**
    * A pod that failed at the gate leaves a bridge without a MAC address, for which the bridge plugin then fails to set
    * one. The kernel would change the address as pods come and go. This does nothing if there is no bridge.
@@ -241,9 +248,9 @@ export class NodeNetwork implements Runnable {
   }
 
   /** This is the last step, because the runtime reports the network as ready as soon as the configuration exists. */
-  async #writeCni(ranges: readonly string[]): Promise<void> {
+  async #writeCni(ranges: readonly string[], isGated: boolean): Promise<void> {
     const mtu = this.#options.mtu - (this.#hasTunnel ? tunnelOverhead : 0);
-    if (await this.#cni.writeConfig(ranges, mtu))
+    if (await this.#cni.writeConfig(ranges, mtu, isGated))
       this.#deps.logger.info({ ranges, mtu }, 'wrote the CNI configuration');
   }
 

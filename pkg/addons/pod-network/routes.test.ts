@@ -57,7 +57,7 @@ describe('routes', () => {
 });
 
 test("the CNI configuration uses the node's own range", () => {
-  const config = JSON.parse(JSON.stringify(cniConfig(['172.16.1.0/24'], 1500, '/gate'))) as {
+  const config = JSON.parse(JSON.stringify(cniConfig('coxswain', ['172.16.1.0/24'], 1500, false))) as {
     readonly plugins: readonly [{ readonly ipam: object }, object];
   };
   expect(config.plugins[0].ipam).toMatchObject({ type: 'host-local', ranges: [[{ subnet: '172.16.1.0/24' }]] });

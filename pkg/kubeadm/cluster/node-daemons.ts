@@ -161,12 +161,12 @@ export function nodeNetworkObjects(node: ControlPlaneNode): readonly JsonObject[
       '--node-name=$(NODE_NAME)',
       `--cluster-cidr=${node.cluster.networking.podSubnet}`,
       '--cni-conf-dir=/etc/cni/net.d',
+      ...(hasKindAddOns(node) ? [`--cni-network-name=${name}`] : []),
     ],
     config: { 'kubeconfig.conf': podKubeconfig(node) },
     rules: nodeNetworkRules,
     hostPaths: [
       ['cni', '/etc/cni/net.d', false, 'DirectoryOrCreate'],
-      ['boot', '/run/coxswain', false, 'DirectoryOrCreate'],
       ['cni-cache', '/var/lib/cni', false, 'DirectoryOrCreate'],
       ['xtables-lock', '/run/xtables.lock', false, 'FileOrCreate'],
     ],

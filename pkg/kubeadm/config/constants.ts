@@ -24,7 +24,7 @@ export const kubeadmPaths = {
   cni: '/etc/cni/net.d',
   /** Written by pkg/addons/pod-network. Other files in the directory belong to other software, such as Podman. */
   cniConfig: '/etc/cni/net.d/10-coxswain.conflist',
-  cniGate: '/etc/cni/net.d/.coxswain-network-policies-ready',
+  kindCniConfig: '/etc/cni/net.d/10-kindnet.conflist',
   /** The bridge and the address allocation directory of that configuration. */
   bridge: 'cni0',
   podAddresses: '/run/cni-ipam',

@@ -59,11 +59,11 @@ async function cleanUp(context: ResetContext): Promise<void> {
   printLine('[reset] Stopping the kubelet and the pods of this node');
   await stopKubelet(context);
   await removeSandboxes(context);
-  if (files.exists(kubeadmPaths.cniConfig)) {
+  for (const file of [kubeadmPaths.cniConfig, kubeadmPaths.kindCniConfig]) {
+    if (!files.exists(file)) continue;
     // The node may get a different pod CIDR next time, so the bridge must not keep its address.
     await host.run('ip', ['link', 'delete', kubeadmPaths.bridge]);
-    await files.remove(kubeadmPaths.cniGate);
-    await files.remove(kubeadmPaths.cniConfig);
+    await files.remove(file);
   }
   for (const directory of emptied) {
     printLine(`[reset] Deleting contents of ${directory}`);

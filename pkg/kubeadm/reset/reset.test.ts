@@ -6,7 +6,6 @@ import { runPhases } from '../phases/phase.ts';
 import { createFixture, type NodeFixture } from '../testing/fixture.ts';
 import { resetPhases } from './reset-phases.ts';
 
-const own = '/etc/cni/net.d/10-coxswain.conflist';
 let fixture: NodeFixture;
 afterEach(() => fixture.remove());
 
@@ -35,9 +34,9 @@ function reset(): Promise<void> {
   return runPhases(resetPhases, context, { only: ['cleanup-node'] });
 }
 
-test("removes kubeadm's pod network and bridge, but keeps those of Podman and nerdctl", async () => {
+test.each(['coxswain', 'kindnet'])("removes the network %s and its bridge, but keeps Podman's", async (name) => {
   const { ran } = node();
-  await fixture.files.write(own, '{}');
+  await fixture.files.write(`/etc/cni/net.d/10-${name}.conflist`, '{}');
   await fixture.files.write('/etc/cni/net.d/87-podman-bridge.conflist', '{}');
   await reset();
   expect(await fixture.files.list('/etc/cni/net.d')).toEqual(['87-podman-bridge.conflist']);

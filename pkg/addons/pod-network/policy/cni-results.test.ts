@@ -7,10 +7,10 @@ import { CniResults } from './cni-results.ts';
 
 test('a pod keeps its address while its result cannot be read, and loses it with the file', async () => {
   const directory = temporaryDirectory('results-');
-  const file = path.join(directory, 'net-1');
+  const file = path.join(directory, 'multus-cni-network-1-eth0');
   const warnings: string[] = [];
   const logger = { ...silentLogger, warn: (_: object, message: string) => void warnings.push(message) };
-  const results = new CniResults(directory, 'net', logger);
+  const results = new CniResults(directory, logger);
   const stop = new AbortController();
   const addresses = (): string =>
     results
@@ -24,7 +24,7 @@ test('a pod keeps its address while its result cannot be read, and loses it with
   const running = results.run(stop.signal);
   await until('the address', () => addresses() === '10.0.0.2');
   rmSync(file);
-  symlinkSync('net-1', file);
+  symlinkSync(file, file);
   await until('the warning', () => warnings.includes('cannot read a CNI result'));
   expect(addresses()).toBe('10.0.0.2');
   rmSync(file);

@@ -81,13 +81,11 @@ export function parseResult(text: string): PodAttachment | undefined {
 export class CniResults implements Attachments {
   readonly name = 'CNI results';
   readonly #directory: string;
-  readonly #networkName: string;
   readonly #logger: Logger;
   readonly #files = new Map<string, { readonly attachment: PodAttachment; readonly modifiedMs: number }>();
   readonly #listeners: (() => void)[] = [];
-  constructor(directory: string, networkName: string, logger: Logger) {
+  constructor(directory: string, logger: Logger) {
     this.#directory = directory;
-    this.#networkName = networkName;
     this.#logger = logger;
   }
 
@@ -126,7 +124,8 @@ export class CniResults implements Attachments {
   }
 
   async #read(name: string): Promise<void> {
-    if (!name.startsWith(`${this.#networkName}-`)) return;
+    // The name begins with that of the network, which differs if a plugin such as Multus delegates to ours.
+    if (!name.endsWith('-eth0')) return;
     const file = path.join(this.#directory, name);
     let found: readonly [string | undefined, Stats | undefined];
     try {

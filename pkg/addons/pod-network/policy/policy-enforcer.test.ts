@@ -126,7 +126,7 @@ test('rules exist only while there are policies, and a pod has its own before th
 
 test("reads addresses from the runtime's cache, the newest owner last", async () => {
   const directory = temporaryDirectory('results-');
-  const results = new CniResults(directory, 'coxswain', silentLogger);
+  const results = new CniResults(directory, silentLogger);
   const write = (id: string, name: string, address: string): Promise<void> =>
     writeFile(
       path.join(directory, `coxswain-${id}-eth0`),

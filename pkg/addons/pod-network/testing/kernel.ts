@@ -11,6 +11,8 @@ export class Kernel {
   readonly addresses = new Map([['192.168.1.101', 'brd 192.168.1.255 scope global eth0']]);
   /** The addresses that were announced to neighbors. */
   readonly announced = new Set<string>();
+  /** The devices that `ip link add` created. */
+  readonly devices = new Set<string>();
   #calls = new Map<string, number>();
   readonly run: CommandRunner = (command, args, input) => {
     const call = `${command} ${command === 'ip' ? args.slice(0, 3).join(' ') : (args[4] ?? '')}`.trim();
@@ -18,6 +20,9 @@ export class Kernel {
     const ofTables = this.tables.run(command, args, input);
     if (ofTables !== undefined) return Promise.resolve(ofTables);
     if (call === 'ip -force -batch -') this.#change(input);
+    if (call.startsWith('ip link add')) this.devices.add(args[2] ?? '');
+    if (call.startsWith('ip link show') && !this.devices.has(args[2] ?? ''))
+      return Promise.resolve({ code: 1, stdout: '', stderr: 'Device does not exist.\n' });
     if (command === 'arping') this.announced.add(args.at(-1) ?? '');
     let stdout = '';
     if (call === 'ip -4 route show')
