@@ -108,6 +108,13 @@ describe('ClusterSession', () => {
     expect(await session.clusterConfiguration()).toEqual({ ...node.cluster, [algorithmIsGiven]: true });
   });
 
+  test('creates a workload only after its ServiceAccount, so that its first pod is admitted', async () => {
+    server.failNext(1, 500, 'InternalError', (method, path) => method === 'POST' && path.endsWith('/serviceaccounts'));
+    await session.apply(dnsAddonObjects(node.cluster));
+    const created = server.requests.filter((request) => /^POST .*\/(serviceaccounts|deployments)\b/.test(request));
+    expect(created.at(-1)).toContain('/deployments');
+  });
+
   test('updates an existing object even if the server rejects its creation as invalid', async () => {
     const objects = dnsAddonObjects(node.cluster).filter(({ kind }) => kind === 'Service');
     await session.apply(objects);

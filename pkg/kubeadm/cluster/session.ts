@@ -72,22 +72,28 @@ export class ClusterSession {
     this.#client = undefined;
   }
 
-  /** Creates or updates the objects concurrently. */
+  /** Creates or updates the objects concurrently, but namespaces first, and workloads after their ServiceAccounts. */
   async apply(objects: readonly JsonObject[]): Promise<void> {
     const { dryRun, printLine, show = (object) => printLine(wouldWrite(object)), clock, timeoutMs } = this.#options;
     if (dryRun) {
       for (const object of objects) show(object);
       return;
     }
-    await Promise.all(
-      objects.map((object) =>
-        waitFor(
-          `the API server to accept ${String(object['kind'])} ${(object['metadata'] as { readonly name: string }).name}`,
-          async () => (await ensure(this.client, object), true),
-          { timeoutMs, clock },
-        ),
-      ),
-    );
+    const write = (object: JsonObject): Promise<unknown> =>
+      waitFor(
+        `the API server to accept ${String(object['kind'])} ${(object['metadata'] as { readonly name: string }).name}`,
+        async () => (await ensure(this.client, object), true),
+        { timeoutMs, clock },
+      );
+    const namespaces = objects.filter(({ kind }) => kind === 'Namespace');
+    await Promise.all(namespaces.map(write));
+    const workloads = objects.filter(({ kind }) => kind === 'Deployment' || kind === 'DaemonSet');
+    const accounts = objects.filter(({ kind }) => kind === 'ServiceAccount');
+    const others = objects.filter((object) => ![...namespaces, ...workloads, ...accounts].includes(object));
+    await Promise.all([
+      Promise.all(accounts.map(write)).then(() => Promise.all(workloads.map(write))),
+      ...others.map(write),
+    ]);
   }
 
   /** Deletes an object if it exists. */
