@@ -32,9 +32,10 @@ export function reportDriver(session: Session, { driver, checks, skipped }: Driv
 function reportNotices(session: Session, { nodes, spec, notice }: RunningCluster): void {
   if (!warnedOfNodes.has(session)) session.write(notices(nodes));
   if (notice !== undefined) session.warn(notice);
+  const hasOwnSources = (spec.mirrors ?? []).length > 0 || spec.registryPort !== undefined;
   if (spec.offline)
     session.print(
-      'The cluster is offline. Only nginx, busybox and images from "coxswain load IMAGE" are available.\nTo pull from registries, run "coxswain start --offline=false".',
+      `The cluster is offline. Only nginx, busybox and images from "coxswain load IMAGE"${hasOwnSources ? ' or its own registry and mirrors' : ''} are available.\nTo pull from registries, run "coxswain start --offline=false".`,
     );
   if (spec.registryPort !== undefined) session.print(`Registry: localhost:${spec.registryPort}`);
 }
