@@ -26,7 +26,7 @@ on_linux() { # on_linux TRAITS [VARIABLE=VALUE]
 # The stand-in for the official Node.js image has the libraries of the nodes' root filesystem, but only commands that
 # every Debian system has.
 import_base_image() {
-  local commands=(bash sh dash cat mkdir mv rm tar dpkg-deb xargs)
+  local commands=(bash sh dash cat mkdir mv rm sleep tar dpkg-deb xargs)
   [ ! -e "$cache/rootfs/usr/bin/node" ] || commands+=(node)
   tar -C "$cache/rootfs/" -c bin lib lib64 etc run tmp var usr/{lib,lib64,local,share} "${commands[@]/#/usr/bin/}" |
     "$engine" in "$work/engine" docker import - node:24-trixie-slim

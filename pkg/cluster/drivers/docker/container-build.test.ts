@@ -6,8 +6,10 @@ import { buffer, text } from 'node:stream/consumers';
 import Docker from 'dockerode';
 import { create, list, Parser, type ReadEntry } from 'tar';
 import { Readable } from 'node:stream';
+import { freePort } from '../../../base/testing/free-ports.ts';
 import { createCa } from '../../../pki/certificates.ts';
 import { Progress } from '../../contracts/progress.ts';
+import { runCommand } from '../../host/run-command.ts';
 import { buildInContainer } from './container-build.ts';
 
 let directory = '';
@@ -119,6 +121,17 @@ test("the build trusts the host's CAs", async () => {
   });
   expect(await content).toContain(certPem.trim());
   expect(String(bodies.get('POST /containers/create'))).toContain(`"SSL_CERT_FILE=/${name}"`);
+});
+
+test("the build waits for the relay to a mirror on the host's loopback", async () => {
+  const port = await freePort();
+  const { env } = process;
+  process.env = { DEBIAN_MIRROR: `http://127.0.0.1:${port}/debian` };
+  await build().finally(() => (process.env = env));
+  const { Cmd } = JSON.parse(String(bodies.get('POST /containers/create'))) as { Cmd: string[] };
+  const [shell = '', flag = '', script = ''] = Cmd;
+  const result = await runCommand(shell, [flag, `sleep() { echo waiting; exit; }; ${script}`, directory, 'echo']);
+  expect(result.stdout).toBe('waiting\n');
 });
 
 test('pulls a missing base image, and suggests a fix if the pull fails', async () => {

@@ -78,19 +78,18 @@ async function waitForBuilder(docker: Docker, signal: AbortSignal | undefined): 
   }
 }
 
+/** A proxy or a mirror may be on the host's loopback interface. */
+const relayedPorts = (): readonly number[] => loopbackPortsOf({ network: { mirrors: [] } }, process.env);
+
 function createBuilder(docker: Docker, Image: string): Promise<Container> {
+  // The relay can start only after the container, and the first download needs it.
+  const script = `for port in ${relayedPorts().join(' ')}; do
+    until (: < /dev/tcp/127.0.0.1/$port) 2> /dev/null || ((SECONDS > 60)); do sleep 0.1; done
+  done; "$@" --state-dir="$0" && mv "$0/cache/node.tar" /`;
   return docker.createContainer({
     name: builderName,
     Image,
-    Cmd: [
-      'sh',
-      '-c',
-      '"$@" --state-dir="$0" && mv "$0/cache/node.tar" /',
-      stateDirectory,
-      ...coxswain,
-      'cluster',
-      'node-image',
-    ],
+    Cmd: ['bash', '-c', script, stateDirectory, ...coxswain, 'cluster', 'node-image'],
     // With a terminal, the build prints each step when it starts.
     Tty: true,
     Env: [...downloadVariables(process.env), `SSL_CERT_FILE=${caFile}`, `XDG_CACHE_HOME=${sharedCache}`],
@@ -114,8 +113,7 @@ async function runBuild(container: Container, progress: (detail: string) => void
     );
   });
   await container.start();
-  // A proxy or a mirror may be on the host's loopback interface.
-  const ports = loopbackPortsOf({ network: { mirrors: [] } }, process.env);
+  const ports = relayedPorts();
   const exited = new AbortController();
   const relay = [...coxswain, 'cluster', 'relay', ...ports.map(String)];
   void serveLoopback(() => openCommand(container, relay), ports, exited.signal);
