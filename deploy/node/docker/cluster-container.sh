@@ -150,8 +150,12 @@ case $1 in
   boot)
     unlock
     if [ ! -e /dev/net/tun ]; then mkdir -p /dev/net; mknod -m 666 /dev/net/tun c 10 200 || true; fi
-    rm -rf "$installation/node_modules"
-    ln -s $packages "$installation/node_modules"
+    # After "docker restart", the image may be older than the installation, which then needs the result of copy-nodes.
+    if [ -e /use-nodes-of-image ]; then
+      rm -rf "$installation/node_modules"
+      ln -s $packages "$installation/node_modules"
+      rm /use-nodes-of-image
+    fi
     : > /run/booted
     trap exit TERM INT
     while true; do sleep infinity & wait $! || true; done ;;

@@ -90,6 +90,8 @@ export class DockerDriver {
       const files = [
         { target: '/etc/ssl/certs/ca-certificates.crt', content: cas, mode: 0o644 },
         { target: '/root/.docker/config.json', content: logins, mode: 0o600 },
+        // The next boot drops the copy that `update` made, because the image is now this release's.
+        ...(fits && isRunning ? [] : [{ target: '/use-nodes-of-image', content: '', mode: 0o644 }]),
       ];
       await container.putArchive(archiveOf(files), { path: '/' });
       if (!fits || !isRunning) {
@@ -142,8 +144,9 @@ export class DockerDriver {
       throw new ClusterError('boot-failed', message, fix, { cause });
     });
     // The previous container may have joined other networks, such as kind's.
+    const EndpointConfig = config.NetworkingConfig?.EndpointsConfig?.[name];
     for (const network of Object.keys(rows[0]?.NetworkSettings.Networks ?? {}).filter((each) => each !== name))
-      await unlessMissing(docker.getNetwork(network).connect({ Container: container.id }));
+      await unlessMissing(docker.getNetwork(network).connect({ Container: container.id, EndpointConfig }));
     return container;
   }
 }
