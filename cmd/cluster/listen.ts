@@ -1,21 +1,23 @@
 import { errorMessage } from '../../pkg/base/errors.ts';
 import type { PortMapping } from '../../pkg/cluster/config/port-mappings.ts';
+import { relayApiSocket } from '../../pkg/cluster/forwarding/api-socket.ts';
 import { handOverPorts, servePorts } from '../../pkg/cluster/forwarding/forward-listen.ts';
 import { relayPorts, relayReady } from '../../pkg/cluster/forwarding/relay-ports.ts';
 
-async function relay(mappings: readonly PortMapping[]): Promise<void> {
+async function relay(run: (onReady: () => void) => Promise<void>): Promise<void> {
   const print = (line: string): void => void process.stdout.write(`${line}\n`);
-  await relayPorts(mappings, () => print(relayReady)).catch((err: unknown) => print(errorMessage(err)));
+  await run(() => print(relayReady)).catch((err: unknown) => print(errorMessage(err)));
   // Established connections would keep the process alive.
   process.exit();
 }
 
 /**
- * Usage: listen.cjs PORTS/PROTOCOL... | --parent DESCRIPTORS COMMAND... | --relay MAPPINGS
+ * Usage: listen.cjs PORTS/PROTOCOL... | --parent DESCRIPTORS COMMAND... | --relay MAPPINGS | --relay-api FILE PORT
  *
  * Opens ports for another process. It is a separate bundle because it is started often.
  */
 const [first, second = '', ...command] = process.argv.slice(2);
 if (first === '--parent') servePorts(Number(second), command);
-else if (first === '--relay') void relay(JSON.parse(second) as readonly PortMapping[]);
+else if (first === '--relay') void relay((ready) => relayPorts(JSON.parse(second) as readonly PortMapping[], ready));
+else if (first === '--relay-api') void relay((ready) => relayApiSocket(second, Number(command[0]), ready));
 else void handOverPorts(process.argv.slice(2));

@@ -11,6 +11,7 @@ import { SystemRandom } from '../../pkg/base/random.ts';
 import { containerUrl } from '../../pkg/cluster/drivers/docker/container-address.ts';
 import { hostAccess } from '../../pkg/cluster/drivers/namespaces/host-access.ts';
 import { uplink } from '../../pkg/cluster/drivers/namespaces/uplink.ts';
+import { apiSocketServer } from '../../pkg/cluster/forwarding/api-socket.ts';
 import { socketForwarder } from '../../pkg/cluster/forwarding/forward.ts';
 import { layoutRegistry } from '../../pkg/cluster/images/layout-registry.ts';
 import { LocalRegistry } from '../../pkg/cluster/images/local-registry.ts';
@@ -27,7 +28,7 @@ import { findDashboardBundle, StaticFiles } from '../../pkg/dashboard/server/sta
 import { KubeconfigBackend } from '../../pkg/dashboard/server/kubeconfig-backend.ts';
 import { DashboardServer } from '../../pkg/dashboard/server/dashboard-server.ts';
 import type { DashboardState } from '../../pkg/cluster/state/formats.ts';
-import { sandboxFiles } from '../../pkg/cluster/state/layout.ts';
+import { sandboxFiles, stateFiles } from '../../pkg/cluster/state/layout.ts';
 
 /** Runs one of the long-lived processes of a cluster. */
 export function serve(options: Options): Promise<void> {
@@ -78,11 +79,15 @@ function servicesOf(name: string, options: Options, logger: Logger): readonly Ru
   if (name === 'page') return dashboardServers(options, 3);
   if (name === 'forward') {
     const [host = '', port = ''] = options.required('target').split(':');
+    const target = { host, port: Number(port) };
+    const root = options.optional('lab-dir');
+    const kindName = root && stateFiles.record.readUnlessDamaged(path.dirname(root))?.spec.kindName;
     return [
-      socketForwarder(3, { host, port: Number(port) }),
+      socketForwarder(3, target),
+      ...(root && kindName ? [apiSocketServer(sandboxFiles.apiSocket.pathIn(root), target)] : []),
       ...serviceForwarders(options, logger),
       ...dashboardServers(options, hostNetworkFd + 1),
-      ...(options.optional('lab-dir') === undefined ? [] : forwardedRegistries(options.required('lab-dir'))),
+      ...(root === undefined ? [] : forwardedRegistries(root)),
     ];
   }
   const root = options.required('lab-dir');

@@ -22,7 +22,7 @@ import type { Action, Session } from '../session.ts';
 import { kindClusters } from './clusters.ts';
 import type { KindCommand } from './commands.ts';
 import { EngineCommand } from './docker/engine-command.ts';
-import { joinKindNetwork } from './docker/main.ts';
+import { joinKindNetwork } from './docker/network.ts';
 import { hiddenDocker } from './install.ts';
 import { plannedNodes } from '../../../pkg/cluster/settings/resolve.ts';
 import { profiles } from '../../../pkg/cluster/settings/profiles.ts';
@@ -64,6 +64,12 @@ async function savedWorkers(file: string, name: string): Promise<number> {
   return machines.filter((node) => !isControlPlane(node)).length;
 }
 
+/** Only a user who has installed the docker command gets changes in the engine. */
+async function connectContainers(name: string, session: Session): Promise<void> {
+  const docker = await hiddenDocker();
+  if (docker !== undefined) await joinKindNetwork(new EngineCommand(docker), [name], session);
+}
+
 async function createCluster(line: CommandLine, session: Session): Promise<void> {
   const file = line.text('config');
   const wait = line.text('wait');
@@ -91,8 +97,7 @@ async function createCluster(line: CommandLine, session: Session): Promise<void>
     );
   const request = await checkRequest({ ...config, spec, from, kubeconfig: fileOf(line) }, session);
   await createNamed(line, session, { ...request, name }, profiles.kind);
-  const docker = await hiddenDocker();
-  if (docker !== undefined) await joinKindNetwork(new EngineCommand(docker), clusters.directoryOf(name));
+  await connectContainers(name, session);
 }
 
 async function deleteNamed(wanted: readonly string[], line: CommandLine, session: Session): Promise<void> {
@@ -106,8 +111,12 @@ async function deleteNamed(wanted: readonly string[], line: CommandLine, session
   }
 }
 
-const internalServer = (line: CommandLine, name: string): string | undefined =>
-  line.boolean('internal') === true ? `https://${kindHostname(name, 'm-k8s')}:${apiPort}` : undefined;
+/** Returns the server for --internal. A cluster that has restarted must be connected again. */
+async function internalServer(line: CommandLine, name: string, session: Session): Promise<string | undefined> {
+  if (line.boolean('internal') !== true) return undefined;
+  await connectContainers(name, session);
+  return `https://${kindHostname(name, 'm-k8s')}:${apiPort}`;
+}
 
 /** The command line of one of the CLI's commands, for this cluster. */
 const forCluster = (name: string, args: readonly string[]): CommandLine =>
@@ -147,13 +156,13 @@ export const kindActions: Readonly<Record<KindCommand, Action>> = {
     if (selected.length === 0) session.print(`No kind nodes found for cluster "${nameOf(line)}".`);
     selected.flatMap((name) => nodesOf(clusters, name)).forEach(output);
   },
-  'get kubeconfig': (line, session) => {
+  'get kubeconfig': async (line, session) => {
     const { clusters, name } = existing(line, session);
-    output(clusters.kubeconfig(name, internalServer(line, name)));
+    output(clusters.kubeconfig(name, await internalServer(line, name, session)));
   },
   'export kubeconfig': async (line, session) => {
     const { clusters, name } = existing(line, session);
-    await clusters.mergeKubeconfig(name, fileOf(line), internalServer(line, name));
+    await clusters.mergeKubeconfig(name, fileOf(line), await internalServer(line, name, session));
     session.print(`Set kubectl context to "kind-${name}"`);
   },
   'export logs': (line, session) => {

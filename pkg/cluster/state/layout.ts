@@ -88,6 +88,8 @@ export const sandboxFiles = {
   fstab: new StoredPath('fstab'),
   hosts: new StoredPath('hosts'),
   uplinkPid: new StoredPath('uplink.pid'),
+  /** Only a kind cluster has it. */
+  apiSocket: new StoredPath('api.sock'),
   ports: new StoredFile('ports.json', listFormat<ForwardedPort>('kind')),
   /** Says why pods have no outbound access, although the cluster is not offline. */
   networkNotice: new StoredFile('network-notice', textFormat),

@@ -1,12 +1,13 @@
 /** The `docker` command of `coxswain kind --install --docker`. It answers for nodes, and passes everything else on. */
 import { attempt } from '../../../../pkg/base/errors.ts';
 import type { JsonObject } from '../../../../pkg/base/json.ts';
-import { clusterLabel } from '../../../../pkg/cluster/drivers/docker/cluster-engine.ts';
 import { parseCommandLine, type CommandLine, type FlagRow } from '../../command-line.ts';
 import type { Session } from '../../session.ts';
+import { kindClusters } from '../clusters.ts';
 import { EngineCommand } from './engine-command.ts';
 import { formatObject } from './format.ts';
 import { containerLines } from './list-containers.ts';
+import { joinKindNetwork } from './network.ts';
 import { copyFiles, execInNodeContainer, type CopyEnd } from './node-commands.ts';
 import {
   findContainer,
@@ -120,21 +121,8 @@ export async function runDocker(file: string, argv: readonly string[], session: 
   const call = line && { argv, line, engine, containers, bundle: session.host().bundle };
   const exitCode = call && (await handlers[command as DockerCommand](call));
   if (exitCode !== undefined) return exitCode;
-  // The cluster may be older than this command, or than the engine's last "docker network prune".
+  // The cluster may have restarted, or be older than this command or the engine's last "docker network prune".
   if (command === 'network connect' && words.includes(kindNetwork) && containers.length > 0)
-    await createKindNetwork(engine);
+    await joinKindNetwork(engine, kindClusters(session).names, session);
   return engine.attach(argv);
-}
-
-/** Scripts and the Docker API connect registries to this network. Without an engine, there is nothing to connect. */
-async function createKindNetwork(engine: EngineCommand): Promise<void> {
-  const { code } = await engine.capture(['inspect', '--type', 'network', kindNetwork]);
-  if (code !== 0) await engine.capture(['network', 'create', kindNetwork]);
-}
-
-/** Creates the network. A cluster of the docker driver joins it, so that it resolves the names of containers. */
-export async function joinKindNetwork(engine: EngineCommand, stateDirectory: string): Promise<void> {
-  await createKindNetwork(engine);
-  const { stdout } = await engine.capture(['ps', '--quiet', '--filter', `label=${clusterLabel}=${stateDirectory}`]);
-  if (stdout !== '') await engine.capture(['network', 'connect', kindNetwork, stdout.trim()]);
 }

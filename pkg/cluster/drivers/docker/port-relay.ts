@@ -1,13 +1,15 @@
-/** Lets a container engine open the host ports that only root may open. */
-import { createHash } from 'node:crypto';
+/** Lets a container engine open the host ports that only root may open, and a port on one of its own networks. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import type { PortMapping } from '../../config/port-mappings.ts';
+import { apiPort } from '../../contracts/topology.ts';
 import { relayReady } from '../../forwarding/relay-ports.ts';
 import { builtInCommand } from '../../host/built-in-kubectl.ts';
+import { sandboxFiles, sandboxOf } from '../../state/layout.ts';
+import { shortHash } from './container-config.ts';
 import { followEngine, hasStatus, unlessMissing } from './engine.ts';
 
 /** It has no files, so nothing is pulled. The container runs the host's Node.js. */
@@ -15,23 +17,38 @@ const repo = 'coxswain/empty';
 const emptyArchiveBytes = 1024;
 const startMsMax = 30_000;
 
-function relayConfig(bundle: string, mappings: readonly PortMapping[]): Docker.ContainerCreateOptions {
+interface RelayedCluster {
+  readonly stateDirectory: string;
+  readonly bundle: string;
+}
+
+interface Relay {
+  readonly name: string;
+  readonly args: readonly string[];
+  readonly network: string;
+  readonly aliases?: string[];
+  readonly mounts?: readonly { readonly Source: string; readonly Target: string }[];
+}
+
+function relayConfig(bundle: string, relay: Relay): Docker.ContainerCreateOptions {
   const [node, start = ''] = builtInCommand(bundle, []);
   const libraries = ['/usr', '/lib', '/lib64', '/nix/store'].filter((directory) => existsSync(directory));
   const mounts = [
     ...libraries.map((directory) => ({ Source: directory, Target: directory })),
     { Source: node, Target: '/node' },
     { Source: path.join(path.dirname(start), 'listen.cjs'), Target: '/listen.cjs' },
+    ...(relay.mounts ?? []),
   ];
   return {
+    name: relay.name,
     Image: repo,
-    Cmd: ['/node', '/listen.cjs', '--relay', JSON.stringify(mappings)],
+    Cmd: ['/node', '/listen.cjs', ...relay.args],
     // The output then has no frames.
     Tty: true,
     StopSignal: 'SIGKILL',
     HostConfig: {
       AutoRemove: true,
-      NetworkMode: 'host',
+      NetworkMode: relay.network,
       UsernsMode: 'host',
       ReadonlyRootfs: true,
       CapDrop: ['ALL'],
@@ -40,20 +57,39 @@ function relayConfig(bundle: string, mappings: readonly PortMapping[]): Docker.C
       SecurityOpt: ['label=disable'],
       Mounts: mounts.map((mount) => ({ ...mount, Type: 'bind', ReadOnly: true })),
     },
+    NetworkingConfig: relay.aliases && { EndpointsConfig: { [relay.network]: { Aliases: relay.aliases } } },
   };
 }
 
-/** Starts a container that runs `relayPorts`, and that the engine removes when it exits. Throws if it does not work. */
-export async function startPortRelay(
+/** Starts a container that runs `relayPorts`. */
+export function startPortRelay(
   docker: Docker,
-  { stateDirectory, bundle }: { readonly stateDirectory: string; readonly bundle: string },
+  { stateDirectory, bundle }: RelayedCluster,
   mappings: readonly PortMapping[],
 ): Promise<void> {
+  const name = `coxswain-ports-${shortHash(stateDirectory).slice(0, 8)}-${mappings[0]?.relayPort}`;
+  return startRelay(docker, bundle, { name, args: ['--relay', JSON.stringify(mappings)], network: 'host' });
+}
+
+/** Starts a container that runs `relayApiSocket`, unless the cluster has one. */
+export async function startApiRelay(
+  docker: Docker,
+  { stateDirectory, bundle }: RelayedCluster,
+  network: string,
+  alias: string,
+): Promise<void> {
+  const name = `coxswain-api-${shortHash(stateDirectory)}`;
+  const mounts = [{ Source: sandboxFiles.apiSocket.pathIn(sandboxOf(stateDirectory)), Target: '/api.sock' }];
+  const args = ['--relay-api', '/api.sock', String(apiPort)];
+  if ((await unlessMissing(docker.getContainer(name).inspect())) === undefined)
+    await startRelay(docker, bundle, { name, args, network, aliases: [alias], mounts });
+}
+
+/** The engine removes the container when it exits. Throws if it does not work. */
+async function startRelay(docker: Docker, bundle: string, relay: Relay): Promise<void> {
   if ((await unlessMissing(docker.getImage(repo).inspect())) === undefined)
     await followEngine(docker, await docker.importImage(Readable.from([Buffer.alloc(emptyArchiveBytes)]), { repo }));
-  const id = createHash('sha256').update(stateDirectory).digest('hex').slice(0, 8);
-  const name = `coxswain-ports-${id}-${mappings[0]?.relayPort}`;
-  const container = await docker.createContainer({ ...relayConfig(bundle, mappings), name });
+  const container = await docker.createContainer(relayConfig(bundle, relay));
   const output = (await container.attach({ stream: true, stdout: true, stderr: true })) as unknown as Readable;
   try {
     await container.start();
