@@ -1,4 +1,5 @@
 import { type JsonObject, type JsonValue, jsonObjects } from '../../base/json.ts';
+import { compareUtf8 } from '../../base/bytes.ts';
 import { metadataOf } from '../meta/accessors.ts';
 import { sameTyped, sameTypedExcept } from '../../base/same-json.ts';
 
@@ -21,5 +22,7 @@ export function equalExceptTimes(a: JsonObject, b: JsonObject): boolean {
 function withoutTimes(entries: JsonValue | undefined): JsonValue {
   const writer = ({ operation, apiVersion, subresource, manager }: JsonObject): string =>
     [operation, apiVersion, subresource, manager].join();
-  return Object.fromEntries(jsonObjects(entries).map((entry) => [writer(entry), { ...entry, time: undefined }]));
+  return jsonObjects(entries)
+    .map((entry): JsonObject => ({ ...entry, time: undefined }))
+    .sort((a, b) => compareUtf8(writer(a), writer(b)));
 }

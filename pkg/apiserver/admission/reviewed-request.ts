@@ -33,6 +33,13 @@ export interface View {
   readonly oldObject: JsonObject | undefined;
 }
 
+interface LastPatch {
+  /** In the version that was patched, without defaults. */
+  readonly result: JsonObject;
+  /** Also true if defaults have undone the change. */
+  readonly isChange: boolean;
+}
+
 export interface ReviewedRequestDeps {
   readonly storage: Storage;
   readonly table: ResourceTable;
@@ -50,15 +57,14 @@ const equivalentsOf = new WeakMap<
 export class ReviewedRequest {
   readonly attributes: AdmissionAttributes;
   readonly own: ReviewedResource;
-  /** The patch that made this request has changed the object, even if defaults have then undone that. */
-  readonly isChanged: boolean;
+  readonly patch: LastPatch | undefined;
   readonly #deps: ReviewedRequestDeps;
   #namespace: Promise<JsonObject> | undefined;
   readonly #views = new Map<ReviewedResource, Promise<View>>();
-  constructor(attributes: AdmissionAttributes, deps: ReviewedRequestDeps, isChanged = false) {
+  constructor(attributes: AdmissionAttributes, deps: ReviewedRequestDeps, patch?: LastPatch) {
     const { group, version, resource } = attributes;
     this.attributes = attributes;
-    this.isChanged = isChanged;
+    this.patch = patch;
     this.#deps = deps;
     this.own = { group, version, resource, served: deps.table.find(group, version, resource) };
   }
@@ -160,8 +166,8 @@ export class ReviewedRequest {
    */
   async changed(match: ReviewedResource, patched: JsonObject): Promise<ReviewedRequest> {
     const object = await this.#accept(match, patched);
-    const isChanged = !sameMeaning(object, this.attributes.object) || lacks(patched, (await this.view(match)).object);
-    return new ReviewedRequest({ ...this.attributes, object }, this.#deps, isChanged);
+    const isChange = !sameMeaning(object, this.attributes.object) || lacks(patched, (await this.view(match)).object);
+    return new ReviewedRequest({ ...this.attributes, object }, this.#deps, { result: patched, isChange });
   }
 
   async #accept(match: ReviewedResource, patched: JsonObject): Promise<JsonObject> {

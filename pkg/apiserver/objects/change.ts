@@ -176,7 +176,7 @@ async function creationAttempt(
 ): Promise<Attempt & { readonly reservation: Reservation }> {
   if (change.createAbsent === undefined) throw notFound(target.served, target.name);
   const wanted = await change.createAbsent();
-  if (metaText(wanted, 'uid') !== '') throw uidConflict(target, metaText(wanted, 'uid'), '');
+  checkUid(target, wanted, {});
   const prepared = await prepareNew(target, withoutVersion(wanted), change.options, change.hasManagedFields);
   const reservation = await checkNew(target, prepared, change.options, () => authorizeCreation(target));
   return { object: reservation.object, created: true, remove: false, reservation };
@@ -213,6 +213,8 @@ async function changeAttempt(
   const old = current.object;
   const rules = change.rules ?? objectRules(served);
   const wanted = withoutRepeatedOwners(exchange, await change.compute(current), options.kind === 'PatchOptions');
+  // In a patch the uid is a field like any other, not a precondition.
+  if (options.kind !== 'PatchOptions') checkUid(target, wanted, old);
   const owned = await inSlices(
     exchange,
     defaultAndTrack(target, wanted, old, options, change.hasManagedFields === true),
@@ -221,7 +223,7 @@ async function changeAttempt(
   exchange.stages?.mark('defaults');
   const mutated = change.isMutated === true ? owned : await mutateUpdate(target, owned, old, options);
   exchange.stages?.mark('mutation');
-  checkPreconditions(target, mutated, current, options);
+  checkVersion(target, mutated, current);
   const hooks = server.hooks(storageOf(target).group, served.resource);
   function* prepare(): Sliced<JsonObject> {
     const carried = carryMeta(defaultAgain(target, mutated, owned, old), old);
@@ -265,13 +267,9 @@ async function changeAttempt(
   return { object, created: false, remove, isRewritten, reservation: { ...reservation, object } };
 }
 
-/** Throws 409 or 422 unless the uid and resourceVersion that the client sent match the stored object. */
-function checkPreconditions(target: Target, wanted: JsonObject, current: Stored, options: WriteOptions): void {
+/** Throws 409 or 422 unless the resourceVersion that the client sent matches the stored object. */
+function checkVersion(target: Target, wanted: JsonObject, current: Stored): void {
   const { served, name } = target;
-  const uid = metaText(wanted, 'uid');
-  const storedUid = metaText(current.object, 'uid');
-  // In a patch the uid is a field like any other, not a precondition.
-  if (uid !== '' && uid !== storedUid && options.kind !== 'PatchOptions') throw uidConflict(target, uid, storedUid);
   const version = metaText(wanted, 'resourceVersion');
   const problem = version === '' ? undefined : uint64Problem(version);
   if (problem !== undefined) throw plainError(problem);
@@ -289,11 +287,14 @@ function checkPreconditions(target: Target, wanted: JsonObject, current: Stored,
   } else if (Number(version) !== current.revision) throw conflict(served, name, modifiedMessage);
 }
 
-function uidConflict(target: Target, wanted: string, stored: string): Error {
+function checkUid(target: Target, object: JsonObject, old: JsonObject): void {
+  const wanted = metaText(object, 'uid');
+  const stored = metaText(old, 'uid');
+  if (wanted === '' || wanted === stored) return;
   const { prefix } = storageOf(target);
   const { namespace, name } = keyFor(target, target.name);
   const path = namespace === '' ? name : `${namespace}/${name}`;
-  return conflict(
+  throw conflict(
     target.served,
     name,
     `StorageError: invalid object, Code: 4, Key: ${prefix}/${path}, ResourceVersion: 0, AdditionalErrorMsg: Precondition failed: UID in precondition: ${wanted}, UID in object meta: ${stored}`,

@@ -139,11 +139,14 @@ export function scalerToV2(object: JsonObject): JsonObject {
 
 /**
  * Upstream converts what webhooks have patched in v1 into the object that it had before. Only a CPU target replaces
- * the metrics of that object, so they are otherwise repeated.
+ * the metrics of that object, so otherwise the first is repeated, and the others are left empty.
  */
-export function withEarlierMetrics(patched: JsonObject, before: JsonObject): JsonObject {
-  const spec = objectAt(patched, 'spec');
-  const metrics = listAt(spec, 'metrics');
-  if (metrics.length === 0 || metrics.some((metric) => isCpuUtilization(metric, 'target'))) return patched;
-  return { ...patched, spec: { ...spec, metrics: [...metrics, ...listAt(objectAt(before, 'spec'), 'metrics')] } };
+export function withEarlierMetrics(object: JsonObject, patched: JsonObject, before: JsonObject): JsonObject {
+  if (patched['apiVersion'] !== 'autoscaling/v1' || patched['kind'] !== 'HorizontalPodAutoscaler') return object;
+  if (typeof objectAt(patched, 'spec')['targetCPUUtilizationPercentage'] === 'number') return object;
+  const annotated = listAt(objectAt(scalerToV2(patched), 'spec'), 'metrics');
+  const earlier = listAt(objectAt(before, 'spec'), 'metrics');
+  const isKept = (index: number): boolean => index === 0 || annotated.length === 0;
+  const metrics = [...annotated, ...earlier.map((metric, index) => (isKept(index) ? metric : { type: '' }))];
+  return { ...object, spec: { ...objectAt(object, 'spec'), metrics } };
 }

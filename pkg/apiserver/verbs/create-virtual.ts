@@ -7,6 +7,7 @@ import { decodeBody } from '../objects/decode.ts';
 import { warn, type ApiResponse } from '../responses/exchange.ts';
 import { admissionAttributes, type Target } from '../objects/target.ts';
 import { admit, mutate } from '../objects/write-steps.ts';
+import { optionsObject } from '../objects/creation.ts';
 import { withManagedFields } from '../objects/managed-fields.ts';
 import { parseWriteOptions } from '../objects/request-options.ts';
 import { partialMetadata } from '../responses/table.ts';
@@ -44,6 +45,7 @@ export async function createVirtual(target: Target, handler: VirtualResource): P
   const attributes = admissionAttributes(target, 'CREATE', {
     name: target.name === '' ? metaText(placed, 'name') : target.name,
     dryRun: options.dryRun,
+    options: optionsObject('CreateOptions', target, options),
     object: placed,
   });
   const body = await mutate(

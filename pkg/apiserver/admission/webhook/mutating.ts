@@ -51,7 +51,6 @@ export class MutatingWebhooks implements AdmissionPlugin {
     const memory = Reinvocation.of(this.name, rounds, attributes.object);
     let subject = new ReviewedRequest(attributes, this.#deps);
     let index = -1;
-    let isScalerV1 = false;
     for (const hook of configured.flat()) {
       index++;
       const match = await matchWebhook(hook, subject, this.#deps);
@@ -63,12 +62,11 @@ export class MutatingWebhooks implements AdmissionPlugin {
         (allowed) => [hook.name, 'admit', attributes.operation, String(!allowed)],
         () => this.#query(hook, before, match, place),
       );
-      if (subject !== before) isScalerV1 = match.group === 'autoscaling' && match.version === 'v1';
       if (differ(subject, before)) memory.changed();
       if (hook.reinvoked) memory.markInvoked(hook.id);
     }
     const { object } = subject.attributes;
-    const result = isScalerV1 ? withEarlierMetrics(object ?? {}, attributes.object ?? {}) : object;
+    const result = object && withEarlierMetrics(object, subject.patch?.result ?? {}, attributes.object ?? {});
     memory.setOutput(result);
     return result;
   }
@@ -110,7 +108,7 @@ export class MutatingWebhooks implements AdmissionPlugin {
   }
 }
 
-const differ = (a: ReviewedRequest, b: ReviewedRequest): boolean => a !== b && a.isChanged;
+const differ = (a: ReviewedRequest, b: ReviewedRequest): boolean => a !== b && a.patch?.isChange === true;
 
 /** Returns the same subject when the patch is empty. Throws 500 for an invalid patch. */
 async function patched(
