@@ -30,6 +30,7 @@ import { sameJson } from '../../base/same-json.ts';
 
 /** The writer, the kind and the request's subresource. */
 export interface WriteScope {
+  readonly isCustom?: boolean;
   readonly kind: string;
   /** The version of the request: v1, apps/v1. */
   readonly apiVersion: string;
@@ -111,11 +112,13 @@ export function* trackUpdate(
   }
 }
 
-function hasMistypedPart({ kind, filter, shape }: WriteScope, before: JsonObject, after: JsonObject): boolean {
+function hasMistypedPart({ kind, isCustom, shape }: WriteScope, before: JsonObject, after: JsonObject): boolean {
   // An apply can store a secret without its key, which the comparison skips while it is unchanged.
   if (kind === 'ServiceAccount' && jsonObjects(after['secrets']).some(({ name }) => name === undefined)) return true;
-  const part = filter?.unvalidated;
-  return part !== undefined && !sameJson(before[part], after[part]) && !hasShape(shape, { [part]: after[part] });
+  if (isCustom !== true) return false;
+  // Validation misses the parts that a write resets, and accepts a list for a string that has a format.
+  const changed = Object.keys(after).filter((part) => part !== 'metadata' && !sameJson(before[part], after[part]));
+  return changed.some((part) => !hasShape(shape, { [part]: after[part] }));
 }
 
 export interface AppliedResult {

@@ -45,8 +45,6 @@ export interface FieldFilter {
   readonly without: FieldSet;
   /** Upstream does not filter the changes of a custom resource for the managers of other versions. */
   readonly isForOwnVersion?: boolean;
-  /** The part of a custom resource that can have any type, because the write replaces it before validation. */
-  readonly unvalidated?: 'spec' | 'status';
 }
 
 export interface WriteContext {

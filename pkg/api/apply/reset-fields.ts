@@ -47,9 +47,9 @@ export function customFieldFilterOf(
   features: Features,
 ): FieldFilter | undefined {
   if (!hasStatus || subresource === 'scale') return undefined;
-  if (subresource === '') return { ...statusReset, unvalidated: 'status', isForOwnVersion: true };
+  if (subresource === '') return { ...statusReset, isForOwnVersion: true };
   const without = features.atLeast('1.36') ? fieldSetOf(spec, metadata) : specReset.without;
-  return { without, unvalidated: 'spec', isForOwnVersion: !features.atLeast('1.35') };
+  return { without, isForOwnVersion: !features.atLeast('1.35') };
 }
 
 /** Returns the filter of a built-in kind. `qualified` is `pods` or `deployments.apps`. */

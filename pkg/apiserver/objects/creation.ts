@@ -6,6 +6,7 @@ import { admit, validationForm, mutate, runValidation, setDefaults, validateNew,
 import { warn } from '../responses/exchange.ts';
 import { admissionAttributes, keyFor, storageOf, type Target } from './target.ts';
 import { StorageError, type Stored } from '../storage/storage.ts';
+import type { AdmissionAttributes } from '../contracts/admission-plugin.ts';
 import type { Reservation } from './kind-hooks.ts';
 import { checkNamespace, metaText, setMeta, stampNew, withoutSystemFields } from '../contracts/object-meta.ts';
 import { withManagedFields } from './managed-fields.ts';
@@ -37,6 +38,16 @@ export function optionsObject(
     ...(options.fieldManager === '' ? {} : { fieldManager: options.fieldManager }),
     ...(exchange.info.query.get('fieldValidation') ? { fieldValidation: options.fieldValidation } : {}),
   };
+}
+
+export function creationAttributes(
+  target: Target,
+  name: string,
+  object: JsonObject,
+  options: WriteOptions,
+): AdmissionAttributes {
+  const about = { name, dryRun: options.dryRun, options: optionsObject('CreateOptions', target, options) };
+  return admissionAttributes(target, 'CREATE', { ...about, object });
 }
 
 /** Checks the size of an object. Unless it `isTracked`, sets its defaults before, and its managedFields after. */
@@ -97,13 +108,7 @@ export async function prepareNew(
 ): Promise<JsonObject> {
   const { server, exchange } = target;
   const decoded = withoutRepeatedOwners(exchange, given, false);
-  const name = metaText(decoded, 'name');
-  const attributes = admissionAttributes(target, 'CREATE', {
-    name,
-    dryRun: options.dryRun,
-    options: optionsObject('CreateOptions', target, options),
-    object: decoded,
-  });
+  const attributes = creationAttributes(target, metaText(decoded, 'name'), decoded, options);
   const own = await inSlices(exchange, defaultAndTrack(target, decoded, undefined, options, isTracked));
   exchange.stages?.mark('defaults');
   if (isHeavy(exchange)) await pause(exchange);
@@ -151,15 +156,7 @@ export async function checkNew(
     if (served.custom?.terminating() === true)
       throw forbiddenRequest(served, name, 'create not allowed while custom resource definition is terminating');
     await authorize?.();
-    await admit(
-      server,
-      admissionAttributes(target, 'CREATE', {
-        name,
-        dryRun: options.dryRun,
-        options: optionsObject('CreateOptions', target, options),
-        object,
-      }),
-    );
+    await admit(server, creationAttributes(target, name, object, options));
     exchange.stages?.mark('admission');
     // Upstream's storage layer rejects this, which a dry run never reaches. It ignores what is not a positive number.
     const version = metaText(reservation.object, 'resourceVersion');

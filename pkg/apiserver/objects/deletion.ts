@@ -61,6 +61,9 @@ export async function deleteObject(
     const plan = planDeletion(served, current.object, options, server.clock.nowMs());
     if (!isAdmitted) await admitDeletion(target, name, current, withGraceOf(plan, options));
     if (options.dryRun) return { object: plan.object, gone: plan.remove };
+    // If the policy removes the last finalizer, upstream replaces the precondition with one that cannot be met.
+    if (plan.remove && plan.isGraceful !== true && finalizersOf(current.object).length > 0)
+      checkPreconditions(served, name, current, { ...options, resourceVersion: options.resourceVersion && '' });
     try {
       return await carryOut(target, current, plan);
     } catch (err) {

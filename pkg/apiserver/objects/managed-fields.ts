@@ -84,6 +84,7 @@ function scopeOf(target: WriterTarget, manager: string): WriteScope {
   if (versions === undefined) madeVersions.set(served, (versions = versionsOf(server.table, served)));
   const hasStatus = subresourceRow(served, 'status') !== undefined;
   return {
+    isCustom: served.custom !== undefined,
     kind: served.kind,
     apiVersion: served.apiVersion,
     shape: served.schema.shape,

@@ -7,7 +7,8 @@ import { ApiError, badRequest, notFound, plainError } from '../contracts/api-err
 import { admit, mutate } from '../objects/write-steps.ts';
 import { decodeBody, type ExpectedKind } from '../objects/decode.ts';
 import type { ApiResponse } from '../responses/exchange.ts';
-import { admissionAttributes, type Target } from '../objects/target.ts';
+import { creationAttributes } from '../objects/creation.ts';
+import { type Target } from '../objects/target.ts';
 import { checkNamespace, metaText, setMeta } from '../contracts/object-meta.ts';
 import { parseWriteOptions } from '../objects/request-options.ts';
 import { builtInSchema } from '../resources/kind-schema.ts';
@@ -114,7 +115,7 @@ async function bind(target: Target): Promise<ApiResponse> {
   const options = parseWriteOptions(exchange.info.query, 'CreateOptions');
   const decoded = checkNamespace(await decodeBody(exchange, expected, options.fieldValidation), true, namespace);
   const name = target.name === '' ? metaText(decoded, 'name') : target.name;
-  const attributes = admissionAttributes(target, 'CREATE', { name, dryRun: options.dryRun, object: decoded });
+  const attributes = creationAttributes(target, name, decoded, options);
   const binding = await mutate(server, attributes, decoded);
   if (metaText(binding, 'name') !== name) throw badRequest('name in URL does not match name in Binding object');
   const errors = targetErrors(binding, server.table.features);

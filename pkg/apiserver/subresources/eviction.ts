@@ -11,7 +11,8 @@ import { must } from '../../base/assert.ts';
 import { admit, mutate } from '../objects/write-steps.ts';
 import { decodeBody, type ExpectedKind } from '../objects/decode.ts';
 import type { ApiResponse } from '../responses/exchange.ts';
-import { admissionAttributes, keyFor, storageOf, type Target } from '../objects/target.ts';
+import { creationAttributes } from '../objects/creation.ts';
+import { keyFor, storageOf, type Target } from '../objects/target.ts';
 import { checkPreconditions, deleteObject } from '../objects/deletion.ts';
 import { checkedDeleteOptions, ignoreReadErrorField, type DeleteOptions } from '../objects/delete-options.ts';
 import { checkNamespace, metaText } from '../contracts/object-meta.ts';
@@ -264,7 +265,7 @@ async function evict(target: Target): Promise<ApiResponse> {
   const { exchange, server, name, representation } = target;
   const write = parseWriteOptions(exchange.info.query, 'CreateOptions');
   const decoded = checkNamespace(await decodeBody(exchange, expected, write.fieldValidation), true, target.namespace);
-  const attributes = admissionAttributes(target, 'CREATE', { name, dryRun: write.dryRun, object: decoded });
+  const attributes = creationAttributes(target, name, decoded, write);
   const eviction = await mutate(server, attributes, decoded);
   if (metaText(eviction, 'name') !== name) throw badRequest('name in URL does not match name in Eviction object');
   if (at(eviction, 'deleteOptions', unreadable) === true) {

@@ -1,6 +1,6 @@
 import { numberAt, tableOf } from '../../api/columns.ts';
 import { metadataOf } from '../../api/meta/accessors.ts';
-import { validateObjectMeta } from '../../api/meta/validate.ts';
+import { unqualifiedFinalizerErrors, validateObjectMeta } from '../../api/meta/validate.ts';
 import { invalid } from '../../api/field-errors.ts';
 import { customTable } from '../../api/structural/custom-columns.ts';
 import { valueAt, withValueAt, type ScalePaths } from '../../api/structural/scale.ts';
@@ -64,6 +64,7 @@ function withScale(object: JsonObject, scale: JsonObject, name: string): JsonObj
   const replicas = numberAt(scale, 'spec', 'replicas');
   const errors = [
     ...validateObjectMeta(scale, { group: 'autoscaling', kind: 'Scale', namespaced: true }),
+    ...unqualifiedFinalizerErrors(scale),
     ...(replicas < 0 ? [invalid('spec.replicas', replicas, 'must be greater than or equal to 0')] : []),
   ];
   if (errors.length > 0) throw invalidObject('autoscaling', 'Scale', name, errors);

@@ -5,9 +5,9 @@ import { typeNameOf } from '../../api/codec/find-type.ts';
 import { attributesOf } from '../contracts/request-attributes.ts';
 import { decodeBody } from '../objects/decode.ts';
 import { warn, type ApiResponse } from '../responses/exchange.ts';
-import { admissionAttributes, type Target } from '../objects/target.ts';
+import { type Target } from '../objects/target.ts';
 import { admit, mutate } from '../objects/write-steps.ts';
-import { optionsObject } from '../objects/creation.ts';
+import { creationAttributes } from '../objects/creation.ts';
 import { withManagedFields } from '../objects/managed-fields.ts';
 import { parseWriteOptions } from '../objects/request-options.ts';
 import { partialMetadata } from '../responses/table.ts';
@@ -42,12 +42,7 @@ export async function createVirtual(target: Target, handler: VirtualResource): P
     served.namespaced,
     target.namespace,
   );
-  const attributes = admissionAttributes(target, 'CREATE', {
-    name: target.name === '' ? metaText(placed, 'name') : target.name,
-    dryRun: options.dryRun,
-    options: optionsObject('CreateOptions', target, options),
-    object: placed,
-  });
+  const attributes = creationAttributes(target, target.name || metaText(placed, 'name'), placed, options);
   const body = await mutate(
     server,
     attributes,

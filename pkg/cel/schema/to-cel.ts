@@ -2,7 +2,7 @@ import { readSchemaDuration } from '../../base/duration.ts';
 import { isJsonObject } from '../../base/json.ts';
 import { CelError } from '../errors.ts';
 import { type CelType, type ObjectField, type ObjectType, dynType } from '../types.ts';
-import { deepEqualJson } from '../value/json-equality.ts';
+import { sameJson } from '../../base/same-json.ts';
 import { offsetMinutesOf, parseDate, parseTimestamp } from '../value/time.ts';
 import {
   CelDuration,
@@ -198,7 +198,7 @@ class JsonObject implements MapSource {
     const known = new Set([...this.#fields].map(([name, field]) => field.property ?? name));
     return Object.entries(this.#raw).every(
       ([property, value]) =>
-        known.has(property) || !Object.hasOwn(other.#raw, property) || deepEqualJson(value, other.#raw[property]),
+        known.has(property) || !Object.hasOwn(other.#raw, property) || sameJson(value, other.#raw[property]),
     );
   }
 }

@@ -115,7 +115,9 @@ function* compileAhead(schema: JsonObject, isRoot: boolean, options: RuleOptions
 
 function withStoredDefaults(version: JsonObject): JsonObject {
   return mapMember(version, 'schema', (schema) =>
-    mapMember(schema, 'openAPIV3Schema', (source) => withDecodedDefaults(source, structuralOf(source))),
+    mapMember(schema, 'openAPIV3Schema', (source) =>
+      withDecodedDefaults(source, { ...structuralOf(source), embeddedResource: true }),
+    ),
   );
 }
 
