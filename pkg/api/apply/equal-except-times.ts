@@ -18,11 +18,11 @@ export function equalExceptTimes(a: JsonObject, b: JsonObject): boolean {
   );
 }
 
-/** The order of the entries follows from their times. */
+/** The order of the entries depends on the seconds of their times, except that those without a time come first. */
 function withoutTimes(entries: JsonValue | undefined): JsonValue {
-  const writer = ({ operation, apiVersion, subresource, manager }: JsonObject): string =>
-    [operation, apiVersion, subresource, manager].join();
+  const rank = ({ operation, time, manager, apiVersion, subresource }: JsonObject): string =>
+    [operation, typeof time === 'string', manager, apiVersion, subresource].join();
   return jsonObjects(entries)
-    .map((entry): JsonObject => ({ ...entry, time: undefined }))
-    .sort((a, b) => compareUtf8(writer(a), writer(b)));
+    .toSorted((a, b) => compareUtf8(rank(a), rank(b)))
+    .map((entry) => ({ ...entry, time: undefined }));
 }
