@@ -1,12 +1,13 @@
 import { jsonText } from '../../pkg/base/json-text.ts';
 import type { Difference } from './compare.ts';
 import type { Step } from './step.ts';
+import { withReadablePatches } from './webhook.ts';
 
 export interface KnownDifference {
   readonly reason: string;
   /** Matches a difference's signature and detail, on one line each. */
   readonly difference: RegExp;
-  /** Matches the JSON of the request and of the case's earlier writes. */
+  /** Matches the JSON of the request and of the case's earlier writes, with the patches of its webhooks. */
   readonly steps?: RegExp;
   /** Matches upstream's answer. */
   readonly upstream?: RegExp;
@@ -127,7 +128,7 @@ export function knownDifference(
   return knownDifferences.find(
     (known) =>
       known.difference.test(`${signature}\n${detail}`) &&
-      (known.steps?.test(jsonText(steps)) ?? true) &&
+      (known.steps?.test(withReadablePatches(jsonText(steps))) ?? true) &&
       (known.upstream?.test(upstream) ?? true),
   );
 }

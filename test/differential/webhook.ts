@@ -25,6 +25,11 @@ export function clientConfig(behavior: Behavior): JsonObject {
   return { url: `${urlPlaceholder}/${path}`, caBundle: caPlaceholder };
 }
 
+/** Decodes the patches in the URLs and groups of a text. */
+export function withReadablePatches(text: string): string {
+  return text.replace(/(?<=patch[/:])[\da-f]+(?=")/g, (hex) => Buffer.from(hex, 'hex').toString());
+}
+
 /** An admission and conversion webhook on loopback. */
 export class Webhook {
   readonly #server: Server;
