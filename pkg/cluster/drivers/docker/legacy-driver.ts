@@ -14,7 +14,7 @@ import { archiveOf } from './container-files.ts';
 import { ContainerNode } from './container-node.ts';
 import { engineRefusalFix, startContainer } from './engine.ts';
 import { bootSettingsFile, nodeSetup } from './node-files.ts';
-import { clusterSettingsOf } from '../../settings/cluster-spec.ts';
+import { clusterSettingsOf, differingSettings, settingsWith } from '../../settings/cluster-spec.ts';
 import { plannedNodes } from '../../settings/resolve.ts';
 import { nodeLabel, type EngineObjects } from './engine-objects.ts';
 import type { NodeDriver } from '../../contracts/node.ts';
@@ -27,6 +27,8 @@ const addressLabel = 'io.coxswain.ip';
 /** The cluster's settings as JSON. The containers of release 1.36.0 lack it. */
 const settingsLabel = 'io.coxswain.settings';
 const noSettings: ClusterSettings = { network: { offline: false, mirrors: [], caFiles: [] }, mounts: [] };
+/** The changeable settings that this driver applies or checks. It rejects all others, including future ones. */
+const known = /^(kubernetesVersion|workers|mounts|ports|offline|registryPort|mirrors|caFiles|apiPort|build)$/;
 
 /** A node that is a container of its own. */
 class LegacyNode extends ContainerNode {
@@ -94,10 +96,10 @@ export class LegacyDriver implements NodeDriver {
     const created = this.createdSettings ?? noSettings;
     const mountsOf = ({ mounts }: Pick<ClusterSettings, 'mounts'>): string =>
       JSON.stringify(mounts.map(({ hostPath, nodePath, readOnly }) => [hostPath, nodePath, readOnly]));
-    if (spec.extraCniPlugins) throw legacyClusterError('--extra-cni-plugins');
+    const [other] = differingSettings(settingsWith(spec, 'isChangeable')).filter(({ name }) => !known.test(name));
+    if (other !== undefined) throw legacyClusterError(other.label);
     if (mountsOf(spec) !== mountsOf(created)) throw legacyClusterError('changing --mount');
     if (spec.registryPort !== created.network.localRegistryPort) throw legacyClusterError('changing --registry');
-    if (spec.hostLoopbackPorts.length > 0) throw legacyClusterError('--host-loopback-port');
     if (spec.offline && spec.mirrors.length > 0)
       throw new ClusterError('boot-failed', 'offline nodes cannot reach a mirror', 'leave out --mirror or --offline');
   }
