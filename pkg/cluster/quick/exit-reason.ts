@@ -6,10 +6,12 @@ interface Line {
 
 /**
  * Returns the reason why a process exited. Its log has JSON lines, or plain text if it failed before logging started.
+ * After one component has failed, the others log while they stop.
  */
 export function exitReasonFromLog(log: string): string {
-  const lines = log.trim().split('\n');
-  const last = lines.findLast((line) => !line.startsWith('supervise: ')) ?? '';
+  const lastRun = log.split(/^supervise: .*/m).findLast((run) => run.trim() !== '') ?? '';
+  const lines = lastRun.trim().split('\n');
+  const last = lines.find((line) => line.includes('"msg":"failed"')) ?? lines.at(-1) ?? '';
   try {
     const { msg = '', cause, err } = JSON.parse(last) as Line;
     return [msg, err?.message ?? cause].filter((part) => part !== undefined).join(': ');
