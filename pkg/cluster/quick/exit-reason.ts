@@ -4,10 +4,7 @@ interface Line {
   readonly err?: { readonly message?: string };
 }
 
-/**
- * Returns the reason why a process exited. Its log has JSON lines, or plain text if it failed before logging started.
- * After one component has failed, the others log while they stop.
- */
+/** Returns why a process exited: the first failure of its last run, or else its last line, in JSON or plain text. */
 export function exitReasonFromLog(log: string): string {
   const lastRun = log.split(/^supervise: .*/m).findLast((run) => run.trim() !== '') ?? '';
   const lines = lastRun.trim().split('\n');

@@ -2,7 +2,6 @@
 import type { Readable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import type Docker from 'dockerode';
-import type { Container } from 'dockerode';
 import { untilAborted } from '../../../base/signals.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { hostCaBundle } from '../../images/host-cas.ts';
@@ -81,7 +80,7 @@ async function waitForBuilder(docker: Docker, signal: AbortSignal | undefined): 
 /** A proxy or a mirror may be on the host's loopback interface. */
 const relayedPorts = (): readonly number[] => loopbackPortsOf({ network: { mirrors: [] } }, process.env);
 
-function createBuilder(docker: Docker, Image: string): Promise<Container> {
+function createBuilder(docker: Docker, Image: string): Promise<Docker.Container> {
   // The relay can start only after the container, and the first download needs it.
   const script = `for port in ${relayedPorts().join(' ')}; do
     until (: < /dev/tcp/127.0.0.1/$port) 2> /dev/null || ((SECONDS > 60)); do sleep 0.1; done
@@ -98,7 +97,7 @@ function createBuilder(docker: Docker, Image: string): Promise<Container> {
   });
 }
 
-async function runBuild(container: Container, progress: (detail: string) => void): Promise<void> {
+async function runBuild(container: Docker.Container, progress: (detail: string) => void): Promise<void> {
   const output = await container.attach({ stream: true, stdout: true, stderr: true });
   let text = '';
   output.on('data', (chunk: Buffer) => {
