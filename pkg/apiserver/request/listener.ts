@@ -1,4 +1,4 @@
-import { listen } from '../../base/http/listen.ts';
+import { listen, trackConnections } from '../../base/http/listen.ts';
 import { Histogram, published } from '../../base/metrics/instruments.ts';
 import { setMaxListeners } from 'node:events';
 import { ServerResponse, type IncomingMessage } from 'node:http';
@@ -124,7 +124,6 @@ export class Listener implements Runnable {
   readonly #certificates = new WeakMap<object, X509Certificate | undefined>();
   readonly #open = new TransientMap<number, Cancellation>();
   #lastNumber = 0;
-  readonly #sockets = new Set<Duplex>();
   readonly #listening: Promise<number>;
   #resolveListening: (port: number) => void = () => undefined;
   constructor(
@@ -163,11 +162,12 @@ export class Listener implements Runnable {
   async run(signal: AbortSignal): Promise<void> {
     const server = this.#create();
     this.#server = server;
+    const endConnections = trackConnections(server);
     const { socket, port, address: host } = this.#options;
     this.#resolveListening((await listen(server, socket ?? { port, host })) || port);
     this.#deps.logger.info({ address: this.#options.address, port: this.#options.port }, 'serving');
     await aborted(signal);
-    await this.#drain(server);
+    await this.#drain(server, endConnections);
   }
 
   #create(): Server {
@@ -198,9 +198,7 @@ export class Listener implements Runnable {
     const http1Listeners = server.listeners('secureConnection') as ((socket: TLSSocket) => void)[];
     server.removeAllListeners('secureConnection');
     server.on('secureConnection', (socket: TLSSocket) => {
-      this.#sockets.add(socket);
       socket.setNoDelay(true);
-      socket.on('close', () => this.#sockets.delete(socket));
       // Read here and not with the first request: by then the socket may be closed.
       this.#certificates.set(socket, certificateOf(socket));
       if (socket.alpnProtocol === 'h2') this.#serveHttp2(socket);
@@ -341,7 +339,7 @@ export class Listener implements Runnable {
    * Stops accepting connections, ends watches and streams, and lets the other requests in flight finish within
    * `drainMs`.
    */
-  async #drain(server: Server): Promise<void> {
+  async #drain(server: Server, endConnections: () => void): Promise<void> {
     const closed = new Promise<void>((resolve) => {
       server.close(() => resolve());
     });
@@ -360,7 +358,7 @@ export class Listener implements Runnable {
       ]);
     link.abort();
     for (const cancellation of this.#open.values()) cancellation.abort(new Error('the server is shutting down'));
-    for (const socket of this.#sockets) socket.destroy();
+    endConnections();
     await closed;
   }
 }

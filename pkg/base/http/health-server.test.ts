@@ -1,6 +1,7 @@
 import { request } from 'node:http';
 import { HealthServer } from './health-server.ts';
 import { freePort } from '../testing/free-ports.ts';
+import { silentClient } from '../testing/silent-client.ts';
 import { Registry } from '../metrics/registry.ts';
 
 test('an endpoint is served only under the path that was authorized', async () => {
@@ -36,3 +37,14 @@ test('an endpoint is served only under the path that was authorized', async () =
     await running;
   }
 });
+
+test('a shutdown ends a connection whose TLS handshake is not complete', async () => {
+  const stop = new AbortController();
+  const port = await freePort();
+  const server = new HealthServer({ address: '127.0.0.1', port, tls: { cert: '', key: '' }, checks: {} });
+  const running = server.run(stop.signal);
+  const { closed } = await silentClient(port);
+  stop.abort();
+  await running;
+  await expect(closed).resolves.toBe(false);
+}, 20_000);

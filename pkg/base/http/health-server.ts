@@ -14,7 +14,7 @@ import { serveInOrder } from './http-order.ts';
 import type { Runnable } from '../lifecycle.ts';
 import type { MetricsPage, Registry } from '../metrics/registry.ts';
 import { aborted } from '../signals.ts';
-import { closeServer, listen } from './listen.ts';
+import { closeServer, listen, trackConnections } from './listen.ts';
 
 /**
  * How long a server keeps an idle connection open. Clients such as metrics-server return every 15 seconds, which
@@ -72,8 +72,10 @@ export class HealthServer implements Runnable {
         : createTls({ ...kept, ...tls, requestCert: admission !== undefined, rejectUnauthorized: false }, listener);
     serveInOrder(server);
     endStalledClients(server);
+    const endConnections = trackConnections(server);
     await listen(server, { port, host: address });
     await aborted(signal);
+    endConnections();
     await closeServer(server);
   }
   async #respond(request: IncomingMessage, response: ServerResponse): Promise<void> {

@@ -12,7 +12,7 @@ import type { Clock, Timer } from '../../base/clock.ts';
 import { relaxed } from '../../base/coalescing-clock.ts';
 import { certificateUser } from '../../base/crypto/certificate-user.ts';
 import { attempt, errorMessage } from '../../base/errors.ts';
-import { listen } from '../../base/http/listen.ts';
+import { listen, trackConnections } from '../../base/http/listen.ts';
 import type { Logger } from '../../base/log.ts';
 import type { PeerCertRule } from '../cluster-config.ts';
 import type { TlsFiles } from '../config.ts';
@@ -43,7 +43,7 @@ export interface PeerPortOptions {
 export class PeerPort {
   readonly #options: PeerPortOptions;
   readonly #server: NetServer;
-  readonly #sockets = new Set<Socket>();
+  #endConnections = (): void => undefined;
   readonly #rejected = new Set<string>();
   #timer: Timer | undefined;
   constructor(options: PeerPortOptions) {
@@ -51,8 +51,6 @@ export class PeerPort {
     const injector = options.grpc.createConnectionInjector(ServerCredentials.createInsecure());
     const take = (socket: Socket): void => {
       socket.setNoDelay(true);
-      this.#sockets.add(socket);
-      socket.on('close', () => this.#sockets.delete(socket));
       socket.on('error', () => socket.destroy());
       sniff(
         socket,
@@ -75,6 +73,7 @@ export class PeerPort {
     this.#renewLater(server, tls);
   }
   async listen(): Promise<void> {
+    this.#endConnections = trackConnections(this.#server);
     await listen(this.#server, urlAddress(this.#options.url));
   }
   async close(): Promise<void> {
@@ -82,7 +81,7 @@ export class PeerPort {
     const closed = new Promise<void>((resolve) => {
       this.#server.close(() => resolve());
     });
-    for (const socket of this.#sockets) socket.destroy();
+    this.#endConnections();
     await closed;
   }
 

@@ -2,6 +2,7 @@ import { connect } from 'node:http2';
 import { connect as dial, createServer, Socket, type AddressInfo, type Server as NetServer } from 'node:net';
 import { SystemClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
+import { silentClient } from '../../base/testing/silent-client.ts';
 import { GrpcServer } from '../../transport/grpc/grpc-server.ts';
 import { ClientPort } from './client-port.ts';
 import type { ServerTls } from '../server-tls.ts';
@@ -110,3 +111,17 @@ it.each([
   limits.mockRestore();
   await port.close();
 });
+
+it('ends a connection whose TLS handshake is not complete when it closes', async () => {
+  const port = new ClientPort({
+    address: { host: '127.0.0.1', port: 0 },
+    tls: { options: () => ({}) } as unknown as ServerTls,
+    http: () => undefined,
+    clock: new SystemClock(),
+    logger: silentLogger,
+    counters: new RpcCounters(new SystemClock()),
+  });
+  const { closed } = await silentClient(await port.listen());
+  await port.close();
+  await expect(closed).resolves.toBe(false);
+}, 20_000);

@@ -6,7 +6,7 @@ import { relaxed } from '../../base/coalescing-clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { endStalledClients, httpLimits } from '../../base/http/http-limits.ts';
 import { serveInOrder } from '../../base/http/http-order.ts';
-import { listen } from '../../base/http/listen.ts';
+import { listen, trackConnections } from '../../base/http/listen.ts';
 import type { Logger } from '../../base/log.ts';
 import type { GrpcServer } from '../../transport/grpc/grpc-server.ts';
 import { connectionLimits, endIfSilent } from '../connection-limits.ts';
@@ -40,7 +40,7 @@ export class ClientPort {
   readonly #options: ClientPortOptions;
   readonly #http: HttpServer;
   readonly #server: NetServer;
-  readonly #sockets = new Set<Socket>();
+  #endConnections = (): void => undefined;
   #timer: Timer | undefined;
   #closed: Promise<void> | undefined;
   constructor(options: ClientPortOptions) {
@@ -75,6 +75,7 @@ export class ClientPort {
   /** Resolves with the port that was bound. */
   listen(): Promise<number> {
     const { host, port } = this.#options.address;
+    this.#endConnections = trackConnections(this.#server);
     return listen(this.#server, { host, port });
   }
   /** Stops accepting connections; existing ones continue. */
@@ -86,16 +87,14 @@ export class ClientPort {
   async close(): Promise<void> {
     this.#timer?.cancel();
     this.stopListening();
-    for (const socket of this.#sockets) socket.destroy();
+    this.#endConnections();
     this.#http.close();
     await this.#closed;
   }
   #track(socket: Socket): void {
     socket.setNoDelay(true);
-    this.#sockets.add(socket);
     this.#options.counters.sockets.add(socket);
     socket.on('close', () => {
-      this.#sockets.delete(socket);
       this.#options.counters.sockets.delete(socket);
       this.#options.counters.receivedBytes += socket.bytesRead;
       this.#options.counters.sentBytes += socket.bytesWritten;

@@ -9,7 +9,7 @@ import { idleConnectionMs } from '../../base/http/health-server.ts';
 import { httpDate } from '../../base/http/http-date.ts';
 import { endStalledClients, httpLimits } from '../../base/http/http-limits.ts';
 import { serveInOrder } from '../../base/http/http-order.ts';
-import { listen } from '../../base/http/listen.ts';
+import { listen, trackConnections } from '../../base/http/listen.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import type { TlsLimits } from '../../base/crypto/tls-limits.ts';
@@ -131,11 +131,7 @@ export class KubeletServer implements Runnable {
     });
     serveInOrder(server);
     endStalledClients(server);
-    const open = new Set<Duplex>();
-    server.on('connection', (socket: Duplex) => {
-      open.add(socket);
-      socket.on('close', () => open.delete(socket));
-    });
+    const endConnections = trackConnections(server);
     server.on('tlsClientError', (_err, socket: TLSSocket) => socket.destroy());
     server.on('request', (request, response) => {
       void this.#respond(request, response);
@@ -145,7 +141,7 @@ export class KubeletServer implements Runnable {
     });
     await listen(server, { port, host: address });
     await this.#followFiles(server, credentials, signal);
-    for (const socket of open) socket.destroy();
+    endConnections();
     await new Promise<void>((resolve) => {
       server.close(() => resolve());
     });
