@@ -29,6 +29,8 @@ module.exports = class Environment extends TestEnvironment {
     }
     // See pkg/base/testing/temporary-directory.ts. An afterAll hook there would run before those of the test file.
     this.global.directoriesToRemove = [];
+    // See pkg/base/testing/free-ports.ts.
+    this.global.serversToClose = [];
     // V8's coverage counts offsets in the source, which the wrapper of a shared script would shift.
     if (config.globalConfig.coverageProvider !== 'v8') shareScriptsWith(this.context);
   }
@@ -37,6 +39,7 @@ module.exports = class Environment extends TestEnvironment {
     for (const storage of usedStorages) storage.disable();
     usedStorages.clear();
     for (const directory of this.global.directoriesToRemove) rmSync(directory, { recursive: true, force: true });
+    for (const server of this.global.serversToClose) server.close();
     await super.teardown();
   }
 };

@@ -1,5 +1,6 @@
 import { createServer, type Http2Server } from 'node:http2';
 import type { AddressInfo } from 'node:net';
+import { freePort } from '../../base/testing/free-ports.ts';
 import { grpcProbe } from './grpc-probe.ts';
 
 /** A minimal health service that returns SERVING for every known service except "sick". */
@@ -58,13 +59,7 @@ test('without a server the error contains the address and nothing that varies be
 
 test('failed probes do not delay the first successful one', async () => {
   const late = createServer();
-  await new Promise<void>((resolve) => {
-    late.listen(0, '127.0.0.1', resolve);
-  });
-  const { port } = late.address() as AddressInfo;
-  await new Promise<void>((resolve) => {
-    late.close(() => resolve());
-  });
+  const port = await freePort();
   for (let i = 0; i < 3; i++) expect(await grpcProbe('127.0.0.1', port, '', 30)).toMatchObject({ outcome: 'failure' });
   const [response] = server.listeners('stream') as ((...args: readonly unknown[]) => void)[];
   late.on('stream', (...args) => response?.(...args));

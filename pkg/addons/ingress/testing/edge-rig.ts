@@ -14,7 +14,7 @@ import { listen } from '../../../base/http/listen.ts';
 import { silentLogger, type Logger } from '../../../base/log.ts';
 import { createSelfSigned } from '../../../pki/certificates.ts';
 import { SeededRandom } from '../../../base/random.ts';
-import { freePorts } from '../../../base/testing/free-ports.ts';
+import { freePortBlock, freePorts } from '../../../base/testing/free-ports.ts';
 import { until } from '../../../base/testing/until.ts';
 import { EventRecorder } from '../../../client/event-recorder.ts';
 import type { ApiObject, Resource } from '../../../client/resource.ts';
@@ -99,7 +99,7 @@ export class EdgeRig {
 
   async start(): Promise<void> {
     setMaxListeners(0, this.#stop.signal);
-    const [http = 0, https = 0, gateway = 0] = await freePorts(3);
+    const [http = 0, https = 0] = await freePorts(2);
     [this.http, this.https] = [http, https];
     this.#proxy = spawn('sh', [startScript, this.#directory], {
       stdio: ['ignore', 'pipe', 'pipe'],
@@ -109,7 +109,7 @@ export class EdgeRig {
       stream?.on('data', (text: Buffer) => {
         this.output += text.toString();
       });
-    const options = { namespace: 'kube-system', selector, firstPort: gateway };
+    const options = { namespace: 'kube-system', selector, firstPort: await freePortBlock() };
     const gatewayApi = new GatewayApi(
       this.#client,
       options,
