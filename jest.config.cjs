@@ -24,6 +24,7 @@ function project(displayName, testMatch, { timeoutMs = 120_000, exclude = [], ..
     ...settings,
     setupFilesAfterEnv: [
       '<rootDir>/test/runner/set-timeout.cjs',
+      '<rootDir>/test/runner/seed-properties.cjs',
       '<rootDir>/test/runner/fail-on-rejected-events.ts',
       ...(settings.setupFilesAfterEnv ?? []),
     ],
