@@ -85,6 +85,14 @@ async function readAgain(storage: Storage, name: string): Promise<number | undef
   }
 }
 
+/** Creates the last object. A member has just been killed, so the outcome of a write can be unknown, as in `work`. */
+async function createEnd(storage: Storage): Promise<void> {
+  while ((await readAgain(storage, 'end')) === undefined)
+    await writeOnce(storage, 'end', false, false, 0).catch((err: unknown) => {
+      if (!(err instanceof StorageError) || err.code !== 'unavailable') throw err;
+    });
+}
+
 /**
  * Lists while `going` is true, and checks that every key without a write in progress has its expected state. Returns
  * the number of compared keys.
@@ -184,7 +192,7 @@ async function follow(events: AsyncIterable<StorageEvent>): Promise<Map<number, 
       expect(Math.min(...(await Promise.all(readers)))).toBeGreaterThan(100);
       await killing;
       cluster.startMember(victim);
-      await must(stores[0], 'a store').create(contractPods, { namespace: 'a', name: 'end' }, contractPod('a', 'end'));
+      await createEnd(must(stores[0], 'a store'));
 
       expect(acknowledged.length).toBeGreaterThan(writesPerWorker);
       for (const watcher of watchers) {

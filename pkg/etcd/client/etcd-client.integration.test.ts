@@ -101,8 +101,13 @@ const clock = new SystemClock();
   });
 
   test('lease ids keep all 64 bits', async () => {
-    const id = await client.leaseGrant(60);
-    expect(id).toBeGreaterThan(2n ** 53n);
+    const other = new Etcd3({ hosts: [...cluster.endpoints] });
+    // The first bits of an ID that etcd chooses come from the member's ID, so they can be zero.
+    const chosen = await client.leaseGrant(600);
+    expect((await other.leaseClient.leaseLeases()).leases).toEqual([{ ID: String(chosen) }]);
+    const id = 2n ** 62n + 1n;
+    await other.leaseClient.leaseGrant({ TTL: 600, ID: String(id) });
+    other.close();
     const written = await client.txn({
       compare: [],
       success: [{ kind: 'put', key: '/leased', value: Buffer.from('x'), lease: id }],

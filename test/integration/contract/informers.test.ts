@@ -33,6 +33,8 @@ describe.each(encodings)('in %s', (encoding) => {
       expect((await client.create(maps, map(name(`page-${i}`), { n: String(i) }, { page: encoding }))).status).toBe(
         201,
       );
+    // A consistent list waits for the cache, which serves resourceVersion=0 and may lag behind these writes.
+    await client.get(maps);
   });
 
   test('a list with resourceVersion=0 and limit=500 is returned in one page, and a watch can start at its version', async () => {

@@ -94,7 +94,8 @@ describe('the etcd3 client', () => {
     await client.put('w/old').value('0');
     const { header } = await client.put('w/old').value('1');
     const seen: string[] = [];
-    const watcher = await client.watch().prefix('w/').startRevision(String(header.revision)).withPreviousKV().create();
+    // Past events can arrive together with the confirmation, so the listeners must exist before it.
+    const watcher = client.watch().prefix('w/').startRevision(String(header.revision)).withPreviousKV().watcher();
     watcher.on('put', (kv, previous) => {
       seen.push(`put ${kv.key.toString()}=${kv.value.toString()} was ${previous?.value.toString() ?? 'nothing'}`);
     });

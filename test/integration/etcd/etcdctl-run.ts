@@ -46,7 +46,7 @@ export function normalize(text: string, server: TestServer): string {
       .replace(/"(ClusterID|MemberID|RaftTerm|ID)" : \d+/g, '$1')
       .replace(/\b[0-9a-f]{11,16}\b/g, 'ID')
       .replace(/took = [\d.]+[µm]?s/g, 'took')
-      .replace(/"took":"[^"]+"|\b[\d.]+[µm]s\b/g, 'took')
+      .replace(/"took":"[^"]+"|\b[\d.]+[µm]s\b|\b\d+\.\d+s\b/g, 'took')
       .replace(/0x[0-9a-f]+\??/g, 'ADDRESS')
       .replace(/endpoint:\/\/client-[0-9a-f-]+/g, 'TARGET')
       .replace(/"ts":"[^"]+"/g, 'ts')

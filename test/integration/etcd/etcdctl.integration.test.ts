@@ -127,12 +127,15 @@ describeWithEtcdctl.each(['http', 'https'] as const)('etcdctl over %s', (scheme)
   });
 
   test('leases', async () => {
+    const beforeMs = performance.now();
     const granted = await ctl(['lease', 'grant', '60']);
     const id = /^lease (\w+) granted with TTL\(60s\)\n$/.exec(granted)?.[1] ?? '';
     await ctl(['put', 'l', '1', `--lease=${id}`]);
-    expect(await ctl(['lease', 'timetolive', id, '--keys'])).toMatch(
-      /granted with TTL\(60s\), remaining\((59|60)s\), attached keys\(\[l\]\)/,
-    );
+    const status = await ctl(['lease', 'timetolive', id, '--keys']);
+    const passedSeconds = Math.ceil((performance.now() - beforeMs) / 1000);
+    const [, remaining] = /granted with TTL\(60s\), remaining\((\d+)s\), attached keys\(\[l\]\)/.exec(status) ?? [];
+    expect(Number(remaining)).toBeLessThanOrEqual(60);
+    expect(Number(remaining)).toBeGreaterThanOrEqual(60 - passedSeconds);
     expect(await ctl(['lease', 'keep-alive', id, '--once'])).toBe(`lease ${id} keepalived with TTL(60)\n`);
     expect(await ctl(['lease', 'list'])).toContain(id);
     expect(await ctl(['lease', 'revoke', id])).toBe(`lease ${id} revoked\n`);

@@ -93,6 +93,8 @@ describe('membership changes', () => {
     await expect(get(e4, 'k499')).rejects.toThrow('9 FAILED_PRECONDITION: etcdserver: rpc not supported for learner');
     await eventually(() => call(e2, 'Cluster', 'MemberPromote', { ID: id }));
     await eventually(async () => expect(await get(e4, 'k499')).toBe('499'));
+    // A member publishes its name with a proposal of its own.
+    await cluster.waitUntilPublished();
     expect((await list(e4)).map((member) => `${member.name} ${member.isLearner === true}`).sort()).toEqual([
       'e1 false',
       'e2 false',

@@ -81,9 +81,11 @@ beforeAll(async () => {
   start(path.join(cluster.directory, 'first'));
   await eventually(() => Promise.resolve(ctl(cluster.members, 'put', 'k1', 'one')), leaderTimeoutMs);
   await cluster.waitUntilPublished();
+  // A snapshot has only what its member has applied, so the last write goes through the same member.
+  const source = cluster.members.slice(0, 1);
   // A put that timed out above may have been applied as well.
-  snapshotRevision = JSON.parse(ctl(cluster.members, 'put', 'k2', 'two', '-w', 'json')).header.revision;
-  ctl([cluster.members[0] as TestMember], 'snapshot', 'save', snapshot);
+  snapshotRevision = JSON.parse(ctl(source, 'put', 'k2', 'two', '-w', 'json')).header.revision;
+  ctl(source, 'snapshot', 'save', snapshot);
   for (let i = 0; i < 20; i++) ctl(cluster.members, 'put', 'k3', `later ${i}`);
   await stop();
 }, testMaxMs);

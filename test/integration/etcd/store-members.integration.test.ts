@@ -39,14 +39,14 @@ describe('member status reports', () => {
       expect(found.map(({ name }) => name)).toEqual(['e1', 'e2', 'e3']);
       const logs = new Set(found.map(({ raft }) => JSON.stringify(raft?.entries)));
       expect([...logs]).toEqual([expect.stringMatching(/^\[\[/)]);
-      // The status is a separate request, which a member that has just started may not have answered.
-      expect(found.map(({ status }) => status?.leader)).not.toContain(undefined);
+      // The status is a separate request, which a member may have answered before the election, or not at all.
+      const leading = found.find(({ raft }) => raft?.role === 'leader');
+      expect(found.map(({ status }) => status?.leader)).toEqual(Array(3).fill(must(leading, 'a leader').id));
     });
     const leader = must(
       all.find(({ raft }) => raft?.role === 'leader'),
       'a leader',
     );
-    expect(new Set(all.map(({ status }) => status?.leader))).toEqual(new Set([leader.id]));
     expect(leader.raft?.vote).toBe(leader.id);
     const { raft, status } = leader;
     const [index, term] = must(raft?.entries.at(-1), 'an entry');
