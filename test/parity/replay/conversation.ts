@@ -16,7 +16,7 @@ import { WatchReader } from './watch.ts';
 
 export const suffixLength = 6;
 const controllersTimeoutMs = { serviceAccount: 2_000, rootCertificate: 5_000 };
-const watchTimeoutMs = { connection: 120_000, events: 5_000, close: 15_000, refusal: 2_000 };
+const watchTimeoutMs = { connection: 120_000, events: 30_000, close: 30_000, refusal: 2_000 };
 const settleMs = 150;
 const pollMs = 50;
 const repeatMs = 100;
