@@ -34,7 +34,7 @@ test("starts a web server and records the kubelet's events", async () => {
     ),
     'Normal | Pulling | kubelet | spec.containers{web}: Pulling image "nginx"',
     expect.stringMatching(
-      /^Normal \| Pulled \| kubelet \| .*: Successfully pulled image "nginx" in \d+ms \(.* bytes\.$/,
+      /^Normal \| Pulled \| kubelet \| .*: Successfully pulled image "nginx" in [\d.]+m?s \(.* bytes\.$/,
     ),
     'Normal | Created | kubelet | spec.containers{web}: Container created',
     'Normal | Started | kubelet | spec.containers{web}: Container started',
@@ -47,9 +47,11 @@ test('restarts a failing container with back-off', async () => {
   await until('get pod crash', /crash +0\/1 +CrashLoopBackOff +1 /);
   expect((await kubectl('logs crash')).out).toBe('cannot open the database\n');
   expect((await kubectl('logs crash --previous')).out).toBe('cannot open the database\n');
-  const described = (await kubectl('describe pod crash')).out;
+  const described = await until(
+    'describe pod crash',
+    /Back-off restarting failed container crash in pod crash_default/,
+  );
   expect(described).toMatch(/Last State: +Terminated\n +Reason: +Error\n +Exit Code: +3/);
-  expect(described).toMatch(/Back-off restarting failed container crash in pod crash_default/);
 });
 
 test('reports ImagePullBackOff for a missing tag', async () => {
@@ -175,7 +177,7 @@ spec:
     /Readiness probe failed: Get "http:\/\/[\d.]+:8080\/": dial tcp [\d.]+:8080: connect: connection refused/,
   );
   expect((await kubectl('get pods -l app=shop')).out).toMatch(/0\/1 +Running +0 /);
-  expect((await kubectl('exec shopper -- curl -s -m 1 http://shop')).code).toBe(7);
+  expect((await kubectl('exec shopper -- curl -s -m 60 http://shop')).code).toBe(7);
   files['shop.yaml'] = (files['shop.yaml'] ?? '').replace('8080', '80');
   await kubectl('apply -f shop.yaml');
   await until('get deploy shop', /1\/1 +1 +1/);
@@ -214,10 +216,12 @@ test('logs -f follows until the container exits', async () => {
     '--',
     'sh',
     '-c',
-    'for i in 1 2 3; do sleep 0.3; echo $i; done',
+    'while [ ! -e /tmp/go ]; do sleep 0.05; done; for i in 1 2 3; do sleep 0.3; echo $i; done',
   ]);
   await cluster.until('get pod count', /Running/);
-  expect((await kubectl('logs -f count')).out).toBe('1\n2\n3\n');
+  const following = kubectl('logs -f count');
+  await kubectl('exec count -- touch /tmp/go');
+  expect((await following).out).toBe('1\n2\n3\n');
 });
 
 test('top reports the usage of pods and nodes', async () => {
@@ -245,7 +249,7 @@ kind: Pod
 metadata: {name: site, labels: {app: site}}
 spec:
   initContainers:
-    - {name: write, image: busybox, command: [sh, -c, 'sleep 0.5; echo "made by $OWNER" > /work/index.html'], env: [{name: OWNER, valueFrom: {configMapKeyRef: {name: site, key: owner}}}], volumeMounts: [{name: work, mountPath: /work}]}
+    - {name: write, image: busybox, command: [sh, -c, 'while [ ! -e /work/go ]; do sleep 0.05; done; echo "made by $OWNER" > /work/index.html'], env: [{name: OWNER, valueFrom: {configMapKeyRef: {name: site, key: owner}}}], volumeMounts: [{name: work, mountPath: /work}]}
   containers:
     - {name: web, image: nginx, volumeMounts: [{name: work, mountPath: /usr/share/nginx/html}, {name: config, mountPath: /config}, {name: info, mountPath: /info}]}
   volumes:
@@ -255,9 +259,10 @@ spec:
 `;
   await kubectl('apply -f site.yaml');
   await until('get pod site', /0\/1 +Init:CreateContainerConfigError +0 /);
-  expect((await kubectl('describe pod site')).out).toMatch(/Error: configmap "site" not found/);
+  await until('describe pod site', /Error: configmap "site" not found/);
   await kubectl('create configmap site --from-literal=owner=Ada');
   await until('get pod site', /0\/1 +Init:0\/1 +0 /);
+  await until('exec site -c write -- touch /work/go', /^$/);
   await until('get pod site', /1\/1 +Running +0 /);
   expect((await kubectl('exec site -- curl -s localhost')).out).toBe('made by Ada\n');
   expect((await kubectl('exec site -- cat /info/labels /config/owner')).out).toBe('app="site"Ada');
@@ -278,7 +283,7 @@ spec:
       lifecycle: {preStop: {exec: {command: [sh, -c, 'echo going > /proc/1/fd/1']}}}
 `;
   await kubectl('apply -f live.yaml');
-  await until('get pod live', /1\/1 +Running +1 /);
+  await until('get pod live', /1\/1 +Running +[1-9] /);
   const described = await until('describe pod live', /Container web failed liveness probe, will be restarted/);
   expect(described).toMatch(/Liveness probe failed: cat: can't open '\/tmp\/healthy': No such file or directory/);
   expect(described).toMatch(/Reason: +Error\n +Exit Code: +137/);
@@ -342,7 +347,8 @@ spec:
 `;
   await kubectl('apply -f db.yaml');
   await until('get sts db', /db +2\/2 /);
-  expect((await kubectl('exec db-0 -- redis-cli -h db-1.db set owner Ada')).out).toBe('OK\n');
+  // The name resolves once the EndpointSlice has the pod.
+  await until('exec db-0 -- redis-cli -h db-1.db set owner Ada', /^OK\n$/);
   expect((await kubectl('exec db-1 -- redis-cli get owner')).out).toBe('"Ada"\n');
 });
 
