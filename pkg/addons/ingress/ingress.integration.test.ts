@@ -210,7 +210,9 @@ async function served(path: string, wanted: string, host?: string): Promise<void
       annotations: { canary: 'true', 'canary-weight': '30', 'canary-by-header': 'x-canary' },
     });
     await served('/', 'api /');
-    const seen = await Promise.all(Array.from({ length: 300 }, () => route('/')));
+    // With this many requests, the limits are more than five standard deviations from the weight.
+    const seen: string[] = [];
+    while (seen.length < 600) seen.push(...(await Promise.all(Array.from({ length: 100 }, () => route('/')))));
     const share = seen.filter((backend) => backend === 'api /').length / seen.length;
     expect(share).toBeGreaterThan(0.2);
     expect(share).toBeLessThan(0.4);

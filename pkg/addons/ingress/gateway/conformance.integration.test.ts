@@ -444,11 +444,12 @@ const app = (name: string, namespace = apps): object => ({ name, namespace, port
       it.route('weight', 'weight', [rule([], weighted)]);
       await settled('weight');
       const counts = { v1: 0, v2: 0, v3: 0 };
-      for (let sent = 0; sent < 500; sent += 10)
+      // With this many requests, the limit is more than five standard deviations from the weight.
+      for (let sent = 0; sent < 900; sent += 10)
         for (const backend of await Promise.all(Array.from({ length: 10 }, () => it.send('weight', '/'))))
           counts[backend as keyof typeof counts]++;
       expect(counts.v3).toBe(0);
-      expect(Math.abs(counts.v1 / 500 - 0.7)).toBeLessThan(0.08);
+      expect(Math.abs(counts.v1 / 900 - 0.7)).toBeLessThan(0.08);
     });
   });
 });
