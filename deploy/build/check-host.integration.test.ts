@@ -36,7 +36,8 @@ const isRoot = process.getuid?.() === 0;
   writeFileSync(path.join(sandboxRoot, 'host-port'), String(port));
   expect(check()).toMatch(portInUse);
   expect(check({}, [])).toMatch(portInUse);
-  const group = `coxswain-lab.${randomBytes(4).toString('hex')}.0`;
+  // The PID of a running process keeps the sweeps of other tests from removing the cgroup while it is empty.
+  const group = `coxswain-lab.${randomBytes(4).toString('hex')}.${process.pid}`;
   const script = `. ${__dirname}/../node/cgroups.sh; make_cgroup ${group}; (join_cgroup ${group}; exec sleep 60 > /dev/null 2>&1) & echo $!`;
   const pid = Number(spawnSync('bash', ['-c', script]).stdout.toString());
   try {

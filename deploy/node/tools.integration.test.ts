@@ -6,7 +6,7 @@ function run(script: string): string {
 export PATH=${__dirname}/tools:$PATH
 hello='while :; do echo "{\\"time\\":\\"$(date -u +%FT%T.000Z)\\",\\"msg\\":\\"hello\\"}"; echo more; sleep 0.2; done'
 setsid -f ${__dirname}/supervise.sh /var/log/kubelet.log - bash -c "$hello"
-until [ -s /var/log/kubelet.log ]; do sleep 0.05; done
+until [ -s /var/log/kubelet.log ] && [ -s /run/services/kubelet/pid ]; do sleep 0.05; done
 `;
   const flags = ['-m', '-p', '-f', '-n', '-u', '--kill-child', '--mount-proc', 'bash', '-c', `${setUp}${script}`];
   const { stdout, stderr } = spawnSync('unshare', flags);

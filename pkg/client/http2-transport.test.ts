@@ -123,11 +123,11 @@ describe('TLS transport', () => {
     for (let i = 0; i < 50; i++) await client.list(nodes);
     client.close();
     await close(rig);
-    await until('the figures of the connection', () => received.length > 0);
+    // The figures of the previous test's connection may arrive first.
+    await until('the figures of the connection', () => received.some((frames) => frames >= 50));
     observer.disconnect();
     // One for each request, and a few for the connection.
-    expect(received[0]).toBeGreaterThanOrEqual(50);
-    expect(received[0]).toBeLessThan(65);
+    expect(Math.max(...received)).toBeLessThan(65);
   });
 
   test('repeated headers are kept separate', async () => {

@@ -147,11 +147,18 @@ test('a leader renews three times per lease duration, and steps down before othe
   expect(lostMs).toBe(22_000);
 });
 
+/** Timers fire, but no Lease ever expires. */
+class StoppedClock extends SystemClock {
+  override monotonicMs(): number {
+    return 0;
+  }
+}
+
 test('a stopping leader releases the Lease, and another candidate takes over immediately', async () => {
   await withServer(async (server, candidate) => {
-    const a = candidate('a');
+    const a = candidate('a', deps, 60_000);
     await until('a leads', () => a.leading);
-    const b = candidate('b');
+    const b = candidate('b', { ...deps, clock: new StoppedClock() }, 60_000);
     const renewed = server.get(leases, key)?.spec.renewTime;
     await until('a renews', () => server.get(leases, key)?.spec.renewTime !== renewed);
     expect(b.leading).toBe(false);

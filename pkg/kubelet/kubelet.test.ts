@@ -134,7 +134,7 @@ test('a static pod whose manifest returns during termination restarts once its c
 test('a kubelet that is stopped during startup, for example because its port is in use, exits', async () => {
   rig.startKubelet();
   await rig.stopKubelet();
-}, 30_000);
+});
 
 test('ten minutes with a static pod, one with probes, one with a ConfigMap and a completed one: only heartbeats are written', async () => {
   const manifests = path.join(rig.directory, 'manifests');

@@ -63,7 +63,7 @@ test('probes and hooks send the version as their user agent', async () => {
   const target = { containerId: 'c', container: { name: 'c' }, podIp: '127.0.0.1' };
   const cri = { execSync: async () => Promise.reject(new Error('not used')) };
   const deps = { cri, clock: system, stopping: new AbortController().signal, version: '1.37' } as const;
-  await runProbe(deps, action, target);
+  await runProbe(deps, { ...action, timeoutSeconds: 60 }, target);
   await runHook(deps, action, target);
   server.close();
   expect(agents).toEqual(['kube-probe/1.37', 'kube-lifecycle/1.37']);

@@ -180,7 +180,11 @@ test('running pods are replaced by ones with the recommendation', async () => {
 
 test('running pods are resized in place', async () => {
   await deploy('db', { requests: { cpu: '10m' }, limits: { cpu: '20m' } });
-  await until('two pods', async () => (await podsOf('db')).length === 2);
+  // Otherwise the fake kubelet could replace the status that this test writes.
+  await until('two pods run', async () => {
+    const phases = (await podsOf('db')).map(({ status }) => status?.phase);
+    return phases.join() === 'Running,Running';
+  });
   const before = (await podsOf('db')).map(({ metadata }) => metadata.uid);
   // A kubelet that supports resizing reports its containers' resources.
   const containerStatuses = [{ name: 'app', resources: { requests: { cpu: '10m' } } }];

@@ -1,10 +1,9 @@
-import { createServer, type Server } from 'node:http';
 import { connect as connectTls } from 'node:tls';
-import type { AddressInfo } from 'node:net';
 import { metricsV1ApiServices } from '../../api/metrics-v1-api-service.ts';
 import { onDemandAnnotation } from '../../api/on-demand.ts';
 import { metricsApiService } from '../../client/metrics-api-service.ts';
 import type { JsonObject } from '../../base/json.ts';
+import { freePort } from '../../base/testing/free-ports.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import { HttpsPeer, type PeerResponse, type PeerRequest } from '../testdata/https-peer.ts';
 import { TestServer, type Reply } from '../testdata/api-server.ts';
@@ -169,7 +168,6 @@ describe('a version that another server handles', () => {
   });
 
   test('gets its requests with the identity of the caller, without identity headers of the client', async () => {
-    peer.requests.length = 0;
     const made = await server.send('POST', '/apis/metrics.example.com/v1/namespaces/a/things?x=1', {
       body: { k: 'v' },
       headers: {
@@ -185,7 +183,9 @@ describe('a version that another server handles', () => {
       body: { url: '/apis/metrics.example.com/v1/namespaces/a/things?x=1', sent: { k: 'v' } },
     });
     expect(made.headers['audit-id']).toMatch(/^[-0-9a-f]{36}$/);
-    expect(peer.requests[0]).toMatchObject({
+    // The aggregator reads the discovery documents in the background.
+    const received = peer.requests.find(({ method }) => method === 'POST');
+    expect(received).toMatchObject({
       client: 'front-proxy-client',
       headers: {
         'x-remote-user': 'bob',
@@ -193,8 +193,8 @@ describe('a version that another server handles', () => {
         'x-remote-extra-scopes': 'a b',
       },
     });
-    expect(peer.requests[0]?.headers.authorization).toBeUndefined();
-    expect(peer.requests[0]?.headers['impersonate-user']).toBeUndefined();
+    expect(received?.headers.authorization).toBeUndefined();
+    expect(received?.headers['impersonate-user']).toBeUndefined();
   });
 
   test('cannot redirect the client', async () => {
@@ -323,17 +323,11 @@ describe('a version that another server handles', () => {
 });
 
 describe('an unavailable server', () => {
-  let plain: Server;
   beforeAll(async () => {
-    plain = createServer();
-    await new Promise<void>((resolve) => {
-      plain.listen(0, '127.0.0.1', resolve);
-    });
     await putService('empty', 443);
     await putService('unready', 443);
     await putEndpoints('unready', 443, false);
-    const { port } = plain.address() as AddressInfo;
-    plain.close();
+    const port = await freePort();
     await putService('closed', port);
     await putEndpoints('closed', port);
   });

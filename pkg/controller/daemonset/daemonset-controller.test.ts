@@ -113,7 +113,9 @@ describe('daemonset controller', () => {
           .map(({ revision }) => revision)
           .sort(),
       ).toEqual([1, 2]);
-      expect(rig.events().some((text) => text.startsWith('SuccessfulDelete: Deleted pod: agent-'))).toBe(true);
+      await rig.until('the event', () =>
+        rig.events().some((text) => text.startsWith('SuccessfulDelete: Deleted pod: agent-')),
+      );
     });
   });
 

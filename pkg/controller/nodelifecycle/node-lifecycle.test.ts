@@ -153,6 +153,7 @@ test('pods on a node with a NoExecute taint are evicted at once, after toleratio
     expect(
       ['later', 'never', 'elsewhere'].map((name) => rig.server.get(pods, `x/${name}`)?.metadata.deletionTimestamp),
     ).toEqual([undefined, undefined, undefined]);
+    await rig.until('the event', () => rig.events().length > 0);
     expect(rig.events()).toEqual(['TaintManagerEviction: Marking for deletion Pod x/now']);
   });
 });

@@ -98,7 +98,9 @@ test('pods are created in order, updated from the highest ordinal down to the pa
         .map(({ revision }) => revision)
         .sort(),
     ).toEqual([1, 2]);
-    expect(rig.events()).toContain('SuccessfulCreate: create Pod db-2 in StatefulSet db successful');
+    await rig.until('the event', () =>
+      rig.events().includes('SuccessfulCreate: create Pod db-2 in StatefulSet db successful'),
+    );
   });
 });
 

@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { SystemClock } from '../../base/clock.ts';
 import { SeededRandom } from '../../base/random.ts';
+import { pods } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
 import { ClusterSession } from '../cluster/session.ts';
 import { defaultTimeouts } from '../config/defaults.ts';
@@ -87,6 +88,13 @@ describe('static pods', () => {
     fixture.remove();
   });
 
+  /** Replaces a mirror pod at once, so that the upgrade's first look finds it, however short its timeout is. */
+  const restart = (component: string): void => {
+    api.change(pods, `kube-system/${component}-m-k8s`, (pod) => ({
+      ...pod,
+      metadata: { ...pod.metadata, annotations: { 'kubernetes.io/config.hash': 'after' } },
+    }));
+  };
   const old = async (): Promise<string> => {
     const file = manifestFile('kube-scheduler');
     const text = (await fixture.files.read(file)).replace('cpu: 100m', 'cpu: 150m');
@@ -110,7 +118,7 @@ describe('static pods', () => {
     const upgrade = upgradeStaticPods({
       ...context,
       printLine: (line) => {
-        if (line.includes('Waiting for the kubelet')) void mirror('kube-scheduler', 'after');
+        if (line.includes('Waiting for the kubelet')) restart('kube-scheduler');
       },
     });
     await upgrade;
@@ -165,7 +173,7 @@ describe('static pods', () => {
       ...context,
       printLine: (line) => {
         const [, moved] = /Moving new manifest to ".*\/(.*)\.yaml"/.exec(line) ?? [];
-        if (moved !== undefined && moved !== 'kube-scheduler') void mirror(moved, 'after');
+        if (moved !== undefined && moved !== 'kube-scheduler') restart(moved);
       },
     });
     await expect(upgrade).rejects.toThrow("couldn't upgrade control plane");

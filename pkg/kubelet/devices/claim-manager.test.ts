@@ -11,7 +11,6 @@ import { KubeletRig } from '../testing/kubelet-rig.ts';
 import { readClaims, writeClaims } from './claim-checkpoint.ts';
 import { ClaimManager, type ClaimManagerDeps } from './claim-manager.ts';
 
-jest.setTimeout(30_000);
 const driverName = 'gpu.com';
 let rig: KubeletRig;
 const drivers: FixtureDraDriver[] = [];

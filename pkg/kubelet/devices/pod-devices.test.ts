@@ -10,7 +10,6 @@ import { FixtureDevicePlugin } from '../testing/fixture-device-plugin.ts';
 import { KubeletRig } from '../testing/kubelet-rig.ts';
 
 const resource = 'vendor.com/gpu';
-jest.setTimeout(30_000);
 const system = new SystemClock();
 let rig: KubeletRig;
 let plugin: FixtureDevicePlugin;

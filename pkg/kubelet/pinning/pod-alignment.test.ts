@@ -12,7 +12,6 @@ import { KubeletRig } from '../testing/kubelet-rig.ts';
 import { cpus } from '../testing/cpus.ts';
 
 const resource = 'vendor.com/gpu';
-jest.setTimeout(30_000);
 const system = new SystemClock();
 let rig: KubeletRig;
 let plugin: FixtureDevicePlugin;

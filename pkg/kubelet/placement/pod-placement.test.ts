@@ -5,7 +5,6 @@ import type { Container, Pod } from '../../generated/types/core-v1.ts';
 import { KubeletRig } from '../testing/kubelet-rig.ts';
 import { cpus } from '../testing/cpus.ts';
 
-jest.setTimeout(30_000);
 let rig: KubeletRig;
 const container = (name: string, cpu: string): Container => ({
   name,

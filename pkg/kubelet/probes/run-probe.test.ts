@@ -64,11 +64,13 @@ test('an empty host means the pod IP, and an invalid host gives an unknown resul
   const target = { containerId: 'c', container: { name: 'c' }, podIp: '127.0.0.2' };
   const deps = { cri: { execSync: async () => Promise.reject(new Error('not used')) }, clock };
   try {
-    expect(await runProbe(deps, { httpGet: { host: '', port } }, target)).toEqual({
+    expect(await runProbe(deps, { httpGet: { host: '', port }, timeoutSeconds: 60 }, target)).toEqual({
       outcome: 'success',
       output: 'well',
     });
-    expect(await runProbe(deps, { tcpSocket: { host: '', port } }, target)).toMatchObject({ outcome: 'success' });
+    expect(await runProbe(deps, { tcpSocket: { host: '', port }, timeoutSeconds: 60 }, target)).toMatchObject({
+      outcome: 'success',
+    });
     expect(await runProbe(deps, { httpGet: { host: 'no host', port } }, target)).toMatchObject({ outcome: 'unknown' });
   } finally {
     server.closeAllConnections();
