@@ -1,5 +1,4 @@
-import { type JsonObject, type JsonValue, jsonObjects } from '../../base/json.ts';
-import { compareUtf8 } from '../../base/bytes.ts';
+import { type JsonObject, type JsonValue, isJsonObject } from '../../base/json.ts';
 import { metadataOf } from '../meta/accessors.ts';
 import { sameTyped, sameTypedExcept } from '../../base/same-json.ts';
 
@@ -18,11 +17,9 @@ export function equalExceptTimes(a: JsonObject, b: JsonObject): boolean {
   );
 }
 
-/** The order of the entries depends on the seconds of their times, except that those without a time come first. */
-function withoutTimes(entries: JsonValue | undefined): JsonValue {
-  const rank = ({ operation, time, manager, apiVersion, subresource }: JsonObject): string =>
-    [operation, typeof time === 'string', manager, apiVersion, subresource].join();
-  return jsonObjects(entries)
-    .toSorted((a, b) => compareUtf8(rank(a), rank(b)))
-    .map((entry) => ({ ...entry, time: undefined }));
+function withoutTimes(entries: JsonValue | undefined): JsonValue | undefined {
+  if (!Array.isArray(entries)) return entries;
+  return (entries as readonly JsonValue[]).map((entry) =>
+    isJsonObject(entry) ? { ...entry, time: undefined } : entry,
+  );
 }
