@@ -31,6 +31,8 @@ export class Session {
   readonly #webhook: Webhook;
   readonly #values = new Map<string, string>();
   readonly #created = new Set<string>();
+  /** The resourceVersion of the last object that was returned. That of a list also depends on other cases. */
+  #objectVersion: string | undefined;
   constructor(client: Client, webhook: Webhook, name: string) {
     this.client = client;
     this.#webhook = webhook;
@@ -49,7 +51,8 @@ export class Session {
     const { text, values } = withPlaceholders(this.#webhook.hideAddress(response.text).replaceAll(this.name, caseName));
     if (status >= 300 || isDryRun(step)) return { status, text };
     const version = values.get(storedVersion);
-    const isWritten = version !== this.#values.get(storedVersion);
+    const isWritten = version !== this.#objectVersion;
+    if (version !== undefined && !/"kind":"(\w*List|Table)"/.test(text)) this.#objectVersion = version;
     for (const [placeholder, value] of values) this.#values.set(placeholder, value);
     if (version !== undefined && !this.#values.has(firstVersion)) this.#values.set(firstVersion, version);
     if (status === 201 && version !== undefined) this.#noteCreation(sent, response);
