@@ -197,19 +197,14 @@ export async function buildApiServer(config: ApiServerConfig, deps: ApiServerDep
     'apiregistration.k8s.io/apiservices': apiServiceHooks,
     'certificates.k8s.io/certificatesigningrequests': certificateRequestHooks,
     'certificates.k8s.io/podcertificaterequests': podCertificateRequestHooks(authorization.authorizer),
-    'resource.k8s.io/resourceclaims': {
-      ...deviceClaimHooks(storage, 'ResourceClaim', 'spec', 'devices', 'requests'),
-      ...(features.enabled('DRAResourceClaimGranularStatusAuthorization') &&
-        claimStatusAuthorization(authorization.authorizer)),
-    },
-    'resource.k8s.io/resourceclaimtemplates': deviceClaimHooks(
+    'resource.k8s.io/resourceclaims': deviceClaimHooks(
       storage,
-      'ResourceClaimTemplate',
-      'spec',
-      'spec',
-      'devices',
-      'requests',
+      'ResourceClaim',
+      features.enabled('DRAResourceClaimGranularStatusAuthorization')
+        ? claimStatusAuthorization(authorization.authorizer).checkStatus
+        : undefined,
     ),
+    'resource.k8s.io/resourceclaimtemplates': deviceClaimHooks(storage, 'ResourceClaimTemplate'),
   };
   const inFlight = new InFlight(config.limits);
   const webhooks = new WebhookClient({

@@ -205,11 +205,13 @@ class Decoder {
   }
 
   private noteIfEmpty({ shape, row }: JsonFieldPlan, read: JsonValue | undefined): void {
-    if (shape === 'single' || !hasNoItems(read)) return;
-    const isShown = row.omit === 'never';
+    if (shape !== 'single' && hasNoItems(read)) this.note(read ?? null, row.omit === 'never');
+  }
+
+  private note(value: JsonValue, isShown: boolean): void {
     const isTracked = isShown || this.isInAtomicList;
     if (this.emptyFields.length < emptyFieldsMax)
-      this.emptyFields.push({ path: [...this.path], value: read ?? null, isShown, isTracked });
+      this.emptyFields.push({ path: [...this.path], value, isShown, isTracked });
   }
 
   private list(field: JsonFieldPlan, value: unknown): JsonValue | undefined {
@@ -273,8 +275,11 @@ class Decoder {
 
   private special(field: JsonFieldPlan, value: unknown): JsonValue | undefined {
     switch (field.form) {
-      case 'quantity':
-        return field.isRounded ? roundUpToMilli(readQuantity(value)) : readQuantity(value);
+      case 'quantity': {
+        const read = field.isRounded ? roundUpToMilli(readQuantity(value)) : readQuantity(value);
+        if (this.isInAtomicList && typeof value === 'string' && value !== read) this.note(value, false);
+        return read;
+      }
       case 'date-time':
       case 'date-time-micro': {
         if (typeof value !== 'string') return this.fatalMismatch(value, 'string');

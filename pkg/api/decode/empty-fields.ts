@@ -1,9 +1,11 @@
 /**
  * Go distinguishes an empty list or map from an absent one, until the object is stored. Decoding drops them, and notes
- * where they were, for the few steps of a write in which upstream sees the difference.
+ * where they were, for the few steps of a write in which upstream sees the difference. Field managers also see
+ * the spelling of a quantity in an atomic list, so that is noted in the same way.
  */
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { at } from '../behavior.ts';
+import { withoutPaths } from '../without-paths.ts';
 
 export interface EmptyField {
   readonly path: readonly (string | number)[];
@@ -26,16 +28,22 @@ export function withEmptyFields(object: JsonObject, fields: readonly EmptyField[
 export function withTrackedEmptyFields(object: JsonObject, fields: readonly EmptyField[] | undefined): JsonObject {
   const isDefaulted = ({ path }: EmptyField): boolean =>
     String(path.at(-1)).startsWith('default') && at(object, ...path.slice(0, -1), 'type') === 'Container';
+  // A node's empty `allocatable` gets its default only when it is read back.
+  const isDeferred = object['kind'] === 'Node' && fields?.some(({ path }) => path.join('.') === 'status.allocatable');
   return withEmptyFields(
-    object,
+    isDeferred === true ? withoutPaths(object, [['status', 'allocatable']]) : object,
     fields?.filter((field) => field.isTracked && !isDefaulted(field)),
   );
 }
 
+const inSpecs =
+  /\bspec\.resources\.claims$|(^spec|volumeClaimTemplate)\.metadata\.(finalizers|ownerReferences|managedFields)$/
+    .source;
+
 /** Upstream's rules compare these with nil, or with the stored value, in which an empty field is nil. */
 const checkedWhenEmpty: Readonly<Record<string, RegExp>> = {
-  create: /^spec\.overhead$|\bspec\.resources\.claims$/,
-  update: /^(data|binaryData|parameters)$|\bspec\.resources\.claims$/,
+  create: new RegExp(`^spec\\.overhead$|${inSpecs}`),
+  update: new RegExp(`^(data|binaryData|parameters)$|${inSpecs}`),
   ephemeralcontainers: /^spec\.ephemeralContainers\.\d+\.(ports|resizePolicy|resources\.\w+)$/,
 };
 
@@ -49,10 +57,11 @@ export function withCheckedEmptyFields(
   fields: readonly EmptyField[] | undefined,
   write: string,
 ): JsonObject {
-  return withEmptyFields(
-    object,
-    fields?.filter(({ path }) => [checkedWhenEmpty[write], checkedKeyword].some((one) => one?.test(path.join('.')))),
-  );
+  const isChecked = ({ path }: EmptyField): boolean =>
+    path.at(-1) === 'supplementalGroups'
+      ? /^(create|update)$/.test(write) && at(object, ...path.slice(0, -2), 'os', 'name') === 'windows'
+      : [checkedWhenEmpty[write], checkedKeyword].some((one) => one?.test(path.join('.')));
+  return withEmptyFields(object, fields?.filter(isChecked));
 }
 
 function restored(
@@ -60,7 +69,7 @@ function restored(
   [key, ...rest]: EmptyField['path'],
   value: JsonValue,
 ): JsonValue | undefined {
-  if (key === undefined) return parent ?? value;
+  if (key === undefined) return typeof value === 'string' ? value : (parent ?? value);
   if (isJsonObject(parent)) return { ...parent, [key]: restored(at(parent, key), rest, value) };
   return Array.isArray(parent)
     ? (parent as readonly JsonValue[]).map((item, index) =>

@@ -1,6 +1,7 @@
 import { at } from '../../api/behavior.ts';
 import { forbidden } from '../../api/field-errors.ts';
-import type { JsonObject } from '../../base/json.ts';
+import { jsonObjects, type JsonObject } from '../../base/json.ts';
+import { sameMeaning } from '../../api/same-meaning.ts';
 import { namespaceOf } from './namespace-of.ts';
 import type { Storage } from '../storage/storage.ts';
 import { unreserved } from './creation.ts';
@@ -11,21 +12,32 @@ import { invalidObject } from '../contracts/api-error.ts';
 const label = 'resource.kubernetes.io/admin-access';
 
 /**
- * Rejects claims that request admin access to devices, unless the namespace has the admin access label. `requests` is
- * the path to the device requests in an object of this kind.
+ * Rejects requests and allocations with admin access to devices, unless the namespace has the admin access label.
+ * `authorize` checks a change of the status first.
  */
-export function deviceClaimHooks(storage: Storage, kind: string, ...requests: readonly string[]): KindHooks {
+export function deviceClaimHooks(storage: Storage, kind: string, authorize?: KindHooks['checkStatus']): KindHooks {
+  const check = async (object: JsonObject, field: string, index: number): Promise<void> => {
+    if (index < 0) return;
+    const namespace = await namespaceOf({ storage }, metaText(object, 'namespace'));
+    if (at(namespace, 'metadata', 'labels', label) === 'true') return;
+    const detail = `admin access to devices requires the \`${label}: true\` label on the containing namespace`;
+    const error = forbidden(`${field}[${String(index)}].adminAccess`, detail);
+    throw invalidObject('resource.k8s.io', kind, metaText(object, 'name'), [error]);
+  };
+  const resultsOf = (claim: JsonObject): readonly JsonObject[] =>
+    jsonObjects(at(claim, 'status', 'allocation', 'devices', 'results'));
   return {
     beforeCreate: async (object) => {
-      const list = (at(object, ...requests) ?? []) as readonly JsonObject[];
-      const index = list.findIndex((request) => at(request, 'exactly', 'adminAccess') === true);
-      if (index < 0) return unreserved(object);
-      const namespace = await namespaceOf({ storage }, metaText(object, 'namespace'));
-      if (at(namespace, 'metadata', 'labels', label) === 'true') return unreserved(object);
-      const field = `spec.devices.requests[${String(index)}].adminAccess`;
-      throw invalidObject('resource.k8s.io', kind, metaText(object, 'name'), [
-        forbidden(field, `admin access to devices requires the \`${label}: true\` label on the containing namespace`),
-      ]);
+      const requests = jsonObjects(at(at(object, 'spec', 'spec') ?? object['spec'], 'devices', 'requests'));
+      const index = requests.findIndex((request) => at(request, 'exactly', 'adminAccess') === true);
+      await check(object, 'spec.devices.requests', index);
+      return unreserved(object);
+    },
+    checkStatus: async (object, old, request) => {
+      await authorize?.(object, old, request);
+      const index = resultsOf(object).findIndex(({ adminAccess }) => adminAccess === true);
+      if (!sameMeaning(resultsOf(object), resultsOf(old)))
+        await check(object, 'status.allocation.devices.results', index);
     },
   };
 }

@@ -124,7 +124,7 @@ export function repeatedMetaErrors(served: ServedResource, object: JsonObject, o
 
 /** Returns the metadata errors of an update through a subresource. */
 export function partMetaErrors(served: ServedResource, object: JsonObject, old: JsonObject): readonly FieldError[] {
-  return metaErrorsIn(changedOnly, served, object, old);
+  return metaErrorsIn(served.qualified === 'cronjobs.batch' ? never : changedOnly, served, object, old);
 }
 
 function metaErrorsIn(

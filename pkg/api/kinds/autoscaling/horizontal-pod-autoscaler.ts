@@ -263,9 +263,11 @@ function targetText(spec: MetricSpec, status: MetricStatus | undefined): string 
   if (target?.averageUtilization !== undefined && prefix !== '') {
     return `${prefix}${current?.averageUtilization === undefined ? '<unknown>' : `${String(current.averageUtilization)}%`}/${String(target.averageUtilization)}%`;
   }
-  if (target?.averageValue !== undefined)
-    return `${prefix}${current?.averageValue ?? '<unknown>'}/${target.averageValue}${name === 'pods' || prefix !== '' ? '' : ' (avg)'}`;
-  return `${prefix}${current?.value ?? '<unknown>'}/${target?.value ?? '<auto>'}`;
+  const missing = current === undefined ? '<unknown>' : '<nil>';
+  if (target?.averageValue === undefined) return `${prefix}${current?.value ?? missing}/${target?.value ?? '<auto>'}`;
+  return name === 'pods' || prefix !== ''
+    ? `${prefix}${current?.averageValue ?? missing}/${target.averageValue}`
+    : `${current?.averageValue ?? '<unknown>'}/${target.averageValue} (avg)`;
 }
 
 const shownMetricsMax = 2;

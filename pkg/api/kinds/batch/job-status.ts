@@ -21,10 +21,9 @@ interface Side {
 }
 
 function sideOf({ status = {} }: Job): Side {
-  const is = Object.fromEntries(finals.map((type) => [type, isConditionTrue(status.conditions, type)])) as Record<
-    Final,
-    boolean
-  >;
+  // A type can occur several times.
+  const held = (status.conditions ?? []).filter((condition) => condition.status === 'True').map(({ type }) => type);
+  const is = Object.fromEntries(finals.map((type) => [type, held.includes(type)])) as Side['is'];
   return { status, is, finished: is.Complete || is.Failed };
 }
 

@@ -23,6 +23,7 @@ import {
   checkDns1123Label,
   checkDns1123Subdomain,
 } from '../../names.ts';
+import { maskTrailingDash } from '../../meta/validate.ts';
 import { canonicalQuantity, isZeroQuantity } from '../../quantity.ts';
 
 export function portListErrors(ports: readonly ContainerPort[] | undefined, field: string): readonly FieldError[] {
@@ -219,7 +220,7 @@ export function envFromErrors(list: readonly EnvFromSource[] | undefined, field:
       errors.push(
         ...(target === ''
           ? [required(`${path}.${name}.name`)]
-          : invalidAll(`${path}.${name}.name`, target, checkDns1123Subdomain(target))),
+          : invalidAll(`${path}.${name}.name`, target, checkDns1123Subdomain(maskTrailingDash(target)))),
       );
     }
     if (count === 0) errors.push(invalid(field, '', 'must specify one of: `configMapRef` or `secretRef`'));

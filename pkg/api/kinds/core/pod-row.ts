@@ -122,7 +122,7 @@ export function podRow(pod: Pod, nowMs: number): TableRow {
   const tally = tallyPod(pod);
   const total = (pod.spec.containers ?? []).length + (pod.spec.initContainers ?? []).filter(isSidecar).length;
   const restarts =
-    tally.restarts > 0 && tally.lastRestartMs > 0
+    tally.restarts !== 0 && tally.lastRestartMs > 0
       ? `${String(tally.restarts)} (${humanDuration(nowMs - tally.lastRestartMs)} ago)`
       : String(tally.restarts);
   const gates = pod.spec.readinessGates ?? [];

@@ -87,8 +87,8 @@ function transitionErrors(status: PodStatus, old: Pod, list: StatusList, feature
   const policy = isDebug || features.enabled('ContainerRestartRules') ? 'Never' : old.spec.restartPolicy;
   const candidates: readonly Container[] = isDebug ? [] : list === 'containerStatuses' ? containers : initContainers;
   return (old.status?.[list] ?? []).flatMap(({ name, state }, index) => {
-    const next = searched(status[list] ?? []).find((one) => one.name === name);
-    if (state?.terminated === undefined || next === undefined || next.state?.terminated !== undefined) return [];
+    const leaves = searched(status[list] ?? []).some((one) => one.name === name && one.state?.terminated === undefined);
+    if (state?.terminated === undefined || !leaves) return [];
     if (policy === 'Always' || (policy === 'OnFailure' && state.terminated.exitCode !== 0)) return [];
     const container = searched(candidates).find((one) => one.name === name);
     if (container !== undefined && afterExit(old, container, state.terminated.exitCode ?? 0) !== 'stay') return [];

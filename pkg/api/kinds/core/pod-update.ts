@@ -65,7 +65,8 @@ function withMutableParts(spec: PodSpec, before: PodSpec): object {
 /** Returns the new affinity with the old node affinity, which is the only mutable part. */
 function withNodeAffinityOf(next: Affinity | undefined, before: Affinity | undefined): Affinity | undefined {
   const node = before?.nodeAffinity;
-  if (next === undefined) return node === undefined ? undefined : { nodeAffinity: node };
+  if (sameTyped(next?.nodeAffinity, node)) return next;
+  if (next === undefined) return { nodeAffinity: node };
   if (before === undefined && next.podAffinity === undefined && next.podAntiAffinity === undefined) return undefined;
   const { nodeAffinity: _, ...rest } = next;
   return node === undefined ? rest : { ...rest, nodeAffinity: node };

@@ -167,9 +167,9 @@ function podFields(object: Pod): Readonly<Record<string, string>> {
 
 export const pod = perFeatures((features) =>
   behaviorFor<Pod>({
-    defaults: (object) => mapMember(podDefaults(object, features), 'status', withAddresses),
+    defaults: (object) => mapMember(clampGrace(podDefaults(object, features)), 'status', withAddresses),
     prepareForCreate: (object) => {
-      const own = withAppArmorFields(resolveLabelKeys(clampGrace(withMetadata(object, { generation: 1 }))));
+      const own = withAppArmorFields(resolveLabelKeys(withMetadata(object, { generation: 1 })));
       const prepared = features.enabled('PodLevelResourcesFixDefaulting')
         ? mapMember(own, 'spec', completePodResources)
         : own;
@@ -179,7 +179,7 @@ export const pod = perFeatures((features) =>
       const spec = features.enabled('PodLevelResourcesFixDefaulting')
         ? keepPodResources(object.spec, old.spec)
         : object.spec;
-      const kept = clampGrace(withMembers(object, { spec, status: old['status'] }));
+      const kept = withMembers(object, { spec, status: old['status'] });
       return withMetadata(kept, { generation: specChanged(kept, old) ? generationOf(old) + 1 : generationOf(old) });
     },
     prepareForStatusUpdate: (object, old) => {
