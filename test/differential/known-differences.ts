@@ -70,6 +70,10 @@ const knownDifferences: readonly KnownDifference[] = [
     difference: /^accepts 422 .*tolerations\.effect: .*\n.*Unsupported value: "None"/,
   },
   {
+    reason: "The tolerations of an allocated device are validated, as in upstream's later versions.",
+    difference: /^rejects 422 status\.allocation\.devices\.results\.tolerations/,
+  },
+  {
     reason:
       'A resize can add only CPU and memory, as in 1.36. In 1.34, it can add anything to a container without any.',
     difference: /^rejects 422 spec\S*: Forbidden: only cpu and memory resources/,

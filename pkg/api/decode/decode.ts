@@ -149,7 +149,7 @@ class Decoder {
         continue;
       }
       if (repeated.has(key)) this.addStrictError('duplicate', key);
-      if (field !== undefined && (value === null || value === undefined)) continue;
+      if (value === null || value === undefined) continue;
       this.path.push(key);
       this.fieldStack.push(key);
       if (field === undefined) found[key as 'kind' | 'apiVersion'] = this.scalar('string', value, 'string');
@@ -388,7 +388,6 @@ const meaningfulWhenEmpty: ReadonlyMap<string, string> = new Map([
   ['HPAScalingRules', 'policies'],
   ['IngressSpec', 'rules'],
   ['JSONSchemaProps', 'dependencies'],
-  ['PersistentVolumeSpec', 'capacity'],
   ['PodFailurePolicyOnExitCodesRequirement', 'values'],
   ['ServiceCIDRSpec', 'cidrs'],
 ]);

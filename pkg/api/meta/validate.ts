@@ -68,8 +68,10 @@ function nameErrors(metadata: ObjectMeta, scope: MetaScope): readonly FieldError
   const check = scope.checkName ?? nameCheckOf(scope.group, scope.kind);
   const { name = '', generateName = '', namespace = '' } = metadata;
   const errors: FieldError[] = [];
-  if (generateName !== '')
-    errors.push(...invalidAll('metadata.generateName', generateName, check(maskTrailingDash(generateName))));
+  // A prefix of a path segment can be a dot, except in RBAC.
+  const isSegment = check === checkPathSegment && scope.group !== 'rbac.authorization.k8s.io';
+  const sample = isSegment ? `${generateName}a` : maskTrailingDash(generateName);
+  if (generateName !== '') errors.push(...invalidAll('metadata.generateName', generateName, check(sample)));
   if (name === '') errors.push(required('metadata.name', 'name or generateName is required'));
   else errors.push(...invalidAll('metadata.name', name, check(name)));
   if (scope.namespaced) {

@@ -81,6 +81,7 @@ const roundsOf: ReadonlyMap<string, Rounds> = new Map([
     'namespaces',
     'persistentvolumeclaims',
     'endpoints',
+    'replicationcontrollers',
     'jobs.batch',
     'controllerrevisions.apps',
     'roles.rbac.authorization.k8s.io',

@@ -1,3 +1,5 @@
+import { canonicalObject } from '../../api/decode/decode.ts';
+import { attempt } from '../../base/errors.ts';
 import { readJson } from '../../api/decode/json-text.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
@@ -86,15 +88,17 @@ export function scalerFromV2(object: JsonObject): JsonObject {
     : setMeta(shaped, { annotations: annotations as JsonObject });
 }
 
-function parse(annotations: Record<string, JsonValue | undefined>, key: string): JsonValue | undefined {
+/** Removes an annotation. Returns its value, unless that is not JSON, or not a list of this type of v1. */
+function parse(annotations: Record<string, JsonValue | undefined>, key: string, type?: string): JsonValue | undefined {
   const text = annotations[key];
   delete annotations[key];
   if (typeof text !== 'string') return undefined;
-  try {
-    return readJson(text);
-  } catch {
-    return undefined;
-  }
+  return attempt(() => {
+    const value = readJson(text);
+    if (type !== undefined)
+      for (const item of value as readonly JsonObject[]) canonicalObject(`io.k8s.api.autoscaling.v1.${type}`, item);
+    return value;
+  });
 }
 
 function cpuMetric(holder: 'target' | 'current', value: JsonValue): JsonObject {
@@ -107,9 +111,9 @@ export function scalerToV2(object: JsonObject): JsonObject {
   const { targetCPUUtilizationPercentage: target, ...spec } = objectAt(object, 'spec');
   const { currentCPUUtilizationPercentage: now, ...status } = objectAt(object, 'status');
   const annotations = copyAnnotations(object);
-  const others = parse(annotations, annotationKeys.metrics);
-  const annotatedStatus = parse(annotations, annotationKeys['current-metrics']);
-  const conditions = parse(annotations, annotationKeys.conditions);
+  const others = parse(annotations, annotationKeys.metrics, 'MetricSpec');
+  const annotatedStatus = parse(annotations, annotationKeys['current-metrics'], 'MetricStatus');
+  const conditions = parse(annotations, annotationKeys.conditions, 'HorizontalPodAutoscalerCondition');
   const behavior = parse(annotations, annotationKeys.behavior);
   const metrics = [
     ...(Array.isArray(others) ? (others as readonly JsonValue[]).map(nestedMetric) : []),

@@ -16,13 +16,9 @@ export const seccompPrefix = 'container.seccomp.security.alpha.kubernetes.io/';
 const own = (annotations: Annotations, key: string): string | undefined =>
   Object.hasOwn(annotations, key) ? annotations[key] : undefined;
 
-/**
- * Reports whether the string is a 32-bit integer without a plus sign or leading zeros. The empty string counts as 0.
- */
+/** Reports whether the string is a 32-bit integer that starts with neither a plus sign nor a leading zero. */
 function isDeletionCost(text: string): boolean {
-  return (
-    text === '' || (/^(?:0|-?[1-9][0-9]*)$/.test(text) && Number(text) >= -2147483648 && Number(text) <= 2147483647)
-  );
+  return /^(?:0|-[0-9]+|[1-9][0-9]*)$/.test(text) && Number(text) >= -2147483648 && Number(text) <= 2147483647;
 }
 
 function seccompErrors(profile: string, field: string): readonly FieldError[] {
