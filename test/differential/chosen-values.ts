@@ -14,7 +14,7 @@ export const storedUid = '00000000-0000-4000-8000-000000000000';
 
 /** Later requests can refer to these. */
 const choices: readonly Choice[] = [
-  { pattern: /(?<="resourceVersion":")\d+/g, placeholder: () => storedVersion },
+  { pattern: /(?<="resourceVersion":")\d+(?=")/g, placeholder: () => storedVersion },
   { pattern: /(?<="continue":")[\w-]+/g, placeholder: () => continueToken },
   { pattern: /[\da-f]{8}-[\da-f]{4}-4[\da-f]{3}-[\da-f]{4}-[\da-f]{12}/g, placeholder: () => storedUid },
   { pattern: /10\.96\.\d+\.\d+/g, placeholder: () => '10.96.111.111' },
