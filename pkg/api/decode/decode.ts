@@ -388,6 +388,7 @@ const meaningfulWhenEmpty: ReadonlyMap<string, string> = new Map([
   ['HPAScalingRules', 'policies'],
   ['IngressSpec', 'rules'],
   ['JSONSchemaProps', 'dependencies'],
+  ['PersistentVolumeSpec', 'capacity'],
   ['PodFailurePolicyOnExitCodesRequirement', 'values'],
   ['ServiceCIDRSpec', 'cidrs'],
 ]);
@@ -402,6 +403,8 @@ const selecting: ReadonlySet<string | undefined> = new Set([
 
 /** `around` lists the structs that contain this one. */
 function keptEmptyMember({ structName }: JsonPlan, around: readonly string[]): string | undefined {
+  // An inline volume needs no capacity.
+  if (around.at(-1) === 'VolumeAttachmentSource') return undefined;
   return structName === 'ObjectMeta' && around.at(-1) === 'PodTemplateSpec' && selecting.has(around.at(-2))
     ? 'labels'
     : meaningfulWhenEmpty.get(structName);

@@ -42,7 +42,7 @@ const inSpecs =
 
 /** Upstream's rules compare these with nil, or with the stored value, in which an empty field is nil. */
 const checkedWhenEmpty: Readonly<Record<string, RegExp>> = {
-  create: new RegExp(`^spec\\.(overhead|capacity)$|${inSpecs}`),
+  create: new RegExp(`^spec\\.overhead$|${inSpecs}`),
   update: new RegExp(`^(data|binaryData|parameters)$|${inSpecs}`),
   ephemeralcontainers: /^spec\.ephemeralContainers\.\d+\.(ports|resizePolicy|resources\.\w+)$/,
 };

@@ -1,3 +1,5 @@
+import type { PersistentVolumeClaim } from '../../generated/types/core-v1.ts';
+import { storageClassOf } from '../../api/kinds/core/persistent-volume-claim.ts';
 import { at } from '../../api/behavior.ts';
 import { defaultClass, ingressClassMarkers, storageClassMarkers } from '../../api/default-class.ts';
 import { compareQuantities } from '../../api/quantity.ts';
@@ -86,11 +88,9 @@ export function persistentVolumeClaimResize({ storage }: Deps): AdmissionPlugin 
       if (compareQuantities(size(object), size(oldObject)) <= 0) return;
       if (at(oldObject, 'status', 'phase') !== 'Bound')
         throw forbid(attributes, 'Only bound persistent volume claims can be expanded');
-      const name =
-        at(object, 'spec', 'storageClassName') ??
-        at(object, 'metadata', 'annotations', 'volume.beta.kubernetes.io/storage-class');
+      const name = storageClassOf(object as PersistentVolumeClaim);
       const stored =
-        typeof name === 'string' && name !== ''
+        name !== ''
           ? await storage.get(storedAt('storage.k8s.io', 'storageclasses'), { namespace: '', name }, { match: 'any' })
           : undefined;
       if (stored?.object['allowVolumeExpansion'] === true) return;

@@ -15,7 +15,7 @@ test('admin access to devices needs a label on the namespace', async () => {
   await namespace('plain', {});
   await namespace('admins', { 'resource.kubernetes.io/admin-access': 'true' });
   const create = async (name: string, adminAccess: boolean): Promise<unknown> =>
-    deviceClaimHooks(storage, 'ResourceClaim', 'spec', 'devices', 'requests').beforeCreate?.(
+    deviceClaimHooks(storage, 'ResourceClaim').beforeCreate?.(
       {
         metadata: { name: 'c', namespace: name },
         spec: { devices: { requests: [{ name: 'r', exactly: { adminAccess } }] } },

@@ -90,6 +90,7 @@ const roundsOf: ReadonlyMap<string, Rounds> = new Map([
     'clusterrolebindings.rbac.authorization.k8s.io',
     'storageclasses.storage.k8s.io',
     'runtimeclasses.node.k8s.io',
+    'networkpolicies.networking.k8s.io',
     'ingresses.networking.k8s.io',
     'ingressclasses.networking.k8s.io',
     'certificatesigningrequests.certificates.k8s.io',

@@ -1,4 +1,5 @@
 import { at, type FieldError } from '../../api/behavior.ts';
+import { setCondition } from '../../api/meta/conditions.ts';
 import { metadataOf } from '../../api/meta/accessors.ts';
 import { formatTime } from '../../api/meta/time.ts';
 import { isJsonObject, type JsonObject, type JsonValue, objectOrEmpty } from '../../base/json.ts';
@@ -103,10 +104,8 @@ function assignNode(pod: JsonObject, binding: JsonObject, now: string, features:
 }
 
 function scheduled(conditions: JsonValue | undefined, now: string): readonly JsonValue[] {
-  const others = (Array.isArray(conditions) ? (conditions as readonly JsonValue[]) : []).filter(
-    (condition) => !(isJsonObject(condition) && condition['type'] === 'PodScheduled'),
-  );
-  return [...others, { type: 'PodScheduled', status: 'True', lastProbeTime: null, lastTransitionTime: now }];
+  const condition = { type: 'PodScheduled', status: 'True', lastProbeTime: null, lastTransitionTime: now };
+  return setCondition(conditions as readonly (typeof condition)[] | undefined, condition);
 }
 
 /** Handles POST to pods/binding, and to bindings with the pod's name in the body. Returns a Status. */

@@ -232,10 +232,9 @@ async function markEvicted(target: Target, options: DeleteOptions): Promise<Stor
   return await target.server.storage.update(storageOf(target), keyFor(target, target.name), (current) => {
     if (current === undefined) throw notFound(target.served, target.name);
     checkPreconditions(target.served, target.name, current, options);
-    const conditions = setCondition<ConditionLike>(
-      conditionsOf(current.object, 'status', 'conditions'),
-      condition as ConditionLike,
-    );
+    const before = conditionsOf(current.object, 'status', 'conditions');
+    const observedGeneration = findCondition(before, condition.type)?.observedGeneration;
+    const conditions = setCondition(before, { ...condition, ...(observedGeneration && { observedGeneration }) });
     return {
       ...current.object,
       status: { ...(current.object['status'] as JsonObject), conditions: conditions as unknown as JsonValue },

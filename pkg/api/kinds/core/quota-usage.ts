@@ -22,6 +22,8 @@ import {
   quantityToInteger,
 } from '../../quantity.ts';
 import { podLimits, podRequests, qosClass, type ResourceList } from '../../resources.ts';
+import { storageClassOf } from './persistent-volume-claim.ts';
+import { isNativeResource } from './resource-names.ts';
 
 const podOf = (object: JsonObject): Pod => object as Pod;
 
@@ -100,7 +102,7 @@ function computeUsage(requests: ResourceList, limits: ResourceList): ResourceLis
   for (const [name, value] of Object.entries(requests)) {
     const plain = name === 'cpu' || name === 'memory' || name === 'ephemeral-storage' || name.startsWith('hugepages-');
     if (plain) usage[name] = value;
-    if (plain || name.includes('/')) usage[`requests.${name}`] = value;
+    if (plain || !isNativeResource(name)) usage[`requests.${name}`] = value;
   }
   for (const [name, value] of Object.entries(limits)) {
     if (name === 'cpu' || name === 'memory' || name === 'ephemeral-storage') usage[`limits.${name}`] = value;
@@ -140,10 +142,10 @@ function claimedStorage({ spec, status }: PersistentVolumeClaim): string | undef
 
 function claimUsage(claim: PersistentVolumeClaim): ResourceList {
   const storage = claimedStorage(claim);
-  const name = claim.spec?.storageClassName ?? claim.metadata.annotations?.['volume.beta.kubernetes.io/storage-class'];
+  const name = storageClassOf(claim);
   const usage: Record<string, string> = { persistentvolumeclaims: '1' };
   if (storage !== undefined) usage['requests.storage'] = storage;
-  if (name !== undefined && name !== '') {
+  if (name !== '') {
     usage[`${name}.storageclass.storage.k8s.io/persistentvolumeclaims`] = '1';
     if (storage !== undefined) usage[`${name}.storageclass.storage.k8s.io/requests.storage`] = storage;
   }
@@ -270,8 +272,8 @@ export function inScope(quota: ResourceQuota, group: string, resource: string, o
 }
 
 function nameMatches(name: string, { operator, values = [] }: ScopeTerm): boolean {
-  if (operator === 'In') return values.includes(name);
-  if (operator === 'NotIn') return !values.includes(name);
+  if (operator === 'In') return name !== '' && values.includes(name);
+  if (operator === 'NotIn') return name === '' || !values.includes(name);
   return operator === 'Exists' ? name !== '' : name === '';
 }
 
