@@ -57,6 +57,9 @@ function parallelStage(name: string, extraWorkers: number): Stage {
 /** New on each day, and the same for all runs of that day. A failure prints its seed. */
 const seedOfToday = Math.floor(Date.now() / 86_400_000) * 1000;
 
+/** Lists the test files that generate their inputs. `make test` gives them a fixed seed. */
+const propertyTests = `grep -rl --include='*.test.ts' "from 'fast-check'" pkg cmd test`;
+
 export const stages: readonly Stage[] = [
   check('types', 'static', tsc('tsconfig.json')),
   check('lint', 'static', [node, 'node_modules/oxlint/bin/oxlint', 'pkg', 'cmd', 'test', 'deploy', 'proto']),
@@ -91,6 +94,13 @@ export const stages: readonly Stage[] = [
   // test/simulation/sim.test.ts has seeds 1 to 25.
   { name: 'simulation', tier: 'rest', command: make('sim', 'SEED=26', 'SEEDS=275') },
   check('new-seeds', 'rest', make('sim', `SEED=${seedOfToday}`, 'SEEDS=100')),
+  {
+    name: 'new-inputs',
+    tier: 'rest',
+    command: ['sh', '-c', `exec "$0" node_modules/jest/bin/jest.js $(${propertyTests}) "$@"`, node],
+    isJest: true,
+    env: { SEED: String(seedOfToday) },
+  },
   check('oracles', 'rest', script('test/oracles/main.ts', '--if-go', `--seed=${seedOfToday}`)),
   { name: 'differential', tier: 'rest', command: make('differential', `SEED=${seedOfToday}`) },
   check('costs', 'rest', make('costs')),
