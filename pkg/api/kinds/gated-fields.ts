@@ -15,6 +15,8 @@ interface Row {
   /** Upstream did not drop the fields before this version. */
   readonly since?: KubernetesVersion;
   readonly drop: Drop;
+  /** Other fields that keep these if the stored object has them. */
+  readonly keptBy?: Drop;
 }
 
 function fields(...paths: readonly string[]): Drop {
@@ -117,6 +119,7 @@ function claimRows(spec: string): readonly Row[] {
     { gate: 'DRAConsumableCapacity', since: '1.35', drop: fields(`${spec}.devices.constraints.*.distinctAttribute`) },
     {
       gate: 'DRAConsumableCapacity',
+      keptBy: fields(`${spec}.devices.constraints.*.distinctAttribute`),
       drop: fields(
         ...inRequests(spec, 'capacity'),
         ...under(results, 'shareID', 'consumedCapacity'),
@@ -208,9 +211,9 @@ export function gatedFieldDropper(
       (gate === undefined || !features.enabled(gate)) && (since === undefined || features.atLeast(since)),
   );
   return (object, old) =>
-    rows.reduce((result, { drop }) => {
+    rows.reduce((result, { drop, keptBy = drop }) => {
       const dropped = drop(result);
-      return dropped === result || (old !== undefined && drop(old) !== old) ? result : dropped;
+      return dropped === result || (old !== undefined && keptBy(drop(old)) !== old) ? result : dropped;
     }, object);
 }
 
