@@ -85,6 +85,7 @@ describe('the strategic merge patch between two documents', () => {
         '$setElementOrder/conditions': [{ type: 'A' }, { type: 'B' }],
       },
     ],
+    ['a null item', { podIPs: [{ ip: 'a' }] }, { podIPs: [null] }, { podIPs: [null] }],
     [
       'another order only',
       { podIPs: [{ ip: 'a' }, { ip: 'b' }] },

@@ -44,9 +44,8 @@ function memberDifference(key: string, before: JsonValue, after: JsonValue, memb
     return Object.fromEntries([[key, objectDifference(before, after, member.schema)]]);
   if (!Array.isArray(before) || !Array.isArray(after) || !member.mergeLists) return whole;
   const [old, next] = [before as readonly JsonValue[], after as readonly JsonValue[]];
-  return [...old, ...next].some(isJsonObject)
-    ? itemsDifference(key, old as readonly JsonObject[], next as readonly JsonObject[], member)
-    : scalarsDifference(key, old, next);
+  if (![...old, ...next].some(isJsonObject)) return scalarsDifference(key, old, next);
+  return old.every(isJsonObject) && next.every(isJsonObject) ? itemsDifference(key, old, next, member) : whole;
 }
 
 function scalarsDifference(key: string, before: readonly JsonValue[], after: readonly JsonValue[]): Members {
