@@ -142,7 +142,14 @@ export class ReviewedRequest {
 
   async #view(match: ReviewedResource): Promise<View> {
     const { object, oldObject } = this.attributes;
-    return { object: await this.#show(object, match), oldObject: await this.#show(oldObject, match) };
+    const { served } = match;
+    const last = this.patch?.result;
+    // Upstream does not convert the object between two patches of the same version.
+    const isKept = served?.convertible === true && last?.['apiVersion'] === served.apiVersion;
+    return {
+      object: isKept ? served.schema.canonical(last) : await this.#show(object, match),
+      oldObject: await this.#show(oldObject, match),
+    };
   }
 
   async #show(object: JsonObject | undefined, match: ReviewedResource): Promise<JsonObject | undefined> {
