@@ -44,7 +44,7 @@ function stableObject(object: JsonObject): JsonObject {
 /** The descriptions of the columns are Coxswain's own. */
 function stableTable(table: JsonObject): JsonObject {
   const withoutAge = (cell: JsonValue): JsonValue =>
-    typeof cell === 'string' ? cell.replace(/\b\d+s\b/g, '0s') : cell;
+    typeof cell === 'string' ? cell.replace(/\b(\d+m)?\d+s\b/g, '0s') : cell;
   const stableRow = (row: JsonObject): JsonObject => ({
     ...mapMember(row, 'object', stableObject),
     cells: (row['cells'] as readonly JsonValue[]).map(withoutAge),

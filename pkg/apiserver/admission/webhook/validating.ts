@@ -1,7 +1,7 @@
 import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/log.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../../contracts/admission-plugin.ts';
-import { internalError } from '../../contracts/api-error.ts';
+import { ApiError, internalError } from '../../contracts/api-error.ts';
 import type { Configurations } from '../configurations.ts';
 import { ReviewedRequest, type ReviewedRequestDeps } from '../reviewed-request.ts';
 import { callWebhook, matchWebhook, type WebhookCallDeps } from './call-webhook.ts';
@@ -43,10 +43,11 @@ export class ValidatingWebhooks implements AdmissionPlugin {
       if (match !== undefined) chosen.push({ hook, match });
     }
     chosen.forEach(({ hook, match }, index) => requested.push(this.#query(hook, subject, match, index)));
-    const rejected = (await Promise.allSettled(requested)).find(
-      (outcome): outcome is PromiseRejectedResult => outcome.status === 'rejected',
+    const errors = (await Promise.allSettled(requested)).flatMap((one) =>
+      one.status === 'rejected' ? [one.reason] : [],
     );
-    if (rejected !== undefined) throw rejected.reason;
+    // Upstream reports the first answer to arrive. A denial says more than a failure.
+    if (errors.length > 0) throw errors.find((err) => err instanceof ApiError && err.status < 500) ?? errors[0];
   }
 
   #query(
