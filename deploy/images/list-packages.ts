@@ -6,7 +6,13 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
 import { DebianArchives, type SuitePackage } from '../../pkg/cluster/rootfs/debian-archives.ts';
-import { groupSuites, securitySuite, testingSuite, type PackageGroup } from '../../pkg/cluster/rootfs/package-list.ts';
+import {
+  groupSuites,
+  neededLibraries,
+  securitySuite,
+  testingSuite,
+  type PackageGroup,
+} from '../../pkg/cluster/rootfs/package-list.ts';
 import { packageSources } from '../../pkg/cluster/rootfs/package-sources.ts';
 
 const nginx = 'nginx-common libc6 libcrypt1 zlib1g bash libtinfo6';
@@ -25,12 +31,6 @@ const wanted: Readonly<Record<PackageGroup, string>> = {
   bullseye: `nginx-light ${nginx} libpcre3 libssl1.1`,
 };
 const fromTesting = new Set(['containerd']);
-/** The programs that nodes keep of these packages need only libraries that other packages bring. */
-const withoutLibraries = new Set(['nfs-common', 'kmod']);
-
-/** Only shared library dependencies are needed, because no maintainer script runs. */
-const isLibrary = (name: string): boolean =>
-  /^lib|^zlib/.test(name) && !/-(dev|common|base|config|runtime)$/.test(name);
 
 async function packagesOf(group: PackageGroup, archives: DebianArchives): Promise<Map<string, SuitePackage>> {
   const suite = groupSuites[group];
@@ -44,8 +44,7 @@ async function packagesOf(group: PackageGroup, archives: DebianArchives): Promis
     if (found === undefined && required.includes(name)) throw new Error(`${suite} has no package ${name}`);
     if (found === undefined) continue;
     packages.set(name, found);
-    if (group !== suite && !withoutLibraries.has(name))
-      for (const library of found.depends.filter(isLibrary)) names.add(library);
+    if (group !== suite) for (const library of neededLibraries(found)) names.add(library);
   }
   if (group === 'docker') for (const name of (await packagesOf('rootfs', archives)).keys()) packages.delete(name);
   return packages;

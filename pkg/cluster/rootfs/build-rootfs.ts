@@ -68,7 +68,10 @@ async function fetchGroup(group: PackageGroup, build: RootfsBuild, only?: string
     );
   const debs = path.join(cacheFiles.debs.pathIn(build.cache), only ?? group);
   const all = pinnedGroup(build.deployDirectory, group);
-  const wanted = { ...all, pinned: all.pinned.filter((file) => only === undefined || packageName(file) === only) };
+  const wanted =
+    only === undefined
+      ? { ...all, installed: pinnedGroup(build.deployDirectory, 'rootfs').pinned }
+      : { ...all, pinned: all.pinned.filter((file) => packageName(file) === only) };
   const sources = build.sources ?? packageSources(process.env, build);
   if (!(await fetchPackages(debs, wanted, sources, build.progress))) throw missingRelease(wanted.suite, sources);
   return debs;

@@ -86,6 +86,15 @@ describe('a package that Debian has replaced', () => {
     await expect(fetch(['gone_1'])).rejects.toThrow('gone_1.deb: the server responded with 404');
   });
 
+  test('brings a library that the pinned version did not need', async () => {
+    const names = ['a_2', 'libnew1_1', 'libold1_2', 'tool_1'];
+    mirror.publish(names);
+    mirror.publishIndex(names, { depends: 'libnew1 (>= 1), libold1, libvirtual, tool' });
+    const group = { suite: 'trixie', pinned: [debian('a_1')], installed: [debian('libold1_1')], publishedMs };
+    expect(await fetchPackages(directory(), group, mirror.sources(), () => undefined)).toBe(true);
+    expect(packages()).toEqual(['a_2.deb', 'libnew1_1.deb']);
+  });
+
   const edit = (pattern: RegExp, text: string) => () =>
     mirror.files.set(release, String(mirror.files.get(release)).replace(pattern, text));
   test.each([

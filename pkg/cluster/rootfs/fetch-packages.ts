@@ -8,7 +8,8 @@ import { compareVersions, packageVersion } from './debian-version.ts';
 import { downloadError } from './download.ts';
 import { inParallel } from '../host/in-parallel.ts';
 import { hostArchitecture } from '../host/architecture.ts';
-import { packageName, securitySuite, testingSuite, type DebianFile, type PinnedGroup } from './package-list.ts';
+import { neededLibraries, packageName, securitySuite, testingSuite } from './package-list.ts';
+import type { DebianFile, IndexedPackage, PinnedGroup } from './package-list.ts';
 import type { PackageSources } from './package-sources.ts';
 import { hasText } from '../state/stored-file.ts';
 
@@ -63,7 +64,7 @@ function reportDowngrade(pinned: DebianFile, older: DebianFile, sources: Package
  */
 export async function fetchPackages(
   directory: string,
-  { suite, pinned, publishedMs }: PinnedGroup,
+  { suite, pinned, publishedMs, installed }: PinnedGroup,
   sources: PackageSources,
   progress: (detail: string) => void,
 ): Promise<boolean> {
@@ -75,15 +76,28 @@ export async function fetchPackages(
   const request = { release: suite, architecture: hostArchitecture().debian, publishedMs };
   const current = new DebianArchives(request, { ...sources, onRetry: progress });
   const dropped = new DebianArchives(request, { ...sources, onRetry: progress, mirror: sources.archive });
+  const known = new Set([...pinned, ...(installed ?? [])].map(packageName));
+  const fetchListed = async (archives: DebianArchives, file: IndexedPackage): Promise<void> => {
+    if (!(await archives.download(file, directory)))
+      throw downloadError(archives.urlOf(file), 'the server responded with 404');
+    fetched.add(path.basename(file.path));
+    for (const name of installed === undefined ? [] : neededLibraries(file)) {
+      if (known.has(name)) continue;
+      known.add(name);
+      const library = await archives.newest(name, { fromTesting: false });
+      if (library !== undefined) await fetchListed(archives, library);
+    }
+  };
   /** Returns the file or its successor, or undefined when the server does not have the release. */
   const fetchFrom = async (archives: DebianArchives, file: DebianFile): Promise<DebianFile | undefined> => {
     if (await archives.download(file, directory)) return file;
     if ((await archives.index(suite)) === undefined) return undefined;
-    const successor = (await archives.newest(packageName(file), { fromTesting: file.suite === testingSuite })) ?? file;
+    const successor = await archives.newest(packageName(file), { fromTesting: file.suite === testingSuite });
+    if (successor === undefined) throw downloadError(archives.urlOf(file), 'the server responded with 404');
     if (file.suite !== undefined && compareVersions(packageVersion(successor), packageVersion(file)) < 0)
       reportDowngrade(file, successor, sources);
-    if (await archives.download(successor, directory)) return successor;
-    throw downloadError(archives.urlOf(successor), 'the server responded with 404');
+    await fetchListed(archives, successor);
+    return successor;
   };
   let isPublished = true;
   await inParallel(pinned, 8, async (file) => {

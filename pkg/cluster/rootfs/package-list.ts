@@ -31,6 +31,8 @@ export interface PinnedGroup {
   /** For each suite, when Debian published the index from which the packages were pinned. */
   readonly publishedMs: Readonly<Record<string, number>>;
   readonly pinned: readonly DebianFile[];
+  /** If set, the successor of a pinned package gets the libraries that it needs, unless they are among these. */
+  readonly installed?: readonly DebianFile[];
 }
 
 /** Reads a group from the list, whose lines are "GROUP ARCHITECTURE SHA256 PATH [SUITE]" or "published SUITE DATE". */
@@ -58,6 +60,15 @@ export interface IndexedPackage extends DebianFile {
   readonly depends: readonly string[];
   /** The oldest version of libc6 with which it runs. */
   readonly libcVersion: string;
+}
+
+/** The programs that nodes keep of these packages need only libraries that other packages bring. */
+const withoutLibraries = new Set(['nfs-common', 'kmod']);
+
+/** Returns the dependencies that nodes need. These are only shared libraries, because no maintainer script runs. */
+export function neededLibraries(file: IndexedPackage): readonly string[] {
+  if (withoutLibraries.has(packageName(file))) return [];
+  return file.depends.filter((name) => /^lib|^zlib/.test(name) && !/-(dev|common|base|config|runtime)$/.test(name));
 }
 
 /** Parses an archive's Packages index. */
