@@ -41,6 +41,20 @@ test('an offline cluster asks only its mirrors, and a stopped local registry has
   expect(await registryDigest(`127.0.0.1:${await freePort()}/app:1`, network, env)).toBe(absentTag);
 });
 
+test("a mirror can be a container's name", async () => {
+  pushed = digestOf('pushed');
+  const Ports = [{ PrivatePort: 5000, Type: 'tcp', PublicPort: Number(host.split(':')[1]) }];
+  const containers = [{ Names: ['/kind-registry'], Ports, NetworkSettings: { Networks: {} } }];
+  const engine = createServer((_, response) => response.end(JSON.stringify(containers)));
+  const socket = path.join(directory, 'docker.sock');
+  await once(engine.listen(socket), 'listening');
+  const mirrors = [{ registry: 'r.test', url: 'http://kind-registry:5000' }];
+  const withEngine = { ...env, DOCKER_HOST: `unix://${socket}` };
+  const digest = await registryDigest('r.test/app:1', { ...network, offline: true, mirrors }, withEngine);
+  engine.close().closeAllConnections();
+  expect(digest).toBe(pushed);
+});
+
 test.each([undefined, digestOf('old')])('the later of a load and a push wins, if the tag was %s', async (before) => {
   const layout = mkdtempSync(path.join(directory, 'layout-'));
   const archive = path.join(directory, 'app.tar');

@@ -4,6 +4,7 @@ import { readTextResponse, responseTo } from '../../base/http/client-response.ts
 import { errorCode } from '../../base/errors.ts';
 import { untilAborted } from '../../base/signals.ts';
 import type { NetworkSettings } from '../config/cluster-settings.ts';
+import { containerUrl } from '../drivers/docker/container-address.ts';
 import { invokingUser, type Environment } from '../host/host-user.ts';
 import { dial, requestOver, secure } from './dial.ts';
 import { hostCaBundle } from './host-cas.ts';
@@ -83,7 +84,9 @@ export async function registryDigest(
   const signal = AbortSignal.timeout(timeoutMs);
   let result: string | undefined;
   for (const api of [...mirrors, ...(isPulled ? [own] : [])]) {
-    const url = new URL(`${api.href}/${repository}/manifests/${tag}${api === own ? '' : `?ns=${registry}`}`);
+    const container = api === own || isLoopback(hostnameOf(api)) ? undefined : await containerUrl(api, env);
+    const path = `${api.pathname}/${repository}/manifests/${tag}${api === own ? '' : `?ns=${registry}`}`;
+    const url = new URL(path, container ?? api);
     const query = { registry, network, env, signal, isTrusted: isLocal || api !== own };
     // A local registry may be started after the image was loaded.
     const found = await untilAborted(digestAt(url, query), signal).catch((err: unknown) =>
