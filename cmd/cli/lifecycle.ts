@@ -118,6 +118,7 @@ export async function createNamed(
   session: Session,
   request: ClusterConfig & { readonly name: string },
   profile: Profile,
+  whenCreated?: () => Promise<void>,
 ): Promise<void> {
   const { name, spec, from } = request;
   if (from !== undefined) checkRestorable({ ...spec, kindName: undefined });
@@ -128,9 +129,11 @@ export async function createNamed(
   session.print(`Creating the cluster "${name}"`);
   reportDriver(session, choice, spec);
   await creating(line, session, request, (options) =>
-    withMountedDirectories(request, () =>
-      clusters.create(name, { ...spec, driver: choice.driver }, { ...options, profile }),
-    ),
+    withMountedDirectories(request, async () => {
+      const running = await clusters.create(name, { ...spec, driver: choice.driver }, { ...options, profile });
+      await whenCreated?.();
+      return running;
+    }),
   );
 }
 

@@ -96,8 +96,7 @@ async function createCluster(line: CommandLine, session: Session): Promise<void>
       `run "kind delete cluster --name ${name}", or "coxswain start ${name}" if it is stopped`,
     );
   const request = await checkRequest({ ...config, spec, from, kubeconfig: fileOf(line) }, session);
-  await createNamed(line, session, { ...request, name }, profiles.kind);
-  await connectContainers(name, session);
+  await createNamed(line, session, { ...request, name }, profiles.kind, () => connectContainers(name, session));
 }
 
 async function deleteNamed(wanted: readonly string[], line: CommandLine, session: Session): Promise<void> {

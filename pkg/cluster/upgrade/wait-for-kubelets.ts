@@ -24,7 +24,7 @@ export async function waitForKubelets(options: BringUpOptions, nodes: readonly C
   const ask = createApiPoller(client, options);
   const wait = async (node: ClusterNode): Promise<void> => {
     if (await poll(() => servesPods(ask, hostnameOfNode(node)), node.readyTimeoutMs / 2, 150, clock)) return;
-    progress.note(`Warning: the API server cannot reach the kubelet of ${node.name}; ${node.kubeletLog}`);
+    progress.note(`Warning: the API server cannot reach the kubelet of ${hostnameOfNode(node)}; ${node.kubeletLog}`);
   };
   await Promise.all(nodes.map(wait)).finally(() => client.close());
 }
