@@ -10,7 +10,7 @@ import type { Options } from '../../pkg/base/options.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
 import { containerUrl } from '../../pkg/cluster/drivers/docker/container-address.ts';
 import { hostAccess } from '../../pkg/cluster/drivers/namespaces/host-access.ts';
-import { uplink } from '../../pkg/cluster/drivers/namespaces/uplink.ts';
+import { Uplink } from '../../pkg/cluster/drivers/namespaces/uplink.ts';
 import { apiSocketServer } from '../../pkg/cluster/forwarding/api-socket.ts';
 import { socketForwarder } from '../../pkg/cluster/forwarding/forward.ts';
 import { layoutRegistry } from '../../pkg/cluster/images/layout-registry.ts';
@@ -94,7 +94,7 @@ function servicesOf(name: string, options: Options, logger: Logger): readonly Ru
   const config = must(readRegistryConfig(root), 'the driver writes the registry configuration first');
   const key = must(config.key, 'a cluster with an uplink has a key');
   return [
-    uplink({
+    new Uplink({
       root,
       config: { ...config, key },
       socket: options.required('listen'),

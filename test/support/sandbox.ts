@@ -5,7 +5,7 @@
 //   node --import tsx test/support/sandbox.ts resolver ROOT PID
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
-import { rangesOf } from '../../pkg/cluster/config/address-ranges.ts';
+import { allRanges, rangesOf } from '../../pkg/cluster/config/address-ranges.ts';
 import { bootSandbox, cleanUpSandbox, killSandbox } from '../../pkg/cluster/drivers/namespaces/boot.ts';
 import { sweepCgroups } from '../../pkg/cluster/host/cgroups.ts';
 import { whilePaused } from '../../pkg/cluster/drivers/namespaces/copy-disks.ts';
@@ -36,8 +36,8 @@ const commands: Readonly<Record<string, () => Promise<void>>> = {
   'outbound-access': () =>
     startOutboundAccess(root, Number(name), {
       gateway: '192.168.1.1',
-      ranges: rangesOf({}),
-      network: { offline: false, mirrors: [], caFiles: [] },
+      clusterRanges: allRanges(rangesOf({})),
+      loopbackPorts: [],
     }),
   resolver: () => serveNodeResolver(root, Number(name)).then(() => void process.stdout.write('serving\n')),
   /** `resolver` runs this script as `coxswain cluster listen`. */

@@ -20,7 +20,7 @@ import { officialImage } from '../drivers/docker/pull-image.ts';
 import { rangesOf } from '../config/address-ranges.ts';
 import { isOfflineEnvironment } from '../config/cluster-settings.ts';
 import { engineFacts, type EngineFacts } from '../drivers/docker/engine.ts';
-import { engineSettings, nodePermissions } from '../drivers/docker/node-container.ts';
+import { engineSettings, nodeContainer } from '../drivers/docker/node-container.ts';
 import { nodeSetup } from '../drivers/docker/node-files.ts';
 import { Progress } from '../contracts/progress.ts';
 import { ownInstallation } from '../host/package-directory.ts';
@@ -50,7 +50,7 @@ export class CoxswainContainer extends GenericContainer {
   constructor(image: string = formerImage) {
     super(image);
     this.#image = image;
-    const { CapAdd, SecurityOpt, ...hostConfig } = nodePermissions;
+    const { CapAdd, SecurityOpt, ...hostConfig } = nodeContainer.HostConfig;
     Object.assign(this.hostConfig, hostConfig);
     this.withAddedCapabilities(...CapAdd)
       .withSecurityOpt(...SecurityOpt)

@@ -9,7 +9,7 @@ import { standardPath } from '../../host/toolbox.ts';
 import { hostnameOf, isLoopback, portOf, proxyVariables } from '../../images/host-proxy.ts';
 import { clusterLabel } from './cluster-engine.ts';
 import type { EngineFacts } from './engine.ts';
-import { engineSettings, nodePermissions } from './node-container.ts';
+import { engineSettings, nodeContainer } from './node-container.ts';
 
 /** All clusters of an engine share one volume, so that they share the files of their images by hard links. */
 export const volumeName = 'coxswain';
@@ -115,7 +115,7 @@ export function containerConfig(request: ContainerRequest): Docker.ContainerCrea
     },
     ExposedPorts: Object.fromEntries(Object.keys(ports).map((port) => [port, {}])),
     HostConfig: {
-      ...(nodePermissions as unknown as Docker.HostConfig),
+      ...(nodeContainer.HostConfig as unknown as Docker.HostConfig),
       ...engineSettings(engine),
       ...(engine.isRootless && engine.product === 'Docker' && { Devices: [tun] }),
       NetworkMode: name,

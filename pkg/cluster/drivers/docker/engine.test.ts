@@ -6,7 +6,7 @@ import type Docker from 'dockerode';
 import { engineAddresses } from './engine-address.ts';
 import { engineFacts, type EngineFacts } from './engine.ts';
 import { dockerChecks, engineChecks } from './host-checks.ts';
-import { engineSettings, nodePermissions } from './node-container.ts';
+import { engineSettings, nodeContainer } from './node-container.ts';
 
 let directory: string;
 beforeEach(() => {
@@ -89,6 +89,6 @@ test('br_netfilter is checked only for an engine on this kernel', async () => {
 
 test("the container has all capabilities, as kind's has, unless the engine could fail to start it", async () => {
   const facts = await factsOf('Engine', {});
-  expect({ ...nodePermissions, ...engineSettings(facts) }).not.toHaveProperty('CapDrop');
+  expect({ ...nodeContainer.HostConfig, ...engineSettings(facts) }).not.toHaveProperty('CapDrop');
   expect(engineSettings({ ...facts, version: '20.10.24' }).CapDrop).toEqual(['SYS_RESOURCE']);
 });

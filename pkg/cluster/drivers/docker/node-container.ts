@@ -5,13 +5,15 @@ import type { EngineFacts } from './engine.ts';
  * The permissions that a node's container needs for its own mounts, cgroups and iptables, and that its pods may ask
  * for. They do not confine root in a node, which can create device files for the host's disks.
  */
-export const nodePermissions = {
-  CapAdd: ['ALL'],
-  SecurityOpt: ['seccomp=unconfined', 'apparmor=unconfined', 'label=disable'],
-  CgroupnsMode: 'private',
-  // As --security-opt systempaths=unconfined: /proc/sys is writable.
-  MaskedPaths: [],
-  ReadonlyPaths: [],
+export const nodeContainer = {
+  HostConfig: {
+    CapAdd: ['ALL'],
+    SecurityOpt: ['seccomp=unconfined', 'apparmor=unconfined', 'label=disable'],
+    CgroupnsMode: 'private',
+    // As --security-opt systempaths=unconfined: /proc/sys is writable.
+    MaskedPaths: [],
+    ReadonlyPaths: [],
+  },
 } as const;
 
 /** The name by which containers reach the host. */
@@ -20,7 +22,7 @@ export const hostName = 'host.docker.internal';
 /** The part of a node's HostConfig that depends on the engine. */
 export function engineSettings({ product, version, isRootless, reachesHostLoopback }: EngineFacts): HostConfig {
   return {
-    SecurityOpt: [...nodePermissions.SecurityOpt, ...(product === 'Podman' ? ['unmask=ALL'] : [])],
+    SecurityOpt: [...nodeContainer.HostConfig.SecurityOpt, ...(product === 'Podman' ? ['unmask=ALL'] : [])],
     // Before version 23, "ALL" includes what the engine itself lacks, which in a container is often this capability.
     ...(product === 'Docker' && Number.parseInt(version, 10) < 23 && { CapDrop: ['SYS_RESOURCE'] }),
     // A pod's devices are a subset of its node's. A rootless engine cannot set device rules.

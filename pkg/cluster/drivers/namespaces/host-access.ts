@@ -8,7 +8,7 @@ import { openPortsThrough, type HostListener, type PortRequest } from '../../for
 import { forwardToLoopback, loopbackRequests } from '../../forwarding/forward-loopback.ts';
 import { sandboxPid } from '../../host/sandbox-process.ts';
 import { toolboxFor } from '../../host/toolbox.ts';
-import { applyFirewall, firewallRules, runInSandboxNetwork, uplinkNetwork } from './uplink-firewall.ts';
+import { applyFirewall, firewallOf, firewallRules, runInSandboxNetwork, uplinkNetwork } from './uplink-firewall.ts';
 import { hostNameServers, relayQueries } from './uplink-resolver.ts';
 import type { RegistryConfig } from '../../state/formats.ts';
 
@@ -57,7 +57,7 @@ export function hostAccess(root: string, config: RegistryConfig, logger: Logger)
     let failure: string | undefined;
     while (await delay(checkIntervalMs, true, { signal }).catch(() => false))
       try {
-        const rules = firewallRules(config);
+        const rules = firewallRules(firewallOf(config));
         if (rules !== applied) await applyFirewall(root, sandbox, rules);
         applied = rules;
         failure = undefined;

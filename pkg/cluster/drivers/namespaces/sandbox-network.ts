@@ -19,6 +19,7 @@ import { keyHeader } from '../../images/layout-registry.ts';
 import type { SandboxAddresses } from './boot.ts';
 import { isListening } from './is-listening.ts';
 import { startOutboundAccess } from './outbound-access.ts';
+import { firewallOf } from './uplink-firewall.ts';
 import { sandboxPid, uplinkPid, type SandboxPaths } from '../../host/sandbox-process.ts';
 import { dashboardUrl, listenForDashboard, listenForForwarder } from './dashboard-port.ts';
 import { needsUplink, readRegistryConfig, uplinkSocket } from './registry-config.ts';
@@ -201,7 +202,7 @@ export class SandboxNetwork {
       );
     const problem = tunProblem();
     if (problem !== undefined) return report(`${problem}; ${tunFix}`);
-    await startOutboundAccess(this.#paths.root, sandboxPid(this.#paths.root) ?? 0, config).then(
+    await startOutboundAccess(this.#paths.root, sandboxPid(this.#paths.root) ?? 0, firewallOf(config)).then(
       () => sandboxFiles.networkNotice.remove(this.#paths.root),
       (err: unknown) => report(errorMessage(err)),
     );

@@ -1,10 +1,10 @@
-import { rangesOf } from '../../config/address-ranges.ts';
+import { allRanges, rangesOf } from '../../config/address-ranges.ts';
 import { firewallRules } from './uplink-firewall.ts';
 
 const firewall = {
   gateway: '192.168.1.1',
-  ranges: rangesOf({}),
-  network: { offline: false, mirrors: [], caFiles: [] },
+  clusterRanges: allRanges(rangesOf({})),
+  loopbackPorts: [],
 };
 const rulesAbout = (address: string, isLoopback: boolean): readonly string[] =>
   firewallRules({ ...firewall, engineHost: { address, isLoopback } })

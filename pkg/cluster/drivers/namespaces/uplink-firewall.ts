@@ -15,7 +15,16 @@ const loopbackRanges = ['127.0.0.0/8', '0.0.0.0/8'];
 /** Cloud metadata services, which hand out the host's credentials. The first range also covers `uplinkNetwork`. */
 const metadataRanges = ['169.254.0.0/16', '100.100.100.200/32', '168.63.129.16/32'];
 
-export type UplinkFirewall = Pick<RegistryConfig, 'gateway' | 'ranges' | 'network' | 'engineHost'>;
+export interface UplinkFirewall extends Pick<RegistryConfig, 'gateway' | 'engineHost'> {
+  /** The pod and Service ranges. Packets for them never leave the cluster. */
+  readonly clusterRanges: readonly string[];
+  /** The ports of host.coxswain.internal that are served in the sandbox. See host-access.ts. */
+  readonly loopbackPorts: readonly number[];
+}
+
+export function firewallOf({ gateway, engineHost, ranges, network }: RegistryConfig): UplinkFirewall {
+  return { gateway, engineHost, clusterRanges: allRanges(ranges), loopbackPorts: network.hostLoopbackPorts ?? [] };
+}
 
 /** Returns the address to which host.coxswain.internal leads. A host without a network has none. */
 function currentHostAddress(engine: EngineHost | undefined): string | undefined {
@@ -24,13 +33,10 @@ function currentHostAddress(engine: EngineHost | undefined): string | undefined 
 }
 
 /** Returns the input of iptables-restore for the sandbox, with the host's current address. */
-export function firewallRules({ gateway, ranges, network, engineHost: engine }: UplinkFirewall): string {
+export function firewallRules({ gateway, clusterRanges, loopbackPorts, engineHost: engine }: UplinkFirewall): string {
   const alias = hostAddressOf(gateway);
   const host = currentHostAddress(engine);
-  // These ports of host.coxswain.internal are served in the sandbox. See host-access.ts.
-  const loopbackPorts = network.hostLoopbackPorts ?? [];
-  // Packets for the pod and Service ranges never leave the cluster.
-  const ipv4Ranges = allRanges(ranges).filter((cidr) => !cidr.includes(':'));
+  const ipv4Ranges = clusterRanges.filter((cidr) => !cidr.includes(':'));
   const hostLoopback = [...loopbackRanges, ...(engine?.isLoopback && engine.address ? [`${engine.address}/32`] : [])];
   const rejected = [networkOf(gateway), ...ipv4Ranges, ...hostLoopback, ...metadataRanges];
   const toPort = (address: string, port: number): readonly string[] =>

@@ -12,7 +12,7 @@ import { writeSampleLayout } from '../../testing/sample-images.ts';
 import { rangesOf } from '../../config/address-ranges.ts';
 import { proxiedRegistry } from './registry-config.ts';
 import { writeRegistryFiles } from './registry-node-files.ts';
-import { uplink } from './uplink.ts';
+import { Uplink } from './uplink.ts';
 
 const root = temporaryDirectory('uplink-');
 const [socket, stop] = [path.join(root, 'socket'), new AbortController()];
@@ -38,7 +38,7 @@ beforeAll(async () => {
   };
   const addresses = { gateway: '192.168.1.1', ranges: rangesOf({}) };
   const config = { network, ...addresses, layout, runtime: 'containerd', key: 'k1', encryptionKey } as const;
-  running = uplink({ root, config, socket, env: { HOME: root, XDG_CACHE_HOME: root }, logger: silentLogger }).run(
+  running = new Uplink({ root, config, socket, env: { HOME: root, XDG_CACHE_HOME: root }, logger: silentLogger }).run(
     stop.signal,
   );
   while (!existsSync(socket)) await delay(10);

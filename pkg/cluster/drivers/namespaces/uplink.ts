@@ -147,16 +147,21 @@ class UplinkRoutes {
  * The process that serves a cluster's nodes from the host's network, with the user's environment. It is their first
  * registry, the proxy through which they pull, and the source of the user's registry logins.
  */
-export const uplink = (options: UplinkOptions): Runnable => ({
-  name: 'uplink',
-  async run(signal) {
-    const { socket, config, env } = options;
-    const routes = new UplinkRoutes(options, await hostCaBundle(env, config.network.caFiles));
+export class Uplink implements Runnable {
+  readonly name = 'uplink';
+  readonly #options: UplinkOptions;
+  constructor(options: UplinkOptions) {
+    this.#options = options;
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    const { socket, config, env } = this.#options;
+    const routes = new UplinkRoutes(this.#options, await hostCaBundle(env, config.network.caFiles));
     const server = serveInOrder(
       createServer(registryListener((request, response) => routes.handle(request, response))),
     );
     server.on('connect', routes.connect.bind(routes));
     await rm(socket, { force: true });
     await serveUntil(server, { path: socket }, signal);
-  },
-});
+  }
+}
