@@ -81,7 +81,7 @@ export async function shell(line: CommandLine, session: Session): Promise<void> 
   const [name = 'm-k8s'] = line.args;
   if (!isNodeName(name))
     throw new OptionError(
-      `"${name}" is not a node name such as w1-k8s; use --name to select a cluster, and -- before a command`,
+      `"${name}" is not a node name such as w1-k8s or kind-worker; use --name to select a cluster, and -- before a command`,
     );
   const node = runningNode(await clusterOfNode(line, session, name).status(), name);
   if (node.shell !== undefined) process.exitCode = await node.shell(line.passed);

@@ -29,6 +29,13 @@ export function kindHostname(cluster: string, name: string): string {
   return `${cluster}-${isControlPlane({ name }) ? 'control-plane' : 'worker'}${number === '1' ? '' : number}`;
 }
 
+/** Reverses `kindHostname`, and returns any other name as it is. */
+export function nodeOfKindHostname(hostname: string): string {
+  const [, role, number = ''] = /.-(control-plane|worker)(\d*)$/.exec(hostname) ?? [];
+  if (role === undefined) return hostname;
+  return role === 'worker' ? `w${number || 1}-k8s` : `m${number}-k8s`;
+}
+
 /** Returns the cluster in a name from `kindHostname`. */
 export function kindNameOf(hostname: string): string | undefined {
   return /^([a-z0-9][a-z0-9.-]*)-(control-plane|worker)\d*$/.exec(hostname)?.[1];

@@ -98,3 +98,8 @@ test.each([
   if (message === undefined) expect(check).not.toThrow();
   else expect(check).toThrow(message);
 });
+
+test("a kind cluster's mappings can use the names that kubectl shows, and so does their error", () => {
+  const spec = { ...specOf('{workers: 1, ports: ["80:80@dev-worker", "81:80@dev-worker2"]}'), kindName: 'dev' };
+  expect(() => checkConflicts(spec)).toThrow('mapped to dev-worker2, but the nodes are dev-control-plane, dev-worker;');
+});

@@ -4,7 +4,7 @@ import { OptionError } from '../../base/option-error.ts';
 import { isAtOrBelow, shareNode } from '../config/cluster-settings.ts';
 import { lastArg, type ComponentName } from '../config/component-settings.ts';
 import { hostEndOf, type PortMapping } from '../config/port-mappings.ts';
-import { apiPort } from '../contracts/topology.ts';
+import { apiPort, kindHostname } from '../contracts/topology.ts';
 import type { ClusterSpec } from './cluster-spec.ts';
 import {
   ipFamilyConflict,
@@ -73,9 +73,11 @@ function portConflict({ ports = [], apiPort, registryPort }: ClusterSpec): strin
 function portNodeConflict(spec: ClusterSpec): string | undefined {
   const names = plannedNodes(spec).map(({ name }) => name);
   const port = spec.ports?.find(({ node }) => !names.includes(node));
+  const shown = (name: string): string =>
+    spec.kindName !== undefined && name.endsWith('-k8s') ? kindHostname(spec.kindName, name) : name;
   return (
     port &&
-    `--port: ${hostEndOf(port)} is mapped to ${port.node}, but the nodes are ${names.join(', ')}; change --port or --workers`
+    `--port: ${hostEndOf(port)} is mapped to ${shown(port.node)}, but the nodes are ${names.map(shown).join(', ')}; change --port or --workers`
   );
 }
 

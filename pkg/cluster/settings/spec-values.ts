@@ -7,6 +7,7 @@ import { OptionError } from '../../base/option-error.ts';
 import type { HostMount, RegistryMirror } from '../config/cluster-settings.ts';
 import { componentNames, type ComponentArg, type ComponentName } from '../config/component-settings.ts';
 import type { PortMapping } from '../config/port-mappings.ts';
+import { nodeOfKindHostname } from '../contracts/topology.ts';
 
 /** Runs `parse`, and prefixes its error with the flag or field name. */
 export function withSource<T>(source: string, parse: () => T): T {
@@ -76,7 +77,7 @@ export function parsePort(text: string): PortMapping {
     hostPort: Number(host),
     containerPort: Number(inside),
     protocol,
-    node,
+    node: node && nodeOfKindHostname(node),
   });
 }
 
