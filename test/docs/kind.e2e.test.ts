@@ -82,6 +82,11 @@ nodes:
     expect(await run('kubectl --tls-server-name=shop.test get storageclass -o name')).toMatch(/\/standard$/);
   });
 
+  test("has kind's CNI file, which names no file of the node, and no add-on has lacked its ServiceAccount", async () => {
+    expect(await run('docker exec shop-worker cat /etc/cni/net.d/10-kindnet.conflist')).not.toContain('resolvConf');
+    expect(await run('kubectl get events -A --field-selector reason=FailedCreate -o name')).toBe('');
+  });
+
   test("serves a mounted file at a pod's host port, and resolves the patched domain", async () => {
     const container = {
       name: 'web',
