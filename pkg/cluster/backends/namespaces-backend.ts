@@ -18,6 +18,7 @@ import { checkResult } from '../host/run-command.ts';
 import { Toolbox } from '../host/toolbox.ts';
 import { importCommand, loadImages, type ImportArchive, type LoadedImage } from '../images/load-images.ts';
 import { unreachableHubWarning } from '../images/reachability.ts';
+import { containerUrl } from '../drivers/docker/container-address.ts';
 import { registryDigest } from '../images/registry-digest.ts';
 import { flushState, type NamespacesOptions } from '../quick/quick-cluster.ts';
 import { clusterSettingsOf, withChanges, type CompleteSpec } from '../settings/cluster-spec.ts';
@@ -259,7 +260,8 @@ export class NamespacesBackend implements ClusterBackend {
       nodes,
       delivery: { layout: layoutOf(stateDirectory), ...(this.driver.runtime === 'containerd' && { importArchive }) },
       progress,
-      registryDigest: (name) => registryDigest(name, clusterSettingsOf(spec).network, host.env),
+      registryDigest: (name) =>
+        registryDigest(name, clusterSettingsOf(spec).network, host.env, (url) => containerUrl(url, host.env)),
     });
     await this.#sync();
     return loaded;

@@ -43,16 +43,9 @@ test('an offline cluster asks only its mirrors, and a stopped local registry has
 
 test("a mirror can be a container's name", async () => {
   pushed = digestOf('pushed');
-  const Ports = [{ PrivatePort: 5000, Type: 'tcp', PublicPort: Number(host.split(':')[1]) }];
-  const containers = [{ Names: ['/kind-registry'], Ports, NetworkSettings: { Networks: {} } }];
-  const engine = createServer((_, response) => response.end(JSON.stringify(containers)));
-  const socket = path.join(directory, 'docker.sock');
-  await once(engine.listen(socket), 'listening');
-  const mirrors = [{ registry: 'r.test', url: 'http://kind-registry:5000' }];
-  const withEngine = { ...env, DOCKER_HOST: `unix://${socket}` };
-  const digest = await registryDigest('r.test/app:1', { ...network, offline: true, mirrors }, withEngine);
-  engine.close().closeAllConnections();
-  expect(digest).toBe(pushed);
+  const offline = { ...network, offline: true, mirrors: [{ registry: 'r.test', url: 'http://kind-registry:5000' }] };
+  const containerUrl = (): Promise<URL> => Promise.resolve(new URL(`http://${host}`));
+  expect(await registryDigest('r.test/app:1', offline, env, containerUrl)).toBe(pushed);
 });
 
 test.each([undefined, digestOf('old')])('the later of a load and a push wins, if the tag was %s', async (before) => {

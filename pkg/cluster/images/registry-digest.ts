@@ -4,7 +4,6 @@ import { readTextResponse, responseTo } from '../../base/http/client-response.ts
 import { errorCode } from '../../base/errors.ts';
 import { untilAborted } from '../../base/signals.ts';
 import type { NetworkSettings } from '../config/cluster-settings.ts';
-import { containerUrl } from '../drivers/docker/container-address.ts';
 import { invokingUser, type Environment } from '../host/host-user.ts';
 import { dial, requestOver, secure } from './dial.ts';
 import { hostCaBundle } from './host-cas.ts';
@@ -15,6 +14,9 @@ import { indexType, isDigest, manifestType } from './oci.ts';
 
 /** The result for a tag that the registry does not have, or does not show to this user. */
 export const absentTag = 'absent';
+
+/** Returns the URL at which the host reaches the container that a URL names, if there is one. */
+export type ContainerLookup = (target: URL) => Promise<URL | undefined>;
 
 const timeoutMs = 3_000;
 const tokenBytesMax = 64 * 1024;
@@ -73,6 +75,7 @@ export async function registryDigest(
   name: string,
   network: NetworkSettings,
   env: Environment,
+  containerUrl?: ContainerLookup,
 ): Promise<string | undefined> {
   const [, registry = '', repository, tag] = /^([^/]+)\/([^@]+):([^:@/]+)$/.exec(name) ?? [];
   const mirrors = network.mirrors.filter((mirror) => mirror.registry === registry).map(mirrorApi);
@@ -84,7 +87,7 @@ export async function registryDigest(
   const signal = AbortSignal.timeout(timeoutMs);
   let result: string | undefined;
   for (const api of [...mirrors, ...(isPulled ? [own] : [])]) {
-    const container = api === own || isLoopback(hostnameOf(api)) ? undefined : await containerUrl(api, env);
+    const container = api === own || isLoopback(hostnameOf(api)) ? undefined : await containerUrl?.(api);
     const path = `${api.pathname}/${repository}/manifests/${tag}${api === own ? '' : `?ns=${registry}`}`;
     const url = new URL(path, container ?? api);
     const query = { registry, network, env, signal, isTrusted: isLocal || api !== own };

@@ -1,5 +1,6 @@
 /** The engine's network `kind`, on which containers reach the API server by the name of its node. */
 import { errorMessage } from '../../../../pkg/base/errors.ts';
+import { driverTraits } from '../../../../pkg/cluster/contracts/driver-features.ts';
 import { kindHostname } from '../../../../pkg/cluster/contracts/topology.ts';
 import { clusterLabel } from '../../../../pkg/cluster/drivers/docker/cluster-engine.ts';
 import { connectEngine } from '../../../../pkg/cluster/drivers/docker/engine.ts';
@@ -27,7 +28,7 @@ export async function joinKindNetwork(
     const cluster = clusters.get(name);
     const { stateDirectory } = cluster;
     const alias = kindHostname(name, 'm-k8s');
-    if (cluster.spec.driver === 'docker') {
+    if (!driverTraits[cluster.spec.driver].isSelfContained) {
       const { stdout } = await engine.capture(['ps', '--quiet', '--filter', `label=${clusterLabel}=${stateDirectory}`]);
       if (stdout !== '') await engine.capture(['network', 'connect', '--alias', alias, kindNetwork, stdout.trim()]);
     } else if ((await cluster.status()).state === 'running') {

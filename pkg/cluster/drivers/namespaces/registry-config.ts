@@ -3,7 +3,7 @@ import path from 'node:path';
 import type { NetworkSettings, RegistryMirror } from '../../config/cluster-settings.ts';
 import { hostnameOf, isLoopback } from '../../images/host-proxy.ts';
 import { PushedImages } from '../../images/pushed-images.ts';
-import { registryDigest } from '../../images/registry-digest.ts';
+import { type ContainerLookup, registryDigest } from '../../images/registry-digest.ts';
 import { sandboxFiles } from '../../state/layout.ts';
 import type { RegistryConfig } from '../../state/formats.ts';
 import type { NodeImagesOptions } from '../../images/layout-registry.ts';
@@ -48,7 +48,11 @@ export function needsUplink(network: NetworkSettings): boolean {
   return pullsFromOutside(network) || (network.hostLoopbackPorts ?? []).length > 0;
 }
 
-export function nodeImagesOptions(root: string, { network, runtime, key }: RegistryConfig): NodeImagesOptions {
+export function nodeImagesOptions(
+  root: string,
+  { network, runtime, key }: RegistryConfig,
+  containerUrl?: ContainerLookup,
+): NodeImagesOptions {
   const saved = path.join(sandboxFiles.saved.pathIn(root), 'images');
   const port = network.localRegistryPort;
   const advice = 'load it with "coxswain load IMAGE", or run "coxswain start --offline=false" to pull it';
@@ -58,7 +62,7 @@ export function nodeImagesOptions(root: string, { network, runtime, key }: Regis
     saved: existsSync(saved) ? saved : undefined,
     pushed:
       port === undefined ? undefined : { port, images: new PushedImages(sandboxFiles.localRegistry.pathIn(root)) },
-    registryDigest: (name) => registryDigest(name, network, process.env),
+    registryDigest: (name) => registryDigest(name, network, process.env, containerUrl),
     advice: (name) =>
       network.offline && !network.mirrors.some(({ registry }) => registry === name)
         ? `the cluster is offline: ${advice}`

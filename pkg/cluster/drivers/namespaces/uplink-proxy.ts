@@ -9,6 +9,7 @@ import { hostnameOf, portOf } from '../../images/host-proxy.ts';
 import type { Environment } from '../../host/host-user.ts';
 import { mirrorApi } from '../../images/hosts-files.ts';
 import { RegistryError, statusText } from '../../images/registry-api.ts';
+import type { ContainerLookup } from '../../images/registry-digest.ts';
 
 const dialMsMax = 25_000;
 /** The request headers that a registry needs. The others belong to one connection, or hold the node's key. */
@@ -16,9 +17,6 @@ const passedHeaders = /^(accept|accept-encoding|authorization|content-length|con
 const connectionHeaders = /^(connection|keep-alive|transfer-encoding|upgrade|proxy-.*)$/;
 
 const endpointOf = (url: URL): string => `${url.hostname}:${portOf(url)}`;
-
-/** Returns the URL at which the host reaches the container that a URL names, if there is one. */
-export type ContainerLookup = (target: URL) => Promise<URL | undefined>;
 
 interface ProxyOptions {
   readonly network: NetworkSettings;

@@ -19,9 +19,10 @@ import { Reachability } from '../../images/reachability.ts';
 import { RegistryError, registryListener, sendContent, type ContentRequest } from '../../images/registry-api.ts';
 import { mirrorsForNodes, nodeHeader, nodeImagesOptions, proxiedRegistry } from './registry-config.ts';
 import { keyHeader, NodeImages, redirectToNextHost } from '../../images/layout-registry.ts';
-import { UplinkProxy, type ContainerLookup } from './uplink-proxy.ts';
+import { UplinkProxy } from './uplink-proxy.ts';
 import type { RegistryConfig } from '../../state/formats.ts';
 import { nodeDirectory, userCacheFiles } from '../../state/layout.ts';
+import type { ContainerLookup } from '../../images/registry-digest.ts';
 
 export interface UplinkOptions {
   /** The directory of the cluster's namespaces and nodes. */
@@ -48,7 +49,10 @@ class UplinkRoutes {
     const isReachable = (registry: string): Promise<boolean> => this.#reachability.check(registry);
     void isReachable('docker.io');
     this.#options = options;
-    this.#images = new NodeImages(config.layout, { ...nodeImagesOptions(root, config), isReachable });
+    this.#images = new NodeImages(config.layout, {
+      ...nodeImagesOptions(root, config, options.containerUrl),
+      isReachable,
+    });
     this.#proxy = new UplinkProxy({ ...options, network: config.network, ca });
     this.#cache = new LayerCache(userCacheFiles.layers.pathIn(cacheDirectory(env)), logger);
   }
