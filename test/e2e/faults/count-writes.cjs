@@ -1,14 +1,16 @@
-// Preloaded into the CLI. Prints "@write POINT" after the first of consecutive writes below one entry of the home
+// Preloaded into the CLI. Prints "@write POINT=WRITE" after the first of consecutive writes below one entry of the home
 // directory, and after each tool or kubeadm phase that writes there. At the point FAULT_POINT, it prints
 // "@pause POINT" and blocks until standard input has a byte. That variable can also be "every write", or "boot", which
-// is just before the first node boots in a new sandbox.
+// is just before the first node boots in a new sandbox. WRITE numbers every write below the entry, so unlike
+// POINT, it does not depend on how concurrent writes interleave. The process also pauses at the write FAULT_WRITE.
 const childProcess = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
 
-const { HOME: home, FAULT_POINT: target } = process.env;
+const { HOME: home, FAULT_POINT: target, FAULT_WRITE: targetWrite } = process.env;
 delete process.env.NODE_OPTIONS;
-const counts = new Map();
+const pointCounts = new Map();
+const writeCounts = new Map();
 let previous;
 let previousBoot;
 
@@ -17,13 +19,21 @@ function pause(point) {
   fs.readSync(0, Buffer.alloc(1));
 }
 
-function reach(entry) {
-  if (entry === undefined || entry === previous) return;
-  previous = entry;
+function count(counts, entry) {
   counts.set(entry, (counts.get(entry) ?? 0) + 1);
-  const point = `${entry}#${counts.get(entry)}`;
-  fs.writeSync(2, `@write ${point}\n`);
-  if (target === point || target === 'every write') pause(point);
+  return counts.get(entry);
+}
+
+function reach(entry) {
+  if (entry === undefined) return;
+  const write = `${entry}:${count(writeCounts, entry)}`;
+  if (entry !== previous) {
+    const point = `${entry}#${count(pointCounts, entry)}`;
+    fs.writeSync(2, `@write ${point}=${write}\n`);
+    if (target === point || target === 'every write') pause(point);
+  }
+  previous = entry;
+  if (write === targetWrite) pause(write);
 }
 
 /** A temporary file counts as the file that it will replace. */

@@ -37,7 +37,7 @@ const groups: Readonly<Record<string, (user: User, group: string) => Promise<Cas
 function pending(group: string, names: readonly string[]): readonly string[] {
   const left = names.filter((name) => {
     const { result, build } = ledger.find(group, name) ?? {};
-    const isDone = result === 'ok' || result === 'equivalent' || build === store.build;
+    const isDone = result === 'ok' || result === 'equivalent' || (result === 'FAILED' && build === store.build);
     return !isDone && new RegExp(CASES).test(name);
   });
   if (SAMPLE === 'all' || (group === 'surroundings' && CASES === '')) return left;

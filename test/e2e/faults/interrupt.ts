@@ -1,6 +1,7 @@
 /** Cuts the power and fills the disk at each point of a command. */
 import type { Attempt, Command } from './commands.ts';
 import type { Cases } from './damage.ts';
+import type { Outcome } from './laptop.ts';
 import { EquivalentState, succeeded, type User } from './user.ts';
 
 /** Ends a case whose command has not passed its point this time. */
@@ -16,7 +17,7 @@ const end = 'the end';
 const diskName = (group: string, point: string): string => encodeURIComponent(`${group} ${point}`);
 
 interface Recording extends Omit<Attempt, 'isAcknowledged'> {
-  readonly points: readonly string[];
+  readonly writes: Outcome['writes'];
 }
 
 /** Runs a command once, and stores what a power cut would leave at each of its points. */
@@ -30,8 +31,8 @@ async function record(user: User, group: string, command: Command): Promise<Reco
     const outcome = await laptop.coxswain(args, { point: 'every write', action });
     succeeded(args.join(' '), outcome);
     await action(end);
-    const { points } = outcome;
-    const recording: Recording = { args, note: (await command.onSuccess?.(user)) ?? note, points };
+    const { writes } = outcome;
+    const recording: Recording = { args, note: (await command.onSuccess?.(user)) ?? note, writes };
     await laptop.root('echo "$2" > "$store/$1"', file, JSON.stringify(recording));
     user.kind = undefined;
   });
@@ -69,8 +70,11 @@ async function cutPowerAfterSuccess(user: User, group: string, command: Command)
   });
 }
 
-/** Keeps the disk full from `point` on. Returns the points that the command has passed in that time. */
-async function fillDisk(user: User, command: Command, point: string): Promise<readonly string[]> {
+/**
+ * Keeps the disk full from `point` on, or from its recorded `write` if that comes first. Returns the points that the
+ * command has passed in that time.
+ */
+async function fillDisk(user: User, command: Command, point: string, write?: string): Promise<readonly string[]> {
   const { laptop } = user;
   const { args, note } = await command.prepare(user);
   const isRunning = user.kind !== undefined;
@@ -80,7 +84,8 @@ async function fillDisk(user: User, command: Command, point: string): Promise<re
   let lastFilling = Promise.resolve();
   const passed: string[] = [];
   const action = async (reached: string): Promise<void> => {
-    if (freeing !== undefined || (passed.length === 0 && reached !== point)) return;
+    const isDue = passed.length === 0 ? reached === point || reached === write : reached !== write;
+    if (freeing !== undefined || !isDue) return;
     passed.push(reached);
     lastFilling = laptop.fillDisk();
     await lastFilling;
@@ -88,7 +93,9 @@ async function fillDisk(user: User, command: Command, point: string): Promise<re
       timer ??= setTimeout(() => (freeing = lastFilling.then(() => laptop.freeDisk())), fullMs);
   };
   if (point === begin) await action(begin);
-  const outcome = await laptop.coxswain(args, { point: 'every write', action }).finally(() => clearTimeout(timer));
+  const outcome = await laptop
+    .coxswain(args, { point: 'every write', write, action })
+    .finally(() => clearTimeout(timer));
   const isAcknowledged = outcome.code === 0;
   if (command.worksOnFullDisk === true) succeeded(args.join(' '), outcome);
   if (!isAcknowledged) expect(outcome.output).toMatch(freeing ? /\nfix: / : /\nfix: .*(disk space|GB free)/);
@@ -111,7 +118,8 @@ async function fillDisk(user: User, command: Command, point: string): Promise<re
 }
 
 export async function interruptions(user: User, group: string, command: Command): Promise<Cases> {
-  const { points, ...attempt } = await record(user, group, command);
+  const { writes, ...attempt } = await record(user, group, command);
+  const points = Object.keys(writes);
   const selected = points.filter((point) => command.points?.test(point) ?? true);
   const cases = new Map<string, () => Promise<unknown>>();
   cases.set('power cut after success', () => cutPowerAfterSuccess(user, group, command));
@@ -129,7 +137,7 @@ export async function interruptions(user: User, group: string, command: Command)
   for (const point of [begin, ...selected])
     cases.set(`full disk after ${point}`, async () => {
       if (covered.has(point)) throw new EquivalentState();
-      for (const [index, passed] of (await fillDisk(user, command, point)).entries()) {
+      for (const [index, passed] of (await fillDisk(user, command, point, writes[point])).entries()) {
         if (passed !== usual[usual.indexOf(point) + index]) break;
         covered.add(passed);
       }

@@ -9,13 +9,15 @@ import { enter, hold, release, type Holder } from './namespaces.ts';
 export interface Outcome {
   readonly code: number | null;
   readonly output: string;
-  /** The points of count-writes.cjs that the command has passed. */
-  readonly points: readonly string[];
+  /** The points of count-writes.cjs that the command has passed, in order, each with its first write. */
+  readonly writes: Readonly<Record<string, string>>;
 }
 
 export interface Pause {
   /** A point of count-writes.cjs. */
   readonly point: string;
+  /** A write of count-writes.cjs, at which the command pauses too. */
+  readonly write?: string | undefined;
   /** Runs while the command waits at that point. */
   readonly action: (point: string) => Promise<void>;
 }
@@ -139,13 +141,13 @@ export class Laptop {
       ...[`--target=${init}`, '--pid', '--mount', '--net', '--setuid=4321', '--setgid=4321'],
       ...['env', '-i', `--chdir=${home}`, `HOME=${home}`, `PATH=${work}/bin:/usr/sbin:/usr/bin:/sbin:/bin`],
       ...['COXSWAIN_OFFLINE=1', `KUBECONFIG=${home}/kubeconfig`, `DOCKER_HOST=unix://${home}/none.sock`],
-      ...(pause === undefined ? [] : [preload, `FAULT_POINT=${pause.point}`]),
+      ...(pause === undefined ? [] : [preload, `FAULT_POINT=${pause.point}`, `FAULT_WRITE=${pause.write ?? ''}`]),
       ...command,
     ];
     // As in a terminal of its own. The kernel shares the CPU between sessions.
     const child = spawn('nsenter', args, { detached: true });
     const lines: string[] = [];
-    const points: string[] = [];
+    const writes: Record<string, string> = {};
     const actions: Promise<void>[] = [];
     const act = (point: string): void => {
       const action = must(pause, 'only the CLI pauses').action(point);
@@ -155,15 +157,16 @@ export class Laptop {
     child.stdin.on('error', () => undefined);
     for (const input of [child.stdout, child.stderr])
       createInterface({ input }).on('line', (line) => {
+        const [, point, write = ''] = /^@write (.*)=(.*)/.exec(line) ?? [];
         if (line.startsWith('@pause ')) act(line.slice('@pause '.length));
-        else if (line.startsWith('@write ')) points.push(line.slice('@write '.length));
+        else if (point !== undefined) writes[point] = write;
         else lines.push(line);
       });
     const timer = setTimeout(() => void this.powerOff(), commandMsMax);
     const [code] = (await once(child, 'close').finally(() => clearTimeout(timer))) as [number | null];
     await Promise.all(actions);
     if (this.#system === undefined) throw new Error(`${command.join(' ')} did not exit:\n${lines.join('\n')}`);
-    return { code, output: lines.join('\n'), points };
+    return { code, output: lines.join('\n'), writes };
   }
 
   coxswain(args: readonly string[], pause?: Pause, installation = 'package'): Promise<Outcome> {
