@@ -24,15 +24,15 @@ function count(counts, entry) {
   return counts.get(entry);
 }
 
-function reach(entry) {
+function reach(entry, { isPoint = true } = {}) {
   if (entry === undefined) return;
   const write = `${entry}:${count(writeCounts, entry)}`;
-  if (entry !== previous) {
+  if (isPoint && entry !== previous) {
+    previous = entry;
     const point = `${entry}#${count(pointCounts, entry)}`;
     fs.writeSync(2, `@write ${point}=${write}\n`);
     if (target === point || target === 'every write') pause(point);
   }
-  previous = entry;
   if (write === targetWrite) pause(write);
 }
 
@@ -96,6 +96,10 @@ childProcess.spawn = (program, args, options) => {
   const tool = args.map((arg) => path.basename(arg)).find((name) => tools.test(name));
   if (tool !== undefined) child.once('exit', () => reach(`run ${tool}`));
   if (tool === 'kubeadm')
-    child.stdout?.on('data', (chunk) => reach(/^\[[\w/-]+\]/m.exec(chunk)?.[0].replace(/^/, 'kubeadm ')));
+    child.stdout?.on('data', (chunk) => {
+      // Phases that arrive together are one point. A health check writes nothing, and is printed only if it is slow.
+      const phases = String(chunk).match(/^\[(?![\w-]+-check\])[\w/-]+\]/gm) ?? [];
+      for (const [index, phase] of phases.entries()) reach(`kubeadm ${phase}`, { isPoint: index === 0 });
+    });
   return child;
 };
