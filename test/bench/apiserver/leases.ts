@@ -84,7 +84,7 @@ class Contender {
     await Promise.all(renewals);
     this.microseconds.push((this.#threadNs() - beforeNs) / 1000 / count);
     const after = await readHeapMetrics(admin);
-    if (after.fullCollections === before.fullCollections)
+    if (before !== undefined && after?.fullCollections === before.fullCollections)
       this.bufferBytes.push((after.externalBytes - before.externalBytes) / count);
   }
 
