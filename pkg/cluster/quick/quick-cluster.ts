@@ -10,6 +10,7 @@ import type { NamespaceNode } from '../drivers/namespaces/namespace-node.ts';
 import { ClusterError, type ClusterErrorCode } from '../contracts/cluster-error.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import { withServer } from '../host/admin-kubeconfig.ts';
+import { poll } from '../host/poll.ts';
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
 import { apiPort } from '../contracts/topology.ts';
 import { ControlClient } from './control-client.ts';
@@ -24,7 +25,7 @@ export function isQuick(options: BringUpOptions): options is BringUpOptions & Na
 }
 
 const pollMs = 10;
-const exitRecordedMs = 300;
+const exitRecordedMs = 10_000;
 /** A slow host may have to unpack images first. */
 const startMs = 300_000;
 
@@ -73,9 +74,8 @@ export class QuickBootstrap extends Bootstrap<NamespacesOptions> {
         detail('waiting for nodes and pods');
         return untilAborted(client.call('GET', '/ready'), signal);
       }).catch(async (cause: unknown) => {
-        // The supervisor records an exit only after the connection has closed.
-        await delay(exitRecordedMs);
-        throw (await exitErrorSince(startedMs, control)) ?? cause;
+        // The connection closes first. The supervisor records the exit when all components have stopped.
+        throw (await poll(() => exitErrorSince(startedMs, control), signal?.aborted ? 0 : exitRecordedMs)) ?? cause;
       });
       this.#notReady = report.split('\n').filter((line) => line !== '');
     };
@@ -106,10 +106,10 @@ export class QuickBootstrap extends Bootstrap<NamespacesOptions> {
 }
 
 /** Calls the control API with the administrator's credentials from the node. */
-async function callControlApi<T>(node: NamespaceNode, poll: (client: ControlClient) => Promise<T>): Promise<T> {
+async function callControlApi<T>(node: NamespaceNode, use: (client: ControlClient) => Promise<T>): Promise<T> {
   const credentials = parseKubeconfig(await node.readFile(adminFile), { file: adminFile });
   const client = new ControlClient({ socketPath: node.pathFromHere(controlSocket) }, credentials);
-  return poll(client).finally(() => client.close());
+  return use(client).finally(() => client.close());
 }
 
 /** Whether the cluster's process is running. Otherwise its objects are only on disk. */

@@ -1,0 +1,42 @@
+import { writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import path from 'node:path';
+import { listen } from '../../base/http/listen.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
+import { logFile } from '../config/quick-node.ts';
+import { Progress } from '../contracts/progress.ts';
+import { QuickBootstrap, type NamespacesOptions } from './quick-cluster.ts';
+
+const directory = temporaryDirectory('quick-');
+const kubeconfig = JSON.stringify({
+  'current-context': 'a',
+  contexts: [{ name: 'a', context: { cluster: 'a' } }],
+  clusters: [{ name: 'a', cluster: { server: 'https://127.0.0.1:6443' } }],
+});
+
+class BootedBootstrap extends QuickBootstrap {
+  protected override bootTimes = () => Promise.resolve(new Map([['m-k8s', 0]]));
+}
+
+test('a process that closes the control connection long before it exits is reported with its failure', async () => {
+  const server = createServer((socket) =>
+    socket.once('data', () => {
+      socket.destroy();
+      setTimeout(() => writeFileSync(path.join(directory, 'ended'), '1'), 500);
+    }),
+  );
+  const node = {
+    name: 'm-k8s',
+    ip: '127.0.0.1',
+    pathFromHere: (file: string) => path.join(directory, file.endsWith('/ended') ? 'ended' : 'control'),
+    readFile: (file: string) =>
+      Promise.resolve(file === logFile ? '{"msg":"failed","err":{"message":"ENOSPC"}}' : kubeconfig),
+    writeFile: () => Promise.resolve(),
+  };
+  await listen(server, { path: path.join(directory, 'control') });
+  const progress = new Progress(() => undefined, Date.now, false);
+  const bootstrap = new BootedBootstrap({ driver: { nodes: () => [node] }, progress } as unknown as NamespacesOptions);
+  bootstrap.nodes = [node] as unknown as QuickBootstrap['nodes'];
+  const started = bootstrap.startControlPlane().finally(() => server.close());
+  await expect(started).rejects.toThrow("the cluster's process exited: failed: ENOSPC");
+});
