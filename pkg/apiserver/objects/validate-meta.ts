@@ -89,6 +89,12 @@ const roundsOf: ReadonlyMap<string, Rounds> = new Map([
     'rolebindings.rbac.authorization.k8s.io',
     'clusterrolebindings.rbac.authorization.k8s.io',
     'storageclasses.storage.k8s.io',
+    'csistoragecapacities.storage.k8s.io',
+    'volumeattributesclasses.storage.k8s.io',
+    'deviceclasses.resource.k8s.io',
+    'resourceclaims.resource.k8s.io',
+    'resourceclaimtemplates.resource.k8s.io',
+    'endpointslices.discovery.k8s.io',
     'runtimeclasses.node.k8s.io',
     'networkpolicies.networking.k8s.io',
     'ingresses.networking.k8s.io',
@@ -124,9 +130,14 @@ export function repeatedMetaErrors(served: ServedResource, object: JsonObject, o
   return metaErrorsIn(roundsOf.get(served.qualified) ?? changedOnly, served, object, old);
 }
 
+const statusRoundsOf: ReadonlyMap<string, Rounds> = new Map([
+  ['cronjobs.batch', never],
+  ['volumeattachments.storage.k8s.io', freshOnly],
+]);
+
 /** Returns the metadata errors of an update through a subresource. */
 export function partMetaErrors(served: ServedResource, object: JsonObject, old: JsonObject): readonly FieldError[] {
-  return metaErrorsIn(served.qualified === 'cronjobs.batch' ? never : changedOnly, served, object, old);
+  return metaErrorsIn(statusRoundsOf.get(served.qualified) ?? changedOnly, served, object, old);
 }
 
 function metaErrorsIn(
