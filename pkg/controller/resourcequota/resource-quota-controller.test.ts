@@ -59,6 +59,18 @@ test('usage is computed when a quota is created, and again when a counted object
   });
 });
 
+test('a replacement that is stored only after the recount is counted, too', async () => {
+  await withRig([resourceQuotaController], async (rig) => {
+    rig.server.seed(pods, pod('x', '1'));
+    rig.server.seed(resourceQuotas, quota('q', { pods: '5' }));
+    await settles(rig, 'q', { pods: '1' });
+    rig.server.remove(pods, 'a/x');
+    await settles(rig, 'q', { pods: '0' });
+    rig.server.seed(pods, pod('y', '1'));
+    await settles(rig, 'q', { pods: '1' });
+  });
+});
+
 test('a pod that gets a deadline leaves the quota for pods without one', async () => {
   await withRig([resourceQuotaController], async (rig) => {
     rig.server.seed(pods, pod('x', '500m'));

@@ -22,6 +22,7 @@ import { CountedCollections } from './counted-collections.ts';
 import { countedResource, deviceClaims, quotaStatus, sameQuantities, type Counted } from './usage.ts';
 
 const listWaitMs = 5_000;
+const recheckMs = 1_000;
 
 const finished = (pod: Pod): boolean => pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed';
 
@@ -150,16 +151,16 @@ class ResourceQuotaController implements Runnable {
       quota.status?.used?.[name] === undefined &&
       unlisted.some((informer) => isOf(informer, countedResource(name) ?? { group: '', plural: '' }));
     const status = { hard, used: Object.fromEntries(Object.entries(used).filter(([name]) => !isUnknown(name))) };
-    if (
-      !sameQuantities(quota.status?.hard as never, status.hard) ||
-      !sameQuantities(quota.status?.used as never, status.used)
-    ) {
+    const isRecounted = !sameQuantities(quota.status?.used as never, status.used);
+    if (isRecounted || !sameQuantities(quota.status?.hard as never, status.hard)) {
       // The update fails with a conflict when the API server charged the quota in the meantime; the retry includes that
       // charge.
       await this.#context.client
         .update(resourceQuotas, { ...quota, status } as ResourceQuota, { subresource: 'status', signal })
         .catch(ignoreCodes('notFound'));
     }
+    // The count can miss an object that is charged but not stored yet, so it is repeated soon.
+    if (isRecounted && quota.status?.used !== undefined) return { requeueAfterMs: recheckMs };
     const requeueAfterMs = unlisted.length > 0 ? listWaitMs : this.#context.tuning.quotaPeriodMs;
     return requeueAfterMs > 0 ? { requeueAfterMs } : undefined;
   }
