@@ -113,6 +113,11 @@ const knownDifferences: readonly KnownDifference[] = [
       /daemonsets\/w".*"image":"unready".*"\/api\/v1\/nodes\/|"image":"unready".*daemonsets\/w".*"\/api\/v1\/nodes\//,
   },
   {
+    reason: "A DaemonSet's pods with anti-affinity race for a zone, so upstream's choice of a node varies.",
+    difference: /^returns settled state with other daemonNodes/,
+    steps: /"podAntiAffinity"/,
+  },
+  {
     reason: 'The review of a token that starts with a space fails. Upstream authenticates it as the anonymous user.',
     difference: /^returns TokenReview with \w+ status/,
     upstream: /"system:anonymous"/,

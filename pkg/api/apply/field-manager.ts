@@ -93,6 +93,9 @@ export function* trackUpdate(
   const managers = startingManagers(scope, fields.stored, fields.sent);
   const exists = typeof metadataOf(before)['uid'] === 'string';
   if ((managers.size === 0 && exists) || hasMistypedPart(scope, before, after)) return undefined;
+  // An apply to the scale gives managers to an untracked object, whose unchanged parts have never been checked.
+  const isUnchecked = exists && jsonObjects(fields.stored).every(({ subresource }) => subresource === 'scale');
+  if (isUnchecked && !hasShape(scope.shape, withoutManagedFields(after))) return undefined;
   yield;
   const writing = contextOf(scope, writerOf(scope, 'Update'));
   try {
