@@ -179,7 +179,7 @@ function readForm(reader: WireReader, field: WireFieldPlan, depth: number): Json
     }
     case 'int-or-string': {
       const scalars = readScalars(reader);
-      return numberOf(scalars.get(1)) === 0 ? numberOf(scalars.get(2)) : textOf(scalars.get(3));
+      return numberOf(scalars.get(1)) === 0 ? numberOf(scalars.get(2)) | 0 : textOf(scalars.get(3));
     }
     case 'duration':
       return formatGoDuration(numberOf(readScalars(reader).get(1)));
