@@ -1,4 +1,5 @@
 import { isJsonObject, type JsonObject, type JsonValue } from '../../../pkg/base/json.ts';
+import { storedUid } from '../chosen-values.ts';
 import type { CaseContext } from '../part.ts';
 import type { Dice } from './dice.ts';
 import { withValueAt, type Path } from './paths.ts';
@@ -68,8 +69,7 @@ function changedValue(
   ];
   if (value !== undefined) choices.push(() => undefined);
   // Many rules compare two fields.
-  if (field.type === 'string')
-    choices.push(() => dice.pick(slots.filter((slot) => typeof slot.value === 'string'))?.value);
+  if (field.type === 'string') choices.push(() => copiedText(dice, field.name, slots));
   if (isJsonObject(value)) choices.push(() => ({ ...value, ...[generate(dice.chance(0.3))].find(isJsonObject) }));
   if (Array.isArray(value)) {
     const items = value as readonly JsonValue[];
@@ -81,6 +81,12 @@ function changedValue(
     );
   }
   return dice.oneOf(choices);
+}
+
+/** Each server has its own UID, which gets no placeholder once a Secret has encoded it. */
+function copiedText(dice: Dice, name: string, slots: readonly Slot[]): JsonValue | undefined {
+  const text = dice.pick(slots.filter((slot) => typeof slot.value === 'string'))?.value;
+  return name === 'stringData' && text === storedUid ? storedUid.replace('4', '1') : text;
 }
 
 function numbered(item: JsonValue, index: number): JsonValue {
