@@ -195,3 +195,17 @@ test("the hash of a revision is upstream's", () => {
   };
   expect(revisionHash(templatePatch(template as never), undefined)).toBe('5dc9d4c658');
 });
+
+test('a pod whose update waits for a failed creation still counts as current', async () => {
+  await withRig([statefulSetController], async (rig) => {
+    const set = (image: string): StatefulSet => db(image, { replicas: 2, podManagementPolicy: 'Parallel' });
+    const status = (): StatefulSet['status'] | undefined => rig.server.get(statefulSets, 'x/db')?.status;
+    rig.server.seed(statefulSets, set('v1'));
+    await rig.until('both exist', () => status()?.replicas === 2);
+    rig.server.change(pods, 'x/db-0', (old) => ({ ...old, metadata: { ...old.metadata, labels: {} } }));
+    await rig.until('one is released', () => status()?.replicas === 1);
+    rig.server.change(statefulSets, 'x/db', (old) => ({ ...old, spec: set('v2').spec }));
+    await rig.until('the update is seen', () => status()?.updateRevision !== status()?.currentRevision);
+    expect(status()?.currentReplicas).toBe(1);
+  });
+});

@@ -152,7 +152,7 @@ class StatefulSetController {
         failure ??= err;
       });
     }
-    await this.#status.write(set, statefulStatus(view, steps), signal);
+    await this.#status.write(set, statefulStatus(view, failure === undefined ? steps : []), signal);
     if (failure !== undefined) throw failure as Error;
     if (!expectationsMet) return { requeueAfterMs: expectationCheckMs };
     const seconds = set.spec.minReadySeconds ?? 0;
