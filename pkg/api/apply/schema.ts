@@ -57,7 +57,6 @@ const scalarShapes: Readonly<Record<Scalar, Shape>> = {
   int64: { scalar: 'number' },
   double: { scalar: 'number' },
 };
-const anyScalar: Shape = { scalar: 'any' };
 
 /** By Kubernetes version and type name. */
 const shapes = new Map<string, Shape>();
@@ -96,13 +95,12 @@ function shapeOfForm(form: JsonForm): Shape {
     case 'date-time-micro':
     case 'duration':
       return scalarShapes.string;
-    case 'quantity':
-    case 'int-or-string':
-      return anyScalar;
     case 'array':
       return { list: { atomic: true, keys: [], item: () => scalarShapes.string } };
     case 'object':
       return { map: anyShape.map as MapShape };
+    case 'quantity':
+    case 'int-or-string':
     case 'any':
     case 'schema-or-array':
     case 'schema-or-bool':
