@@ -26,6 +26,7 @@ import {
 import { applyOwnership, updateOwnership, type FieldFilter, type Versions, type WriteContext } from './ownership.ts';
 import type { Shape } from './schema.ts';
 import type { Sliced } from '../../base/work.ts';
+import { at } from '../behavior.ts';
 import { sameJson } from '../../base/same-json.ts';
 
 /** The writer, the kind and the request's subresource. */
@@ -95,7 +96,9 @@ export function* trackUpdate(
   if ((managers.size === 0 && exists) || hasMistypedPart(scope, before, after)) return undefined;
   // An apply to the scale gives managers to an untracked object, whose unchanged parts have never been checked.
   const isUnchecked = exists && jsonObjects(fields.stored).every(({ subresource }) => subresource === 'scale');
-  if (isUnchecked && !hasShape(scope.shape, withoutManagedFields(after))) return undefined;
+  // The managed fields of a pod template are not validated, so a webhook can have stored any value in them.
+  const isOpaque = at(after, 'spec', 'template', 'metadata', 'managedFields') !== undefined;
+  if ((isUnchecked || isOpaque) && !hasShape(scope.shape, withoutManagedFields(after))) return undefined;
   yield;
   const writing = contextOf(scope, writerOf(scope, 'Update'));
   try {

@@ -24,14 +24,19 @@ export function withEmptyFields(object: JsonObject, fields: readonly EmptyField[
   return fields.reduce((result, { path, value }) => restored(result, path, value) as JsonObject, object);
 }
 
+/** A node's `allocatable` gets its default only when it is read back. An autoscaler's are kept only for validation. */
+const untrackedWhenEmpty = /^Node\.status\.allocatable$|^HorizontalPodAutoscaler\.spec\.behavior\.\w+\.policies$/;
+
 /** Restores the fields that field managers see. A LimitRange's defaults for containers are never nil upstream. */
 export function withTrackedEmptyFields(object: JsonObject, fields: readonly EmptyField[] | undefined): JsonObject {
   const isDefaulted = ({ path }: EmptyField): boolean =>
     String(path.at(-1)).startsWith('default') && at(object, ...path.slice(0, -1), 'type') === 'Container';
-  // A node's empty `allocatable` gets its default only when it is read back.
-  const isDeferred = object['kind'] === 'Node' && fields?.some(({ path }) => path.join('.') === 'status.allocatable');
+  const untracked = (fields ?? []).filter(({ path }) => untrackedWhenEmpty.test([object['kind'], ...path].join('.')));
   return withEmptyFields(
-    isDeferred === true ? withoutPaths(object, [['status', 'allocatable']]) : object,
+    withoutPaths(
+      object,
+      untracked.map(({ path }) => path.map(String)),
+    ),
     fields?.filter((field) => field.isTracked && !isDefaulted(field)),
   );
 }

@@ -11,7 +11,7 @@ import { internalError, notFound, resourceName } from '../contracts/api-error.ts
 import { withKind } from '../objects/decode.ts';
 import { setDefaults } from '../objects/write-steps.ts';
 import { toServed, toStored } from '../resources/conversion.ts';
-import { builtInSchema } from '../resources/kind-schema.ts';
+import { asEncoded, builtInSchema } from '../resources/kind-schema.ts';
 import { subresourceRow, type ResourceTable, type ServedResource } from '../resources/served-resource.ts';
 import { typeNameOf } from '../../api/codec/find-type.ts';
 import { userInfo } from '../contracts/user.ts';
@@ -147,7 +147,7 @@ export class ReviewedRequest {
     // Upstream does not convert the object between two patches of the same version.
     const isKept = served?.convertible === true && last?.['apiVersion'] === served.apiVersion;
     return {
-      object: isKept ? served.schema.canonical(last) : await this.#show(object, match),
+      object: isKept ? asEncoded(served.schema, last) : await this.#show(object, match),
       oldObject: await this.#show(oldObject, match),
     };
   }
@@ -162,7 +162,7 @@ export class ReviewedRequest {
     const shown = toServed(served, object);
     if (object !== this.attributes.object) return convert(shown, served, match.served);
     // Until it is prepared, the new object lacks the nulls that upstream writes for some absent fields.
-    const whole = rounds === undefined ? shown : served.schema.canonical(shown);
+    const whole = rounds === undefined ? shown : asEncoded(served.schema, shown);
     const empty = decoding?.emptyFields?.filter(({ isShown }) => isShown && subresource === '');
     return convert(withEmptyFields(whole, empty), served, match.served);
   }

@@ -1,3 +1,4 @@
+import { orderFields } from '../../api/codec/canonical.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { defaultFeatures, perFeatures, type Features } from '../../api/features/features.ts';
 import { shapeOfType, type Shape } from '../../api/apply/schema.ts';
@@ -45,4 +46,10 @@ export function builtInSchema(typeName: string, features: Features = defaultFeat
   };
   schemas.set(typeName, schema);
   return schema;
+}
+
+/** Returns the canonical object without the empty lists that decoding keeps for validation, as upstream encodes it. */
+export function asEncoded(schema: KindSchema, object: JsonObject): JsonObject {
+  const canonical = schema.canonical(object);
+  return schema.typeName === undefined ? canonical : orderFields(schema.typeName, canonical);
 }
