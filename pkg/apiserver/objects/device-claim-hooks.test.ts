@@ -28,3 +28,17 @@ test('admin access to devices needs a label on the namespace', async () => {
     'admin access to devices requires the `resource.kubernetes.io/admin-access: true` label on the containing namespace',
   );
 });
+
+test('an allocation with admin access needs the label too, unless it is unchanged', async () => {
+  const storage = new MemoryStorage();
+  const metadata = { name: 'plain' };
+  await storage.create(storedAt('', 'namespaces'), { namespace: '', ...metadata }, { kind: 'Namespace', metadata });
+  const claim = (adminAccess: boolean): JsonObject => ({
+    metadata: { name: 'c', namespace: 'plain' },
+    status: { allocation: { devices: { results: [{ request: 'r', adminAccess }] } } },
+  });
+  const update = async (before: boolean, after: boolean): Promise<unknown> =>
+    deviceClaimHooks(storage, 'ResourceClaim').checkStatus?.(claim(after), claim(before), {} as never);
+  await expect(update(false, true)).rejects.toThrow('status.allocation.devices.results[0].adminAccess: Forbidden');
+  await expect(update(true, true)).resolves.toBeUndefined();
+});
