@@ -59,7 +59,7 @@ function chooseSlot(dice: Dice, slots: readonly Slot[], isAllowed: MutationOptio
 
 function changedValue(
   dice: Dice,
-  { field, value }: Slot,
+  { field, path, value }: Slot,
   slots: readonly Slot[],
   generate: (isOdd: boolean) => JsonValue,
 ): JsonValue | undefined {
@@ -69,7 +69,7 @@ function changedValue(
   ];
   if (value !== undefined) choices.push(() => undefined);
   // Many rules compare two fields.
-  if (field.type === 'string') choices.push(() => copiedText(dice, field.name, slots));
+  if (field.type === 'string') choices.push(() => copiedText(dice, path, slots));
   if (isJsonObject(value)) choices.push(() => ({ ...value, ...[generate(dice.chance(0.3))].find(isJsonObject) }));
   if (Array.isArray(value)) {
     const items = value as readonly JsonValue[];
@@ -83,10 +83,12 @@ function changedValue(
   return dice.oneOf(choices);
 }
 
-/** Each server has its own UID, which gets no placeholder once a Secret has encoded it. */
-function copiedText(dice: Dice, name: string, slots: readonly Slot[]): JsonValue | undefined {
+/** Each server has its own UID, which gets no placeholder once it is stored as bytes. */
+function copiedText(dice: Dice, path: Slot['path'], slots: readonly Slot[]): JsonValue | undefined {
   const text = dice.pick(slots.filter((slot) => typeof slot.value === 'string'))?.value;
-  return name === 'stringData' && text === storedUid ? storedUid.replace('4', '1') : text;
+  return /^(data|stringData|binaryData)$/.test(String(path[0])) && text === storedUid
+    ? storedUid.replace('4', '1')
+    : text;
 }
 
 function numbered(item: JsonValue, index: number): JsonValue {
