@@ -89,6 +89,8 @@ export interface ClusterBackend {
   require(feature: DriverFeature): void;
   /** Throws if the nodes cannot have the settings, before anything is stopped. Returns warnings. */
   check(): Promise<readonly string[]>;
+  /** Throws if a snapshot would lose data with this Kubernetes version, before anything is created. */
+  checkSnapshot?(file: string, version: KubernetesVersion): Promise<void>;
   /** Creates, starts or repairs the cluster, and resolves when every node is Ready. */
   start(request: StartRequest): Promise<StartedCluster>;
   /** Stops the pods gracefully, unless `force` is set, and powers the nodes off. */

@@ -91,6 +91,10 @@ export class NamespacesBackend implements ClusterBackend {
       );
   }
 
+  async checkSnapshot(file: string, version: KubernetesVersion): Promise<void> {
+    if (!this.driver.exists) await checkSavedVersion(file, version, this.#context.host.bundle);
+  }
+
   async check(): Promise<readonly string[]> {
     const { spec, warnings, lost } = this.#usable;
     if (lost !== undefined) throw lost;
@@ -153,7 +157,7 @@ export class NamespacesBackend implements ClusterBackend {
   }
 
   /** Returns whether the disks refer to images that the state directory has, which must then stay as they are. */
-  async #provideDisks({ plan, from, source, changes, force = false }: StartRequest): Promise<boolean> {
+  async #provideDisks({ plan, from, source, force = false }: StartRequest): Promise<boolean> {
     const { stateDirectory, spec, host, versions } = this.#context;
     switch (plan) {
       case 'create':
@@ -161,8 +165,6 @@ export class NamespacesBackend implements ClusterBackend {
         return false;
       case 'restore': {
         const file = must(from, 'a restore has a file');
-        if (!this.driver.exists && changes.kubernetesVersion !== undefined)
-          await checkSavedVersion(file, changes.kubernetesVersion, host.bundle);
         if (!(await restoreCluster(this.#options, file)))
           host.print(`The cluster was already restored from ${file}; keeping its changes`);
         // The snapshot's pod range, which its manifest lacks, may be too small for more workers.
