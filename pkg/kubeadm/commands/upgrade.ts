@@ -84,7 +84,8 @@ async function open(action: Action, requested: string | undefined, invocation: I
   const cluster = await session.clusterConfiguration();
   const wanted = requested ?? section.kubernetesVersion ?? '';
   const target = await targetCluster(cluster, wanted, action, plain);
-  if (!isAtLeast(versionOf(target), await currentVersion(plain)))
+  // A worker stores no objects, and its kubelet may not ask what a downgrade would lose.
+  if (endpoint !== undefined && !isAtLeast(versionOf(target), await currentVersion(plain)))
     await checkDowngrade(session.client, versionOf(target));
   if (options.flag('print-config') || section.printConfig === true) printLine(clusterText(cluster));
   const context: UpgradeContext = {
