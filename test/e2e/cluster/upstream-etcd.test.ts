@@ -45,7 +45,8 @@ test("a running cluster moves to upstream's etcd and back", async () => {
   await park('kube-apiserver', '^kube-apiserver$');
   await onControlPlane(`${etcdctl} snapshot save ${parked}/move.db`);
   await park('etcd', '^etcd-');
-  // Nodes do not have the host's binaries.
+  // Nodes do not have the host's binaries, and their /usr/bin/etcdctl is a link to Coxswain's.
+  await onControlPlane('rm /usr/bin/etcdctl');
   for (const name of ['etcd', 'etcdctl'])
     copyFileSync(`/usr/bin/${name}`, clusterNode('m-k8s').pathFromHere(`/usr/bin/${name}`));
   await onControlPlane(`
