@@ -230,13 +230,13 @@ export class ServiceHooks implements KindHooks {
   }
 }
 
-/** Returns what a dry run shows for unspecified node ports: each follows the highest new port before it. */
+/** Returns what a dry run shows for unspecified node ports: each follows the highest new one, in 32 bits. */
 function dryRunPorts(ports: readonly ServicePort[], wanted: readonly number[], count: number): readonly number[] {
   const shown: number[] = [];
   let highest: number | undefined;
   for (const { nodePort = 0 } of [...ports, { nodePort: 0 }]) {
     if (wanted.includes(nodePort)) highest = Math.max(highest ?? 0, nodePort);
-    else if (nodePort === 0) shown.push((highest = (highest ?? 32_768) + 1));
+    else if (nodePort === 0) shown.push((highest = (highest ?? 32_768) + 1) | 0);
   }
   return shown.slice(0, count);
 }
