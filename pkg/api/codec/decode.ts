@@ -174,8 +174,11 @@ function readForm(reader: WireReader, field: WireFieldPlan, depth: number): Json
       return formatWireTime(readTimestamp(reader), field.form === 'date-time-micro');
     }
     case 'quantity': {
-      const text = readScalars(reader).get(1);
-      return text === undefined ? '0' : textOf(text);
+      const raw = readScalars(reader).get(1);
+      const text = raw === undefined ? '0' : textOf(raw);
+      // Only JSON may have spaces around a quantity.
+      if (text !== text.trim()) throw new CodecError('malformed', `${field.name}: a quantity cannot contain spaces`);
+      return text;
     }
     case 'int-or-string': {
       const scalars = readScalars(reader);
