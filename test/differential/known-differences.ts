@@ -29,6 +29,10 @@ const knownDifferences: readonly KnownDifference[] = [
     steps: /"0001-01-01T00:00:00/,
   },
   {
+    reason: "Upstream 1.34 checks `generateName` in a NetworkPolicy's update. The recorded decisions of 1.36 do not.",
+    difference: /^accepts 422 metadata\.generateName.*\nNetworkPolicy\.networking/,
+  },
+  {
     reason: 'Addresses with leading zeros and IPv4-mapped ones are rejected, as in 1.36. Upstream 1.34 accepts them.',
     difference: /^rejects 422 .*(leading 0s|IPv0-mapped)/,
   },

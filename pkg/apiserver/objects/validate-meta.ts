@@ -96,7 +96,6 @@ const roundsOf: ReadonlyMap<string, Rounds> = new Map([
     'resourceclaimtemplates.resource.k8s.io',
     'endpointslices.discovery.k8s.io',
     'runtimeclasses.node.k8s.io',
-    'networkpolicies.networking.k8s.io',
     'ingresses.networking.k8s.io',
     'ingressclasses.networking.k8s.io',
     'certificatesigningrequests.certificates.k8s.io',
