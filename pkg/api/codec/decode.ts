@@ -38,7 +38,7 @@ export function readMessage(reader: WireReader, plan: WirePlan, depth: number, i
       continue;
     }
     const value = finishField(field, slot);
-    // An array that has grown by `push` has room for 17 elements, and its copy has no more than it needs.
+    // After `push`, an array has a capacity of at least 17 elements. A copy has only the capacity that it needs.
     if (value !== undefined) into[field.name] = field.repeated && Array.isArray(value) ? value.slice() : value;
   }
   return into as JsonObject;

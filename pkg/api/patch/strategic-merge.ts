@@ -128,7 +128,7 @@ function applyElementOrders(
   }
 }
 
-/** Upstream merges in place, so new items count as the server's last ones, as far as deletions have made room. */
+/** Upstream merges in place, so new items count as the server's last ones, up to the number of deleted items. */
 function serverOrder(
   original: readonly JsonValue[],
   merged: readonly JsonValue[],
