@@ -23,7 +23,8 @@ import { isAtomicListType, type JsonFieldPlan, type JsonPlan, type Scalar, jsonP
 import { spend } from '../../base/work.ts';
 import { mapOfKeys, setMember } from '../map-of.ts';
 import { isAtLeast } from '../../base/kubernetes-version.ts';
-import { emptyFieldsMax, type EmptyField } from './empty-fields.ts';
+import { emptyFieldsMax, keptEmptyMember, type EmptyField } from './empty-fields.ts';
+import { emit, hasNoItems, zeroItem, type Nulls, type StructMembers } from './output-fields.ts';
 
 export interface Decoded {
   readonly object: JsonObject;
@@ -69,9 +70,6 @@ export function canonicalObject(typeName: string, value: JsonObject, features?: 
     jsonPlanOf(typeName),
   );
 }
-
-/** `write`: absent fields that upstream writes as null are null. `omit`: they are absent. */
-type Nulls = 'omit' | 'write';
 
 /**
  * Finding the text of a raw extension scans the body from its beginning, so the number of scans is limited. No valid
@@ -161,7 +159,7 @@ class Decoder {
       this.fieldStack.pop();
     }
     this.structs.pop();
-    return emit(plan, found, this.nulls, keptEmptyMember(plan, this.structs));
+    return emit(plan, found, this.nulls, keptEmptyMember(plan.structName, this.structs));
   }
 
   private isKnown({ row }: JsonFieldPlan): boolean {
@@ -371,133 +369,4 @@ function goNameOf(plan: JsonPlan): string {
 
 function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof RawNumber);
-}
-
-/** The fields read of a struct, by their position in the plan. */
-interface StructMembers {
-  kind: JsonValue | undefined;
-  apiVersion: JsonValue | undefined;
-  readonly members: (JsonValue | undefined)[];
-}
-
-/**
- * Lists and maps for which validation distinguishes empty from absent, by type. Validation rejects the empty ones, or
- * the kind's defaults drop them, so that none is ever stored.
- */
-const meaningfulWhenEmpty: ReadonlyMap<string, string> = new Map([
-  ['HPAScalingRules', 'policies'],
-  ['IngressSpec', 'rules'],
-  ['JSONSchemaProps', 'dependencies'],
-  ['PersistentVolumeSpec', 'capacity'],
-  ['PodFailurePolicyOnExitCodesRequirement', 'values'],
-  ['ServiceCIDRSpec', 'cidrs'],
-]);
-
-/** Specs whose selector must match their template's labels, so the labels cannot be empty. */
-const selecting: ReadonlySet<string | undefined> = new Set([
-  'DaemonSetSpec',
-  'DeploymentSpec',
-  'ReplicaSetSpec',
-  'StatefulSetSpec',
-]);
-
-/** `around` lists the structs that contain this one. */
-function keptEmptyMember({ structName }: JsonPlan, around: readonly string[]): string | undefined {
-  // An inline volume needs no capacity.
-  if (around.at(-1) === 'VolumeAttachmentSource') return undefined;
-  return structName === 'ObjectMeta' && around.at(-1) === 'PodTemplateSpec' && selecting.has(around.at(-2))
-    ? 'labels'
-    : meaningfulWhenEmpty.get(structName);
-}
-
-/** Builds the object in output order, with the fields that upstream adds and without those it leaves out. */
-function emit(
-  plan: JsonPlan,
-  { kind, apiVersion, members }: StructMembers,
-  nulls: Nulls,
-  keptEmpty?: string,
-): JsonObject {
-  const object: Record<string, JsonValue> = {};
-  if (kind !== undefined && kind !== '') object['kind'] = kind;
-  if (apiVersion !== undefined && apiVersion !== '') object['apiVersion'] = apiVersion;
-  const absent = absentMembers(plan, nulls);
-  for (const field of plan.fields) {
-    const present = members[field.position];
-    const value =
-      present === undefined
-        ? absent[field.position]
-        : field.name === keptEmpty
-          ? present
-          : outputOf(field, present, nulls);
-    if (value !== undefined && (value !== null || nulls === 'write')) object[field.name] = value;
-  }
-  return object;
-}
-
-const absentByPlan = {
-  omit: new Map<JsonPlan, readonly (JsonValue | undefined)[]>(),
-  write: new Map<JsonPlan, readonly (JsonValue | undefined)[]>(),
-};
-
-/** Returns the output of each absent field. Cached per plan, because most fields of most objects are absent. */
-function absentMembers(plan: JsonPlan, nulls: Nulls): readonly (JsonValue | undefined)[] {
-  let absent = absentByPlan[nulls].get(plan);
-  if (absent === undefined)
-    absentByPlan[nulls].set(plan, (absent = plan.fields.map((field) => outputOf(field, undefined, nulls))));
-  return absent;
-}
-
-const noMembers: StructMembers = { kind: undefined, apiVersion: undefined, members: [] };
-
-/** Returns the output of a field; undefined when it is left out. */
-function outputOf(field: JsonFieldPlan, present: JsonValue | undefined, nulls: Nulls): JsonValue | undefined {
-  const { row } = field;
-  const always = row.omit === 'never';
-  let value = present;
-  if (row.default !== undefined && (value === undefined || (row.pointer !== true && isZeroScalar(value))))
-    value = row.default;
-  if (field.shape !== 'single' || field.scalar === 'bytes') {
-    const empty = value === undefined || value === '' || hasNoItems(value);
-    // Stored objects do not distinguish empty from absent, so upstream writes null for both. Bytes are the exception.
-    if (!empty || (always && value === '')) return value;
-    return always ? (nulls === 'write' ? null : (value ?? null)) : undefined;
-  }
-  if (row.pointer === true) return value ?? (always ? null : undefined);
-  if (field.scalar !== undefined) {
-    const own = value ?? zeroOf(field.scalar);
-    return always || !isZeroScalar(own) ? own : undefined;
-  }
-  if (row.omit === 'zero' && value === undefined) return undefined;
-  return value ?? zeroItem(field, nulls);
-}
-
-function hasNoItems(value: JsonValue | undefined): boolean {
-  return (
-    typeof value === 'object' && value !== null && (Array.isArray(value) ? value : Object.keys(value)).length === 0
-  );
-}
-
-function isZeroScalar(value: JsonValue): boolean {
-  return value === '' || value === 0 || value === false;
-}
-
-function zeroOf(scalar: Scalar): JsonValue {
-  return scalar === 'string' || scalar === 'bytes' ? '' : scalar === 'bool' ? false : 0;
-}
-
-/** Returns the output of an absent item: a null in a list, or an absent struct. */
-function zeroItem(field: JsonFieldPlan, nulls: Nulls): JsonValue {
-  if (field.scalar !== undefined) return zeroOf(field.scalar);
-  switch (field.form) {
-    case undefined:
-      return emit(jsonPlanOf(field.row.type), noMembers, nulls);
-    case 'quantity':
-      return '0';
-    case 'int-or-string':
-      return 0;
-    case 'duration':
-      return '0s';
-    default:
-      return null;
-  }
 }

@@ -19,6 +19,36 @@ export interface EmptyField {
 /** Restoring a field copies its parents, so the number is limited. */
 export const emptyFieldsMax = 100;
 
+/**
+ * Lists and maps for which validation distinguishes empty from absent, by type. Validation rejects the empty ones, or
+ * the kind's defaults drop them, so that none is ever stored.
+ */
+const meaningfulWhenEmpty: ReadonlyMap<string, string> = new Map([
+  ['HPAScalingRules', 'policies'],
+  ['IngressSpec', 'rules'],
+  ['JSONSchemaProps', 'dependencies'],
+  ['PersistentVolumeSpec', 'capacity'],
+  ['PodFailurePolicyOnExitCodesRequirement', 'values'],
+  ['ServiceCIDRSpec', 'cidrs'],
+]);
+
+/** Specs whose selector must match their template's labels, so the labels cannot be empty. */
+const selecting: ReadonlySet<string | undefined> = new Set([
+  'DaemonSetSpec',
+  'DeploymentSpec',
+  'ReplicaSetSpec',
+  'StatefulSetSpec',
+]);
+
+/** Returns the field that decoding keeps when it is empty. `around` lists the structs that contain this one. */
+export function keptEmptyMember(structName: string, around: readonly string[]): string | undefined {
+  // An inline volume needs no capacity.
+  if (around.at(-1) === 'VolumeAttachmentSource') return undefined;
+  return structName === 'ObjectMeta' && around.at(-1) === 'PodTemplateSpec' && selecting.has(around.at(-2))
+    ? 'labels'
+    : meaningfulWhenEmpty.get(structName);
+}
+
 /** Restores the fields that have not got a default, and whose parent still exists. */
 export function withEmptyFields(object: JsonObject, fields: readonly EmptyField[] = []): JsonObject {
   return fields.reduce((result, { path, value }) => restored(result, path, value) as JsonObject, object);
