@@ -141,13 +141,13 @@ export class ReviewedRequest {
   }
 
   async #view(match: ReviewedResource): Promise<View> {
-    const { object, oldObject } = this.attributes;
+    const { object, oldObject, decoding } = this.attributes;
     const { served } = match;
     const last = this.patch?.result;
     // Upstream does not convert the object between two patches of the same version.
     const isKept = served?.convertible === true && last?.['apiVersion'] === served.apiVersion;
     return {
-      object: isKept ? asEncoded(served.schema, last) : await this.#show(object, match),
+      object: isKept ? asEncoded(served.schema, last, decoding?.emptyFields) : await this.#show(object, match),
       oldObject: await this.#show(oldObject, match),
     };
   }
@@ -162,7 +162,7 @@ export class ReviewedRequest {
     const shown = toServed(served, object);
     if (object !== this.attributes.object) return convert(shown, served, match.served);
     // Until it is prepared, the new object lacks the nulls that upstream writes for some absent fields.
-    const whole = rounds === undefined ? shown : asEncoded(served.schema, shown);
+    const whole = rounds === undefined ? shown : asEncoded(served.schema, shown, decoding?.emptyFields);
     const empty = decoding?.emptyFields?.filter(({ isShown }) => isShown && subresource === '');
     return convert(withEmptyFields(whole, empty), served, match.served);
   }

@@ -4,6 +4,7 @@ import { defaultFeatures, perFeatures, type Features } from '../../api/features/
 import { shapeOfType, type Shape } from '../../api/apply/schema.ts';
 import { canonicalObject, decodeTyped, type Decoded, type DecodeOptions } from '../../api/decode/decode.ts';
 import { checkTemplateGeneration } from '../../api/kinds/apps/daemon-set.ts';
+import type { EmptyField } from '../../api/decode/empty-fields.ts';
 import type { ParsedJson } from '../../api/decode/json-text.ts';
 import type { JsonObject } from '../../base/json.ts';
 
@@ -49,7 +50,7 @@ export function builtInSchema(typeName: string, features: Features = defaultFeat
 }
 
 /** Returns the canonical object without the empty lists that decoding keeps for validation, as upstream encodes it. */
-export function asEncoded(schema: KindSchema, object: JsonObject): JsonObject {
+export function asEncoded(schema: KindSchema, object: JsonObject, empty: readonly EmptyField[] = []): JsonObject {
   const canonical = schema.canonical(object);
-  return schema.typeName === undefined ? canonical : orderFields(schema.typeName, canonical);
+  return schema.typeName === undefined || empty.length === 0 ? canonical : orderFields(schema.typeName, canonical);
 }
