@@ -7,8 +7,8 @@ import { warn } from '../responses/exchange.ts';
 import { admissionAttributes, keyFor, storageOf, type Target } from './target.ts';
 import { StorageError, type Stored } from '../storage/storage.ts';
 import {
+  checkMutated,
   checkNew,
-  defaultAgain,
   defaultAndTrack,
   dryRunResult,
   mayFitUntracked,
@@ -226,7 +226,7 @@ async function changeAttempt(
   checkVersion(target, mutated, current);
   const hooks = server.hooks(storageOf(target).group, served.resource);
   function* prepare(): Sliced<JsonObject> {
-    const carried = carryMeta(defaultAgain(target, mutated, owned, old), old);
+    const carried = carryMeta(checkMutated(target, mutated, owned, old), old);
     const counted =
       served.behavior.countsEmptyFields === true
         ? withEmptyFields(

@@ -72,18 +72,18 @@ export function* defaultAndTrack(
   return isTooLarge ? setMeta(tracked, { managedFields: undefined }) : tracked;
 }
 
-/** Sets the defaults again, and checks the namespace and the size, if mutating admission has changed `submitted`. */
-export function defaultAgain(
+/** Checks the namespace and the size, if mutating admission has changed `submitted`. */
+export function checkMutated(
   { served, exchange, namespace }: Target,
   mutated: JsonObject,
   submitted: JsonObject,
   old: JsonObject | undefined,
 ): JsonObject {
   if (mutated === submitted) return mutated;
-  const defaulted = setDefaults(served, checkNamespace(mutated, served.namespaced, namespace));
+  const object = checkNamespace(mutated, served.namespaced, namespace);
   // The object of a light request is far below the limits, and stays there after a small change.
-  if (isHeavy(exchange) || !isSmallChange(defaulted, submitted)) checkSize(defaulted, old);
-  return defaulted;
+  if (isHeavy(exchange) || !isSmallChange(object, submitted)) checkSize(object, old);
+  return object;
 }
 
 /** Reports whether storage rejected an object that may fit without its managedFields. Upstream retries without them. */
@@ -114,7 +114,7 @@ export async function prepareNew(
   if (isHeavy(exchange)) await pause(exchange);
   const mutated = withoutRepeatedOwners(exchange, await mutate(server, attributes, own), true);
   exchange.stages?.mark('mutation');
-  return inSlice(exchange, () => stampAndPrepare(target, defaultAgain(target, mutated, own, undefined)));
+  return inSlice(exchange, () => stampAndPrepare(target, checkMutated(target, mutated, own, undefined)));
 }
 
 function stampAndPrepare(target: Target, mutated: JsonObject): JsonObject {
@@ -162,10 +162,9 @@ export async function checkNew(
     const version = metaText(reservation.object, 'resourceVersion');
     if (!options.dryRun && Number(version) !== 0 && uint64Problem(version) === undefined)
       throw plainError('resourceVersion should not be set on objects to be created');
-    const { whenStored } = served.behavior;
-    return whenStored === undefined
-      ? reservation
-      : { ...reservation, object: served.storedSchema.canonical(whenStored(reservation.object)) };
+    const stored = served.behavior.whenStored?.(reservation.object) ?? reservation.object;
+    if (stored === reservation.object) return reservation;
+    return { ...reservation, object: served.storedSchema.canonical(stored) };
   } catch (err) {
     await reservation.rollback();
     throw err;
@@ -181,7 +180,7 @@ export function unreserved(object: JsonObject): Reservation {
  *
  *   default   the defaults of the kind
  *   track     managedFields: the caller owns what it sent
- *   mutate    mutating admission, then the defaults again if it changed the object
+ *   mutate    mutating admission; only the patch of a webhook or policy is followed by the defaults
  *   stamp     name, uid, creationTimestamp
  *   prepare   clear fields that clients may not set (KindBehavior.prepareForCreate, KindHooks.prepareCreate)
  *   reserve   addresses and ports (KindHooks.beforeCreate)

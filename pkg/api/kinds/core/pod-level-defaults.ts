@@ -1,5 +1,6 @@
 /** Defaults of `spec.resources`. They apply only to a pod that has some pod-level request or limit. */
 import type { JsonObject } from '../../../base/json.ts';
+import { sameJson } from '../../../base/same-json.ts';
 import type { PodSpec } from '../../../generated/types/core-v1.ts';
 import { parseQuantity } from '../../quantity.ts';
 import { podLimits, podRequests, type ResourceList } from '../../resources.ts';
@@ -45,7 +46,8 @@ export function defaultPodResources(spec: JsonObject): JsonObject {
   const own = ownResources(spec);
   if (isEmpty(own.limits) && isEmpty(own.requests)) return spec;
   const limits = { ...hugePageLimits(spec), ...own.limits };
-  return isEmpty(limits) ? spec : withResources(spec, limits);
+  const defaulted = isEmpty(limits) ? spec : withResources(spec, limits);
+  return sameJson(defaulted['resources'], spec['resources']) ? spec : defaulted;
 }
 
 /**

@@ -18,7 +18,7 @@ import { validateNewPod, validatePod } from './pod-validation.ts';
 import { searched } from '../../list-search.ts';
 import { perFeatures, type Features } from '../../features/features.ts';
 import { podOptions } from './pod-options.ts';
-import { completePodResources, keepPodResources } from './pod-level-defaults.ts';
+import { completePodResources, defaultPodResources, keepPodResources } from './pod-level-defaults.ts';
 
 /**
  * Returns the status of a new pod, which keeps only the client's QoS class. A pod with scheduling gates gets a
@@ -175,6 +175,11 @@ export const pod = perFeatures((features) =>
         : own;
       return withMembers(prepared, { status: initialStatus(prepared as Pod, features) });
     },
+    // A LimitRange or a resize can have changed the containers' resources.
+    whenStored: (object) =>
+      object.spec.resources === undefined || features.enabled('PodLevelResourcesFixDefaulting')
+        ? object
+        : mapMember(object, 'spec', defaultPodResources),
     prepareForUpdate: (object, old) => {
       const spec = features.enabled('PodLevelResourcesFixDefaulting')
         ? keepPodResources(object.spec, old.spec)
