@@ -3,17 +3,17 @@ import { withMembers } from './strategy.ts';
 
 type Path = readonly string[];
 
-function has(value: JsonValue | undefined, path: Path, depth = 0): boolean {
+export function hasPath(value: JsonValue | undefined, path: Path, depth = 0): boolean {
   const step = path[depth];
   if (step === undefined) return value !== undefined;
   if (typeof value !== 'object' || value === null) return false;
   return step === '*'
-    ? Object.values(value).some((item) => has(item as JsonValue, path, depth + 1))
-    : has((value as JsonObject)[step], path, depth + 1);
+    ? Object.values(value).some((item) => hasPath(item as JsonValue, path, depth + 1))
+    : hasPath((value as JsonObject)[step], path, depth + 1);
 }
 
 function without(value: JsonValue, path: Path): JsonValue {
-  if (!has(value, path)) return value;
+  if (!hasPath(value, path)) return value;
   const [step = '', ...rest] = path;
   if (Array.isArray(value)) return (value as readonly JsonValue[]).map((item) => without(item, rest));
   const holder = value as JsonObject;

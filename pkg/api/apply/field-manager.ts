@@ -26,7 +26,7 @@ import {
 import { applyOwnership, updateOwnership, type FieldFilter, type Versions, type WriteContext } from './ownership.ts';
 import type { Shape } from './schema.ts';
 import type { Sliced } from '../../base/work.ts';
-import { at } from '../behavior.ts';
+import { hasPath } from '../without-paths.ts';
 import { sameJson } from '../../base/same-json.ts';
 
 /** The writer, the kind and the request's subresource. */
@@ -96,9 +96,7 @@ export function* trackUpdate(
   if ((managers.size === 0 && exists) || hasMistypedPart(scope, before, after)) return undefined;
   // An apply to the scale gives managers to an untracked object, whose unchanged parts have never been checked.
   const isUnchecked = exists && jsonObjects(fields.stored).every(({ subresource }) => subresource === 'scale');
-  // The managed fields of a pod template are not validated, so a webhook can have stored any value in them.
-  const isOpaque = at(after, 'spec', 'template', 'metadata', 'managedFields') !== undefined;
-  if ((isUnchecked || isOpaque) && !hasShape(scope.shape, withoutManagedFields(after))) return undefined;
+  if (isUnchecked && !hasShape(scope.shape, withoutManagedFields(after))) return undefined;
   yield;
   const writing = contextOf(scope, writerOf(scope, 'Update'));
   try {
@@ -118,9 +116,19 @@ export function* trackUpdate(
   }
 }
 
+/** The managed fields of templates are not validated, so a webhook can have stored any value in them. */
+const opaquePaths = [
+  'template',
+  'spec.template',
+  'spec.jobTemplate',
+  'spec.jobTemplate.spec.template',
+  'spec.volumeClaimTemplates.*',
+].map((template) => `${template}.metadata.managedFields`.split('.'));
+
 function hasMistypedPart({ kind, isCustom, shape }: WriteScope, before: JsonObject, after: JsonObject): boolean {
   // An apply can store a secret without its key, which the comparison skips while it is unchanged.
   if (kind === 'ServiceAccount' && jsonObjects(after['secrets']).some(({ name }) => name === undefined)) return true;
+  if (opaquePaths.some((path) => hasPath(after, path))) return !hasShape(shape, withoutManagedFields(after));
   if (isCustom !== true) return false;
   // Validation misses the parts that a write resets, and accepts a list for a string that has a format.
   const changed = Object.keys(after).filter((part) => part !== 'metadata' && !sameJson(before[part], after[part]));
