@@ -159,6 +159,9 @@ class Decoder {
       this.fieldStack.pop();
     }
     this.structs.pop();
+    if (this.isInAtomicList && this.nulls === 'omit')
+      for (const field of plan.fields)
+        if (field.shape === 'single' && field.row.pointer !== true) this.noteIfUnset(field, source, field.name);
     return emit(plan, found, this.nulls, keptEmptyMember(plan.structName, this.structs));
   }
 
@@ -206,10 +209,15 @@ class Decoder {
     if (shape !== 'single' && hasNoItems(read)) this.note(read ?? null, row.omit === 'never');
   }
 
-  private note(value: JsonValue, isShown: boolean): void {
+  /** Go's unset quantity differs from the zero that is read back from storage, as another spelling does. */
+  private noteIfUnset({ form }: JsonFieldPlan, source: Readonly<Record<string, unknown>>, key: string): void {
+    if (form === 'quantity' && (source[key] ?? null) === null) this.note('0.0', false, key);
+  }
+
+  private note(value: JsonValue, isShown: boolean, ...below: readonly string[]): void {
     const isTracked = isShown || this.isInAtomicList;
     if (this.emptyFields.length < emptyFieldsMax)
-      this.emptyFields.push({ path: [...this.path], value, isShown, isTracked });
+      this.emptyFields.push({ path: [...this.path, ...below], value, isShown, isTracked });
   }
 
   private list(field: JsonFieldPlan, value: unknown): JsonValue | undefined {
@@ -229,6 +237,7 @@ class Decoder {
     spend(2 * keys.length);
     const map: Record<string, JsonValue> = {};
     for (const key of keys) {
+      if (this.isInAtomicList) this.noteIfUnset(field, value, key);
       this.path.push(key);
       const item = value[key];
       const read = item === null || item === undefined ? zeroItem(field, this.nulls) : this.item(field, item);
@@ -275,7 +284,7 @@ class Decoder {
     switch (field.form) {
       case 'quantity': {
         const read = field.isRounded ? roundUpToMilli(readQuantity(value)) : readQuantity(value);
-        if (this.isInAtomicList && typeof value === 'string' && value !== read) this.note(value, false);
+        if (this.isInAtomicList && numberText(value) !== read) this.note(numberText(value), false);
         return read;
       }
       case 'date-time':
