@@ -56,6 +56,8 @@ export interface ObjectType {
   readonly name: string;
   /** Keyed by the name in expressions (already escaped). With `undefined`, every field is accepted as dyn. */
   readonly fields: ReadonlyMap<string, ObjectField> | undefined;
+  /** The properties that a schema declares without a type. Only equality sees them. */
+  readonly untyped?: ReadonlySet<string>;
 }
 
 export interface ObjectField {

@@ -127,6 +127,7 @@ function objectSchemaType(schema: CelSchema, typeName: string, version: Kubernet
     return { type: { kind: 'map', key: { kind: 'string' }, value: value.type, maxSize }, minSerializedSize: 2 };
   }
   const fields = new Map<string, ObjectField>();
+  const untyped = new Set<string>();
   const required = new Set(schema.required);
   let minSerializedSize = 2;
   for (const [property, propertySchema] of Object.entries(schema.properties ?? {})) {
@@ -134,13 +135,16 @@ function objectSchemaType(schema: CelSchema, typeName: string, version: Kubernet
     spend(4);
     const name = escapeFieldName(property);
     const field = schemaTypeOf(propertySchema, isEmbedded(propertySchema), `${typeName}.${name ?? property}`, version);
-    if (field === undefined) continue;
+    if (field === undefined) {
+      untyped.add(property);
+      continue;
+    }
     if (name !== undefined) fields.set(name, name === property ? { type: field.type } : { type: field.type, property });
     if (required.has(property) && propertySchema.default === undefined) {
       minSerializedSize += property.length + field.minSerializedSize + 4;
     }
   }
-  return { type: objectType(typeName, fields), minSerializedSize };
+  return { type: { ...objectType(typeName, fields), ...(untyped.size > 0 && { untyped }) }, minSerializedSize };
 }
 
 function stringSchemaType(schema: CelSchema): SchemaType {

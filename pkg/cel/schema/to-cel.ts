@@ -165,10 +165,12 @@ class JsonMap implements MapSource {
 class JsonObject implements MapSource {
   readonly #raw: Readonly<Record<string, unknown>>;
   readonly #fields: ReadonlyMap<string, ObjectField>;
+  readonly #untyped: ObjectType['untyped'];
 
   constructor(raw: Readonly<Record<string, unknown>>, type: ObjectType) {
     this.#raw = raw;
     this.#fields = type.fields ?? new Map();
+    this.#untyped = type.untyped;
   }
 
   get size(): number {
@@ -196,9 +198,10 @@ class JsonObject implements MapSource {
   equalUndeclared(other: MapSource): boolean {
     if (!(other instanceof JsonObject)) return true;
     const known = new Set([...this.#fields].map(([name, field]) => field.property ?? name));
-    return Object.entries(this.#raw).every(
-      ([property, value]) =>
-        known.has(property) || !Object.hasOwn(other.#raw, property) || sameJson(value, other.#raw[property]),
+    return Object.entries(this.#raw).every(([property, value]) =>
+      Object.hasOwn(other.#raw, property)
+        ? known.has(property) || sameJson(value, other.#raw[property])
+        : this.#untyped?.has(property) !== true,
     );
   }
 }
