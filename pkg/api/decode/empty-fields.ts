@@ -85,6 +85,8 @@ const checkedWhenEmpty: Readonly<Record<string, RegExp>> = {
 /** The root of a CRD's schema, and its metadata, allow only some keywords. */
 const checkedKeyword =
   /openAPIV3Schema\.(enum|\w+Of|definitions|patternProperties|[\w-]+-map-keys|properties\.metadata\.(required|x-[\w-]+))$/;
+/** Only an int-or-string has types in its `anyOf`, which is compared with an exact pattern. */
+const checkedAlternative = /\.anyOf\.[01]\.(required|properties|x-[\w-]+)$/;
 
 /** Restores the fields that validation tells from absent ones. `write` is `create`, `update` or a subresource. */
 export function withCheckedEmptyFields(
@@ -92,10 +94,13 @@ export function withCheckedEmptyFields(
   fields: readonly EmptyField[] | undefined,
   write: string,
 ): JsonObject {
-  const isChecked = ({ path }: EmptyField): boolean =>
-    path.at(-1) === 'supplementalGroups'
-      ? /^(create|update)$/.test(write) && at(object, ...path.slice(0, -2), 'os', 'name') === 'windows'
-      : [checkedWhenEmpty[write], checkedKeyword].some((one) => one?.test(path.join('.')));
+  const isChecked = ({ path }: EmptyField): boolean => {
+    if (path.at(-1) === 'supplementalGroups')
+      return /^(create|update)$/.test(write) && at(object, ...path.slice(0, -2), 'os', 'name') === 'windows';
+    const text = path.join('.');
+    if (checkedAlternative.test(text)) return at(object, ...path.slice(0, -1), 'type') !== undefined;
+    return [checkedWhenEmpty[write], checkedKeyword].some((one) => one?.test(text));
+  };
   return withEmptyFields(object, fields?.filter(isChecked));
 }
 
