@@ -16,7 +16,6 @@ import {
   prepareNew,
   ttl,
   unreserved,
-  withoutVersion,
   type Written,
   withoutSelfLink,
 } from './creation.ts';
@@ -177,7 +176,7 @@ async function creationAttempt(
   if (change.createAbsent === undefined) throw notFound(target.served, target.name);
   const wanted = await change.createAbsent();
   checkUid(target, wanted, {});
-  const prepared = await prepareNew(target, withoutVersion(wanted), change.options, change.hasManagedFields);
+  const prepared = await prepareNew(target, wanted, change.options, change.hasManagedFields);
   const reservation = await checkNew(target, prepared, change.options, () => authorizeCreation(target));
   return { object: reservation.object, created: true, remove: false, reservation };
 }

@@ -158,10 +158,6 @@ export async function checkNew(
     await authorize?.();
     await admit(server, creationAttributes(target, name, object, options));
     exchange.stages?.mark('admission');
-    // Upstream's storage layer rejects this, which a dry run never reaches. It ignores what is not a positive number.
-    const version = metaText(reservation.object, 'resourceVersion');
-    if (!options.dryRun && Number(version) !== 0 && uint64Problem(version) === undefined)
-      throw plainError('resourceVersion should not be set on objects to be created');
     const stored = served.behavior.whenStored?.(reservation.object) ?? reservation.object;
     if (stored === reservation.object) return reservation;
     return { ...reservation, object: served.storedSchema.canonical(stored) };
@@ -228,6 +224,10 @@ async function storeNew(target: Target, object: JsonObject, { dryRun }: WriteOpt
   const key = keyFor({ served: target.served, namespace: metaText(object, 'namespace') }, metaText(object, 'name'));
   if (isHeavy(target.exchange)) await pause(target.exchange);
   if (!dryRun) {
+    // Upstream ignores what is not a positive number, and any version in an update or apply that creates.
+    const version = metaText(object, 'resourceVersion');
+    if (Number(version) !== 0 && uint64Problem(version) === undefined)
+      throw plainError('resourceVersion should not be set on objects to be created');
     try {
       return {
         stored: await server.storage.create(resource, key, withoutSelfLink(withoutVersion(object)), ttl(target)),
@@ -256,8 +256,7 @@ export function ttl(target: Target): { readonly ttlSeconds?: number } {
   return target.served.row.etcdLease === true ? { ttlSeconds: target.server.eventTtlSeconds } : {};
 }
 
-/** A create by PUT or apply gets its name from the URL; a resourceVersion in the body is ignored. */
-export function withoutVersion(object: JsonObject): JsonObject {
+function withoutVersion(object: JsonObject): JsonObject {
   return metaText(object, 'resourceVersion') === '' ? object : setMeta(object, { resourceVersion: undefined });
 }
 
