@@ -43,8 +43,6 @@ const budgetKind = { group: 'policy', resource: 'poddisruptionbudget', qualified
  * controller is not running.
  */
 const disruptedPodsMax = 2000;
-/** A delete option for objects that can no longer be decoded. An eviction reads the pod, so it does not apply. */
-const unreadable = 'ignoreStoreReadErrorWithClusterBreakingPotential';
 /** Matches upstream. An attempt fails only if another client has changed the pod. */
 const attemptsMax = 20;
 const rejection = "Cannot evict pod as it would violate the pod's disruption budget.";
@@ -203,14 +201,6 @@ async function grantEviction(target: Target, { object: pod }: Stored, dryRun: bo
 
 function optionsOf(eviction: JsonObject, dryRun: boolean): DeleteOptions {
   const given = isJsonObject(eviction['deleteOptions']) ? eviction['deleteOptions'] : {};
-  if (given[ignoreReadErrorField] === true)
-    throw invalidObject('policy', 'Eviction', metaText(eviction, 'name'), [
-      invalid(
-        `deleteOptions.${ignoreReadErrorField}`,
-        true,
-        'can not be set for pod eviction, try after removing the option',
-      ),
-    ]);
   const hasDryRun = Array.isArray(given['dryRun']) && given['dryRun'].length > 0;
   return checkedDeleteOptions(dryRun && !hasDryRun ? { ...given, dryRun: ['All'] } : given);
 }
@@ -267,10 +257,10 @@ async function evict(target: Target): Promise<ApiResponse> {
   const attributes = creationAttributes(target, name, decoded, write);
   const eviction = await mutate(server, attributes, decoded);
   if (metaText(eviction, 'name') !== name) throw badRequest('name in URL does not match name in Eviction object');
-  if (at(eviction, 'deleteOptions', unreadable) === true) {
-    throw invalidObject('policy', 'Eviction', name, [
-      invalid(`deleteOptions.${unreadable}`, true, 'can not be set for pod eviction, try after removing the option'),
-    ]);
+  // An eviction reads the pod, so the option for objects that cannot be decoded does not apply.
+  if (at(eviction, 'deleteOptions', ignoreReadErrorField) === true) {
+    const detail = 'can not be set for pod eviction, try after removing the option';
+    throw invalidObject('policy', 'Eviction', name, [invalid(`deleteOptions.${ignoreReadErrorField}`, true, detail)]);
   }
   await admit(server, { ...attributes, object: eviction });
   return created(representation, await evictPod(target, optionsOf(eviction, write.dryRun)));
