@@ -101,6 +101,14 @@ function parse(annotations: Record<string, JsonValue | undefined>, key: string, 
   });
 }
 
+/** Ignores a behavior that is mistyped or empty. */
+function behaviorOf(annotated: JsonValue | undefined): JsonObject | undefined {
+  if (!isJsonObject(annotated)) return undefined;
+  const type = 'io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerBehavior';
+  const behavior = attempt(() => canonicalObject(type, scalingBehaviorOf(annotated) as JsonObject));
+  return Object.keys(behavior ?? {}).length === 0 ? undefined : behavior;
+}
+
 function cpuMetric(holder: 'target' | 'current', value: JsonValue): JsonObject {
   const amount =
     holder === 'target' ? { type: 'Utilization', averageUtilization: value } : { averageUtilization: value };
@@ -114,7 +122,7 @@ export function scalerToV2(object: JsonObject): JsonObject {
   const others = parse(annotations, annotationKeys.metrics, 'MetricSpec');
   const annotatedStatus = parse(annotations, annotationKeys['current-metrics'], 'MetricStatus');
   const conditions = parse(annotations, annotationKeys.conditions, 'HorizontalPodAutoscalerCondition');
-  const behavior = parse(annotations, annotationKeys.behavior);
+  const behavior = behaviorOf(parse(annotations, annotationKeys.behavior));
   const metrics = [
     ...(Array.isArray(others) ? (others as readonly JsonValue[]).map(nestedMetric) : []),
     ...(target === undefined || target === null ? [] : [cpuMetric('target', target)]),
@@ -128,7 +136,7 @@ export function scalerToV2(object: JsonObject): JsonObject {
     spec: {
       ...spec,
       ...(metrics.length === 0 ? {} : { metrics }),
-      ...(isJsonObject(behavior) ? { behavior: scalingBehaviorOf(behavior) } : {}),
+      ...(behavior && { behavior }),
     },
     status: {
       ...status,
