@@ -2,7 +2,7 @@ import type { JsonObject } from '../../../base/json.ts';
 import type { Job, JobSpec } from '../../../generated/types/batch-v1.ts';
 import { behaviorFor, type FieldError } from '../../behavior.ts';
 import { age, columnsOf, containerCells, nameOf, numberAt, stringAt } from '../../columns.ts';
-import { templateDefaults } from '../core/pod-defaults.ts';
+import { templateDefaults, withTemplateLabels } from '../core/pod-defaults.ts';
 import { sameGeneration, validateTemplate, workloadWarnings } from '../core/template-validation.ts';
 import {
   domainPath,
@@ -61,15 +61,6 @@ export function nestedJobDefaults(spec: JsonObject, features: Features): JsonObj
       ),
     ),
   );
-}
-
-/** A Job without labels gets those of its template. */
-function withTemplateLabels(object: Job): JsonObject {
-  const { metadata, spec } = object;
-  const labels = spec?.template?.metadata?.labels ?? {};
-  return Object.keys(metadata?.labels ?? {}).length === 0 && Object.keys(labels).length > 0
-    ? { ...object, metadata: { ...metadataOf(object), labels } }
-    : object;
 }
 
 const labelPrefix = 'batch.kubernetes.io/';

@@ -1,6 +1,8 @@
 /** Defaults of pods and pod templates that are not in the schema. */
 import type { JsonObject, JsonValue } from '../../../base/json.ts';
+import { at } from '../../behavior.ts';
 import { defaultFeatures, type Features } from '../../features/features.ts';
+import { metadataOf } from '../../meta/accessors.ts';
 import { mapItems, setAbsent, withMembers, mapMember } from '../../strategy.ts';
 import { defaultPodResources } from './pod-level-defaults.ts';
 import { spend } from '../../../base/work.ts';
@@ -136,6 +138,15 @@ export function templateDefaults(holder: JsonObject, features: Features): JsonOb
   return mapMember(holder, 'template', (template) =>
     mapMember(template, 'spec', (spec) => podSpecDefaults(spec, features)),
   );
+}
+
+/** A Job or ReplicationController without labels gets those of its template. */
+export function withTemplateLabels(object: JsonObject): JsonObject {
+  const labels = at(object, 'spec', 'template', 'metadata', 'labels') ?? {};
+  const metadata = metadataOf(object);
+  return Object.keys(metadata['labels'] ?? {}).length === 0 && Object.keys(labels).length > 0
+    ? { ...object, metadata: { ...metadata, labels } }
+    : object;
 }
 
 function resourceDefaults(container: JsonObject): JsonObject {

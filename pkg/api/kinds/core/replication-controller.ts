@@ -6,7 +6,7 @@ import { invalid, nonNegative, required } from '../../field-errors.ts';
 import { metadataOf } from '../../meta/accessors.ts';
 import { formatLabels, matchesLabels, requirementsOfMap } from '../../selectors/label-selector.ts';
 import { strategy, mapMember } from '../../strategy.ts';
-import { templateDefaults } from './pod-defaults.ts';
+import { templateDefaults, withTemplateLabels } from './pod-defaults.ts';
 import { validateAlwaysTemplate, workloadWarnings } from './template-validation.ts';
 import { statusCountErrors } from '../apps/status-counts.ts';
 import { perFeatures, type Features } from '../../features/features.ts';
@@ -23,11 +23,7 @@ function defaults(object: JsonObject, features: Features): JsonObject {
       ? { ...own, selector: labels }
       : own;
   });
-  const labels = metadataOf(((withSpec['spec'] as JsonObject | undefined)?.['template'] ?? {}) as JsonObject)['labels'];
-  const metadata = metadataOf(withSpec);
-  return labels === undefined || Object.keys((metadata['labels'] ?? {}) as object).length > 0
-    ? withSpec
-    : { ...withSpec, metadata: { ...metadata, labels } };
+  return withTemplateLabels(withSpec);
 }
 
 function validate(object: ReplicationController, options: PodOptions): readonly FieldError[] {
@@ -51,6 +47,7 @@ export const replicationController = perFeatures((features) =>
     allowUnconditionalUpdate: true,
     defaultPropagation: 'Orphan',
     defaults: (object) => defaults(object, features),
+    whenStored: withTemplateLabels,
     validate: (object) => validate(object, podOptions(features)),
     validateUpdate: (object, old) => validate(object, podOptions(features, old.spec.template?.spec)),
     validateStatusUpdate: (object, old) =>
