@@ -3,17 +3,17 @@ import { withMembers } from './strategy.ts';
 
 type Path = readonly string[];
 
-export function hasPath(value: JsonValue | undefined, path: Path, depth = 0): boolean {
+export function hasValueAt(value: JsonValue | undefined, path: Path, depth = 0): boolean {
   const step = path[depth];
   if (step === undefined) return value !== undefined;
   if (typeof value !== 'object' || value === null) return false;
   return step === '*'
-    ? Object.values(value).some((item) => hasPath(item as JsonValue, path, depth + 1))
-    : hasPath((value as JsonObject)[step], path, depth + 1);
+    ? Object.values(value).some((item) => hasValueAt(item as JsonValue, path, depth + 1))
+    : hasValueAt((value as JsonObject)[step], path, depth + 1);
 }
 
 function without(value: JsonValue, path: Path): JsonValue {
-  if (!hasPath(value, path)) return value;
+  if (!hasValueAt(value, path)) return value;
   const [step = '', ...rest] = path;
   if (Array.isArray(value)) return (value as readonly JsonValue[]).map((item) => without(item, rest));
   const holder = value as JsonObject;

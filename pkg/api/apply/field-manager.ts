@@ -26,7 +26,7 @@ import {
 import { applyOwnership, updateOwnership, type FieldFilter, type Versions, type WriteContext } from './ownership.ts';
 import type { Shape } from './schema.ts';
 import type { Sliced } from '../../base/work.ts';
-import { hasPath } from '../without-paths.ts';
+import { hasValueAt } from '../without-paths.ts';
 import { sameJson } from '../../base/same-json.ts';
 
 /** The writer, the kind and the request's subresource. */
@@ -128,7 +128,7 @@ const opaquePaths = [
 function hasMistypedPart({ kind, isCustom, shape }: WriteScope, before: JsonObject, after: JsonObject): boolean {
   // An apply can store a secret without its key, which the comparison skips while it is unchanged.
   if (kind === 'ServiceAccount' && jsonObjects(after['secrets']).some(({ name }) => name === undefined)) return true;
-  if (opaquePaths.some((path) => hasPath(after, path))) return !hasShape(shape, withoutManagedFields(after));
+  if (opaquePaths.some((path) => hasValueAt(after, path))) return !hasShape(shape, withoutManagedFields(after));
   if (isCustom !== true) return false;
   // Validation misses the parts that a write resets, and accepts a list for a string that has a format.
   const changed = Object.keys(after).filter((part) => part !== 'metadata' && !sameJson(before[part], after[part]));
