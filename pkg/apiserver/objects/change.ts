@@ -211,9 +211,11 @@ async function changeAttempt(
   const { options } = change;
   const old = current.object;
   const rules = change.rules ?? objectRules(served);
-  const wanted = withoutRepeatedOwners(exchange, await change.compute(current), options.kind === 'PatchOptions');
-  // In a patch the uid is a field like any other, not a precondition.
-  if (options.kind !== 'PatchOptions') checkUid(target, wanted, old);
+  const computed = await change.compute(current);
+  // A patch keeps repeated owners until after admission, and its uid is a field like any other, not a precondition.
+  const isPatch = options.kind === 'PatchOptions';
+  const wanted = isPatch ? computed : withoutRepeatedOwners(exchange, computed, false);
+  if (!isPatch) checkUid(target, wanted, old);
   const owned = await inSlices(
     exchange,
     defaultAndTrack(target, wanted, old, options, change.hasManagedFields === true),
