@@ -240,6 +240,7 @@ class Decoder {
       if (this.isInAtomicList) this.noteIfUnset(field, value, key);
       this.path.push(key);
       const item = value[key];
+      if (item === null && field.scalar === 'bytes') this.note(null, true);
       const read = item === null || item === undefined ? zeroItem(field, this.nulls) : this.item(field, item);
       this.path.pop();
       setMember(map, wellFormed(key), read ?? zeroItem(field, this.nulls));

@@ -1,7 +1,7 @@
 /**
  * Go distinguishes an empty list or map from an absent one, until the object is stored. Decoding drops them, and notes
  * where they were, for the few steps of a write in which upstream sees the difference. Field managers also see
- * the spelling of a quantity in an atomic list, so that is noted in the same way.
+ * the spelling of a quantity in an atomic list, and null bytes in a map, so those are noted in the same way.
  */
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { at } from '../behavior.ts';
@@ -94,7 +94,9 @@ export function withCheckedEmptyFields(
   fields: readonly EmptyField[] | undefined,
   write: string,
 ): JsonObject {
-  const isChecked = ({ path }: EmptyField): boolean => {
+  const isChecked = ({ path, value }: EmptyField): boolean => {
+    // Validation takes a null for absent, and would skip its key.
+    if (value === null) return false;
     if (path.at(-1) === 'supplementalGroups')
       return /^(create|update)$/.test(write) && at(object, ...path.slice(0, -2), 'os', 'name') === 'windows';
     const text = path.join('.');
@@ -109,7 +111,8 @@ function restored(
   [key, ...rest]: EmptyField['path'],
   value: JsonValue,
 ): JsonValue | undefined {
-  if (key === undefined) return typeof value === 'string' ? value : (parent ?? value);
+  if (key === undefined)
+    return typeof value === 'string' || (value === null && parent === '') ? value : (parent ?? value);
   if (isJsonObject(parent)) return { ...parent, [key]: restored(at(parent, key), rest, value) };
   return Array.isArray(parent)
     ? (parent as readonly JsonValue[]).map((item, index) =>
