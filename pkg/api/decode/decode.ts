@@ -292,6 +292,7 @@ class Decoder {
       case 'date-time-micro': {
         if (typeof value !== 'string') return this.fatalMismatch(value, 'string');
         const time = readTime(value, field.form === 'date-time-micro');
+        if (this.isInAtomicList && field.form === 'date-time' && /\.0*[1-9]/.test(value)) this.note(value, false);
         // Go cannot tell its zero time from an absent one.
         return time === '0001-01-01T00:00:00Z' || time === '0001-01-01T00:00:00.000000Z' ? undefined : time;
       }

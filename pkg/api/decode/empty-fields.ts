@@ -1,7 +1,7 @@
 /**
  * Go distinguishes an empty list or map from an absent one, until the object is stored. Decoding drops them, and notes
  * where they were, for the few steps of a write in which upstream sees the difference. Field managers also see
- * the spelling of a quantity in an atomic list, and null bytes in a map, so those are noted in the same way.
+ * null bytes in a map, and in an atomic list a quantity's spelling or a fraction of a second, so those are noted too.
  */
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { at } from '../behavior.ts';
