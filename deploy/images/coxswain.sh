@@ -21,8 +21,10 @@ case "$1" in
   kube-proxy | node-network | metrics-server | ingress-controller) builtins=--no-short-builtin-calls ;;
 esac
 case "$1" in
-  # V8's memory reducer runs several needless full collections in the first minutes. pkg/base/main.ts replaces it.
-  kube-scheduler | kube-controller-manager | kube-proxy | node-network | cluster-dns) reducer=--no-memory-reducer ;;
+  # V8's memory reducer runs several needless full collections in the first minutes. It also runs two in a busy process
+  # whose heap has grown, which stall the API server of a large cluster for seconds. pkg/base/main.ts replaces it.
+  kube-apiserver | kube-scheduler | kube-controller-manager | kube-proxy | node-network | cluster-dns)
+    reducer=--no-memory-reducer ;;
 esac
 case "$1" in
   # etcd allocates arenas of several MiB. With huge pages, it loads a large database in a third less time.

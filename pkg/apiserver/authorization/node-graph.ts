@@ -26,8 +26,7 @@ interface VolumeEdges {
  * refers to it is gone.
  */
 export class NodeGraph {
-  readonly #pods = new Map<string, PodEdges>();
-  /** vertex -> node -> number of pods there that refer to it */
+  /** node -> vertex -> number of pods there that refer to it. In the other order, each pod would need a map. */
   readonly #reach = new Map<string, Map<string, number>>();
   readonly #volumes = new Map<string, VolumeEdges>();
   /** secret vertex -> volumes that refer to it */
@@ -36,18 +35,16 @@ export class NodeGraph {
   reaches(node: string, kind: GraphKind, namespace: string, name: string): boolean {
     if (kind === 'pv') return this.#volumeReached(node, name);
     const key = vertex(kind, namespace, name);
-    if (this.#reach.get(key)?.has(node) === true) return true;
+    if (this.#reach.get(node)?.has(key) === true) return true;
     if (kind !== 'secret') return false;
     return [...(this.#volumesOfSecret.get(key) ?? [])].some((volume) => this.#volumeReached(node, volume));
   }
 
   changePod(current: Stored | undefined, previous: Stored | undefined): void {
-    const old = previous === undefined ? undefined : this.#pods.get(podKey(previous));
-    const edges = current === undefined ? undefined : podEdges(current);
-    if (edges !== undefined) this.#count(edges, 1);
-    if (old !== undefined) this.#count(old, -1);
-    if (previous !== undefined) this.#pods.delete(podKey(previous));
-    if (edges !== undefined && current !== undefined) this.#pods.set(podKey(current), edges);
+    const added = current && podEdges(current);
+    const removed = previous && podEdges(previous);
+    if (added !== undefined) this.#count(added, 1);
+    if (removed !== undefined) this.#count(removed, -1);
   }
 
   changeVolume(current: Stored | undefined, previous: Stored | undefined): void {
@@ -91,23 +88,19 @@ export class NodeGraph {
 
   #volumeReached(node: string, volume: string): boolean {
     const claim = this.#volumes.get(volume)?.claim;
-    return claim !== undefined && this.#reach.get(claim)?.has(node) === true;
+    return claim !== undefined && this.#reach.get(node)?.has(claim) === true;
   }
 
   #count({ node, targets }: PodEdges, step: 1 | -1): void {
+    const counts = this.#reach.get(node) ?? new Map<string, number>();
     for (const target of targets) {
-      const nodes = this.#reach.get(target) ?? new Map<string, number>();
-      const count = (nodes.get(node) ?? 0) + step;
-      if (count > 0) nodes.set(node, count);
-      else nodes.delete(node);
-      if (nodes.size > 0) this.#reach.set(target, nodes);
-      else this.#reach.delete(target);
+      const count = (counts.get(target) ?? 0) + step;
+      if (count > 0) counts.set(target, count);
+      else counts.delete(target);
     }
+    if (counts.size > 0) this.#reach.set(node, counts);
+    else this.#reach.delete(node);
   }
-}
-
-function podKey({ key }: Stored): string {
-  return `${key.namespace}/${key.name}`;
 }
 
 function podEdges({ key, object }: Stored): PodEdges | undefined {
