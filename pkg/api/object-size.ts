@@ -55,10 +55,12 @@ export function isSmallChange(after: unknown, before: unknown): boolean {
   const visit = (value: unknown, old: unknown, depth: number): boolean => {
     if (typeof value === 'string') budget -= value.length / 16;
     if (typeof value !== 'object' || value === null) return budget >= 0;
-    const [fields, oldFields] = [value, old] as readonly (Readonly<Record<string, unknown>> | undefined)[];
-    for (const key in fields) {
+    const fields = value as Readonly<Record<string | number, unknown>>;
+    const oldFields = old as typeof fields | undefined;
+    // `for...in` would convert each index of a list to a string, which is several times slower.
+    for (const key of Array.isArray(value) ? value.keys() : Object.keys(value)) {
       if (fields[key] === oldFields?.[key]) continue;
-      budget -= 1 + key.length / 16;
+      budget -= typeof key === 'string' ? 1 + key.length / 16 : 1;
       if (budget < 0 || depth > 32 || !visit(fields[key], oldFields?.[key], depth + 1)) return false;
     }
     return true;

@@ -219,9 +219,8 @@ function textOf(value: number | Buffer | undefined): string {
 }
 
 function parseRaw(raw: Buffer, field: WireFieldPlan): JsonValue {
-  const text = raw.toString('utf8');
   try {
-    return sharedDocument(text, () => readAny(text, field));
+    return sharedDocument(raw, (text) => readAny(text, field));
   } catch (error) {
     if (error instanceof TooLargeError) throw error;
     throw new CodecError('malformed', `${field.name}: the embedded document is not JSON`, { cause: error });

@@ -57,11 +57,12 @@ const documents = new Map<string, JsonValue>();
 const leaf: JsonObject = Object.freeze({});
 
 /** Returns the value of a JSON text. All pods of one owner have the same managed fields, which are a large part of them. */
-export function sharedDocument(text: string, parse: () => JsonValue): JsonValue {
-  if (text.length > documentBytesMax) return parse();
+export function sharedDocument(bytes: Buffer, parse: (text: string) => JsonValue): JsonValue {
+  const text = bytes.toString('utf8');
+  if (bytes.length > documentBytesMax) return parse(text);
   const found = documents.get(text);
   if (found !== undefined) return found;
-  const value = deepFreeze(parse());
+  const value = deepFreeze(parse(text));
   if (documents.size >= documentsMax) documents.clear();
   documents.set(text, value);
   return value;
