@@ -3,7 +3,8 @@ import { flowSchema } from '../../api/kinds/flowcontrol/flow-schema.ts';
 import { priorityLevelConfiguration } from '../../api/kinds/flowcontrol/priority-level.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
-import { testDeps, type TestDeps } from '../authentication/testdata/deps.ts';
+import type { Storage } from '../storage/storage.ts';
+import { put, testDeps, type TestDeps } from '../authentication/testdata/deps.ts';
 import { runBootstrap, type BootstrapConfig } from './bootstrap.ts';
 import { firstServiceAddress } from './cluster-objects.ts';
 import { flowSchemas, priorityLevels } from './flow-control.ts';
@@ -78,6 +79,20 @@ test('aggregated roles are created with their rules, which a later start leaves 
   await deps.storage.update(resource, { namespace: '', name: 'view' }, (view) => ({ ...view?.object, rules: [] }));
   await runBootstrap(config, deps);
   expect(await rulesOf('view')).toEqual([]);
+});
+
+test('bindings are created in one step, although kubeadm has created its own', async () => {
+  const deps = testDeps();
+  await put(deps, 'rbac.authorization.k8s.io', 'clusterrolebindings', { metadata: { name: 'kubeadm:cluster-admins' } });
+  const inOneStep: string[] = [];
+  const storage: Storage = deps.storage;
+  storage.createAll = (_, items) => {
+    inOneStep.push(...items.map(({ key }) => key.name));
+    return Promise.resolve(false);
+  };
+  await runBootstrap(config, deps);
+  // A role and its binding have this name.
+  expect(inOneStep.filter((name) => name === 'system:basic-user')).toHaveLength(2);
 });
 
 describe('against a real server', () => {

@@ -45,24 +45,26 @@ export async function ensureObjects(
 ): Promise<void> {
   const resource = storedAt(group, plural);
   const { items } = await deps.storage.list(resource, { match: 'latest' });
-  if (items.length === 0) {
+  const idOf = ({ namespace, name }: ObjectKey): string => `${namespace}/${name}`;
+  const existing = new Map(items.map(({ key, object }) => [idOf(key), object]));
+  const currentOf = (wanted: JsonObject): JsonObject | undefined => existing.get(idOf(objectKeyOf(wanted)));
+  if (objects.every((wanted) => currentOf(wanted) === undefined)) {
     const all = objects.map((wanted) => ({ key: objectKeyOf(wanted), object: newObject(wanted, deps) }));
     if ((await deps.storage.createAll?.(resource, all)) === true) return;
   }
-  const existing = new Map(items.map((item) => [`${item.key.namespace}/${item.key.name}`, item]));
   const todo = objects.filter((wanted) => {
-    const { namespace, name } = objectKeyOf(wanted);
-    const current = existing.get(`${namespace}/${name}`);
-    return current === undefined || reconcile(current.object, wanted) !== current.object;
+    const current = currentOf(wanted);
+    return current === undefined || reconcile(current, wanted) !== current;
   });
   for (let i = 0; i < todo.length; i += parallelMax) {
     await Promise.all(
-      todo.slice(i, i + parallelMax).map((wanted) => {
-        const { namespace, name } = objectKeyOf(wanted);
-        return existing.has(`${namespace}/${name}`)
-          ? ensureObject(deps, group, plural, wanted, reconcile)
-          : createOrEnsure(deps, group, plural, wanted, reconcile);
-      }),
+      todo
+        .slice(i, i + parallelMax)
+        .map((wanted) =>
+          currentOf(wanted) === undefined
+            ? createOrEnsure(deps, group, plural, wanted, reconcile)
+            : ensureObject(deps, group, plural, wanted, reconcile),
+        ),
     );
   }
 }
