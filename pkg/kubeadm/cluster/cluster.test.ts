@@ -219,7 +219,6 @@ test('a timeout reports what was awaited and the last error', async () => {
 test.each([
   ['a slow server has most of its time for other things than our questions', 2500, [0, 7000, 14_000]],
   ['a server that takes a second to answer while it starts is asked again soon', 1000, [0, 1500, 3000]],
-  ['a server that responds within a moment is polled at the usual interval', 150, [0, 250, 500]],
 ])('%s', async (_, responseMs, expected) => {
   const virtual = new VirtualClock();
   const begunMs: number[] = [];

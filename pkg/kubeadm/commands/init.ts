@@ -9,7 +9,7 @@ import type { ConfigDocument } from '../config/read-documents.ts';
 import type { InitContext } from '../init/init-context.ts';
 import { initPhases, showDryRun } from '../init/init-phases.ts';
 import { checkSameRun, endProgress, readProgress, writeProgress } from '../node/progress.ts';
-import { runPhases } from '../phases/phase.ts';
+import { runPhases, runPhasesOverlapping } from '../phases/phase.ts';
 import { newCertificateKey } from '../cluster/certificate-copies.ts';
 import { kubeadmPaths } from '../config/constants.ts';
 import { ignoredChecks } from '../preflight/run-checks.ts';
@@ -133,8 +133,10 @@ async function initContext(invocation: Invocation, only?: string): Promise<InitC
 export async function runInit(invocation: Invocation): Promise<void> {
   const context = await initContext(invocation);
   printLine(`[init] Using Kubernetes version: ${context.settings.cluster.kubernetesVersion}`);
+  // A dry run prints objects and files in the order in which they are written.
+  const run = context.dryRun ? runPhases : runPhasesOverlapping;
   try {
-    await runPhases(initPhases, context, { skip: skippedPhases(new GivenOptions(invocation), context.settings) });
+    await run(initPhases, context, { skip: skippedPhases(new GivenOptions(invocation), context.settings) });
   } finally {
     context.session.close();
   }

@@ -44,8 +44,10 @@ async function collection(client: ApiClient, object: JsonObject, signal?: AbortS
   return `${apiVersion.includes('/') ? `/apis/${apiVersion}` : '/api/v1'}${namespace === undefined ? '' : `/namespaces/${namespace}`}/${plural}`;
 }
 
-export async function createIfMissing(client: ApiClient, object: JsonObject): Promise<void> {
-  await client.raw('POST', await collection(client, object), object).catch(ignoreCodes('alreadyExists'));
+export async function createIfMissing(client: ApiClient, object: JsonObject, deadlineMs: number): Promise<void> {
+  await client
+    .raw('POST', await collection(client, object), object, { deadlineMs })
+    .catch(ignoreCodes('alreadyExists'));
 }
 
 /**
@@ -82,8 +84,6 @@ export interface WaitOptions {
 }
 
 const patienceMs = 10_000;
-/** A server that is about to be ready takes this long to respond, even on a fast host. */
-const startingMs = 300;
 
 /**
  * Retries until `attempt` returns a value. On timeout, the error names `what` and the last failure. A KubeadmError or
@@ -113,8 +113,7 @@ export async function waitFor<T>(
       onProgress?.(`still waiting for ${what}${cause === undefined ? '' : `: ${explain(cause)}`}`);
       reportAtMs = nowMs + 3 * patienceMs;
     }
-    const tookMs = nowMs - attemptMs;
-    await sleep(clock, Math.max(intervalMs, tookMs < startingMs ? 0 : pollDelayMs(tookMs)));
+    await sleep(clock, Math.max(intervalMs, pollDelayMs(nowMs - attemptMs)));
   }
 }
 

@@ -3,7 +3,7 @@ import { loadKubeconfig } from '../../client/kubeconfig.ts';
 import { addOns } from '../cluster/add-ons.ts';
 import { startingOnDemand } from '../cluster/on-demand.ts';
 import { versionOf } from '../config/cluster-version.ts';
-import { connectToApi, createIfMissing, waitFor } from '../connections/api.ts';
+import { connectToApi, createIfMissing } from '../connections/api.ts';
 import {
   adminBinding,
   bootstrapRbac,
@@ -59,6 +59,9 @@ const preflight: InitPhase = {
   },
 };
 
+/** All CAs exist when this phase starts. */
+const firstLeaf = `certs/${leafCertificates[0]?.name}`;
+
 const certs: InitPhase = {
   name: 'certs',
   description: 'Generate certificates',
@@ -71,6 +74,7 @@ const certs: InitPhase = {
       (row): InitPhase => ({
         name: row.name,
         description: `Generate the CA ${row.commonName}, unless it exists`,
+        startsWith: 'certs',
         run: async (context) => {
           if (neededRows([row], context.node.cluster).length > 0)
             await ensureCa(row, context.node.cluster, certificateContext(context));
@@ -78,9 +82,10 @@ const certs: InitPhase = {
       }),
     ),
     ...leafCertificates.map(
-      (row): InitPhase => ({
+      (row, index): InitPhase => ({
         name: row.name,
         description: `Generate the ${row.longName}`,
+        ...(index > 0 && { startsWith: firstLeaf }),
         run: async (context) => {
           if (neededRows([row], context.node.cluster).length > 0)
             await ensureLeaf(row, context.node, certificateContext(context));
@@ -103,6 +108,7 @@ const kubeconfigs: InitPhase = {
   phases: kubeconfigRows.map((row) => ({
     name: row.name,
     description: `Write ${row.file.slice(kubeadmPaths.kubernetes.length + 1)}`,
+    startsWith: 'certs/sa',
     run: async (context) => {
       await ensureKubeconfig(row, context.node, certificateContext(context), context.kubeconfigDirectory);
     },
@@ -173,6 +179,9 @@ const kubeletStart: InitPhase = {
   },
 };
 
+/** Longer than a starting API server holds a request. */
+const deadlineMs = 15_000;
+
 const waitControlPlane: InitPhase = {
   name: 'wait-control-plane',
   description: 'Wait for the control plane to start',
@@ -187,7 +196,6 @@ const waitControlPlane: InitPhase = {
       `[wait-control-plane] Waiting for the kubelet to boot up the control plane as static Pods from directory "${kubeadmPaths.manifests}"`,
     );
     await waitForKubelet(context, timeouts);
-    const timeoutMs = parseDurationMs(timeouts.kubernetesAPICall);
     // Only the super-admin is authorized before the API server has loaded its RBAC rules.
     const superAdmin = (context.connect ?? connectToApi)(
       loadKubeconfig(files.resolve(kubeadmPaths.superAdminConf)),
@@ -195,24 +203,18 @@ const waitControlPlane: InitPhase = {
     );
     try {
       await waitForComponent('kube-apiserver', node.endpoint, context, timeouts, async () => {
-        await superAdmin.raw('GET', '/readyz', undefined, { deadlineMs: 2000 });
+        await createIfMissing(superAdmin, adminBinding, deadlineMs);
+        // The API server holds this request until it has loaded its RBAC rules, which saves polling while it starts.
+        await context.session.client.raw('GET', '/api/v1/namespaces/kube-system', undefined, { deadlineMs });
         return true;
       });
-      await waitFor("the administrators' group", async () => (await createIfMissing(superAdmin, adminBinding), true), {
-        timeoutMs,
-        clock,
+      await waitForComponent('kube-apiserver', node.endpoint, context, timeouts, async () => {
+        await superAdmin.raw('GET', '/readyz', undefined, { deadlineMs });
+        return true;
       });
     } finally {
       superAdmin.close();
     }
-    // The authorizer learns of the binding through a watch, so the first request may still be forbidden.
-    await waitFor(
-      "the administrator's rights",
-      async () => (
-        await context.session.client.raw('GET', '/api/v1/namespaces/kube-system', undefined, { deadlineMs: 2000 }), true
-      ),
-      { timeoutMs, intervalMs: 20, clock },
-    );
   },
 };
 
@@ -233,6 +235,7 @@ const uploadConfig: InitPhase = {
     {
       name: 'kubelet',
       description: 'Write the ConfigMap kubelet-config',
+      startsWith: 'upload-config',
       run: async ({ settings, session, printLine }) => {
         printLine(
           '[kubelet] Creating a ConfigMap "kubelet-config" in namespace kube-system with the configuration for the kubelets in the cluster',
@@ -273,6 +276,8 @@ const markControlPlane: InitPhase = {
 const bootstrapToken: InitPhase = {
   name: 'bootstrap-token',
   description: 'Create bootstrap tokens and their RBAC rules',
+  // A node that joins with a token expects the uploaded configuration and certificates.
+  startsWith: 'mark-control-plane',
   run: async ({ settings, node, session, files, clock, printLine, hides }) => {
     const tokens = settings.init.bootstrapTokens;
     if (!hides.token) printLine(`[bootstrap-token] Using token: ${tokens.map(({ token }) => token).join(', ')}`);
@@ -322,6 +327,7 @@ const addon: InitPhase = {
     {
       name: 'kube-proxy',
       description: 'Install kube-proxy',
+      startsWith: 'upload-config',
       run: async ({ settings, node, session, patches, printLine }) => {
         if (node.cluster.proxy.disabled === true) return;
         await session.apply(kubeProxyAddon(node, settings.proxy, patches, printLine));
@@ -331,6 +337,8 @@ const addon: InitPhase = {
     ...addOns.map(({ name, description, objects, isNeeded, onDemand }) => ({
       name,
       description,
+      // The node is ready only when this add-on runs.
+      ...(name === 'node-network' && { startsWith: 'upload-config' }),
       run: async (context: InitContext) => {
         const { node, session, printLine } = context;
         if ((await isNeeded?.(session, node)) === false) return;

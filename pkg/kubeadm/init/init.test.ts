@@ -4,7 +4,7 @@ import { ClusterSession } from '../cluster/session.ts';
 import type { InitSettings } from '../config/load.ts';
 import { checkSameRun, endProgress, readProgress, writeProgress } from '../node/progress.ts';
 import { parseKubeletFlags } from '../kubelet/start-kubelet.ts';
-import { runPhases } from '../phases/phase.ts';
+import { phaseRows, runPhases, runPhasesOverlapping } from '../phases/phase.ts';
 import { createFixture, nodeOf, settingsOf, type NodeFixture } from '../testing/fixture.ts';
 import type { InitContext } from './init-context.ts';
 import { initPhases } from './init-phases.ts';
@@ -77,6 +77,26 @@ authentication: {anonymous: {enabled: true}}
   ]);
   expect(fixture.lines.join('\n')).toContain('Your Kubernetes control-plane has initialized successfully!');
   expect(fixture.lines.join('\n')).toContain('--token <value withheld>');
+});
+
+test('overlapping phases write the same files and print the same lines', async () => {
+  const settings = settingsOf();
+  const outcomeOf = async (run: typeof runPhases<InitContext>): Promise<unknown> => {
+    fixture = createFixture(supervised);
+    await run(initPhases, contextOf(settings), { skip });
+    // Only the session of this test is a dry run. The hash is that of a new CA.
+    const lines = fixture.lines.filter((line) => !/^\[dryrun\]|sha256:/.test(line));
+    return { files: fixture.files.written.toSorted(), lines };
+  };
+  const expected = await outcomeOf(runPhases);
+  fixture.remove();
+  expect(await outcomeOf(runPhasesOverlapping)).toEqual(expected);
+});
+
+test('a phase starts with an earlier one', () => {
+  const rows = phaseRows(initPhases);
+  for (const [index, { phase }] of rows.entries())
+    expect([undefined, ...rows.slice(0, index).map(({ path }) => path)]).toContain(phase.startsWith);
 });
 
 class Killed extends Error {}

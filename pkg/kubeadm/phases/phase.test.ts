@@ -1,6 +1,7 @@
+import { setImmediate } from 'node:timers/promises';
 import { describe, expect, test } from '@jest/globals';
 import { KubeadmError } from '../config/kubeadm-error.ts';
-import { phaseList, runPhases, type Phase } from './phase.ts';
+import { phaseList, runPhases, runPhasesOverlapping, type Phase } from './phase.ts';
 
 const note = (name: string): Phase<string[]> => ({
   name,
@@ -52,5 +53,42 @@ describe('phases', () => {
 
   test('the list is indented', () => {
     expect(phaseList(phases.slice(0, 2))).toBe('first  does first\ngroup  does group\n  /a   does a\n  /b   does b\n');
+  });
+});
+
+describe('overlapping phases', () => {
+  async function run(failing: readonly string[], skip: readonly string[] = []) {
+    const events: string[] = [];
+    const lines: string[] = [];
+    const step = (name: string, turns: number): Phase<{ readonly printLine: (line: string) => void }> => ({
+      name,
+      description: '',
+      run: async ({ printLine }) => {
+        events.push(`+${name}`);
+        printLine(name);
+        for (let turn = 0; turn < turns; turn++) await setImmediate();
+        events.push(`-${name}`);
+        if (failing.includes(name)) throw new Error('failed');
+      },
+    });
+    const steps = [step('a', 1), step('b', 1), { ...step('c', 5), startsWith: 'a' }, step('d', 1)];
+    const error = await runPhasesOverlapping(steps, { printLine: (line) => void lines.push(line) }, { skip }).catch(
+      (err: Error) => err.message,
+    );
+    return { events: events.join(' '), lines: lines.join(' '), error };
+  }
+
+  test('a phase starts early, and prints in its turn', async () => {
+    expect(await run([])).toEqual({ events: '+a +c -a +b -b -c +d -d', lines: 'a b c d', error: undefined });
+  });
+
+  test('a phase waits for its turn if the one that it starts with is skipped', async () => {
+    expect(await run([], ['a'])).toMatchObject({ events: '+b -b +c -c +d -d' });
+  });
+
+  test('the first failure in order is thrown, after all started phases have ended', async () => {
+    const error = 'error execution phase b: failed';
+    expect(await run(['b', 'c'])).toEqual({ events: '+a +c -a +b -b -c', lines: 'a b', error });
+    expect(await run(['c'])).toMatchObject({ lines: 'a b c', error: 'error execution phase c: failed' });
   });
 });

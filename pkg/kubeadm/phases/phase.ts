@@ -8,6 +8,8 @@ export interface Phase<C> {
   readonly description: string;
   readonly run?: (context: C) => Promise<void> | void;
   readonly phases?: readonly Phase<C>[];
+  /** The path of an earlier phase. This one needs nothing from that phase or from those in between. */
+  readonly startsWith?: string;
 }
 
 export interface PhaseRow<C> {
@@ -37,21 +39,50 @@ function checkNames<C>(rows: readonly PhaseRow<C>[], names: readonly string[]): 
 const isWithin = (path: string, names: readonly string[]): boolean =>
   names.some((name) => path === name || path.startsWith(`${name}/`));
 
-/**
- * Runs all phases, or those in `only` with their subphases, except those in `skip`. An unknown name is rejected before
- * any phase runs.
- */
-export async function runPhases<C>(
-  phases: readonly Phase<C>[],
-  context: C,
-  { skip = [], only }: { readonly skip?: readonly string[]; readonly only?: readonly string[] } = {},
-): Promise<void> {
+/** All phases, or those in `only` with their subphases, except those in `skip`. */
+interface Selection {
+  readonly skip?: readonly string[];
+  readonly only?: readonly string[];
+}
+
+function selectedRows<C>(phases: readonly Phase<C>[], { skip = [], only }: Selection): readonly PhaseRow<C>[] {
   const rows = phaseRows(phases);
   const skipped = skip.map((name) => name.toLowerCase());
   checkNames(rows, [...skipped, ...(only ?? [])]);
-  for (const { path, phase } of rows) {
-    const requested = only === undefined || isWithin(path, only);
-    if (requested && !isWithin(path, skipped)) await runNamed(path, phase, context);
+  return rows.filter(({ path }) => (only === undefined || isWithin(path, only)) && !isWithin(path, skipped));
+}
+
+/** Runs the selected phases one after the other. An unknown name is rejected before any phase runs. */
+export async function runPhases<C>(phases: readonly Phase<C>[], context: C, selection: Selection = {}): Promise<void> {
+  for (const { path, phase } of selectedRows(phases, selection)) await runNamed(path, phase, context);
+}
+
+/**
+ * Like `runPhases`, with the same output and the same error, but starts a phase as early as its `startsWith` allows.
+ * It rejects only when all started phases have ended.
+ */
+export async function runPhasesOverlapping<C extends { readonly printLine: (line: string) => void }>(
+  phases: readonly Phase<C>[],
+  context: C,
+  selection: Selection = {},
+): Promise<void> {
+  const rows = selectedRows(phases, selection);
+  const early = new Map<string, { readonly done: Promise<void>; readonly lines: readonly string[] }>();
+  const startEarly = ({ path, phase }: PhaseRow<C>): void => {
+    const lines: string[] = [];
+    const done = runNamed(path, phase, { ...context, printLine: (line: string) => void lines.push(line) });
+    // The error is thrown in the phase's turn.
+    done.catch(() => undefined);
+    early.set(path, { done, lines });
+  };
+  try {
+    for (const { path, phase } of rows) {
+      const { done, lines } = early.get(path) ?? { done: runNamed(path, phase, context), lines: [] };
+      for (const row of rows) if (row.phase.startsWith === path) startEarly(row);
+      await done.finally(() => lines.forEach((line) => context.printLine(line)));
+    }
+  } finally {
+    await Promise.allSettled([...early.values()].map(({ done }) => done));
   }
 }
 
