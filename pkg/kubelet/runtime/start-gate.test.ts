@@ -45,6 +45,17 @@ test('two at a time: critical pods first, then by priority, then first come, fir
   expect(calls.clock.pendingTimers).toBe(0);
 });
 
+test('static pods start in the order of their names', async () => {
+  const calls = new Calls();
+  const annotations = { 'kubernetes.io/config.source': 'file' };
+  const names = ['first', 'second', 'kube-scheduler', 'kube-apiserver', 'etcd'];
+  const all = names.map((name) => calls.start({ ...podOf(name), metadata: { name, annotations } }));
+  await calls.clock.advanceAsync(0);
+  for (const name of ['first', 'second', 'etcd', 'kube-apiserver', 'kube-scheduler']) await calls.end(name);
+  expect(calls.begun.slice(2)).toEqual(['etcd', 'kube-apiserver', 'kube-scheduler']);
+  await Promise.all(all);
+});
+
 test('a started pod is finished before another one starts', async () => {
   const clock = new VirtualClock();
   const gate = new StartGate(clock, 1);

@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
-import { isCriticalPod } from '../../api/pod.ts';
+import { isCriticalPod, isStaticPod } from '../../api/pod.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 
 /** A call that takes longer is assumed not to be using the CPU, and releases its slot. */
@@ -7,6 +7,7 @@ const heldMsMax = 10_000;
 
 interface Waiting {
   readonly rank: number;
+  readonly staticName: string | undefined;
   readonly begins: boolean;
   readonly order: number;
   readonly enter: () => void;
@@ -15,7 +16,8 @@ interface Waiting {
 /**
  * Limits parallel runtime calls that create processes, ordered by pod priority. At equal priority, pods that have
  * already begun starting go first, then first come, first served. Otherwise a hundred pods that arrive together would
- * compete for the CPUs, and all would be ready late.
+ * compete for the CPUs, and all would be ready late. Static pods go by their names, so etcd and the API server start
+ * before the components that would only wait for them.
  *
  *   2 at a time, requested in this order:  web-1(0) web-2(0) web-3(0) dns(2000000000)
  *   run in this order:                     web-1    web-2    dns      web-3
@@ -33,15 +35,15 @@ export class StartGate {
 
   /** Queues the first call for a pod. */
   async begin<T>(pod: Pod, call: () => Promise<T>): Promise<T> {
-    return this.#run({ rank: rankOf(pod), begins: true }, call);
+    return this.#run(pod, true, call);
   }
   /** Runs all other calls. Without `pod`, the call has the lowest priority, for cleaning up. */
   async run<T>(pod: Pod | undefined, call: () => Promise<T>): Promise<T> {
-    return this.#run({ rank: pod === undefined ? -Infinity : rankOf(pod), begins: false }, call);
+    return this.#run(pod, false, call);
   }
 
-  async #run<T>(place: Pick<Waiting, 'rank' | 'begins'>, call: () => Promise<T>): Promise<T> {
-    await this.#turn(place);
+  async #run<T>(pod: Pod | undefined, begins: boolean, call: () => Promise<T>): Promise<T> {
+    await this.#turn(pod, begins);
     let holds = true;
     const leave = (): void => {
       if (!holds) return;
@@ -58,9 +60,10 @@ export class StartGate {
     }
   }
 
-  #turn(place: Pick<Waiting, 'rank' | 'begins'>): Promise<void> {
+  #turn(pod: Pod | undefined, begins: boolean): Promise<void> {
+    const staticName = pod !== undefined && isStaticPod(pod) ? pod.metadata.name : undefined;
     return new Promise((enter) => {
-      this.#waiting.push({ ...place, order: this.#order++, enter });
+      this.#waiting.push({ rank: rankOf(pod), staticName, begins, order: this.#order++, enter });
       this.#next();
     });
   }
@@ -74,12 +77,14 @@ export class StartGate {
   }
 }
 
-function rankOf(pod: Pod): number {
+function rankOf(pod: Pod | undefined): number {
+  if (pod === undefined) return -Infinity;
   return isCriticalPod(pod) ? Infinity : (pod.spec.priority ?? 0);
 }
 
 function isBefore(a: Waiting, b: Waiting): boolean {
   if (a.rank !== b.rank) return a.rank > b.rank;
+  if (a.staticName && b.staticName && a.staticName !== b.staticName) return a.staticName < b.staticName;
   if (a.begins !== b.begins) return b.begins;
   return a.order < b.order;
 }
