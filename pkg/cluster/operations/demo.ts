@@ -33,13 +33,15 @@ export async function runDemo(options: DemoOptions): Promise<void> {
     const there = await run(['get', 'service', 'nginx-deployment']);
     if (there.code !== 0) await kubectl('expose', 'deployment', 'nginx-deployment', '--port=80', '--type=NodePort');
   });
-  await progress.phase('nginx is running (kubectl rollout status)', () =>
-    kubectl('rollout', 'status', 'deployment/nginx-deployment', '--timeout=120s'),
+  const [ip] = await progress.phase('nginx is running (kubectl rollout status)', () =>
+    Promise.all([
+      kubectl('get', 'service', 'nginx-deployment', '-o', 'jsonpath={.spec.clusterIP}'),
+      kubectl('rollout', 'status', 'deployment/nginx-deployment', '--timeout=120s'),
+    ]),
   );
-  const ip = await kubectl('get', 'service', 'nginx-deployment', '-o', 'jsonpath={.spec.clusterIP}');
   const title = await progress.phase(`page title through the Service (${ip})`, () => fetchTitle(nodes, ip));
-  write(`\n$ kubectl get nodes -o wide\n${await kubectl('get', 'nodes', '-o', 'wide')}`);
-  write(`\n$ kubectl get pods -A -o wide\n${await kubectl('get', 'pods', '-A', '-o', 'wide')}`);
+  const shown = async (args: string): Promise<string> => `\n$ kubectl ${args}\n${await kubectl(...args.split(' '))}`;
+  write((await Promise.all(['get nodes -o wide', 'get pods -A -o wide'].map(shown))).join(''));
   const publishes = hasSetting(options.spec, 'ports');
   write(
     `\nResponse from ${(publishes ? await publishedUrl(backend, title) : undefined) ?? `http://${ip}/ (reachable from the nodes)`}: ${title}\n`,

@@ -224,8 +224,7 @@ export class NamespaceDriver implements NodeDriver {
     const build = { cache: this.#cache, deployDirectory, progress, caFiles: this.#config.network.caFiles };
     // Callers that supply their own images have not built the root filesystem.
     if (!existsSync(currentRootfs(this.#cache))) await buildRootfs(build);
-    await installCommands(this.#paths, this.#cache, bundle);
-    await installScripts(this.#paths, deployDirectory);
+    await finishAll([installCommands(this.#paths, this.#cache, bundle), installScripts(this.#paths, deployDirectory)]);
     const plugins = await provideCniPlugins(this.#config, this.#paths.bin, build);
     const { runtime } = this;
     if (runtime === 'docker') await installDocker(build, this.#paths.bin);

@@ -4,6 +4,7 @@ import { mkdir, rename, rm, symlink } from 'node:fs/promises';
 import path from 'node:path';
 import { replaceFile } from '../../../base/files/replace-file.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
+import { finishAll } from '../../host/in-parallel.ts';
 import { removePath } from '../../host/removal.ts';
 import type { SandboxPaths } from '../../host/sandbox-process.ts';
 import { linkOrCopy } from '../../images/oci-layout.ts';
@@ -50,7 +51,7 @@ export async function installCommands({ bin }: SandboxPaths, cache: string, bund
   for (const file of commands.files) await linkOrCopy(file, path.join(`${programs}.new`, path.basename(file)));
   await removePath(programs);
   await rename(`${programs}.new`, programs);
-  for (const name of bundleCommands) await writeScript(path.join(bin, name), startScript(bin, name));
+  await finishAll(bundleCommands.map((name) => writeScript(path.join(bin, name), startScript(bin, name))));
   // Release 1.36.0 linked the host's Node.js here.
   await rm(path.join(bin, 'node'), { force: true });
 }
