@@ -12,30 +12,44 @@ import { createGunzip, createGzip } from 'node:zlib';
 import { create } from 'tar';
 import { currentRootfs } from '../../pkg/cluster/host/rootfs.ts';
 import { writeBlob } from '../../pkg/cluster/images/blob-writer.ts';
+import { isComponentImage } from '../../pkg/cluster/images/built-in-images.ts';
 import { exportImages } from '../../pkg/cluster/images/export-images.ts';
 import { importImages } from '../../pkg/cluster/images/import-images.ts';
-import { layoutImages } from '../../pkg/cluster/images/layout-index.ts';
-import { OciLayout } from '../../pkg/cluster/images/oci-layout.ts';
+import { imageName, layoutImages } from '../../pkg/cluster/images/layout-index.ts';
+import { layerType, OciLayout } from '../../pkg/cluster/images/oci-layout.ts';
 import { blobFile, type Descriptor } from '../../pkg/cluster/images/oci.ts';
 import { bundleRelease, provideNodeCommands } from '../../pkg/cluster/rootfs/bundle-files.ts';
 import { nodePackageName, type NodePackageManifest } from '../../pkg/cluster/rootfs/node-package.ts';
-import { writeArchives } from './write-archives.ts';
+import { compressionFlags, runZstd, writeArchives } from './write-archives.ts';
 
 const { values, positionals } = parseArgs({ options: { fast: { type: 'boolean' } }, allowPositionals: true });
 const isFast = values.fast === true;
 const chunkSize = 2 ** 20;
 
-/** Compresses the layers again, because a local build favors speed. */
-async function compressLayers(layout: OciLayout): Promise<void> {
+/**
+ * Compresses the layers again, because a local build favors speed. Those of the component images are the largest, and
+ * get zstd. The others keep gzip, because users may copy those images to Docker 20.10, which reads nothing else.
+ */
+async function compressLayers(layout: OciLayout, rootfs: string): Promise<void> {
+  const images = layoutImages(layout.directory);
+  const ofComponents = layout.blobsOf(images.filter((image) => isComponentImage(imageName(image))));
   const layers = new Map<string, Promise<Descriptor>>();
   const compress = async (layer: Descriptor): Promise<Descriptor> => {
-    const blob = await pipeline(
-      createReadStream(blobFile(layout.blobs, layer.digest)),
-      createGunzip({ chunkSize }),
-      createGzip({ level: 9, chunkSize }),
-      (compressed) => writeBlob(layout.blobs, compressed),
-    );
-    return { ...layer, ...blob };
+    const source = blobFile(layout.blobs, layer.digest);
+    const store = (compressed: AsyncIterable<Buffer>): ReturnType<typeof writeBlob> =>
+      writeBlob(layout.blobs, compressed);
+    if (!ofComponents.includes(layer.digest)) {
+      if (isFast) return layer;
+      const gzip = createGzip({ level: 9, chunkSize });
+      return { ...layer, ...(await pipeline(createReadStream(source), createGunzip({ chunkSize }), gzip, store)) };
+    }
+    const tar = `${source}.tar`;
+    const compressed = `${tar}.zst`;
+    await runZstd(rootfs, ['--decompress', source, '-o', tar]);
+    await runZstd(rootfs, [...compressionFlags(isFast), '--rm', tar]);
+    const blob = await store(createReadStream(compressed));
+    await rm(compressed);
+    return { ...layer, mediaType: `${layerType}+zstd`, ...blob };
   };
   const compressOnce = (layer: Descriptor): Promise<Descriptor> => {
     const result = layers.get(layer.digest) ?? compress(layer);
@@ -43,7 +57,7 @@ async function compressLayers(layout: OciLayout): Promise<void> {
     return result;
   };
   await Promise.all(
-    layoutImages(layout.directory).map(async (image) => {
+    images.map(async (image) => {
       const manifest = layout.manifest(image.digest);
       const compressed = { ...manifest, layers: await Promise.all((manifest?.layers ?? []).map(compressOnce)) };
       const blob = await writeBlob(layout.blobs, [Buffer.from(JSON.stringify(compressed))]);
@@ -61,7 +75,7 @@ async function writeContents(cache: string, bundle: string, work: string): Promi
   const target = path.join(work, 'package');
   const layout = new OciLayout(path.join(target, 'layout'));
   await exportImages(['npm', path.join(cache, 'layout'), layout.directory], process.stdout);
-  if (!isFast) await compressLayers(layout);
+  await compressLayers(layout, rootfs);
   await mkdir(path.join(work, 'cache'));
   await symlink(rootfs, currentRootfs(path.join(work, 'cache')));
   await importImages(work, { layout: layout.directory });
@@ -72,7 +86,7 @@ async function writeContents(cache: string, bundle: string, work: string): Promi
     release: (await bundleRelease(bundle)) ?? '',
     rootfs: path.basename(rootfs).replace('rootfs-', ''),
     commands: path.basename(commands),
-    ...(await writeArchives({ target, trees, rootfs, isFast })),
+    packed: await writeArchives({ target, trees, rootfs, isFast }),
   };
 }
 

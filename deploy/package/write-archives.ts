@@ -4,6 +4,7 @@ import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { Readable } from 'node:stream';
 import { extract } from 'tar';
+import type { CommandOptions } from '../../pkg/cluster/contracts/node.ts';
 import { hostArchitecture } from '../../pkg/cluster/host/architecture.ts';
 import { inParallel } from '../../pkg/cluster/host/in-parallel.ts';
 import { withOwnLibraries } from '../../pkg/cluster/host/rootfs.ts';
@@ -24,11 +25,20 @@ export interface ArchiveOptions {
   readonly isFast: boolean;
 }
 
-async function writeArchive(name: string, entries: Entries, { target, rootfs, isFast }: ArchiveOptions): Promise<void> {
+/** The long window finds the code that the Go programs share, and the code that the bundles share. */
+export function compressionFlags(isFast: boolean): readonly string[] {
+  return [isFast ? '-1' : '-19', '--long=27'];
+}
+
+/** Runs the zstd of a root filesystem, which also reads gzip. */
+export async function runZstd(rootfs: string, flags: readonly string[], options?: CommandOptions): Promise<void> {
   const [program, ...args] = withOwnLibraries(rootfs, 'usr/bin/zstd');
-  // The long window finds the code that the Go programs share.
-  const flags = ['--quiet', ...(isFast ? ['-1'] : ['-19', '--long=27']), '-o', path.join(target, name)];
-  await mustRun(program, [...args, ...flags], { input: Readable.from(tarStream(entries)) });
+  await mustRun(program, [...args, '--quiet', ...flags], options);
+}
+
+async function writeArchive(name: string, entries: Entries, { target, rootfs, isFast }: ArchiveOptions): Promise<void> {
+  const flags = [...compressionFlags(isFast), '-o', path.join(target, name)];
+  await runZstd(rootfs, flags, { input: Readable.from(tarStream(entries)) });
 }
 
 async function copyTools(rootfs: string, target: string): Promise<void> {
@@ -41,13 +51,16 @@ async function copyTools(rootfs: string, target: string): Promise<void> {
 }
 
 /** Returns the digests of the layers, the largest first. */
-async function extractLayers(layout: OciLayout, target: string): Promise<readonly string[]> {
+async function extractLayers(layout: OciLayout, target: string, rootfs: string): Promise<readonly string[]> {
   const all = (await layout.refs()).flatMap((image) => layout.layersOf(image)).map(({ descriptor }) => descriptor);
   const digests = new Set(all.sort((a, b) => (b.size ?? 0) - (a.size ?? 0)).map(({ digest }) => digest));
   for (const digest of digests) {
     const cwd = blobFile(target, digest);
     await mkdir(cwd);
-    await extract({ file: blobFile(layout.blobs, digest), cwd, chmod: true, processUmask: 0 });
+    const file = `${cwd}.tar`;
+    await runZstd(rootfs, ['--decompress', blobFile(layout.blobs, digest), '-o', file]);
+    await extract({ file, cwd, chmod: true, processUmask: 0 });
+    await rm(file);
   }
   return [...digests];
 }
@@ -56,7 +69,7 @@ export async function writeArchives(options: ArchiveOptions): Promise<PackedTree
   const { target, trees, rootfs } = options;
   const layout = new OciLayout(path.join(target, 'layout'));
   const extracted = await mkdtemp(path.join(target, '.layers-'));
-  const layers = await extractLayers(layout, extracted);
+  const layers = await extractLayers(layout, extracted, rootfs);
   const { parts, links, sparseFiles } = await planArchives({ layout: layout.directory, layers: extracted }, trees);
   await rm(extracted, { recursive: true });
   const archives = parts.map((entries, index) => ({ name: `files-${index}.tar.zst`, entries }));

@@ -25,7 +25,7 @@ const unpackForContainerd: Unpack = async (directory, layout, progress) => {
   const originals = (await readdir(cache))
     .filter((name) => /^rootfs$|^commands-|^busybox-/.test(name))
     .map((name) => path.join(cache, name));
-  await linkDuplicates(path.join(directory, 'root', snapshots), originals);
+  await linkDuplicates([path.join(directory, 'root', snapshots)], originals);
 };
 
 /**

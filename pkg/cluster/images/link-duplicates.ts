@@ -1,6 +1,6 @@
 import { link, open, readdir, rename, stat, type FileHandle } from 'node:fs/promises';
 import path from 'node:path';
-import { errorCode } from '../../base/errors.ts';
+import { errorCode, ignoreErrno } from '../../base/errors.ts';
 
 /** Smaller files are not worth a comparison. */
 const minBytes = 64 * 1024;
@@ -10,13 +10,15 @@ interface LargeFile {
   readonly file: string;
   /** What two links to one file have in common, apart from content and times. */
   readonly key: string;
+  readonly inode: bigint;
 }
 
 async function largeFiles(file: string): Promise<readonly LargeFile[]> {
   try {
-    const stats = await stat(file);
-    const { dev, size, mode, uid, gid } = stats;
-    if (!stats.isDirectory()) return size < minBytes ? [] : [{ file, key: [dev, size, mode, uid, gid].join(' ') }];
+    const stats = await stat(file, { bigint: true });
+    const { dev, size, mode, uid, gid, ino: inode } = stats;
+    if (!stats.isDirectory())
+      return size < minBytes ? [] : [{ file, inode, key: [dev, size, mode, uid, gid].join(' ') }];
     const entries = (await readdir(file, { withFileTypes: true })).filter(
       (each) => each.isFile() || each.isDirectory(),
     );
@@ -49,23 +51,25 @@ async function haveSameContent(a: string, b: string, buffers: readonly [Buffer, 
 }
 
 /**
- * Replaces each large file below `directory` with a hard link to an equal one below `originals`, or below `directory`
- * itself. Besides disk space this saves memory, because processes then share the pages of their libraries.
+ * Replaces each large file below `directories` with a hard link to an equal one below `originals`, or to an earlier
+ * one. Besides disk space this saves memory, because processes then share the pages of their libraries.
  */
-export async function linkDuplicates(directory: string, originals: readonly string[]): Promise<void> {
+export async function linkDuplicates(directories: readonly string[], originals: readonly string[]): Promise<void> {
   const known = (await Promise.all(originals.map(largeFiles))).flat();
   const buffers = [Buffer.allocUnsafe(chunkBytes), Buffer.allocUnsafe(chunkBytes)] as const;
-  const findEqual = async ({ file, key }: LargeFile): Promise<string | undefined> => {
+  const findEqual = async ({ file, key, inode }: LargeFile): Promise<LargeFile | undefined> => {
     for (const other of known.filter((each) => each.key === key))
-      if (await haveSameContent(other.file, file, buffers)) return other.file;
+      if (other.inode === inode || (await haveSameContent(other.file, file, buffers))) return other;
     return undefined;
   };
-  for (const each of await largeFiles(directory)) {
+  for (const each of (await Promise.all(directories.map(largeFiles))).flat()) {
     const equal = await findEqual(each);
     if (equal === undefined) known.push(each);
-    else {
-      await link(equal, `${each.file}.link`);
-      await rename(`${each.file}.link`, each.file);
-    }
+    else if (equal.inode !== each.inode)
+      // A link cannot cross mounts, even of one file system.
+      await link(equal.file, `${each.file}.link`).then(
+        () => rename(`${each.file}.link`, each.file),
+        ignoreErrno('EXDEV', 'EPERM'),
+      );
   }
 }

@@ -206,9 +206,13 @@ export class OciLayout {
       if (!name.startsWith('.') && !used.has(`sha256:${name}`)) await rm(path.join(this.blobs, name), { force: true });
   }
 
+  async copyBlobs(source: OciLayout, images: readonly LayoutImage[]): Promise<void> {
+    for (const digest of source.blobsOf(images)) await this.linkBlob(blobFile(source.blobs, digest), digest);
+  }
+
   /** Adds images of another layout to this one's blobs and `refs/`. */
   async copyImages(source: OciLayout, images: readonly LayoutImage[]): Promise<void> {
-    for (const digest of source.blobsOf(images)) await this.linkBlob(blobFile(source.blobs, digest), digest);
+    await this.copyBlobs(source, images);
     await Promise.all(images.map((image) => this.writeRef(image)));
   }
 

@@ -96,7 +96,7 @@ export async function buildImages(build: ImageBuild): Promise<string> {
   await mkdir(cacheFiles.debs.pathIn(cache), { recursive: true });
   const nodePackage = await findNodePackage(deployDirectory, bundle);
   if (nodePackage !== undefined) {
-    await progress.phase('root filesystem and images', () => unpackNodePackage(nodePackage, cache));
+    await progress.phase('root filesystem and images', () => unpackNodePackage(nodePackage, cache, bundle));
     return layout;
   }
   const downgrades = new Set<string>();

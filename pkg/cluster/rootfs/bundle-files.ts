@@ -47,13 +47,16 @@ export interface NodeCommands {
   readonly files: readonly string[];
 }
 
+/** Bundles have the mode that they have in an installation, so that one file can serve as both. */
+const modeOf = (file: string): number => (file.endsWith('.cjs') ? 0o755 : 0o644);
+
 async function compileCommands(cache: string, bundle: string, target: string): Promise<void> {
   const files = commandFiles(bundle).filter((file) => !omittedCommands.has(path.parse(file).name));
   const directory = path.join(target, 'coxswain');
   await mkdir(directory, { recursive: true });
   const copy = async (file: string, to: string): Promise<void> => {
     await copyFile(file, to);
-    await chmod(to, 0o644);
+    await chmod(to, modeOf(to));
   };
   await copy(bundle, path.join(target, 'coxswain.cjs'));
   for (const file of files) await copy(file, path.join(directory, path.basename(file)));
@@ -102,6 +105,6 @@ export async function provideNodeCommands(cacheDirectory: string, bundle: string
 /** Adds the `coxswain` command to a layer: its launcher and the given commands. */
 export function addCoxswainCommand(layer: Layer, deployDirectory: string, { bundle, files }: NodeCommands): void {
   layer.addCopy('usr/local/bin/coxswain', path.join(deployDirectory, 'images/coxswain.sh'), 0o755);
-  layer.addCopy('usr/local/lib/coxswain/coxswain.cjs', bundle);
-  for (const file of files) layer.addCopy(`usr/local/lib/coxswain/coxswain/${path.basename(file)}`, file);
+  layer.addCopy('usr/local/lib/coxswain/coxswain.cjs', bundle, modeOf(bundle));
+  for (const file of files) layer.addCopy(`usr/local/lib/coxswain/coxswain/${path.basename(file)}`, file, modeOf(file));
 }

@@ -20,13 +20,13 @@ import { mustRun, runCommand } from '../host/run-command.ts';
 import { toolboxFor } from '../host/toolbox.ts';
 import { isComponentImage } from '../images/built-in-images.ts';
 import { ImageStore } from '../images/image-store.ts';
-import { imageName, layoutHash, loadedAnnotation } from '../images/layout-index.ts';
-import { linkOrCopy, OciLayout } from '../images/oci-layout.ts';
+import { imageName, layoutHash, layoutImages, loadedAnnotation, type LayoutImage } from '../images/layout-index.ts';
+import { linkDuplicates } from '../images/link-duplicates.ts';
+import { OciLayout } from '../images/oci-layout.ts';
 import { blobFile } from '../images/oci.ts';
 import { cacheFiles } from '../state/layout.ts';
-import { hasContent, hasText } from '../state/stored-file.ts';
-import { bundleRelease, replaceNodeCommands } from './bundle-files.ts';
-import { baseLayerFile } from './component-images.ts';
+import { hasText } from '../state/stored-file.ts';
+import { bundleRelease, commandFiles, replaceNodeCommands } from './bundle-files.ts';
 
 export interface PackedTrees {
   /** The digests of the images' layers, the largest first. */
@@ -38,13 +38,15 @@ export interface PackedTrees {
 }
 
 /** The field `coxswain` of the package's package.json. */
-export interface NodePackageManifest extends PackedTrees {
+export interface NodePackageManifest {
   /** The release of the bundle in its images. */
   readonly release: string;
   /** The ID of the root filesystem. */
   readonly rootfs: string;
   /** The name of the commands' directory in a cache. */
   readonly commands: string;
+  /** The package in the node image has no archives, but the directories that they would yield. */
+  readonly packed?: PackedTrees;
 }
 
 export interface NodePackage extends NodePackageManifest {
@@ -79,12 +81,11 @@ export async function findNodePackage(deployDirectory: string, bundle: string): 
   return { ...found, directory };
 }
 
-/** Writes the directories `layout`, `rootfs`, `commands` and `containerd` into `target`. */
+const fix = `check that the disk has 2 GB free, or install ${nodePackageName} again`;
+
+/** Writes the directories `rootfs`, `commands` and `containerd` into `target`, and the blobs of `layout`. */
 export async function extractNodePackage(directory: string, packed: PackedTrees, target: string): Promise<void> {
   const { layers, parts, sparseFiles } = packed;
-  const fix = `check that the disk has 2 GB free, or install ${nodePackageName} again`;
-  // The package in the node image has the directories themselves.
-  if (parts.length === 0) return void (await mustRun('cp', ['-aT', directory, target], { fix }));
   const busybox = path.join(directory, 'tools/usr/bin/busybox');
   const zstd = withOwnLibraries(path.join(directory, 'tools'), 'usr/bin/zstd');
   const extract = async (file: string, into: string): Promise<void> => {
@@ -96,23 +97,27 @@ export async function extractNodePackage(directory: string, packed: PackedTrees,
     await mustRun(busybox, ['sh', '-c', script, busybox, file, into, ...zstd], { fix });
   };
   const source = new OciLayout(path.join(directory, 'layout'));
+  const flushes: Promise<unknown>[] = [];
+  const extractPart = async (name: string): Promise<void> => {
+    await extract(path.join(directory, name), target);
+    // The disk writes while the next archives are extracted, which shortens the caller's sync. That one reports errors.
+    flushes.push(runCommand(busybox, ['sync', '-f', target]).catch(() => undefined));
+  };
   const archives = [
-    ...parts.map((name) => () => extract(path.join(directory, name), target)),
+    ...parts.map((name) => () => extractPart(name)),
     ...layers.map((digest) => () => extract(blobFile(source.blobs, digest), blobFile(`${target}/layers`, digest))),
   ];
-  await inParallel(archives, availableParallelism(), (run) => run());
-  const layout = new OciLayout(path.join(target, 'layout'));
-  await layout.copyImages(source, await source.refs());
-  await layout.writeIndex();
+  await inParallel(archives, availableParallelism(), (run) => run()).finally(() => Promise.all(flushes));
+  await new OciLayout(path.join(target, 'layout')).copyBlobs(source, await source.refs());
   await extract(path.join(directory, 'links.tar.zst'), target);
+  await mustRun(busybox, ['rm', '-rf', `${target}/layers`], { fix });
   // This only saves space, so a failure is ignored.
   const [program, ...args] = withOwnLibraries(path.join(target, 'rootfs'), 'usr/bin/fallocate');
   for (const name of sparseFiles) await runCommand(program, [...args, '--dig-holes', path.join(target, name)]);
 }
 
 /** Adds the package's images to the cache's layout, which keeps its other images, such as loaded ones. */
-async function mergeLayout(source: OciLayout, layout: OciLayout, cache: string): Promise<void> {
-  const images = await source.refs();
+async function mergeLayout(source: OciLayout, images: readonly LayoutImage[], layout: OciLayout): Promise<void> {
   await layout.withLock(async () => {
     // The names of component images include their release.
     await layout.removeRefs((image) => isComponentImage(imageName(image)) && !image.annotations?.[loadedAnnotation]);
@@ -120,19 +125,14 @@ async function mergeLayout(source: OciLayout, layout: OciLayout, cache: string):
     await layout.writeIndex();
     await layout.pruneBlobs();
   });
-  const controlPlane = images.find((image) => imageName(image).startsWith('docker.io/library/coxswain:'));
-  const [base] = controlPlane === undefined ? [] : layout.layersOf(controlPlane);
-  if (base === undefined)
-    throw new ClusterError('bad-file', `${nodePackageName} lacks the control plane image`, 'install it again');
-  await linkOrCopy(blobFile(layout.blobs, base.descriptor.digest), baseLayerFile(cache));
 }
 
 /** Fills a cache from the package. Does nothing the second time, unless the cache is damaged. */
-export async function unpackNodePackage(nodePackage: NodePackage, cache: string): Promise<void> {
-  const { release, rootfs, commands } = nodePackage;
+export async function unpackNodePackage(nodePackage: NodePackage, cache: string, bundle: string): Promise<void> {
+  const { directory, release, rootfs, commands, packed } = nodePackage;
   const stamp = path.join(cache, 'package.inputs');
   const layout = new OciLayout(cacheFiles.layout.pathIn(cache));
-  const hasImages = (await layout.removeDamagedRefs()) && hasText(stamp, release) && hasContent(baseLayerFile(cache));
+  const hasImages = (await layout.removeDamagedRefs()) && hasText(stamp, release);
   const fresh = cacheFiles.packagedImages.pathIn(cache);
   const isComplete = hasImages && (await hasRootfs(cache, rootfs));
   await rm(fresh, { recursive: true, force: true });
@@ -140,15 +140,21 @@ export async function unpackNodePackage(nodePackage: NodePackage, cache: string)
 
   // Without their stamps, a later local build replaces these images.
   for (const name of await readdir(cache)) if (/^state$|\.inputs$/.test(name)) await rm(path.join(cache, name));
-  await extractNodePackage(nodePackage.directory, nodePackage, fresh);
+  if (packed === undefined) await mustRun('cp', ['-aT', directory, fresh], { fix });
+  else await extractNodePackage(directory, packed, fresh);
+  // The installation has the same bundles.
+  await linkDuplicates(
+    [path.join(fresh, 'commands'), path.join(fresh, 'containerd')],
+    [bundle, ...commandFiles(bundle)],
+  );
   await installRootfs(cache, rootfs, (target) => rename(path.join(fresh, 'rootfs'), target));
   await replaceNodeCommands(path.join(cache, commands), (target) => rename(path.join(fresh, 'commands'), target));
-  const images = new OciLayout(path.join(fresh, 'layout'));
-  await mergeLayout(images, layout, cache);
+  const packaged = path.join(directory, 'layout');
+  await mergeLayout(new OciLayout(path.join(fresh, 'layout')), layoutImages(packaged), layout);
   // Nodes get hard links to the unpacked images, and never check them.
   await toolboxFor(cache).sync(cache);
   const store = new ImageStore(cacheFiles.containerd.pathIn(cache));
-  await store.install(path.join(fresh, 'containerd'), layoutHash(images.directory));
+  await store.install(path.join(fresh, 'containerd'), layoutHash(packaged));
   await rm(fresh, { recursive: true });
   await replaceFile(stamp, release);
 }

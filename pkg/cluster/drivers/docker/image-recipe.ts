@@ -83,9 +83,6 @@ async function writeImage(build: ImageBuild, work: string): Promise<OciLayout> {
     release: must(await bundleRelease(build.bundle), 'a bundle names its release'),
     rootfs: path.basename(rootfs).replace('rootfs-', ''),
     commands: path.basename(commands),
-    layers: [],
-    parts: [],
-    sparseFiles: [],
   };
   const image = new OciLayout(path.join(work, 'layout'));
   const layers = [await image.addLayerFile(layer), await image.addLayer(settingsLayer(build, layout, manifest))];
