@@ -1,5 +1,4 @@
 import { type Runnable, runServices } from '../../base/lifecycle.ts';
-import { ignoreCodes } from '../../client/client-error.ts';
 import type { AnyInformer, Informer } from '../../client/informer.ts';
 import { keyOf } from '../../client/resource.ts';
 import { persistentVolumeClaims, persistentVolumes } from '../../client/resources.ts';
@@ -10,28 +9,29 @@ import { GroupMembers } from './group-members.ts';
 import { groupSources, newGroupContent } from './group-source.ts';
 import {
   defaultGroupClass,
+  groupBeingDeleted,
   groupContentFinalizer,
   groupContentNameOf,
   groupFinalizer,
   groupHandle,
   groupSnapshotGroup,
-  pointsToGroup,
   type VolumeGroupSnapshot,
-  type VolumeGroupSnapshotClass,
   type VolumeGroupSnapshotContent,
   volumeGroupSnapshotClasses,
   volumeGroupSnapshotContents,
   volumeGroupSnapshots,
 } from './group-types.ts';
-import { GroupWriter } from './group-writer.ts';
 import { kindsLoop } from '../kinds-loop.ts';
 import type { OtherController } from './other-controller.ts';
 import { ServedInformers } from './served-informers.ts';
 import { restoredSnapshot } from './snapshot-deletion.ts';
+import { followGroupContent } from './snapshot-status.ts';
 import { SnapshotWriter } from './snapshot-writer.ts';
 import {
   groupOf,
+  pointsTo,
   type VolumeSnapshot,
+  type VolumeSnapshotClass,
   type VolumeSnapshotContent,
   volumeSnapshotContents,
   volumeSnapshots,
@@ -45,21 +45,18 @@ const isReady = ({ status }: VolumeGroupSnapshot): boolean => status?.readyToUse
  * and content for each member. As for single snapshots, each sync makes the next missing write.
  */
 class GroupBinder {
-  readonly #context: ControllerContext;
   readonly #groups: Informer<VolumeGroupSnapshot>;
   readonly #contents: Informer<VolumeGroupSnapshotContent>;
-  readonly #classes: Informer<VolumeGroupSnapshotClass>;
+  readonly #classes: Informer<VolumeSnapshotClass>;
   readonly #snapshots: Informer<VolumeSnapshot>;
   readonly #memberContents: Informer<VolumeSnapshotContent>;
   readonly #claims: Informer<PersistentVolumeClaim>;
   readonly #volumes: Informer<PersistentVolume>;
-  readonly #objects: SnapshotWriter;
-  readonly #writer: GroupWriter;
+  readonly #writer: SnapshotWriter<VolumeGroupSnapshot, VolumeGroupSnapshotContent>;
   readonly #members: GroupMembers;
   readonly #deletion: GroupDeletion;
   readonly informers: readonly AnyInformer[];
   constructor(context: ControllerContext, single: ServedInformers, served: ServedInformers) {
-    this.#context = context;
     this.#groups = served.informers.informer(volumeGroupSnapshots);
     this.#contents = served.informers.informer(volumeGroupSnapshotContents);
     this.#classes = served.informers.informer(volumeGroupSnapshotClasses);
@@ -67,8 +64,16 @@ class GroupBinder {
     this.#memberContents = single.informers.informer(volumeSnapshotContents);
     this.#claims = context.informers.informer(persistentVolumeClaims);
     this.#volumes = context.informers.informer(persistentVolumes);
-    this.#objects = new SnapshotWriter(context);
-    this.#writer = new GroupWriter(context, this.#objects);
+    const own = { owners: this.#groups, contents: this.#contents, classes: this.#classes };
+    this.#writer = new SnapshotWriter(context, own, {
+      title: 'GroupSnapshot',
+      noun: 'group snapshot',
+      refField: 'volumeGroupSnapshotRef',
+      classField: 'volumeGroupSnapshotClassName',
+      contentFinalizer: groupContentFinalizer,
+      beingDeleted: groupBeingDeleted,
+      defaultClassAnnotation: defaultGroupClass,
+    });
     this.#members = new GroupMembers({
       context,
       snapshots: this.#snapshots,
@@ -78,10 +83,9 @@ class GroupBinder {
     this.#deletion = new GroupDeletion({
       context,
       groups: this.#groups,
-      contents: this.#contents,
       snapshots: this.#snapshots,
       claims: this.#claims,
-      writer: this.#objects,
+      writer: this.#writer,
     });
     this.informers = [
       this.#groups,
@@ -100,57 +104,22 @@ class GroupBinder {
     const { source } = group.spec;
     if (group.metadata.deletionTimestamp !== undefined) await this.#deletion.sync(group, signal);
     else if (group.metadata.finalizers?.includes(groupFinalizer) !== true)
-      await this.#objects.addFinalizers(volumeGroupSnapshots, group, [groupFinalizer], signal);
+      await this.#writer.addFinalizers(volumeGroupSnapshots, group, [groupFinalizer], signal);
     else if (isReady(group)) await this.#checkBinding(group, signal);
     else if (source.volumeGroupSnapshotContentName === undefined) await this.#take(group, signal);
     else await this.#bindToNamed(group, source.volumeGroupSnapshotContentName, signal);
   }
 
   async #checkBinding(group: VolumeGroupSnapshot, signal: AbortSignal): Promise<void> {
-    const content = this.#contents.get(group.status?.boundVolumeGroupSnapshotContentName ?? '');
-    if (content === undefined)
-      await this.#writer.fail(group, 'GroupSnapshotContentMissing', 'VolumeGroupSnapshotContent is missing', signal);
-    else if (!pointsToGroup(content, group)) {
-      const message = 'VolumeGroupSnapshotContent is not bound to the VolumeGroupSnapshot correctly';
-      await this.#writer.fail(group, 'GroupSnapshotMisbound', message, signal);
-    } else if (content.spec.source.groupSnapshotHandles !== undefined)
-      await this.#members.adopt(group, content, signal);
+    const content = await this.#writer.checkBinding(group, group.status?.boundVolumeGroupSnapshotContentName, signal);
+    if (content?.spec.source.groupSnapshotHandles !== undefined) await this.#members.adopt(group, content, signal);
   }
 
-  /** Binds a pre-provisioned content. */
   async #bindToNamed(group: VolumeGroupSnapshot, name: string, signal: AbortSignal): Promise<void> {
-    const content = this.#contents.get(name);
-    const ref = content?.spec.volumeGroupSnapshotRef;
-    const { uid } = group.metadata;
-    const { volumeGroupSnapshotClassName } = group.spec;
-    // A copied manifest may have an empty uid.
-    const bound = ref?.uid === '' ? undefined : ref?.uid;
-    if (content === undefined)
-      await this.#writer.fail(group, 'GroupSnapshotContentMissing', 'VolumeGroupSnapshotContent is missing', signal);
-    else if (content.spec.source.groupSnapshotHandles === undefined) {
-      const message = 'VolumeGroupSnapshotContent is dynamically provisioned while expecting a pre-provisioned one';
-      await this.#writer.fail(group, 'GroupSnapshotContentMismatch', message, signal);
-    } else if (`${ref?.namespace ?? ''}/${ref?.name ?? ''}` !== keyOf(group) || (bound ?? uid) !== uid)
-      await this.#misbound(group, name, signal);
-    else if (
-      bound === undefined ||
-      (volumeGroupSnapshotClassName !== undefined && content.spec.volumeGroupSnapshotClassName === undefined)
-    ) {
-      const spec = {
-        volumeGroupSnapshotRef: { uid },
-        ...(volumeGroupSnapshotClassName !== undefined && { volumeGroupSnapshotClassName }),
-      };
-      const patch = { type: 'merge', body: { spec } } as const;
-      await this.#context.client.patch(volumeGroupSnapshotContents, { name }, patch, { signal });
-    } else {
-      await this.#members.adopt(group, content, signal);
-      await this.#writer.follow(group, content, signal);
-    }
-  }
-
-  async #misbound(group: VolumeGroupSnapshot, content: string, signal: AbortSignal): Promise<void> {
-    const message = `VolumeGroupSnapshotContent [${content}] is bound to a different group snapshot`;
-    await this.#writer.fail(group, 'GroupSnapshotContentMisbound', message, signal);
+    const content = await this.#writer.bindToNamed(group, name, signal);
+    if (content === undefined) return;
+    await this.#members.adopt(group, content, signal);
+    await this.#writer.report(group, followGroupContent(group.status, content), signal);
   }
 
   /** Creates a content that requests simultaneous snapshots of all selected claims. */
@@ -158,8 +127,9 @@ class GroupBinder {
     const name = groupContentNameOf(group);
     const content = this.#contents.get(name);
     if (content !== undefined) {
-      if (!pointsToGroup(content, group)) await this.#misbound(group, name, signal);
-      else if (await this.#members.make(group, content, signal)) await this.#writer.follow(group, content, signal);
+      if (!pointsTo(content, group)) await this.#writer.failMisbound(group, name, signal);
+      else if (await this.#members.make(group, content, signal))
+        await this.#writer.report(group, followGroupContent(group.status, content), signal);
       return;
     }
     // Never retake them, because they would have later data under the same name.
@@ -169,7 +139,8 @@ class GroupBinder {
     }
     const className = group.spec.volumeGroupSnapshotClassName;
     if (className === undefined) {
-      await this.#setDefaultClass(group, signal);
+      const driverOf = (): string | undefined => groupSources(group, this.#claims, this.#volumes)[0]?.driver;
+      await this.#writer.setDefaultClass(group, driverOf, signal);
       return;
     }
     const desired = catchInputError(() => {
@@ -182,48 +153,11 @@ class GroupBinder {
       const cause = `failed to get input parameters to create group snapshot ${group.metadata.name ?? ''}: ${JSON.stringify(desired.message)}`;
       const message = `failed to create group snapshot content with error ${cause}`;
       await this.#writer.fail(group, 'GroupSnapshotContentCreationFailed', message, signal);
-      return;
-    }
-    // The cache does not have it yet.
-    await this.#context.client
-      .create(volumeGroupSnapshotContents, desired, { signal })
-      .catch(ignoreCodes('alreadyExists'));
-    const message = `Waiting for a group snapshot ${keyOf(group)} to be created by the CSI driver.`;
-    this.#objects.record(group, { type: 'Normal', reason: 'CreatingGroupSnapshot', message });
+    } else await this.#writer.createContent(group, desired, signal);
   }
 
-  /** Throws SnapshotInputError unless the driver of the group's first volume has exactly one default class. */
-  #defaultClass(group: VolumeGroupSnapshot): VolumeGroupSnapshotClass {
-    const [source] = groupSources(group, this.#claims, this.#volumes);
-    const defaults = this.#classes
-      .list()
-      .filter(
-        ({ metadata, driver }) => metadata.annotations?.[defaultGroupClass] === 'true' && driver === source?.driver,
-      );
-    const [found] = defaults;
-    if (found === undefined) throw new SnapshotInputError('cannot find default group snapshot class');
-    if (defaults.length > 1) throw new SnapshotInputError(`${defaults.length} default snapshot classes were found`);
-    return found;
-  }
-
-  async #setDefaultClass(group: VolumeGroupSnapshot, signal: AbortSignal): Promise<void> {
-    const found = catchInputError(() => this.#defaultClass(group));
-    if (found instanceof SnapshotInputError) {
-      const message = `Failed to set default group snapshot class with error ${found.message}`;
-      await this.#writer.fail(group, 'SetDefaultGroupSnapshotClassFailed', message, signal);
-      return;
-    }
-    const { namespace, name = '', resourceVersion } = group.metadata;
-    const body = { metadata: { resourceVersion }, spec: { volumeGroupSnapshotClassName: found.metadata.name } };
-    await this.#context.client.patch(volumeGroupSnapshots, { namespace, name }, { type: 'merge', body }, { signal });
-  }
-
-  async syncContent(name: string, signal: AbortSignal): Promise<void> {
-    const content = this.#contents.get(name);
-    if (content === undefined || content.metadata.deletionTimestamp !== undefined) return;
-    if ((content.spec.volumeGroupSnapshotRef.uid ?? '') === '') return;
-    if (content.metadata.finalizers?.includes(groupContentFinalizer) === true) return;
-    await this.#objects.addFinalizers(volumeGroupSnapshotContents, content, [groupContentFinalizer], signal);
+  syncContent(name: string, signal: AbortSignal): Promise<void> {
+    return this.#writer.protectContent(name, signal);
   }
 
   async syncMember(key: string, signal: AbortSignal): Promise<void> {

@@ -1,30 +1,26 @@
-import { readOrUndefined } from '../../client/client-error.ts';
 import type { Informer } from '../../client/informer.ts';
 import { keyOf } from '../../client/resource.ts';
 import { tryEach } from '../../client/try-each.ts';
 import type { PersistentVolumeClaim } from '../../generated/types/core-v1.ts';
 import type { ControllerContext } from '../contracts.ts';
 import {
-  groupBeingDeleted,
   groupContentNameOf,
   groupFinalizer,
-  pointsToGroup,
   type VolumeGroupSnapshot,
   type VolumeGroupSnapshotContent,
-  volumeGroupSnapshotContents,
   volumeGroupSnapshots,
 } from './group-types.ts';
-import { restoredSnapshot } from './snapshot-deletion.ts';
+import { isBeingRestored } from './snapshot-deletion.ts';
 import type { SnapshotWriter } from './snapshot-writer.ts';
 import { groupOf, inGroupFinalizer, type VolumeSnapshot, volumeSnapshots } from './types.ts';
 
 export interface GroupDeletionDeps {
   readonly context: ControllerContext;
   readonly groups: Informer<VolumeGroupSnapshot>;
-  readonly contents: Informer<VolumeGroupSnapshotContent>;
+
   readonly snapshots: Informer<VolumeSnapshot>;
   readonly claims: Informer<PersistentVolumeClaim>;
-  readonly writer: SnapshotWriter;
+  readonly writer: SnapshotWriter<VolumeGroupSnapshot, VolumeGroupSnapshotContent>;
 }
 
 /**
@@ -40,18 +36,19 @@ export class GroupDeletion {
 
   async sync(group: VolumeGroupSnapshot, signal: AbortSignal): Promise<void> {
     if (group.metadata.finalizers?.includes(groupFinalizer) !== true) return;
-    const { context, snapshots, writer } = this.#deps;
+    const { context, snapshots, claims, writer } = this.#deps;
     const members = snapshots
       .list(group.metadata.namespace)
       .filter((snapshot) => groupOf(snapshot)?.uid === group.metadata.uid);
-    const awaited = members.find((member) => this.#isAwaited(member));
+    const awaited = members.find((member) => isBeingRestored(claims, member));
     if (awaited !== undefined) {
       const message = `Snapshot ${keyOf(awaited)} belonging to VolumeGroupSnapshot ${keyOf(group)} is being used to restore a PVC`;
       writer.record(group, { type: 'Warning', reason: 'SnapshotDeletePending', message });
       return;
     }
-    const content = await this.#contentOf(group, signal);
-    if (content !== undefined) await this.#release(content, signal);
+    const contentName = group.status?.boundVolumeGroupSnapshotContentName ?? groupContentNameOf(group);
+    const content = await writer.findContent(group, contentName, signal);
+    if (content !== undefined) await writer.releaseContent(content, signal);
     await tryEach(members, async ({ metadata: { namespace, name, uid, deletionTimestamp } }) => {
       if (deletionTimestamp === undefined)
         await context.client.delete(volumeSnapshots, { namespace, name }, { preconditions: { uid } });
@@ -73,32 +70,5 @@ export class GroupDeletion {
       const message = `deletion of the individual volume snapshot ${keyOf(snapshot)} is not allowed as it belongs to group snapshot ${keyOf(group)}. Deleting the group snapshot will trigger the deletion of all the individual volume snapshots that are part of the group.`;
       writer.record(snapshot, { type: 'Warning', reason: 'SnapshotDeletePending', message });
     }
-  }
-
-  #isAwaited(member: VolumeSnapshot): boolean {
-    return this.#deps.claims
-      .list(member.metadata.namespace)
-      .some((claim) => claim.status.phase === 'Pending' && restoredSnapshot(claim) === keyOf(member));
-  }
-
-  async #release({ metadata, spec }: VolumeGroupSnapshotContent, signal: AbortSignal): Promise<void> {
-    const { client } = this.#deps.context;
-    const key = { name: metadata.name ?? '' };
-    if (metadata.annotations?.[groupBeingDeleted] === undefined) {
-      const body = { metadata: { annotations: { [groupBeingDeleted]: 'yes' } } };
-      await client.patch(volumeGroupSnapshotContents, key, { type: 'merge', body }, { signal });
-    }
-    if (spec.deletionPolicy === 'Delete' && metadata.deletionTimestamp === undefined)
-      await client.delete(volumeGroupSnapshotContents, key, { preconditions: { uid: metadata.uid } });
-  }
-
-  /** Falls back to the API server, because the content may be too new for the cache. */
-  async #contentOf(group: VolumeGroupSnapshot, signal: AbortSignal): Promise<VolumeGroupSnapshotContent | undefined> {
-    const { context, contents } = this.#deps;
-    const name = group.status?.boundVolumeGroupSnapshotContentName ?? groupContentNameOf(group);
-    const content =
-      contents.get(name) ??
-      (await readOrUndefined(context.client.get(volumeGroupSnapshotContents, { name }, { signal })));
-    return content !== undefined && pointsToGroup(content, group) ? content : undefined;
   }
 }

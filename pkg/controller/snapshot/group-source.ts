@@ -9,11 +9,11 @@ import {
   groupSecretName,
   groupSecretNamespace,
   type VolumeGroupSnapshot,
-  type VolumeGroupSnapshotClass,
   type VolumeGroupSnapshotContent,
 } from './group-types.ts';
 import { claimSource, type SnapshotSource } from './snapshot-source.ts';
 import { SnapshotInputError } from './snapshot-input-error.ts';
+import type { VolumeSnapshotClass } from './types.ts';
 
 /** Returns the volumes of the PVCs that a group selects. Throws SnapshotInputError if there is none or one is unusable. */
 export function groupSources(
@@ -36,7 +36,7 @@ export function groupSources(
 /** Throws SnapshotInputError if the class does not match the volumes or has invalid parameters. */
 export function newGroupContent(
   group: VolumeGroupSnapshot,
-  { metadata, driver, deletionPolicy, parameters }: VolumeGroupSnapshotClass,
+  { metadata, driver, deletionPolicy, parameters }: VolumeSnapshotClass,
   sources: readonly SnapshotSource[],
 ): NewObject<VolumeGroupSnapshotContent> {
   const { name: className = '' } = metadata;

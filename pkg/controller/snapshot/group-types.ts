@@ -1,7 +1,7 @@
 import type { ApiObject, Resource } from '../../client/resource.ts';
 import type { ObjectReference } from '../../generated/types/core-v1.ts';
 import type { LabelSelector } from '../../generated/types/meta-v1.ts';
-import type { SnapshotError } from './types.ts';
+import type { SnapshotError, VolumeSnapshotClass } from './types.ts';
 
 /** The volume group snapshot API, groupsnapshot.storage.k8s.io/v1. kubeadm installs its CRDs. */
 
@@ -55,12 +55,6 @@ export interface VolumeGroupSnapshotContent extends ApiObject {
   };
 }
 
-export interface VolumeGroupSnapshotClass extends ApiObject {
-  readonly driver: string;
-  readonly deletionPolicy: 'Delete' | 'Retain';
-  readonly parameters?: Readonly<Record<string, string>>;
-}
-
 export const groupSnapshotGroup = 'groupsnapshot.storage.k8s.io';
 
 function row<T extends ApiObject>(plural: string, kind: string, namespaced: boolean): Resource<T> {
@@ -73,7 +67,7 @@ export const volumeGroupSnapshotContents = row<VolumeGroupSnapshotContent>(
   'VolumeGroupSnapshotContent',
   false,
 );
-export const volumeGroupSnapshotClasses = row<VolumeGroupSnapshotClass>(
+export const volumeGroupSnapshotClasses = row<VolumeSnapshotClass>(
   'volumegroupsnapshotclasses',
   'VolumeGroupSnapshotClass',
   false,
@@ -97,9 +91,3 @@ export const groupHandle = `${groupSnapshotGroup}/volumeGroupSnapshotHandle`;
 /** Returns the name of a group's dynamically provisioned content. */
 export const groupContentNameOf = ({ metadata }: VolumeGroupSnapshot): string =>
   `groupsnapcontent-${metadata.uid ?? ''}`;
-
-/** Reports whether the content belongs to this group rather than an earlier one of the same name. */
-export function pointsToGroup({ spec }: VolumeGroupSnapshotContent, { metadata }: VolumeGroupSnapshot): boolean {
-  const { namespace, name, uid } = spec.volumeGroupSnapshotRef;
-  return namespace === metadata.namespace && name === metadata.name && uid === metadata.uid;
-}

@@ -1,6 +1,5 @@
 import { directoryProvisioner } from '../../api/claim-directories.ts';
 import { type Runnable, runServices } from '../../base/lifecycle.ts';
-import { ignoreCodes } from '../../client/client-error.ts';
 import { referenceTo } from '../../client/event-recorder.ts';
 import type { AnyInformer, Informer } from '../../client/informer.ts';
 import { keyOf, type NewObject } from '../../client/resource.ts';
@@ -12,10 +11,12 @@ import { groupSnapshotService } from './group-controller.ts';
 import { kindsLoop } from '../kinds-loop.ts';
 import { OtherController } from './other-controller.ts';
 import { ServedInformers } from './served-informers.ts';
-import { contentNameOf, restoredSnapshot, SnapshotDeletion } from './snapshot-deletion.ts';
+import { contentNameOf, deleteSnapshot, restoredSnapshot } from './snapshot-deletion.ts';
 import { type SnapshotSource, snapshotSource } from './snapshot-source.ts';
+import { followContent } from './snapshot-status.ts';
 import { SnapshotWriter } from './snapshot-writer.ts';
 import {
+  beingDeleted,
   boundFinalizer,
   sourceClaimFinalizer,
   contentFinalizer,
@@ -46,28 +47,28 @@ const claimOf = ({ metadata, spec }: VolumeSnapshot): string | undefined =>
  * sync.
  */
 class SnapshotBinder {
-  readonly #context: ControllerContext;
   readonly #snapshots: Informer<VolumeSnapshot>;
   readonly #contents: Informer<VolumeSnapshotContent>;
   readonly #classes: Informer<VolumeSnapshotClass>;
   readonly #claims: Informer<PersistentVolumeClaim>;
   readonly #volumes: Informer<PersistentVolume>;
-  readonly #writer: SnapshotWriter;
-  readonly #deletion: SnapshotDeletion;
+  readonly #writer: SnapshotWriter<VolumeSnapshot, VolumeSnapshotContent>;
   readonly informers: readonly AnyInformer[];
   constructor(context: ControllerContext, { informers }: ServedInformers) {
-    this.#context = context;
     this.#snapshots = informers.informer(volumeSnapshots);
     this.#contents = informers.informer(volumeSnapshotContents);
     this.#classes = informers.informer(volumeSnapshotClasses);
     this.#claims = context.informers.informer(persistentVolumeClaims);
     this.#volumes = context.informers.informer(persistentVolumes);
-    this.#writer = new SnapshotWriter(context);
-    this.#deletion = new SnapshotDeletion({
-      context,
-      contents: this.#contents,
-      claims: this.#claims,
-      writer: this.#writer,
+    const own = { owners: this.#snapshots, contents: this.#contents, classes: this.#classes };
+    this.#writer = new SnapshotWriter(context, own, {
+      title: 'Snapshot',
+      noun: 'snapshot',
+      refField: 'volumeSnapshotRef',
+      classField: 'volumeSnapshotClassName',
+      contentFinalizer,
+      beingDeleted,
+      defaultClassAnnotation,
     });
     this.informers = [this.#snapshots, this.#contents, this.#classes, this.#claims, this.#volumes];
   }
@@ -76,18 +77,21 @@ class SnapshotBinder {
     const snapshot = this.#snapshots.get(key);
     if (snapshot === undefined) return;
     if (snapshot.metadata.deletionTimestamp !== undefined) {
-      await this.#deletion.sync(snapshot, signal);
+      await deleteSnapshot(this.#writer, this.#claims, snapshot, signal);
       return;
     }
-    const content = this.#contents.get(snapshot.status?.boundVolumeSnapshotContentName ?? '');
+    const boundName = snapshot.status?.boundVolumeSnapshotContentName;
+    const content = this.#contents.get(boundName ?? '');
     const finalizers = [
       sourceFinalizer,
       ...(content?.spec.deletionPolicy === 'Delete' && pointsTo(content, snapshot) ? [boundFinalizer] : []),
     ].filter((finalizer) => snapshot.metadata.finalizers?.includes(finalizer) !== true);
+    const named = snapshot.spec.source.volumeSnapshotContentName;
     if (finalizers.length > 0) await this.#writer.addFinalizers(volumeSnapshots, snapshot, finalizers, signal);
-    else if (isReady(snapshot)) await this.#checkBinding(snapshot, content, signal);
-    else if (snapshot.spec.source.volumeSnapshotContentName === undefined) await this.#take(snapshot, signal);
-    else await this.#bindToNamed(snapshot, snapshot.spec.source.volumeSnapshotContentName, signal);
+    else if (isReady(snapshot))
+      await this.#follow(snapshot, await this.#writer.checkBinding(snapshot, boundName, signal), signal);
+    else if (named === undefined) await this.#take(snapshot, signal);
+    else await this.#follow(snapshot, await this.#writer.bindToNamed(snapshot, named, signal), signal);
   }
 
   /**
@@ -101,67 +105,25 @@ class SnapshotBinder {
     if (this.#contents.get(contentNameOf(snapshot)) !== undefined) return;
     const className = snapshot.spec.volumeSnapshotClassName;
     const desired = catchInputError(() => {
-      const found = className === undefined ? this.#defaultClass(snapshot) : this.#classes.get(className);
+      const found =
+        className === undefined ? this.#writer.defaultClass(this.#driverOf(snapshot)) : this.#classes.get(className);
       if (found?.driver !== directoryProvisioner) return undefined;
       return newContent(snapshot, found, snapshotSource(snapshot, this.#claims, this.#volumes));
     });
     if (desired === undefined || desired instanceof SnapshotInputError) return;
     if (this.#claims.get(claimOf(snapshot) ?? '')?.metadata.deletionTimestamp !== undefined) return;
-    if (className === undefined) await this.#setDefaultClass(snapshot, signal);
-    else if (await this.#protectClaim(snapshot, signal)) await this.#create(snapshot, desired, signal);
+    if (className === undefined) await this.#writer.setDefaultClass(snapshot, () => this.#driverOf(snapshot), signal);
+    else if (await this.#protectClaim(snapshot, signal)) await this.#writer.createContent(snapshot, desired, signal);
   }
 
-  async #checkBinding(
+  /** Copies the status of the content, if there is one, to the snapshot. */
+  async #follow(
     snapshot: VolumeSnapshot,
     content: VolumeSnapshotContent | undefined,
     signal: AbortSignal,
   ): Promise<void> {
-    if (content === undefined)
-      await this.#writer.fail(snapshot, 'SnapshotContentMissing', 'VolumeSnapshotContent is missing', signal);
-    else if (!pointsTo(content, snapshot))
-      await this.#writer.fail(
-        snapshot,
-        'SnapshotMisbound',
-        'VolumeSnapshotContent is not bound to the VolumeSnapshot correctly',
-        signal,
-      );
-    else await this.#writer.follow(snapshot, content, signal);
-  }
-
-  /** Binds a pre-provisioned content. */
-  async #bindToNamed(snapshot: VolumeSnapshot, name: string, signal: AbortSignal): Promise<void> {
-    const content = this.#contents.get(name);
-    const { uid } = snapshot.metadata;
-    const { volumeSnapshotClassName } = snapshot.spec;
-    const ref = content?.spec.volumeSnapshotRef;
-    // A copied manifest may have an empty uid.
-    const bound = ref?.uid === '' ? undefined : ref?.uid;
-    if (content === undefined)
-      await this.#writer.fail(snapshot, 'SnapshotContentMissing', 'VolumeSnapshotContent is missing', signal);
-    else if (content.spec.source.snapshotHandle === undefined)
-      await this.#writer.fail(
-        snapshot,
-        'SnapshotContentMismatch',
-        'VolumeSnapshotContent is dynamically provisioned while expecting a pre-provisioned one',
-        signal,
-      );
-    else if (`${ref?.namespace ?? ''}/${ref?.name ?? ''}` !== keyOf(snapshot) || (bound ?? uid) !== uid)
-      await this.#misbound(snapshot, name, signal);
-    else if (
-      bound === undefined ||
-      (volumeSnapshotClassName !== undefined && content.spec.volumeSnapshotClassName === undefined)
-    ) {
-      const spec = {
-        volumeSnapshotRef: { uid },
-        ...(volumeSnapshotClassName !== undefined && { volumeSnapshotClassName }),
-      };
-      await this.#context.client.patch(volumeSnapshotContents, { name }, { type: 'merge', body: { spec } }, { signal });
-    } else await this.#writer.follow(snapshot, content, signal);
-  }
-
-  async #misbound(snapshot: VolumeSnapshot, content: string, signal: AbortSignal): Promise<void> {
-    const message = `VolumeSnapshotContent [${content}] is bound to a different snapshot`;
-    await this.#writer.fail(snapshot, 'SnapshotContentMisbound', message, signal);
+    if (content !== undefined)
+      await this.#writer.report(snapshot, followContent(snapshot.status, content, groupOf(snapshot)?.name), signal);
   }
 
   /** Creates a content that requests a snapshot of a claim from the driver. */
@@ -169,20 +131,20 @@ class SnapshotBinder {
     const name = contentNameOf(snapshot);
     const content = this.#contents.get(name);
     if (content !== undefined) {
-      if (pointsTo(content, snapshot)) await this.#writer.follow(snapshot, content, signal);
-      else await this.#misbound(snapshot, name, signal);
+      if (pointsTo(content, snapshot)) await this.#follow(snapshot, content, signal);
+      else await this.#writer.failMisbound(snapshot, name, signal);
       return;
     }
     // Never retake it, because it would have later data under the same name.
     if (snapshot.status?.creationTime !== undefined) {
-      await this.#checkBinding(snapshot, undefined, signal);
+      await this.#writer.failMissing(snapshot, signal);
       return;
     }
     // The group controller creates the content.
     if (groupOf(snapshot) !== undefined) return;
     const className = snapshot.spec.volumeSnapshotClassName;
     if (className === undefined) {
-      await this.#setDefaultClass(snapshot, signal);
+      await this.#writer.setDefaultClass(snapshot, () => this.#driverOf(snapshot), signal);
       return;
     }
     const snapshotClass = this.#classes.get(className);
@@ -199,44 +161,12 @@ class SnapshotBinder {
       const cause = `failed to get input parameters to create snapshot ${snapshot.metadata.name ?? ''}: ${JSON.stringify(desired.message)}`;
       const message = `Failed to create snapshot content with error ${cause}`;
       await this.#writer.fail(snapshot, 'SnapshotContentCreationFailed', message, signal);
-    } else if (await this.#protectClaim(snapshot, signal)) await this.#create(snapshot, desired, signal);
+    } else if (await this.#protectClaim(snapshot, signal)) await this.#writer.createContent(snapshot, desired, signal);
   }
 
-  async #create(
-    snapshot: VolumeSnapshot,
-    content: NewObject<VolumeSnapshotContent>,
-    signal: AbortSignal,
-  ): Promise<void> {
-    // The cache does not have it yet.
-    await this.#context.client.create(volumeSnapshotContents, content, { signal }).catch(ignoreCodes('alreadyExists'));
-    const message = `Waiting for a snapshot ${keyOf(snapshot)} to be created by the CSI driver.`;
-    this.#writer.record(snapshot, { type: 'Normal', reason: 'CreatingSnapshot', message });
-  }
-
-  /** Throws SnapshotInputError unless the driver of the snapshot's volume has exactly one default class. */
-  #defaultClass(snapshot: VolumeSnapshot): VolumeSnapshotClass {
-    const source = snapshotSource(snapshot, this.#claims, this.#volumes);
-    const defaults = this.#classes
-      .list()
-      .filter(
-        ({ metadata, driver }) => metadata.annotations?.[defaultClassAnnotation] === 'true' && driver === source.driver,
-      );
-    const [found] = defaults;
-    if (found === undefined) throw new SnapshotInputError('cannot find default snapshot class');
-    if (defaults.length > 1) throw new SnapshotInputError(`${defaults.length} default snapshot classes were found`);
-    return found;
-  }
-
-  async #setDefaultClass(snapshot: VolumeSnapshot, signal: AbortSignal): Promise<void> {
-    const found = catchInputError(() => this.#defaultClass(snapshot));
-    if (found instanceof SnapshotInputError) {
-      const message = `Failed to set default snapshot class with error ${found.message}`;
-      await this.#writer.fail(snapshot, 'SetDefaultSnapshotClassFailed', message, signal);
-      return;
-    }
-    const { namespace, name = '', resourceVersion } = snapshot.metadata;
-    const body = { metadata: { resourceVersion }, spec: { volumeSnapshotClassName: found.metadata.name } };
-    await this.#context.client.patch(volumeSnapshots, { namespace, name }, { type: 'merge', body }, { signal });
+  /** Throws SnapshotInputError if the snapshot has no usable volume. */
+  #driverOf(snapshot: VolumeSnapshot): string {
+    return snapshotSource(snapshot, this.#claims, this.#volumes).driver;
   }
 
   /** Protects the claim until its snapshot is ready. Returns false if the claim is already being deleted. */
@@ -262,12 +192,8 @@ class SnapshotBinder {
       await this.#writer.dropFinalizers(persistentVolumeClaims, claim, [sourceClaimFinalizer], signal);
   }
 
-  async syncContent(name: string, signal: AbortSignal): Promise<void> {
-    const content = this.#contents.get(name);
-    if (content === undefined || content.metadata.deletionTimestamp !== undefined) return;
-    if ((content.spec.volumeSnapshotRef.uid ?? '') === '') return;
-    if (content.metadata.finalizers?.includes(contentFinalizer) === true) return;
-    await this.#writer.addFinalizers(volumeSnapshotContents, content, [contentFinalizer], signal);
+  syncContent(name: string, signal: AbortSignal): Promise<void> {
+    return this.#writer.protectContent(name, signal);
   }
 
   #snapshotsOf(claimKey: string): readonly VolumeSnapshot[] {

@@ -1,5 +1,6 @@
 import { isZeroQuantity, quantityOfInteger } from '../../api/quantity.ts';
 import { formatTime } from '../../api/meta/time.ts';
+import type { VolumeGroupSnapshotContent, VolumeGroupSnapshotStatus } from './group-types.ts';
 import type { VolumeSnapshotContent, VolumeSnapshotStatus } from './types.ts';
 
 /**
@@ -23,5 +24,20 @@ export function followContent(
     ...(!isSized && restoreSize !== undefined && { restoreSize: quantityOfInteger(restoreSize, 'BinarySI') }),
     ...(error !== undefined && { error }),
     ...(groupName !== undefined && { volumeGroupSnapshotName: groupName }),
+  };
+}
+
+/** Returns the status of a group that is bound to this content. The creation time is kept once it is known. */
+export function followGroupContent(
+  before: VolumeGroupSnapshotStatus | undefined,
+  { metadata, status = {} }: VolumeGroupSnapshotContent,
+): VolumeGroupSnapshotStatus {
+  const { readyToUse = false, error } = status;
+  const creationTime = before?.creationTime ?? status.creationTime;
+  return {
+    boundVolumeGroupSnapshotContentName: before?.boundVolumeGroupSnapshotContentName ?? metadata.name ?? '',
+    readyToUse,
+    ...(creationTime !== undefined && { creationTime }),
+    ...(error !== undefined && { error }),
   };
 }

@@ -55,6 +55,7 @@ export interface VolumeSnapshotContent extends ApiObject {
   readonly status?: SnapshotContentStatus;
 }
 
+/** A VolumeGroupSnapshotClass has the same fields. */
 export interface VolumeSnapshotClass extends ApiObject {
   readonly driver: string;
   readonly deletionPolicy: 'Delete' | 'Retain';
@@ -100,8 +101,20 @@ export const groupOf = ({ metadata }: Pick<VolumeSnapshot, 'metadata'>): OwnerRe
     ({ kind, apiVersion }) => kind === 'VolumeGroupSnapshot' && apiVersion.startsWith('groupsnapshot.storage.k8s.io/'),
   );
 
-/** Reports whether the content belongs to this snapshot rather than an earlier one of the same name. */
-export function pointsTo({ spec }: VolumeSnapshotContent, { metadata }: VolumeSnapshot): boolean {
-  const { namespace, name, uid } = spec.volumeSnapshotRef;
+/** The fields of a VolumeSnapshotContent or a VolumeGroupSnapshotContent that bind it. */
+export interface AnyContent extends ApiObject {
+  readonly spec: {
+    readonly volumeSnapshotRef?: ObjectReference;
+    readonly volumeGroupSnapshotRef?: ObjectReference;
+    readonly source: { readonly snapshotHandle?: string; readonly groupSnapshotHandles?: object };
+    readonly deletionPolicy: 'Delete' | 'Retain';
+    readonly volumeSnapshotClassName?: string;
+    readonly volumeGroupSnapshotClassName?: string;
+  };
+}
+
+/** Reports whether the content belongs to this snapshot or group rather than an earlier one of the same name. */
+export function pointsTo({ spec }: AnyContent, { metadata }: ApiObject): boolean {
+  const { namespace, name, uid } = spec.volumeSnapshotRef ?? spec.volumeGroupSnapshotRef ?? {};
   return namespace === metadata.namespace && name === metadata.name && uid === metadata.uid;
 }
