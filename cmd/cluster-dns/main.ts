@@ -1,5 +1,4 @@
 import { networkInterfaces } from 'node:os';
-import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { runServices } from '../../pkg/base/lifecycle.ts';
@@ -35,7 +34,6 @@ export async function main(argv: readonly string[]): Promise<void> {
   const options = parseOptions(
     {
       name: 'cluster-dns',
-      version: defaultGitVersion,
       description: 'Serve DNS for Services and pods. A replacement for CoreDNS that reads the same Corefile.',
       rows: optionRows,
     },

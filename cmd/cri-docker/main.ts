@@ -1,5 +1,4 @@
 import Docker from 'dockerode';
-import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { runServices } from '../../pkg/base/lifecycle.ts';
@@ -71,7 +70,6 @@ export async function main(argv: readonly string[]): Promise<void> {
   const options = parseOptions(
     {
       name: 'cri-docker',
-      version: defaultGitVersion,
       description: 'Serve the Container Runtime Interface (CRI) on top of Docker Engine.',
       rows: optionRows,
     },

@@ -1,5 +1,4 @@
 import { existsSync } from 'node:fs';
-import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { HealthServer } from '../../pkg/base/http/health-server.ts';
 import { runMain } from '../../pkg/base/main.ts';
@@ -86,7 +85,6 @@ export async function main(argv: readonly string[]): Promise<void> {
   const options = parseOptions(
     {
       name: 'ingress-controller',
-      version: defaultGitVersion,
       description: 'Serve Ingresses and Gateways through an HAProxy that shares a directory with this process.',
       rows: optionRows,
     },

@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises';
+import { requestHeaderNames } from '../../pkg/base/flags/control-plane-flags.ts';
 import type { KubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import { rowsIn } from '../../pkg/generated/versioned-schema.ts';
 import { kinds } from '../../pkg/generated/schema.ts';
@@ -47,18 +48,7 @@ export function authenticationConfig(options: Options): ApiServerConfig['authent
             cacheTtlMs: options.durationMs('authentication-token-webhook-cache-ttl'),
           },
         }),
-    ...(proxyCaFile === undefined
-      ? {}
-      : {
-          requestHeader: {
-            caFile: proxyCaFile,
-            allowedNames: options.list('requestheader-allowed-names'),
-            usernameHeaders: options.list('requestheader-username-headers'),
-            uidHeaders: options.list('requestheader-uid-headers'),
-            groupHeaders: options.list('requestheader-group-headers'),
-            extraHeaderPrefixes: options.list('requestheader-extra-headers-prefix'),
-          },
-        }),
+    ...(proxyCaFile === undefined ? {} : { requestHeader: { caFile: proxyCaFile, ...requestHeaderNames(options) } }),
   };
 }
 

@@ -2,18 +2,15 @@ import { constants } from 'node:fs';
 import { access, mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { parseCidr } from '../../pkg/api/addresses.ts';
-import { errorCode } from '../../pkg/base/errors.ts';
+import { ignoreErrno } from '../../pkg/base/errors.ts';
 import { formatIp, ipFamily } from '../../pkg/base/ip-address.ts';
 import { OptionError, type Options } from '../../pkg/base/options.ts';
-import { createCa, createCertificate } from '../../pkg/pki/certificates.ts';
+import { createServingChain } from '../../pkg/pki/certificates.ts';
 
 export interface CertificateFiles {
   readonly certFile: string;
   readonly keyFile: string;
 }
-
-const hourMs = 3_600_000;
-const yearMs = 365 * 24 * hourMs;
 
 /**
  * Returns the paths in --tls-cert-file and --tls-private-key-file, or else apiserver.crt and apiserver.key in
@@ -38,17 +35,11 @@ export async function servingCertificate(
 }
 
 async function isReadable(file: string): Promise<boolean> {
-  try {
-    await access(file, constants.R_OK);
-    return true;
-  } catch (err) {
-    if (['ENOENT', 'EACCES'].includes(errorCode(err) ?? '')) return false;
-    throw err;
-  }
+  return (await access(file, constants.R_OK).then(() => true, ignoreErrno('ENOENT', 'EACCES'))) ?? false;
 }
 
 interface Names {
-  readonly host: string;
+  readonly commonName: string;
   readonly dnsNames: readonly string[];
   readonly ipAddresses: readonly string[];
 }
@@ -65,24 +56,15 @@ function namesOf(options: Options, host: string): Names {
   ];
   const names = ['kubernetes.default.svc', 'kubernetes.default', 'kubernetes', ...(isAny ? ['localhost'] : [])];
   return {
-    host,
+    commonName: host,
     dnsNames: ipFamily(host) === undefined ? [host, ...names] : names,
     ipAddresses: [...new Set(addresses)],
   };
 }
 
 async function makePair({ certFile, keyFile }: CertificateFiles, names: Names, nowMs: number): Promise<void> {
-  const life = { notBeforeMs: nowMs - hourMs, notAfterMs: nowMs + yearMs };
-  const ca = await createCa(`${names.host}-ca`, life.notBeforeMs, life.notAfterMs);
-  const { dnsNames, ipAddresses } = names;
-  const pair = await createCertificate(ca, {
-    commonName: names.host,
-    dnsNames,
-    ipAddresses,
-    usages: ['server auth'],
-    ...life,
-  });
+  const pair = await createServingChain(`${names.commonName}-ca`, names, nowMs);
   await mkdir(path.dirname(certFile), { recursive: true, mode: 0o755 });
-  await writeFile(certFile, pair.certPem + ca.certPem, { mode: 0o644 });
+  await writeFile(certFile, pair.certPem + pair.caPem, { mode: 0o644 });
   await writeFile(keyFile, pair.keyPem, { mode: 0o600 });
 }

@@ -1,6 +1,7 @@
 import { DelegatedAccess } from '../../pkg/apiserver/delegated/delegated-access.ts';
 import { pathMatcher } from '../../pkg/apiserver/delegated/path-matcher.ts';
-import { errorMessage } from '../../pkg/base/errors.ts';
+import { errorMessage, unlessThrown } from '../../pkg/base/errors.ts';
+import { requestHeaderNames } from '../../pkg/base/flags/control-plane-flags.ts';
 import { OptionError, type OptionRow, type Options } from '../../pkg/base/options.ts';
 import { readTextFile } from '../../pkg/base/files/text-file.ts';
 import type { ApiClient, ClientDependencies } from '../../pkg/client/api-client.ts';
@@ -127,18 +128,7 @@ export function delegatedAccess(options: Options, deps: ClientDependencies, own?
       lookUp: !options.bool('authentication-skip-lookup'),
       readText: (path) => Promise.resolve().then(() => readTextFile(path)),
       ...(clientCaFile === undefined ? {} : { clientCaFile }),
-      ...(caFile === undefined
-        ? {}
-        : {
-            requestHeader: {
-              caFile,
-              allowedNames: options.list('requestheader-allowed-names'),
-              usernameHeaders: options.list('requestheader-username-headers'),
-              uidHeaders: options.list('requestheader-uid-headers'),
-              groupHeaders: options.list('requestheader-group-headers'),
-              extraHeaderPrefixes: options.list('requestheader-extra-headers-prefix'),
-            },
-          }),
+      ...(caFile === undefined ? {} : { requestHeader: { caFile, ...requestHeaderNames(options) } }),
     },
     deps,
   );
@@ -156,10 +146,5 @@ function allowedPaths(options: Options): readonly string[] {
 
 /** Undefined outside a pod, and in pods without a token, such as those of the control plane. */
 function podConfig(): ClientConfig | undefined {
-  try {
-    return inClusterConfig(process.env);
-  } catch (err) {
-    if (err instanceof KubeconfigError) return undefined;
-    throw err;
-  }
+  return unlessThrown(KubeconfigError, () => inClusterConfig(process.env));
 }

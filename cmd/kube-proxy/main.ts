@@ -2,7 +2,6 @@ import { readFileSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { availableParallelism, hostname, networkInterfaces } from 'node:os';
 import type { IpFamily } from '../../pkg/base/ip-address.ts';
-import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
 import { readEmulatedVersion } from '../../pkg/api/features/emulated-version.ts';
 import { featureMetrics } from '../../pkg/api/features/feature-metrics.ts';
 import { loadMetricsFormat } from '../../pkg/api/features/metrics-format.ts';
@@ -144,12 +143,7 @@ function answerMode(mode: string, request: IncomingMessage, response: ServerResp
 
 export async function main(argv: readonly string[]): Promise<void> {
   const options = parseOptions(
-    {
-      name: 'kube-proxy',
-      version: defaultGitVersion,
-      description: 'Route Service traffic on one node.',
-      rows: optionRows,
-    },
+    { name: 'kube-proxy', description: 'Route Service traffic on one node.', rows: optionRows },
     argv,
   );
   await runMain(createLogger('kube-proxy'), (signal) => run(options, signal));

@@ -2,7 +2,6 @@ import { hostname } from 'node:os';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { featureMetrics } from '../../pkg/api/features/feature-metrics.ts';
 import { loadMetricsFormat } from '../../pkg/api/features/metrics-format.ts';
-import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
 import { featureSettings } from '../kube-apiserver/feature-options.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
@@ -109,12 +108,7 @@ async function run(options: Options, signal: AbortSignal): Promise<void> {
 
 export async function main(argv: readonly string[]): Promise<void> {
   const options = parseOptions(
-    {
-      name: 'kube-scheduler',
-      version: defaultGitVersion,
-      description: 'Assigns unscheduled pods to nodes.',
-      rows: optionRows,
-    },
+    { name: 'kube-scheduler', description: 'Assigns unscheduled pods to nodes.', rows: optionRows },
     argv,
   );
   await runMain(createLogger('kube-scheduler'), (signal) => run(options, signal));

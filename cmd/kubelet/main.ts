@@ -3,11 +3,11 @@ import { homedir, hostname } from 'node:os';
 import path from 'node:path';
 import { loadMetricsFormat } from '../../pkg/api/features/metrics-format.ts';
 import { quantityToInteger, quantityToMilli } from '../../pkg/api/quantity.ts';
-import { SystemClock, type Clock } from '../../pkg/base/clock.ts';
+import { SystemClock } from '../../pkg/base/clock.ts';
 import { aborted } from '../../pkg/base/signals.ts';
 import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
 import { runMain } from '../../pkg/base/main.ts';
-import { type Runnable, runServices } from '../../pkg/base/lifecycle.ts';
+import { type Runnable, runServices, type ServiceDependencies } from '../../pkg/base/lifecycle.ts';
 import { createLogger } from '../../pkg/base/create-logger.ts';
 import type { Logger } from '../../pkg/base/log.ts';
 import { OptionError, parseOptions, type Options } from '../../pkg/base/options.ts';
@@ -32,7 +32,7 @@ import { HostImages } from '../../pkg/kubelet/images/host-images.ts';
 import { nodeCredentials } from '../../pkg/kubelet/images/node-credentials.ts';
 import { readProviderConfig } from '../../pkg/kubelet/images/provider-config.ts';
 import { Kubelet } from '../../pkg/kubelet/kubelet.ts';
-import { CertificateRotation, certifiedClientConfig } from '../../pkg/kubelet/node/client-certificate.ts';
+import { certificateRotation, certifiedClientConfig } from '../../pkg/kubelet/node/client-certificate.ts';
 import {
   availableMemoryBytes,
   blockDeviceName,
@@ -48,7 +48,7 @@ import { externalCloud } from '../../pkg/kubelet/node/external-cloud.ts';
 import { assertKernelFlags } from '../../pkg/kubelet/node/kernel-flags.ts';
 import { networkCounters } from '../../pkg/kubelet/host/network-counters.ts';
 import type { NodeIdentity } from '../../pkg/kubelet/node/node-registration.ts';
-import { ServingRotation } from '../../pkg/kubelet/node/serving-rotation.ts';
+import { servingRotation } from '../../pkg/kubelet/node/serving-rotation.ts';
 import { numaNodes } from '../../pkg/kubelet/pinning/numa-nodes.ts';
 import { hostCpus } from '../../pkg/kubelet/pinning/host-cpus.ts';
 import { PacketRules } from '../../pkg/kubelet/node/packet-rules.ts';
@@ -111,7 +111,7 @@ function identity(options: Options, config: KubeletSettings): NodeIdentity {
 /** Returns a function that looks up the node's own credentials for an image. */
 function registryCredentials(
   options: Options,
-  deps: { readonly clock: Clock; readonly logger: Logger },
+  deps: ServiceDependencies,
 ): (image: string) => Promise<readonly AuthConfig[]> {
   const [config, binDir] = ['config', 'bin-dir'].map((name) => options.string(`image-credential-provider-${name}`));
   if ((config === '') !== (binDir === ''))
@@ -252,9 +252,9 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
             ),
     alongside: (client): readonly Runnable[] => [
       steps.through(client),
-      ...(config.rotateCertificates ? [new CertificateRotation(client, certificates, deps)] : []),
+      ...(config.rotateCertificates ? [certificateRotation(client, certificates, deps)] : []),
       ...(config.serverTlsBootstrap && config.tlsCertFile === ''
-        ? [new ServingRotation(client, { certDir: certificates.certDir, nodeName: node.name, addresses }, deps)]
+        ? [servingRotation(client, { certDir: certificates.certDir, nodeName: node.name, addresses }, deps)]
         : []),
     ],
   });

@@ -2,7 +2,6 @@ import { LocalPathProvisioner } from '../../pkg/addons/local-path/provisioner.ts
 import type { FillTemplate } from '../../pkg/addons/local-path/plan-volume.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { createLogger } from '../../pkg/base/create-logger.ts';
-import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { parseOptions, type OptionRow } from '../../pkg/base/options.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
@@ -27,7 +26,7 @@ export const fillTemplate: FillTemplate = (text, data, allowsMissing) =>
 
 export async function main(argv: readonly string[]): Promise<void> {
   const description = 'Provision the volumes of rancher.io/local-path, as kind does.';
-  const options = parseOptions({ name, version: defaultGitVersion, description, rows: optionRows }, argv);
+  const options = parseOptions({ name, description, rows: optionRows }, argv);
   const logger = createLogger(name);
   await runMain(logger, (signal) => {
     const deps = { clock: new SystemClock(), random: new SystemRandom(), logger };

@@ -1,4 +1,3 @@
-import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { HealthServer } from '../../pkg/base/http/health-server.ts';
 import { runMain } from '../../pkg/base/main.ts';
@@ -77,7 +76,6 @@ export async function main(argv: readonly string[]): Promise<void> {
   const options = parseOptions(
     {
       name: 'node-network',
-      version: defaultGitVersion,
       description: 'Configure pod addresses and routes on one node, and enforce network policies there.',
       rows: optionRows,
     },

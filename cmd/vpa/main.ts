@@ -1,4 +1,3 @@
-import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { HealthServer } from '../../pkg/base/http/health-server.ts';
 import { runMain } from '../../pkg/base/main.ts';
@@ -56,7 +55,6 @@ export async function main(argv: readonly string[]): Promise<void> {
   const options = parseOptions(
     {
       name: 'vpa',
-      version: defaultGitVersion,
       description: 'Recommend and apply pod resource requests for VerticalPodAutoscalers.',
       rows: optionRows,
     },

@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { setMaxListeners } from 'node:events';
 import { readdirSync, statSync } from 'node:fs';
+import { buffer } from 'node:stream/consumers';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { errorMessage } from '../../pkg/base/errors.ts';
 import { OptionError } from '../../pkg/base/options.ts';
@@ -23,14 +24,8 @@ const usageCode = 2;
 /** The shell's exit code for a process terminated by SIGINT. */
 const interruptedCode = 130;
 
-async function readStdin(): Promise<string> {
-  const chunks: Buffer[] = [];
-  for await (const chunk of process.stdin) chunks.push(chunk as Buffer);
-  return Buffer.concat(chunks).toString('utf8');
-}
-
 const files: Omit<CommandEnvironment, 'namespace'> = {
-  readFile: (path) => (path === '-' ? readStdin() : readFile(path, 'utf8')),
+  readFile: (path) => (path === '-' ? buffer(process.stdin).then(String) : readFile(path, 'utf8')),
   listDirectory: async (path) =>
     statSync(path, { throwIfNoEntry: false })?.isDirectory() === true ? readdirSync(path).sort() : undefined,
 };

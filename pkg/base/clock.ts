@@ -43,6 +43,21 @@ export class SystemClock implements Clock {
   }
 }
 
+/** A clock that reads its time from another one, and differs only in its timers. */
+export abstract class DerivedClock implements Clock {
+  protected readonly source: Clock;
+  constructor(source: Clock) {
+    this.source = source;
+  }
+  nowMs(): number {
+    return this.source.nowMs();
+  }
+  monotonicMs(): number {
+    return this.source.monotonicMs();
+  }
+  abstract after(delayMs: number, callback: () => void): Timer;
+}
+
 /** Lets the event loop poll the sockets once between two timers. */
 const socketPollMs = 1;
 

@@ -1,4 +1,4 @@
-import { SystemClock, type Clock, type Timer } from './clock.ts';
+import { DerivedClock, SystemClock, type Clock, type Timer } from './clock.ts';
 
 const tickMs = 5_000;
 /** A timer may fire up to this much early, so that a slow callback does not skip a whole tick. */
@@ -17,20 +17,11 @@ interface Tick {
  *
  * Delays of less than five seconds are not coalesced.
  */
-export class CoalescingClock implements Clock {
-  readonly #clock: Clock;
+export class CoalescingClock extends DerivedClock {
   readonly #ticks = new Map<number, Tick>();
-  constructor(clock: Clock) {
-    this.#clock = clock;
-  }
-  nowMs(): number {
-    return this.#clock.nowMs();
-  }
-  monotonicMs(): number {
-    return this.#clock.monotonicMs();
-  }
+
   after(delayMs: number, callback: () => void): Timer {
-    if (delayMs < tickMs || delayMs === Infinity) return this.#clock.after(delayMs, callback);
+    if (delayMs < tickMs || delayMs === Infinity) return this.source.after(delayMs, callback);
     const number = Math.ceil((this.monotonicMs() + delayMs - earlyMaxMs) / tickMs);
     const { callbacks, timer } = this.#ticks.get(number) ?? this.#add(number);
     // Wrap the callback, because the same function may be scheduled twice.
@@ -46,7 +37,7 @@ export class CoalescingClock implements Clock {
   }
   #add(number: number): Tick {
     const callbacks = new Set<() => void>();
-    const timer = this.#clock.after(number * tickMs - this.monotonicMs(), () => {
+    const timer = this.source.after(number * tickMs - this.monotonicMs(), () => {
       this.#ticks.delete(number);
       for (const callback of callbacks) {
         callbacks.delete(callback);

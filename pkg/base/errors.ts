@@ -55,3 +55,13 @@ export class CodedError<Code extends string | number> extends Error {
     this.code = code;
   }
 }
+
+/** Returns the result of `work`, or undefined if it throws an error of this class. */
+export function unlessThrown<T>(expected: abstract new (...args: never[]) => Error, work: () => T): T | undefined {
+  try {
+    return work();
+  } catch (thrown) {
+    if (thrown instanceof expected) return undefined;
+    throw thrown;
+  }
+}

@@ -39,3 +39,14 @@ export function textsOf(value: unknown): readonly string[] {
 export function objectOrEmpty(value: unknown): JsonObject {
   return isJsonObject(value) ? value : {};
 }
+
+/** Makes every change throw. Objects that are frozen already are not searched. */
+export function deepFreeze<T extends JsonObject>(value: T): T {
+  if (Object.isFrozen(value)) return value;
+  Object.freeze(value);
+  for (const key of Object.keys(value)) {
+    const member = value[key];
+    if (typeof member === 'object' && member !== null) deepFreeze(member as JsonObject);
+  }
+  return value;
+}

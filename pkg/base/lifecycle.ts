@@ -1,4 +1,12 @@
+import type { Clock } from './clock.ts';
+import type { Logger } from './log.ts';
 import { aborted, linkSignal } from './signals.ts';
+
+/** What every part that waits and reports needs. Tests pass a fake clock and a logger that records. */
+export interface ServiceDependencies {
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
 
 /** A long-running service. `run` resolves only when everything that it started has stopped. */
 export interface Runnable {

@@ -1,5 +1,6 @@
 import { Command, Option } from 'commander';
 import { parseDurationMs } from './duration.ts';
+import { defaultGitVersion } from './kubernetes-version.ts';
 import { OptionError, rejectSeparateBoolean } from './option-error.ts';
 
 export { OptionError };
@@ -128,7 +129,8 @@ export class Options {
 
 export interface OptionTable {
   readonly name: string;
-  readonly version: string;
+  /** What --version prints. Default: the Kubernetes version. */
+  readonly version?: string;
   readonly description: string;
   readonly rows: readonly OptionRow[];
   readonly usage?: string;
@@ -144,7 +146,7 @@ export interface OptionTable {
 export function parseOptions(table: OptionTable, argv: readonly string[]): Options {
   const command = new Command(table.name)
     .description(table.description)
-    .version(table.version, '--version', 'Print the version and exit.')
+    .version(table.version ?? defaultGitVersion, '--version', 'Print the version and exit.')
     .allowExcessArguments(true)
     .exitOverride((err) => {
       process.exit(err.exitCode === 0 ? 0 : 2);

@@ -1,5 +1,6 @@
 /** Parses and compares semver.org 2.0.0 versions. The error messages are those of blang/semver, which upstream uses. */
 import { compareUtf8 } from './bytes.ts';
+import { unlessThrown } from './errors.ts';
 
 export const versionLengthMax = 1024;
 const uint64Max = 2n ** 64n - 1n;
@@ -36,12 +37,7 @@ export function mustParseSemanticVersion(text: string): SemanticVersion {
 
 /** Returns undefined if the text is not a semantic version. */
 export function parseSemanticVersion(text: string): SemanticVersion | undefined {
-  try {
-    return mustParseSemanticVersion(text);
-  } catch (err) {
-    if (err instanceof VersionError) return undefined;
-    throw err;
-  }
+  return unlessThrown(VersionError, () => mustParseSemanticVersion(text));
 }
 
 const isAlphanumeric = (text: string): boolean => /^[0-9A-Za-z-]+$/.test(text);

@@ -3,6 +3,7 @@ import type { Clock, Timer } from './clock.ts';
 import { Counter, Histogram, exponentialBounds, published } from './metrics/instruments.ts';
 import type { Logger } from './log.ts';
 import { errorMessage } from './errors.ts';
+import { aborted } from './signals.ts';
 
 /** The result of a reconcile: done, or run again after a delay. */
 export interface ReconcileResult {
@@ -116,10 +117,7 @@ export class WorkQueue {
     this.#reconcile = reconcile;
     this.#signal = signal;
     this.#pump();
-    if (!signal.aborted)
-      await new Promise<void>((resolve) => {
-        signal.addEventListener('abort', () => resolve(), { once: true });
-      });
+    if (!signal.aborted) await aborted(signal);
     for (const { timer } of this.#delayed.values()) timer.cancel();
     this.#delayed.clear();
     this.#queued.clear();

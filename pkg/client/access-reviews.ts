@@ -1,6 +1,7 @@
 import { sha256 } from '../base/digest.ts';
 import { BoundedCache } from '../base/collections/bounded-cache.ts';
 import type { Clock } from '../base/clock.ts';
+import type { TokenReview } from '../generated/types/authentication-v1.ts';
 import type { ResourceAttributes } from '../generated/types/authorization-v1.ts';
 import type { ApiClient } from './api-client.ts';
 
@@ -66,19 +67,14 @@ export class AccessReviews {
       apiVersion: 'authentication.k8s.io/v1',
       kind: 'TokenReview',
       spec: { token },
-    })) as {
-      status?: {
-        authenticated?: boolean;
-        user?: { username?: string; uid?: string; groups?: string[]; extra?: Record<string, string[]> };
-      };
-    };
+    })) as Partial<TokenReview>;
     const found = response.status?.user;
     if (response.status?.authenticated !== true || found === undefined) return undefined;
     const user: RequestUser = {
       name: found.username ?? '',
       groups: found.groups ?? [],
       ...(found.uid === undefined ? {} : { uid: found.uid }),
-      ...(found.extra === undefined ? {} : { extra: found.extra }),
+      ...(found.extra === undefined ? {} : { extra: found.extra as Record<string, string[]> }),
     };
     this.#users.set(key, user, this.#lifetimes.userMs);
     return user;

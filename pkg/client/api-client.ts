@@ -1,10 +1,10 @@
 import { readJson } from '../api/decode/json-text.ts';
 import { afterIoTimeout, type Clock, sleep } from '../base/clock.ts';
+import type { ServiceDependencies } from '../base/lifecycle.ts';
 import { clientRequests } from '../base/metrics/client-metrics.ts';
 import { Histogram, published } from '../base/metrics/instruments.ts';
 import type { JsonObject, JsonValue } from '../base/json.ts';
 import { jsonText } from '../base/json-text.ts';
-import type { Logger } from '../base/log.ts';
 import type { Random } from '../base/random.ts';
 import { Cancellation, linkSignal } from '../base/signals.ts';
 import type { StepRecorder } from '../base/tracing/step.ts';
@@ -34,10 +34,8 @@ const requestTimes = published(
   ),
 );
 
-export interface ClientDependencies {
-  readonly clock: Clock;
+export interface ClientDependencies extends ServiceDependencies {
   readonly random: Random;
-  readonly logger: Logger;
   /** If unset, the dashboard does not show the steps of this component. */
   readonly steps?: StepRecorder;
 }
@@ -66,12 +64,7 @@ export interface ListResponse<T extends ApiObject> {
   readonly continue?: string;
 }
 
-export interface WatchQuery {
-  readonly namespace?: string | undefined;
-  readonly labelSelector?: string | undefined;
-  readonly fieldSelector?: string | undefined;
-  readonly resourceVersion?: string | undefined;
-  readonly resourceVersionMatch?: 'Exact' | 'NotOlderThan' | undefined;
+export interface WatchQuery extends Omit<ListQuery, 'limit' | 'continue'> {
   readonly sendInitialEvents?: boolean | undefined;
   readonly allowWatchBookmarks?: boolean | undefined;
   readonly timeoutSeconds?: number | undefined;
@@ -457,7 +450,7 @@ function acceptFor(resource: Resource, form: string): string {
     : 'application/json';
 }
 
-function queryText(query: Query = {}): string {
+export function queryText(query: Query = {}): string {
   const pairs = Object.entries(query)
     .filter(([, value]) => value !== undefined && value !== '')
     .map(([name, value]) => `${name}=${encodeURIComponent(String(value))}`);

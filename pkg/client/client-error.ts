@@ -1,4 +1,5 @@
 import { readJson } from '../api/decode/json-text.ts';
+import { attempt } from '../base/errors.ts';
 import { jsonText } from '../base/json-text.ts';
 import type { Status } from '../generated/types/meta-v1.ts';
 
@@ -132,10 +133,6 @@ export async function readOrUndefined<T>(request: Promise<T>): Promise<T | undef
 
 function parseStatus(body: string): Status | undefined {
   if (!body.startsWith('{')) return undefined;
-  try {
-    const value = readJson(body) as Status;
-    return value.kind === 'Status' ? value : undefined;
-  } catch {
-    return undefined;
-  }
+  const value = attempt(() => readJson(body) as Status);
+  return value?.kind === 'Status' ? value : undefined;
 }

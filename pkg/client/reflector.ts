@@ -2,7 +2,7 @@ import { Backoff } from '../base/backoff.ts';
 import { sleep, type Timer } from '../base/clock.ts';
 import { errorMessage } from '../base/errors.ts';
 import { linkSignal, type LinkedSignal } from '../base/signals.ts';
-import type { ApiClient, ClientDependencies } from './api-client.ts';
+import type { ApiClient, ClientDependencies, ListQuery } from './api-client.ts';
 import { ClientError, hasCode } from './client-error.ts';
 import type { ApiObject, Resource } from './resource.ts';
 import type { WatchEvent } from './watch-stream.ts';
@@ -17,11 +17,7 @@ export interface Store<T extends ApiObject> {
   remove(object: T): void;
 }
 
-export interface ReflectorOptions {
-  readonly namespace?: string | undefined;
-  readonly labelSelector?: string | undefined;
-  readonly fieldSelector?: string | undefined;
-}
+export type ReflectorOptions = Pick<ListQuery, 'namespace' | 'labelSelector' | 'fieldSelector'>;
 
 const pageSize = 500;
 const listDeadlineMs = 60_000;

@@ -40,3 +40,14 @@ export async function readText({ body }: TransportResponse): Promise<string> {
   for await (const chunk of body) text += chunk;
   return text;
 }
+
+/** Returns a body of one chunk. */
+export async function* chunks(text: string): AsyncGenerator<string> {
+  yield text;
+}
+
+export function jsonTransportResponse(status: number, text: string): TransportResponse {
+  const header = (name: string): string | undefined =>
+    name.toLowerCase() === 'content-type' ? 'application/json' : undefined;
+  return { status, header, headers: (name) => [header(name) ?? []].flat(), body: chunks(text) };
+}

@@ -2,9 +2,10 @@ import { controllerOf } from '../api/meta/accessors.ts';
 import { matchesLabels, type Requirement } from '../api/selectors/label-selector.ts';
 import { AggregateFailure } from './aggregate-failure.ts';
 import type { ApiClient } from '../client/api-client.ts';
-import { hasCode } from '../client/client-error.ts';
+import { ignoreCodes } from '../client/client-error.ts';
 import type { Informer } from '../client/informer.ts';
 import type { ApiObject, Resource } from '../client/resource.ts';
+import { controllerReferenceTo } from './pod-control.ts';
 
 /** Name of the index that `controllerIndexValues` fills. */
 export const controllerIndex = 'controller';
@@ -87,17 +88,9 @@ async function adopt<T extends ApiObject>(
   object: T,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const reference = {
-    apiVersion: owner.apiVersion,
-    kind: owner.kind,
-    name: owner.metadata.name,
-    uid: owner.metadata.uid,
-    controller: true,
-    blockOwnerDeletion: true,
-  };
   const body = {
     metadata: {
-      ownerReferences: [reference],
+      ownerReferences: [controllerReferenceTo(owner)],
       uid: object.metadata.uid,
       ...(finalizer === undefined ? {} : { finalizers: [finalizer] }),
     },
@@ -125,16 +118,7 @@ async function patchOwner<T extends ApiObject>(
   body: object,
   signal: AbortSignal,
 ): Promise<boolean> {
-  try {
-    await client.patch(
-      resource,
-      { namespace: object.metadata.namespace, name: object.metadata.name ?? '' },
-      { type: 'strategic', body },
-      { signal },
-    );
-    return true;
-  } catch (err) {
-    if (hasCode(err, 'notFound', 'invalid')) return false;
-    throw err;
-  }
+  const key = { namespace: object.metadata.namespace, name: object.metadata.name ?? '' };
+  const written = client.patch(resource, key, { type: 'strategic', body }, { signal });
+  return (await written.catch(ignoreCodes('notFound', 'invalid'))) !== undefined;
 }

@@ -1,7 +1,5 @@
 import type { Features } from '../api/features/features.ts';
-import type { Clock } from '../base/clock.ts';
-import type { Runnable } from '../base/lifecycle.ts';
-import type { Logger } from '../base/log.ts';
+import type { Runnable, ServiceDependencies } from '../base/lifecycle.ts';
 import type { Random } from '../base/random.ts';
 import type { StepRecorder } from '../base/tracing/step.ts';
 import type { ApiClient } from '../client/api-client.ts';
@@ -10,7 +8,7 @@ import type { InformerSet } from '../client/informer-set.ts';
 import type { Tuning } from './tuning.ts';
 
 /** The dependencies of a controller. It reads through `informers` and writes through `client`. */
-export interface ControllerContext {
+export interface ControllerContext extends ServiceDependencies {
   readonly client: ApiClient;
   /** The client with the manager's own identity, which may read everything. */
   readonly reader: ApiClient;
@@ -20,9 +18,7 @@ export interface ControllerContext {
   readonly tuning: Tuning;
   /** Overrides the number of objects that the controller syncs concurrently. */
   readonly workers?: number | undefined;
-  readonly clock: Clock;
   readonly random: Random;
-  readonly logger: Logger;
   /** If unset, the dashboard does not show the steps of the controllers. */
   readonly steps?: StepRecorder;
   /** Returns a recorder whose events name `component` as their source. */

@@ -18,7 +18,7 @@ import { garbageCollector } from './garbagecollector/garbage-collector.ts';
 import { jobController } from './job/job-controller.ts';
 import { ttlAfterFinishedController } from './job/ttl-after-finished-controller.ts';
 import { namespaceController } from './namespace/namespace-controller.ts';
-import { nodeIpamController } from './nodeipam/node-ipam-controller.ts';
+import { nodeIpamController, type NodeIpamOptions } from './nodeipam/node-ipam-controller.ts';
 import { nodeLifecycleController } from './nodelifecycle/node-lifecycle-controller.ts';
 import { podAutoscalerController } from './podautoscaler/pod-autoscaler-controller.ts';
 import { podGcController } from './podgc/pod-gc-controller.ts';
@@ -52,12 +52,8 @@ import {
 } from './volume/protection-controllers.ts';
 
 /** The configuration of all controllers, from the flags of the controller manager. */
-export interface ControllerOptions extends Tuning {
-  readonly clusterCidrs: readonly string[];
-  readonly serviceCidrs: readonly string[];
+export interface ControllerOptions extends NodeIpamOptions, Tuning {
   readonly allocateNodeCidrs: boolean;
-  readonly maskIpv4: number;
-  readonly maskIpv6: number;
   /** The PEM bundle that pods use to verify the API server. Defaults to the CA from the kubeconfig. */
   readonly rootCaPem: string | undefined;
   /** PEM of the private key that signs the tokens in service account Secrets. */

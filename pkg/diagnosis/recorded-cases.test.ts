@@ -1,8 +1,7 @@
 // The objects were recorded on a cluster with the real kubelet and containerd.
 import { cases } from '../../test/integration/diagnosis/cases.ts';
 import { readRecording, RecordedServer, type Authorizer } from '../../test/integration/diagnosis/recorded-server.ts';
-import type { Transport } from '../client/transport.ts';
-import { jsonResponse } from '../what-if/simulation/responses.ts';
+import { jsonTransportResponse, type Transport } from '../client/transport.ts';
 import { diagnoseCluster, NamespaceError } from './client/diagnose-cluster.ts';
 import { diagnosisJson, formatDiagnosis, type Diagnosis, type Finding, type RatedFinding } from './client/findings.ts';
 
@@ -130,7 +129,7 @@ test("reports etcd's alarm, which keeps every object from showing a problem", as
   const transport: Transport = {
     send: async (request) =>
       request.path === '/debug/raft'
-        ? jsonResponse(200, JSON.stringify({ members: [full, full, {}] }))
+        ? jsonTransportResponse(200, JSON.stringify({ members: [full, full, {}] }))
         : server.send(request),
     close: () => undefined,
   };

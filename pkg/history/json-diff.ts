@@ -1,3 +1,5 @@
+import { isJsonObject } from '../base/json.ts';
+
 /**
  * A diff between two JSON values. `[value]` replaces the value, an object holds the diffs of the changed fields, and 0
  * removes a field. Arrays that do not shrink are compared by index.
@@ -9,12 +11,9 @@ export type JsonDiff = readonly [unknown] | { readonly [member: string]: JsonDif
 
 type Fields = Readonly<Record<string, unknown>>;
 
-const isObject = (value: unknown): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-
 /** Reports whether two values can be compared field by field. */
 const areAlike = (before: unknown, after: unknown): boolean =>
-  (isObject(before) && isObject(after)) ||
+  (isJsonObject(before) && isJsonObject(after)) ||
   (Array.isArray(before) && Array.isArray(after) && after.length >= before.length);
 
 /** Returns undefined if the values are equal. */

@@ -1,4 +1,4 @@
-import type { Command, CommandTable, CompletionTarget } from './command.ts';
+import type { Call, Command, CommandTable, CompletionTarget } from './command.ts';
 import { commands } from './commands.ts';
 import { Failure, StatusError } from './failure.ts';
 import { findCommand } from './find-command.ts';
@@ -15,11 +15,7 @@ import { readKubeconfig } from './kubeconfig/kubeconfig.ts';
 import type { ExtendedTerminal } from './terminal.ts';
 import { ClientError } from '../client/client-error.ts';
 
-interface CompletionContext {
-  readonly server: Server;
-  readonly terminal: ExtendedTerminal;
-  readonly namespace: string;
-}
+type CompletionContext = Pick<Call, 'server' | 'terminal' | 'namespace'>;
 
 /**
  * Returns the completions of the last argument, which may be empty: commands, flags, resource types, names or

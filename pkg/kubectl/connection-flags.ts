@@ -1,3 +1,4 @@
+import { unlessThrown } from '../base/errors.ts';
 import { commands } from './commands.ts';
 import { Failure } from './failure.ts';
 import { findCommand } from './find-command.ts';
@@ -42,12 +43,7 @@ function withoutOwn(args: readonly string[]): FlagTable {
 }
 
 function ownFlags(args: readonly string[]): FlagTable {
-  try {
-    return findCommand(args, commands).command.flags;
-  } catch (err) {
-    if (err instanceof Failure) return {};
-    throw err;
-  }
+  return unlessThrown(Failure, () => findCommand(args, commands).command.flags) ?? {};
 }
 
 function flagOf(arg: string, table: FlagTable): FlagTable[string] | undefined {

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { savedAtFile } from './contracts/restored-node.ts';
-import { isNotFound } from '../base/errors.ts';
+import { attempt } from '../base/errors.ts';
 import { CertificateSources } from './certificates/certificate-sources.ts';
 import { PodCgroups } from './cgroups/pod-cgroups.ts';
 import { assertUsableCgroups, assertUsableSwap } from './cgroups/usable-cgroups.ts';
@@ -404,12 +404,7 @@ function thermalThrottlePaths(): readonly string[] {
 
 /** Throws if the file exists but cannot be read, because a pod would otherwise keep an empty copy for its lifetime. */
 function readOrEmpty(file: string): string {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch (err) {
-    if (isNotFound(err)) return '';
-    throw err;
-  }
+  return attempt(() => readFileSync(file, 'utf8'), 'ENOENT') ?? '';
 }
 
 /** The loops that drive the workers: API session, eviction, node shutdown and housekeeping. */

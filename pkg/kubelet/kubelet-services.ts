@@ -1,11 +1,9 @@
 import { readFileSync } from 'node:fs';
-import type { Clock } from '../base/clock.ts';
 import { firstCertificate } from '../base/crypto/parse-certificates.ts';
 import { errorMessage } from '../base/errors.ts';
 import { HealthMetrics } from '../base/metrics/health-metrics.ts';
 import { HealthServer } from '../base/http/health-server.ts';
-import type { Runnable } from '../base/lifecycle.ts';
-import type { Logger } from '../base/log.ts';
+import type { Runnable, ServiceDependencies } from '../base/lifecycle.ts';
 import type { Random } from '../base/random.ts';
 import type { Registry } from '../base/metrics/registry.ts';
 import type { Kubelet } from './kubelet.ts';
@@ -20,11 +18,9 @@ import { servingCertificateLeft } from './contracts/instruments.ts';
 import { selfSignedPair, type ServingPair } from './server/serving-certificate.ts';
 import { CpuRates, resourceMetrics, scrapeError, statsSummary } from './server/stats-summary.ts';
 
-export interface ServerPaths {
+export interface ServerPaths extends ServiceDependencies {
   readonly certDir: string;
-  readonly clock: Clock;
   readonly random: Random;
-  readonly logger: Logger;
 }
 
 /**

@@ -6,7 +6,6 @@ import type { Pod } from '../generated/types/core-v1.ts';
 import type { CgroupDetails } from './cgroups/cgroup-details.ts';
 import type { PodCgroups } from './cgroups/pod-cgroups.ts';
 import type { Pressures } from './host/pressure.ts';
-import type { SwapUsage } from './cgroups/swap-usage.ts';
 import { type DiskAmount, diskAmount } from './observed/pod-meter.ts';
 import type { Kubelet } from './kubelet.ts';
 import { swapCapacityBytes } from './host/host-info.ts';
@@ -108,42 +107,32 @@ export class KubeletUsage {
 
   /** Returns the swap usage of the node, running pods and containers. Nothing is read on a host without swap. */
   async #swap(): Promise<UsageInputs['swap']> {
-    const {
-      deps,
-      parts: { workers, cache, cgroups },
-    } = this.#kubelet;
-    const found = new Map<string, SwapUsage>();
-    if (swapCapacityBytes(deps.hostInfo) === 0) return found;
-    found.set('node', await deps.cgroups.swap('/'));
-    for (const pod of workers.pods()) {
-      const running = cache.get(podUid(pod)).containers.filter(isRunning);
-      for (const id of running.length === 0 ? [] : [undefined, ...running.map((container) => container.id)]) {
-        // The cgroup is gone if it has just terminated.
-        const swap = await cgroups.swap(pod, id).catch(() => undefined);
-        if (swap !== undefined) found.set(id ?? podUid(pod), swap);
-      }
-    }
-    return found;
+    const { deps, parts } = this.#kubelet;
+    if (swapCapacityBytes(deps.hostInfo) === 0) return new Map();
+    const node = await deps.cgroups.swap('/');
+    return new Map([['node', node], ...(await this.#readCgroups((pod, id) => parts.cgroups.swap(pod, id)))]);
   }
 
   /** Returns detailed statistics of running pods and containers, by pod UID or container ID. */
   async details(): Promise<ReadonlyMap<string, CgroupDetails>> {
-    const {
-      deps,
-      parts: { workers, cache, cgroups },
-    } = this.#kubelet;
-    const found = new Map<string, CgroupDetails>();
+    const { deps, parts } = this.#kubelet;
+    return this.#readCgroups(async (pod, id) => {
+      const details = await parts.cgroups.details(pod, id);
+      const devices = details.devices.map((each) => ({ ...each, device: deps.usage.deviceName(each.device) }));
+      return { ...details, devices };
+    });
+  }
+
+  /** Reads the cgroups of running pods and containers. The keys are pod UIDs and container IDs. */
+  async #readCgroups<T>(read: (pod: Pod, containerId?: string) => Promise<T>): Promise<ReadonlyMap<string, T>> {
+    const { workers, cache } = this.#kubelet.parts;
+    const found = new Map<string, T>();
     for (const pod of workers.pods()) {
-      const uid = podUid(pod);
-      const running = cache.get(uid).containers.filter(isRunning);
+      const running = cache.get(podUid(pod)).containers.filter(isRunning);
       for (const id of running.length === 0 ? [] : [undefined, ...running.map((container) => container.id)]) {
         // The cgroup is gone if it has just terminated.
-        const details = await cgroups.details(pod, id).catch(() => undefined);
-        if (details !== undefined)
-          found.set(id ?? uid, {
-            ...details,
-            devices: details.devices.map((each) => ({ ...each, device: deps.usage.deviceName(each.device) })),
-          });
+        const value = await read(pod, id).catch(() => undefined);
+        if (value !== undefined) found.set(id ?? podUid(pod), value);
       }
     }
     return found;

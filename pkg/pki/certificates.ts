@@ -93,21 +93,26 @@ export function signRequest(ca: KeyPair, csrPem: string, grant: CertificateTerms
 
 const yearMs = 365 * 24 * 3_600_000;
 
+/** Creates a serving certificate and a new CA that signs it. Both are valid from an hour ago. */
+export async function createServingChain(
+  caName: string,
+  names: Pick<CertificateRequest, 'commonName' | 'dnsNames' | 'ipAddresses'>,
+  nowMs: number,
+  lifetimeMs = yearMs,
+): Promise<KeyPair & { readonly caPem: string }> {
+  const span = { notBeforeMs: nowMs - 3_600_000, notAfterMs: nowMs + lifetimeMs };
+  const ca = await createCa(caName, span.notBeforeMs, span.notAfterMs);
+  return { ...(await createCertificate(ca, { ...names, usages: ['server auth'], ...span })), caPem: ca.certPem };
+}
+
 /** Creates a self-signed serving certificate, valid for a year from an hour ago, for clients that do not verify it. */
 export async function createSelfSigned(
   name: string,
   nowMs: number,
 ): Promise<{ readonly cert: string; readonly key: string }> {
-  const span = { notBeforeMs: nowMs - 3_600_000, notAfterMs: nowMs + yearMs };
-  const ca = await createCa(`${name}-ca`, span.notBeforeMs, span.notAfterMs);
-  const leaf = await createCertificate(ca, {
-    commonName: name,
-    dnsNames: ['localhost', name],
-    ipAddresses: ['127.0.0.1'],
-    usages: ['server auth'],
-    ...span,
-  });
-  return { cert: leaf.certPem + ca.certPem, key: leaf.keyPem };
+  const names = { commonName: name, dnsNames: ['localhost', name], ipAddresses: ['127.0.0.1'] };
+  const { certPem, keyPem, caPem } = await createServingChain(`${name}-ca`, names, nowMs);
+  return { cert: certPem + caPem, key: keyPem };
 }
 
 function issued(

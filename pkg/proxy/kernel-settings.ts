@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import { errorMessage } from '../base/errors.ts';
+import { attempt, errorMessage } from '../base/errors.ts';
 import type { Logger } from '../base/log.ts';
 import type { ProxySettings } from './settings.ts';
 
@@ -15,12 +15,8 @@ export function withKernelsOwn(settings: ProxySettings, root = '/proc/sys'): Pro
 }
 
 function isOn(file: string): boolean {
-  try {
-    return Number(readFileSync(file, 'utf8')) !== 0;
-  } catch {
-    // Without the conntrack module, no connections are tracked.
-    return false;
-  }
+  // Without the conntrack module, the file is missing and no connections are tracked.
+  return attempt(() => Number(readFileSync(file, 'utf8')) !== 0) ?? false;
 }
 
 /** Returns the values to write below /proc/sys. Settings that are 0 keep the kernel's value. */

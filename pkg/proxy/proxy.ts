@@ -1,9 +1,7 @@
-import type { Clock } from '../base/clock.ts';
 import { errorMessage } from '../base/errors.ts';
 import { type IpFamily, ipFamily } from '../base/ip-address.ts';
-import type { Runnable } from '../base/lifecycle.ts';
+import type { Runnable, ServiceDependencies } from '../base/lifecycle.ts';
 import { Counter, Histogram, published } from '../base/metrics/instruments.ts';
-import type { Logger } from '../base/log.ts';
 import type { StepRecorder } from '../base/tracing/step.ts';
 import { WorkQueue } from '../base/workqueue.ts';
 import type { Informer, InformerEvent } from '../client/informer.ts';
@@ -22,7 +20,7 @@ import type { ServicePortModel } from './service-model.ts';
 import { serviceKeyOf, ServicePorts, type PortChanges } from './service-ports.ts';
 import type { ProxySettings } from './settings.ts';
 
-export interface ProxyDependencies {
+export interface ProxyDependencies extends ServiceDependencies {
   readonly services: Informer<Service>;
   /** Requires a 'service' index keyed by `serviceKeyOf`. */
   readonly slices: Informer<EndpointSlice>;
@@ -33,8 +31,6 @@ export interface ProxyDependencies {
   readonly rules: RuleWriter;
   /** Runs conntrack. */
   readonly run: CommandRunner;
-  readonly clock: Clock;
-  readonly logger: Logger;
   /** If absent, the dashboard does not show this proxy's steps. */
   readonly steps?: StepRecorder;
 }

@@ -1,4 +1,4 @@
-import type { Transport } from '../client/transport.ts';
+import { readText, type Transport } from '../client/transport.ts';
 
 export interface JsonResponse<T> {
   readonly status: number;
@@ -32,8 +32,7 @@ export async function getJson<T>(
           signal,
         },
   );
-  let text = '';
-  for await (const part of response.body) text += part;
+  const text = await readText(response);
   const date = Date.parse(response.header('date') ?? '');
   const isJson = response.header('content-type')?.startsWith('application/json') === true;
   return {

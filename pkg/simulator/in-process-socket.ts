@@ -1,3 +1,4 @@
+import { Channel } from '../base/collections/channel.ts';
 import type { ApiClient } from '../client/api-client.ts';
 import { errorMessage } from '../base/errors.ts';
 import type { SimulatedNodes } from './simulated-nodes.ts';
@@ -43,13 +44,11 @@ export async function openInProcessSocket(
 ): Promise<InProcessSocket> {
   const request = parseRequest(path);
   await assertAllowed(request, client);
-  const waiting: Uint8Array[] = [];
-  let [wake, isOver] = [(): void => undefined, false];
+  const messages = new Channel<Uint8Array>(Infinity);
   const emit = (channel: number, text: string): void => {
     const bytes = new TextEncoder().encode(` ${text}`);
     bytes[0] = channel;
-    waiting.push(bytes);
-    wake();
+    messages.push(bytes);
   };
   const pipe = openPipe();
   const input: Input | undefined = request.hasInput ? pipe : undefined;
@@ -58,29 +57,19 @@ export async function openInProcessSocket(
   void runSession(request, nodes, { input, out, err })
     .then(statusOf, (thrown: unknown) => ({ status: 'Failure', message: errorMessage(thrown) }))
     .then((status) => {
-      isOver = true;
       emit(channels.status, JSON.stringify(status));
+      messages.close();
     });
   const decoder = new TextDecoder();
   return {
-    messages: (async function* () {
-      for (;;) {
-        for (const message of waiting.splice(0)) yield message;
-        if (waiting.length > 0) continue;
-        if (isOver) return;
-        await new Promise<void>((resolve) => {
-          wake = resolve;
-        });
-      }
-    })(),
+    messages,
     send: (message) => {
       if (message[0] === channels.stdin) pipe.write(decoder.decode(message.subarray(1), { stream: true }));
       else if (message[0] === channels.closed) pipe.end();
     },
     close: () => {
       pipe.end();
-      isOver = true;
-      wake();
+      messages.close();
     },
   };
 }

@@ -3,6 +3,7 @@ import type { JsonObject } from '../base/json.ts';
 import type { KubernetesVersion } from '../base/kubernetes-version.ts';
 import type { OutgoingRequest } from '../apiserver/contracts/outgoing.ts';
 import type { FunctionResponse } from '../apiserver/outgoing/function-outgoing.ts';
+import { metricsApiName, metricsApiService } from '../client/metrics-api-service.ts';
 import type { Node, Pod } from '../generated/types/core-v1.ts';
 import {
   serveMetrics,
@@ -38,22 +39,7 @@ export const metricsObjects = (
       spec: { type: 'ExternalName', externalName: metricsIp, ports: [{ name: 'https', port: 443, protocol: 'TCP' }] },
     },
   ],
-  [
-    apiServicesPath,
-    {
-      apiVersion: 'apiregistration.k8s.io/v1',
-      kind: 'APIService',
-      metadata: { name: 'v1beta1.metrics.k8s.io', labels },
-      spec: {
-        group: 'metrics.k8s.io',
-        version: 'v1beta1',
-        groupPriorityMinimum: 100,
-        versionPriority: 100,
-        insecureSkipTLSVerify: true,
-        service: { name, namespace },
-      },
-    },
-  ],
+  [apiServicesPath, { ...metricsApiService(namespace, name), metadata: { name: metricsApiName, labels } }],
   ...metricsV1ApiServices(version, { namespace, name }).map((object) => [apiServicesPath, object] as const),
 ];
 

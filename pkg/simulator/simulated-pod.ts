@@ -1,6 +1,7 @@
 import { formatTime } from '../api/meta/time.ts';
 import { isPodTerminal } from '../api/pod.ts';
 import { errorMessage } from '../base/errors.ts';
+import { aborted } from '../base/signals.ts';
 import type { Container, Pod, PodCondition, PodStatus } from '../generated/types/core-v1.ts';
 import { observedGeneration, podUid } from '../kubelet/contracts/labels.ts';
 import { ImageError } from '../kubelet/images/image-puller.ts';
@@ -222,14 +223,12 @@ export class SimulatedPod {
     const timer = clock.after(Number(seconds) * 1000, () => over.abort(new Error('grace period expired')));
     if (spec !== undefined && preStop !== undefined && Number(seconds) > 0) {
       const place = { container: spec, id: container.id, containers, node: this.#node, signal: over.signal };
-      const late = new Promise<void>((resolve) =>
-        over.signal.addEventListener('abort', () => resolve(), { once: true }),
-      );
+
       const hook = runHook(preStop, place).catch(() => {
         if (!over.signal.aborted)
           events.container(pod, container.name, 'Warning', 'FailedPreStopHook', 'PreStopHook failed');
       });
-      await Promise.race([hook, late]);
+      await Promise.race([hook, aborted(over.signal)]);
     }
     await turn;
     timer.cancel();

@@ -1,23 +1,13 @@
-import type { Clock, Timer } from '../base/clock.ts';
+import { DerivedClock, type Timer } from '../base/clock.ts';
 
 /** A clock that exposes its next timer's deadline, so that virtual time can be advanced exactly to it. */
-export class TrackingClock implements Clock {
-  readonly #clock: Clock;
+export class TrackingClock extends DerivedClock {
   readonly #waiting = new Set<{ readonly atMs: number }>();
-  constructor(clock: Clock) {
-    this.#clock = clock;
-  }
 
-  nowMs(): number {
-    return this.#clock.nowMs();
-  }
-  monotonicMs(): number {
-    return this.#clock.monotonicMs();
-  }
   after(delayMs: number, callback: () => void): Timer {
     const entry = { atMs: this.nowMs() + delayMs };
     this.#waiting.add(entry);
-    const timer = this.#clock.after(delayMs, () => {
+    const timer = this.source.after(delayMs, () => {
       this.#waiting.delete(entry);
       callback();
     });

@@ -1,8 +1,7 @@
 import type { Registry } from '../../base/metrics/registry.ts';
-import { sleep, type Clock } from '../../base/clock.ts';
+import { sleep } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
-import type { Runnable } from '../../base/lifecycle.ts';
-import type { Logger } from '../../base/log.ts';
+import type { Runnable, ServiceDependencies } from '../../base/lifecycle.ts';
 import type { Random } from '../../base/random.ts';
 import { linkSignal, type LinkedSignal } from '../../base/signals.ts';
 import type { ClusterSources } from './cluster/cluster-sources.ts';
@@ -17,15 +16,13 @@ import { HttpEndpoints } from './server/http-endpoints.ts';
 import { Sockets } from './server/sockets.ts';
 import { Zones } from './server/zones.ts';
 
-export interface DnsServerDependencies {
+export interface DnsServerDependencies extends ServiceDependencies {
   /** Reads the current Corefile. */
   readonly load: () => LoadedCorefile;
   readonly sources: ClusterSources;
   readonly exchange: QueryUpstream;
   readonly ownAddresses: readonly string[];
-  readonly clock: Clock;
   readonly random: Random;
-  readonly logger: Logger;
   readonly registry: Registry;
 }
 

@@ -84,3 +84,17 @@ export function failedReply(rcode: Rcode): Reply {
 export function withQuestion(query: Query, name: string, type: QueryType): Query {
   return { ...query, question: { ...query.question, name, type }, name: name.toLowerCase() };
 }
+
+export function authoritativeReply(answers: readonly DnsRecord[], freshness: ReuseConditions): Reply {
+  return { rcode: 'NOERROR', authoritative: true, answers, authorities: [], additionals: [], freshness };
+}
+
+/** Changes the records of all three sections. */
+export function mapRecords(reply: Reply, change: (record: DnsRecord) => DnsRecord): Reply {
+  return {
+    ...reply,
+    answers: reply.answers.map(change),
+    authorities: reply.authorities.map(change),
+    additionals: reply.additionals.map(change),
+  };
+}

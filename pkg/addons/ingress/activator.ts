@@ -5,6 +5,7 @@ import { WorkQueue } from '../../base/workqueue.ts';
 import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
 import type { InformerSet } from '../../client/informer-set.ts';
 import { Informer } from '../../client/informer.ts';
+import { patchUnchanged } from '../../client/patch-unchanged.ts';
 import { deployments, ingressClasses, ingresses } from '../../client/resources.ts';
 import type { Deployment } from '../../generated/types/apps-v1.ts';
 
@@ -62,12 +63,11 @@ export class IngressActivator implements Runnable {
       this.#watch ??= this.#startWatching(hasGateways, signal);
       return;
     }
-    const { resourceVersion } = deployment.metadata;
-    const body = {
-      metadata: { resourceVersion, annotations: { [onDemandAnnotation]: null } },
+    const change = {
+      metadata: { annotations: { [onDemandAnnotation]: null } },
       spec: { replicas: Math.max(1, replicas) },
     };
-    await this.#client.patch(deployments, key, { type: 'merge', body }, { signal });
+    await patchUnchanged(this.#client, deployments, deployment, change, signal);
     this.#context.logger.info({}, 'started the ingress controller');
   }
 

@@ -1,7 +1,6 @@
-import { sleep, type Clock } from '../../base/clock.ts';
+import { sleep } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
-import type { Runnable } from '../../base/lifecycle.ts';
-import type { Logger } from '../../base/log.ts';
+import type { Runnable, ServiceDependencies } from '../../base/lifecycle.ts';
 import { aborted, linkSignal, type LinkedSignal } from '../../base/signals.ts';
 import type { Informer } from '../../client/informer.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
@@ -11,13 +10,11 @@ import type { UsageStore } from './usage-store.ts';
 /** Returns the text of a kubelet's /metrics/resource. All requests to a node share one signal. */
 export type ReadKubelet = (node: Node, signal: AbortSignal) => Promise<string>;
 
-export interface ScraperOptions {
+export interface ScraperOptions extends ServiceDependencies {
   readonly nodes: Informer<Node>;
   readonly store: UsageStore;
   readonly read: ReadKubelet;
   readonly resolutionMs: number;
-  readonly clock: Clock;
-  readonly logger: Logger;
 }
 
 /**

@@ -1,6 +1,4 @@
-import type { Clock } from '../../base/clock.ts';
-import type { Runnable } from '../../base/lifecycle.ts';
-import type { Logger } from '../../base/log.ts';
+import type { Runnable, ServiceDependencies } from '../../base/lifecycle.ts';
 import { WorkQueue } from '../../base/workqueue.ts';
 import type { Informer } from '../../client/informer.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
@@ -8,11 +6,9 @@ import type { CommandRunner } from '../../iptables/iptables.ts';
 import { assignedAddresses, BalancerAddresses } from './balancer-addresses.ts';
 import { internalAddress } from './routes.ts';
 
-export interface AnnouncerDependencies {
+export interface AnnouncerDependencies extends ServiceDependencies {
   readonly nodes: Informer<Node>;
   readonly run: CommandRunner;
-  readonly clock: Clock;
-  readonly logger: Logger;
 }
 
 const resyncMs = 30_000;

@@ -1,16 +1,12 @@
-import type { Clock } from '../../base/clock.ts';
-import { type Runnable, runServices } from '../../base/lifecycle.ts';
-import type { Logger } from '../../base/log.ts';
+import { type Runnable, runServices, type ServiceDependencies } from '../../base/lifecycle.ts';
 import { WorkQueue } from '../../base/workqueue.ts';
 import type { CommandRunner } from '../../iptables/iptables.ts';
 import type { Attachments, BandwidthLimit } from './policy/cni-results.ts';
 
-export interface BurstLimiterDependencies {
+export interface BurstLimiterDependencies extends ServiceDependencies {
   readonly attachments: Attachments;
   /** Runs tc. */
   readonly run: CommandRunner;
-  readonly clock: Clock;
-  readonly logger: Logger;
 }
 
 const bitsPerByte = 8;

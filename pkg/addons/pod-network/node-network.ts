@@ -1,18 +1,17 @@
 import { parseCidr } from '../../api/addresses.ts';
 import { formatTime } from '../../api/meta/time.ts';
-import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { IpFamily } from '../../base/ip-address.ts';
 import { jsonText } from '../../base/json-text.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
-import type { Logger } from '../../base/log.ts';
 import { WorkQueue } from '../../base/workqueue.ts';
 import type { ApiClient } from '../../client/api-client.ts';
-import type { Informer, InformerEvent } from '../../client/informer.ts';
+import type { InformerEvent } from '../../client/informer.ts';
 import { nodes as nodeResource } from '../../client/resources.ts';
 import { tryAll } from '../../client/try-each.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
-import { type Iptables, Rounds, type CommandRunner } from '../../iptables/iptables.ts';
+import { type Iptables, Rounds } from '../../iptables/iptables.ts';
+import type { AnnouncerDependencies } from './announcer.ts';
 import { assignedAddresses, BalancerAddresses } from './balancer-addresses.ts';
 import { bridgeIsStale, bridgeName, gateDevice } from './cni-config.ts';
 import { CniDirectory } from './cni-directory.ts';
@@ -41,14 +40,10 @@ export interface NodeNetworkOptions {
   readonly mtu: number;
 }
 
-export interface NodeNetworkDependencies {
+export interface NodeNetworkDependencies extends AnnouncerDependencies {
   readonly client: ApiClient;
-  readonly nodes: Informer<Node>;
   readonly iptables: (family: IpFamily) => Iptables;
-  readonly run: CommandRunner;
   readonly policies: Enforcement;
-  readonly clock: Clock;
-  readonly logger: Logger;
 }
 
 /** Marks our routes in the kernel (`ip route show proto 158`), so that other routes are never changed. */

@@ -1,7 +1,5 @@
-import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
-import type { Runnable } from '../../base/lifecycle.ts';
-import type { Logger } from '../../base/log.ts';
+import type { Runnable, ServiceDependencies } from '../../base/lifecycle.ts';
 import { WorkQueue } from '../../base/workqueue.ts';
 import { keyOf } from '../../client/resource.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
@@ -11,13 +9,11 @@ import type { Recommender } from './recommender/recommender.ts';
 import type { VerticalPodAutoscaler } from './types.ts';
 import type { Updater } from './updater/updater.ts';
 
-export interface AutoscalerDependencies {
+export interface AutoscalerDependencies extends ServiceDependencies {
   readonly view: ClusterView;
   readonly owners: Owners;
   readonly recommender: Recommender;
   readonly updater: Updater;
-  readonly clock: Clock;
-  readonly logger: Logger;
   readonly intervalMs: number;
 }
 

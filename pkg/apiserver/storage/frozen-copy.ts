@@ -1,18 +1,8 @@
 import { readJson } from '../../api/decode/json-text.ts';
 import { metadataOf } from '../../api/meta/accessors.ts';
-import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
+import { deepFreeze, isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { withoutRevision } from './keys.ts';
-
-export function deepFreeze(value: JsonObject): JsonObject {
-  if (Object.isFrozen(value)) return value;
-  Object.freeze(value);
-  for (const key of Object.keys(value)) {
-    const member = value[key];
-    if (typeof member === 'object' && member !== null) deepFreeze(member as JsonObject);
-  }
-  return value;
-}
 
 const slicedLength = 256 * 1024;
 

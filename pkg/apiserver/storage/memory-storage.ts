@@ -1,6 +1,6 @@
 import type { Clock, Timer } from '../../base/clock.ts';
-import type { JsonObject } from '../../base/json.ts';
-import { deepFreeze, frozenCopy } from './frozen-copy.ts';
+import { deepFreeze, type JsonObject } from '../../base/json.ts';
+import { frozenCopy } from './frozen-copy.ts';
 import { sameContent, storeKey, withoutRevision } from './keys.ts';
 import { cacheWatchOf, defaultCacheLimits, ResourceCache, type CacheLimits } from './resource-cache.ts';
 import { StoredObject } from './stored-object.ts';

@@ -7,6 +7,7 @@ import {
   tarEnd,
   TarError,
   tarHeader,
+  type TarHeader,
 } from './tar-header.ts';
 
 export interface TarRules {
@@ -71,12 +72,8 @@ class Input {
   }
 }
 
-interface Entry {
+interface Entry extends TarHeader {
   readonly block: Buffer;
-  readonly type: string;
-  readonly name: string;
-  readonly linkName: string;
-  readonly size: number;
   readonly records: ReadonlyMap<string, string>;
 }
 

@@ -1,6 +1,6 @@
 import { constants, type Stats } from 'node:fs';
 import { type FileHandle, lstat, open, opendir, rmdir, unlink } from 'node:fs/promises';
-import { errorCode, isNotFound } from '../errors.ts';
+import { errorCode, ignoreErrno, isNotFound } from '../errors.ts';
 
 /**
  * Walks, measures and removes files that containers wrote. Node's recursive functions are not suitable: they decode
@@ -113,12 +113,8 @@ async function enter(parent: Level | undefined, name: Buffer, visitor: TreeVisit
   if (stats === undefined) return undefined;
   const entry = entryOf(parent, name, stats);
   if ((await visitor.enter?.(entry)) === false || !stats.isDirectory()) return undefined;
-  try {
-    return { parent, name, stats, handle: await openDirectory(entry.address), pending: [] };
-  } catch (error) {
-    if (['ENOENT', 'ENOTDIR', 'ELOOP'].includes(errorCode(error) ?? '')) return undefined;
-    throw error;
-  }
+  const handle = await openDirectory(entry.address).catch(ignoreErrno('ENOENT', 'ENOTDIR', 'ELOOP'));
+  return handle && { parent, name, stats, handle, pending: [] };
 }
 
 async function list(level: Level, visitor: TreeVisitor): Promise<void> {

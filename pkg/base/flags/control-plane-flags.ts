@@ -1,4 +1,4 @@
-import type { OptionRow } from '../options.ts';
+import type { OptionRow, Options } from '../options.ts';
 import { acceptedRows } from './accepted-flags.ts';
 import { loggingRows } from './logging-flags.ts';
 
@@ -24,3 +24,12 @@ export const controlPlaneRows: readonly OptionRow[] = [
     refused: [['tls-curve-preferences', 'list', '', 'Node.js selects the curves']],
   }),
 ];
+
+/** Reads the flags that tell which authenticating proxies are trusted, and in which headers they name the user. */
+export const requestHeaderNames = (options: Options) => ({
+  allowedNames: options.list('requestheader-allowed-names'),
+  usernameHeaders: options.list('requestheader-username-headers'),
+  uidHeaders: options.list('requestheader-uid-headers'),
+  groupHeaders: options.list('requestheader-group-headers'),
+  extraHeaderPrefixes: options.list('requestheader-extra-headers-prefix'),
+});

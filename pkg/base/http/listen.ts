@@ -27,10 +27,16 @@ export function trackConnections(server: Server): () => void {
   return () => open.forEach((socket) => socket.destroy());
 }
 
-/** Stops listening, ends all connections that are not upgraded, and resolves when the server has closed. */
-export function closeServer(server: HttpServer): Promise<void> {
+/** Stops listening, and resolves when all connections have ended. */
+export function stopListening(server: Server): Promise<void> {
   return new Promise((resolve) => {
     server.close(() => resolve());
-    server.closeAllConnections();
   });
+}
+
+/** Stops listening, ends all connections that are not upgraded, and resolves when the server has closed. */
+export function closeServer(server: HttpServer): Promise<void> {
+  const closed = stopListening(server);
+  server.closeAllConnections();
+  return closed;
 }

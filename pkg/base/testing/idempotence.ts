@@ -136,32 +136,22 @@ export function testIdempotence<World>(title: string, setUp: SetUp<World>): void
         }
       });
 
-    test.each(Object.entries({ ...nothing, ...setUp.changes }))(
-      'a failed read loses nothing after a user has changed %s',
-      async (_, change) => {
-        for (let failedRead = 0; ; failedRead++) {
-          const world = await changed(change);
-          const expected = await stateOf(world);
-          const faultyRun = await run(world, { failedRead });
-          if (!faultyRun.readFailed) return;
-          await run(world);
-          expectSame({ failedRead, state: await stateOf(world) }, { failedRead, state: expected });
-        }
-      },
-    );
-
-    test.each(Object.entries({ ...nothing, ...setUp.changes }))(
-      'a kill of the second run loses nothing after a user has changed %s',
-      async (_, change) => {
-        for (let killedAtWrite = 0; ; killedAtWrite++) {
-          const world = await changed(change);
-          const expected = await stateOf(world);
-          const faultyRun = await run(world, { killedAtWrite });
-          if (!faultyRun.wasKilled) return;
-          await run(world);
-          expectSame({ killedAtWrite, state: await stateOf(world) }, { killedAtWrite, state: expected });
-        }
-      },
-    );
+    for (const [title, fault] of [
+      ['a failed read', 'failedRead'],
+      ['a kill of the second run', 'killedAtWrite'],
+    ] as const)
+      test.each(Object.entries({ ...nothing, ...setUp.changes }))(
+        `${title} loses nothing after a user has changed %s`,
+        async (_, change) => {
+          for (let at = 0; ; at++) {
+            const world = await changed(change);
+            const expected = await stateOf(world);
+            const faultyRun = await run(world, { [fault]: at });
+            if (!faultyRun.readFailed && !faultyRun.wasKilled) return;
+            await run(world);
+            expectSame({ [fault]: at, state: await stateOf(world) }, { [fault]: at, state: expected });
+          }
+        },
+      );
   });
 }

@@ -5,6 +5,7 @@ import { errorMessage } from '../../base/errors.ts';
 import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../base/json.ts';
 import type { CoreControlPlane } from '../../embedded/core-types.ts';
 import type { ExecRule } from '../../embedded/fake-nodes/fake-exec.ts';
+import type { ObjectMeta } from '../../generated/types/meta-v1.ts';
 import { CheckError } from '../check-options.ts';
 import { kubectl } from './kubectl.ts';
 
@@ -12,22 +13,7 @@ import { kubectl } from './kubectl.ts';
 export interface Manifest extends JsonObject {
   readonly apiVersion: string;
   readonly kind: string;
-  readonly metadata: JsonObject & {
-    readonly name?: string;
-    readonly namespace?: string;
-    readonly generateName?: string;
-    readonly uid?: string;
-    readonly deletionTimestamp?: string;
-    readonly finalizers?: readonly string[];
-    readonly labels?: Readonly<Record<string, string>>;
-    readonly annotations?: Readonly<Record<string, string>>;
-    readonly ownerReferences?: readonly {
-      readonly apiVersion: string;
-      readonly kind: string;
-      readonly name: string;
-      readonly uid: string;
-    }[];
-  };
+  readonly metadata: JsonObject & ObjectMeta;
 }
 
 /** Returns true if a manifest, whose namespace may be implied, describes this object. */

@@ -1,3 +1,4 @@
+import { attempt } from '../../base/errors.ts';
 import { isJsonObject, type JsonValue } from '../../base/json.ts';
 import { CheckError } from '../check-options.ts';
 import type { Manifest } from '../setup/manifests.ts';
@@ -69,11 +70,7 @@ export function isBookkeeping({ metadata }: Manifest, path: string): boolean {
 
 /** Returns the object or list that an annotation holds as JSON, or else its text. */
 function parseAnnotation(text: string): JsonValue {
-  try {
-    return /^\s*[[{]\s*[^\s\]}]/.test(text) ? (JSON.parse(text) as JsonValue) : text;
-  } catch {
-    return text;
-  }
+  return /^\s*[[{]\s*[^\s\]}]/.test(text) ? (attempt(() => JSON.parse(text) as JsonValue) ?? text) : text;
 }
 
 const changesWithEveryWrite = /^metadata\.(?:resourceVersion|managedFields|generation|creationTimestamp)$/;

@@ -1,8 +1,7 @@
 import { createServer, type Server } from 'node:http';
-import type { Socket } from 'node:net';
 import { readJson } from '../../api/decode/json-text.ts';
 import type { Clock } from '../../base/clock.ts';
-import { listen } from '../../base/http/listen.ts';
+import { closeServer, listen } from '../../base/http/listen.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import type { Random } from '../../base/random.ts';
@@ -69,7 +68,7 @@ export class FakeApiServer {
   readonly requests: string[] = [];
   readonly #rows: readonly KindRow[];
   readonly #clock: Clock;
-  readonly #sockets = new Set<Socket>();
+
   readonly #watches = new Set<OpenWatch>();
   #faults: Fault[] = [];
   #server: Server | undefined;
@@ -90,10 +89,7 @@ export class FakeApiServer {
     const server = createServer((request, response) => {
       void this.answer({ method: request.method, url: request.url, headers: request.headers, body: request }, response);
     });
-    server.on('connection', (socket: Socket) => {
-      this.#sockets.add(socket);
-      socket.once('close', () => this.#sockets.delete(socket));
-    });
+
     this.#port = await listen(server, { port: this.#port, host: '127.0.0.1' });
     this.#server = server;
   }
@@ -103,43 +99,37 @@ export class FakeApiServer {
     const server = this.#server;
     this.#server = undefined;
     for (const watch of [...this.#watches]) watch.stop();
-    for (const socket of this.#sockets) socket.destroy();
-    if (server !== undefined)
-      await new Promise<void>((resolve) => {
-        server.close(() => resolve());
-      });
+    if (server !== undefined) await closeServer(server);
   }
 
   /** Stores an object as it is, including its status, and adds the metadata that the server sets. */
   seed<T extends ApiObject>(resource: Resource<T>, object: T | JsonObject): T {
-    const collection = this.store.collection(resource.group, resource.version, resource.plural);
+    const collection = this.#collectionOf(resource);
     const { namespace = '' } = (object as ApiObject).metadata;
     return this.store.create(collection, namespace, object as JsonObject) as unknown as T;
   }
 
   /** Changes an object directly, like another client would. */
   change<T extends ApiObject>(resource: Resource<T>, key: string, edit: (object: T) => T): T {
-    const collection = this.store.collection(resource.group, resource.version, resource.plural);
+    const collection = this.#collectionOf(resource);
     const old = this.store.get(collection, key) as unknown as T;
     return this.store.put(collection, key, edit(old) as unknown as StoredObject) as unknown as T;
   }
 
   remove(resource: Resource, key: string): void {
-    this.store.delete(this.store.collection(resource.group, resource.version, resource.plural), key, {
-      graceSeconds: 0,
-    });
+    this.store.delete(this.#collectionOf(resource), key, { graceSeconds: 0 });
   }
 
   get<T extends ApiObject>(resource: Resource<T>, key: string): T | undefined {
-    return this.store.collection(resource.group, resource.version, resource.plural).objects.get(key) as unknown as
-      | T
-      | undefined;
+    return this.#collectionOf(resource).objects.get(key) as unknown as T | undefined;
   }
 
   all<T extends ApiObject>(resource: Resource<T>): readonly T[] {
-    return [
-      ...this.store.collection(resource.group, resource.version, resource.plural).objects.values(),
-    ] as unknown as T[];
+    return [...this.#collectionOf(resource).objects.values()] as unknown as T[];
+  }
+
+  #collectionOf({ group, version, plural }: Pick<Resource, 'group' | 'version' | 'plural'>): FakeCollection {
+    return this.store.collection(group, version, plural);
   }
 
   cutWatches(): void {

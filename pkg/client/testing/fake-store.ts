@@ -1,5 +1,5 @@
 import { readJson } from '../../api/decode/json-text.ts';
-import type { JsonObject, JsonValue } from '../../base/json.ts';
+import { deepFreeze, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import type { Random } from '../../base/random.ts';
 import { randomName } from '../../base/random.ts';
@@ -262,12 +262,4 @@ function collectionId(row: KindRow): string {
 
 export function qualified(row: KindRow): string {
   return row.group === '' ? row.plural : `${row.plural}.${row.group}`;
-}
-
-function deepFreeze<T>(value: T): T {
-  if (typeof value === 'object' && value !== null && !Object.isFrozen(value)) {
-    Object.freeze(value);
-    Object.values(value).forEach(deepFreeze);
-  }
-  return value;
 }

@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { VirtualClock } from '../../base/clock.ts';
 
 /** After this many turns of the event loop without file access, all pending work is considered done. */
@@ -11,9 +12,7 @@ const fileAccess = /^(FSReq|CloseReq)/;
  */
 export async function settled(): Promise<void> {
   for (let quiet = 0; quiet < quietTurns; ) {
-    await new Promise<void>((resolve) => {
-      setImmediate(resolve);
-    });
+    await nextTurn();
     quiet = process.getActiveResourcesInfo().some((name) => fileAccess.test(name)) ? 0 : quiet + 1;
   }
 }

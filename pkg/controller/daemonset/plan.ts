@@ -1,9 +1,9 @@
 import { scaledValue } from '../../api/intstr.ts';
 import { isPodAvailable, isPodReady, isPodScheduled, isPodTerminal, isPodTerminating } from '../../api/pod.ts';
-import { parseTime } from '../../api/meta/time.ts';
 import type { EventText } from '../../client/event-recorder.ts';
 import type { DaemonSet, DaemonSetStatus } from '../../generated/types/apps-v1.ts';
 import type { Node, Pod } from '../../generated/types/core-v1.ts';
+import { byCreation } from '../by-creation.ts';
 import { revisionHashLabel } from '../history/revisions.ts';
 import { isUpdated, nodeOfDaemonPod, placement } from './daemon-pods.ts';
 
@@ -40,11 +40,7 @@ function available(view: DaemonView, pod: Pod): boolean {
 
 /** Orders the pods of one node: the first one stays. */
 function scheduledThenOldest(a: Pod, b: Pod): number {
-  return (
-    Number(isPodScheduled(b)) - Number(isPodScheduled(a)) ||
-    (parseTime(a.metadata.creationTimestamp) ?? 0) - (parseTime(b.metadata.creationTimestamp) ?? 0) ||
-    ((a.metadata.name ?? '') < (b.metadata.name ?? '') ? -1 : 1)
-  );
+  return Number(isPodScheduled(b)) - Number(isPodScheduled(a)) || byCreation(a, b);
 }
 
 /** Plans one pod on every eligible node and none on the others. Updates are planned by `rollingPlan`. */

@@ -1,8 +1,8 @@
 import { canonicalJson } from '../../api/hash.ts';
 
-import { parseTime } from '../../api/meta/time.ts';
 import type { Deployment, ReplicaSet } from '../../generated/types/apps-v1.ts';
 import type { PodTemplateSpec } from '../../generated/types/core-v1.ts';
+import { byCreation } from '../by-creation.ts';
 import { wholeNumber } from '../integers.ts';
 import { maxSurge } from './sizes.ts';
 
@@ -23,11 +23,6 @@ const ownAnnotations = new Set([
 const historyCharactersMax = 2000;
 
 export type Annotations = Readonly<Record<string, string>>;
-
-export function byCreation(a: ReplicaSet, b: ReplicaSet): number {
-  const difference = (parseTime(a.metadata.creationTimestamp) ?? 0) - (parseTime(b.metadata.creationTimestamp) ?? 0);
-  return difference !== 0 ? difference : (a.metadata.name ?? '') < (b.metadata.name ?? '') ? -1 : 1;
-}
 
 /** Compares two templates without the hash label. */
 export function sameTemplate(a: PodTemplateSpec | undefined, b: PodTemplateSpec | undefined): boolean {

@@ -1,6 +1,7 @@
 import type { Deployment, ReplicaSet } from '../../generated/types/apps-v1.ts';
+import { byCreation } from '../by-creation.ts';
 import { smallNumber } from '../integers.ts';
-import { byCreation, desiredAnnotation, maxAnnotation } from './revisions.ts';
+import { desiredAnnotation, maxAnnotation } from './revisions.ts';
 import { active, availableOf, desiredReplicas, isRolling, maxSurge, maxUnavailable, replicasOf, sum } from './sizes.ts';
 
 /** The new size of one ReplicaSet. */

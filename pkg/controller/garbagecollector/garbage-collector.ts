@@ -5,6 +5,7 @@ import { type Reconcile, type ReconcileResult, WorkQueue } from '../../base/work
 import type { ApiClient } from '../../client/api-client.ts';
 import { ClientError, ignoreCodes } from '../../client/client-error.ts';
 import type { EventRecorder } from '../../client/event-recorder.ts';
+import { patchUnchanged } from '../../client/patch-unchanged.ts';
 import type { ApiObject, ObjectKey, Resource } from '../../client/resource.ts';
 import type { OwnerReference } from '../../generated/types/meta-v1.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
@@ -219,25 +220,15 @@ class GarbageCollector implements Runnable {
       if (!(err instanceof ClientError) || err.status !== 415) throw err;
       const live = await this.#client.get(resource, key, { signal });
       const ownerReferences = (live.metadata.ownerReferences ?? []).filter(({ uid }) => !uids.includes(uid));
-      await this.#client.patch(
-        resource,
-        key,
-        { type: 'merge', body: { metadata: { resourceVersion: live.metadata.resourceVersion, ownerReferences } } },
-        { signal },
-      );
+      await patchUnchanged(this.#client, resource, live, { metadata: { ownerReferences } }, signal);
     }
   }
 
   async #unblockOwners(resource: Resource, object: ApiObject, signal: AbortSignal): Promise<void> {
-    const { uid, resourceVersion, namespace, name = '', ownerReferences = [] } = object.metadata;
+    const { uid, ownerReferences = [] } = object.metadata;
     const released = ownerReferences.map((owner) => ({ ...owner, blockOwnerDeletion: false }));
     await this.#ignoreNotFound(
-      this.#client.patch(
-        resource,
-        { namespace, name },
-        { type: 'merge', body: { metadata: { uid, resourceVersion, ownerReferences: released } } },
-        { signal },
-      ),
+      patchUnchanged(this.#client, resource, object, { metadata: { uid, ownerReferences: released } }, signal),
     );
   }
 
@@ -246,14 +237,7 @@ class GarbageCollector implements Runnable {
     const live = await this.#read(resource, key, signal);
     if (live?.metadata.uid !== node.uid || live.metadata.finalizers?.includes(finalizer) !== true) return;
     const finalizers = live.metadata.finalizers.filter((other) => other !== finalizer);
-    await this.#ignoreNotFound(
-      this.#client.patch(
-        resource,
-        key,
-        { type: 'merge', body: { metadata: { resourceVersion: live.metadata.resourceVersion, finalizers } } },
-        { signal },
-      ),
-    );
+    await this.#ignoreNotFound(patchUnchanged(this.#client, resource, live, { metadata: { finalizers } }, signal));
   }
 
   #resourceOf({ apiVersion, kind }: { readonly apiVersion: string; readonly kind: string }): Resource {

@@ -1,4 +1,3 @@
-import { parseTime } from '../../api/meta/time.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { hasCode, readOrUndefined } from '../../client/client-error.ts';
 import { collectionPath, objectPath, type ApiObject, type NewObject } from '../../client/resource.ts';
@@ -7,6 +6,7 @@ import { derivedName } from '../../client/derived-name.ts';
 import { tryEach } from '../../client/try-each.ts';
 import type { ControllerRevision } from '../../generated/types/apps-v1.ts';
 import type { PodTemplateSpec } from '../../generated/types/core-v1.ts';
+import { byCreation } from '../by-creation.ts';
 import { controllerReferenceTo } from '../pod-control.ts';
 import { isUnsorted, revisionHash, sameRevision, sortedText, templatePatch } from './revision-data.ts';
 
@@ -17,10 +17,7 @@ const ownerNameMax = 223;
 /** Oldest first. */
 export function byRevision(a: ControllerRevision, b: ControllerRevision): number {
   if (a.revision !== b.revision) return a.revision < b.revision ? -1 : 1;
-  return (
-    (parseTime(a.metadata.creationTimestamp) ?? 0) - (parseTime(b.metadata.creationTimestamp) ?? 0) ||
-    ((a.metadata.name ?? '') < (b.metadata.name ?? '') ? -1 : 1)
-  );
+  return byCreation(a, b);
 }
 
 export function hashLabelOf(revision: ControllerRevision): string {
@@ -79,24 +76,20 @@ export async function ensureRevision(
   }
 }
 
-/** Returns the request body as text, because the order of the keys in `data` matters. */
-function textOf(revision: NewObject<ControllerRevision>): string {
-  return sortedText(revision);
-}
-
+/** Sends the body as text, as `put` does, because the order of the keys in `data` matters. */
 function post(
   client: ApiClient,
   revision: NewObject<ControllerRevision>,
   signal: AbortSignal,
 ): Promise<ControllerRevision> {
-  return client.raw('POST', collectionPath(controllerRevisions, revision.metadata.namespace), textOf(revision), {
+  return client.raw('POST', collectionPath(controllerRevisions, revision.metadata.namespace), sortedText(revision), {
     signal,
   });
 }
 
 function put(client: ApiClient, revision: ControllerRevision, signal: AbortSignal): Promise<ControllerRevision> {
   const { namespace, name = '' } = revision.metadata;
-  return client.raw('PUT', objectPath(controllerRevisions, { namespace, name }), textOf(revision), { signal });
+  return client.raw('PUT', objectPath(controllerRevisions, { namespace, name }), sortedText(revision), { signal });
 }
 
 /**

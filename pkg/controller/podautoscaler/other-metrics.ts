@@ -2,7 +2,7 @@ import { parseTime } from '../../api/meta/time.ts';
 import { quantityOfMilli, quantityToMilli } from '../../api/quantity.ts';
 import { formatLabelSelector } from '../../api/selectors/label-selector.ts';
 import { errorMessage } from '../../base/errors.ts';
-import type { ApiClient } from '../../client/api-client.ts';
+import { type ApiClient, queryText } from '../../client/api-client.ts';
 import { hasCode } from '../../client/client-error.ts';
 import type { MetricIdentifier, MetricSpec, MetricTarget } from '../../generated/types/autoscaling-v2.ts';
 import type { MetricValueList } from '../../generated/types/custom_metrics-v1beta2.ts';
@@ -23,14 +23,6 @@ interface MetricsRequest {
   readonly client: ApiClient;
   readonly query: MetricQuery;
   readonly signal: AbortSignal;
-}
-
-function queryText(pairs: Readonly<Record<string, string | undefined>>): string {
-  const text = Object.entries(pairs)
-    .filter(([, value]) => value !== undefined && value !== '')
-    .map(([key, value]) => `${key}=${encodeURIComponent(value ?? '')}`)
-    .join('&');
-  return text === '' ? '' : `?${text}`;
 }
 
 function selectorQuery({ selector }: MetricIdentifier): string | undefined {

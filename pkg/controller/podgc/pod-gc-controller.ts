@@ -3,7 +3,7 @@ import { errorMessage } from '../../base/errors.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import { isPodTerminal } from '../../api/pod.ts';
 import { formatTime, parseTime } from '../../api/meta/time.ts';
-import { hasCode } from '../../client/client-error.ts';
+import { hasCode, readOrUndefined } from '../../client/client-error.ts';
 import { keyOf } from '../../client/resource.ts';
 import { nodes, pods } from '../../client/resources.ts';
 import { tryAll, tryEach } from '../../client/try-each.ts';
@@ -119,13 +119,7 @@ export const podGcController =
   };
 
 async function isAbsent(context: ControllerContext, name: string, signal: AbortSignal): Promise<boolean> {
-  return context.client.get(nodes, { name }, { signal }).then(
-    () => false,
-    (err: unknown) => {
-      if (hasCode(err, 'notFound')) return true;
-      throw err;
-    },
-  );
+  return (await readOrUndefined(context.client.get(nodes, { name }, { signal }))) === undefined;
 }
 
 async function remove(

@@ -10,6 +10,7 @@ import { quantityToInteger } from '../../api/quantity.ts';
 import { type Runnable, runServices } from '../../base/lifecycle.ts';
 import type { EventRecorder } from '../../client/event-recorder.ts';
 import type { AnyInformer, Informer } from '../../client/informer.ts';
+import { patchUnchanged } from '../../client/patch-unchanged.ts';
 import { nodes, persistentVolumes } from '../../client/resources.ts';
 import type { PersistentVolume } from '../../generated/types/core-v1.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
@@ -188,9 +189,7 @@ class DirectorySnapshotter {
     const { metadata, spec } = content;
     if (spec.deletionPolicy === 'Delete' && !(await this.#removeDirectory(content, signal))) return;
     const finalizers = (metadata.finalizers ?? []).filter((finalizer) => finalizer !== contentFinalizer);
-    const body = { metadata: { resourceVersion: metadata.resourceVersion, finalizers } };
-    const key = { name: metadata.name ?? '' };
-    await this.#context.client.patch(volumeSnapshotContents, key, { type: 'merge', body }, { signal });
+    await patchUnchanged(this.#context.client, volumeSnapshotContents, content, { metadata: { finalizers } }, signal);
   }
 
   /** Removes finished requests for a directory that no content is waiting for. */

@@ -1,7 +1,7 @@
 import type { ApiObject, Resource } from '../../client/resource.ts';
 import type { ObjectReference } from '../../generated/types/core-v1.ts';
 import type { LabelSelector } from '../../generated/types/meta-v1.ts';
-import type { SnapshotError, VolumeSnapshotClass } from './types.ts';
+import type { SnapshotContentStatus, SnapshotError, VolumeSnapshotClass } from './types.ts';
 
 /** The volume group snapshot API, groupsnapshot.storage.k8s.io/v1. kubeadm installs its CRDs. */
 
@@ -22,13 +22,8 @@ export interface VolumeGroupSnapshot extends ApiObject {
 }
 
 /** One snapshot of a group, as the driver reports it. */
-export interface SnapshotInfo {
+export interface SnapshotInfo extends Omit<SnapshotContentStatus, 'error' | 'volumeGroupSnapshotHandle'> {
   readonly volumeHandle?: string;
-  readonly snapshotHandle?: string;
-  /** Nanoseconds since the Unix epoch, as a bigint if a number would lose precision. */
-  readonly creationTime?: number | bigint;
-  readonly restoreSize?: number | bigint;
-  readonly readyToUse?: boolean;
 }
 
 export interface VolumeGroupSnapshotContent extends ApiObject {

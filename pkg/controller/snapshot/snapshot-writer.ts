@@ -2,6 +2,7 @@ import { formatTime } from '../../api/meta/time.ts';
 import { ignoreCodes, readOrUndefined } from '../../client/client-error.ts';
 import type { EventRecorder, EventText } from '../../client/event-recorder.ts';
 import type { Informer } from '../../client/informer.ts';
+import { patchUnchanged } from '../../client/patch-unchanged.ts';
 import { type ApiObject, keyOf, type NewObject, type Resource } from '../../client/resource.ts';
 import type { ControllerContext } from '../contracts.ts';
 import { equalStatus } from '../equal-status.ts';
@@ -142,10 +143,8 @@ export class SnapshotWriter<Owner extends AnySnapshot, Content extends AnyConten
       const message = `Failed to set default ${noun} class with error ${found.message}`;
       return this.fail(owner, `SetDefault${title}ClassFailed`, message, signal);
     }
-    const { namespace, name = '', resourceVersion } = owner.metadata;
-    const body = { metadata: { resourceVersion }, spec: { [classField]: found.metadata.name } };
-    const { resource } = this.#informers.owners;
-    await this.#context.client.patch(resource, { namespace, name }, { type: 'merge', body }, { signal });
+    const spec = { [classField]: found.metadata.name };
+    await patchUnchanged(this.#context.client, this.#informers.owners.resource, owner, { spec }, signal);
   }
 
   async createContent(owner: Owner, content: NewObject<Content>, signal: AbortSignal): Promise<void> {
@@ -211,12 +210,10 @@ export class SnapshotWriter<Owner extends AnySnapshot, Content extends AnyConten
 
   async #setFinalizers<T extends ApiObject>(
     resource: Resource<T>,
-    { metadata }: T,
+    object: T,
     finalizers: readonly string[],
     signal: AbortSignal,
   ): Promise<void> {
-    const { namespace, name = '', resourceVersion } = metadata;
-    const body = { metadata: { resourceVersion, finalizers } };
-    await this.#context.client.patch(resource, { namespace, name }, { type: 'merge', body }, { signal });
+    await patchUnchanged(this.#context.client, resource, object, { metadata: { finalizers } }, signal);
   }
 }

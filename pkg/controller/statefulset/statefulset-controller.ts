@@ -6,7 +6,7 @@ import type { Informer } from '../../client/informer.ts';
 import { keyOf } from '../../client/resource.ts';
 import { controllerRevisions, persistentVolumeClaims, pods, statefulSets } from '../../client/resources.ts';
 import type { ControllerRevision, StatefulSet } from '../../generated/types/apps-v1.ts';
-import type { PersistentVolumeClaim, Pod } from '../../generated/types/core-v1.ts';
+import type { Pod } from '../../generated/types/core-v1.ts';
 import { claimObjects, controllerIndex, controllerIndexValues } from '../claim.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
 import { Expectations } from '../expectations.ts';
@@ -32,7 +32,6 @@ class StatefulSetController {
   readonly #sets: Informer<StatefulSet>;
   readonly #pods: Informer<Pod>;
   readonly #revisions: Informer<ControllerRevision>;
-  readonly #claims: Informer<PersistentVolumeClaim>;
   readonly #expectations: Expectations;
   readonly #control: StatefulPodControl;
   readonly #status: StatusWriter<StatefulSet>;
@@ -44,12 +43,12 @@ class StatefulSetController {
     this.#sets = context.informers.informer(statefulSets);
     this.#pods = context.informers.informer(pods, { indexes });
     this.#revisions = context.informers.informer(controllerRevisions, { indexes });
-    this.#claims = context.informers.informer(persistentVolumeClaims);
-    this.#control = new StatefulPodControl(context.client, this.#claims, context.recorder(this.name));
+    const claims = context.informers.informer(persistentVolumeClaims);
+    this.#control = new StatefulPodControl(context.client, claims, context.recorder(this.name));
     this.#status = new StatusWriter(context, statefulSets, ['replicas', 'availableReplicas', 'collisionCount']);
     this.loop = new ControllerLoop(context, {
       name: this.name,
-      waitFor: [this.#sets, this.#pods, this.#revisions, this.#claims],
+      waitFor: [this.#sets, this.#pods, this.#revisions, claims],
       reconcile: (key, signal) => this.#reconcile(key, signal),
     });
     forgetDeleted(this.#sets, (key) => this.#expectations.forget(key));
@@ -73,7 +72,7 @@ class StatefulSetController {
         this.loop.queue.add(`${object.metadata.namespace ?? ''}/${owner.name}`);
     });
     // A pod may be waiting for a claim, or for the deletion of one.
-    this.#claims.onChange(({ kind, object }) => {
+    claims.onChange(({ kind, object }) => {
       if (kind !== 'deleted') return;
       for (const set of this.#sets.list(object.metadata.namespace))
         if (isClaimOf(set, object)) this.loop.queue.add(keyOf(set));

@@ -1,5 +1,7 @@
+import type { Node } from '../../generated/types/core-v1.ts';
 import { directoryProvisioner, provisionedBy, removalAnnotation, removalsOf } from '../../api/claim-directories.ts';
 import { copiesOf, copyAnnotation, copyText } from '../../api/directory-copies.ts';
+import { aborted } from '../../base/signals.ts';
 import type { Resource } from '../../client/resource.ts';
 import {
   customResourceDefinitions,
@@ -32,24 +34,37 @@ import { type ControllerRig, withRig } from './rig.ts';
 /** The time at which the rig's node reports its copies as complete. */
 export const copiedAtMs = 1_700_000_000_000;
 
-/** Responds as kubelets do, without touching any directory. A copy of `pvc-full` fails. */
+export const snapshotKinds: readonly Resource[] = [
+  volumeSnapshots,
+  volumeSnapshotContents,
+  volumeSnapshotClasses,
+  volumeGroupSnapshots,
+  volumeGroupSnapshotContents,
+  volumeGroupSnapshotClasses,
+];
+
+/** Returns the annotations that a kubelet responds with, without touching any directory. A copy of `pvc-full` fails. */
+export function directoryResponses({ metadata }: Node): Readonly<Record<string, string>> {
+  const removals = removalsOf(metadata.annotations);
+  return Object.fromEntries([
+    ...[...removals].flatMap(([directory, state]) =>
+      state.kind === 'requested' ? [[removalAnnotation(directory), 'done']] : [],
+    ),
+    ...[...copiesOf(metadata.annotations)].flatMap(([directory, { source, state }]) => {
+      if (state.kind !== 'requested' || removals.has(directory)) return [];
+      const response =
+        source === 'pvc-full'
+          ? { kind: 'failed' as const, message: 'cp: No space left on device' }
+          : { kind: 'done' as const, atMs: copiedAtMs };
+      return [[copyAnnotation(directory), copyText({ source, state: response })]];
+    }),
+  ]) as Readonly<Record<string, string>>;
+}
+
 const kubelets: ControllerFactory = ({ informers, client }) => {
   informers.informer(nodes).onChange(({ object, kind }) => {
     if (kind === 'deleted') return;
-    const removals = removalsOf(object.metadata.annotations);
-    const responses = Object.fromEntries([
-      ...[...removals].flatMap(([directory, state]) =>
-        state.kind === 'requested' ? [[removalAnnotation(directory), 'done']] : [],
-      ),
-      ...[...copiesOf(object.metadata.annotations)].flatMap(([directory, { source, state }]) => {
-        if (state.kind !== 'requested' || removals.has(directory)) return [];
-        const response =
-          source === 'pvc-full'
-            ? { kind: 'failed' as const, message: 'cp: No space left on device' }
-            : { kind: 'done' as const, atMs: copiedAtMs };
-        return [[copyAnnotation(directory), copyText({ source, state: response })]];
-      }),
-    ]) as Readonly<Record<string, string>>;
+    const responses = directoryResponses(object);
     if (Object.keys(responses).length > 0)
       void client.patch(
         nodes,
@@ -57,13 +72,7 @@ const kubelets: ControllerFactory = ({ informers, client }) => {
         { type: 'merge', body: { metadata: { annotations: responses } } },
       );
   });
-  return {
-    name: 'kubelets',
-    run: (signal) =>
-      new Promise((resolve) => {
-        signal.addEventListener('abort', () => resolve(), { once: true });
-      }),
-  };
+  return { name: 'kubelets', run: aborted };
 };
 
 /** Seeds a claim that is bound to the volume `pvc-UID`, a directory on w1 unless `volumeSpec` overrides it. */
@@ -155,13 +164,5 @@ export async function withSnapshots(body: (rig: ControllerRig) => Promise<void>)
     directorySnapshotterController,
     kubelets,
   ];
-  const custom = [
-    volumeSnapshots,
-    volumeSnapshotContents,
-    volumeSnapshotClasses,
-    volumeGroupSnapshots,
-    volumeGroupSnapshotContents,
-    volumeGroupSnapshotClasses,
-  ] as readonly Resource[];
-  await withRig(controllers, run, custom.map(kindRow));
+  await withRig(controllers, run, snapshotKinds.map(kindRow));
 }

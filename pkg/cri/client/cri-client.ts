@@ -21,7 +21,7 @@ import type { Clock } from '../../base/clock.ts';
 import { Counter, Histogram, exponentialBounds, published } from '../../base/metrics/instruments.ts';
 import { workListener } from '../../base/tracing/work-listener.ts';
 import { CriChannel, type CallOptions } from './cri-channel.ts';
-import { CriError, isCriError } from './cri-error.ts';
+import { CriError, ignoreCriCodes, isCriError } from './cri-error.ts';
 import { ListCache } from './list-cache.ts';
 import type {
   Container,
@@ -150,9 +150,9 @@ export class CriClient {
       this.#channel.call<T>('RuntimeService', method, request, this.#timeouts.queryMs, options),
     );
   }
-  #change<T>(method: string, request: object, options?: CallOptions, extraMs = 0): Promise<T> {
+  #change<T>(method: string, request: object, extraMs = 0): Promise<T> {
     return this.#watched(method, () =>
-      this.#channel.call<T>('RuntimeService', method, request, this.#timeouts.changeMs + extraMs, options),
+      this.#channel.call<T>('RuntimeService', method, request, this.#timeouts.changeMs + extraMs),
     );
   }
   #image<T>(method: string, request: object, options?: CallOptions, timeoutMs = this.#timeouts.queryMs): Promise<T> {
@@ -163,8 +163,8 @@ export class CriClient {
     const { runtime_name: name, runtime_version: version } = await this.#query<VersionResponse>('Version', {}, options);
     return { runtimeName: name ?? '', runtimeVersion: version ?? '' };
   }
-  async status(options?: CallOptions): Promise<RuntimeStatus> {
-    const response = await this.#query<StatusResponse>('Status', {}, options);
+  async status(): Promise<RuntimeStatus> {
+    const response = await this.#query<StatusResponse>('Status', {});
     const { status, runtime_handlers: handlers, features: known } = response;
     return {
       conditions: (status?.conditions ?? []).map((row) => ({
@@ -183,17 +183,17 @@ export class CriClient {
   }
 
   /** Reports whether the runtime injects CDI devices into containers. */
-  async looksUpCdi(options?: CallOptions): Promise<boolean> {
+  async looksUpCdi(): Promise<boolean> {
     const [version, { info }] = await Promise.all([
-      this.version(options),
-      this.#query<StatusResponse>('Status', { verbose: true }, options),
+      this.version(),
+      this.#query<StatusResponse>('Status', { verbose: true }),
     ]);
     return looksUpCdi(version, info?.['config']);
   }
 
   /** Returns the name of containerd's snapshotter for images, or undefined if the runtime does not report it. */
-  async snapshotter(options?: CallOptions): Promise<string | undefined> {
-    const { info } = await this.#query<StatusResponse>('Status', { verbose: true }, options);
+  async snapshotter(): Promise<string | undefined> {
+    const { info } = await this.#query<StatusResponse>('Status', { verbose: true });
     const name = readInfo(info?.['config'], 'containerd', 'snapshotter');
     return typeof name === 'string' ? name : undefined;
   }
@@ -219,38 +219,33 @@ export class CriClient {
   }
 
   /** Creates the pod's namespaces and network. Returns the sandbox's id. */
-  async runPodSandbox(config: SandboxConfig, runtimeHandler = '', options?: CallOptions): Promise<string> {
+  async runPodSandbox(config: SandboxConfig, runtimeHandler = ''): Promise<string> {
     const response = await this.#change<RunPodSandboxResponse>(
       'RunPodSandbox',
       { config, runtime_handler: runtimeHandler },
-      options,
       this.#timeouts.changeMs,
     );
     return response.pod_sandbox_id ?? '';
   }
-  async stopPodSandbox(id: string, options?: CallOptions): Promise<void> {
-    await ignoreNotFound(this.#change('StopPodSandbox', { pod_sandbox_id: id }, options));
+  async stopPodSandbox(id: string): Promise<void> {
+    await this.#change('StopPodSandbox', { pod_sandbox_id: id }).catch(ignoreCriCodes('notFound'));
   }
-  async removePodSandbox(id: string, options?: CallOptions): Promise<void> {
-    await ignoreNotFound(this.#change('RemovePodSandbox', { pod_sandbox_id: id }, options));
+  async removePodSandbox(id: string): Promise<void> {
+    await this.#change('RemovePodSandbox', { pod_sandbox_id: id }).catch(ignoreCriCodes('notFound'));
   }
-  async podSandboxStatus(id: string, options?: CallOptions): Promise<SandboxStatus> {
-    const { status } = await this.#query<PodSandboxStatusResponse>('PodSandboxStatus', { pod_sandbox_id: id }, options);
+  async podSandboxStatus(id: string): Promise<SandboxStatus> {
+    const { status } = await this.#query<PodSandboxStatusResponse>('PodSandboxStatus', { pod_sandbox_id: id });
     if (status === undefined || status === null)
       throw new CriError('failed', `the runtime returned no status for sandbox ${id}`);
     return readSandboxStatus(status);
   }
   /** Returns the same array as before if all sandboxes are listed and none has changed. */
-  async listPodSandboxes(
-    labels: Readonly<Record<string, string>> = {},
-    options?: CallOptions,
-  ): Promise<readonly Sandbox[]> {
+  async listPodSandboxes(labels: Readonly<Record<string, string>> = {}): Promise<readonly Sandbox[]> {
     return this.#list<ListPodSandboxResponse, Sandbox>(
       'ListPodSandbox',
       ({ items }) => (items ?? []).map(readSandbox),
       this.#sandboxes,
       labels,
-      options,
     );
   }
 
@@ -260,7 +255,6 @@ export class CriClient {
     itemsOf: (response: Response) => readonly Item[],
     known: ListCache<readonly Item[]>,
     labels: Readonly<Record<string, string>>,
-    options?: CallOptions,
   ): Promise<readonly Item[]> {
     const isAll = Object.keys(labels).length === 0;
     return this.#watched(method, () =>
@@ -269,49 +263,40 @@ export class CriClient {
         method,
         { filter: { label_selector: labels } },
         this.#timeouts.queryMs,
-        options,
+        undefined,
         (bytes, decode) => (isAll ? known.read(bytes, () => itemsOf(decode())) : itemsOf(decode())),
       ),
     );
   }
 
-  async createContainer(
-    sandboxId: string,
-    config: ContainerConfig,
-    sandbox: SandboxConfig,
-    options?: CallOptions,
-  ): Promise<string> {
+  async createContainer(sandboxId: string, config: ContainerConfig, sandbox: SandboxConfig): Promise<string> {
     const envs = config.envs.map(({ key, value }) => ({ key, value: Buffer.from(value) }));
     const request = { pod_sandbox_id: sandboxId, config: { ...config, envs }, sandbox_config: sandbox };
-    return (await this.#change<CreateContainerResponse>('CreateContainer', request, options)).container_id ?? '';
+    return (await this.#change<CreateContainerResponse>('CreateContainer', request)).container_id ?? '';
   }
-  async startContainer(id: string, options?: CallOptions): Promise<void> {
-    await this.#change('StartContainer', { container_id: id }, options);
+  async startContainer(id: string): Promise<void> {
+    await this.#change('StartContainer', { container_id: id });
   }
   /** Sends the stop signal, and SIGKILL after `timeoutSeconds`. Resolves when the container has exited. */
-  async stopContainer(id: string, timeoutSeconds: number, options?: CallOptions): Promise<void> {
-    await ignoreNotFound(
-      this.#change('StopContainer', { container_id: id, timeout: timeoutSeconds }, options, timeoutSeconds * 1000),
+  async stopContainer(id: string, timeoutSeconds: number): Promise<void> {
+    await this.#change('StopContainer', { container_id: id, timeout: timeoutSeconds }, timeoutSeconds * 1000).catch(
+      ignoreCriCodes('notFound'),
     );
   }
-  async removeContainer(id: string, options?: CallOptions): Promise<void> {
-    await ignoreNotFound(this.#change('RemoveContainer', { container_id: id }, options));
+  async removeContainer(id: string): Promise<void> {
+    await this.#change('RemoveContainer', { container_id: id }).catch(ignoreCriCodes('notFound'));
   }
   /** Returns the same array as before if all containers are listed and none has changed. */
-  async listContainers(
-    labels: Readonly<Record<string, string>> = {},
-    options?: CallOptions,
-  ): Promise<readonly Container[]> {
+  async listContainers(labels: Readonly<Record<string, string>> = {}): Promise<readonly Container[]> {
     return this.#list<ListContainersResponse, Container>(
       'ListContainers',
       ({ containers }) => (containers ?? []).map(readContainer),
       this.#containers,
       labels,
-      options,
     );
   }
-  async containerStatus(id: string, options?: CallOptions): Promise<ContainerStatus> {
-    const { status } = await this.#query<ContainerStatusResponse>('ContainerStatus', { container_id: id }, options);
+  async containerStatus(id: string): Promise<ContainerStatus> {
+    const { status } = await this.#query<ContainerStatusResponse>('ContainerStatus', { container_id: id });
     if (status === undefined || status === null)
       throw new CriError('failed', `the runtime returned no status for container ${id}`);
     return readContainerStatus(status);
@@ -320,34 +305,28 @@ export class CriClient {
    * Returns the host pid of the container's main process, or undefined if it does not run or the runtime does not
    * report it.
    */
-  async containerPid(id: string, options?: CallOptions): Promise<number | undefined> {
-    const { status, info } = await this.#query<ContainerStatusResponse>(
-      'ContainerStatus',
-      { container_id: id, verbose: true },
-      options,
-    );
+  async containerPid(id: string): Promise<number | undefined> {
+    const { status, info } = await this.#query<ContainerStatusResponse>('ContainerStatus', {
+      container_id: id,
+      verbose: true,
+    });
     return status?.state === 'CONTAINER_RUNNING' ? readPid(info?.['info']) : undefined;
   }
-  async updateContainerResources(id: string, linux: LinuxResources, options?: CallOptions): Promise<void> {
-    await this.#change('UpdateContainerResources', { container_id: id, linux }, options);
+  async updateContainerResources(id: string, linux: LinuxResources): Promise<void> {
+    await this.#change('UpdateContainerResources', { container_id: id, linux });
   }
   /** Makes the runtime reopen the log file after it was renamed. */
-  async reopenContainerLog(id: string, options?: CallOptions): Promise<void> {
-    await this.#change('ReopenContainerLog', { container_id: id }, options);
+  async reopenContainerLog(id: string): Promise<void> {
+    await this.#change('ReopenContainerLog', { container_id: id });
   }
 
   /**
    * Runs a command and returns its output. `timeoutSeconds` 0: no limit by the runtime; the deadline of the call still
    * applies.
    */
-  async execSync(
-    id: string,
-    command: readonly string[],
-    timeoutSeconds: number,
-    options?: CallOptions,
-  ): Promise<ExecResult> {
+  async execSync(id: string, command: readonly string[], timeoutSeconds: number): Promise<ExecResult> {
     const request = { container_id: id, cmd: command, timeout: timeoutSeconds };
-    const response = await this.#change<ExecSyncResponse>('ExecSync', request, options, timeoutSeconds * 1000);
+    const response = await this.#change<ExecSyncResponse>('ExecSync', request, timeoutSeconds * 1000);
     return {
       stdout: Buffer.from(response.stdout ?? ''),
       stderr: Buffer.from(response.stderr ?? ''),
@@ -355,47 +334,36 @@ export class CriClient {
     };
   }
   /** Returns the URL for the streaming connection; it can be used once. */
-  async exec(id: string, command: readonly string[], streams: ExecStreams, options?: CallOptions): Promise<string> {
-    return (await this.#query<ExecResponse>('Exec', { container_id: id, cmd: command, ...streams }, options)).url ?? '';
+  async exec(id: string, command: readonly string[], streams: ExecStreams): Promise<string> {
+    return (await this.#query<ExecResponse>('Exec', { container_id: id, cmd: command, ...streams })).url ?? '';
   }
-  async attach(id: string, streams: ExecStreams, options?: CallOptions): Promise<string> {
-    return (await this.#query<ExecResponse>('Attach', { container_id: id, ...streams }, options)).url ?? '';
+  async attach(id: string, streams: ExecStreams): Promise<string> {
+    return (await this.#query<ExecResponse>('Attach', { container_id: id, ...streams })).url ?? '';
   }
-  async portForward(sandboxId: string, ports: readonly number[], options?: CallOptions): Promise<string> {
-    return (
-      (await this.#query<ExecResponse>('PortForward', { pod_sandbox_id: sandboxId, port: ports }, options)).url ?? ''
-    );
+  async portForward(sandboxId: string, ports: readonly number[]): Promise<string> {
+    return (await this.#query<ExecResponse>('PortForward', { pod_sandbox_id: sandboxId, port: ports })).url ?? '';
   }
-  async listContainerStats(
-    labels: Readonly<Record<string, string>> = {},
-    options?: CallOptions,
-  ): Promise<readonly ContainerStats[]> {
-    const { stats } = await this.#query<ListContainerStatsResponse>(
-      'ListContainerStats',
-      { filter: { label_selector: labels } },
-      options,
-    );
+  async listContainerStats(labels: Readonly<Record<string, string>> = {}): Promise<readonly ContainerStats[]> {
+    const { stats } = await this.#query<ListContainerStatsResponse>('ListContainerStats', {
+      filter: { label_selector: labels },
+    });
     return (stats ?? []).map(readStats);
   }
 
-  async listImages(options?: CallOptions): Promise<readonly Image[]> {
-    return ((await this.#image<ListImagesResponse>('ListImages', {}, options)).images ?? []).map(readImage);
+  async listImages(): Promise<readonly Image[]> {
+    return ((await this.#image<ListImagesResponse>('ListImages', {})).images ?? []).map(readImage);
   }
   /** Returns undefined if the node does not have the image. */
-  async imageStatus(image: string, options?: CallOptions): Promise<Image | undefined> {
-    const response = await this.#image<ImageStatusResponse>('ImageStatus', { image: { image } }, options);
+  async imageStatus(image: string): Promise<Image | undefined> {
+    const response = await this.#image<ImageStatusResponse>('ImageStatus', { image: { image } });
     return response.image === undefined || response.image === null ? undefined : readImage(response.image);
   }
   /**
    * Returns the chain id that identifies all layers of the image, or undefined if the image does not exist or the
    * runtime does not report it.
    */
-  async imageChainId(image: string, options?: CallOptions): Promise<string | undefined> {
-    const { info } = await this.#image<ImageStatusResponse>(
-      'ImageStatus',
-      { image: { image }, verbose: true },
-      options,
-    );
+  async imageChainId(image: string): Promise<string | undefined> {
+    const { info } = await this.#image<ImageStatusResponse>('ImageStatus', { image: { image }, verbose: true });
     const chainId = readInfo(info?.['info'], 'chainID');
     return typeof chainId === 'string' ? chainId : undefined;
   }
@@ -413,24 +381,18 @@ export class CriClient {
     };
     return (await this.#image<PullImageResponse>('PullImage', request, options, this.#timeouts.pullMs)).image_ref ?? '';
   }
-  async removeImage(image: string, options?: CallOptions): Promise<void> {
-    await ignoreNotFound(this.#image('RemoveImage', { image: { image } }, options, this.#timeouts.changeMs));
+  async removeImage(image: string): Promise<void> {
+    await this.#image('RemoveImage', { image: { image } }, {}, this.#timeouts.changeMs).catch(
+      ignoreCriCodes('notFound'),
+    );
   }
-  async imageFilesystems(options?: CallOptions): Promise<readonly FilesystemUsage[]> {
-    const response = await this.#image<ImageFsInfoResponse>('ImageFsInfo', {}, options);
+  async imageFilesystems(): Promise<readonly FilesystemUsage[]> {
+    const response = await this.#image<ImageFsInfoResponse>('ImageFsInfo', {});
     return (response.image_filesystems ?? []).map((row) => ({
       mountpoint: row.fs_id?.mountpoint ?? '',
       timestampNs: Number(row.timestamp ?? 0),
       usedBytes: Number(row.used_bytes?.value ?? 0),
       inodesUsed: Number(row.inodes_used?.value ?? 0),
     }));
-  }
-}
-
-async function ignoreNotFound(call: Promise<unknown>): Promise<void> {
-  try {
-    await call;
-  } catch (err) {
-    if (!isCriError(err, 'notFound')) throw err;
   }
 }

@@ -64,3 +64,11 @@ export function criError(status: number, details: string): CriError {
 export function isCriError(thrown: unknown, code: CriErrorCode): boolean {
   return thrown instanceof CriError && thrown.code === code;
 }
+
+/** Returns a `catch` handler that returns undefined for an error with one of these codes, and throws any other. */
+export function ignoreCriCodes(...codes: readonly CriErrorCode[]): (thrown: unknown) => undefined {
+  return (thrown) => {
+    if (codes.some((code) => isCriError(thrown, code))) return undefined;
+    throw thrown;
+  };
+}

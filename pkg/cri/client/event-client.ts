@@ -1,4 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
+import { containerdApi } from './containerd-api.ts';
 import { type CallOptions, CriChannel } from './cri-channel.ts';
 import type { CriClient } from './cri-client.ts';
 import { isCriError } from './cri-error.ts';
@@ -10,9 +11,6 @@ const events = {
   Events: {
     methods: { Subscribe: { requestType: 'SubscribeRequest', responseType: 'Envelope', responseStream: true } },
   },
-};
-const descriptor = {
-  nested: { containerd: { nested: { services: { nested: { events: { nested: { v1: { nested: events } } } } } } } },
 };
 /**
  * containerd's CRI plugin deletes the task of an exited container and then reports the exit. Exec processes cause no
@@ -29,7 +27,7 @@ export class EventClient {
   readonly #cri: Pick<CriClient, 'followContainers'>;
   constructor(endpoint: string, clock: Clock, cri: Pick<CriClient, 'followContainers'>) {
     this.#cri = cri;
-    this.#containerd = new CriChannel(endpoint, clock, { descriptor, package: 'containerd.services.events.v1' });
+    this.#containerd = new CriChannel(endpoint, clock, containerdApi('events', events));
   }
 
   /** Settles when the event stream closes. Rejects with `unimplemented` if the runtime does not support events. */

@@ -1,5 +1,6 @@
 import type { ImageStatusResponse } from '../../generated/grpc/cri.ts';
 import type { Clock } from '../../base/clock.ts';
+import { containerdApi, containerdNamespace } from './containerd-api.ts';
 import { CriChannel } from './cri-channel.ts';
 import { isCriError } from './cri-error.ts';
 import { readInfo } from './wire-shapes.ts';
@@ -12,11 +13,6 @@ const content = {
   ListStatusesResponse: { fields: { statuses: { type: 'Status', rule: 'repeated', id: 1 } } },
   Status: { fields: { ref: { ...text, id: 3 }, offset: { ...number, id: 4 }, total: { ...number, id: 5 } } },
   Content: { methods: { ListStatuses: { requestType: 'ListStatusesRequest', responseType: 'ListStatusesResponse' } } },
-};
-const descriptor = {
-  nested: {
-    containerd: { nested: { services: { nested: { content: { nested: { v1: { nested: content } } } } } } },
-  },
 };
 const timeoutMs = 5_000;
 
@@ -56,9 +52,8 @@ export class PullClient {
   /** Returns undefined if the runtime does not report it. */
   async progress(image: string): Promise<PulledBytes | undefined> {
     this.#content ??= new CriChannel(this.#endpoint, this.#clock, {
-      descriptor,
-      package: 'containerd.services.content.v1',
-      metadata: { 'containerd-namespace': 'k8s.io' },
+      ...containerdApi('content', content),
+      metadata: containerdNamespace,
     });
     try {
       const { statuses } = await this.#content.call<{ readonly statuses: readonly Part[] }>(

@@ -1,59 +1,40 @@
 import type { Clock } from '../../base/clock.ts';
+import { containerdApi, containerdNamespace } from './containerd-api.ts';
 import { CriChannel } from './cri-channel.ts';
-import { isCriError } from './cri-error.ts';
+import { ignoreCriCodes } from './cri-error.ts';
 
 /** The part of containerd's own API that this client uses: `containerd.services.snapshots.v1`. */
-const descriptor = {
-  nested: {
-    containerd: {
-      nested: {
-        services: {
-          nested: {
-            snapshots: {
-              nested: {
-                v1: {
-                  nested: {
-                    Snapshots: {
-                      methods: {
-                        View: { requestType: 'ViewRequest', responseType: 'MountsResponse' },
-                        Mounts: { requestType: 'SnapshotRequest', responseType: 'MountsResponse' },
-                        Remove: { requestType: 'SnapshotRequest', responseType: 'Nothing' },
-                      },
-                    },
-                    ViewRequest: {
-                      fields: {
-                        snapshotter: { type: 'string', id: 1 },
-                        key: { type: 'string', id: 2 },
-                        parent: { type: 'string', id: 3 },
-                        labels: { keyType: 'string', type: 'string', id: 4 },
-                      },
-                    },
-                    SnapshotRequest: {
-                      fields: { snapshotter: { type: 'string', id: 1 }, key: { type: 'string', id: 2 } },
-                    },
-                    MountsResponse: { fields: { mounts: { rule: 'repeated', type: 'Mount', id: 1 } } },
-                    Mount: {
-                      fields: {
-                        type: { type: 'string', id: 1 },
-                        source: { type: 'string', id: 2 },
-                        options: { rule: 'repeated', type: 'string', id: 4 },
-                      },
-                    },
-                    Nothing: { fields: {} },
-                  },
-                },
-              },
-            },
-          },
-        },
-      },
+const snapshots = {
+  Snapshots: {
+    methods: {
+      View: { requestType: 'ViewRequest', responseType: 'MountsResponse' },
+      Mounts: { requestType: 'SnapshotRequest', responseType: 'MountsResponse' },
+      Remove: { requestType: 'SnapshotRequest', responseType: 'Nothing' },
     },
   },
+  ViewRequest: {
+    fields: {
+      snapshotter: { type: 'string', id: 1 },
+      key: { type: 'string', id: 2 },
+      parent: { type: 'string', id: 3 },
+      labels: { keyType: 'string', type: 'string', id: 4 },
+    },
+  },
+  SnapshotRequest: {
+    fields: { snapshotter: { type: 'string', id: 1 }, key: { type: 'string', id: 2 } },
+  },
+  MountsResponse: { fields: { mounts: { rule: 'repeated', type: 'Mount', id: 1 } } },
+  Mount: {
+    fields: {
+      type: { type: 'string', id: 1 },
+      source: { type: 'string', id: 2 },
+      options: { rule: 'repeated', type: 'string', id: 4 },
+    },
+  },
+  Nothing: { fields: {} },
 };
 
 const timeoutMs = 20_000;
-/** The containerd namespace of the runtime's images and snapshots. */
-const namespace = 'k8s.io';
 /** With this label containerd does not garbage-collect the snapshot and the layers below it. */
 const keptLabel = 'containerd.io/gc.root';
 
@@ -69,9 +50,8 @@ export class SnapshotClient {
   readonly #channel: CriChannel;
   constructor(endpoint: string, clock: Clock) {
     this.#channel = new CriChannel(endpoint, clock, {
-      descriptor,
-      package: 'containerd.services.snapshots.v1',
-      metadata: { 'containerd-namespace': namespace },
+      ...containerdApi('snapshots', snapshots),
+      metadata: containerdNamespace,
     });
   }
 
@@ -84,18 +64,15 @@ export class SnapshotClient {
    * removed.
    */
   async view(snapshotter: string, key: string, chainId: string): Promise<readonly LayerMount[]> {
-    const found = await this.#mounts('Mounts', { snapshotter, key }).catch((err: unknown) => {
-      if (isCriError(err, 'notFound')) return undefined;
-      throw err;
-    });
+    const found = await this.#mounts('Mounts', { snapshotter, key }).catch(ignoreCriCodes('notFound'));
     return found ?? this.#mounts('View', { snapshotter, key, parent: chainId, labels: { [keptLabel]: 'volume' } });
   }
 
   /** Removes the view. Succeeds if it does not exist or the runtime is not containerd. */
   async remove(snapshotter: string, key: string): Promise<void> {
-    await this.#channel.call('Snapshots', 'Remove', { snapshotter, key }, timeoutMs).catch((err: unknown) => {
-      if (!isCriError(err, 'notFound') && !isCriError(err, 'unimplemented')) throw err;
-    });
+    await this.#channel
+      .call('Snapshots', 'Remove', { snapshotter, key }, timeoutMs)
+      .catch(ignoreCriCodes('notFound', 'unimplemented'));
   }
 
   async #mounts(method: 'Mounts' | 'View', request: object): Promise<readonly LayerMount[]> {

@@ -1,3 +1,4 @@
+import { attempt } from '../../base/errors.ts';
 import type {
   Container as WireContainer,
   ContainerStats as WireStats,
@@ -49,10 +50,9 @@ export function readSandboxStatus(wire: WireSandboxStatus): SandboxStatus {
   };
 }
 
-export function readContainer(wire: WireContainer): Container {
+function readCommonFields(wire: WireContainer | WireContainerStatus): Omit<Container, 'sandboxId'> {
   return {
     id: wire.id ?? '',
-    sandboxId: wire.pod_sandbox_id ?? '',
     name: wire.metadata?.name ?? '',
     attempt: wire.metadata?.attempt ?? 0,
     state: (wire.state ?? 'CONTAINER_CREATED') as ContainerState,
@@ -64,17 +64,13 @@ export function readContainer(wire: WireContainer): Container {
   };
 }
 
+export function readContainer(wire: WireContainer): Container {
+  return { ...readCommonFields(wire), sandboxId: wire.pod_sandbox_id ?? '' };
+}
+
 export function readContainerStatus(wire: WireContainerStatus): ContainerStatus {
   return {
-    id: wire.id ?? '',
-    name: wire.metadata?.name ?? '',
-    attempt: wire.metadata?.attempt ?? 0,
-    state: (wire.state ?? 'CONTAINER_CREATED') as ContainerState,
-    createdAtNs: Number(wire.created_at ?? 0),
-    imageRef: wire.image_ref ?? '',
-    image: wire.image?.image ?? '',
-    labels: wire.labels ?? {},
-    annotations: wire.annotations ?? {},
+    ...readCommonFields(wire),
     startedAtNs: Number(wire.started_at ?? 0),
     finishedAtNs: Number(wire.finished_at ?? 0),
     exitCode: wire.exit_code ?? 0,
@@ -153,15 +149,11 @@ export function readStats(wire: WireStats): ContainerStats {
  * Reads one value from a runtime's verbose info, which is JSON of unspecified form. Returns undefined if it is absent.
  */
 export function readInfo(info: string | undefined, ...path: readonly string[]): unknown {
-  try {
-    return path.reduce(
-      (value: unknown, key) =>
-        typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>)[key] : undefined,
-      JSON.parse(info ?? ''),
-    );
-  } catch {
-    return undefined;
-  }
+  return path.reduce(
+    (value: unknown, key) =>
+      typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>)[key] : undefined,
+    attempt((): unknown => JSON.parse(info ?? '')),
+  );
 }
 
 /**

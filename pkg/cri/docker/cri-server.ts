@@ -1,11 +1,9 @@
 import { chmod, mkdir, rm } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import path from 'node:path';
-import type { Clock } from '../../base/clock.ts';
-import { errorMessage } from '../../base/errors.ts';
 import { canConnect } from '../../base/http/can-connect.ts';
-import { listen } from '../../base/http/listen.ts';
-import type { Runnable } from '../../base/lifecycle.ts';
+import { listen, stopListening } from '../../base/http/listen.ts';
+import type { Runnable, ServiceDependencies } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import { aborted } from '../../base/signals.ts';
 import { criDescriptor } from '../../generated/grpc/cri.ts';
@@ -33,7 +31,7 @@ export class CriServer implements Runnable {
   readonly #runtime: Runtime;
   readonly #logger: Logger;
   readonly #grpc: GrpcServer;
-  constructor(socket: string, runtime: Runtime, deps: { readonly clock: Clock; readonly logger: Logger }) {
+  constructor(socket: string, runtime: Runtime, deps: ServiceDependencies) {
     this.#socket = socket;
     this.#runtime = runtime;
     this.#logger = deps.logger;
@@ -111,8 +109,6 @@ export class CriServer implements Runnable {
     await aborted(signal);
     this.#grpc.leave();
     this.#grpc.destroy();
-    await new Promise<void>((resolve, reject) => {
-      server.close((err) => (err === undefined ? resolve() : reject(new Error(errorMessage(err)))));
-    });
+    await stopListening(server);
   }
 }

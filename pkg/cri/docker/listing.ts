@@ -1,7 +1,7 @@
 import type Docker from 'dockerode';
 import type { ContainerInfo } from 'dockerode';
 import { sleep, type Clock } from '../../base/clock.ts';
-import type { Runnable } from '../../base/lifecycle.ts';
+import type { Runnable, ServiceDependencies } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { readRecord, recordLabel, type ContainerRecord, type RuntimeRecord, type SandboxRecord } from './record.ts';
@@ -42,7 +42,7 @@ export class Listing implements Runnable {
   #following = false;
   /** Called when the engine is reachable, at startup and after each interruption. */
   #onConnected: () => void = () => undefined;
-  constructor(docker: Docker, deps: { readonly clock: Clock; readonly logger: Logger }) {
+  constructor(docker: Docker, deps: ServiceDependencies) {
     this.#docker = docker;
     this.#clock = deps.clock;
     this.#logger = deps.logger;

@@ -1,3 +1,4 @@
+import { attempt } from '../../base/errors.ts';
 import type { ContainerMetadata, ImageSpec, NamespaceOption, PodSandboxMetadata } from '../../generated/grpc/cri.ts';
 
 /**
@@ -43,18 +44,14 @@ export function dockerLabels(record: RuntimeRecord): Record<string, string> {
 export function readRecord(labels: Readonly<Record<string, string>> | undefined): RuntimeRecord | undefined {
   const text = labels?.[recordLabel];
   if (text === undefined) return undefined;
-  try {
-    return JSON.parse(text) as RuntimeRecord;
-  } catch {
-    return undefined;
-  }
+  return attempt(() => JSON.parse(text) as RuntimeRecord);
 }
 
 /** The name in `docker ps`, which also keeps one attempt from being created twice. */
 export function dockerName(pod: PodSandboxMetadata, container?: ContainerMetadata): string {
   const { name = '', namespace = '', uid = '' } = pod;
-  const attempt = container === undefined ? (pod.attempt ?? 0) : (container.attempt ?? 0);
-  return ['k8s', container?.name ?? 'POD', name, namespace, uid, String(attempt)]
+  const count = container === undefined ? (pod.attempt ?? 0) : (container.attempt ?? 0);
+  return ['k8s', container?.name ?? 'POD', name, namespace, uid, String(count)]
     .map((part) => part.replace(/[^a-zA-Z0-9_.-]/g, '-'))
     .join('_');
 }

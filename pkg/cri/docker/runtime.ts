@@ -1,6 +1,5 @@
 import type Docker from 'dockerode';
-import type { Clock } from '../../base/clock.ts';
-import type { Logger } from '../../base/log.ts';
+import type { ServiceDependencies } from '../../base/lifecycle.ts';
 import { Commands } from './commands.ts';
 import { Containers } from './containers.ts';
 import { ImageMounts } from './image-mounts.ts';
@@ -13,7 +12,7 @@ import type { HostEnvironment } from './host-environment.ts';
 import { Stats } from './stats.ts';
 import { StreamingServer } from './streaming/streaming-server.ts';
 
-export interface RuntimeOptions {
+export interface RuntimeOptions extends ServiceDependencies {
   readonly docker: Docker;
   readonly environment: HostEnvironment;
   readonly network: PodNetworkOptions;
@@ -24,8 +23,6 @@ export interface RuntimeOptions {
   readonly stateDir: string;
   readonly streamingAddress: string;
   readonly streamingPort: number;
-  readonly clock: Clock;
-  readonly logger: Logger;
   /** Stops log writing. */
   readonly signal: AbortSignal;
 }

@@ -1,17 +1,13 @@
 import { matchesLabels, SelectorError, type Labels, type Requirement } from '../../api/selectors/label-selector.ts';
 import { parseLabelSelector } from '../../api/selectors/parse-label-selector.ts';
+import { unlessThrown } from '../../base/errors.ts';
 
 /** Reports whether an item with this text and these labels matches a query. */
 export type Matcher = (text: string, labels?: Labels) => boolean;
 
 function requirementsOf(word: string): readonly Requirement[] | undefined {
   if (!word.includes('=')) return undefined;
-  try {
-    return parseLabelSelector(word);
-  } catch (err) {
-    if (err instanceof SelectorError) return undefined;
-    throw err;
-  }
+  return unlessThrown(SelectorError, () => parseLabelSelector(word));
 }
 
 /**

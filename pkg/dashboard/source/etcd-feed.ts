@@ -1,3 +1,4 @@
+import { sleep, SystemClock } from '../../base/clock.ts';
 import type { Transport } from '../../client/transport.ts';
 import type { EtcdSamples } from '../model/etcd-samples.ts';
 import { getJson } from '../../recording/get-json.ts';
@@ -13,9 +14,6 @@ const rejectedMs = 10_000;
 export type EtcdFeedError = 'forbidden' | 'unsupported' | 'unreachable';
 
 type Result = Parameters<EtcdSamples['add']>[0];
-
-/** A function, so that TypeScript does not narrow `aborted` from an earlier check. */
-const stopped = ({ aborted }: AbortSignal): boolean => aborted;
 
 function problemOf(status: number | undefined): EtcdFeedError | undefined {
   if (status === 200) return undefined;
@@ -35,6 +33,7 @@ export async function pollEtcdStatus(
   onResult: (response: Result | EtcdFeedError) => void,
   signal: AbortSignal,
 ): Promise<void> {
+  const clock = new SystemClock();
   while (!signal.aborted) {
     const response = await getJson<Result>(transport, '/debug/raft', signal).catch(() => undefined);
     if (signal.aborted) return;
@@ -42,16 +41,6 @@ export async function pollEtcdStatus(
     if (problem !== undefined) onResult(problem);
     else if (response !== undefined) onResult(response.body);
     const pauseMs = problem === undefined ? periodMs : problem === 'unreachable' ? lostMs : rejectedMs;
-    // The callback may have aborted the signal.
-    if (stopped(signal)) return;
-    await new Promise<void>((resolve) => {
-      const done = (): void => {
-        clearTimeout(timer);
-        signal.removeEventListener('abort', done);
-        resolve();
-      };
-      const timer = setTimeout(done, pauseMs);
-      signal.addEventListener('abort', done, { once: true });
-    });
+    await sleep(clock, pauseMs, { signal }).catch(() => undefined);
   }
 }

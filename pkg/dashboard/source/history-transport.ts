@@ -4,7 +4,12 @@ import { matchesLabels } from '../../api/selectors/label-selector.ts';
 import { parseLabelSelector } from '../../api/selectors/parse-label-selector.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { apiVersionOf, type ApiObject } from '../../client/resource.ts';
-import type { Transport, TransportRequest, TransportResponse } from '../../client/transport.ts';
+import {
+  jsonTransportResponse,
+  type Transport,
+  type TransportRequest,
+  type TransportResponse,
+} from '../../client/transport.ts';
 import { resourceName } from '../../history/change.ts';
 import type { ClusterState } from '../../history/cluster-state.ts';
 import { recordedKinds, type RecordedKind } from './recorded-kinds.ts';
@@ -75,17 +80,7 @@ export class HistoryTransport implements Transport {
 
   send({ method, path, headers: requestHeaders }: TransportRequest): Promise<TransportResponse> {
     const { status: code, body } = this.#respond(method, new URL(path, 'http://past'), requestHeaders['accept'] ?? '');
-    const text = JSON.stringify(body);
-    const headers = (name: string): readonly string[] =>
-      name.toLowerCase() === 'content-type' ? ['application/json'] : [];
-    return Promise.resolve({
-      status: code,
-      headers,
-      header: (name) => headers(name)[0],
-      body: (async function* () {
-        yield text;
-      })(),
-    });
+    return Promise.resolve(jsonTransportResponse(code, JSON.stringify(body)));
   }
 
   close(): void {

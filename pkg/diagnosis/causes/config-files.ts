@@ -1,3 +1,4 @@
+import { attempt } from '../../base/errors.ts';
 import { firstCause, type Cause, type Join } from './failure.ts';
 import { mountedFiles, referenceName, type MountedFile } from './mounts.ts';
 
@@ -19,12 +20,7 @@ function nginxRemark(line: string, { location }: MountedFile): string {
 }
 
 function isJson(text: string): boolean {
-  try {
-    JSON.parse(text);
-    return true;
-  } catch {
-    return false;
-  }
+  return attempt((): unknown => JSON.parse(text)) !== undefined;
 }
 
 /** Reports whether an error without a path fits a file, by its format and line, or by a line that it quotes. */

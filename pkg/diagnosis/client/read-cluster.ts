@@ -1,9 +1,10 @@
 import { stripVTControlCharacters } from 'node:util';
-import { ClientError, errorFromResponse, hasCode } from '../../client/client-error.ts';
+import { parseJsonObject } from '../../base/json.ts';
+import { ClientError, errorFromResponse, ignoreCodes, readOrUndefined } from '../../client/client-error.ts';
 import { discoverResources } from '../../client/discovery.ts';
 import { apiVersionOf, collectionPath, objectPath, type ApiObject, type Resource } from '../../client/resource.ts';
 import { pods } from '../../client/resources.ts';
-import type { Transport } from '../../client/transport.ts';
+import { readText, type Transport } from '../../client/transport.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { idOf, resourceName, type ObjectId } from '../../history/change.ts';
 import { ClusterState } from '../../history/cluster-state.ts';
@@ -62,12 +63,8 @@ const eventSelectors = [
 ];
 
 function parseList(body: string, path: string): List {
-  try {
-    const list = JSON.parse(body) as List;
-    if (Array.isArray(list.items) || list.items === null) return list;
-  } catch {
-    // Reported below, like any other response that is not a list.
-  }
+  const list = parseJsonObject(body) as List | undefined;
+  if (Array.isArray(list?.items) || list?.items === null) return list;
   throw new ClientError('other', `the response to GET ${path} is not a Kubernetes list`, { status: 200, reason: '' });
 }
 
@@ -130,12 +127,8 @@ export class ClusterReader {
 
   async object<T>(resource: Resource, namespace: string, name: string): Promise<(T & ApiObject) | 'missing'> {
     const path = objectPath(resource, { namespace, name });
-    try {
-      return JSON.parse(await this.#get(path, objectTimeoutMs)) as T & ApiObject;
-    } catch (err) {
-      if (hasCode(err, 'notFound')) return 'missing';
-      throw err;
-    }
+    const body = await readOrUndefined(this.#get(path, objectTimeoutMs));
+    return body === undefined ? 'missing' : (JSON.parse(body) as T & ApiObject);
   }
 
   /** Returns no findings if the user cannot read etcd's status, or the cluster is not Coxswain's. */
@@ -162,13 +155,9 @@ export class ClusterReader {
   }
 
   async #listIfAllowed(resource: Resource, namespace: string | undefined): Promise<readonly Entry[] | undefined> {
-    try {
-      const selectors = resource.plural === 'events' ? eventSelectors : [undefined];
-      return (await Promise.all(selectors.map((selector) => this.list(resource, namespace, selector)))).flat();
-    } catch (err) {
-      if (hasCode(err, 'forbidden', 'notFound')) return undefined;
-      throw err;
-    }
+    const selectors = resource.plural === 'events' ? eventSelectors : [undefined];
+    const lists = Promise.all(selectors.map((selector) => this.list(resource, namespace, selector)));
+    return (await lists.catch(ignoreCodes('forbidden', 'notFound')))?.flat();
   }
 
   async list(resource: Resource, namespace: string | undefined, fieldSelector?: string): Promise<readonly Entry[]> {
@@ -206,8 +195,7 @@ export class ClusterReader {
       headers: { accept },
       signal,
     });
-    let body = '';
-    for await (const chunk of response.body) body += chunk;
+    const body = await readText(response);
     if (response.status !== 200) throw errorFromResponse(response.status, body, undefined);
     this.#serverTime = Date.parse(response.header('date') ?? '') || this.#serverTime;
     return body;

@@ -1,4 +1,5 @@
 import { podReferences } from '../../api/pod-references.ts';
+import { attempt } from '../../base/errors.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { ApiObject, Resource } from '../../client/resource.ts';
 import { configMaps, secrets } from '../../client/resources.ts';
@@ -45,12 +46,10 @@ const logKey = (namespace: string, pod: string, container: string, previous: boo
   `log ${namespace}/${pod}/${container}/${previous}`;
 
 function registriesIn(encoded = ''): readonly string[] | undefined {
-  try {
+  return attempt(() => {
     const { auths } = JSON.parse(Buffer.from(encoded, 'base64').toString()) as { auths?: object };
     return Object.keys(auths ?? {}).map((key) => key.replace(/^https?:\/\/|\/.*/g, ''));
-  } catch {
-    return undefined;
-  }
+  });
 }
 
 /**

@@ -1,3 +1,4 @@
+import { textOrEmpty } from '../../base/json.ts';
 import type { ApiObject } from '../../client/resource.ts';
 
 /** What a condition says about its object. It is `neutral` if its type only describes a state, or is not recognized. */
@@ -23,7 +24,6 @@ export interface NestedCondition {
 type Fields = Readonly<Record<string, unknown>>;
 
 const isFields = (value: unknown): value is Fields => typeof value === 'object' && value !== null;
-const stringOf = (value: unknown): string => (typeof value === 'string' ? value : '');
 
 /** Kubernetes does not declare the polarity of a condition, so it is inferred from the words of its type. */
 const badIfTrue =
@@ -45,8 +45,8 @@ function entryName(list: string, entry: unknown, index: number): string {
   const fields = isFields(entry) ? entry : {};
   const reference = Object.entries(fields).find(([key, value]) => key.endsWith('Ref') && isFields(value))?.[1];
   const { name, sectionName } = isFields(reference) ? reference : fields;
-  const section = stringOf(sectionName) && `/${stringOf(sectionName)}`;
-  return `${list.replace(/(?<=ss|us)es$|s$/, '')} ${stringOf(name) || index}${section}`;
+  const section = textOrEmpty(sectionName) && `/${textOrEmpty(sectionName)}`;
+  return `${list.replace(/(?<=ss|us)es$|s$/, '')} ${textOrEmpty(name) || index}${section}`;
 }
 
 /** A custom resource can have any shape, so the search is bounded. */
@@ -59,18 +59,18 @@ const order: readonly ConditionHealth[] = ['failing', 'unknown', 'neutral', 'hea
 export function conditionsOf(object: Pick<ApiObject, 'metadata'>): readonly NestedCondition[] {
   const found: NestedCondition[] = [];
   const add = (entry: unknown, path: string, scopes: readonly string[]): void => {
-    if (!isFields(entry) || stringOf(entry['type']) === '' || found.length >= conditionsMax) return;
+    if (!isFields(entry) || textOrEmpty(entry['type']) === '' || found.length >= conditionsMax) return;
     const { observedGeneration, status: given } = entry;
-    const status = typeof given === 'boolean' ? (given ? 'True' : 'False') : stringOf(given);
-    const [type, reason] = [stringOf(entry['type']), stringOf(entry['reason'])];
+    const status = typeof given === 'boolean' ? (given ? 'True' : 'False') : textOrEmpty(given);
+    const [type, reason] = [textOrEmpty(entry['type']), textOrEmpty(entry['reason'])];
     found.push({
       path,
       scope: scopes.join(', '),
       type,
       status,
       reason,
-      message: stringOf(entry['message']),
-      lastTransitionTime: stringOf(entry['lastTransitionTime']) || undefined,
+      message: textOrEmpty(entry['message']),
+      lastTransitionTime: textOrEmpty(entry['lastTransitionTime']) || undefined,
       health: healthOf(type, status, reason),
       isStale:
         typeof observedGeneration === 'number' &&

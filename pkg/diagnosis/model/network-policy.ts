@@ -1,5 +1,7 @@
 import { cidrContains, parseCidr } from '../../api/addresses.ts';
 import { selectorMatches, type Labels } from '../../api/selectors/label-selector.ts';
+import { getOrCompute } from '../../base/collections/get-or-compute.ts';
+import { groupBy } from '../../base/collections/group-by.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { LabelSelector } from '../../generated/types/meta-v1.ts';
 import type { NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort } from '../../generated/types/networking-v1.ts';
@@ -43,15 +45,10 @@ export function portOf({ spec }: Pod, port: number | string, protocol = 'TCP'): 
 const byNamespace = new WeakMap<Objects, ReadonlyMap<string, readonly NetworkPolicy[]>>();
 
 export function policiesIn(cluster: ClusterState, namespace: string): readonly NetworkPolicy[] {
-  let index = byNamespace.get(cluster.of(policyResource));
-  if (index === undefined) {
-    const groups = new Map<string, NetworkPolicy[]>();
-    for (const [, policy] of objectsOf<NetworkPolicy>(cluster, policyResource)) {
-      const { namespace: own = '' } = policy.metadata;
-      groups.set(own, [...(groups.get(own) ?? []), policy]);
-    }
-    byNamespace.set(cluster.of(policyResource), (index = groups));
-  }
+  const index = getOrCompute(byNamespace, cluster.of(policyResource), () => {
+    const policies = objectsOf<NetworkPolicy>(cluster, policyResource).map(([, policy]) => policy);
+    return groupBy(policies, ({ metadata }) => metadata.namespace ?? '');
+  });
   return index.get(namespace) ?? [];
 }
 

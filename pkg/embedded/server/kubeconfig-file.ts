@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { readYaml } from '../../api/yaml/read-yaml.ts';
-import { errorMessage } from '../../base/errors.ts';
+import { attempt, errorMessage } from '../../base/errors.ts';
 import { isJsonObject } from '../../base/json.ts';
 import { OptionError } from '../../base/options.ts';
 
@@ -31,13 +31,9 @@ export function checkKubeconfigFile(file: string | undefined): void {
 
 function isOwn(text: string): boolean {
   if (text.trim() === '') return true;
-  try {
-    const config: unknown = readYaml(text);
-    const clusters = isJsonObject(config) ? config['clusters'] : undefined;
-    return Array.isArray(clusters) && clusters.every((row) => isJsonObject(row) && row['name'] === ownCluster);
-  } catch {
-    return false;
-  }
+  const config: unknown = attempt(() => readYaml(text));
+  const clusters = isJsonObject(config) ? config['clusters'] : undefined;
+  return Array.isArray(clusters) && clusters.every((row) => isJsonObject(row) && row['name'] === ownCluster);
 }
 
 /** Writes the file atomically, for clients that poll for it. Without a file name, uses a new temporary directory. */

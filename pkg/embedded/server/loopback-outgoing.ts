@@ -11,24 +11,30 @@ export function loopbackOutgoing(outgoing: Outgoing, isClosed: () => boolean): O
     if (!isClosed() || local.test(host)) return;
     throw new Error(`connection to ${host} blocked: this control plane holds the saved state of another cluster`);
   };
-  const guarded = (sender: Sender): Sender => {
-    const after =
-      <T>(send: (request: OutgoingRequest) => Promise<T>) =>
-      async (request: OutgoingRequest): Promise<T> => {
-        check(request.host);
-        return send(request);
-      };
-    return { send: after((request) => sender.send(request)), upgrade: after((request) => sender.upgrade(request)) };
-  };
   return {
-    ...guarded(outgoing),
-    keepAlive: (perServerMax) => {
-      const kept = outgoing.keepAlive(perServerMax);
-      return { ...guarded(kept), close: () => kept.close() };
-    },
+    ...mapRequests(outgoing, (request) => {
+      check(request.host);
+      return request;
+    }),
     lookup: async (host) => {
       check(host);
       return outgoing.lookup(host);
     },
+  };
+}
+
+/** Passes every request through `change` first. If that throws, the request is rejected. */
+export function mapRequests(outgoing: Outgoing, change: (request: OutgoingRequest) => OutgoingRequest): Outgoing {
+  const mapped = (sender: Sender): Sender => ({
+    send: async (request) => sender.send(change(request)),
+    upgrade: async (request) => sender.upgrade(change(request)),
+  });
+  return {
+    ...mapped(outgoing),
+    keepAlive: (perServerMax) => {
+      const kept = outgoing.keepAlive(perServerMax);
+      return { ...mapped(kept), close: () => kept.close() };
+    },
+    lookup: (host) => outgoing.lookup(host),
   };
 }

@@ -12,7 +12,7 @@ import type { Clock, Timer } from '../../base/clock.ts';
 import { relaxed } from '../../base/coalescing-clock.ts';
 import { certificateUser } from '../../base/crypto/certificate-user.ts';
 import { attempt, errorMessage } from '../../base/errors.ts';
-import { listen, trackConnections } from '../../base/http/listen.ts';
+import { listen, stopListening, trackConnections } from '../../base/http/listen.ts';
 import type { Logger } from '../../base/log.ts';
 import type { PeerCertRule } from '../cluster-config.ts';
 import type { TlsFiles } from '../config.ts';
@@ -43,7 +43,7 @@ export interface PeerPortOptions {
 export class PeerPort {
   readonly #options: PeerPortOptions;
   readonly #server: NetServer;
-  #endConnections = (): void => undefined;
+  readonly #endConnections: () => void;
   readonly #rejected = new Set<string>();
   #timer: Timer | undefined;
   constructor(options: PeerPortOptions) {
@@ -58,29 +58,26 @@ export class PeerPort {
         () => injector.injectConnection(socket),
       );
     };
-    if (options.url.protocol !== 'https:') {
-      this.#server = createPlain(connectionLimits, take);
-      return;
-    }
-    const tls = new ServerTls(options.tls);
+    this.#server = options.url.protocol === 'https:' ? this.#tlsServer(take) : createPlain(connectionLimits, take);
+    this.#endConnections = trackConnections(this.#server);
+  }
+  #tlsServer(take: (socket: Socket) => void): NetServer {
+    const tls = new ServerTls(this.#options.tls);
     const server = createTls({ ...tls.options(), ...connectionLimits, ALPNProtocols: ['h2'] }, (socket) => {
       const wrong = tls.rejectionReason(socket) ?? this.#rejection(socket);
       if (wrong === undefined) take(socket);
       else this.#reject(socket, wrong);
     });
     server.on('tlsClientError', (err, socket) => this.#reject(socket, err.message));
-    this.#server = server;
     this.#renewLater(server, tls);
+    return server;
   }
   async listen(): Promise<void> {
-    this.#endConnections = trackConnections(this.#server);
     await listen(this.#server, urlAddress(this.#options.url));
   }
   async close(): Promise<void> {
     this.#timer?.cancel();
-    const closed = new Promise<void>((resolve) => {
-      this.#server.close(() => resolve());
-    });
+    const closed = stopListening(this.#server);
     this.#endConnections();
     await closed;
   }

@@ -6,7 +6,7 @@ import { relaxed } from '../../base/coalescing-clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { endStalledClients, httpLimits } from '../../base/http/http-limits.ts';
 import { serveInOrder } from '../../base/http/http-order.ts';
-import { listen, trackConnections } from '../../base/http/listen.ts';
+import { listen, stopListening, trackConnections } from '../../base/http/listen.ts';
 import type { Logger } from '../../base/log.ts';
 import type { GrpcServer } from '../../transport/grpc/grpc-server.ts';
 import { connectionLimits, endIfSilent } from '../connection-limits.ts';
@@ -40,7 +40,7 @@ export class ClientPort {
   readonly #options: ClientPortOptions;
   readonly #http: HttpServer;
   readonly #server: NetServer;
-  #endConnections = (): void => undefined;
+  readonly #endConnections: () => void;
   #timer: Timer | undefined;
   #closed: Promise<void> | undefined;
   constructor(options: ClientPortOptions) {
@@ -52,10 +52,12 @@ export class ClientPort {
     // Node checks header timeouts only on listening servers, and this one receives its connections from `#server`.
     this.#http.emit('listening');
     const { tls } = options;
-    if (tls === undefined) {
-      this.#server = createPlain(connectionLimits, (socket) => this.#sniff(socket));
-      return;
-    }
+    this.#server =
+      tls === undefined ? createPlain(connectionLimits, (socket) => this.#sniff(socket)) : this.#tlsServer(tls);
+    this.#endConnections = trackConnections(this.#server);
+  }
+  #tlsServer(tls: ServerTls): NetServer {
+    const options = this.#options;
     const server = createTls(
       {
         ...tls.options(),
@@ -69,20 +71,18 @@ export class ClientPort {
       // Node does not close the socket after a handshake timeout.
       if (err.code === 'ERR_TLS_HANDSHAKE_TIMEOUT') socket.destroy();
     });
-    this.#server = server;
     this.#renewLater(server, tls);
+    return server;
   }
   /** Resolves with the port that was bound. */
   listen(): Promise<number> {
     const { host, port } = this.#options.address;
-    this.#endConnections = trackConnections(this.#server);
+
     return listen(this.#server, { host, port });
   }
   /** Stops accepting connections; existing ones continue. */
   stopListening(): void {
-    this.#closed ??= new Promise<void>((resolve) => {
-      this.#server.close(() => resolve());
-    });
+    this.#closed ??= stopListening(this.#server);
   }
   async close(): Promise<void> {
     this.#timer?.cancel();

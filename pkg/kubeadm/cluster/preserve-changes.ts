@@ -22,17 +22,19 @@ import { dnsAddonObjects, dnsLabels } from './dns-addon.ts';
 import { kubeProxyObjects } from './node-daemons.ts';
 import type { ClusterSession } from './session.ts';
 
+export const snapshotClassResource: Resource = {
+  group: 'snapshot.storage.k8s.io',
+  version: 'v1',
+  plural: 'volumesnapshotclasses',
+  kind: 'VolumeSnapshotClass',
+  namespaced: false,
+};
+
 /** Kinds of class objects. Users choose among them and decide which is the default. */
 const classes: Readonly<Record<string, Resource>> = {
   IngressClass: ingressClasses,
   StorageClass: storageClasses,
-  VolumeSnapshotClass: {
-    group: 'snapshot.storage.k8s.io',
-    version: 'v1',
-    plural: 'volumesnapshotclasses',
-    kind: 'VolumeSnapshotClass',
-    namespaced: false,
-  },
+  VolumeSnapshotClass: snapshotClassResource,
 };
 
 export function isClass(object: JsonObject): boolean {

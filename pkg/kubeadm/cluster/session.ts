@@ -2,7 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { yamlText } from '../../api/yaml/yaml-text.ts';
 import type { ApiClient } from '../../client/api-client.ts';
-import { hasCode, readOrUndefined } from '../../client/client-error.ts';
+import { readOrUndefined } from '../../client/client-error.ts';
 import { loadKubeconfig } from '../../client/kubeconfig.ts';
 import type { ApiObject, ObjectKey, Resource } from '../../client/resource.ts';
 import { configMaps, nodes } from '../../client/resources.ts';
@@ -114,21 +114,17 @@ export class ClusterSession {
     await waitFor(
       `the kubelet to register the node ${name} (see "journalctl -xeu kubelet")`,
       async () => {
-        try {
-          const { spec } = await this.client.get(nodes, { name });
-          const present = spec?.taints ?? [];
-          const missing = taints.filter(
-            (taint) => !present.some(({ key, effect }) => key === taint.key && effect === taint.effect),
-          );
-          const body = {
-            metadata: { labels },
-            ...(missing.length > 0 && { spec: { taints: [...present, ...missing] } }),
-          };
-          return await this.client.patch(nodes, { name }, { type: 'merge', body });
-        } catch (err) {
-          if (hasCode(err, 'notFound')) return undefined;
-          throw err;
-        }
+        const node = await readOrUndefined(this.client.get(nodes, { name }));
+        if (node === undefined) return undefined;
+        const present = node.spec?.taints ?? [];
+        const missing = taints.filter(
+          (taint) => !present.some(({ key, effect }) => key === taint.key && effect === taint.effect),
+        );
+        const body = {
+          metadata: { labels },
+          ...(missing.length > 0 && { spec: { taints: [...present, ...missing] } }),
+        };
+        return readOrUndefined(this.client.patch(nodes, { name }, { type: 'merge', body }));
       },
       { timeoutMs, intervalMs: 50, clock, onProgress: printLine },
     );
@@ -158,16 +154,12 @@ export async function readConfigMap(
   const { data = {} } = await waitFor(
     `the ConfigMap ${name} in kube-system`,
     async () => {
-      try {
-        return await client.get(configMaps, { namespace: 'kube-system', name });
-      } catch (err) {
-        if (hasCode(err, 'notFound'))
-          throw new KubeadmError(
-            'api',
-            `the ConfigMap ${name} in kube-system does not exist: was this cluster created by kubeadm?`,
-          );
-        throw err;
-      }
+      const found = await readOrUndefined(client.get(configMaps, { namespace: 'kube-system', name }));
+      if (found !== undefined) return found;
+      throw new KubeadmError(
+        'api',
+        `the ConfigMap ${name} in kube-system does not exist: was this cluster created by kubeadm?`,
+      );
     },
     options,
   );

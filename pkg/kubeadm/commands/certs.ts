@@ -1,3 +1,4 @@
+import type { ApiClient } from '../../client/api-client.ts';
 import { explain } from '../config/kubeadm-error.ts';
 import { parseDurationMs } from '../../base/duration.ts';
 import { OptionError } from '../../base/options.ts';
@@ -41,14 +42,7 @@ async function clusterConfiguration(options: GivenOptions, prefix: string): Prom
   if (file !== undefined) return withDirectory(storedCluster(readConfigFile(file)));
   const path = options.text('kubeconfig') ?? kubeadmPaths.adminConf;
   try {
-    const client = connectToApi(loadKubeconfig(path), clock);
-    try {
-      const key = { namespace: 'kube-system', name: 'kubeadm-config' };
-      const { data = {} } = await client.get(configMaps, key, { deadlineMs: clusterTimeoutMs });
-      return withDirectory(parseCluster(data['ClusterConfiguration'] ?? ''));
-    } finally {
-      client.close();
-    }
+    return withDirectory(await readCluster(connectToApi(loadKubeconfig(path), clock)));
   } catch (err) {
     printLine(
       `[${prefix}] Error reading configuration from the Cluster (${explain(err)}). Falling back to default configuration\n`,
@@ -155,13 +149,15 @@ async function configuredCluster(options: GivenOptions): Promise<ClusterConfigur
   const file = options.text('config');
   if (file !== undefined) return storedCluster(readConfigFile(file));
   // Print no warning here: standard output must contain only the kubeconfig.
-  const client = connectToApi(loadKubeconfig(kubeadmPaths.adminConf), clock);
+  return readCluster(connectToApi(loadKubeconfig(kubeadmPaths.adminConf), clock)).catch(() => completeCluster({}));
+}
+
+/** Reads the configuration that the cluster stores, and closes the client. */
+async function readCluster(client: ApiClient): Promise<ClusterConfiguration> {
   try {
     const key = { namespace: 'kube-system', name: 'kubeadm-config' };
     const { data = {} } = await client.get(configMaps, key, { deadlineMs: clusterTimeoutMs });
     return parseCluster(data['ClusterConfiguration'] ?? '');
-  } catch {
-    return completeCluster({});
   } finally {
     client.close();
   }

@@ -15,6 +15,7 @@ import { FaultyTransport } from '../../client/testing/faulty-transport.ts';
 import { MemoryTransport } from '../../client/testing/memory-transport.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { kinds } from '../../generated/schema.ts';
+import { snapshotClassResource } from '../cluster/preserve-changes.ts';
 import { Patches } from '../node/patches.ts';
 import type { EtcdClusterMember, EtcdMembership } from '../connections/etcd-members.ts';
 import { NodeFiles } from '../node/files.ts';
@@ -25,13 +26,7 @@ import { parseKubeletFlags } from '../kubelet/start-kubelet.ts';
 import { kubeadmPaths } from '../config/constants.ts';
 import { fakeHost, startMs } from './fixture.ts';
 
-const snapshotClasses = kindRow({
-  group: 'snapshot.storage.k8s.io',
-  version: 'v1',
-  plural: 'volumesnapshotclasses',
-  kind: 'VolumeSnapshotClass',
-  namespaced: false,
-});
+const snapshotClasses = kindRow(snapshotClassResource);
 
 /** The wall clock is frozen, so that repeated runs give the same output. Polling delays are shortened. */
 class FastClock implements Clock {

@@ -3,6 +3,7 @@ import { readJson } from '../../api/decode/json-text.ts';
 import { PatchError } from '../../api/patch/errors.ts';
 import { applyMergePatch, mergePatchBetween } from '../../api/patch/merge-patch.ts';
 import { applyStrategicMergePatch } from '../../api/patch/strategic-merge.ts';
+import { attempt } from '../../base/errors.ts';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
 import { Failure } from '../failure.ts';
 import type { Kind } from '../server/kind.ts';
@@ -69,12 +70,8 @@ function asFailure(compute: () => JsonObject): JsonObject {
 
 /** Returns the last applied configuration. */
 export function appliedBefore({ metadata }: KubeObject): JsonObject {
-  try {
-    const value = readJson(metadata.annotations?.[lastApplied] || '{}');
-    if (isJsonObject(value)) return value;
-  } catch {
-    // Reported below.
-  }
+  const value = attempt(() => readJson(metadata.annotations?.[lastApplied] || '{}'));
+  if (isJsonObject(value)) return value;
   throw new Failure(`error: invalid JSON document in the annotation ${lastApplied}`);
 }
 

@@ -89,12 +89,7 @@ export const persistentVolumeClaim = withEvents<PersistentVolumeClaim>(async (li
   const pods = await server.list({ kind: await server.kind('pods'), namespace: metadata.namespace });
   nameLines(lines, metadata);
   lines.add(0, 'StorageClass:', storageClassOf(metadata, spec));
-  const { deletionTimestamp } = metadata;
-  lines.add(
-    0,
-    'Status:',
-    deletionTimestamp === undefined ? status.phase : `Terminating (lasts ${ageOf(deletionTimestamp, nowMs)})`,
-  );
+  lines.add(0, 'Status:', terminatingText(metadata, nowMs) ?? status.phase);
   lines.add(0, 'Volume:', spec.volumeName);
   labelsAndAnnotations(lines, metadata);
   lines.add(0, 'Finalizers:', goValue(metadata.finalizers ?? []));
@@ -119,3 +114,7 @@ export const persistentVolumeClaim = withEvents<PersistentVolumeClaim>(async (li
       message,
     );
 });
+
+export function terminatingText({ deletionTimestamp }: ObjectMeta, nowMs: number): string | undefined {
+  return deletionTimestamp === undefined ? undefined : `Terminating (lasts ${ageOf(deletionTimestamp, nowMs)})`;
+}

@@ -1,10 +1,9 @@
-import { ageOf } from '../../api/meta/time.ts';
 import type { NodeSelectorTerm, PersistentVolume } from '../../generated/types/core-v1.ts';
 import { goValue } from '../../api/jsonpath/go-values.ts';
 import { withEvents } from './describer.ts';
 import type { Lines } from './lines.ts';
 import { labelsAndAnnotations } from './metadata.ts';
-import { accessModesText, storageClassOf } from './persistent-volume-claim.ts';
+import { accessModesText, storageClassOf, terminatingText } from './persistent-volume-claim.ts';
 import { volumeSourceLines } from './volumes.ts';
 
 function affinityLines(lines: Lines, terms: readonly NodeSelectorTerm[] | undefined): void {
@@ -24,17 +23,13 @@ function affinityLines(lines: Lines, terms: readonly NodeSelectorTerm[] | undefi
 }
 
 export const persistentVolume = withEvents<PersistentVolume>((lines, { metadata, spec, status }, { nowMs }) => {
-  const { deletionTimestamp, finalizers = [] } = metadata;
+  const { finalizers = [] } = metadata;
   const { claimRef } = spec;
   lines.add(0, 'Name:', metadata.name);
   labelsAndAnnotations(lines, metadata);
   lines.add(0, 'Finalizers:', goValue(finalizers));
   lines.add(0, 'StorageClass:', storageClassOf(metadata, spec));
-  lines.add(
-    0,
-    'Status:',
-    deletionTimestamp === undefined ? status.phase : `Terminating (lasts ${ageOf(deletionTimestamp, nowMs)})`,
-  );
+  lines.add(0, 'Status:', terminatingText(metadata, nowMs) ?? status.phase);
   lines.add(0, 'Claim:', claimRef ? `${claimRef.namespace ?? ''}/${claimRef.name ?? ''}` : '');
   lines.add(0, 'Reclaim Policy:', spec.persistentVolumeReclaimPolicy);
   lines.add(0, 'Access Modes:', accessModesText(spec.accessModes));

@@ -1,5 +1,12 @@
 import { spawnSync } from 'node:child_process';
-import { isJsonObject, jsonObjects, type JsonObject, type JsonValue, textOrEmpty } from '../../base/json.ts';
+import {
+  isJsonObject,
+  jsonObjects,
+  type JsonObject,
+  type JsonValue,
+  parseJsonObject,
+  textOrEmpty,
+} from '../../base/json.ts';
 import { Failure } from '../failure.ts';
 import type { Fields } from '../kubeconfig/kubeconfig.ts';
 
@@ -51,12 +58,9 @@ function run(exec: JsonObject, apiVersion: string, cluster: Fields): JsonObject 
   if (error !== undefined) throw credentialError(`exec: ${error.message}`);
   if (status !== 0)
     throw credentialError(`exec: executable ${command} failed with exit code ${status ?? 'of a signal'}`);
-  try {
-    const reply: unknown = JSON.parse(stdout);
-    if (isJsonObject(reply)) return reply;
-  } catch {
-    // Drop the parse error, because it may quote credentials.
-  }
+  // Drop the parse error, because it may quote credentials.
+  const reply = parseJsonObject(stdout);
+  if (reply !== undefined) return reply;
   throw credentialError('decoding stdout: it is not a JSON object');
 }
 

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
 import path from 'node:path';
-import { errorMessage } from '../../base/errors.ts';
+import { attempt, errorMessage } from '../../base/errors.ts';
 import { batchQuote, shellQuote } from '../../base/shell/quote.ts';
 import { commands } from '../commands.ts';
 import { Failure } from '../failure.ts';
@@ -35,12 +35,8 @@ export function pluginFiles(searchPath: string): readonly PluginFile[] {
 }
 
 function namesIn(directory: string): readonly string[] {
-  try {
-    return readdirSync(directory).sort();
-  } catch {
-    // PATH often lists directories that do not exist.
-    return [];
-  }
+  // PATH often lists directories that do not exist.
+  return attempt(() => readdirSync(directory).sort()) ?? [];
 }
 
 /**

@@ -4,6 +4,7 @@ import type { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { errorMessage } from '../../base/errors.ts';
 import { listen } from '../../base/http/listen.ts';
+import { parseJsonObject } from '../../base/json.ts';
 import type { Status } from '../../generated/types/meta-v1.ts';
 import { Failure } from '../failure.ts';
 import type { ForwardingListener, PortPair, ExtendedTerminal } from '../terminal.ts';
@@ -65,12 +66,8 @@ async function upgrade(
 
 async function statusError(response: IncomingMessage): Promise<Failure> {
   const body = await text(response);
-  let message = body.trim();
-  try {
-    message = (JSON.parse(body) as Partial<Status>).message ?? message;
-  } catch {
-    // A proxy may respond with something other than a Status.
-  }
+  // A proxy may respond with something other than a Status.
+  const message = (parseJsonObject(body) as Partial<Status> | undefined)?.message ?? body.trim();
   return new Failure(`error: error upgrading connection: ${message}`);
 }
 

@@ -5,7 +5,7 @@ import { buffer } from 'node:stream/consumers';
 import { compareUtf8 } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';
 import { decodeText } from '../../base/files/decode-text.ts';
-import { errorMessage } from '../../base/errors.ts';
+import { attempt, errorMessage } from '../../base/errors.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { Failure } from '../failure.ts';
 import { kubeconfigObject, kubeconfigText } from '../kubeconfig/kubeconfig.ts';
@@ -25,9 +25,9 @@ export interface ProcessStreams {
 const attemptsMax = 3;
 
 async function download(url: string): Promise<Uint8Array> {
-  for (let attempt = 1; ; attempt++) {
+  for (let tries = 1; ; tries++) {
     const reply = await fetch(url).catch((cause: unknown) => {
-      if (attempt < attemptsMax) return undefined;
+      if (tries < attemptsMax) return undefined;
       throw new Failure(
         `The connection to the server ${new URL(url).host} was refused - did you specify the right host or port?`,
         1,
@@ -35,7 +35,7 @@ async function download(url: string): Promise<Uint8Array> {
       );
     });
     if (reply?.ok === true) return new Uint8Array(await reply.arrayBuffer());
-    if (reply !== undefined && (reply.status < 500 || attempt >= attemptsMax))
+    if (reply !== undefined && (reply.status < 500 || tries >= attemptsMax))
       throw new Failure(
         `error: unable to read URL ${JSON.stringify(url)}, server reported ${reply.status} ${reply.statusText}, status code=${reply.status}`,
       );
@@ -43,12 +43,8 @@ async function download(url: string): Promise<Uint8Array> {
 }
 
 function isDirectory(path: string): boolean {
-  try {
-    return statSync(path).isDirectory();
-  } catch {
-    // Reading the path will report the error.
-    return false;
-  }
+  // Reading the path will report an error.
+  return attempt(() => statSync(path).isDirectory()) ?? false;
 }
 
 function takeOver(onSize: (columns: number, rows: number) => void): () => void {

@@ -7,9 +7,10 @@ export interface ResourcesAndPairs {
   readonly pairs: readonly string[];
 }
 
+const isKeyChange = (arg: string): boolean => arg.indexOf('=') > 0 || (arg.endsWith('-') && arg !== '-');
+
 /** Separates resources (`deploy web`) from pairs (`a=b c-`). `what` names the pairs in the error for a mixed order. */
-export function splitPairs(args: readonly string[], what: string): ResourcesAndPairs {
-  const isPair = (arg: string): boolean => arg.indexOf('=') > 0 || (arg.endsWith('-') && arg !== '-');
+export function splitPairs(args: readonly string[], what: string, isPair = isKeyChange): ResourcesAndPairs {
   const first = args.findIndex(isPair);
   const at = first < 0 ? args.length : first;
   const mixed = args.slice(at).find((arg) => !isPair(arg));

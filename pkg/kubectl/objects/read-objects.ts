@@ -4,14 +4,11 @@ import { Failure, Failures, isExpected, StatusError, throwAll } from '../failure
 import { type Kind, versionOf } from '../server/kind.ts';
 import { type KubeObject, objectName } from '../server/object.ts';
 import { type ObjectLocation, type Query } from '../server/server.ts';
-import { type ObjectChoice, chooseObjects, type ChoiceOptions } from './choose.ts';
+import { type NamedLocation, type ObjectChoice, chooseObjects, type ChoiceOptions } from './choose.ts';
 import { notRegistered, typedObject, type Manifests } from './manifests.ts';
 
 /** An object that a command line selects. */
-export interface FoundObject {
-  readonly kind: Kind;
-  readonly namespace: string | undefined;
-  readonly name: string;
+export interface FoundObject extends NamedLocation {
   readonly object: KubeObject;
   /** The file that the object came from. */
   readonly file?: string;

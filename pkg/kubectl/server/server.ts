@@ -1,6 +1,7 @@
 import { readJson } from '../../api/decode/json-text.ts';
 import { checkPathSegment } from '../../api/names.ts';
 import { jsonText } from '../../base/json-text.ts';
+import { parseJsonObject } from '../../base/json.ts';
 import type { APIGroupDiscoveryList } from '../../generated/types/apidiscovery-v2.ts';
 import type { Status } from '../../generated/types/meta-v1.ts';
 import { readText, type TransportResponse } from '../../client/transport.ts';
@@ -207,12 +208,9 @@ export function bytesOf(chunk: string): Uint8Array {
 }
 
 function statusOf(text: string, code: number): Partial<Status> {
-  try {
-    const status = JSON.parse(text) as Partial<Status>;
-    if (status.kind === 'Status') return status;
-  } catch {
-    // A proxy may respond with something other than a Status.
-  }
+  // A proxy may respond with something other than a Status.
+  const status = parseJsonObject(text) as Partial<Status> | undefined;
+  if (status?.kind === 'Status') return status;
   return code === 404
     ? { code, reason: 'NotFound', message: 'the server could not find the requested resource' }
     : { code, message: text.trim() };

@@ -2,6 +2,7 @@ import type { Call } from '../command.ts';
 import { Failure, unsupported } from '../failure.ts';
 import type { Status } from '../../generated/types/meta-v1.ts';
 import type { MessageSocket } from '../terminal.ts';
+import type { LoggedContainer } from './copy-log.ts';
 
 /** In this protocol, each message starts with its stream number. */
 const protocol = 'v5.channel.k8s.io';
@@ -11,10 +12,7 @@ const attachNote = `All commands and output from this session will be recorded i
 If you don't see a command prompt, try pressing enter.
 `;
 
-export interface RemoteCommand {
-  readonly namespace: string;
-  readonly pod: string;
-  readonly container: string;
+export interface RemoteCommand extends LoggedContainer {
   /** Undefined attaches to the container's main process. */
   readonly command?: readonly string[];
   readonly stdin: boolean;

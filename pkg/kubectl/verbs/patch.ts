@@ -8,7 +8,7 @@ import { YamlError } from '../../api/yaml/errors.ts';
 import { readYaml } from '../../api/yaml/read-yaml.ts';
 import { jsonText } from '../../base/json-text.ts';
 import type { JsonValue } from '../../base/json.ts';
-import { errorMessage } from '../../base/errors.ts';
+import { attempt, errorMessage } from '../../base/errors.ts';
 import { causeOf, changeCause } from '../changes/change-cause.ts';
 import { dryRunOf, localServerDryRun } from '../changes/dry-run.ts';
 import { lateResultPrinter } from '../changes/result-printer.ts';
@@ -46,12 +46,8 @@ async function patchText({ flags, terminal }: Call): Promise<string> {
 }
 
 function parsePatch(type: Type, text: string): JsonValue {
-  try {
-    const patch = readJson(text);
-    if (Array.isArray(patch) === (type === 'json')) return patch;
-  } catch {
-    // Reported below.
-  }
+  const patch = attempt(() => readJson(text));
+  if (patch !== undefined && Array.isArray(patch) === (type === 'json')) return patch;
   const messages = {
     strategic: 'invalid JSON document',
     merge: 'Invalid JSON Patch',

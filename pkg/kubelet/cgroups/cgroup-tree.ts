@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { mkdir, readFile, rmdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { errorCode } from '../../base/errors.ts';
+import { attempt, errorCode, ignoreErrno, isNotFound } from '../../base/errors.ts';
 import type { Logger } from '../../base/log.ts';
 import { type CgroupDetails, containerDirectory, readDetails } from './cgroup-details.ts';
 import { type CgroupUsage, readUsage } from './cgroup-usage.ts';
@@ -296,12 +296,8 @@ export class CgroupTree {
 
   /** Returns pressure stall information for a cgroup, or for a container in it. Empty if it does not exist. */
   async pressures(name: string, containerId?: string): Promise<Pressures> {
-    try {
-      return readCgroupPressures(this.#unified(name, containerId));
-    } catch {
-      // It was removed meanwhile.
-      return {};
-    }
+    // It may have been removed meanwhile.
+    return attempt(() => readCgroupPressures(this.#unified(name, containerId))) ?? {};
   }
 
   /** Returns the directory in the v2 hierarchy, which can coexist with v1 controllers. */
@@ -420,33 +416,18 @@ async function inheritCpuset(root: string, name: string): Promise<void> {
 
 /** Synchronous, like all cgroup reads, since no disk is involved. */
 function directoriesOf(directory: string): readonly string[] {
-  try {
-    return readdirSync(directory, { withFileTypes: true })
-      .filter((entry) => entry.isDirectory())
-      .map(({ name }) => name);
-  } catch (err) {
-    if (errorCode(err) === 'ENOENT') return [];
-    throw err;
-  }
+  const entries = attempt(() => readdirSync(directory, { withFileTypes: true }), 'ENOENT') ?? [];
+  return entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
 }
 
 async function collectProcesses(directory: string, found: Set<number>): Promise<void> {
   for (const child of directoriesOf(directory)) await collectProcesses(path.join(directory, child), found);
-  try {
-    for (const line of (await readFile(path.join(directory, 'cgroup.procs'), 'utf8')).split('\n'))
-      if (line !== '') found.add(Number(line));
-  } catch (err) {
-    // ENODEV: it was removed between open and read.
-    if (errorCode(err) !== 'ENOENT' && errorCode(err) !== 'ENODEV') throw err;
-  }
+  // ENODEV: it was removed between open and read.
+  const text = await readFile(path.join(directory, 'cgroup.procs'), 'utf8').catch(ignoreErrno('ENOENT', 'ENODEV'));
+  for (const line of text?.split('\n') ?? []) if (line !== '') found.add(Number(line));
 }
 
 async function removeTree(directory: string): Promise<boolean> {
   for (const child of directoriesOf(directory)) await removeTree(path.join(directory, child));
-  try {
-    await rmdir(directory);
-    return true;
-  } catch (err) {
-    return errorCode(err) === 'ENOENT';
-  }
+  return rmdir(directory).then(() => true, isNotFound);
 }

@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
-import type { Runnable } from '../../base/lifecycle.ts';
+import type { Runnable, ServiceDependencies } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import { WorkQueue } from '../../base/workqueue.ts';
 import type { ApiClient } from '../../client/api-client.ts';
@@ -104,7 +104,7 @@ export class StatusWriter implements Runnable {
   readonly #unanswered = new Set<string>();
   #client: ApiClient | undefined;
   #apiCopy: ApiCopy = () => undefined;
-  constructor(deps: { readonly clock: Clock; readonly logger: Logger }) {
+  constructor(deps: ServiceDependencies) {
     this.#logger = deps.logger;
     this.#clock = deps.clock;
     this.#queue = new WorkQueue({

@@ -1,5 +1,5 @@
 import { access, readdir, rmdir } from 'node:fs/promises';
-import { errorCode, ifMissing, isNotFound } from '../../base/errors.ts';
+import { ifMissing, ignoreErrno } from '../../base/errors.ts';
 
 /**
  * Lists a directory, or returns nothing if it does not exist. Rejects on any other error, because callers clean up
@@ -11,18 +11,10 @@ export async function entriesIn(directory: string): Promise<readonly string[]> {
 
 /** Reports whether the path exists. Rejects if that cannot be determined. */
 export async function exists(file: string): Promise<boolean> {
-  try {
-    await access(file);
-    return true;
-  } catch (err) {
-    if (isNotFound(err) || errorCode(err) === 'ENOTDIR') return false;
-    throw err;
-  }
+  return (await access(file).then(() => true, ignoreErrno('ENOENT', 'ENOTDIR'))) ?? false;
 }
 
 /** Removes a directory that several pods share, unless it still has entries. */
 export async function removeIfEmpty(directory: string): Promise<void> {
-  await rmdir(directory).catch((err: unknown) => {
-    if (!['ENOENT', 'ENOTEMPTY', 'EEXIST', 'EBUSY'].includes(errorCode(err) ?? '')) throw err;
-  });
+  await rmdir(directory).catch(ignoreErrno('ENOENT', 'ENOTEMPTY', 'EEXIST', 'EBUSY'));
 }

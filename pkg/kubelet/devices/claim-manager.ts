@@ -1,8 +1,7 @@
 import { claimEntries, claimNameOf, isReservedFor, isUsableBy } from '../../api/devices/resource-claims.ts';
-import { type Clock, sleep } from '../../base/clock.ts';
+import { sleep } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
-import type { Runnable } from '../../base/lifecycle.ts';
-import type { Logger } from '../../base/log.ts';
+import type { Runnable, ServiceDependencies } from '../../base/lifecycle.ts';
 import type { ClaimResource, DynamicResource } from '../../generated/grpc/kubelet.ts';
 import type { Container, Pod, PodResourceClaim } from '../../generated/types/core-v1.ts';
 import type { ResourceClaim } from '../../generated/types/resource-v1.ts';
@@ -13,14 +12,12 @@ import type { DraDrivers, PreparedDevice } from './dra-drivers.ts';
 
 const lookMs = 60_000;
 
-export interface ClaimManagerDeps {
+export interface ClaimManagerDeps extends ServiceDependencies {
   readonly file: string;
   readonly drivers: Pick<DraDrivers, 'need'>;
   /** Returns the current object in the API. */
   readonly claim: (namespace: string, name: string) => Promise<ResourceClaim | undefined>;
   readonly activePods: () => ReadonlySet<string> | undefined;
-  readonly clock: Clock;
-  readonly logger: Logger;
 }
 
 /**

@@ -1,9 +1,8 @@
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import { quantityToInteger } from '../../api/quantity.ts';
-import type { Clock } from '../../base/clock.ts';
 import { errorCode, errorMessage } from '../../base/errors.ts';
-import type { Logger } from '../../base/log.ts';
+import type { ServiceDependencies } from '../../base/lifecycle.ts';
 import type { Device } from '../../generated/grpc/kubelet.ts';
 import type { Container, Pod, ResourceStatus } from '../../generated/types/core-v1.ts';
 import type { Demand, Place } from '../pod/device-provider.ts';
@@ -21,11 +20,9 @@ const checkpointFile = 'kubelet_internal_checkpoint';
 const unhealthy = (resource: string): Error =>
   new Error(`previously allocated devices are no longer healthy; cannot allocate unhealthy devices ${resource}`);
 
-export interface DeviceManagerDeps {
+export interface DeviceManagerDeps extends ServiceDependencies {
   /** The directory of plugin sockets, which also holds the checkpoint. */
   readonly directory: string;
-  readonly clock: Clock;
-  readonly logger: Logger;
   /** The uids of the pods that may use devices; undefined until all pods of the node are known. */
   readonly activePods: () => ReadonlySet<string> | undefined;
   /** Called when the node's resources may have changed. */

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { checkQualifiedName } from '../../api/names.ts';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
-import type { Runnable } from '../../base/lifecycle.ts';
+import type { Runnable, ServiceDependencies } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import type { RegisterRequest } from '../../generated/grpc/kubelet.ts';
 import type { PluginHandler, RegisteredPlugin as Plugin } from '../plugins/plugin-registry.ts';
@@ -34,7 +34,7 @@ export class DeviceRegistration implements Runnable, PluginHandler {
   readonly #logger: Logger;
   /** Plugins that were discovered by their socket, by resource. */
   readonly #found = new Map<string, DevicePlugin>();
-  constructor(directory: string, offers: DeviceOffers, deps: { readonly clock: Clock; readonly logger: Logger }) {
+  constructor(directory: string, offers: DeviceOffers, deps: ServiceDependencies) {
     this.#directory = directory;
     this.#offers = offers;
     this.#clock = deps.clock;

@@ -1,7 +1,5 @@
 import path from 'node:path';
-import type { Clock } from '../../base/clock.ts';
-import type { Runnable } from '../../base/lifecycle.ts';
-import type { Logger } from '../../base/log.ts';
+import type { Runnable, ServiceDependencies } from '../../base/lifecycle.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { ResourceClaim } from '../../generated/types/resource-v1.ts';
@@ -20,7 +18,7 @@ import { type ContainerPinning, podResourcesCalls } from './pod-resources.ts';
 
 export type DeviceAmounts = ReturnType<DeviceManager['offers']['amounts']>;
 
-export interface NodeDevicesDeps {
+export interface NodeDevicesDeps extends ServiceDependencies {
   readonly rootDir: string;
   /** Returns the current claim in the API. */
   readonly claim: (namespace: string, name: string) => Promise<ResourceClaim | undefined>;
@@ -35,8 +33,6 @@ export interface NodeDevicesDeps {
   readonly runs: (uid: string, container: string) => boolean;
   /** Fails a pod whose devices are gone. */
   readonly end: (uid: string, why: Refusal) => void;
-  readonly clock: Clock;
-  readonly logger: Logger;
 }
 
 /** Wires up device plugins and DRA drivers. */

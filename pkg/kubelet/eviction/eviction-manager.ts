@@ -1,9 +1,8 @@
 import { isCriticalPod } from '../../api/pod.ts';
-import { type Clock, sleep } from '../../base/clock.ts';
+import { sleep } from '../../base/clock.ts';
 import { relaxed } from '../../base/coalescing-clock.ts';
 import { errorMessage } from '../../base/errors.ts';
-import type { Runnable } from '../../base/lifecycle.ts';
-import type { Logger } from '../../base/log.ts';
+import type { Runnable, ServiceDependencies } from '../../base/lifecycle.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { KubeletSettings } from '../settings/config.ts';
 import type { PodTermination } from '../pod/termination.ts';
@@ -23,9 +22,7 @@ const endCheckMs = 1_000;
 /** The grace period for hard evictions. */
 const hardGraceSeconds = 1;
 
-export interface EvictionManagerDeps {
-  readonly clock: Clock;
-  readonly logger: Logger;
+export interface EvictionManagerDeps extends ServiceDependencies {
   readonly events: PodEvents;
   readonly nodeName: string;
   readonly settings: Pick<KubeletSettings, 'evictionGraceSecondsMax' | 'localStorageLimits' | 'features'>;

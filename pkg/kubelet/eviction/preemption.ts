@@ -1,6 +1,5 @@
 import { isCriticalPod } from '../../api/pod.ts';
-import type { Clock } from '../../base/clock.ts';
-import type { Logger } from '../../base/log.ts';
+import type { ServiceDependencies } from '../../base/lifecycle.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { criticalPreemptions } from '../contracts/instruments.ts';
 import type { PodRejection, Shortage } from '../pod/admission.ts';
@@ -21,9 +20,7 @@ const ending: PodTermination = {
   disruption: 'Pod was preempted by Kubelet to accommodate a critical pod.',
 };
 
-export interface PreemptionDeps {
-  readonly clock: Clock;
-  readonly logger: Logger;
+export interface PreemptionDeps extends ServiceDependencies {
   readonly events: PodEvents;
   /** Returns the resources that the node lacks to run the pod alongside the others. */
   readonly shortages: (pod: Pod, others: readonly Pod[]) => readonly Shortage[];

@@ -31,13 +31,8 @@ export interface HostOverrides {
 
 function firstLine(...files: readonly string[]): string {
   for (const file of files) {
-    try {
-      const text = readFileSync(file, 'utf8').trim();
-      if (text !== '') return text;
-    } catch {
-      // Try the next file.
-      continue;
-    }
+    const text = attempt(() => readFileSync(file, 'utf8').trim()) ?? '';
+    if (text !== '') return text;
   }
   return '';
 }

@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { type JsonValue, parseJsonObject } from '../../base/json.ts';
+import type { ServiceDependencies } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import { parseDurationMs } from '../../base/duration.ts';
 import { withoutTag } from '../../cri/client/image-name.ts';
@@ -36,10 +37,7 @@ export class CredentialProviders {
   readonly #cache = new Map<string, Cached>();
   /** Keyed by provider and image, so that concurrent pulls share one plugin run. */
   readonly #running = new Map<string, Promise<Answer>>();
-  constructor(
-    providers: readonly CredentialProvider[],
-    { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
-  ) {
+  constructor(providers: readonly CredentialProvider[], { clock, logger }: ServiceDependencies) {
     this.#providers = providers;
     this.#clock = clock;
     this.#logger = logger;

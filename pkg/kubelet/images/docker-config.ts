@@ -1,3 +1,4 @@
+import { attempt } from '../../base/errors.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { withoutTag } from '../../cri/client/image-name.ts';
 import type { AuthConfig } from '../../generated/grpc/cri.ts';
@@ -44,12 +45,10 @@ export function keyringEntries(auths: JsonValue | undefined): readonly KeyringEn
  * `auths`, as in config.json. Otherwise they are at the top level, as in the legacy .dockercfg.
  */
 export function dockerConfigEntries(text: string, hasAuths: boolean): readonly KeyringEntry[] | undefined {
-  try {
+  return attempt(() => {
     const parsed = JSON.parse(text) as JsonValue;
     return keyringEntries(hasAuths && isJsonObject(parsed) ? field(parsed, 'auths') : parsed);
-  } catch {
-    return undefined;
-  }
+  });
 }
 
 /** The scheme and a leading /v1/ or /v2/ are not part of the pattern. */

@@ -1,21 +1,18 @@
-import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
-import type { Logger } from '../../base/log.ts';
+import type { ServiceDependencies } from '../../base/lifecycle.ts';
 import type { HostUsage } from '../host/host-info.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import type { RuntimeCache } from '../observed/runtime-cache.ts';
 import type { PullRecords } from './pull-records.ts';
 import { bytesToFree, fullDiskMessage, type ImageUse, outdatedImages, removableImages } from './image-gc.ts';
 
-export interface ImageCollectorDeps {
+export interface ImageCollectorDeps extends ServiceDependencies {
   readonly settings: Readonly<
     Record<'imageGcHighPercent' | 'imageGcLowPercent' | 'imageMinimumGcAgeMs' | 'imageMaximumGcAgeMs', number>
   >;
   readonly rootDir: string;
   readonly usage: Pick<HostUsage, 'diskUse'>;
   readonly cri: Pick<ContainerRuntime, 'imageFilesystems' | 'listImages' | 'removeImage'>;
-  readonly clock: Clock;
-  readonly logger: Logger;
   readonly cache: Pick<RuntimeCache, 'images'>;
   /** The full names of images that pods use as volumes. */
   readonly volumeImages: () => readonly string[];

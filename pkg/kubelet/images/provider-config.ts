@@ -1,7 +1,8 @@
-import { accessSync, constants, readFileSync, readdirSync, statSync } from 'node:fs';
+import { readFileSync, readdirSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { readYaml } from '../../api/yaml/read-yaml.ts';
 import { errorMessage } from '../../base/errors.ts';
+import { canAccess } from '../../base/files/can-access.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { parseDurationMs } from '../../base/duration.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
@@ -78,11 +79,7 @@ function providerOf(row: JsonObject, binDir: string, fail: (problem: string) => 
   const defaultCacheMs = parseDurationMs(defaultCacheDuration);
   if (defaultCacheMs < 0) throw invalid('defaultCacheDuration', 'must be greater than or equal to 0');
   const program = path.join(binDir, name);
-  try {
-    accessSync(program, constants.X_OK);
-  } catch {
-    throw invalid('name', `plugin binary executable ${program} did not exist`);
-  }
+  if (!canAccess(program, 'execute')) throw invalid('name', `plugin binary executable ${program} did not exist`);
   const env = (Array.isArray(row['env']) ? (row['env'] as readonly JsonValue[]) : []).filter(isJsonObject);
   return {
     ...{ name, program, matchImages, defaultCacheMs, apiVersion: apiVersion as string },

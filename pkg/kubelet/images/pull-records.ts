@@ -4,6 +4,7 @@ import path from 'node:path';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage, ifMissing } from '../../base/errors.ts';
 import { isJsonObject } from '../../base/json.ts';
+import type { ServiceDependencies } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import { formatTime } from '../../api/meta/time.ts';
 import { normalizeImage, withoutTag } from '../../cri/client/image-name.ts';
@@ -56,11 +57,7 @@ export class PullRecords {
   readonly #pulling = new Map<string, number>();
   /** Pods that start together often pull the same image, and thus change the same files. */
   readonly #turns = new KeyedMutex();
-  constructor(
-    rootDir: string,
-    rules: VerificationRules,
-    { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
-  ) {
+  constructor(rootDir: string, rules: VerificationRules, { clock, logger }: ServiceDependencies) {
     this.#directory = path.join(rootDir, 'image_manager');
     this.#rules = rules;
     this.#clock = clock;

@@ -1,4 +1,5 @@
 import { quoteAsGo } from '../../api/text.ts';
+import { attempt } from '../../base/errors.ts';
 
 /** One record of a container's log file. */
 export interface LogLine {
@@ -41,12 +42,8 @@ const parseCriLine: LogFormat = (line) => {
 
 /** Parses Docker's JSON log format: `{"log":"text\n","stream":"stdout","time":"2026-11-20T14:00:00Z"}`. */
 const parseDockerLine: LogFormat = (line) => {
-  let record: { readonly log?: unknown; readonly stream?: unknown; readonly time?: unknown };
-  try {
-    record = JSON.parse(line.toString()) as typeof record;
-  } catch {
-    return undefined;
-  }
+  const record = attempt(() => JSON.parse(line.toString()) as Partial<Record<'log' | 'stream' | 'time', unknown>>);
+  if (record === undefined) return undefined;
   const time = fullTime(String(record.time));
   if (time === undefined || !isStream(record.stream)) return undefined;
   return { time, stream: record.stream, content: Buffer.from(String(record.log ?? '')) };

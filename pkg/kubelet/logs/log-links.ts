@@ -47,10 +47,5 @@ export async function removeDeadLinks(directory: string): Promise<void> {
 }
 
 async function isGone(file: string): Promise<boolean> {
-  try {
-    await stat(file);
-    return false;
-  } catch (err) {
-    return isNotFound(err);
-  }
+  return stat(file).then(() => false, isNotFound);
 }

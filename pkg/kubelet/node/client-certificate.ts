@@ -2,13 +2,12 @@ import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync } 
 import path from 'node:path';
 import { firstCertificate } from '../../base/crypto/parse-certificates.ts';
 import { clientCertificateLeft, clientRenewalErrors } from '../contracts/instruments.ts';
-import { type Clock, sleep } from '../../base/clock.ts';
+import { sleep } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
-import type { Logger } from '../../base/log.ts';
 import type { Random } from '../../base/random.ts';
 import { replaceFileSync } from '../../base/files/replace-file.ts';
-import type { ApiClient } from '../../client/api-client.ts';
+import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
 import { connectClient } from '../../client/connect-client.ts';
 import { hasCode } from '../../client/client-error.ts';
 import { type ClientConfig, loadKubeconfig, type TextSource } from '../../client/kubeconfig.ts';
@@ -20,12 +19,6 @@ export interface CertificatePaths {
   readonly bootstrapKubeconfig: string;
   readonly certDir: string;
   readonly nodeName: string;
-}
-
-export interface CertificateDeps {
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly logger: Logger;
 }
 
 export type SignerName = 'kubernetes.io/kube-apiserver-client-kubelet' | 'kubernetes.io/kubelet-serving';
@@ -47,7 +40,7 @@ export async function requestCertificate(
     readonly dnsNames?: readonly string[];
     readonly ipAddresses?: readonly string[];
   },
-  deps: CertificateDeps,
+  deps: ClientDependencies,
   signal: AbortSignal,
 ): Promise<{ readonly certPem: string; readonly keyPem: string }> {
   // Loaded on demand, to save memory if the kubelet already has a certificate.
@@ -118,7 +111,7 @@ export function storePair(
 export async function certifiedClientConfig(
   paths: CertificatePaths,
   { rotates }: { readonly rotates: boolean },
-  deps: CertificateDeps,
+  deps: ClientDependencies,
   signal: AbortSignal,
 ): Promise<ClientConfig> {
   const load = (): ClientConfig => {
@@ -144,7 +137,7 @@ function hasEnded({ cert }: ClientConfig, nowMs: number): boolean {
  */
 async function ensureClientCertificate(
   paths: CertificatePaths,
-  deps: CertificateDeps,
+  deps: ClientDependencies,
   signal: AbortSignal,
 ): Promise<void> {
   if (paths.bootstrapKubeconfig === '')
@@ -233,32 +226,22 @@ export function rotationTimeMs(certPem: string, random: Random): number {
 }
 
 /** Replaces the client certificate before it expires. New connections use the new one. */
-export class CertificateRotation implements Runnable {
-  readonly name = 'certificate rotation';
-  readonly #client: ApiClient;
-  readonly #paths: CertificatePaths;
-  readonly #deps: CertificateDeps;
-  constructor(client: ApiClient, paths: CertificatePaths, deps: CertificateDeps) {
-    this.#client = client;
-    this.#paths = paths;
-    this.#deps = deps;
-  }
-
-  async run(signal: AbortSignal): Promise<void> {
-    const { clock, random, logger } = this.#deps;
-    const link = path.join(this.#paths.certDir, clientLink);
+export function certificateRotation(client: ApiClient, paths: CertificatePaths, deps: ClientDependencies): Runnable {
+  const run = async (signal: AbortSignal): Promise<void> => {
+    const { clock, random, logger } = deps;
+    const link = path.join(paths.certDir, clientLink);
     while (!signal.aborted) {
       try {
         const current = readFileSync(link, 'utf8');
         clientCertificateLeft.until(firstCertificate(current).notAfterMs, clock);
         await sleep(clock, Math.max(0, rotationTimeMs(current, random) - clock.nowMs()), { signal });
         const pair = await requestCertificate(
-          this.#client,
-          { signer: 'kubernetes.io/kube-apiserver-client-kubelet', nodeName: this.#paths.nodeName },
-          this.#deps,
+          client,
+          { signer: 'kubernetes.io/kube-apiserver-client-kubelet', nodeName: paths.nodeName },
+          deps,
           signal,
         );
-        storePair(this.#paths.certDir, clientStem, pair, clock.nowMs());
+        storePair(paths.certDir, clientStem, pair, clock.nowMs());
         logger.info({}, 'rotated the client certificate');
       } catch (err) {
         if (signal.aborted) return;
@@ -267,5 +250,6 @@ export class CertificateRotation implements Runnable {
         await sleep(clock, 60_000, { signal }).catch(() => undefined);
       }
     }
-  }
+  };
+  return { name: 'certificate rotation', run };
 }

@@ -1,9 +1,8 @@
-import { type Clock, sleep } from '../../base/clock.ts';
+import { sleep } from '../../base/clock.ts';
 import { relaxed } from '../../base/coalescing-clock.ts';
 import { errorMessage } from '../../base/errors.ts';
-import type { Runnable } from '../../base/lifecycle.ts';
+import type { Runnable, ServiceDependencies } from '../../base/lifecycle.ts';
 import type { JsonObject } from '../../base/json.ts';
-import type { Logger } from '../../base/log.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { hasCode } from '../../client/client-error.ts';
 import { nodes } from '../../client/resources.ts';
@@ -31,7 +30,7 @@ const swappedVolumes =
   'The tmpfs noswap option is not supported. Memory-backed volumes (e.g. secrets, emptyDirs, etc.) might be swapped to disk and should no longer be considered secure.';
 const unknownStatus: RuntimeStatus = { conditions: [], handlers: [] };
 
-export interface NodeAgentDeps {
+export interface NodeAgentDeps extends ServiceDependencies {
   readonly settings: NodeSettings;
   readonly hostInfo: HostInfo;
   readonly identity: NodeIdentity;
@@ -40,8 +39,6 @@ export interface NodeAgentDeps {
   readonly mounter: Pick<Mounter, 'keepsMemory'>;
   readonly cache: Pick<RuntimeCache, 'health'>;
   readonly events: Pick<PodEvents, 'node' | 'nodeUid'>;
-  readonly clock: Clock;
-  readonly logger: Logger;
   readonly pressure: () => Pressure;
   readonly isShuttingDown: () => boolean;
   /** Called when the readiness of the runtime or the pod network changed. */

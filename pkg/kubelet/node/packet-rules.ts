@@ -1,7 +1,7 @@
 import { errorMessage } from '../../base/errors.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import { relaxed } from '../../base/coalescing-clock.ts';
-import type { Runnable } from '../../base/lifecycle.ts';
+import type { Runnable, ServiceDependencies } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import { Rounds, type Iptables } from '../../iptables/iptables.ts';
 
@@ -30,10 +30,7 @@ export class PacketRules implements Runnable {
   readonly #logger: Logger;
   /** Checks the hint chain and the built-in chains that have a jump. */
   readonly #rounds = new Rounds([hint, 'INPUT', 'OUTPUT']);
-  constructor(
-    iptables: Pick<Iptables, 'hasRule' | 'hasChain' | 'restore'>,
-    { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
-  ) {
+  constructor(iptables: Pick<Iptables, 'hasRule' | 'hasChain' | 'restore'>, { clock, logger }: ServiceDependencies) {
     this.#iptables = iptables;
     this.#clock = clock;
     this.#logger = logger;

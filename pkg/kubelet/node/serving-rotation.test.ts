@@ -6,7 +6,7 @@ import { SeededRandom } from '../../base/random.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { advanceSeconds } from '../../client/testing/virtual-time.ts';
 import type { CertificateSigningRequest } from '../../generated/types/certificates-v1.ts';
-import { ServingRotation, signedPair } from './serving-rotation.ts';
+import { servingRotation, signedPair } from './serving-rotation.ts';
 
 const day = 24 * 3600;
 
@@ -34,7 +34,7 @@ test('requests a certificate until it is approved, and again before it expires',
   const names = { certDir, nodeName: 'w1', addresses: ['192.168.1.101'] };
   const stop = new AbortController();
   const deps = { clock, random: new SeededRandom(1), logger: silentLogger };
-  const running = new ServingRotation(cluster.client, names, deps).run(stop.signal);
+  const running = servingRotation(cluster.client, names, deps).run(stop.signal);
   const sign = async (): Promise<void> => {
     const nowMs = clock.nowMs();
     const ca = await createCa('ca', nowMs, nowMs + 100 * day * 1000);

@@ -5,10 +5,10 @@ import { firstCertificate } from '../../base/crypto/parse-certificates.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { CertificateDetails } from '../../base/x509/certificate-details.ts';
-import type { ApiClient } from '../../client/api-client.ts';
+import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
 import { servingRenewalErrors } from '../contracts/instruments.ts';
 import { hostMismatch } from '../../pki/server-checks.ts';
-import { requestCertificate, rotationTimeMs, storePair, type CertificateDeps } from './client-certificate.ts';
+import { requestCertificate, rotationTimeMs, storePair } from './client-certificate.ts';
 
 const stem = 'kubelet-server';
 const retryMs = 60_000;
@@ -45,23 +45,13 @@ export function signedPair(names: ServedNames, nowMs: number): string | undefine
  * Implements `serverTLSBootstrap`: requests a serving certificate from the cluster and renews it before it expires.
  * Each CSR needs approval with `kubectl certificate approve NAME`.
  */
-export class ServingRotation implements Runnable {
-  readonly name = 'serving certificate';
-  readonly #client: ApiClient;
-  readonly #names: ServedNames;
-  readonly #deps: CertificateDeps;
-  constructor(client: ApiClient, names: ServedNames, deps: CertificateDeps) {
-    this.#client = client;
-    this.#names = names;
-    this.#deps = deps;
-  }
-
-  async run(signal: AbortSignal): Promise<void> {
-    const { clock, random, logger } = this.#deps;
-    const { certDir, nodeName, addresses } = this.#names;
+export function servingRotation(client: ApiClient, names: ServedNames, deps: ClientDependencies): Runnable {
+  const run = async (signal: AbortSignal): Promise<void> => {
+    const { clock, random, logger } = deps;
+    const { certDir, nodeName, addresses } = names;
     while (!signal.aborted) {
       try {
-        const current = signedPair(this.#names, clock.nowMs());
+        const current = signedPair(names, clock.nowMs());
         if (current !== undefined)
           await sleep(clock, Math.max(0, rotationTimeMs(current, random) - clock.nowMs()), { signal });
         const request = {
@@ -74,7 +64,7 @@ export class ServingRotation implements Runnable {
           { node: nodeName },
           'requesting a serving certificate; approve it with "kubectl certificate approve"',
         );
-        storePair(certDir, stem, await requestCertificate(this.#client, request, this.#deps, signal), clock.nowMs());
+        storePair(certDir, stem, await requestCertificate(client, request, deps, signal), clock.nowMs());
         logger.info({ node: nodeName }, 'received the serving certificate');
       } catch (err) {
         if (signal.aborted) return;
@@ -83,5 +73,6 @@ export class ServingRotation implements Runnable {
         await sleep(clock, retryMs, { signal }).catch(() => undefined);
       }
     }
-  }
+  };
+  return { name: 'serving certificate', run };
 }

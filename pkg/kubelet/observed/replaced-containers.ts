@@ -1,6 +1,6 @@
 import { mkdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
-import { isNotFound } from '../../base/errors.ts';
+import { ifMissing } from '../../base/errors.ts';
 import { replaceFile } from '../../base/files/replace-file.ts';
 
 interface Named {
@@ -27,12 +27,7 @@ export class ReplacedContainers {
   }
 
   async has(uid: string, { id, name }: Named): Promise<boolean> {
-    try {
-      return (await readFile(this.#file(uid, name), 'utf8')) === id;
-    } catch (err) {
-      if (isNotFound(err)) return false;
-      throw err;
-    }
+    return (await readFile(this.#file(uid, name), 'utf8').catch(ifMissing(undefined))) === id;
   }
 
   #file(uid: string, name: string): string {

@@ -6,7 +6,7 @@ import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import { relistDuration, relistInterval } from '../contracts/instruments.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
-import { isCriError } from '../../cri/client/cri-error.ts';
+import { ignoreCriCodes, isCriError } from '../../cri/client/cri-error.ts';
 import type { Container, Sandbox, SandboxStatus } from '../../cri/client/messages.ts';
 import { terminationMessage } from './termination-message.ts';
 import {
@@ -162,12 +162,11 @@ export class RuntimeCache implements Runnable {
   }
 
   /** Fetches the current state of the pod from the runtime and caches it. */
-  async refresh(uid: string, signal?: AbortSignal): Promise<PodRuntimeState> {
-    const options = signal === undefined ? {} : { signal };
+  async refresh(uid: string): Promise<PodRuntimeState> {
     const labels = { [podUidLabel]: uid };
     const [sandboxes, containers] = await Promise.all([
-      this.#cri.listPodSandboxes(labels, options),
-      this.#cri.listContainers(labels, options),
+      this.#cri.listPodSandboxes(labels),
+      this.#cri.listContainers(labels),
     ]);
     const state = await this.#inspect(uid, { sandboxes, containers });
     // This result may be older than the last relist.
@@ -333,12 +332,7 @@ export class RuntimeCache implements Runnable {
   }
 
   async #sandbox(sandbox: Sandbox): Promise<SandboxStatus | undefined> {
-    try {
-      return await this.#cri.podSandboxStatus(sandbox.id);
-    } catch (err) {
-      if (isCriError(err, 'notFound')) return undefined;
-      throw err;
-    }
+    return this.#cri.podSandboxStatus(sandbox.id).catch(ignoreCriCodes('notFound'));
   }
 
   #name(): Promise<string> {

@@ -1,9 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
-import type { Clock } from '../../base/clock.ts';
 import { errorCode, errorMessage, isNotFound } from '../../base/errors.ts';
-import type { Logger } from '../../base/log.ts';
+import type { ServiceDependencies } from '../../base/lifecycle.ts';
 import type { Pod, PodCondition, ResourceRequirements } from '../../generated/types/core-v1.ts';
 import { formatTime } from '../../api/meta/time.ts';
 import { containerResizes } from '../pod/container-resize.ts';
@@ -33,12 +32,10 @@ interface Entry {
   unsaved: boolean;
 }
 
-export interface PodAllocationsDeps {
+export interface PodAllocationsDeps extends ServiceDependencies {
   /** Returns the pod's directory, where its record is stored. */
   readonly podDir: (uid: string) => string;
-  readonly clock: Clock;
   readonly events: PodEvents;
-  readonly logger: Logger;
   readonly allocatable: Readonly<Record<string, string>>;
   readonly resizeRules?: ResizeRules;
 }

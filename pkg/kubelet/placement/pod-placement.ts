@@ -1,8 +1,7 @@
 import path from 'node:path';
-import { type Clock, sleep } from '../../base/clock.ts';
+import { sleep } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
-import type { Runnable } from '../../base/lifecycle.ts';
-import type { Logger } from '../../base/log.ts';
+import type { Runnable, ServiceDependencies } from '../../base/lifecycle.ts';
 import { aborted } from '../../base/signals.ts';
 import type { LinuxResources } from '../../cri/client/messages.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
@@ -26,7 +25,7 @@ import { placementRejection } from '../pinning/placement-error.ts';
 import type { LogicalCpu } from '../pinning/cpu.ts';
 import { CpuPool, reservedCpuSet } from '../pinning/cpu-pool.ts';
 
-export interface PodPlacementDeps {
+export interface PodPlacementDeps extends ServiceDependencies {
   readonly rootDir: string;
   readonly settings: PinningSettings;
   /** The CPU that is reserved for the system and the kubelet. */
@@ -40,8 +39,6 @@ export interface PodPlacementDeps {
   readonly cache: Pick<RuntimeCache, 'all'>;
   /** The UIDs of pods that have not terminated, or undefined until all pods of the node are known. */
   readonly activePods: () => ReadonlySet<string> | undefined;
-  readonly clock: Clock;
-  readonly logger: Logger;
 }
 
 /**

@@ -3,7 +3,7 @@ import { mkdir, readdir, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { type Clock, sleep } from '../../base/clock.ts';
 import { errorMessage, ifMissing } from '../../base/errors.ts';
-import type { Runnable } from '../../base/lifecycle.ts';
+import type { Runnable, ServiceDependencies } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import { aborted } from '../../base/signals.ts';
 import { WorkQueue } from '../../base/workqueue.ts';
@@ -53,7 +53,7 @@ export class PluginRegistry implements Runnable {
     directory: string,
     /** Keyed by plugin type: CSIPlugin, DevicePlugin or DRAPlugin. */
     handlers: Readonly<Record<string, PluginHandler>>,
-    deps: { readonly clock: Clock; readonly logger: Logger },
+    deps: ServiceDependencies,
   ) {
     this.#directory = directory;
     this.#handlers = handlers;

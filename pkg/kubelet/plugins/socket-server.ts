@@ -3,7 +3,7 @@ import { createServer } from 'node:net';
 import path from 'node:path';
 import type { Clock } from '../../base/clock.ts';
 import { CodedError, errorMessage } from '../../base/errors.ts';
-import { listen } from '../../base/http/listen.ts';
+import { listen, stopListening } from '../../base/http/listen.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import { aborted } from '../../base/signals.ts';
 import { kubeletDescriptor } from '../../generated/grpc/kubelet.ts';
@@ -88,8 +88,6 @@ export class SocketServer implements Runnable {
     await chmod(this.#socket, 0o660);
     await aborted(signal);
     this.#grpc.destroy();
-    await new Promise<void>((resolve) => {
-      server.close(() => resolve());
-    });
+    await stopListening(server);
   }
 }

@@ -2,7 +2,7 @@ import { type Clock, sleep, type Timer } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/log.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
-import { isCriError } from '../../cri/client/cri-error.ts';
+import { ignoreCriCodes } from '../../cri/client/cri-error.ts';
 import type { Container, LifecycleHandler, Pod } from '../../generated/types/core-v1.ts';
 import { podGraceAnnotation, portsAnnotation, preStopAnnotation, stopSignalAnnotation } from '../contracts/labels.ts';
 import { type PodRuntimeState, readySandbox, type RuntimeContainer, runningContainers } from '../pod/runtime-state.ts';
@@ -207,11 +207,8 @@ export class ContainerKiller {
 
   async #waitForExit(ending: Ending): Promise<void> {
     while (this.#clock.monotonicMs() < ending.deadlineMs) {
-      const { state } = await this.#cri.containerStatus(ending.containerId).catch((err: unknown) => {
-        if (isCriError(err, 'notFound')) return { state: 'CONTAINER_EXITED' as const };
-        throw err;
-      });
-      if (state !== 'CONTAINER_RUNNING') return;
+      const status = await this.#cri.containerStatus(ending.containerId).catch(ignoreCriCodes('notFound'));
+      if (status?.state !== 'CONTAINER_RUNNING') return;
       await sleep(this.#clock, Math.min(exitPollMs, Math.max(1, ending.deadlineMs - this.#clock.monotonicMs())), {
         signal: this.#stopping,
       });

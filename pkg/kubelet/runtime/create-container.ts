@@ -1,8 +1,7 @@
 import { chmod, mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
-import type { Logger } from '../../base/log.ts';
+import type { ServiceDependencies } from '../../base/lifecycle.ts';
 import type { Random } from '../../base/random.ts';
 import { untilAborted } from '../../base/signals.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
@@ -35,11 +34,9 @@ import type { RuntimeCache } from '../observed/runtime-cache.ts';
 import { StartError, startRetryMs } from './start-error.ts';
 import type { StartGate } from './start-gate.ts';
 
-export interface CreateContainerDeps extends Pick<HookDeps, 'version'> {
+export interface CreateContainerDeps extends Pick<HookDeps, 'version'>, ServiceDependencies {
   readonly cri: Pick<ContainerRuntime, 'createContainer' | 'execSync'>;
-  readonly clock: Clock;
   readonly random: Random;
-  readonly logger: Logger;
   readonly events: PodEvents;
   readonly cache: RuntimeCache;
   readonly killer: ContainerKiller;

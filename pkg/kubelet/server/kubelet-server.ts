@@ -9,7 +9,7 @@ import { idleConnectionMs } from '../../base/http/health-server.ts';
 import { httpDate } from '../../base/http/http-date.ts';
 import { endStalledClients, httpLimits } from '../../base/http/http-limits.ts';
 import { serveInOrder } from '../../base/http/http-order.ts';
-import { listen, trackConnections } from '../../base/http/listen.ts';
+import { listen, stopListening, trackConnections } from '../../base/http/listen.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import type { TlsLimits } from '../../base/crypto/tls-limits.ts';
@@ -142,9 +142,7 @@ export class KubeletServer implements Runnable {
     await listen(server, { port, host: address });
     await this.#followFiles(server, credentials, signal);
     endConnections();
-    await new Promise<void>((resolve) => {
-      server.close(() => resolve());
-    });
+    await stopListening(server);
   }
 
   #credentials(): SecureContextOptions {

@@ -11,8 +11,6 @@ export interface ServingPair {
   readonly key: string;
 }
 
-const lifetimeMs = 365 * 24 * 3600 * 1000;
-
 /** The issuer of self-signed kubelet certificates, both here and upstream. */
 const ownIssuer = /-ca@\d+$/;
 
@@ -39,19 +37,13 @@ export async function selfSignedPair(
     if (!isOwn || isUsable) return found;
   }
   // Loaded on demand, to save memory.
-  const { createCa, createCertificate } = await import('../../pki/certificates.ts');
+  const { createServingChain } = await import('../../pki/certificates.ts');
   const nowMs = clock.nowMs();
-  const ca = await createCa(`${nodeName}-ca@${Math.floor(nowMs / 1000)}`, nowMs - 3_600_000, nowMs + lifetimeMs);
-  const pair = await createCertificate(ca, {
-    commonName: `${nodeName}@${Math.floor(nowMs / 1000)}`,
-    dnsNames: [nodeName],
-    ipAddresses: addresses,
-    usages: ['server auth'],
-    notBeforeMs: nowMs - 3_600_000,
-    notAfterMs: nowMs + lifetimeMs,
-  });
+  const seconds = Math.floor(nowMs / 1000);
+  const names = { commonName: `${nodeName}@${seconds}`, dnsNames: [nodeName], ipAddresses: addresses };
+  const pair = await createServingChain(`${nodeName}-ca@${seconds}`, names, nowMs);
   mkdirSync(certDir, { recursive: true, mode: 0o755 });
-  const cert = `${pair.certPem}${ca.certPem}`;
+  const cert = `${pair.certPem}${pair.caPem}`;
   replaceFileSync(keyFile, pair.keyPem, { mode: 0o600 });
   replaceFileSync(certFile, cert, { mode: 0o644 });
   return { cert, key: pair.keyPem };

@@ -1,9 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
-import { type Clock, sleep } from '../../base/clock.ts';
+import { sleep } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
-import type { Runnable } from '../../base/lifecycle.ts';
-import type { Logger } from '../../base/log.ts';
+import type { Runnable, ServiceDependencies } from '../../base/lifecycle.ts';
 import { replaceFile } from '../../base/files/replace-file.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { PodRejection } from '../pod/admission.ts';
@@ -52,9 +51,7 @@ export function shutdownRejection({ isShuttingDown }: Readonly<ShutdownState>): 
     : undefined;
 }
 
-export interface ShutdownManagerDeps {
-  readonly clock: Clock;
-  readonly logger: Logger;
+export interface ShutdownManagerDeps extends ServiceDependencies {
   readonly events: PodEvents;
   readonly nodeName: string;
   readonly rootDir: string;

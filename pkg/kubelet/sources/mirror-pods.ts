@@ -1,6 +1,4 @@
-import type { Clock } from '../../base/clock.ts';
-import type { Runnable } from '../../base/lifecycle.ts';
-import type { Logger } from '../../base/log.ts';
+import type { Runnable, ServiceDependencies } from '../../base/lifecycle.ts';
 import { type ReconcileResult, WorkQueue } from '../../base/workqueue.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { ignoreCodes } from '../../client/client-error.ts';
@@ -52,7 +50,7 @@ export class MirrorPods implements Runnable {
   readonly #client: ApiClient;
   readonly #view: MirrorView;
   readonly #queue: WorkQueue;
-  constructor(client: ApiClient, view: MirrorView, deps: { readonly clock: Clock; readonly logger: Logger }) {
+  constructor(client: ApiClient, view: MirrorView, deps: ServiceDependencies) {
     this.#client = client;
     this.#view = view;
     this.#queue = new WorkQueue({

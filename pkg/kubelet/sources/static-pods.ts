@@ -8,7 +8,7 @@ import type { Clock, Timer } from '../../base/clock.ts';
 import { relaxed } from '../../base/coalescing-clock.ts';
 import { errorMessage, isNotFound } from '../../base/errors.ts';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
-import type { Runnable } from '../../base/lifecycle.ts';
+import type { Runnable, ServiceDependencies } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
@@ -42,9 +42,7 @@ export class StaticPods implements Runnable {
   readonly #files = new Map<string, { readonly text: string; readonly pods: readonly Pod[] }>();
   constructor(
     options: StaticPodOptions,
-    deps: {
-      readonly clock: Clock;
-      readonly logger: Logger;
+    deps: ServiceDependencies & {
       /** `isComplete` means that every file has been read at least once. Otherwise some pods may be missing. */
       readonly onPods: (pods: readonly Pod[], isComplete: boolean) => void;
     },

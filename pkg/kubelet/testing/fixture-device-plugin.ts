@@ -1,4 +1,5 @@
 import path from 'node:path';
+import { promisify } from 'node:util';
 import {
   credentials,
   loadPackageDefinition,
@@ -77,13 +78,8 @@ export class FixtureDevicePlugin {
         done(null, {});
       },
     });
-    await new Promise<void>((resolve, reject) => {
-      this.#server.bindAsync(
-        `unix://${path.join(this.#directory, this.#socket)}`,
-        ServerCredentials.createInsecure(),
-        (err) => (err === null ? resolve() : reject(err)),
-      );
-    });
+    const bind = promisify(this.#server.bindAsync.bind(this.#server));
+    await bind(`unix://${path.join(this.#directory, this.#socket)}`, ServerCredentials.createInsecure());
   }
 
   /** Rejects with the kubelet's message if registration fails. */

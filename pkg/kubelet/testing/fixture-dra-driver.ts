@@ -1,5 +1,6 @@
 import { renameSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
+import { promisify } from 'node:util';
 import { loadPackageDefinition, Server, ServerCredentials, type ServiceClientConstructor } from '@grpc/grpc-js';
 import { fromJSON } from '@grpc/proto-loader';
 import { csiDescriptor, type RegistrationStatus } from '../../generated/grpc/csi.ts';
@@ -80,11 +81,8 @@ export class FixtureDraDriver {
         },
       },
     );
-    await new Promise<void>((resolve, reject) => {
-      this.#server.bindAsync(`unix://${this.#socket}`, ServerCredentials.createInsecure(), (err) =>
-        err === null ? resolve() : reject(err),
-      );
-    });
+    const bind = promisify(this.#server.bindAsync.bind(this.#server));
+    await bind(`unix://${this.#socket}`, ServerCredentials.createInsecure());
   }
 
   /** Stops without removing its socket, like a killed process. */

@@ -1,7 +1,5 @@
 import { isMirrorPod, isStaticPod } from '../../api/pod.ts';
-import type { Clock } from '../../base/clock.ts';
-import type { Logger } from '../../base/log.ts';
-import { type Runnable, runServices } from '../../base/lifecycle.ts';
+import { type Runnable, runServices, type ServiceDependencies } from '../../base/lifecycle.ts';
 import type { Random } from '../../base/random.ts';
 import { aborted } from '../../base/signals.ts';
 import type { ApiClient } from '../../client/api-client.ts';
@@ -22,7 +20,7 @@ import { MirrorPods } from '../sources/mirror-pods.ts';
 import type { StatusWriter } from '../cluster/status-writer.ts';
 import type { ClaimDirectories } from '../volumes/claim-directories.ts';
 
-export interface ApiSessionDeps {
+export interface ApiSessionDeps extends ServiceDependencies {
   /** Resolves when this node has credentials; retries until then. */
   readonly connect: (signal: AbortSignal) => Promise<ApiClient>;
   readonly nodeName: string;
@@ -38,9 +36,7 @@ export interface ApiSessionDeps {
   readonly objects: ClusterObjects;
   readonly claimDirectories: ClaimDirectories;
   readonly events: PodEvents;
-  readonly clock: Clock;
   readonly random: Random;
-  readonly logger: Logger;
   /** Additional services that need the API, such as certificate rotation. */
   readonly alongside?: (client: ApiClient) => readonly Runnable[];
 }

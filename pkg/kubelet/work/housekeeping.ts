@@ -1,10 +1,9 @@
 import path from 'node:path';
-import { type Clock, sleep } from '../../base/clock.ts';
+import { sleep } from '../../base/clock.ts';
 import { relaxed } from '../../base/coalescing-clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { removeTree } from '../../base/files/file-tree.ts';
-import type { Runnable } from '../../base/lifecycle.ts';
-import type { Logger } from '../../base/log.ts';
+import type { Runnable, ServiceDependencies } from '../../base/lifecycle.ts';
 import type { AllocationFiles } from '../placement/allocation-files.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import { entriesIn } from '../contracts/directory-entries.ts';
@@ -27,12 +26,10 @@ const earlyMaxMs = 1;
 const leftoversEveryMs = 20_000;
 const imagesEveryMs = 300_000;
 
-export interface HousekeepingDeps {
+export interface HousekeepingDeps extends ServiceDependencies {
   readonly settings: KubeletSettings;
   readonly logLinksDir: string;
   readonly cri: Pick<ContainerRuntime, 'reopenContainerLog'>;
-  readonly clock: Clock;
-  readonly logger: Logger;
   readonly cache: RuntimeCache;
   readonly runtime: PodRuntime;
   readonly volumes: PodVolumes;

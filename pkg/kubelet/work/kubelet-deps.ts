@@ -1,7 +1,5 @@
-import type { Clock } from '../../base/clock.ts';
 import type { JsonObject } from '../../base/json.ts';
-import type { Runnable } from '../../base/lifecycle.ts';
-import type { Logger } from '../../base/log.ts';
+import type { Runnable, ServiceDependencies } from '../../base/lifecycle.ts';
 import type { Random } from '../../base/random.ts';
 import type { MetricsFormat } from '../../base/metrics/registry.ts';
 import type { StepRecorder } from '../../base/tracing/step.ts';
@@ -24,7 +22,7 @@ import type { HostImages } from '../images/host-images.ts';
 import type { Mounter } from '../volumes/mounts.ts';
 import type { SeLinuxLabels } from '../volumes/selinux-labels.ts';
 
-export interface KubeletDeps {
+export interface KubeletDeps extends ServiceDependencies {
   /** If unset, the dashboard does not show the steps of this kubelet. */
   readonly steps?: StepRecorder;
   readonly settings: KubeletSettings;
@@ -67,9 +65,7 @@ export interface KubeletDeps {
   readonly appArmor: boolean;
   /** Undefined if the node has no SELinux. */
   readonly seLinux?: SeLinuxLabels | undefined;
-  readonly clock: Clock;
   readonly random: Random;
-  readonly logger: Logger;
   /** Undefined for a standalone node, which runs static pods only. */
   readonly connect: ((signal: AbortSignal) => Promise<ApiClient>) | undefined;
   readonly alongside?: (client: ApiClient) => readonly Runnable[];

@@ -1,5 +1,4 @@
-import type { Clock } from '../../base/clock.ts';
-import type { Logger } from '../../base/log.ts';
+import type { ServiceDependencies } from '../../base/lifecycle.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { Preemption } from '../eviction/preemption.ts';
 import type { PodPlacement } from '../placement/pod-placement.ts';
@@ -21,9 +20,7 @@ export interface PodFit {
   readonly refreshNode: () => Promise<void>;
 }
 
-export interface NodeCapacityDeps {
-  readonly clock: Clock;
-  readonly logger: Logger;
+export interface NodeCapacityDeps extends ServiceDependencies {
   readonly events: PodEvents;
   readonly cache: RuntimeCache;
   readonly allocations: PodAllocations;

@@ -1,6 +1,4 @@
-import type { Clock } from '../../base/clock.ts';
-import type { Runnable } from '../../base/lifecycle.ts';
-import type { Logger } from '../../base/log.ts';
+import type { Runnable, ServiceDependencies } from '../../base/lifecycle.ts';
 import type { PodCgroups } from '../cgroups/pod-cgroups.ts';
 import type { KubeletSettings } from '../settings/config.ts';
 import { EvictionManager } from '../eviction/eviction-manager.ts';
@@ -16,7 +14,7 @@ import type { PodEvents } from '../contracts/events.ts';
 import type { RuntimeCache } from '../observed/runtime-cache.ts';
 import { ShutdownManager, type ShutdownState, type ShutdownWatch } from '../shutdown/shutdown-manager.ts';
 
-export interface NodeGuardDeps {
+export interface NodeGuardDeps extends ServiceDependencies {
   readonly settings: KubeletSettings;
   readonly usage: HostUsage;
   readonly shutdowns: ShutdownWatch;
@@ -25,8 +23,6 @@ export interface NodeGuardDeps {
   readonly nodeName: string;
   readonly rootDir: string;
   readonly cri: ContainerRuntime;
-  readonly clock: Clock;
-  readonly logger: Logger;
   readonly events: PodEvents;
   readonly cache: RuntimeCache;
   readonly cgroups: PodCgroups;

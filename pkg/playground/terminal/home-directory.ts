@@ -1,13 +1,10 @@
+import { attempt } from '../../base/errors.ts';
 import type { Volume } from '../../simulator/files.ts';
 import type { HomeStorage } from './host.ts';
 
 function parseFiles(text: string | undefined): Volume {
-  try {
-    const entries = Object.entries(JSON.parse(text ?? '{}') as Record<string, unknown>);
-    return new Map(entries.filter((entry): entry is [string, string] => typeof entry[1] === 'string'));
-  } catch {
-    return new Map();
-  }
+  const entries = attempt(() => Object.entries(JSON.parse(text ?? '{}') as Record<string, unknown>)) ?? [];
+  return new Map(entries.filter((entry): entry is [string, string] => typeof entry[1] === 'string'));
 }
 
 /** Copies the differences between `base` and `changed` into `target`, and reports whether there were any. */

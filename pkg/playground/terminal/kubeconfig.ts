@@ -1,3 +1,4 @@
+import { unlessThrown } from '../../base/errors.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { Failure } from '../../kubectl/failure.ts';
 import type { Flags } from '../../kubectl/flags/flags.ts';
@@ -63,14 +64,11 @@ export class KubeconfigSelection {
 
   /** Returns `default` for a kubeconfig that cannot be read. kubectl reports that with its first request. */
   get namespace(): string {
-    try {
+    const namespace = unlessThrown(Failure, () => {
       const config = this.#read();
-      const namespace = config.contexts.get(this.#contextName(config))?.['namespace'];
-      return typeof namespace === 'string' && namespace !== '' ? namespace : 'default';
-    } catch (err) {
-      if (!(err instanceof Failure)) throw err;
-      return 'default';
-    }
+      return config.contexts.get(this.#contextName(config))?.['namespace'];
+    });
+    return typeof namespace === 'string' && namespace !== '' ? namespace : 'default';
   }
 
   /** Throws Failure unless the context selects the one server and user that the terminal is connected as. */

@@ -52,7 +52,7 @@ export class ChainWriter {
   }
 
   /** Writes the chains that differ from the last call, or all of them. Returns false if there was nothing to write. */
-  async write(wanted: RuleSet, rewriteAll: boolean): Promise<boolean> {
+  async writeChains(wanted: RuleSet, rewriteAll: boolean): Promise<boolean> {
     const text = rewriteAll
       ? ruleDelta(nothingApplied, wanted, await this.#extras())
       : ruleDelta(this.#applied, wanted);

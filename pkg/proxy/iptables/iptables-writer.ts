@@ -34,34 +34,17 @@ const layout: ChainLayout = {
 };
 
 /** Writes a chain for every Service and every backend. */
-export class IptablesWriter implements RuleWriter {
+export class IptablesWriter extends ChainWriter implements RuleWriter {
   /** One hour, since a transaction with all rules can take the kernel seconds. */
   readonly rewritePeriodMs = 3_600_000;
-  readonly #chains: ChainWriter;
   readonly #rules = new RuleCache<readonly ChainPart[]>();
   constructor(iptables: Iptables) {
-    this.#chains = new ChainWriter(iptables, layout);
-  }
-
-  get ruleCounts(): Readonly<Record<string, number>> {
-    return this.#chains.ruleCounts;
+    super(iptables, layout);
   }
 
   write(ports: readonly ServicePortModel[], options: RenderOptions, rewriteAll: boolean): Promise<boolean> {
     const backends = ports.reduce((sum, { cluster }) => sum + cluster.length, 0);
     const wanted = { ...options, hasManyBackends: backends > mostCommented };
-    return this.#chains.write(renderRules(ports, wanted, this.#rules.under(wanted)), rewriteAll);
-  }
-
-  isIntact(): Promise<boolean> {
-    return this.#chains.isIntact();
-  }
-
-  hasLeftovers(): Promise<boolean> {
-    return this.#chains.hasLeftovers();
-  }
-
-  remove(): Promise<void> {
-    return this.#chains.remove();
+    return this.writeChains(renderRules(ports, wanted, this.#rules.under(wanted)), rewriteAll);
   }
 }

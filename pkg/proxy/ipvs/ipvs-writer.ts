@@ -72,7 +72,7 @@ export class IpvsWriter implements RuleWriter {
     const setText = setChanges(rewriteAll ? undefined : this.#sets, sets, this.#family);
     await apply(this.#run, 'ipset', ['restore', '-exist'], setText);
     this.#sets = sets;
-    const rulesChanged = await this.#chains.write(renderIpvsRules(options, this.#family), rewriteAll);
+    const rulesChanged = await this.#chains.writeChains(renderIpvsRules(options, this.#family), rewriteAll);
     const wanted = wantedServers(addresses, this.#scheduler);
     const ips = sets.get('IPVS-IPS') ?? new Set<string>();
     const present = await this.#presentAddresses();

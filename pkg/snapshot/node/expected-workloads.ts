@@ -1,8 +1,8 @@
 import { at } from '../../api/behavior.ts';
 import { isPodReady, isPodTerminal } from '../../api/pod.ts';
-import { sleep, type Clock } from '../../base/clock.ts';
+import { sleep } from '../../base/clock.ts';
 import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../base/json.ts';
-import type { Logger } from '../../base/log.ts';
+import type { ServiceDependencies } from '../../base/lifecycle.ts';
 import { canConnect } from '../../base/http/can-connect.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import type { MemorySnapshot } from '../../apiserver/storage/memory-storage.ts';
@@ -78,7 +78,7 @@ export function expectedOf(snapshot: MemorySnapshot): ExpectedWorkloads {
 export async function waitForExpected(
   client: Pick<ApiClient, 'raw'>,
   expected: ExpectedWorkloads,
-  { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
+  { clock, logger }: ServiceDependencies,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   let [deadline, fewest] = [Infinity, Infinity];

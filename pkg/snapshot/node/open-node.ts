@@ -3,11 +3,10 @@ import path from 'node:path';
 import type { Readable } from 'node:stream';
 import { claimDirectoriesRoot } from '../../api/claim-directories.ts';
 import type { Features } from '../../api/features/features.ts';
+import type { ServiceDependencies } from '../../base/lifecycle.ts';
 import { savedAtFile } from '../../kubelet/contracts/restored-node.ts';
-import type { Clock } from '../../base/clock.ts';
 import { extractTar } from '../../base/archive/extract-tar.ts';
 import { removeTree } from '../../base/files/file-tree.ts';
-import type { Logger } from '../../base/log.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { replaceFile } from '../../base/files/replace-file.ts';
 import type { MemorySnapshot } from '../../apiserver/storage/memory-storage.ts';
@@ -26,12 +25,10 @@ import { openSavedFile } from '../open-saved-file.ts';
 import { describeFailure } from '../saved-file-error.ts';
 
 /** The node on which a cluster is restored. */
-export interface RestoreTarget extends NodeLocation {
+export interface RestoreTarget extends NodeLocation, ServiceDependencies {
   readonly node: string;
   /** The features of the API server. */
   readonly features?: Features | undefined;
-  readonly clock: Clock;
-  readonly logger: Logger;
 }
 
 /** Returns a stream of a member, or undefined if it is absent or empty. */

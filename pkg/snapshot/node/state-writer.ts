@@ -1,10 +1,9 @@
 import { readdir } from 'node:fs/promises';
 import path from 'node:path';
-import { sleep, type Clock } from '../../base/clock.ts';
+import { sleep } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { removeTree } from '../../base/files/file-tree.ts';
-import type { Runnable } from '../../base/lifecycle.ts';
-import type { Logger } from '../../base/log.ts';
+import type { Runnable, ServiceDependencies } from '../../base/lifecycle.ts';
 import { isTemporaryName, replaceFile } from '../../base/files/replace-file.ts';
 import { memberStream, type NewMember, writeArchive } from '../archive.ts';
 import type { NodeFile } from '../node-file.ts';
@@ -13,11 +12,6 @@ import { manifestMember, stateMembers, type StateParts } from './save-node.ts';
 
 /** Changes must be on disk within ten seconds. Half of that time is left for the write. */
 const checkEveryMs = 5_000;
-
-interface Deps {
-  readonly clock: Clock;
-  readonly logger: Logger;
-}
 
 function writeStateFile(file: string, members: readonly NewMember[]): Promise<void> {
   return replaceFile(file, (handle) => writeArchive(handle, members), { mode: 0o600 });
@@ -28,13 +22,13 @@ export class StateWriter implements Runnable {
   readonly name = 'kept state';
   readonly #file: string;
   readonly #parts: StateParts;
-  readonly #deps: Deps;
+  readonly #deps: ServiceDependencies;
   readonly #packer = new ObjectPacker();
   /** The revision up to which the file is current; undefined before the first write and after a failed one. */
   #revision: number | undefined;
   /** Serializes writes, because each one replaces the file. */
   #last: Promise<unknown> = Promise.resolve();
-  constructor(file: string, parts: StateParts, deps: Deps) {
+  constructor(file: string, parts: StateParts, deps: ServiceDependencies) {
     this.#file = file;
     this.#parts = parts;
     this.#deps = deps;
@@ -90,7 +84,7 @@ const epochMs = Date.UTC(2026, 0, 1);
 export async function reserveRevisions(
   saved: NodeFile,
   stateFile: string | undefined,
-  { clock, logger }: Deps,
+  { clock, logger }: ServiceDependencies,
 ): Promise<number> {
   const { file, manifest, parts } = saved;
   const revision = Math.max(

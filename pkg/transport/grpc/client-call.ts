@@ -1,3 +1,4 @@
+import { attempt } from '../../base/errors.ts';
 import { ClientStream } from '../http2/client-stream.ts';
 import type { HeaderField } from '../http2/header-decoder.ts';
 import { frameMessage, MessageReader } from './message-reader.ts';
@@ -75,9 +76,5 @@ export class ClientCall extends ClientStream {
 }
 
 function unescaped(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
+  return attempt(() => decodeURIComponent(text)) ?? text;
 }

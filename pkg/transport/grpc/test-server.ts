@@ -1,6 +1,7 @@
 import { connect as connectHttp2, type ClientHttp2Session, type IncomingHttpHeaders } from 'node:http2';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { SystemClock } from '../../base/clock.ts';
+import { listen, stopListening } from '../../base/http/listen.ts';
 import { GrpcServer, type CallHandler, type GrpcServerOptions } from './grpc-server.ts';
 
 export interface CallResult {
@@ -31,16 +32,12 @@ export class TestServer {
   }
   async start(handlers: Readonly<Record<string, CallHandler>>): Promise<void> {
     for (const [path, handler] of Object.entries(handlers)) this.grpc.handle(path, handler);
-    await new Promise<void>((resolve) => {
-      this.#net.listen(0, '127.0.0.1', resolve);
-    });
+    await listen(this.#net, { port: 0, host: '127.0.0.1' });
   }
   async stop(): Promise<void> {
     for (const client of this.#clients) client.destroy();
     this.grpc.destroy();
-    await new Promise((resolve) => {
-      this.#net.close(resolve);
-    });
+    await stopListening(this.#net);
   }
   client(
     settings: { readonly initialWindowSize?: number; readonly headerTableSize?: number } = {},

@@ -30,10 +30,10 @@ export function assertFrame(type: number, id: number, { length }: Buffer): void 
     throw new Http2Error('frameSizeError', `a frame of type ${type} with ${length} bytes`);
 }
 
-/** Throws Http2Error when the priority at `at` makes stream `id` depend on itself, as Go's server does. */
-export function assertPriority(id: number, payload: Buffer, at = 0): void {
-  if (payload.length < at + priorityBytes) throw new Http2Error('frameSizeError', 'a priority has five bytes');
-  if ((payload.readUInt32BE(at) & 0x7fffffff) === id)
+/** Throws Http2Error when the priority makes stream `id` depend on itself, as Go's server does. */
+export function assertPriority(id: number, payload: Buffer): void {
+  if (payload.length < priorityBytes) throw new Http2Error('frameSizeError', 'a priority has five bytes');
+  if ((payload.readUInt32BE(0) & 0x7fffffff) === id)
     throw new Http2Error('protocolError', `stream ${id} depends on itself`);
 }
 

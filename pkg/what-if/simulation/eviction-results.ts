@@ -1,6 +1,5 @@
-import { readText, type Transport } from '../../client/transport.ts';
+import { chunks, readText, type Transport } from '../../client/transport.ts';
 import type { Status } from '../../generated/types/meta-v1.ts';
-import { chunks } from './responses.ts';
 
 const evictionPath = /\/namespaces\/([^/]+)\/pods\/([^/]+)\/eviction(?:\?|$)/;
 

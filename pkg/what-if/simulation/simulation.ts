@@ -62,7 +62,6 @@ export class Simulation {
   readonly #plane: CoreControlPlane;
   readonly #clock: VirtualClock;
   readonly #client: ApiClient;
-  readonly #pods: Informer<Pod>;
   readonly #refusals: Informer<Event>;
   readonly #stopping = new AbortController();
   readonly #running: Promise<void>;
@@ -77,18 +76,18 @@ export class Simulation {
     const deps: ClientDependencies = { clock, random: new SystemRandom(), logger: silentLogger };
     const transport = plane.transport('system:what-if', masters);
     this.#client = new ApiClient({ server: 'https://what-if' }, transport, { token: () => undefined }, deps);
-    this.#pods = new Informer(this.#client, pods, {}, deps);
-    const observed = { pods: this.#pods, nodes: new Informer(this.#client, nodes, {}, deps) };
+    const podInformer = new Informer(this.#client, pods, {}, deps);
+    const observed = { pods: podInformer, nodes: new Informer(this.#client, nodes, {}, deps) };
     this.#refusals = new Informer(this.#client, events, { fieldSelector: 'reason=FailedCreate' }, deps);
     const services = new Informer(this.#client, serviceKind, {}, deps);
-    this.gaps = new ServiceGaps(services, this.#pods);
-    this.#pods.onChange(({ kind, object, previous }) => {
+    this.gaps = new ServiceGaps(services, podInformer);
+    podInformer.onChange(({ kind, object, previous }) => {
       if (kind !== 'updated' || stateOf(previous) !== stateOf(object)) this.#changes++;
     });
     const kubelets = new FakeKubelet(this.#client, { ...kubeletOptions, informers: observed }, deps);
     const provisioner = new FakeProvisioner(this.#client, deps);
     this.#running = runServices(
-      [observed.nodes, this.#pods, this.#refusals, services, kubelets, provisioner],
+      [observed.nodes, podInformer, this.#refusals, services, kubelets, provisioner],
       this.#stopping.signal,
     );
   }

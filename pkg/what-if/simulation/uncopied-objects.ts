@@ -1,7 +1,6 @@
 import { parseRequestInfo } from '../../apiserver/contracts/request-info.ts';
 import { qualifiedResource } from '../../apiserver/contracts/stored-resources.ts';
-import { readText, type Transport } from '../../client/transport.ts';
-import { jsonResponse } from './responses.ts';
+import { jsonTransportResponse, readText, type Transport } from '../../client/transport.ts';
 
 /** Detects requests for resources that were not copied. A 404 for these says nothing about the real cluster. */
 export class UncopiedObjects {
@@ -24,7 +23,10 @@ export class UncopiedObjects {
         this.resources.add(qualifiedResource(group, resource));
         if (request.method !== 'DELETE') return response;
         await readText(response);
-        return jsonResponse(200, JSON.stringify({ apiVersion: 'v1', kind: 'Status', metadata: {}, status: 'Success' }));
+        return jsonTransportResponse(
+          200,
+          JSON.stringify({ apiVersion: 'v1', kind: 'Status', metadata: {}, status: 'Success' }),
+        );
       },
     };
   }

@@ -1,5 +1,9 @@
-import type { Transport, TransportRequest, TransportResponse } from '../../client/transport.ts';
-import { jsonResponse } from './responses.ts';
+import {
+  jsonTransportResponse,
+  type Transport,
+  type TransportRequest,
+  type TransportResponse,
+} from '../../client/transport.ts';
 
 const eventPath = /^\/apis?\/(?:events\.k8s\.io\/)?v1\/namespaces\/[^/]+\/events(?:\?|$)/;
 const replicaSetStatus = /^\/apis\/apps\/v1\/namespaces\/[^/]+\/replicasets\/[^/]+\/status(?:\?|$)/;
@@ -19,5 +23,5 @@ export function withoutUnneededWrites(server: Transport, deploymentsRest: boolea
 
 /** Responds as if the server had stored the object unchanged. */
 function echo({ method, body = '' }: TransportRequest): TransportResponse {
-  return jsonResponse(method === 'POST' ? 201 : 200, body);
+  return jsonTransportResponse(method === 'POST' ? 201 : 200, body);
 }

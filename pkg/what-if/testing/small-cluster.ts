@@ -1,10 +1,9 @@
 import { SystemClock } from '../../base/clock.ts';
-import type { Transport, TransportRequest } from '../../client/transport.ts';
+import { jsonTransportResponse, type Transport, type TransportRequest } from '../../client/transport.ts';
 import { type ControlPlane, startControlPlane } from '../../embedded/control-plane.ts';
 import { fakeNodeLabels, fakeNode } from '../../embedded/fake-nodes/fake-node.ts';
 import { runKubectl } from '../../kubectl/run.ts';
 import type { Outcome } from '../outcome/outcome.ts';
-import { jsonResponse } from '../simulation/responses.ts';
 import type { CommandEnvironment } from '../simulation/simulation.ts';
 import { whatIf } from '../what-if.ts';
 
@@ -70,7 +69,7 @@ export class SmallCluster {
         if (failures === 0) return inner.send(request);
         this.failures.set(resource, failures - 1);
         const status = { kind: 'Status', status: 'Failure', code: 500, message: 'etcdserver: leader changed' };
-        return Promise.resolve(jsonResponse(500, JSON.stringify(status)));
+        return Promise.resolve(jsonTransportResponse(500, JSON.stringify(status)));
       },
     };
     return whatIf(line.split(' '), { transport, clock }, this.#world(input), signal);

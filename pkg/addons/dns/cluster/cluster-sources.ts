@@ -1,6 +1,6 @@
 import { errorMessage } from '../../../base/errors.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
-import { linkSignal, type LinkedSignal } from '../../../base/signals.ts';
+import { aborted, linkSignal, type LinkedSignal } from '../../../base/signals.ts';
 import type { ClientDependencies } from '../../../client/api-client.ts';
 import { hasCode } from '../../../client/client-error.ts';
 import { connectClient } from '../../../client/connect-client.ts';
@@ -45,10 +45,7 @@ export class ClusterSources {
   }
 
   async waitForSync(signal: AbortSignal): Promise<void> {
-    const stopped = new Promise<void>((resolve) => {
-      signal.addEventListener('abort', () => resolve(), { once: true });
-    });
-    await Promise.race([stopped, Promise.all([...this.#running.values()].map(({ synced }) => synced))]);
+    await Promise.race([aborted(signal), Promise.all([...this.#running.values()].map(({ synced }) => synced))]);
   }
 
   /** Stops the informers of all sources that are not in `sources`. */

@@ -1,5 +1,7 @@
 import { canonicalIp } from '../../../api/addresses.ts';
 import {
+  authoritativeReply,
+  failedReply,
   withQuestion,
   type DnsRecord,
   type ReuseConditions,
@@ -75,8 +77,7 @@ export class ClusterZone {
     const tokens: InvalidationToken[] = [];
     const found =
       query.question.type === 'AXFR' || query.question.type === 'IXFR' ? undefined : this.#find(query, zone, tokens);
-    if (found === undefined)
-      return { rcode: 'REFUSED', authoritative: false, answers: [], authorities: [], additionals: [] };
+    if (found === undefined) return failedReply('REFUSED');
     if (found.kind === 'missing') {
       if (this.#options.fallthrough.some((through) => isInZone(query.name, through))) return undefined;
       // The object may be in a list that has not been read yet.
@@ -86,22 +87,9 @@ export class ClusterZone {
     const freshness: ReuseConditions = { tokens, untilMs: Infinity };
     if (found.kind === 'alias') return this.#follow(query, found.target, freshness, resolve);
     if (found.kind === 'records' && found.answers.length > 0)
-      return {
-        rcode: 'NOERROR',
-        authoritative: true,
-        answers: found.answers,
-        authorities: [],
-        additionals: found.additionals ?? [],
-        freshness,
-      };
-    return {
-      rcode: found.kind === 'missing' ? 'NXDOMAIN' : 'NOERROR',
-      authoritative: true,
-      answers: [],
-      authorities: [this.#soa(zone)],
-      additionals: [],
-      freshness,
-    };
+      return { ...authoritativeReply(found.answers, freshness), additionals: found.additionals ?? [] };
+    const rcode = found.kind === 'missing' ? 'NXDOMAIN' : 'NOERROR';
+    return { ...authoritativeReply([], freshness), rcode, authorities: [this.#soa(zone)] };
   }
 
   #find(query: Query, zone: string, tokens: InvalidationToken[]): Lookup {
@@ -296,14 +284,7 @@ export class ClusterZone {
     const { question } = query;
     const name = target.endsWith('.') ? target.slice(0, -1) : target;
     const alias: DnsRecord = { type: 'CNAME', name: question.name, ttl: this.#options.ttl, data: name };
-    const reply: Reply = {
-      rcode: 'NOERROR',
-      authoritative: true,
-      answers: [alias],
-      authorities: [],
-      additionals: [],
-      freshness,
-    };
+    const reply = authoritativeReply([alias], freshness);
     const aliases = (query.aliases ?? 0) + 1;
     if (question.type === 'CNAME' || aliases > aliasesMax) return reply;
     const join = ({ answers, freshness: other }: Reply): Reply => {

@@ -1,6 +1,6 @@
 import type { Clock } from '../../../base/clock.ts';
 import type { CacheOptions } from '../corefile/cache-options.ts';
-import type { DnsRecord, Query, Reply } from '../message.ts';
+import { mapRecords, type Query, type Reply } from '../message.ts';
 import { isInZone } from '../names.ts';
 import { mapReply, type Plugin } from './plugin.ts';
 import { BoundedCache } from '../../../base/collections/bounded-cache.ts';
@@ -153,14 +153,7 @@ function kindOf({ rcode, answers, authorities, truncated }: Reply): Kind | undef
 }
 
 function withTtl(reply: Reply, change: (ttl: number) => number): Reply {
-  const each = (records: readonly DnsRecord[]): readonly DnsRecord[] =>
-    records.map((record) => ({ ...record, ttl: change(record.ttl ?? 0) }));
-  return {
-    ...reply,
-    answers: each(reply.answers),
-    authorities: each(reply.authorities),
-    additionals: each(reply.additionals),
-  };
+  return mapRecords(reply, (record) => ({ ...record, ttl: change(record.ttl ?? 0) }));
 }
 
 /** Writes the name in the answers with the same case as in this client's question. */

@@ -1,5 +1,12 @@
 import type { HostRow, HostsOptions } from '../corefile/hosts-options.ts';
-import { failedReply, type DnsRecord, type InvalidationToken, type Query, type Reply } from '../message.ts';
+import {
+  authoritativeReply,
+  failedReply,
+  type DnsRecord,
+  type InvalidationToken,
+  type Query,
+  type Reply,
+} from '../message.ts';
 import { isInZone, reversedAddress } from '../names.ts';
 import { canonicalIp } from '../../../api/addresses.ts';
 import type { Plugin } from './plugin.ts';
@@ -51,14 +58,7 @@ export class HostsTable {
         : (addresses ?? [])
             .filter((row) => question.type === (row.includes(':') ? 'AAAA' : 'A'))
             .map((data) => ({ type: data.includes(':') ? 'AAAA' : 'A', name: question.name, ttl, data }));
-    return {
-      rcode: 'NOERROR',
-      authoritative: true,
-      answers: records,
-      authorities: [],
-      additionals: [],
-      freshness: { tokens: [this.#token], untilMs: Infinity },
-    };
+    return authoritativeReply(records, { tokens: [this.#token], untilMs: Infinity });
   }
 }
 

@@ -1,5 +1,5 @@
 import type { Random } from '../../../base/random.ts';
-import type { Query, Resolve } from '../message.ts';
+import { failedReply, type Query, type Resolve } from '../message.ts';
 import type { Plugin } from './plugin.ts';
 
 /**
@@ -23,7 +23,7 @@ export class LoopCheck {
       return next(query);
     }
     this.#found();
-    return { rcode: 'REFUSED', authoritative: false, answers: [], authorities: [], additionals: [] };
+    return failedReply('REFUSED');
   };
 
   /** Sends the query. Called once, when the server is listening. */

@@ -1,5 +1,5 @@
 import type { ClusterNames } from '../cluster/cluster-names.ts';
-import type { DnsRecord, Query } from '../message.ts';
+import { authoritativeReply, type DnsRecord, type Query } from '../message.ts';
 import type { Plugin } from './plugin.ts';
 
 const ttl = 30;
@@ -16,14 +16,8 @@ export function nodeNamesPlugin(cluster: ClusterNames, isOverridden: (query: Que
     const records = addresses.map(
       (data): DnsRecord => ({ type: data.includes(':') ? 'AAAA' : 'A', name: question.name, ttl, data }),
     );
-    return {
-      rcode: 'NOERROR',
-      authoritative: true,
-      recursionAvailable: true,
-      answers: records.filter(({ type }) => type === question.type),
-      authorities: [],
-      additionals: [],
-      freshness: { tokens: [cluster.tokenOf('node', name)], untilMs: Infinity },
-    };
+    const answers = records.filter(({ type }) => type === question.type);
+    const freshness = { tokens: [cluster.tokenOf('node', name)], untilMs: Infinity };
+    return { ...authoritativeReply(answers, freshness), recursionAvailable: true };
   };
 }

@@ -1,6 +1,6 @@
 import { RE2JS } from 're2js';
 import type { NamePattern, RewriteRule } from '../corefile/rewrite-options.ts';
-import { withQuestion, type DnsRecord, type Query, type Reply } from '../message.ts';
+import { failedReply, mapRecords, withQuestion, type DnsRecord, type Query, type Reply } from '../message.ts';
 import { isName } from '../names.ts';
 import { mapReply, type Plugin } from './plugin.ts';
 
@@ -25,8 +25,7 @@ export function rewritePlugin(rules: readonly RewriteRule[]): Plugin {
       } else {
         const name = change?.(rewritten.name);
         if (name === undefined) continue;
-        if (!isName(name))
-          return { rcode: 'SERVFAIL', authoritative: false, answers: [], authorities: [], additionals: [] };
+        if (!isName(name)) return failedReply('SERVFAIL');
         rewritten = withQuestion(rewritten, name, rewritten.question.type);
         const after = rewritten;
         if (answer !== undefined) backwards.unshift((reply) => answer(reply, before, after));
@@ -79,16 +78,9 @@ function answerChange(rule: NameRule): (reply: Reply, before: Query, after: Quer
       if (rule.restore && lower === after.name) return before.question.name;
       return back?.(lower) ?? firstOf(names, lower) ?? name;
     };
-    const each = (records: readonly DnsRecord[]): readonly DnsRecord[] =>
-      records.map((record) =>
-        withValue({ ...record, name: nameOf(record.name) }, (value) => firstOf(values, value.toLowerCase()) ?? value),
-      );
-    return {
-      ...reply,
-      answers: each(reply.answers),
-      authorities: each(reply.authorities),
-      additionals: each(reply.additionals),
-    };
+    return mapRecords(reply, (record) =>
+      withValue({ ...record, name: nameOf(record.name) }, (value) => firstOf(values, value.toLowerCase()) ?? value),
+    );
   };
 }
 

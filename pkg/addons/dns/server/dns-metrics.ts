@@ -1,3 +1,4 @@
+import { getOrCompute } from '../../../base/collections/get-or-compute.ts';
 import type { InstrumentRow } from '../../../base/metrics/instruments.ts';
 import type { Registry } from '../../../base/metrics/registry.ts';
 import type { Query, Rcode } from '../message.ts';
@@ -141,12 +142,11 @@ export class DnsMetrics {
     const type = namedTypes.has(question.type) ? question.type : 'other';
     const family = familyOf(client);
     const key = `${server} ${zone} ${transport} ${family} ${type} ${rcode} ${dnssecOk}`;
-    let row = this.#queries.get(key);
-    if (row === undefined) {
-      row = new QueryMetrics({ server, zone: `${zone}.`, proto: transport, family, type, rcode }, dnssecOk);
-      this.#queries.set(key, row);
-    }
-    return row;
+    return getOrCompute(
+      this.#queries,
+      key,
+      () => new QueryMetrics({ server, zone: `${zone}.`, proto: transport, family, type, rcode }, dnssecOk),
+    );
   }
 
   /** Returns a series for the caller to increment. */

@@ -1,5 +1,5 @@
 import { createServer, type Server, type Socket } from 'node:net';
-import { listen } from '../../../base/http/listen.ts';
+import { listen, stopListening } from '../../../base/http/listen.ts';
 import type { Responder } from './responder.ts';
 import type { ListenAddress } from './udp-listener.ts';
 
@@ -69,9 +69,7 @@ export class TcpListener {
     const server = this.#server;
     this.#server = undefined;
     if (server === undefined) return;
-    const closed = new Promise<void>((resolve) => {
-      server.close(() => resolve());
-    });
+    const closed = stopListening(server);
     for (const socket of this.#connections) socket.destroy();
     await closed;
   }

@@ -1,4 +1,5 @@
 import { createSocket, type Socket } from 'node:dgram';
+import { once } from 'node:events';
 import type { Responder } from './responder.ts';
 
 export interface ListenAddress {
@@ -26,13 +27,9 @@ export class UdpListener {
   async open(): Promise<void> {
     const ipv6 = this.#at.address.includes(':');
     const socket = createSocket({ type: ipv6 ? 'udp6' : 'udp4', ipv6Only: ipv6, lookup: noLookup as never });
-    await new Promise<void>((resolve, reject) => {
-      socket.once('error', reject);
-      socket.bind(this.#at.port, this.#at.address, () => {
-        socket.off('error', reject);
-        resolve();
-      });
-    });
+    const listening = once(socket, 'listening');
+    socket.bind(this.#at.port, this.#at.address);
+    await listening;
     // Errors are ignored: they report clients that are no longer reachable.
     socket.on('error', () => undefined);
     socket.on('message', (message, { address, port }) => {

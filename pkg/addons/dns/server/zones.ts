@@ -1,5 +1,4 @@
-import type { Clock } from '../../../base/clock.ts';
-import type { Logger } from '../../../base/log.ts';
+import type { ServiceDependencies } from '../../../base/lifecycle.ts';
 import type { Random } from '../../../base/random.ts';
 import { ClusterZone } from '../cluster/cluster-zone.ts';
 import type { ClusterNames } from '../cluster/cluster-names.ts';
@@ -19,10 +18,8 @@ import { rewritePlugin } from '../plugins/rewrite.ts';
 import { Responder, type Zone } from './responder.ts';
 import type { DnsMetrics } from './dns-metrics.ts';
 
-export interface ZonesDependencies {
-  readonly clock: Clock;
+export interface ZonesDependencies extends ServiceDependencies {
   readonly random: Random;
-  readonly logger: Logger;
   readonly metrics: DnsMetrics;
   readonly exchange: QueryUpstream;
   readonly cluster: (source: ClusterSource) => ClusterNames;

@@ -1,6 +1,7 @@
 import { createSecureContext } from 'node:tls';
 import { keyPairErrors } from '../../../base/crypto/key-pair.ts';
 import { parseCertificates } from '../../../base/crypto/parse-certificates.ts';
+import { attempt } from '../../../base/errors.ts';
 import { decodePem, pemText } from '../../../base/x509/pem.ts';
 import type { Secret } from '../../../generated/types/core-v1.ts';
 import type { ClusterView } from './cluster-view.ts';
@@ -66,11 +67,7 @@ export function clientCaOf({ data = {} }: Secret): Resolved<ClientCa> {
     type === 'X509 CRL' ? [pemText(type, bytes)] : [],
   );
   const malformed = { fault: 'ca.crl is not a revocation list in PEM format' };
-  try {
-    createSecureContext({ crl, ca: [] });
-  } catch {
-    return malformed;
-  }
+  if (attempt(() => createSecureContext({ crl, ca: [] })) === undefined) return malformed;
   return crl.length === 0
     ? malformed
     : { value: { authorities: found.value, revocations: [...new Set(crl)].join('') } };

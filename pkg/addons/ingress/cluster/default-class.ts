@@ -1,9 +1,9 @@
 import type { ApiClient } from '../../../client/api-client.ts';
 import { ignoreCodes } from '../../../client/client-error.ts';
+import { patchUnchanged } from '../../../client/patch-unchanged.ts';
 import { ingressClasses } from '../../../client/resources.ts';
 import type { IngressClass } from '../../../generated/types/networking-v1.ts';
 import { defaultAnnotation, isOtherClass } from '../ingress/ingress-classes.ts';
-import { changeObject } from './write-status.ts';
 
 const builtInClass = 'coxswain';
 /** Records that the controller, and not the user, has turned the default off. It does so only once. */
@@ -24,5 +24,7 @@ export async function yieldDefaultClass(
   const hasOther = classes.some(isOtherClass);
   if (hasOther ? isDefault !== 'true' || yielded !== undefined : yielded === undefined) return;
   const annotations = { [defaultAnnotation]: String(!hasOther), [yieldedAnnotation]: hasOther ? 'true' : null };
-  await changeObject(client, ingressClasses, own, { metadata: { annotations } }, signal).catch(ignoreCodes('notFound'));
+  await patchUnchanged(client, ingressClasses, own, { metadata: { annotations } }, signal).catch(
+    ignoreCodes('notFound'),
+  );
 }

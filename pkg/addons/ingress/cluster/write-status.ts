@@ -1,6 +1,7 @@
 import { sameJson } from '../../../base/same-json.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
 import { ignoreCodes } from '../../../client/client-error.ts';
+import { patchUnchanged } from '../../../client/patch-unchanged.ts';
 import type { ApiObject, Resource } from '../../../client/resource.ts';
 import { ingresses } from '../../../client/resources.ts';
 import { tryEach } from '../../../client/try-each.ts';
@@ -9,7 +10,7 @@ import type { Ingress, IngressLoadBalancerIngress } from '../../../generated/typ
 
 export interface StatusRow {
   readonly resource: Resource;
-  readonly object: ApiObject;
+  readonly object: ApiObject & { readonly status?: unknown };
   readonly status: object;
 }
 
@@ -40,23 +41,10 @@ export function addressesOf({ spec, status }: Service): readonly { readonly type
   return (spec.clusterIPs ?? []).map((value) => ({ type: 'IPAddress', value }));
 }
 
-/** Writes sequentially. One failure does not stop the others. */
+/** Writes the statuses that differ, sequentially. One failure does not stop the others. */
 export async function writeStatuses(client: ApiClient, rows: readonly StatusRow[], signal: AbortSignal): Promise<void> {
-  await tryEach(rows, ({ resource, object, status }) =>
-    changeObject(client, resource, object, { status }, signal, 'status').catch(ignoreCodes('notFound')),
+  const changed = rows.filter(({ object, status }) => !sameJson(object.status, status));
+  await tryEach(changed, ({ resource, object, status }) =>
+    patchUnchanged(client, resource, object, { status }, signal, 'status').catch(ignoreCodes('notFound')),
   );
-}
-
-/** Fails if the object has changed since it was read, in which case the plan is recomputed. */
-export async function changeObject<T extends ApiObject>(
-  client: ApiClient,
-  resource: Resource<T>,
-  { metadata }: ApiObject,
-  change: { readonly metadata?: object; readonly [field: string]: unknown },
-  signal: AbortSignal,
-  subresource?: 'status',
-): Promise<T> {
-  const { name = '', namespace, resourceVersion } = metadata;
-  const body = { ...change, metadata: { ...change.metadata, resourceVersion } };
-  return client.patch(resource, { name, namespace }, { type: 'merge', body, subresource }, { signal });
 }

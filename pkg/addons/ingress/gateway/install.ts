@@ -1,9 +1,9 @@
 import { isPlaceholder, isReplaced } from '../../../api/placeholders.ts';
-import { sleep, type Clock } from '../../../base/clock.ts';
+import { sleep } from '../../../base/clock.ts';
 import { relaxed } from '../../../base/coalescing-clock.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import type { JsonObject } from '../../../base/json.ts';
-import type { Logger } from '../../../base/log.ts';
+import type { ServiceDependencies } from '../../../base/lifecycle.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
 import { hasCode, ignoreCodes, readOrUndefined } from '../../../client/client-error.ts';
 import { releaseFields } from '../../../client/release-fields.ts';
@@ -33,9 +33,7 @@ type Definition = JsonObject & ApiObject;
 
 const nameOf = ({ plural, group }: Resource): string => `${plural}.${group}`;
 
-interface InstallDependencies {
-  readonly clock: Clock;
-  readonly logger: Logger;
+interface InstallDependencies extends ServiceDependencies {
   readonly signal: AbortSignal;
 }
 

@@ -1,11 +1,12 @@
 import { sameJson } from '../../../base/same-json.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
 import { hasCode, ignoreCodes } from '../../../client/client-error.ts';
+import { patchUnchanged } from '../../../client/patch-unchanged.ts';
 import type { Resource } from '../../../client/resource.ts';
 import { services } from '../../../client/resources.ts';
 import { tryAll, tryEach } from '../../../client/try-each.ts';
 import type { Service } from '../../../generated/types/core-v1.ts';
-import { changeObject, writeStatuses } from '../cluster/write-status.ts';
+import { writeStatuses } from '../cluster/write-status.ts';
 import { isGatewayService, type PlannedService } from './gateway-services.ts';
 import type { GatewayPlan } from './plan-gateways.ts';
 import { backendTlsPolicies, gatewayClasses, gateways } from './types.ts';
@@ -36,11 +37,7 @@ async function publishStatuses(
     ...plan.tlsPolicies.map((row) => ({ ...row, resource: policyKind })),
     ...plan.routes,
   ];
-  await writeStatuses(
-    client,
-    rows.filter(({ object, status }) => !sameJson(object.status, status)),
-    signal,
-  );
+  await writeStatuses(client, rows, signal);
 }
 
 /** Creates, updates and deletes the Services of Gateways. Returns the resulting Services. */
@@ -71,7 +68,7 @@ async function syncServices(
     else if (!isSameService(former, service)) {
       // Use null, because a merge patch keeps omitted fields.
       const spec = { ...service.spec, loadBalancerIP: service.spec.loadBalancerIP ?? null };
-      present.set(name, await changeObject(client, services, former, { metadata: service.metadata, spec }, signal));
+      present.set(name, await patchUnchanged(client, services, former, { metadata: service.metadata, spec }, signal));
     }
   };
   const prune = async ({ metadata: { name = '', namespace, uid } }: Service): Promise<void> => {

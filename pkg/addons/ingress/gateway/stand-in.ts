@@ -1,6 +1,5 @@
 import { formatTime } from '../../../api/meta/time.ts';
 import { runServices } from '../../../base/lifecycle.ts';
-import { sameJson } from '../../../base/same-json.ts';
 import { aborted } from '../../../base/signals.ts';
 import { WorkQueue } from '../../../base/workqueue.ts';
 import { Informer } from '../../../client/informer.ts';
@@ -29,11 +28,7 @@ export const standInForGateways: GatewayStandIn = async (client, onUse, deps) =>
       object,
       status: classStatus(object, now),
     }));
-    await writeStatuses(
-      client,
-      rows.filter(({ object, status }) => !sameJson(object.status, status)),
-      signal,
-    );
+    await writeStatuses(client, rows, signal);
   };
   await runServices(
     [

@@ -1,4 +1,5 @@
 import { RE2JS } from 're2js';
+import { attempt } from '../../../base/errors.ts';
 
 /** Only RE2 accepts `a(?i)+`. */
 const repeatedFlags = /\(\?[imsU-]+\)[*+?{]/;
@@ -6,12 +7,7 @@ const repeatedFlags = /\(\?[imsU-]+\)[*+?{]/;
 /** Whether the text is a valid RE2 (Go) regular expression that `toPcre` can translate. */
 export function isPattern(text: string): boolean {
   if (repeatedFlags.test(text)) return false;
-  try {
-    RE2JS.compile(text);
-    return true;
-  } catch {
-    return false;
-  }
+  return attempt(() => RE2JS.compile(text)) !== undefined;
 }
 
 const quoted = /\\Q([\s\S]*?)(?:\\E|$)/y;

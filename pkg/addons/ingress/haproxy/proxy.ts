@@ -1,27 +1,22 @@
 import { createHash } from 'node:crypto';
 import { mkdir, readdir, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { sleep, type Clock } from '../../../base/clock.ts';
+import { sleep } from '../../../base/clock.ts';
 import { errorMessage } from '../../../base/errors.ts';
-import type { Logger } from '../../../base/log.ts';
+import type { ServiceDependencies } from '../../../base/lifecycle.ts';
 import type { ProxyModel, Server, ServicePortKey } from '../model.ts';
-import { backendsOf, render, type Rendered } from './render.ts';
+import { backendsOf, render, type Rendered, type RenderOptions } from './render.ts';
 import { assignSlots, slotCommands, type Slot } from './server-slots.ts';
 
 /** Sends one line to an HAProxy socket and returns the response. Rejects if nothing is listening. */
 export type RuntimeApi = (socket: string, command: string) => Promise<string>;
 
-export interface ProxyOptions {
+export interface ProxyOptions extends Pick<RenderOptions, 'ipv6' | 'accessLog' | 'healthPort'> {
   /** Shared with the proxy's container, which starts with `current/haproxy.cfg` below it. */
   readonly directory: string;
-  readonly ipv6: boolean;
-  readonly accessLog: boolean;
-  readonly healthPort?: number;
 }
 
-export interface ProxyDependencies {
-  readonly clock: Clock;
-  readonly logger: Logger;
+export interface ProxyDependencies extends ServiceDependencies {
   readonly runtimeApi: RuntimeApi;
 }
 

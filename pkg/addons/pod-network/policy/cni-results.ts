@@ -1,7 +1,7 @@
 import { type FSWatcher, type Stats, watch } from 'node:fs';
 import { mkdir, readdir, readFile, stat } from 'node:fs/promises';
 import path from 'node:path';
-import { errorMessage, isNotFound } from '../../../base/errors.ts';
+import { attempt, errorMessage, isNotFound } from '../../../base/errors.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/log.ts';
 import { aborted } from '../../../base/signals.ts';
@@ -56,12 +56,8 @@ function limitsOf({ capabilityArgs, result }: CachedResult): readonly BandwidthL
 
 /** Parses a libcni cache file. Returns undefined if it is incomplete or names no pod. */
 export function parseResult(text: string): PodAttachment | undefined {
-  let cached: CachedResult;
-  try {
-    cached = JSON.parse(text) as CachedResult;
-  } catch {
-    return undefined;
-  }
+  const cached = attempt(() => JSON.parse(text) as CachedResult);
+  if (cached === undefined) return undefined;
   const values = new Map(cached.cniArgs ?? []);
   const name = values.get('K8S_POD_NAME');
   const addresses = (cached.result?.ips ?? []).flatMap(({ address }) => address?.split('/')[0] ?? []);

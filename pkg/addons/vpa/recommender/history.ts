@@ -1,8 +1,7 @@
 import { sha256 } from '../../../base/digest.ts';
 import { ownerReference } from '../../../api/meta/accessors.ts';
 import { errorMessage } from '../../../base/errors.ts';
-import type { Clock } from '../../../base/clock.ts';
-import type { Logger } from '../../../base/log.ts';
+import type { ServiceDependencies } from '../../../base/lifecycle.ts';
 import type { ApiClient, RequestOptions } from '../../../client/api-client.ts';
 import { hasCode } from '../../../client/client-error.ts';
 import { derivedName } from '../../../client/derived-name.ts';
@@ -10,10 +9,8 @@ import { tryEach } from '../../../client/try-each.ts';
 import { checkpoints, type VerticalPodAutoscaler } from '../types.ts';
 import { ContainerUsage } from './container-usage.ts';
 
-interface HistoryDependencies {
+interface HistoryDependencies extends ServiceDependencies {
   readonly client: ApiClient;
-  readonly clock: Clock;
-  readonly logger: Logger;
 }
 
 /** The usage of an autoscaler's containers by name, with one checkpoint for each. */

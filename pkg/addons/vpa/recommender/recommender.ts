@@ -1,9 +1,8 @@
 import { isPodActive } from '../../../api/pod.ts';
 import { formatTime, parseTime } from '../../../api/meta/time.ts';
 import { quantityToNumber } from '../../../api/quantity.ts';
-import type { Clock } from '../../../base/clock.ts';
 import { errorMessage } from '../../../base/errors.ts';
-import type { Logger } from '../../../base/log.ts';
+import type { ServiceDependencies } from '../../../base/lifecycle.ts';
 import { sameJson } from '../../../base/same-json.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
 import { hasCode } from '../../../client/client-error.ts';
@@ -25,11 +24,9 @@ import { estimate } from './estimate.ts';
 import { History } from './history.ts';
 import { memoryRulesOf } from './memory-rules.ts';
 
-export interface RecommenderDependencies {
+export interface RecommenderDependencies extends ServiceDependencies {
   readonly client: ApiClient;
   readonly owners: Owners;
-  readonly clock: Clock;
-  readonly logger: Logger;
 }
 
 interface Measured {

@@ -1,7 +1,6 @@
 import { isPodActive } from '../../../api/pod.ts';
-import type { Clock } from '../../../base/clock.ts';
 import { errorMessage } from '../../../base/errors.ts';
-import type { Logger } from '../../../base/log.ts';
+import type { ServiceDependencies } from '../../../base/lifecycle.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
 import { hasCode } from '../../../client/client-error.ts';
 import type { EventRecorder } from '../../../client/event-recorder.ts';
@@ -16,11 +15,9 @@ import { groupPods, ReplicaGroup, wantedReplicas } from './replica-group.ts';
 import { resizeStateOf } from './resize-state.ts';
 import { byUrgency, urgencyOf } from './urgency.ts';
 
-export interface UpdaterDependencies {
+export interface UpdaterDependencies extends ServiceDependencies {
   readonly client: ApiClient;
   readonly events: EventRecorder;
-  readonly clock: Clock;
-  readonly logger: Logger;
   /** Whether the webhook applies recommendations to new pods. Without it, eviction would loop forever. */
   readonly isAdmitting: () => boolean;
 }

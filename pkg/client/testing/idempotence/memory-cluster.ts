@@ -1,4 +1,5 @@
-import { type Clock, type Timer, VirtualClock } from '../../../base/clock.ts';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { DerivedClock, type Timer, VirtualClock } from '../../../base/clock.ts';
 import { silentLogger } from '../../../base/log.ts';
 import { SeededRandom } from '../../../base/random.ts';
 import type { FaultyRun } from '../../../base/testing/faulty-run.ts';
@@ -132,28 +133,16 @@ async function endOf(running: Promise<void>, faultyRun: FaultyRun): Promise<void
     hasEnded = true;
   });
   ended.catch(() => undefined);
-  while (!hasEnded && !faultyRun.wasKilled)
-    await new Promise<void>((resolve) => {
-      setImmediate(resolve);
-    });
+  while (!hasEnded && !faultyRun.wasKilled) await nextTurn();
   if (hasEnded) await ended;
 }
 
 /** A clock whose timers stop when the process is killed. */
-class FaultyClock implements Clock {
-  readonly #clock: Clock;
+class FaultyClock extends DerivedClock {
   #ended = false;
-  constructor(clock: Clock) {
-    this.#clock = clock;
-  }
-  nowMs(): number {
-    return this.#clock.nowMs();
-  }
-  monotonicMs(): number {
-    return this.#clock.monotonicMs();
-  }
+
   after(delayMs: number, callback: () => void): Timer {
-    return this.#clock.after(delayMs, () => {
+    return this.source.after(delayMs, () => {
       if (!this.#ended) callback();
     });
   }

@@ -1,11 +1,4 @@
-import {
-  claimDirectoriesRoot,
-  directoryProvisioner,
-  provisionedBy,
-  removalAnnotation,
-  removalsOf,
-} from '../../../api/claim-directories.ts';
-import { copiesOf, copyAnnotation, copyText } from '../../../api/directory-copies.ts';
+import { claimDirectoriesRoot, directoryProvisioner, provisionedBy } from '../../../api/claim-directories.ts';
 import { claimFinalizer } from '../../../api/devices/resource-claims.ts';
 import { keyOf } from '../../../client/resource.ts';
 import {
@@ -22,11 +15,6 @@ import {
 } from '../../../client/resources.ts';
 import { kindRow } from '../../../client/testing/kind-row.ts';
 import {
-  volumeGroupSnapshotClasses,
-  volumeGroupSnapshotContents,
-  volumeGroupSnapshots,
-} from '../../snapshot/group-types.ts';
-import {
   beingDeleted,
   contentFinalizer,
   defaultClassAnnotation,
@@ -34,6 +22,7 @@ import {
   volumeSnapshotContents,
   volumeSnapshots,
 } from '../../snapshot/types.ts';
+import { directoryResponses, snapshotKinds } from '../snapshot-rig.ts';
 import type { ControllerTrial } from './controller-trial.ts';
 import { collectGarbage, runPods } from './others.ts';
 import { change, create, inOrder, mark, remove, type Step } from '../../../client/testing/idempotence/steps.ts';
@@ -65,16 +54,7 @@ const w1 = create(nodes, 'w1', { metadata: { labels: { 'kubernetes.io/hostname':
 /** Creates and removes directories on request, as kubelets do. */
 const keepDirectories: Step = ({ server }) => {
   for (const node of server.all(nodes)) {
-    const removals = removalsOf(node.metadata.annotations);
-    const removed = [...removals].flatMap(([directory, state]) =>
-      state.kind === 'requested' ? [[removalAnnotation(directory), 'done']] : [],
-    );
-    const copied = [...copiesOf(node.metadata.annotations)].flatMap(([directory, { source, state }]) =>
-      state.kind === 'requested' && !removals.has(directory)
-        ? [[copyAnnotation(directory), copyText({ source, state: { kind: 'done', atMs: 1_700_000_000_000 } })]]
-        : [],
-    );
-    const responses = Object.fromEntries([...removed, ...copied]) as Readonly<Record<string, string>>;
+    const responses = directoryResponses(node);
     if (Object.keys(responses).length === 0) continue;
     const annotations = { ...node.metadata.annotations, ...responses };
     server.change(nodes, keyOf(node), (old) => ({ ...old, metadata: { ...old.metadata, annotations } }));
@@ -98,14 +78,6 @@ const directoryClaim = create(persistentVolumeClaims, 'data', {
   status: { phase: 'Pending' },
 });
 
-const snapshotKinds = [
-  volumeSnapshots,
-  volumeSnapshotContents,
-  volumeSnapshotClasses,
-  volumeGroupSnapshots,
-  volumeGroupSnapshotContents,
-  volumeGroupSnapshotClasses,
-];
 const snapshotsAreServed = create(customResourceDefinitions, 'volumesnapshots.snapshot.storage.k8s.io', {
   spec: {},
   status: { conditions: [{ type: 'Established', status: 'True' }] },

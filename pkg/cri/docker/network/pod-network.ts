@@ -1,6 +1,6 @@
 import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { ifMissing } from '../../../base/errors.ts';
+import { attempt, ifMissing } from '../../../base/errors.ts';
 import { isJsonObject } from '../../../base/json.ts';
 import { loadNetworkConfig, parseNetworkConfig, type NetworkConfig, type PluginConfig } from './network-config.ts';
 import { pluginInput, runPlugin, type Attachment, type NetworkResult, type Verb } from './plugins.ts';
@@ -132,12 +132,8 @@ export class PodNetwork {
   /** Returns undefined if the file is not a valid cached result. */
   async #read(file: string): Promise<Cached | undefined> {
     const text = await readFile(file, 'utf8').catch(ifMissing(undefined));
-    try {
-      const cached = JSON.parse(text ?? '') as Cached;
-      return (cached as { readonly kind?: string }).kind === 'cniCacheV1' ? cached : undefined;
-    } catch {
-      return undefined;
-    }
+    const cached = attempt(() => JSON.parse(text ?? '') as Cached | null);
+    return cached?.kind === 'cniCacheV1' ? cached : undefined;
   }
 
   async #write(network: NetworkConfig, attachment: Attachment, result: NetworkResult): Promise<void> {

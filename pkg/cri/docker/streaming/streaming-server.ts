@@ -6,7 +6,7 @@ import type { Clock, Timer } from '../../../base/clock.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import { serveInOrder } from '../../../base/http/http-order.ts';
 import { closeServer, listen } from '../../../base/http/listen.ts';
-import type { Runnable } from '../../../base/lifecycle.ts';
+import type { Runnable, ServiceDependencies } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/log.ts';
 import { aborted } from '../../../base/signals.ts';
 import { acceptWebSocket, isWebSocket, offeredProtocols } from '../../../base/http/web-socket.ts';
@@ -44,7 +44,7 @@ export class StreamingServer implements Runnable {
   readonly #logger: Logger;
   readonly #tickets = new Map<string, { readonly ticket: Ticket; readonly timer: Timer }>();
   #base: string | undefined;
-  constructor(address: string, port: number, deps: { readonly clock: Clock; readonly logger: Logger }) {
+  constructor(address: string, port: number, deps: ServiceDependencies) {
     this.#address = address;
     this.#port = port;
     this.#clock = deps.clock;

@@ -1,3 +1,6 @@
+import { attempt } from '../../../base/errors.ts';
+import { textsOf } from '../../../base/json.ts';
+
 /** Holds a JSON array of lesson IDs. */
 const storeKey = 'coxswain-lessons-solved';
 
@@ -25,10 +28,5 @@ export class SolvedLessons {
 }
 
 function readIds(): readonly string[] {
-  try {
-    const ids: unknown = JSON.parse(localStorage.getItem(storeKey) ?? '[]');
-    return Array.isArray(ids) ? ids.filter((id) => typeof id === 'string') : [];
-  } catch {
-    return [];
-  }
+  return textsOf(attempt((): unknown => JSON.parse(localStorage.getItem(storeKey) ?? '[]')));
 }

@@ -1,7 +1,7 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { partsOf, type ObjectId } from '../../../history/change.ts';
 import { isFakeContainer } from '../../model/container-runs.ts';
-import { filterLines, linesUntil, deletedPods } from '../../model/log-view.ts';
+import { filterLines, linesUntil, deletedPods, type LogFilter } from '../../model/log-view.ts';
 import type { Workload } from '../../../diagnosis/model/workloads.ts';
 import { Memo } from '../memo.tsx';
 import type { Store } from '../store.ts';
@@ -51,13 +51,7 @@ function PodFilter({ store, pods, there, chosen, hueOf, choose }: PodFilterProps
   );
 }
 
-interface LogFilters {
-  readonly text: string;
-  readonly pod: ObjectId | undefined;
-  readonly container: string | undefined;
-}
-
-const noFilters: LogFilters = { text: '', pod: undefined, container: undefined };
+const noFilters: LogFilter = { text: '', pod: undefined, container: undefined };
 
 function useFollower(store: Store, id: ObjectId): Follower | undefined {
   const follower = followLogs(store);

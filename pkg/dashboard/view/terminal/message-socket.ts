@@ -1,3 +1,4 @@
+import { Channel } from '../../../base/collections/channel.ts';
 import type { MessageSocket } from '../../../kubectl/terminal.ts';
 import type { BrowserTransport } from '../../source/browser-transport.ts';
 
@@ -19,32 +20,15 @@ export function openMessageSocket(
   }
   const send = socket.send.bind(socket);
   socket.binaryType = 'arraybuffer';
-  const queue: Uint8Array[] = [];
-  let wake = (): void => undefined;
-  let isClosed = false;
-  socket.onmessage = ({ data }) => {
-    queue.push(new Uint8Array(data as ArrayBuffer));
-    wake();
-  };
+  const messages = new Channel<Uint8Array>(Infinity);
+  socket.onmessage = ({ data }) => messages.push(new Uint8Array(data as ArrayBuffer));
   signal.addEventListener('abort', () => socket.close(), { once: true });
-  async function* messages(): AsyncGenerator<Uint8Array> {
-    for (;;) {
-      const next = queue.shift();
-      if (next !== undefined) yield next;
-      else if (isClosed) return;
-      else
-        await new Promise<void>((resolve) => {
-          wake = resolve;
-        });
-    }
-  }
   return new Promise((resolve, reject) => {
     socket.onclose = () => {
-      isClosed = true;
       reject(new Error(socket.refusal ?? refused));
-      wake();
+      messages.close();
     };
     socket.onopen = () =>
-      resolve({ messages: messages(), send: (message) => send(new Uint8Array(message)), close: () => socket.close() });
+      resolve({ messages, send: (message) => send(new Uint8Array(message)), close: () => socket.close() });
   });
 }

@@ -9,14 +9,14 @@ export const lanes = roles.filter((role) => role !== 'server');
 
 export const laneHeight = (): number => (innerWidth < 760 ? 11 : 17);
 
-interface LanesProps {
+export interface TrackProps {
   readonly store: Store;
   readonly from: number;
   readonly to: number;
 }
 
 /** The canvas of change marks. The cursor is a separate element, so moving it does not redraw the canvas. */
-export function Lanes({ store, from, to }: LanesProps) {
+export function Lanes({ store, from, to }: TrackProps) {
   const { history, scope } = store;
   const canvas = useRef<HTMLCanvasElement>(null);
   const { width, theme } = useSurface(canvas);

@@ -9,7 +9,7 @@ import type { Store } from '../store.ts';
 import { labels, viewLabels } from '../labels.ts';
 import { TimeAxis } from './time-axis.tsx';
 import { Flags, userChangesOf } from './flags.tsx';
-import { laneHeight, lanes, Lanes } from './lanes.tsx';
+import { laneHeight, lanes, Lanes, type TrackProps } from './lanes.tsx';
 import { Ribbon } from './ribbon.tsx';
 import { Gaps } from './gaps.tsx';
 import { useProblemIntervals } from './use-problem-intervals.ts';
@@ -138,12 +138,6 @@ function Cursor({ store, from, to }: { readonly store: Store; readonly from: num
       </div>
     </>
   );
-}
-
-interface TrackProps {
-  readonly store: Store;
-  readonly from: number;
-  readonly to: number;
 }
 
 /** The contents of the timeline that do not move with the cursor. */

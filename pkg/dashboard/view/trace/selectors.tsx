@@ -8,7 +8,7 @@ import type { Store } from '../store.ts';
 /** The number of recent changes to offer. */
 const shownMax = 60;
 
-interface RootSelectProps {
+export interface RootSelectProps {
   readonly store: Store;
   readonly roots: readonly Change[];
   readonly start: Change;

@@ -6,7 +6,7 @@ import type { Text } from '../../../diagnosis/model/language.ts';
 import { formatDuration } from '../format-time.ts';
 import type { Store } from '../store.ts';
 import { richText } from '../rich-text.tsx';
-import { RootSelect, PodSelect } from './selectors.tsx';
+import { RootSelect, PodSelect, type RootSelectProps } from './selectors.tsx';
 import { SpanDetail } from './span-detail.tsx';
 import { SpanList } from './span-list.tsx';
 import { TraceDiagram } from './diagram.tsx';
@@ -73,10 +73,7 @@ function useHasEffects({ history, steps }: Store): (change: Change) => boolean {
 /** Start at the API server's span if it was measured, because it has the most detail. */
 const firstSpan = (spans: readonly Span[]): number => (spans[1]?.isMeasured === true ? 1 : 0);
 
-interface TraceContentProps {
-  readonly store: Store;
-  readonly roots: readonly Change[];
-  readonly start: Change;
+interface TraceContentProps extends RootSelectProps {
   readonly toScale: boolean;
   readonly setToScale: (toScale: boolean) => void;
 }

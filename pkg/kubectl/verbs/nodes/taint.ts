@@ -8,6 +8,7 @@ import type { Call, Command } from '../../command.ts';
 import { Failure, rejectIf, throwAll, usageFailure } from '../../failure.ts';
 import { printFlags, validateFlags, writeFlags } from '../../flags/flag-sets.ts';
 import { on, text } from '../../flags/flag.ts';
+import { splitPairs } from '../../objects/pairs.ts';
 import { forEachObject } from '../../objects/read-objects.ts';
 import { findKind } from '../../server/kind.ts';
 import { asJson, type KubeObject } from '../../server/object.ts';
@@ -92,20 +93,14 @@ function changed(before: readonly Taint[], { added, removed }: TaintChanges, ove
   return { taints, done: (grew && shrank) || overwrites ? 'modified' : grew ? 'tainted' : 'untainted' };
 }
 
-/** Separates resources (`node a b`) from taints (`k=v:NoSchedule k-`). */
-function splitArguments(args: readonly string[]): readonly [resources: readonly string[], specs: readonly string[]] {
-  const isTaint = (arg: string): boolean => /[=:]|-$/.test(arg);
-  const first = args.findIndex(isTaint);
-  const at = first < 0 ? args.length : first;
-  const mixed = args.slice(at).find((arg) => !isTaint(arg));
-  if (mixed !== undefined) throw new Failure(`error: all resources must be specified before taint changes: ${mixed}`);
-  return [args.slice(0, at), args.slice(at)];
-}
+/** Tells taints (`k=v:NoSchedule k-`) from resources (`node a b`). */
+const isTaint = (arg: string): boolean => /[=:]|-$/.test(arg);
 
 async function run(call: Call): Promise<undefined> {
   const { flags, server } = call;
   dryRunOf(call);
-  const [[type = '', ...names], specs] = splitArguments(flags.args);
+  const { resources, pairs: specs } = splitPairs(flags.args, 'taint', isTaint);
+  const [type = '', ...names] = resources;
   if (type === '') throw new Failure('error: one or more resources must be specified as <resource> <name>');
   if (specs.length === 0) throw new Failure('error: at least one taint update is required');
   const changes = changesOf(call, specs);

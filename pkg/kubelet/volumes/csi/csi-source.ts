@@ -1,3 +1,4 @@
+import { sha256 } from '../../../base/digest.ts';
 import type {
   NodeServiceCapability_RPC_Type as Capability,
   VolumeCapability,
@@ -13,7 +14,6 @@ import type {
 import type { CSIDriver } from '../../../generated/types/storage-v1.ts';
 import { KubeletError } from '../../contracts/kubelet-error.ts';
 import { podName, podNamespace, podUid } from '../../contracts/labels.ts';
-import { sha256Hex } from './hash.ts';
 
 /** A pod's use of a CSI volume, either from a PersistentVolume or inline. */
 export interface CsiSource {
@@ -68,7 +68,7 @@ export function inlineSource(pod: Pod, name: string, csi: CSIVolumeSource): CsiS
   return {
     name,
     driver: csi.driver,
-    handle: `csi-${sha256Hex(`${podUid(pod)}${name}`)}`,
+    handle: `csi-${sha256(`${podUid(pod)}${name}`).toString('hex')}`,
     isInline: true,
     isBlock: false,
     readOnly: csi.readOnly === true,

@@ -1,6 +1,7 @@
 import { mkdir, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { type Clock, sleep } from '../../../base/clock.ts';
+import { sha256 } from '../../../base/digest.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import type { Logger } from '../../../base/log.ts';
 import { replaceFile } from '../../../base/files/replace-file.ts';
@@ -24,7 +25,6 @@ import type { CsiDriver } from './csi-driver.ts';
 import type { CsiDrivers } from './csi-drivers.ts';
 import { assertLifecycle, type CsiSource, givesToGroup, podContext, volumeCapability } from './csi-source.ts';
 import { reportedUsage } from './csi-usage.ts';
-import { sha256Hex } from './hash.ts';
 import { expandClaim } from './expand-claim.ts';
 import { recordFile, removeEmptyDirectory, stageVolume, unstageVolume } from './staging.ts';
 import { blockTarget, csiPlugin, type FoundVolume, podUids, readVolumes, type VolumeRecord } from './volume-records.ts';
@@ -278,7 +278,13 @@ export class CsiVolumes {
     return path.join(this.#deps.rootDir, 'pods', uid, isBlock ? 'volumeDevices' : 'volumes', csiPlugin, name);
   }
   #stagingOf(driver: string, handle: string): string {
-    return path.join(this.#deps.rootDir, 'plugins/kubernetes.io/csi', driver, sha256Hex(handle), 'globalmount');
+    return path.join(
+      this.#deps.rootDir,
+      'plugins/kubernetes.io/csi',
+      driver,
+      sha256(handle).toString('hex'),
+      'globalmount',
+    );
   }
   #staging({ driver, handle }: CsiSource): string {
     return this.#stagingOf(driver, handle);
@@ -309,7 +315,7 @@ export class CsiVolumes {
   }
 
   #attachmentName({ handle, driver }: CsiSource): string {
-    return `csi-${sha256Hex(`${handle}${driver}${this.#deps.nodeName}`)}`;
+    return `csi-${sha256(`${handle}${driver}${this.#deps.nodeName}`).toString('hex')}`;
   }
 
   /** Waits for the attachment and returns its publish context, which is empty for drivers that do not attach. */

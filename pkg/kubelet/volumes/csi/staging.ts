@@ -1,6 +1,6 @@
 import { mkdir, readFile, rm, rmdir } from 'node:fs/promises';
 import path from 'node:path';
-import { ifMissing } from '../../../base/errors.ts';
+import { attempt, ifMissing } from '../../../base/errors.ts';
 import { isTemporaryName, replaceFile } from '../../../base/files/replace-file.ts';
 import { CriError } from '../../../cri/client/cri-error.ts';
 import type { NodeStageVolumeRequest } from '../../../generated/grpc/csi.ts';
@@ -65,12 +65,8 @@ export async function unstageVolume(driver: CsiDriver | undefined, handle: strin
 async function readRecord(file: string): Promise<Pick<StagingRecord, 'isStaged'> | undefined> {
   const text = await readFile(file, 'utf8').catch(ifMissing(undefined));
   if (text === undefined) return undefined;
-  try {
-    return (JSON.parse(text) as StagingRecord | null) ?? {};
-  } catch {
-    // Coxswain 1.36.0 did not write the record atomically, so assume that the volume is staged.
-    return { isStaged: 'true' };
-  }
+  // Coxswain 1.36.0 did not write the record atomically, so assume that the volume of a damaged one is staged.
+  return attempt(() => (JSON.parse(text) as StagingRecord | null) ?? {}) ?? { isStaged: 'true' };
 }
 
 /** Never removes contents, which may still be mounted. */

@@ -1,6 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
-import { errorCode, ifMissing, isNotFound } from '../../../base/errors.ts';
+import { attempt, errorCode, ifMissing, isNotFound } from '../../../base/errors.ts';
 import { entriesIn } from '../../contracts/directory-entries.ts';
 import { driverDeviceRecord, type PodDevice } from '../device-links.ts';
 import { recordFile } from './staging.ts';
@@ -66,14 +66,12 @@ export async function readVolumes(rootDir: string, uid: string): Promise<readonl
 }
 
 function parseRecord(text: string): VolumeRecord | undefined {
-  try {
+  return attempt((): VolumeRecord | undefined => {
     const record = JSON.parse(text) as VolumeRecord;
     if (typeof record.driverName !== 'string' || typeof record.volumeHandle !== 'string') return undefined;
     // Upstream's records of block volumes have no lifecycle mode.
     return { ...record, volumeLifecycleMode: record.volumeLifecycleMode === 'Ephemeral' ? 'Ephemeral' : 'Persistent' };
-  } catch {
-    return undefined;
-  }
+  });
 }
 
 async function readIfThere(file: string): Promise<string | undefined> {
