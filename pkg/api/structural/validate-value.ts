@@ -112,7 +112,7 @@ function inTypeOf(allowed: JsonValue, value: JsonValue): JsonValue {
 }
 
 function numberOf(value: JsonValue | undefined): number | undefined {
-  return typeof value === 'number' ? value : undefined;
+  return typeof value === 'number' || typeof value === 'bigint' ? Number(value) : undefined;
 }
 
 class ValueCheck {

@@ -65,8 +65,8 @@ export function cardinalityMax(minSerializedSize: number): number {
   return Math.floor(requestSizeMax / (minSerializedSize + 1));
 }
 
-function atLeastZero(value: number): number {
-  return Math.max(0, value);
+function atLeastZero(value: number | bigint): number {
+  return Math.max(0, Number(value));
 }
 
 const stringSchema: CelSchema = { type: 'string' };
@@ -78,7 +78,7 @@ function withMeta(schema: CelSchema, version: KubernetesVersion): CelSchema {
   if (own?.type === 'object' && names.every((one) => one?.type === 'string')) return schema;
   const limited = (field: string, max: number): CelSchema =>
     isAtLeast(version, '1.37')
-      ? { type: 'string', maxLength: Math.min(own?.properties?.[field]?.maxLength ?? max, max) }
+      ? { type: 'string', maxLength: Math.min(Number(own?.properties?.[field]?.maxLength ?? max), max) }
       : stringSchema;
   // A generated name is at least one character longer than its prefix.
   const properties = { name: limited('name', nameLengthMax), generateName: limited('generateName', nameLengthMax - 1) };
