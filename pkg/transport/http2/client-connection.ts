@@ -138,10 +138,14 @@ export class ClientConnection {
 
   // --- sending
 
+  /**
+   * The calls of one turn of the event loop share a write. A busy API server reads many connections in a turn, and one
+   * write to etcd for each of them took a fifth of its time.
+   */
   #flushLater(): void {
     if (this.#flushing || this.#closed) return;
     this.#flushing = true;
-    process.nextTick(() => {
+    setImmediate(() => {
       this.#flushing = false;
       if (!this.#closed) this.#flush();
     });
