@@ -49,6 +49,19 @@ export const anyShape: Shape = {
   },
 };
 
+/** The shape of fields without a schema: each field of a map is owned separately, a list as a whole. */
+export const dynamicShape: Shape = {
+  scalar: 'any',
+  list: { atomic: true, keys: [], item: () => dynamicShape },
+  map: {
+    atomic: false,
+    field: () => undefined,
+    get element(): Shape {
+      return dynamicShape;
+    },
+  },
+};
+
 const scalarShapes: Readonly<Record<Scalar, Shape>> = {
   string: { scalar: 'string' },
   bytes: { scalar: 'string' },
@@ -83,8 +96,9 @@ export function shapeOfType(typeName: string, version: KubernetesVersion = defau
     if (shape !== undefined) members.set(name, shape);
     return shape;
   };
-  const shape: Shape =
-    plan.form === undefined ? { map: { atomic, field, element: undefined } } : shapeOfForm(plan.form);
+  // In OpenAPI, an object without properties allows any.
+  const element = plan.byName.size === 0 ? dynamicShape : undefined;
+  const shape: Shape = plan.form === undefined ? { map: { atomic, field, element } } : shapeOfForm(plan.form);
   shapes.set(key, shape);
   return shape;
 }

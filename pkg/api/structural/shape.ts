@@ -1,6 +1,7 @@
 /** Shapes of custom kinds for server-side apply: see ../apply/schema.ts. */
 import type { JsonValue } from '../../base/json.ts';
-import { anyShape, shapeOfType, type ListShape, type MapShape, type ScalarShape, type Shape } from '../apply/schema.ts';
+import { anyShape, dynamicShape, shapeOfType } from '../apply/schema.ts';
+import type { ListShape, MapShape, ScalarShape, Shape } from '../apply/schema.ts';
 import { elementSchema, type StructuralSchema } from './schema.ts';
 
 const stringShape: Shape = { scalar: 'string' };
@@ -62,19 +63,6 @@ function mapShape(schema: StructuralSchema, isPreserved: boolean): MapShape {
     },
   };
 }
-
-/** The shape of fields without a schema: each field of a map is owned separately, a list as a whole. */
-const dynamicShape: Shape = {
-  scalar: 'any',
-  list: { atomic: true, keys: [], item: () => dynamicShape },
-  map: {
-    atomic: false,
-    field: () => undefined,
-    get element(): Shape {
-      return dynamicShape;
-    },
-  },
-};
 
 function listShape(schema: StructuralSchema, isPreserved: boolean): ListShape {
   const { items, listType, mapKeys } = schema;
