@@ -27,6 +27,8 @@ export interface FakeKubeletOptions {
   readonly firstPodAddress?: number;
   /** The time until the first Lease renewal. Infinity disables Leases. Default: 0. */
   readonly heartbeatDelayMs?: number;
+  /** Returns the time between two renewals, given their nominal interval. Default: that interval. */
+  readonly jitter?: (intervalMs: number) => number;
   /** The time that a pod takes to become ready. Default: 0. */
   readonly startDelayMs?: number;
   /** The time that a pod takes to terminate. Default: 0. */
@@ -112,13 +114,13 @@ export class FakeKubelet implements Runnable {
 
   async #renewLeases(signal: AbortSignal): Promise<void> {
     const { clock } = this.#deps;
-    const { heartbeatDelayMs = 0 } = this.#options;
+    const { heartbeatDelayMs = 0, jitter } = this.#options;
     const pause = (ms: number): Promise<void> => sleep(clock, ms, { signal }).catch(() => undefined);
     if (heartbeatDelayMs === Infinity) await aborted(signal);
     else if (heartbeatDelayMs > 0) await pause(heartbeatDelayMs);
     while (!signal.aborted) {
       await Promise.all([...this.#served].map((name) => this.#renewLease(name, signal)));
-      await pause(heartbeatMs);
+      await pause(jitter?.(heartbeatMs) ?? heartbeatMs);
     }
   }
 

@@ -51,6 +51,8 @@ export class Load {
         register: new Map([[name, index]]),
         firstPodAddress: index * addressesPerNode,
         heartbeatDelayMs: this.#deps.random.next() * 10_000,
+        // As upstream's kubelet. Without jitter, all renewals that one pause has delayed would arrive together forever.
+        jitter: (intervalMs: number) => intervalMs * (1 + 0.04 * this.#deps.random.next()),
         reportsCreating: true,
       };
       const client = await this.#cluster.connectNode(name);

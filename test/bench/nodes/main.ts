@@ -175,8 +175,9 @@ async function grow(cluster: ScaleCluster, load: Load, nodeCount: number, podCou
   await withCpuTime(
     cluster,
     (ms, elapsedMs, name) => {
-      const leasesMs = elapsedMs * (idleShares.get(name) ?? 0);
-      return `${(ms / podCount).toFixed(2)} ms per pod, of which ${(leasesMs / podCount).toFixed(2)} for Leases`;
+      // A busy component handles several requests in each turn, so a renewal costs it less than it costs an idle one.
+      const leasesMs = Math.min(ms, elapsedMs * (idleShares.get(name) ?? 0));
+      return `${(ms / podCount).toFixed(2)} ms per pod, at most ${(leasesMs / podCount).toFixed(2)} for Leases`;
     },
     () => fill(load, podCount),
   );
