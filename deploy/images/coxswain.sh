@@ -21,8 +21,8 @@ case "$1" in
   kube-proxy | node-network | metrics-server | ingress-controller) builtins=--no-short-builtin-calls ;;
 esac
 case "$1" in
-  # V8's memory reducer runs several needless full collections in the first minutes. It also runs two in a busy process
-  # whose heap has grown, which stall the API server of a large cluster for seconds. pkg/base/main.ts replaces it.
+  # V8's memory reducer runs several needless full collections in the first minutes. It can also start them in a busy
+  # process, and each delays the requests of a large cluster. pkg/base/main.ts replaces it.
   kube-apiserver | kube-scheduler | kube-controller-manager | kube-proxy | node-network | cluster-dns)
     reducer=--no-memory-reducer ;;
 esac
