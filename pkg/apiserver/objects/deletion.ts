@@ -298,9 +298,10 @@ function spanMs(seconds: number | bigint): number {
   return Number(BigInt.asIntN(64, BigInt(seconds) * 1_000_000_000n) / 1_000_000n);
 }
 
+/** The list stays as it is if it has the same names, in whatever order and however often. */
 function withFinalizers(object: JsonObject, finalizers: readonly string[]): JsonObject {
-  const now = finalizersOf(object);
-  if (now.length === finalizers.length && now.every((finalizer) => finalizers.includes(finalizer))) return object;
+  const now = new Set(finalizersOf(object));
+  if (now.size === new Set(finalizers).size && finalizers.every((finalizer) => now.has(finalizer))) return object;
   return setMeta(object, { finalizers: finalizers.length === 0 ? undefined : finalizers });
 }
 
@@ -344,7 +345,7 @@ function planNamespace(object: JsonObject, finalizers: readonly string[], marked
     phase: 'Terminating',
   };
   const next = {
-    ...setMeta(withFinalizers(object, finalizers), { deletionTimestamp: formatTime(nowMs) }),
+    ...setMeta(withFinalizers(object, [...new Set(finalizers)]), { deletionTimestamp: formatTime(nowMs) }),
     status: terminating,
   };
   return { object: next, remove: false };
