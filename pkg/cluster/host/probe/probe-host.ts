@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, rm, rmdir, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { errorCode, errorMessage, ignoreErrno } from '../../../base/errors.ts';
 import { atimeOptions } from '../atime-options.ts';
@@ -108,7 +108,9 @@ async function enterNamespaces(probe: ProbeProcess): Promise<void> {
 }
 
 async function mountOverlay(probe: ProbeProcess): Promise<void> {
-  const options = `lowerdir=lower,upperdir=upper,workdir=work${isRoot() && !isInUserNamespace('self') ? '' : ',userxattr'}`;
+  const attributes = isRoot() && !isInUserNamespace('self') ? '' : ',userxattr';
+  // Without "volatile", the unmount waits until the disk has everything that other programs have written.
+  const options = `lowerdir=lower,upperdir=upper,workdir=work,volatile${attributes}`;
   await probe.call('mount an overlay', 'mount', 'overlay', 'root', 'overlay', 0, options);
   // On some file systems, an overlay is mounted read-only without an error.
   for (const name of ['proc', 'sys'])
@@ -184,8 +186,9 @@ export async function probeHost(stateDirectory: string): Promise<ProbeResult> {
   } finally {
     await probe?.stop();
     if (work !== undefined) {
-      // The overlay leaves this directory without any permissions.
-      await rmdir(path.join(work, 'work/work')).catch(() => undefined);
+      // The overlay leaves these directories without any permissions.
+      for (const name of ['work', 'work/incompat', 'work/incompat/volatile'])
+        await chmod(path.join(work, 'work', name), 0o700).catch(() => undefined);
       await rm(work, { recursive: true, force: true });
     }
   }
