@@ -92,12 +92,12 @@ export async function buildCommands() {
         'coxswain/cluster-services': 'cmd/cluster/services-main.ts',
       },
     }),
+    buildDashboard(),
   ]);
   for (const file of ['coxswain.cjs', ...readdirSync('dist/coxswain').map((name) => `coxswain/${name}`)])
-    chmodSync(`dist/${file}`, 0o755);
+    if (file.endsWith('.cjs')) chmodSync(`dist/${file}`, 0o755);
   writeFileSync('dist/package.json', '{"type":"commonjs"}\n');
   writeFileSync('dist/THIRD-PARTY-NOTICES.txt', thirdPartyNotices());
-  await buildDashboard();
   // This file marks the build as complete.
   writeFileSync('dist/.release', `${coxswainRelease}\n`);
 }
