@@ -118,7 +118,7 @@ export class NamespacesBackend implements ClusterBackend {
     await copyFlagFiles(request.recorded, stateDirectory);
     if (driver.exists) await this.#repairFiles();
     const hasImages = (await this.#provideDisks(request)) || request.hasImages === true;
-    const started = (this.#started = await startNodes({ ...this.#options, hasImages }, this.#context));
+    const started = (this.#started = await this.#startNodes(hasImages));
     await this.#removeWorkers(started.nodes);
     const mayBeOlder = wasRunning && driver.quick === undefined && request.changes.kubernetesVersion === undefined;
     if (mayBeOlder && (await runsOtherRelease(started.nodes)))
@@ -137,6 +137,10 @@ export class NamespacesBackend implements ClusterBackend {
       dashboardUrl,
       notice,
     };
+  }
+
+  #startNodes(hasImages: boolean): ReturnType<typeof startNodes> {
+    return startNodes({ ...this.#options, hasImages }, this.#context).finally(() => this.driver.finishSharing());
   }
 
   /** Recovers from interrupted commands and from a damaged root filesystem, which running nodes would keep using. */
@@ -239,7 +243,7 @@ export class NamespacesBackend implements ClusterBackend {
       );
     if (this.#started === undefined) await this.#repairFiles();
     // The upgrade may be what repairs the workloads that are not ready.
-    const started = this.#started ?? (await startNodes(options, this.#context));
+    const started = this.#started ?? (await this.#startNodes(false));
     if (version !== undefined) await moveToVersion(options, this.#context, started, version);
     // A cluster that already had the version may still run another release.
     if (version === undefined || (this.driver.quick === undefined && (await runsOtherRelease(started.nodes))))

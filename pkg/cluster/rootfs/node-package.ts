@@ -14,7 +14,7 @@ import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { replaceFile } from '../../base/files/replace-file.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
-import { inParallel } from '../host/in-parallel.ts';
+import { finishAll, inParallel } from '../host/in-parallel.ts';
 import { hasRootfs, installRootfs, selectRootfs, withOwnLibraries } from '../host/rootfs.ts';
 import { mustRun, runCommand } from '../host/run-command.ts';
 import { toolboxFor } from '../host/toolbox.ts';
@@ -110,10 +110,12 @@ export async function extractNodePackage(directory: string, packed: PackedTrees,
   await inParallel(archives, availableParallelism(), (run) => run()).finally(() => Promise.all(flushes));
   await new OciLayout(path.join(target, 'layout')).copyBlobs(source, await source.refs());
   await extract(path.join(directory, 'links.tar.zst'), target);
-  await mustRun(busybox, ['rm', '-rf', `${target}/layers`], { fix });
-  // This only saves space, so a failure is ignored.
   const [program, ...args] = withOwnLibraries(path.join(target, 'rootfs'), 'usr/bin/fallocate');
-  for (const name of sparseFiles) await runCommand(program, [...args, '--dig-holes', path.join(target, name)]);
+  await finishAll([
+    mustRun(busybox, ['rm', '-rf', `${target}/layers`], { fix }),
+    // This only saves space, so a failure is ignored.
+    ...sparseFiles.map((name) => runCommand(program, [...args, '--dig-holes', path.join(target, name)])),
+  ]);
 }
 
 /** Adds the package's images to the cache's layout, which keeps its other images, such as loaded ones. */
@@ -143,11 +145,11 @@ export async function unpackNodePackage(nodePackage: NodePackage, cache: string,
   if (packed === undefined) await mustRun('cp', ['-aT', directory, fresh], { fix });
   else await extractNodePackage(directory, packed, fresh);
   // The installation has the same bundles.
-  await linkDuplicates(
-    [path.join(fresh, 'commands'), path.join(fresh, 'containerd')],
-    [bundle, ...commandFiles(bundle)],
-  );
-  await installRootfs(cache, rootfs, (target) => rename(path.join(fresh, 'rootfs'), target));
+  const copies = [path.join(fresh, 'commands'), path.join(fresh, 'containerd')];
+  await finishAll([
+    linkDuplicates(copies, [bundle, ...commandFiles(bundle)]),
+    installRootfs(cache, rootfs, (target) => rename(path.join(fresh, 'rootfs'), target)),
+  ]);
   await replaceNodeCommands(path.join(cache, commands), (target) => rename(path.join(fresh, 'commands'), target));
   const packaged = path.join(directory, 'layout');
   await mergeLayout(new OciLayout(path.join(fresh, 'layout')), layoutImages(packaged), layout);

@@ -63,6 +63,7 @@ export class NamespaceDriver implements NodeDriver {
   readonly #config: SandboxConfig;
   readonly #paths: SandboxPaths;
   readonly #cache: string;
+  #sharing: Promise<void> | undefined;
   constructor(options: NamespaceDriverOptions) {
     const { stateDirectory, listenAddress, engineHost } = options;
     this.#options = options;
@@ -263,8 +264,14 @@ export class NamespaceDriver implements NodeDriver {
     const nodes = this.nodes();
     await Promise.all(nodes.filter(isControlPlane).map(start));
     for (const worker of nodes.filter((node) => !isControlPlane(node))) worker.waitFor(start(worker));
-    if (runtime === 'containerd') await keepSharedCache(this.#cache);
+    if (runtime === 'containerd') this.#sharing = keepSharedCache(this.#cache);
+    this.#sharing?.catch(() => undefined);
     return nodes;
+  }
+
+  /** Waits until later clusters can use this one's build. `up` leaves that to run while the control plane starts. */
+  async finishSharing(): Promise<void> {
+    await this.#sharing;
   }
 
   /** A sandbox that release 1.36.0 started uses the host's tools instead of a root filesystem. */
