@@ -3,29 +3,25 @@ import { mkdir, readdir, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { layoutHash } from './layout-index.ts';
 import { importImages } from './import-images.ts';
-import { linkDuplicates } from './link-duplicates.ts';
 import { isSeeded } from './seed-images.ts';
 import { removePath } from '../host/removal.ts';
 import { isIntact, recordContents } from '../state/tree-contents.ts';
 import { hasText } from '../state/stored-file.ts';
 import { replaceFile } from '../../base/files/replace-file.ts';
 
-const snapshots = 'io.containerd.snapshotter.v1.overlayfs/snapshots';
-
 /** Unpacks the images of a layout into a runtime's new root, `directory/root`. `directory` is in the store. */
 export type Unpack = (directory: string, layout: string, progress: (detail: string) => void) => Promise<void>;
 
 const unpackForContainerd: Unpack = async (directory, layout, progress) => {
   progress('unpacking images');
-  await importImages(directory, { layout });
   // A user's images must keep the times and extended attributes of their files.
-  if (existsSync(path.join(layout, 'loaded'))) return;
+  if (existsSync(path.join(layout, 'loaded'))) return importImages(directory, { layout });
   const cache = path.join(directory, '../..');
   // Most files of the built-in images were copied from these entries.
   const originals = (await readdir(cache))
     .filter((name) => /^rootfs$|^commands-|^busybox-/.test(name))
     .map((name) => path.join(cache, name));
-  await linkDuplicates([path.join(directory, 'root', snapshots)], originals);
+  await importImages(directory, { layout, originals });
 };
 
 /**

@@ -6,6 +6,7 @@ import { containerdConfig } from '../config/containerd-config.ts';
 import { unusableImages } from './ctr-tables.ts';
 import { ociArchive } from './image-archives.ts';
 import { layoutImages, type LayoutImage } from './layout-index.ts';
+import { linkDuplicates } from './link-duplicates.ts';
 import { OciLayout } from './oci-layout.ts';
 import { withTemporaryDaemon } from './temporary-daemon.ts';
 import { toolboxFor } from '../host/toolbox.ts';
@@ -18,8 +19,11 @@ export interface ImportOptions {
   readonly aliases?: readonly Alias[];
   /** Set if the layout may contain pulled images, which lack the blobs of other platforms. */
   readonly onlyOwnPlatform?: boolean;
+  /** Unpacked files that have an equal one below these paths become hard links, so the disk never writes them. */
+  readonly originals?: readonly string[];
 }
 
+const snapshots = 'io.containerd.snapshotter.v1.overlayfs/snapshots';
 const state = '/run/coxswain-import';
 const socket = `${state}/containerd.sock`;
 const ctr = ['ctr', '--address', socket, '--namespace', 'k8s.io'];
@@ -53,7 +57,7 @@ function groupedByBaseLayer(layout: OciLayout): readonly (readonly LayoutImage[]
 
 /** Imports and unpacks images into the containerd root `directory/root`. */
 export async function importImages(directory: string, options: ImportOptions): Promise<void> {
-  const { aliases = [], onlyOwnPlatform = false } = options;
+  const { aliases = [], onlyOwnPlatform = false, originals } = options;
   const layout = options.layout === undefined ? undefined : new OciLayout(options.layout);
   const [root, config] = [path.resolve(directory, 'root'), path.resolve(directory, 'config.toml')];
   await mkdir(root, { recursive: true });
@@ -82,6 +86,7 @@ export async function importImages(directory: string, options: ImportOptions): P
     for (const { from, to } of aliases) await run([...ctr, 'images', 'tag', from, to]);
   });
   if (layout !== undefined) await shareBlobs(layout, root);
+  if (originals !== undefined) await linkDuplicates([path.join(root, snapshots)], originals);
   // Nodes get hard links to these files, and never check them.
   await daemon.toolbox.sync(root);
 }
