@@ -5,6 +5,7 @@ import { replaceFile } from '../../base/files/replace-file.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { requireBuildHost } from '../host/namespace-checks.ts';
 import { claimDirectories } from '../host/state-directory.ts';
+import { toolboxFor } from '../host/toolbox.ts';
 import { OciLayout } from '../images/oci-layout.ts';
 import type { Progress } from '../contracts/progress.ts';
 import { buildRootfs } from './build-rootfs.ts';
@@ -60,9 +61,9 @@ async function updateImages(cache: string, build: ImageBuild, progress: (detail:
   for (const name of await readdir(cache))
     if (/^(state|package\.inputs|\.build-\w+)$/.test(name) || (!isIntact && name.endsWith('.inputs')))
       await rm(path.join(cache, name), { recursive: true });
-  // Each has steps that use only one CPU.
+  // Each has steps that use only one CPU. The disk writes the root filesystem meanwhile, which shortens later syncs.
   const compiling = provideBusybox(cache, deployDirectory, progress);
-  await finishAll([compiling, provideNodeCommands(cache, bundle)]);
+  await finishAll([compiling, provideNodeCommands(cache, bundle), toolboxFor(cache).sync(cache)]);
   const busybox = await compiling;
   const [rootfs, work] = [realpathSync(currentRootfs(cache)), await mkdtemp(path.join(cache, '.build-'))];
   try {

@@ -1,12 +1,14 @@
 import { createHash } from 'node:crypto';
 import { chmod, lstat, mkdir, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { Channel } from '../../base/collections/channel.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { fetchPackages, missingRelease } from './fetch-packages.ts';
 import { pinnedGroup, type PackageGroup, packageName } from './package-list.ts';
 import { packageSources, withoutRetries, type PackageSources, type SourceOptions } from './package-sources.ts';
 import { nodejsRecipe, prepareNodejs } from './nodejs.ts';
 import { hasRootfs, installRootfs, hasUsableRootfs, selectRootfs } from '../host/rootfs.ts';
+import { finishAll } from '../host/in-parallel.ts';
 import { singleIdFilter } from './single-id-filter.ts';
 import { excludedFiles, missingUnpackTools, unpackPackages } from './unpack-packages.ts';
 import { cacheFiles } from '../state/layout.ts';
@@ -57,8 +59,7 @@ const links: Readonly<Record<string, string>> = {
 const directories = `dev proc sys run mnt srv opt/cni/bin home usr/local/bin usr/local/sbin
   usr/local/share/ca-certificates usr/lib/coxswain etc/ssl/certs`.split(/\s+/);
 
-/** Downloads a group of packages into the cache, or `only` one of them, and returns their directory. */
-async function fetchGroup(group: PackageGroup, build: RootfsBuild, only?: string): Promise<string> {
+function requireUnpackTools(): void {
   const missing = missingUnpackTools();
   if (missing.length > 0)
     throw new ClusterError(
@@ -66,6 +67,15 @@ async function fetchGroup(group: PackageGroup, build: RootfsBuild, only?: string
       `unpacking Debian packages for the nodes needs ${missing.join(' and ')}`,
       `install ${missing.join(' and ')}, or install the package coxswain-node-linux-${process.arch} next to coxswain`,
     );
+}
+
+/** Downloads a group of packages into the cache, or `only` one of them. */
+async function fetchGroup(
+  group: PackageGroup,
+  build: RootfsBuild,
+  only?: string,
+  onPackage?: (file: string) => void,
+): Promise<void> {
   const debs = path.join(cacheFiles.debs.pathIn(build.cache), only ?? group);
   const all = pinnedGroup(build.deployDirectory, group);
   const wanted =
@@ -73,8 +83,8 @@ async function fetchGroup(group: PackageGroup, build: RootfsBuild, only?: string
       ? { ...all, installed: pinnedGroup(build.deployDirectory, 'rootfs').pinned }
       : { ...all, pinned: all.pinned.filter((file) => packageName(file) === only) };
   const sources = build.sources ?? packageSources(process.env, build);
-  if (!(await fetchPackages(debs, wanted, sources, build.progress))) throw missingRelease(wanted.suite, sources);
-  return debs;
+  if (!(await fetchPackages(debs, wanted, sources, build.progress, onPackage)))
+    throw missingRelease(wanted.suite, sources);
 }
 
 /** Extracts a group of packages into `target`, or `only` one of them with the files that nodes usually lack. */
@@ -84,9 +94,17 @@ export async function addPackages(
   build: RootfsBuild,
   only?: string,
 ): Promise<void> {
-  const debs = await fetchGroup(group, build, only);
+  requireUnpackTools();
   await mkdir(target, { recursive: true });
-  await unpackPackages(debs, target, build.progress, only === undefined ? excludedFiles : []);
+  const arrived = new Channel<string>(Infinity);
+  const report = (count: number): void => {
+    // Until then, the download reports its own progress.
+    if (arrived.closed) build.progress(`unpacked ${count} packages`);
+  };
+  await finishAll([
+    fetchGroup(group, build, only, (file) => arrived.push(file)).finally(() => arrived.close()),
+    unpackPackages(arrived, target, only === undefined ? excludedFiles : [], report),
+  ]);
 }
 
 async function configure(rootfs: string): Promise<void> {
@@ -129,6 +147,7 @@ export async function buildRootfs(build: RootfsBuild): Promise<string | undefine
   const isBuilt = await hasRootfs(build.cache, id);
   if (isBuilt ? build.keepsPackages === true : await hasUsableRootfs(build.cache))
     try {
+      requireUnpackTools();
       await fetchGroup('rootfs', {
         ...build,
         sources: withoutRetries(build.sources ?? packageSources(process.env, build)),

@@ -33,6 +33,25 @@ test('downloads pinned packages once, repairs a truncated one, and removes other
   expect(readFileSync(path.join(directory(), 'b_1.deb'), 'utf8')).toBe('b_1');
 });
 
+test('announces each package once, while others are still downloading, and again when the cache has it', async () => {
+  mirror.publish(['a_1', 'b_2']);
+  mirror.publishIndex(['a_1', 'b_2']);
+  const announced: string[] = [];
+  let sendA = (): void => undefined;
+  const hasB = new Promise<void>((resolve) => (sendA = resolve));
+  mirror.fault = ({ url }, response) => url?.includes('a_1') && hasB.then(() => response.end('a_1'));
+  const onPackage = (file: string): void => {
+    announced.push(readFileSync(file, 'utf8'));
+    sendA();
+  };
+  const group = { suite: 'trixie', pinned: ['a_1', 'b_1'].map(debian), publishedMs };
+  const run = () => fetchPackages(directory(), group, mirror.sources(), () => undefined, onPackage);
+  await run();
+  expect(announced.splice(0)).toEqual(['b_2', 'a_1']);
+  await run();
+  expect(announced).toEqual(['a_1', 'b_2']);
+});
+
 test('completes with a mirror that drops every tenth connection', async () => {
   const names = Array.from({ length: 60 }, (_, index) => `p${index}_1`);
   mirror.publish(names);

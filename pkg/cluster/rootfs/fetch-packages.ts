@@ -60,19 +60,28 @@ function reportDowngrade(pinned: DebianFile, older: DebianFile, sources: Package
 
 /**
  * Makes `directory` hold exactly the pinned packages, and a file `.complete`. Debian removes a file when it publishes a
- * newer version, which then takes its place. Returns false when no server has the release any more.
+ * newer version, which then takes its place. Returns false when no server has the release any more. `onPackage` gets
+ * the path of each package once, as soon as the file is verified.
  */
 export async function fetchPackages(
   directory: string,
   { suite, pinned, publishedMs, installed }: PinnedGroup,
   sources: PackageSources,
   progress: (detail: string) => void,
+  onPackage?: (file: string) => void,
 ): Promise<boolean> {
   const complete = path.join(directory, '.complete');
   await mkdir(directory, { recursive: true });
-  if (hasText(complete, await inventory(directory, pinned))) return true;
-  await rm(complete, { force: true });
   const fetched = new Set<string>();
+  const add = (name: string): void => {
+    if (!fetched.has(name)) onPackage?.(path.join(directory, name));
+    fetched.add(name);
+  };
+  if (hasText(complete, await inventory(directory, pinned))) {
+    for (const name of fetchedNames(directory)) add(name);
+    return true;
+  }
+  await rm(complete, { force: true });
   const request = { release: suite, architecture: hostArchitecture().debian, publishedMs };
   const current = new DebianArchives(request, { ...sources, onRetry: progress });
   const dropped = new DebianArchives(request, { ...sources, onRetry: progress, mirror: sources.archive });
@@ -80,7 +89,7 @@ export async function fetchPackages(
   const fetchListed = async (archives: DebianArchives, file: IndexedPackage): Promise<void> => {
     if (!(await archives.download(file, directory)))
       throw downloadError(archives.urlOf(file), 'the server responded with 404');
-    fetched.add(path.basename(file.path));
+    add(path.basename(file.path));
     for (const name of installed === undefined ? [] : neededLibraries(file)) {
       if (known.has(name)) continue;
       known.add(name);
@@ -104,7 +113,7 @@ export async function fetchPackages(
     if (!isPublished) return;
     const found = (await fetchFrom(current, file)) ?? (await fetchFrom(dropped, file));
     if (found === undefined) isPublished = false;
-    else fetched.add(path.basename(found.path));
+    else add(path.basename(found.path));
     progress(`downloaded ${fetched.size} of ${pinned.length} packages`);
   });
   if (!isPublished) return false;

@@ -1,7 +1,9 @@
 import { execFileSync } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { Channel } from '../../base/collections/channel.ts';
 import { findExecutable } from '../host/find-executable.ts';
 import { readXz, unpackPackages } from './unpack-packages.ts';
 
@@ -10,7 +12,11 @@ jest.mock('../host/find-executable.ts');
 const names = ['a', 'b', 'c'];
 let directory = '';
 const at = (name: string): string => path.join(directory, name);
-const unpack = (): Promise<void> => unpackPackages(at("it's [debs]"), at('root'), () => undefined);
+const unpack = (): Promise<void> =>
+  unpackPackages(
+    names.map((name) => at(`it's [debs]/${name}.deb`)),
+    at('root'),
+  );
 beforeEach(() => {
   directory = mkdtempSync(path.join(tmpdir(), 'unpack-'));
   for (const name of ["it's [debs]", 'root']) mkdirSync(at(name));
@@ -30,6 +36,20 @@ describe.each(['xz', 'dpkg-deb'])('with %s', (tool) => {
   test('all packages of a batch are unpacked', async () => {
     await unpack();
     expect(readdirSync(at('root/usr/bin')).toSorted()).toEqual(names);
+  });
+
+  test('a full batch is unpacked before the next package arrives', async () => {
+    writeFileSync(at('a/usr/bin/a'), randomBytes(2 * 1024 * 1024));
+    execFileSync('dpkg-deb', ['-Zxz', '-z0', '--build', at('a'), at("it's [debs]/a.deb")]);
+    const arrived = new Channel<string>(2);
+    const seen: string[][] = [];
+    arrived.push(at("it's [debs]/a.deb"));
+    await unpackPackages(arrived, at('root'), [], () => {
+      seen.push(readdirSync(at('root/usr/bin')).toSorted());
+      arrived.push(at("it's [debs]/b.deb"));
+      arrived.close();
+    });
+    expect(seen).toEqual([['a'], ['a', 'b']]);
   });
 
   test('an index is decompressed', async () => {

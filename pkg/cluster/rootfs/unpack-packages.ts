@@ -1,9 +1,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createReadStream } from 'node:fs';
-import { open, readdir, readFile, stat, writeFile } from 'node:fs/promises';
+import { open, readFile, stat, writeFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
-import path from 'node:path';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
@@ -11,7 +10,10 @@ import { isMainThread } from 'node:worker_threads';
 import { findExecutable } from '../host/find-executable.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { checkResult, mustRun, runCommand } from '../host/run-command.ts';
-import { inParallel } from '../host/in-parallel.ts';
+import { finishAll } from '../host/in-parallel.ts';
+
+/** The paths of Debian packages. */
+type PackageFiles = Iterable<string> | AsyncIterable<string>;
 
 /** The nodes of kind lack these CNI plugins too. */
 export const extraCniPlugins = 'dhcp firewall host-device ipvlan macvlan sbr static tuning vlan vrf'.split(' ');
@@ -127,37 +129,42 @@ async function unpackBatch(files: readonly string[], target: string, excluded: r
   if (failure !== undefined) throw failure;
 }
 
-/** Groups the packages into batches of at least `bytesMin`. The largest come first, so that no CPU waits at the end. */
-async function batchesOf(files: readonly string[], bytesMin: number): Promise<readonly (readonly string[])[]> {
-  const sized = await Promise.all(files.map(async (file) => ({ file, size: (await stat(file)).size })));
-  const batches: string[][] = [];
-  let bytes = Infinity;
-  for (const { file, size } of sized.sort((a, b) => b.size - a.size)) {
-    if (bytes >= bytesMin) {
-      batches.push([]);
-      bytes = 0;
-    }
-    batches.at(-1)?.push(file);
-    bytes += size;
+/** Groups the packages into batches of at least `bytesMin`, apart from the last one. */
+async function* batchesOf(files: PackageFiles, bytesMin: number): AsyncGenerator<readonly string[]> {
+  let batch: string[] = [];
+  let bytes = 0;
+  for await (const file of files) {
+    batch.push(file);
+    bytes += (await stat(file)).size;
+    if (bytes < bytesMin) continue;
+    yield batch;
+    batch = [];
+    bytes = 0;
   }
-  return batches;
+  if (batch.length > 0) yield batch;
 }
 
-/** Extracts the files of all packages in `directory`. They belong to the caller, and lose their setuid bits. */
+/**
+ * Extracts the packages as they arrive, and reports how many are done. Their files belong to the caller, and lose their
+ * setuid bits.
+ */
 export async function unpackPackages(
-  directory: string,
+  files: PackageFiles,
   target: string,
-  progress: (detail: string) => void,
   excluded = excludedFiles,
+  onProgress?: (count: number) => void,
 ): Promise<void> {
-  const names = (await readdir(directory)).filter((name) => name.endsWith('.deb'));
-  const files = names.map((name) => path.join(directory, name));
   // BusyBox's tar stops at the end of the first archive.
   const canBatch = (await runCommand('tar', [readsPastEnd, '--version'])).code === 0;
+  const batches = batchesOf(files, canBatch ? batchBytes : 0);
   let count = 0;
-  await inParallel(await batchesOf(files, canBatch ? batchBytes : 0), availableParallelism(), async (batch) => {
-    await unpackBatch(batch, target, excluded);
-    count += batch.length;
-    progress(`unpacked ${count} of ${files.length} packages`);
-  });
+  // A worker that fails closes the generator, which stops the others.
+  const work = async (): Promise<void> => {
+    for await (const batch of batches) {
+      await unpackBatch(batch, target, excluded);
+      count += batch.length;
+      onProgress?.(count);
+    }
+  };
+  await finishAll(Array.from({ length: availableParallelism() }, work));
 }

@@ -13,6 +13,7 @@ import {
   type ImageBuildContext,
 } from './image-build.ts';
 import { fetchedNames, fetchPackages, missingRelease } from './fetch-packages.ts';
+import { finishAll } from '../host/in-parallel.ts';
 import { hostArchitecture } from '../host/architecture.ts';
 import { pinnedGroup, type PackageGroup } from './package-list.ts';
 import { libraryDirectory, resolveInRoot } from './rootfs-files.ts';
@@ -107,7 +108,10 @@ async function buildNginxImage(
     if (!(await fetchPackages(debs, group, sources, () => undefined))) throw missingRelease(suite, sources);
     const packages = path.join(work, suite);
     await mkdir(packages);
-    await unpackPackages(debs, packages, () => undefined);
+    await unpackPackages(
+      fetchedNames(debs).map((name) => path.join(debs, name)),
+      packages,
+    );
     const layer = nginxLayer(packages, config, context);
     await tryInLayer(context, layer, ['/usr/sbin/nginx', '-v'], fix);
     await layout.addImage(
@@ -125,5 +129,5 @@ async function buildNginxImage(
 
 export async function buildNginxImages(context: ImageBuildContext): Promise<void> {
   const tags = nginxTags((suite) => existsSync(path.join(cacheFiles.debs.pathIn(context.cache), suite, '.complete')));
-  for (const [suite, aliases] of tags) await buildNginxImage(context, suite, aliases);
+  await finishAll([...tags].map(([suite, aliases]) => buildNginxImage(context, suite, aliases)));
 }
