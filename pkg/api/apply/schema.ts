@@ -107,6 +107,8 @@ function shapeOfForm(form: JsonForm): Shape {
   switch (form) {
     case 'date-time':
     case 'date-time-micro':
+      // Only decoding checks the type of a string that has a format.
+      return { scalar: 'any' };
     case 'duration':
       return scalarShapes.string;
     case 'array':

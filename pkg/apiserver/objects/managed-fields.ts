@@ -11,7 +11,7 @@ import {
 import type { Versions } from '../../api/apply/ownership.ts';
 import { customFieldFilterOf, fieldFilterOf } from '../../api/apply/reset-fields.ts';
 import { metadataOf, splitApiVersion } from '../../api/meta/accessors.ts';
-import { formatTime } from '../../api/meta/time.ts';
+import { formatTime, parseTime } from '../../api/meta/time.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { ApiError, badRequest, plainError } from '../contracts/api-error.ts';
 import { withKind } from './decode.ts';
@@ -190,11 +190,21 @@ export function* applyConfig(
   return setMeta(result.isMerged ? setDefaults(served, stored) : stored, { managedFields: result.managedFields });
 }
 
+/** Upstream never decodes the times in the metadata of an applied custom resource, so it ignores invalid ones. */
+function withoutInvalidTimes(object: JsonObject): JsonObject {
+  const isInvalid = (name: string): boolean =>
+    name in metadataOf(object) && parseTime(metaText(object, name)) === undefined;
+  return ['creationTimestamp', 'deletionTimestamp']
+    .filter(isInvalid)
+    .reduce((rest, name) => setMeta(rest, { [name]: undefined }), object);
+}
+
 function decodeApplied({ served, exchange }: WriterTarget, config: JsonObject, merged: JsonObject): JsonObject {
   try {
     // Validation also rejects the null that is left where an apply has emptied a field of a custom resource.
     const options = { isUnpruned: true, wrapsIntegers: true };
-    const { object, emptyFields } = served.schema.decode(parsedValue(merged), options);
+    const value = served.custom === undefined ? merged : withoutInvalidTimes(merged);
+    const { object, emptyFields } = served.schema.decode(parsedValue(value), options);
     exchange.emptyFields = emptyFields;
     return withKind(object, served);
   } catch (err) {
