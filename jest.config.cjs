@@ -106,6 +106,7 @@ module.exports = {
   maxWorkers: named.length > 0 ? 1 : Math.min(require('node:os').availableParallelism(), 8),
   // Jest retains part of what each file loads. A worker with gigabytes of that mostly collects garbage.
   ...(named.length === 0 && { workerIdleMemoryLimit: '500MB' }),
+  ...(process.env.SHUFFLE !== undefined && { testSequencer: '<rootDir>/test/runner/shuffled.cjs' }),
   ...(named.some(({ displayName }) => displayName === 'cluster') && {
     testSequencer: '<rootDir>/test/e2e/cluster/sequencer.cjs',
   }),
