@@ -116,19 +116,30 @@ export function* trackUpdate(
   }
 }
 
+const templatesByKind = {
+  PodTemplate: ['template'],
+  ReplicationController: ['spec.template'],
+  ReplicaSet: ['spec.template'],
+  Deployment: ['spec.template'],
+  DaemonSet: ['spec.template'],
+  StatefulSet: ['spec.template', 'spec.volumeClaimTemplates.*'],
+  Job: ['spec.template'],
+  CronJob: ['spec.jobTemplate', 'spec.jobTemplate.spec.template'],
+};
+
 /** The managed fields of templates are not validated, so a webhook can have stored any value in them. */
-const opaquePaths = [
-  'template',
-  'spec.template',
-  'spec.jobTemplate',
-  'spec.jobTemplate.spec.template',
-  'spec.volumeClaimTemplates.*',
-].map((template) => `${template}.metadata.managedFields`.split('.'));
+const opaquePaths = new Map(
+  Object.entries(templatesByKind).map(([kind, templates]) => [
+    kind,
+    templates.map((template) => `${template}.metadata.managedFields`.split('.')),
+  ]),
+);
 
 function hasMistypedPart({ kind, isCustom, shape }: WriteScope, before: JsonObject, after: JsonObject): boolean {
   // An apply can store a secret without its key, which the comparison skips while it is unchanged.
   if (kind === 'ServiceAccount' && jsonObjects(after['secrets']).some(({ name }) => name === undefined)) return true;
-  if (opaquePaths.some((path) => hasValueAt(after, path))) return !hasShape(shape, withoutManagedFields(after));
+  if (opaquePaths.get(kind)?.some((path) => hasValueAt(after, path)) === true)
+    return !hasShape(shape, withoutManagedFields(after));
   if (isCustom !== true) return false;
   // Validation misses the parts that a write resets, and accepts a list for a string that has a format.
   const changed = Object.keys(after).filter((part) => part !== 'metadata' && !sameJson(before[part], after[part]));

@@ -224,7 +224,7 @@ async function storeNew(target: Target, object: JsonObject, { dryRun }: WriteOpt
   const key = keyFor({ served: target.served, namespace: metaText(object, 'namespace') }, metaText(object, 'name'));
   if (isHeavy(target.exchange)) await pause(target.exchange);
   if (!dryRun) {
-    // Upstream ignores what is not a positive number, and any version in an update or apply that creates.
+    // Upstream ignores a version that is not a positive number.
     const version = metaText(object, 'resourceVersion');
     if (Number(version) !== 0 && uint64Problem(version) === undefined)
       throw plainError('resourceVersion should not be set on objects to be created');
