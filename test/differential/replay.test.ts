@@ -1,5 +1,6 @@
 import { featuresOfVersion } from '../../pkg/api/features/features-of-version.ts';
 import { TestServer } from '../../pkg/apiserver/testdata/api-server.ts';
+import { SystemClock } from '../../pkg/base/clock.ts';
 import { Client } from './client.ts';
 import { compare } from './compare.ts';
 import { createFixtures } from './fixtures.ts';
@@ -8,7 +9,16 @@ import { newCaseName, Session } from './session.ts';
 import type { Step } from './step.ts';
 import { Webhook } from './webhook.ts';
 
-const server = new TestServer();
+const startMs = Date.now();
+
+/** Field managers have times in seconds, so a second that ends within a case can cause a write, or reorder them. */
+class StoppedClock extends SystemClock {
+  override nowMs(): number {
+    return startMs;
+  }
+}
+
+const server = new TestServer(undefined, new StoppedClock());
 let client: Client;
 let webhook: Webhook;
 
