@@ -28,6 +28,8 @@ export interface Claimer<T extends ApiObject> {
   readonly readOwner: (signal: AbortSignal) => Promise<ApiObject>;
   /** Excludes objects that match the selector but do not belong to the owner, for example because of their names. */
   readonly accepts?: (object: T) => boolean;
+  /** Selects the objects that may be adopted or released. By default, all may. */
+  readonly mayChangeOwner?: (object: T) => boolean;
   /** Added to an object in the write that adopts it, and removed in the write that releases it. */
   readonly finalizer?: string;
 }
@@ -41,7 +43,7 @@ export async function claimObjects<T extends ApiObject>(
   claimer: Claimer<T>,
   signal: AbortSignal,
 ): Promise<readonly T[]> {
-  const { informer, owner, selector, accepts = () => true } = claimer;
+  const { informer, owner, selector, accepts = () => true, mayChangeOwner = () => true } = claimer;
   const matches = (object: T): boolean => matchesLabels(selector, object.metadata.labels) && accepts(object);
   const claimed: T[] = [];
   const failures: unknown[] = [];
@@ -51,7 +53,7 @@ export async function claimObjects<T extends ApiObject>(
   const orphans = informer.byIndex(controllerIndex, `orphans/${owner.metadata.namespace ?? ''}`);
   for (const object of owned) {
     if (matches(object)) claimed.push(object);
-    else if (owner.metadata.deletionTimestamp === undefined)
+    else if (owner.metadata.deletionTimestamp === undefined && mayChangeOwner(object))
       await release(claimer, object, signal).catch((err: unknown) => failures.push(err));
   }
   let mayAdopt: boolean | undefined;
@@ -59,7 +61,8 @@ export async function claimObjects<T extends ApiObject>(
     if (
       owner.metadata.deletionTimestamp !== undefined ||
       object.metadata.deletionTimestamp !== undefined ||
-      !matches(object)
+      !matches(object) ||
+      !mayChangeOwner(object)
     )
       continue;
     mayAdopt ??= await isOwnerLive(claimer, signal);

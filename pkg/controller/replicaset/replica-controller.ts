@@ -107,6 +107,7 @@ export class ReplicaController<T extends ApiObject> {
         informer: this.#pods,
         owner: object,
         selector: owner.selector,
+        mayChangeOwner: isPodActive,
         readOwner: (inner) => this.#context.client.get(this.#kind.resource, splitKey(keyOf(object)), { signal: inner }),
       },
       signal,
