@@ -421,6 +421,10 @@ const holds: Readonly<Record<string, readonly string[]>> = {
   formats: [
     "!format.dns1123Label().validate('my-name').hasValue()",
     "format.dns1123Label().validate('My').hasValue()",
+    "format.dns1123Label().validate('a.b').value() == ['must not contain dots']",
+    "format.qualifiedName().validate('a/b/c').value()[0].startsWith('a valid label key ')",
+    `format.qualifiedName().validate('${'a'.repeat(254)}/b').value() == ['prefix part must be no more than 253 bytes']`,
+    `format.dns1035Label().validate('${'é'.repeat(32)}').value()[0] == 'must be no more than 63 characters'`,
     "!format.named('uuid').value().validate('123e4567-e89b-12d3-a456-426614174000').hasValue()",
     "format.date().validate('2021-02-30').value() == ['invalid date']",
     "!format.datetime().validate('2021-01-01T00:00:00Z').hasValue()",

@@ -43,9 +43,10 @@ function fits(text: string, pattern: string): boolean {
   return matchesPattern(text, `^(?:${pattern})$`) === true;
 }
 
-function checkPattern(pattern: string, lengthMax: number, message: string): Check {
+/** Upstream always counts bytes, but most of its messages call them characters. */
+function checkPattern(pattern: string, lengthMax: number, message: string, unit = 'characters'): Check {
   return (text) => [
-    ...(text.length > lengthMax ? [`must be no more than ${lengthMax} characters`] : []),
+    ...(utf8Length(text) > lengthMax ? [`must be no more than ${lengthMax} ${unit}`] : []),
     ...(fits(text, pattern) ? [] : [message]),
   ];
 }
@@ -58,15 +59,19 @@ function asPrefix(check: Check): Check {
   return (text) => check(text.endsWith('-') && text.length > 1 ? `${text.slice(0, -2)}a` : text);
 }
 
-const checkLabel = checkPattern(label1123, 63, label1123Message);
+const checkLabel: Check = (text) =>
+  checkPattern(label1123, 63, fits(text, subdomain1123) ? 'must not contain dots' : label1123Message)(text);
 const checkSubdomain = checkPattern(subdomain1123, 253, subdomain1123Message);
 const checkLabel1035 = checkPattern(label1035, 63, label1035Message);
+const checkKeyPrefix = checkPattern(subdomain1123, 253, subdomain1123Message, 'bytes');
+const checkKeyName = checkPattern(qualifiedPart, 63, `${alphanumeric} ${qualifiedExamples}`, 'bytes');
+const checkLabelValue = checkPattern(`(${qualifiedPart})?`, 63, labelValueMessage, 'bytes');
 
 function checkQualifiedName(text: string): readonly string[] {
   const parts = text.split('/');
   if (parts.length > 2)
     return [
-      `a qualified name ${alphanumeric} ${qualifiedExamples} with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')`,
+      `a valid label key ${alphanumeric} ${qualifiedExamples} with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')`,
     ];
   const problems: string[] = [];
   if (parts.length === 2) {
@@ -74,21 +79,12 @@ function checkQualifiedName(text: string): readonly string[] {
     problems.push(
       ...(prefix === ''
         ? ['prefix part must be non-empty']
-        : checkSubdomain(prefix).map((message) => `prefix part ${message}`)),
+        : checkKeyPrefix(prefix).map((message) => `prefix part ${message}`)),
     );
   }
   const name = parts.at(-1) ?? '';
   if (name === '') problems.push('name part must be non-empty');
-  else if (name.length > 63) problems.push('name part must be no more than 63 characters');
-  if (!fits(name, qualifiedPart)) problems.push(`name part ${alphanumeric} ${qualifiedExamples}`);
-  return problems;
-}
-
-function checkLabelValue(text: string): readonly string[] {
-  return [
-    ...(utf8Length(text) > 63 ? ['must be no more than 63 bytes'] : []),
-    ...(fits(text, `(${qualifiedPart})?`) ? [] : [labelValueMessage]),
-  ];
+  return [...problems, ...checkKeyName(name).map((message) => `name part ${message}`)];
 }
 
 function checkUri(text: string): readonly string[] {

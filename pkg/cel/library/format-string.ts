@@ -14,7 +14,7 @@ import {
   Failure,
   type Outcome,
 } from '../values.ts';
-import { quote } from './quote.ts';
+import { quote, quotePrintable } from './quote.ts';
 
 const defaultPrecision = 6;
 export const precisionMax = 1000;
@@ -239,8 +239,8 @@ function formatNested(value: CelValue): string | Failure {
     return Number.isFinite(value) ? exactFixed(value, defaultPrecision) : quote(toText(value) as string);
   const shown = formatValue(value);
   if (shown instanceof Failure) return shown;
-  if (typeof value === 'string') return quote(shown);
-  if (value instanceof Uint8Array) return `b${quote(shown)}`;
+  if (typeof value === 'string') return quotePrintable(shown);
+  if (value instanceof Uint8Array) return `b${quotePrintable(shown)}`;
   if (value instanceof CelTimestamp) return `timestamp(${quote(shown)})`;
   return value instanceof CelDuration ? `duration(${quote(shown)})` : shown;
 }
