@@ -58,7 +58,8 @@ function taggedScalar(tag: string, text: string, strictBooleans: boolean): YamlS
   if (type === 'binary') return decodeBinary(text.replace(/[\r\n]/g, ''));
   const value = plainScalar(text, strictBooleans);
   if (typeOf(value) === type) return value;
-  if (type === 'float' && typeof value === 'bigint') return Number(value);
+  // go-yaml converts only signed integers.
+  if (type === 'float' && typeof value === 'bigint' && value < 2n ** 63n) return Number(value);
   throw new YamlError('syntax', `yaml: cannot decode !!${typeOf(value)} as a !!${type}`);
 }
 
