@@ -32,6 +32,8 @@ export function decodePem(text: string): readonly PemBlock[] {
     } else if (open === undefined) continue;
     else if (line.startsWith('-----END ')) {
       const { type, lines, hasHeaders } = open;
+      // Go reads this line as a header, and then gives up on the rest of the text.
+      if (lines.length === 0 && line.includes(':')) break;
       const base64 = lines.join('').replace(/[ \t\r]/g, '');
       if (line === `-----END ${type}-----` && isBase64(base64) && (!hasHeaders || lines.length > 0))
         blocks.push({ type, hasHeaders, bytes: Buffer.from(base64, 'base64') });

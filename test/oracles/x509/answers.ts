@@ -12,7 +12,7 @@ import { requestSignatureError } from '../../../pkg/pki/keys.ts';
 import { hostMismatch } from '../../../pkg/pki/server-checks.ts';
 import { publicKeyInfo } from '../../../pkg/pki/syntax.ts';
 import { chainError } from '../../../pkg/pki/verify-peer.ts';
-import type { Answers } from '../oracle.ts';
+import type { Answers, KnownDifferences } from '../oracle.ts';
 
 const bytesOf = (base64: string): Buffer => Buffer.from(base64, 'base64');
 const base64Of = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64');
@@ -71,4 +71,18 @@ export const answers: Answers = {
     pair: keyPairErrors(certificate, file)[0] ?? 'valid',
     verifiers: parsePublicKeys(file).map(publicKeyInfo).map(base64Of),
   }),
+};
+
+/** Returns the DER in an input's base64 and PEM, as text. */
+function dersOf(input: unknown): readonly string[] {
+  const encoded =
+    JSON.stringify(input)
+      .replaceAll('\\n', '')
+      .match(/[\w+/]{100,}/g) ?? [];
+  return encoded.map((base64) => bytesOf(base64).toString('latin1'));
+}
+
+export const known: KnownDifferences = {
+  'a colon in the host of a URI, which RFC 3986 forbids and Coxswain rejects': ({ got, input }) =>
+    (got === null || got === false) && dersOf(input).some((der) => der.includes('a:b:')),
 };
