@@ -30,7 +30,8 @@ export async function serveSite(folder: string): Promise<ServedSite> {
       response.writeHead(404).end();
     }
   });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
+  // A test that fails before it stops the server must not keep Jest running.
+  await once(server.listen(0, '127.0.0.1').unref(), 'listening');
   return {
     address: `http://127.0.0.1:${(server.address() as AddressInfo).port}${root}`,
     sent,
