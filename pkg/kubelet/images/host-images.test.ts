@@ -55,8 +55,20 @@ test('warns when a pull returns the built-in image', async () => {
   expect(await start(false, 'built')).toEqual(['built', 'Normal Pulling', 'Normal Pulled', 'Warning BuiltInImage']);
 });
 
+const manifest = 'https://registry-1.docker.io/v2/library/nginx/manifests/1.26';
+
+test.each([
+  `Head "${manifest}": dial tcp: lookup registry-1.docker.io on [::1]:53: read: connection refused`,
+  `Head "${manifest}": dial tcp 192.0.2.1:443: connect: network is unreachable`,
+  'Get "https://registry-1.docker.io/v2/": dial tcp: lookup registry-1.docker.io: no such host',
+])('a node that pulls directly uses the built-in image after the error %s', async (message) => {
+  expect(await start(false, new Error(message))).toEqual(['built', 'Normal Pulling', 'Warning BuiltInImage']);
+});
+
 test.each([
   '429 Too Many Requests',
+  `Head "${manifest}": proxyconnect tcp: dial tcp 192.0.2.1:3128: connect: connection refused`,
+  'failed to copy: Get "https://production.cloudflare.docker.com/blobs/data": dial tcp 192.0.2.1:443: i/o timeout',
   'net/http: TLS handshake timeout',
   'the host cannot reach registry-1.docker.io:443: the proxy responded with 407',
 ])('a built-in image does not hide the error "%s"', async (message) => {

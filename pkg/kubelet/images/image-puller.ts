@@ -34,6 +34,11 @@ const namedFailures = [
 ] as const;
 /** A prefix of runtime errors that is omitted from events. */
 const unknownStatus = 'rpc error: code = Unknown desc = ';
+/**
+ * Matches a pull whose first request got no connection, without a proxy. Servers and the node image pull that way.
+ * Other nodes pull through their cluster's registry, which decides itself when to serve a built-in image.
+ */
+const noConnection = /(?:\/v2\/|\/manifests\/[^"]*)": dial tcp/;
 
 /** An image is not available. Contains the reason and message for the container's status. */
 export class ImageError extends Error {
@@ -172,7 +177,8 @@ export class ImagePuller {
     // An expired login of the host must not block a public image, which the pod would get on any other cluster.
     const endsAnonymously = credentials.length === 0 && ofNode.length > 0 && (await this.#hostImages?.isPresent());
     const attempts = [...credentials, ...ofNode, ...(endsAnonymously === true ? [undefined] : [])];
-    const substitute = builtIn?.offline === true ? present : undefined;
+    const substitute = (error: string): Image | undefined =>
+      builtIn !== undefined && (builtIn.offline || noConnection.test(error)) ? present : undefined;
     const what = { image, full, key, sandbox, signal, substitute, formerId: present?.id };
     const pulled = await this.#pull(pod, container, { ...what, credentials: attempts });
     this.#reportBuiltIn(pod, container, await this.#hostImages?.builtIn(full, pulled.ref));
@@ -219,8 +225,8 @@ export class ImagePuller {
       readonly signal: AbortSignal;
       /** The image that the node had under this name. */
       readonly formerId: string | undefined;
-      /** The image to use if the pull fails. */
-      readonly substitute: Image | undefined;
+      /** Returns the image to use after a pull has failed with this error, if there is one. */
+      readonly substitute: (error: string) => Image | undefined;
     },
   ): Promise<PullableImage> {
     const { image, full, key, credentials, sandbox, signal } = what;
@@ -252,7 +258,8 @@ export class ImagePuller {
       signal.throwIfAborted();
       const nowMs = this.#clock.nowMs();
       const text = (err instanceof CriError ? err.message : errorMessage(err)).replace(unknownStatus, '');
-      if (what.substitute !== undefined) return pullable(what.substitute);
+      const substitute = what.substitute(text);
+      if (substitute !== undefined) return pullable(substitute);
       const [reason, message] = pullFailure(image, text);
       this.#backoff.next(key, nowMs, nowMs);
       this.#failedAt.set(key, { atMs: nowMs, message: `${reason}: ${message}` });
