@@ -5,6 +5,9 @@ import { type ControllerTrial, managerOf } from './testing/idempotence/controlle
 import { usualOptions } from './testing/idempotence/options.ts';
 import { usualTrials } from './testing/idempotence/usual-trials.ts';
 
+// jose signs on another thread, for which virtual time does not wait. The trials ignore the token's value.
+jest.mock('../base/crypto/sign-token.ts', () => ({ signToken: () => Promise.resolve('token') }));
+
 const options = usualOptions();
 
 function withManager([name, trial]: readonly [string, ControllerTrial]) {
