@@ -17,7 +17,8 @@ function run(program: string, ...args: readonly string[]): string {
     cwd: project,
     env,
     encoding: 'utf8',
-    timeout: 240_000,
+    // This only ends a program that hangs. Packing compresses 90 MB, which takes minutes on a busy host.
+    timeout: 600_000,
   });
   if (status !== 0) throw new Error(`${program} ${args.join(' ')} exited with ${status}:\n${stdout}${stderr}`);
   return `${stdout}${stderr}`;
