@@ -4,7 +4,7 @@ import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { listedImages } from '../images/ctr-tables.ts';
 import type { LayoutImage } from '../images/layout-index.ts';
 import { blobFile, digestOf } from '../images/oci.ts';
-import { userImages, isBuiltImage, writeLayout } from './node-images.ts';
+import { userImages, isBuiltImage, isComplete, writeLayout } from './node-images.ts';
 
 const folder = temporaryDirectory('node-images-');
 
@@ -86,6 +86,9 @@ test('a layout has all blobs of its images, and of a multi-platform image those 
   renameSync(path.join(store, fileName('layer')), path.join(built, fileName('layer')));
   await writeLayout(path.join(folder, 'shared'), [image], [store, built]);
   expect(readdirSync(path.join(folder, 'shared/blobs/sha256'))).toContain(fileName('layer'));
+  expect(isComplete(image, [store, built])).toBe(true);
+  expect(isComplete(image, [store])).toBe(false);
+  expect(isComplete(image, [built])).toBe(false);
   await expect(writeLayout(path.join(folder, 'half'), [image], [store])).rejects.toThrow(
     'of the image own/app:1 is missing',
   );

@@ -1,9 +1,9 @@
-import { existsSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { isComponentImage } from '../images/built-in-images.ts';
 import { listedImages } from '../images/ctr-tables.ts';
 import { imageName, layoutImages, loadedNames, nameAnnotation, type LayoutImage } from '../images/layout-index.ts';
 import { OciLayout } from '../images/oci-layout.ts';
-import { blobFile, manifestType } from '../images/oci.ts';
+import { blobFile, childrenOf, manifestType, parseOciManifest } from '../images/oci.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { hostnameOfNode } from '../contracts/topology.ts';
 import type { ClusterNode } from '../contracts/node.ts';
@@ -46,33 +46,44 @@ export function userImages(layout: string, saved: string): readonly LayoutImage[
   ];
 }
 
+const findBlob = (digest: string, stores: readonly string[]): string | undefined =>
+  stores.map((store) => blobFile(store, digest)).find(existsSync);
+
+/** Returns the digests of an image's blobs. For a multi-platform image, the platforms that are absent are skipped. */
+function blobsOf(digest: string, stores: readonly string[]): readonly string[] {
+  const file = findBlob(digest, stores);
+  const manifest = file === undefined ? {} : (parseOciManifest(readFileSync(file, 'utf8')) ?? {});
+  const children = childrenOf(manifest).map((child) => child.digest);
+  if (manifest.manifests === undefined) return [digest, ...children];
+  const platforms = children.filter((child) => findBlob(child, stores) !== undefined);
+  return [digest, ...platforms.flatMap((platform) => blobsOf(platform, stores))];
+}
+
 /**
- * Writes an OCI layout with these images. Blobs are searched in all `stores`, because a node does not download a layer
- * that it has already unpacked. For a multi-platform image, the platforms that are absent are skipped.
+ * Returns whether the stores have all blobs of an image. A node does not download a layer that it has already unpacked,
+ * so no store has the blob if that layer first arrived with another compression, as from `docker save`.
  */
+export function isComplete(image: LayoutImage, stores: readonly string[]): boolean {
+  return blobsOf(image.digest, stores).every((digest) => findBlob(digest, stores) !== undefined);
+}
+
+/** Writes an OCI layout with these images. Their blobs are searched in all `stores`. */
 export async function writeLayout(
   directory: string,
   images: readonly LayoutImage[],
   stores: readonly string[],
 ): Promise<void> {
   const layout = new OciLayout(directory);
-  const find = (digest: string): string | undefined => stores.map((store) => blobFile(store, digest)).find(existsSync);
-  const copy = async (digest: string, name: string): Promise<void> => {
-    const file = find(digest);
-    if (file !== undefined) return layout.linkBlob(file, digest);
-    throw new ClusterError(
-      'command-failed',
-      `blob ${digest} of the image ${name} is missing on its node`,
-      `remove the image from the node ("crictl rmi ${name}"), or load it again`,
-    );
-  };
-  const copyTree = async (digest: string, name: string): Promise<void> => {
-    await copy(digest, name);
-    const { manifests = [], config, layers = [] } = layout.manifest(digest) ?? {};
-    for (const blob of [...(config === undefined ? [] : [config]), ...layers]) await copy(blob.digest, name);
-    for (const child of manifests) if (find(child.digest) !== undefined) await copyTree(child.digest, name);
-  };
-  for (const image of images) await copyTree(image.digest, imageName(image));
+  for (const image of images) {
+    for (const digest of blobsOf(image.digest, stores)) {
+      const file = findBlob(digest, stores);
+      if (file === undefined) {
+        const problem = `blob ${digest} of the image ${imageName(image)} is missing`;
+        throw new ClusterError('command-failed', problem, 'load the image again');
+      }
+      await layout.linkBlob(file, digest);
+    }
+  }
   await layout.writeIndex(
     images.map((image) => ({
       mediaType: image.mediaType ?? manifestType,

@@ -15,7 +15,7 @@ import { installedRanges } from '../drivers/namespaces/installed-ranges.ts';
 import { isControlPlane, networkOf, nodeNetworkCidr, type NodeSpec } from '../contracts/topology.ts';
 import { imageName } from '../images/layout-index.ts';
 import { hasOnlyHostLines, writtenAtBoot } from './host-files.ts';
-import { userImages, imagesOf, isBuiltImage, writeLayout } from './node-images.ts';
+import { userImages, imagesOf, isBuiltImage, isComplete, writeLayout } from './node-images.ts';
 import { formatVersionFor, type Compression, type ClusterManifest } from '../../snapshot/cluster-file.ts';
 import { removePath } from '../host/removal.ts';
 import { partialName, writeClusterFile } from '../../snapshot/cluster-directory.ts';
@@ -72,12 +72,17 @@ export async function copyCluster(
     const isBuilt = isBuiltImage(layout);
     const onNodes = lists.flat();
     const opened = path.join(sandboxFiles.saved.pathIn(root), 'images');
+    const stores = [
+      ...nodes.map(({ name }) => path.join(nodeDirectory(root, name), contentStore)),
+      ...[layout, opened].map((name) => path.join(name, 'blobs/sha256')),
+    ];
+    const pulled = onNodes.filter((image) => !isBuilt(image));
+    const complete = pulled.filter((image) => isComplete(image, stores));
     // Later entries win, because pods run with the images that the nodes have.
-    const all = [...userImages(layout, opened), ...onNodes.filter((image) => !isBuilt(image))];
-    const own = new Map(all.map((image) => [imageName(image), image]));
-    const stores = nodes.map(({ name }) => path.join(nodeDirectory(root, name), contentStore));
-    const layouts = [layout, opened].map((name) => path.join(name, 'blobs/sha256'));
-    await reportFullDisk(root, writeLayout(path.join(folder, 'images'), [...own.values()], [...stores, ...layouts]));
+    const own = new Map([...userImages(layout, opened), ...complete].map((image) => [imageName(image), image]));
+    for (const name of new Set(pulled.map(imageName).filter((image) => !own.has(image))))
+      progress.note(`Warning: the image ${name} is incomplete on its node, so a restored cluster will pull it again.`);
+    await reportFullDisk(root, writeLayout(path.join(folder, 'images'), [...own.values()], stores));
     const quick = sandboxFiles.quickFlags.read(root);
     const manifest: ClusterManifest = {
       format: 'coxswain-cluster',
@@ -97,7 +102,7 @@ export async function copyCluster(
       ),
       ...(quick !== undefined && { quick }),
       diskBytes: 1024 * Number.parseInt(await toolboxFor(root).mustRun(['du', '-sk', disks])),
-      builtImages: [...new Set(onNodes.map(imageName))].filter((name) => !own.has(name)).sort(),
+      builtImages: [...new Set(onNodes.filter(isBuilt).map(imageName))].filter((name) => !own.has(name)).sort(),
       ownImages: Object.fromEntries(
         nodes.map(({ name }, index) => [name, (lists[index] ?? []).map(imageName).filter((image) => own.has(image))]),
       ),

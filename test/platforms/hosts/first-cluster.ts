@@ -96,7 +96,9 @@ async function checkWorkloads(): Promise<void> {
     await waitFor(/web +\d+m +\d+Mi/, () => kubectl('top pod web'));
     say('ok: Ingress and kubectl top');
   }
-  await type('coxswain fork copy', { isShown: true });
+  // The node has already unpacked the layer of the mock's nginx, which the archive compresses differently.
+  assert.match(await type('coxswain fork copy', { isShown: true }), /nginx:latest is incomplete on its node/);
+  await kubectl('--context coxswain-copy wait --for=condition=Ready --timeout=3m pod/web');
   const inCopy = '--context coxswain-copy exec redis -- sh -c "cat /data/own/file; stat -c %u /data/own/file"';
   await waitFor(new RegExp(`^kept\n${owner}`), () => kubectl(inCopy));
   await waitFor(/Welcome to nginx/, () => page('http://127.0.0.1:8888'));
