@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { withoutTag } from '../../cri/client/image-name.ts';
 import {
@@ -10,7 +10,7 @@ import {
   type LayoutImage,
 } from './layout-index.ts';
 import { builtInTest } from './built-in-images.ts';
-import { blobFile, childrenOf, isDigest, mediaTypeOf, parseOciManifest, type OciManifest } from './oci.ts';
+import { blobFile, childrenOf, isDigest, mediaTypeOf, readOciManifest, type OciManifest } from './oci.ts';
 import type { Content, ContentRequest } from './registry-api.ts';
 
 /** Where an image in a catalog is from. A component is one of the cluster's own, such as its API server's. */
@@ -38,7 +38,7 @@ function fileIn(layout: string, digest: string): string | undefined {
 
 function manifestIn(layout: string, digest: string): OciManifest | undefined {
   const file = fileIn(layout, digest);
-  return file === undefined ? undefined : parseOciManifest(readFileSync(file, 'utf8'));
+  return file === undefined ? undefined : readOciManifest(file);
 }
 
 /** Returns the manifest or blob with the digest `wanted` among those that the manifest `digest` leads to. */

@@ -13,9 +13,9 @@ import {
   blobFile,
   childrenOf,
   hostPlatform,
-  manifestBytesMax,
   manifestType,
   parseOciManifest,
+  readOciManifest,
   type Descriptor,
   type OciManifest,
   digestOfStream,
@@ -64,9 +64,7 @@ export class OciLayout {
 
   /** Returns undefined if the blob is missing or is not a manifest or an index. */
   manifest(digest: string): OciManifest | undefined {
-    const file = blobFile(this.blobs, digest);
-    const size = statSync(file, { throwIfNoEntry: false })?.size ?? Infinity;
-    return size > manifestBytesMax ? undefined : parseOciManifest(readFileSync(file, 'utf8'));
+    return readOciManifest(blobFile(this.blobs, digest));
   }
 
   /** Returns the digests of the blobs that these images consist of. Blobs that the layout lacks are left out. */

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { createReadStream, existsSync } from 'node:fs';
+import { createReadStream, existsSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { isJsonObject, parseJsonObject } from '../../base/json.ts';
 
@@ -58,6 +58,12 @@ export function parseOciManifest(text: string): OciManifest | undefined {
   const parts = manifests ?? (Array.isArray(layers) ? [config, ...(layers as readonly unknown[])] : undefined);
   const isValid = Array.isArray(parts) && parts.every((part) => isJsonObject(part) && isDigest(part['digest']));
   return isValid ? (value as OciManifest) : undefined;
+}
+
+/** Returns undefined if the file is missing or is not a manifest or an index. It reads at most 4 MiB. */
+export function readOciManifest(file: string): OciManifest | undefined {
+  const size = statSync(file, { throwIfNoEntry: false })?.size ?? Infinity;
+  return size > manifestBytesMax ? undefined : parseOciManifest(readFileSync(file, 'utf8'));
 }
 
 /** Returns what a manifest or an index refers to. */

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { listedImages } from '../images/ctr-tables.ts';
 import type { LayoutImage } from '../images/layout-index.ts';
-import { blobFile, digestOf } from '../images/oci.ts';
+import { blobFile, digestOf, manifestBytesMax } from '../images/oci.ts';
 import { userImages, isBuiltImage, isComplete, writeLayout } from './node-images.ts';
 
 const folder = temporaryDirectory('node-images-');
@@ -92,4 +92,17 @@ test('a layout has all blobs of its images, and of a multi-platform image those 
   await expect(writeLayout(path.join(folder, 'half'), [image], [store])).rejects.toThrow(
     'of the image own/app:1 is missing',
   );
+});
+
+test('a blob that is too large for a manifest is not parsed, even if an index lists it as one', () => {
+  const store = path.join(folder, 'large');
+  mkdirSync(store);
+  const write = (name: string, text: string): void => writeFileSync(blobFile(store, digestOf(name)), text);
+  const manifest = JSON.stringify({ config: { digest: digestOf('missing') } });
+  const image = row('own/app:1', digestOf('index'));
+  write('index', JSON.stringify({ manifests: [{ digest: digestOf('manifest') }] }));
+  write('manifest', manifest.padEnd(manifestBytesMax));
+  expect(isComplete(image, [store])).toBe(false);
+  write('manifest', manifest.padEnd(manifestBytesMax + 1));
+  expect(isComplete(image, [store])).toBe(true);
 });

@@ -1,9 +1,9 @@
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { isComponentImage } from '../images/built-in-images.ts';
 import { listedImages } from '../images/ctr-tables.ts';
 import { imageName, layoutImages, loadedNames, nameAnnotation, type LayoutImage } from '../images/layout-index.ts';
 import { OciLayout } from '../images/oci-layout.ts';
-import { blobFile, childrenOf, manifestType, parseOciManifest } from '../images/oci.ts';
+import { blobFile, childrenOf, manifestType, readOciManifest } from '../images/oci.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { hostnameOfNode } from '../contracts/topology.ts';
 import type { ClusterNode } from '../contracts/node.ts';
@@ -52,7 +52,7 @@ const findBlob = (digest: string, stores: readonly string[]): string | undefined
 /** Returns the digests of an image's blobs. For a multi-platform image, the platforms that are absent are skipped. */
 function blobsOf(digest: string, stores: readonly string[]): readonly string[] {
   const file = findBlob(digest, stores);
-  const manifest = file === undefined ? {} : (parseOciManifest(readFileSync(file, 'utf8')) ?? {});
+  const manifest = file === undefined ? {} : (readOciManifest(file) ?? {});
   const children = childrenOf(manifest).map((child) => child.digest);
   if (manifest.manifests === undefined) return [digest, ...children];
   const platforms = children.filter((child) => findBlob(child, stores) !== undefined);
