@@ -281,18 +281,42 @@ test('resources that are not copied can be deleted, but not read', async () => {
   expect((await cluster.whatIf('scale deployment drain --replicas=2')).added).toHaveLength(1);
 });
 
-test('tolerations that expire and minReadySeconds are followed', async () => {
-  const tolerations = (key: string, seconds: number): string =>
-    `{key: ${key}, operator: Exists, effect: NoExecute, tolerationSeconds: ${seconds}}`;
-  const more = `, tolerations: [${tolerations('hour', 3600)}, ${tolerations('year', 31_536_000)}]`;
-  const cluster = await start(['a'], deployment('web', 3, '100m', more));
+/** Starts three pods on node "a" that tolerate the taint "brief" for this long, and adds an empty node "b". */
+async function startTolerating(seconds: number): Promise<SmallCluster> {
+  const toleration = `{key: brief, operator: Exists, effect: NoExecute, tolerationSeconds: ${seconds}}`;
+  const cluster = await start(['a'], deployment('web', 3, '100m', `, tolerations: [${toleration}]`));
   await cluster.kubectl('rollout status deployment');
   await cluster.addNode('b');
-  expect((await cluster.whatIf('taint node a hour=1:NoExecute')).moved).toHaveLength(3);
-  expect(await cluster.whatIf('taint node a year=1:NoExecute')).toMatchObject({
-    moved: [],
-    notes: ['Pods would keep changing after the simulated period, so the result is not final.'],
+  return cluster;
+}
+
+const notFinal = 'Pods would keep changing after the simulated period, so the result is not final.';
+
+test('a toleration is followed until it expires', async () => {
+  const cluster = await startTolerating(3600);
+  await cluster.kubectl('cordon a');
+  expect(await cluster.whatIf('taint node a brief=1:NoExecute')).toMatchObject({
+    moved: [{ to: 'b' }, { to: 'b' }, { to: 'b' }],
+    notes: [],
   });
+});
+
+test('replacements that return to the tainted node are followed to the end of the simulated period', async () => {
+  const cluster = await startTolerating(24 * 3600);
+  expect(await cluster.whatIf('taint node a brief=1:NoExecute')).toMatchObject({
+    moved: [{}, {}, {}],
+    notes: [notFinal],
+  });
+});
+
+test('a toleration that outlasts the simulated period becomes a note', async () => {
+  const cluster = await startTolerating(365 * 24 * 3600);
+  expect(await cluster.whatIf('taint node a brief=1:NoExecute')).toMatchObject({ moved: [], notes: [notFinal] });
+});
+
+test('a rollout is followed through its minReadySeconds', async () => {
+  const cluster = await start(['a', 'b'], deployment('web', 3, '100m'));
+  await cluster.kubectl('rollout status deployment');
   const change = '{"spec":{"minReadySeconds":600,"progressDeadlineSeconds":900,"template":{"spec":{"hostname":"h"}}}}';
   expect(await cluster.whatIf(`patch deployment web -p ${change}`)).toMatchObject({
     moved: [{}, {}, {}],
