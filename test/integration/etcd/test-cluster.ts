@@ -92,11 +92,22 @@ export class TestCluster {
   async waitUntilPublished(): Promise<void> {
     for (const { clientPort } of this.members) {
       const client = new TestClient(clientPort, 'etcdserverpb.Cluster');
-      await eventually(async () => {
+      const isPublished = async (): Promise<boolean> => {
         const { members } = await client.call<MemberListResponse>('MemberList', {});
-        if (members.some(({ clientURLs }) => clientURLs.length === 0)) throw new Error('a member has no client URLs');
-      }).finally(() => client.close());
+        return members.every(({ clientURLs }) => clientURLs.length > 0);
+      };
+      const options = { intervalMs: 20, retriesErrors: true, details: () => this.#describeMembers() };
+      await until('the client URLs of all members', isPublished, options).finally(() => client.close());
     }
+  }
+  /** Returns the state of each started member, and the end of its log. */
+  #describeMembers(): string {
+    const reports = this.members.flatMap((member) => {
+      if (member.process === undefined) return [];
+      const state = isRunning(member.process) ? 'is running' : 'has exited';
+      return `${member.name} ${state}:\n${this.log(member).slice(-4000)}`;
+    });
+    return reports.join('\n');
   }
   /** Returns the exit code of a member that is expected to exit by itself. Throws with its log if it keeps running. */
   async exitCode(member: TestMember): Promise<number | null> {
