@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import type { Browser, Page } from 'playwright-core';
 import { SystemClock } from '../../../pkg/base/clock.ts';
+import { until } from '../../../pkg/base/testing/until.ts';
 import type { DashboardBackend } from '../../../pkg/dashboard/server/dashboard-server.ts';
 import { KubeconfigBackend } from '../../../pkg/dashboard/server/kubeconfig-backend.ts';
 import { startControlPlane } from '../../../pkg/embedded/control-plane.ts';
@@ -200,7 +201,7 @@ test('the drawer of a Deployment has its summary, YAML, events and diffs', async
   await page.locator('.revisions summary', { hasText: 'Deployment controller updated the status' }).last().click();
   await page.locator('.revisions li', { hasText: 'updated the status' }).last().locator('.added').first().waitFor();
   await page.keyboard.press('Escape');
-  await page.waitForFunction("document.activeElement.textContent === 'web'");
+  await until(async () => (await page.evaluate('document.activeElement.textContent')) === 'web');
 });
 
 test('the drawer of a pod names its status, links to its owner, and types commands without running them', async () => {

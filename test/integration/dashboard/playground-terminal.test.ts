@@ -1,6 +1,7 @@
 import type { Browser, Page } from 'playwright-core';
 import { writeSite } from '../../../deploy/build/write-site.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
+import { until } from '../../../pkg/base/testing/until.ts';
 import { browserErrorsOf, openBrowser } from './browser.ts';
 import { serveSite, type ServedSite } from './site-server.ts';
 import { enterLine, runCommand, waitForOutput } from './terminal.ts';
@@ -110,7 +111,7 @@ test('the terminal is resizable and stays open on other views', async () => {
   const height = async (): Promise<number> => (await page.locator('#term').boundingBox())?.height ?? 0;
   const before = await height();
   await page.getByRole('separator', { name: 'Resize' }).press('ArrowUp');
-  await page.waitForFunction(`document.getElementById('term').offsetHeight > ${before + 20}`);
+  await until('a taller terminal', async () => (await height()) > before + 20);
   await page.locator('#top nav button').last().click();
   await run('history', /echo remembered/);
 });
