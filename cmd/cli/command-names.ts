@@ -10,6 +10,22 @@ export function isCommand(word: string): word is CommandName {
   return commandNames.some((name) => name === word);
 }
 
+/** The first word of the commands that manage a cluster's images. */
+export const imageGroup = 'image';
+
+/** minikube's names of those commands. */
+const imageAliases: Readonly<Record<string, string>> = {
+  'image load': 'load',
+};
+
+/** Splits the arguments into the name of a command, which has two words in a group, and the rest. */
+export function splitCommand(argv: readonly string[]): { readonly name: string; readonly words: readonly string[] } {
+  const [first = '', second = '-'] = argv;
+  if (first !== imageGroup || second.startsWith('-')) return { name: first, words: argv.slice(1) };
+  const name = `${first} ${second}`;
+  return { name: imageAliases[name] ?? name, words: argv.slice(2) };
+}
+
 /** Commands of `coxswain cluster` that have another name for named clusters. */
 const renamed: Readonly<Record<string, string>> = { up: 'create', down: 'delete', exec: 'shell', cut: 'disconnect' };
 /** Without --name, `coxswain cluster` runs these on the cluster of a state directory. */
@@ -22,7 +38,7 @@ const directoryCommands = [
 export function withEntryPoint(argv: readonly string[]): readonly string[] {
   const [first = '', second = '', ...rest] = argv;
   if (first === 'playground') return ['play', ...argv.slice(1)];
-  if (first === '' || first.startsWith('-') || first === '__complete' || first === 'kind' || isCommand(first))
+  if (['', '__complete', 'kind', imageGroup].includes(first) || first.startsWith('-') || isCommand(first))
     return ['cli', ...argv];
   if (first !== 'cluster') return argv;
   // Accept k3d's syntax: "cluster list", "cluster create dev".

@@ -1,32 +1,8 @@
 import { driverNames } from '../../pkg/cluster/contracts/driver-features.ts';
 import type { CommandRow, FlagRow } from './command-line.ts';
 import type { CommandName } from './command-names.ts';
+import { name, output, selection } from './common-flags.ts';
 import { settingFlags } from './spec-of-flags.ts';
-
-const name: FlagRow = {
-  name: 'name',
-  short: 'n',
-  value: 'NAME',
-  completes: 'cluster',
-  description: 'Select the cluster.',
-};
-
-/** --state-dir selects an unnamed cluster, as created by the Makefile and "coxswain cluster". */
-const selection: readonly FlagRow[] = [
-  name,
-  {
-    name: 'state-dir',
-    value: 'DIR',
-    completes: 'file',
-    description: 'Select the cluster in a state directory, such as .coxswain.',
-  },
-  {
-    name: 'driver',
-    value: 'NAME',
-    hidden: true,
-    description: 'Specify the driver of a state directory that does not record it.',
-  },
-];
 
 const kubeconfig: FlagRow = {
   name: 'kubeconfig',
@@ -49,20 +25,14 @@ export const requestFlags: readonly FlagRow[] = [
   ...settingFlags('new'),
 ];
 
-const output = (...formats: readonly string[]): FlagRow => ({
-  name: 'output',
-  short: 'o',
-  value: 'FORMAT',
-  completes: formats,
-  description: `Print as ${formats.join(' or ')}.`,
-});
-
 const forceDeletion = {
   name: 'force',
   description: 'Do not wait for pods to exit, even if the cluster has a writable mount.',
 };
 const byName = { usage: '[NAME]', completes: 'cluster', argumentsMax: 1 } as const;
 const [clusters, working, installation] = ['Manage clusters', 'Work with a cluster', 'This installation'];
+
+const images = 'Manage images';
 
 export const shells = ['bash', 'zsh', 'fish', 'powershell'] as const;
 
@@ -157,14 +127,6 @@ export const commands = {
     ...byName,
     flags: [...selection, ...settingFlags('existing', (row) => row.name === 'kubernetesVersion')],
   },
-  load: {
-    group: working,
-    summary: 'Copy images to all nodes',
-    details: 'An IMAGE is a name in Docker or Podman, an archive from "docker save", or an OCI layout.',
-    usage: 'IMAGE...',
-    completes: 'file',
-    flags: selection,
-  },
   kubeconfig: {
     group: working,
     summary: "Print a cluster's kubeconfig",
@@ -220,6 +182,14 @@ export const commands = {
     argumentsMax: 1,
     flags: selection,
   },
+  load: {
+    group: images,
+    summary: 'Copy images to all nodes',
+    details: 'An IMAGE is a name in Docker or Podman, an archive from "docker save", or an OCI layout.',
+    usage: 'IMAGE...',
+    completes: 'file',
+    flags: selection,
+  },
   doctor: {
     group: installation,
     summary: "Check the host's requirements and suggest fixes",
@@ -253,7 +223,7 @@ export const commands = {
     summary: 'Show the help of a command, or list the components',
     usage: '[COMMAND | components]',
     completes: 'command',
-    argumentsMax: 1,
+    argumentsMax: 2,
     flags: [],
   },
 } as const satisfies Readonly<Record<CommandName, CommandRow>>;

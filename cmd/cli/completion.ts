@@ -2,7 +2,7 @@ import { components, tools } from '../coxswain/subcommands.ts';
 import { flagOf, type CommandRow, type Completions } from './command-line.ts';
 import { commands, type shells } from './commands.ts';
 import { visibleFlags } from './help.ts';
-import { isCommand } from './command-names.ts';
+import { imageGroup, isCommand, splitCommand } from './command-names.ts';
 
 /** Each script calls `coxswain __complete WORDS...`, and completes file names when that prints nothing. */
 export const completionScripts: Readonly<Record<(typeof shells)[number], string>> = {
@@ -49,6 +49,8 @@ export interface KnownNames {
   readonly nodes: (cluster: string | undefined) => Promise<readonly string[]>;
 }
 
+const firstWords = new Set(Object.keys(commands).flatMap((name) => name.split(' ', 1)));
+
 async function namesOf(
   kind: Completions | undefined,
   words: readonly string[],
@@ -56,7 +58,7 @@ async function namesOf(
 ): Promise<readonly string[]> {
   if (kind === undefined || kind === 'file') return [];
   if (kind === 'cluster') return known.clusters();
-  if (kind === 'command') return [...Object.keys(commands), 'components'];
+  if (kind === 'command') return [...firstWords, 'components'];
   if (kind === 'node') return known.nodes(/ (?:--name|-n)(?: = |=| )(\S+)/.exec(words.join(' '))?.[1]);
   return kind;
 }
@@ -66,13 +68,11 @@ export async function complete(words: readonly string[], known: KnownNames): Pro
   const typed = (words.at(-1) ?? '').trim();
   const matching = (names: readonly string[], start = typed): readonly string[] =>
     names.filter((name) => name.startsWith(start));
-  const [name = ''] = words;
+  if (words.length === 2 && words[0] === imageGroup)
+    return matching(['load', ...Object.keys(commands).flatMap((name) => name.split(' ').slice(1))]);
+  const { name } = splitCommand(words);
   if (words.length <= 1)
-    return matching([
-      ...Object.keys(commands),
-      ...Object.keys(tools),
-      ...(typed === '' ? [] : Object.keys(components)),
-    ]);
+    return matching([...firstWords, ...Object.keys(tools), ...(typed === '' ? [] : Object.keys(components))]);
   if (!isCommand(name) || words.slice(0, -1).includes('--')) return [];
   const command: CommandRow = commands[name];
   const values = (flag: string): Promise<readonly string[]> => namesOf(flagOf(command, flag)?.completes, words, known);

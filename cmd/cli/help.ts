@@ -1,5 +1,6 @@
 import { components, tools } from '../coxswain/subcommands.ts';
 import type { CommandRow, FlagRow } from './command-line.ts';
+import { imageGroup } from './command-names.ts';
 import { commands } from './commands.ts';
 
 const width = 100;
@@ -67,6 +68,17 @@ export function overview(): string {
     `Components:\n  ${wrapped(Object.keys(components).join(', '), 2)}\n`,
     `Without a NAME, a command follows the first rule that applies:\n${twoColumns(nameRules.map((rule, index) => [`${index + 1}.`, rule]))}`,
     'Run "coxswain COMMAND --help" for the flags of a command.\n',
+  ].join('\n');
+}
+
+export function imageHelp(): string {
+  const rows = Object.entries(commands)
+    .filter(([name]) => name.startsWith(`${imageGroup} `))
+    .map(([name, { summary }]) => [name.slice(imageGroup.length + 1), summary] as const);
+  return [
+    `Manages the images of a cluster.\n\nUsage: coxswain ${imageGroup} COMMAND [flags]\n`,
+    `Commands:\n${twoColumns([['load', commands.load.summary], ...rows])}`,
+    `Run "coxswain ${imageGroup} COMMAND --help" for the flags of a command.\n`,
   ].join('\n');
 }
 

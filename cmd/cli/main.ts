@@ -5,17 +5,20 @@ import { withSource, choiceOf } from '../../pkg/cluster/settings/spec-values.ts'
 import { parseCommandLine, type CommandLine } from './command-line.ts';
 import { commands, shells } from './commands.ts';
 import { complete, completionScripts } from './completion.ts';
-import { commandHelp, componentsHelp, overview } from './help.ts';
+import { commandHelp, componentsHelp, imageHelp, overview } from './help.ts';
 import { dashboard, kubeconfig, list, load, logs, setLink, shell, status } from './inspection.ts';
 import { doctor, prune, version } from './installation.ts';
 import { create, deleteClusters, fork, reset, save, start, stop, upgrade } from './lifecycle.ts';
 import { environmentName } from './select-cluster.ts';
 import { namedReports } from './reports.ts';
 import { Session, type Action } from './session.ts';
-import { isCommand, type CommandName } from './command-names.ts';
+import { imageGroup, isCommand, splitCommand, type CommandName } from './command-names.ts';
 
-function help({ args: [topic] }: CommandLine, session: Session): void {
-  if (topic === undefined) return session.write(overview());
+function help({ args }: CommandLine, session: Session): void {
+  if (args.length === 0) return session.write(overview());
+  const { name: topic, words } = splitCommand(args);
+  if (words.length > 0) throw new OptionError(`unexpected argument "${words[0]}"`);
+  if (topic === imageGroup) return session.write(imageHelp());
   if (topic === 'components' || topic === 'programs') return session.write(componentsHelp());
   if (!isCommand(topic)) throw new OptionError(`no help for "${topic}"; try "coxswain ${topic} --help"`);
   session.write(commandHelp(topic, commands[topic]));
@@ -43,17 +46,25 @@ function withoutNoun(name: string, words: readonly string[]): readonly string[] 
   return isNoun && /^(create|delete|list|start|stop)$/.test(name) ? words.slice(1) : words;
 }
 
+function rejectCommand(name: string): void {
+  if (name === '') process.stderr.write(overview());
+  else if (name === imageGroup) process.stderr.write(imageHelp());
+  else if (name.startsWith('-')) process.stderr.write(`coxswain: unknown flag ${name}; see "coxswain --help"\n`);
+  else process.stderr.write(`coxswain: unknown command "${name}"\nSee "coxswain ${imageGroup} --help".\n`);
+  process.exitCode = 2;
+}
+
+const isHelpFlag = (word: string | undefined): boolean => word === '--help' || word === '-h';
+
 export async function main(argv: readonly string[]): Promise<void> {
-  const [first, ...words] = argv;
+  const { name: first, words } = splitCommand(argv);
   if (first === 'kind') return (await import('./kind/main.ts')).runKind(words);
   const session = new Session(namedReports);
   if (first === '__complete') return printCompletions(words, session);
-  const name = first === '--version' ? 'version' : first === '--help' || first === '-h' ? 'help' : (first ?? '');
-  if (!isCommand(name)) {
-    process.stderr.write(first === undefined ? overview() : `coxswain: unknown flag ${first}; see "coxswain --help"\n`);
-    process.exitCode = 2;
-    return;
-  }
+  if (first === imageGroup && isHelpFlag(words[0])) return session.write(imageHelp());
+  const flagCommand = isHelpFlag(first) ? 'help' : first;
+  const name = first === '--version' ? 'version' : flagCommand;
+  if (!isCommand(name)) return rejectCommand(name);
   try {
     const line = parseCommandLine(commands[name], withoutNoun(name, words));
     if (line === 'help') return session.write(commandHelp(name, commands[name]));

@@ -49,7 +49,7 @@ const otherNames: Readonly<Record<string, string>> = {
   ls: 'list',
   rm: 'delete',
   export: 'logs',
-  image: 'load',
+  images: 'image list',
   ssh: 'shell',
   exec: 'shell',
 };

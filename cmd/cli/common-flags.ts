@@ -1,0 +1,35 @@
+/** The flags that many commands have. */
+import type { FlagRow } from './command-line.ts';
+
+export const name: FlagRow = {
+  name: 'name',
+  short: 'n',
+  value: 'NAME',
+  completes: 'cluster',
+  description: 'Select the cluster.',
+};
+
+/** --state-dir selects an unnamed cluster, as created by the Makefile and "coxswain cluster". */
+export const selection: readonly FlagRow[] = [
+  name,
+  {
+    name: 'state-dir',
+    value: 'DIR',
+    completes: 'file',
+    description: 'Select the cluster in a state directory, such as .coxswain.',
+  },
+  {
+    name: 'driver',
+    value: 'NAME',
+    hidden: true,
+    description: 'Specify the driver of a state directory that does not record it.',
+  },
+];
+
+export const output = (...formats: readonly string[]): FlagRow => ({
+  name: 'output',
+  short: 'o',
+  value: 'FORMAT',
+  completes: formats,
+  description: `Print as ${formats.join(' or ')}.`,
+});
