@@ -2,6 +2,7 @@
 export const commandNames = [
   ...['create', 'list', 'status', 'stop', 'start', 'delete', 'save', 'fork', 'reset', 'upgrade'],
   ...['load', 'kubeconfig', 'shell', 'logs', 'dashboard', 'disconnect', 'connect'],
+  ...['image list', 'image tag', 'image remove'],
   ...['doctor', 'completion', 'version', 'prune', 'help'],
 ] as const;
 export type CommandName = (typeof commandNames)[number];
@@ -16,6 +17,9 @@ export const imageGroup = 'image';
 /** minikube's names of those commands. */
 const imageAliases: Readonly<Record<string, string>> = {
   'image load': 'load',
+  'image ls': 'image list',
+  'image rm': 'image remove',
+  'image unload': 'image remove',
 };
 
 /** Splits the arguments into the name of a command, which has two words in a group, and the rest. */

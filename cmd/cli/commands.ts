@@ -190,6 +190,28 @@ export const commands = {
     completes: 'file',
     flags: selection,
   },
+  'image list': {
+    group: images,
+    summary: 'List the images of a cluster',
+    details: 'The short name is "image ls".',
+    argumentsMax: 0,
+    flags: [...selection, output('json', 'name')],
+  },
+  'image tag': {
+    group: images,
+    summary: 'Give an image another name, on all nodes',
+    details: 'IMAGE is a name, a digest or an ID. It can be a loaded, pulled or built-in image.',
+    usage: 'IMAGE NEW-NAME',
+    argumentsMax: 2,
+    flags: selection,
+  },
+  'image remove': {
+    group: images,
+    summary: 'Remove images from all nodes',
+    details: 'An IMAGE is a name, a digest or an ID. The short name is "image rm".',
+    usage: 'IMAGE...',
+    flags: [...selection, { name: 'force', short: 'f', description: 'Remove an image even if a pod names it.' }],
+  },
   doctor: {
     group: installation,
     summary: "Check the host's requirements and suggest fixes",

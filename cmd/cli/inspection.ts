@@ -11,7 +11,6 @@ import { exportLogs } from '../../pkg/cluster/operations/export-logs.ts';
 import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
 import { isNodeName, runningNode, setNodeLink } from '../../pkg/cluster/operations/running-node.ts';
 import { withSource, hostPathOf, choiceOf } from '../../pkg/cluster/settings/spec-values.ts';
-import { describeLoaded } from '../../pkg/cluster/images/load-images.ts';
 import type { ClusterNode } from '../../pkg/cluster/contracts/node.ts';
 import { ClusterError } from '../../pkg/cluster/contracts/cluster-error.ts';
 import { printStatus } from '../../pkg/cluster/operations/print-status.ts';
@@ -62,13 +61,6 @@ export async function kubeconfig(line: CommandLine, session: Session): Promise<v
   if (line.boolean('merge') !== true && file === undefined) return session.write(clusters.kubeconfig(name));
   const files = await clusters.mergeKubeconfig(name, file === undefined ? undefined : hostPathOf(file, process.cwd()));
   session.print(`The current context of ${files.join(' and ')} is ${clusters.entryNames(name).context}.`);
-}
-
-export async function load(line: CommandLine, session: Session): Promise<void> {
-  // Accept kind's syntax: "load docker-image app:1".
-  const sources = line.args.slice(/^(docker-image|image-archive)$/.test(line.args[0] ?? '') ? 1 : 0);
-  if (sources.length === 0) throw new OptionError('specify an image, for example "coxswain load app:1"');
-  session.write(describeLoaded(await selectCluster(line, session).cluster.load(sources)));
 }
 
 /** As for "docker exec", the name of a node of a kind cluster selects that cluster. */

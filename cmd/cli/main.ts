@@ -6,7 +6,8 @@ import { parseCommandLine, type CommandLine } from './command-line.ts';
 import { commands, shells } from './commands.ts';
 import { complete, completionScripts } from './completion.ts';
 import { commandHelp, componentsHelp, imageHelp, overview } from './help.ts';
-import { dashboard, kubeconfig, list, load, logs, setLink, shell, status } from './inspection.ts';
+import { listImages, load, removeImages, tagImage } from './image-commands.ts';
+import { dashboard, kubeconfig, list, logs, setLink, shell, status } from './inspection.ts';
 import { doctor, prune, version } from './installation.ts';
 import { create, deleteClusters, fork, reset, save, start, stop, upgrade } from './lifecycle.ts';
 import { environmentName } from './select-cluster.ts';
@@ -28,6 +29,9 @@ const actions: Readonly<Record<CommandName, Action>> = {
   ...{ create, list, status, stop, start, delete: deleteClusters, save, fork, reset, upgrade },
   ...{ load, kubeconfig, shell, logs, dashboard, disconnect: setLink(false), connect: setLink(true) },
   ...{ doctor, version, prune, help },
+  'image list': listImages,
+  'image tag': tagImage,
+  'image remove': removeImages,
   completion: ({ args: [name = ''] }, session) =>
     session.write(completionScripts[withSource('SHELL', () => choiceOf(name, shells))]),
 };

@@ -33,6 +33,8 @@ export class Session {
   installation: Installation = {};
   /** The cluster and the settings that `coxswain cluster` has selected. */
   directory: { readonly cluster: LocalCluster; readonly request: ClusterConfig } | undefined;
+  /** Keeps messages out of an output that programs read. */
+  printsToStandardError = false;
   readonly reports: Reports;
   readonly #interruption = new AbortController();
   readonly #progress: Progress;
@@ -48,7 +50,11 @@ export class Session {
     this.#output?.write(text);
   };
 
-  readonly print = (line: string): void => this.write(`${withClusterSelector(this.selector, line)}\n`);
+  readonly print = (line: string): void => {
+    const text = `${withClusterSelector(this.selector, line)}\n`;
+    if (this.printsToStandardError) process.stderr.write(text);
+    else this.write(text);
+  };
 
   readonly warn = (line: string): void => {
     if (this.#output !== undefined) process.stderr.write(`Warning: ${withClusterSelector(this.selector, line)}\n`);

@@ -3,6 +3,8 @@ import type { DriverFeature } from '../contracts/driver-features.ts';
 import type { ClusterNode, DownOptions, ForwardedPort } from '../contracts/node.ts';
 import type { Progress } from '../contracts/progress.ts';
 import type { Environment } from '../host/host-user.ts';
+import type { RemovedImage } from '../images/image-manager.ts';
+import type { ListedImage } from '../images/list-images.ts';
 import type { LoadedImage } from '../images/load-images.ts';
 import type { ClusterSpec, CompleteSpec } from '../settings/cluster-spec.ts';
 import type { ShutdownHost, ShutdownResult } from '../shutdown/shut-down.ts';
@@ -102,6 +104,15 @@ export interface ClusterBackend {
   upgrade(version: KubernetesVersion | undefined): Promise<void>;
   /** Copies images to all nodes. `sources` are archives, OCI layouts, and names of images in Docker or Podman. */
   load(sources: readonly string[], progress: (detail: string) => void): Promise<readonly LoadedImage[]>;
+  listImages(): Promise<readonly ListedImage[]>;
+  /** Gives an image another name, on all nodes. */
+  tagImage(reference: string, newName: string, progress: (detail: string) => void): Promise<LoadedImage>;
+  /** Removes images from all nodes. Without `force`, it refuses an image that a pod names. */
+  removeImages(
+    references: readonly string[],
+    force: boolean,
+    progress: (detail: string) => void,
+  ): Promise<readonly RemovedImage[]>;
 }
 
 /** Whether pods can write to the host. That data outlives the nodes' disks, so they must be stopped gracefully. */

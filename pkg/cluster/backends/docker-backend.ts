@@ -14,6 +14,7 @@ import type { AgentCaller, NodeState } from '../drivers/docker/agent-protocol.ts
 import type { ClusterContainer } from '../drivers/docker/cluster-container.ts';
 import { mountsInContainer } from '../drivers/docker/container-config.ts';
 import { downloadFile, uploadFile } from '../drivers/docker/container-files.ts';
+import { ContainerImages } from '../drivers/docker/container-images.ts';
 import { DockerDriver } from '../drivers/docker/docker-driver.ts';
 import type { EngineFacts } from '../drivers/docker/engine.ts';
 import { withServer } from '../host/admin-kubeconfig.ts';
@@ -38,7 +39,9 @@ import type {
 } from './backend.ts';
 import type { EngineObjects } from '../drivers/docker/engine-objects.ts';
 import { type DriverFeature, requireFeatures } from '../contracts/driver-features.ts';
-import { type LoadedImage, loadImages } from '../images/load-images.ts';
+import type { RemovedImage } from '../images/image-manager.ts';
+import type { ListedImage } from '../images/list-images.ts';
+import type { LoadedImage } from '../images/load-images.ts';
 import { withoutGoneCas, recreateMountSources } from '../host/host-paths.ts';
 import { checkNetworkSettings } from '../drivers/namespaces/registry-node-files.ts';
 import { syncDirectory } from '../../base/files/replace-file.ts';
@@ -64,7 +67,7 @@ interface AgentStart extends Pick<StartRequest, 'from'>, AgentEngine {
   readonly force: boolean;
 }
 
-/** Paths are those in the container. `ClusterContainer` calls `load`, `nodes` and `node`. */
+/** Paths are those in the container. `ClusterContainer` and `ContainerImages` call further methods. */
 export interface AgentMethods {
   start(params: AgentStart): Promise<StartedState>;
   upgrade(params: Pick<Versions, 'kubernetesVersion'> & AgentEngine): Promise<void>;
@@ -226,11 +229,32 @@ export class DockerBackend implements ClusterBackend {
     );
   }
 
+  async #images(progress?: (detail: string) => void): Promise<ContainerImages> {
+    const { print, signal } = this.#context.host;
+    const onInterrupt: AgentCaller['onInterrupt'] = signal && ((listener) => onAbort(signal, listener));
+    return new ContainerImages(await this.#running(), { print, onInterrupt }, progress);
+  }
+
   async load(sources: readonly string[], progress: (detail: string) => void): Promise<readonly LoadedImage[]> {
-    const container = await this.#running();
+    const { env, signal } = this.#context.host;
     const { architecture } = await this.#objects.facts();
-    const delivery = { loadArchive: (file: string) => container.loadArchive(file) };
-    return loadImages({ sources, progress, architecture, nodes: [], delivery });
+    return (await this.#images(progress)).load(sources, { architecture, env, signal, progress });
+  }
+
+  async listImages(): Promise<readonly ListedImage[]> {
+    return (await this.#images()).list();
+  }
+
+  async tagImage(reference: string, newName: string, progress: (detail: string) => void): Promise<LoadedImage> {
+    return (await this.#images(progress)).tag(reference, newName);
+  }
+
+  async removeImages(
+    references: readonly string[],
+    force: boolean,
+    progress: (detail: string) => void,
+  ): Promise<readonly RemovedImage[]> {
+    return (await this.#images(progress)).remove(references, force);
   }
 }
 

@@ -31,5 +31,8 @@ export function legacyDockerBackend(context: BackendContext, objects: EngineObje
       await moveToVersion(options, context, await startNodes(options, context), version);
     },
     load: (sources, progress) => driver.load(sources, progress),
+    listImages: () => Promise.reject(legacyClusterError('image')),
+    tagImage: () => Promise.reject(legacyClusterError('image')),
+    removeImages: () => Promise.reject(legacyClusterError('image')),
   };
 }

@@ -1,32 +1,32 @@
-import { createReadStream, existsSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { must } from '../../base/assert.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { connectAdmin, ensureImages } from '../bootstrap/bring-up.ts';
 import { untaintControlPlanes } from '../bootstrap/control-planes.ts';
 import { removeWorkers } from '../bootstrap/remove-workers.ts';
-import { ClusterError } from '../contracts/cluster-error.ts';
+import { ClusterError, notRunningError } from '../contracts/cluster-error.ts';
 import type { DriverFeature } from '../contracts/driver-features.ts';
 import type { ClusterNode, DownOptions, ForwardedPort } from '../contracts/node.ts';
-import { isControlPlane } from '../contracts/topology.ts';
+import { hostnameOfNode, isControlPlane } from '../contracts/topology.ts';
 import { checkedMounts } from '../drivers/namespaces/host-mounts.ts';
 import { NamespaceDriver, type NamespaceDriverOptions } from '../drivers/namespaces/namespace-driver.ts';
 import { checkNetworkSettings } from '../drivers/namespaces/registry-node-files.ts';
 import { copyFlagFiles, withoutGonePaths, type UsableSettings } from '../host/host-paths.ts';
 import { missingBridgeFilter } from '../host/namespace-checks.ts';
 import { removeLeftovers } from '../host/removal.ts';
-import { checkResult } from '../host/run-command.ts';
 import { Toolbox } from '../host/toolbox.ts';
-import { importCommand, loadImages, type ImportArchive, type LoadedImage } from '../images/load-images.ts';
+import type { ImageManager, RemovedImage } from '../images/image-manager.ts';
+import type { ImageSource } from '../images/image-source.ts';
+import type { ListedImage } from '../images/list-images.ts';
+import type { LoadedImage } from '../images/load-images.ts';
 import { unreachableHubWarning } from '../images/reachability.ts';
-import { containerUrl } from '../drivers/docker/container-address.ts';
-import { registryDigest } from '../images/registry-digest.ts';
 import { flushState, type NamespacesOptions } from '../quick/quick-cluster.ts';
 import { clusterSettingsOf, withChanges, type CompleteSpec } from '../settings/cluster-spec.ts';
 import { checkConflicts } from '../settings/setting-conflicts.ts';
 import { shutDown, type ShutdownResult } from '../shutdown/shut-down.ts';
 import { stopWorkloads } from '../shutdown/stop-workloads.ts';
 import { checkSavedVersion, finishReset, resetDisks } from '../snapshot/open-cluster.ts';
-import { binOf, cacheOf, layoutOf, sandboxFiles, sandboxOf, stateFiles } from '../state/layout.ts';
+import { binOf, cacheOf, sandboxFiles, sandboxOf, stateFiles } from '../state/layout.ts';
 import { runsOtherRelease, upgradeNodes } from '../upgrade/upgrade.ts';
 import {
   writesToHost,
@@ -37,6 +37,7 @@ import {
   type StartedCluster,
   type StartRequest,
 } from './backend.ts';
+import { namespacesImages } from './namespaces-images.ts';
 import { forkCluster, restoreCluster, saveCluster } from './snapshots.ts';
 import { bringUpOptions, moveToVersion, startNodes } from './start-nodes.ts';
 
@@ -120,6 +121,7 @@ export class NamespacesBackend implements ClusterBackend {
     const hasImages = (await this.#provideDisks(request)) || request.hasImages === true;
     const started = (this.#started = await this.#startNodes(hasImages));
     await this.#removeWorkers(started.nodes);
+    await this.images.settle();
     const mayBeOlder = wasRunning && driver.quick === undefined && request.changes.kubernetesVersion === undefined;
     if (mayBeOlder && (await runsOtherRelease(started.nodes)))
       host.print('The cluster runs another release of Coxswain. Run "coxswain upgrade" to upgrade it.');
@@ -178,6 +180,7 @@ export class NamespacesBackend implements ClusterBackend {
       }
       case 'fork':
         await (source as NamespacesBackend).#requireRootfs();
+        await (source as NamespacesBackend).images.settle();
         await forkCluster((source as NamespacesBackend).#options, this.#options);
         return true;
       case 'reset': {
@@ -230,6 +233,7 @@ export class NamespacesBackend implements ClusterBackend {
 
   async save(file: string): Promise<SaveResult> {
     await this.#requireRootfs();
+    await this.images.settle();
     return saveCluster(this.#options, file);
   }
 
@@ -251,25 +255,36 @@ export class NamespacesBackend implements ClusterBackend {
     await this.#sync();
   }
 
-  async load(sources: readonly string[], progress: (detail: string) => void): Promise<readonly LoadedImage[]> {
+  /** Stopped nodes would keep their old images, so a change needs all nodes. */
+  async #imagesForChange(): Promise<ImageManager> {
     await this.#requireRootfs();
-    const { stateDirectory, spec, host } = this.#context;
-    const nodes = this.driver.nodes();
-    const importArchive: ImportArchive = async (node, file) => {
-      const run = (command: readonly string[]) => node.exec(command, { input: createReadStream(file) });
-      // Otherwise a power cut leaves layers with empty files. This fails on containerd 1, and for other architectures.
-      if ((await run(importCommand.toSpliced(-1, 0, '--local', '--sync-fs'))).code === 0) return;
-      checkResult(importCommand, await run(importCommand));
-    };
-    const loaded = await loadImages({
-      sources,
-      nodes,
-      delivery: { layout: layoutOf(stateDirectory), ...(this.driver.runtime === 'containerd' && { importArchive }) },
-      progress,
-      registryDigest: (name) =>
-        registryDigest(name, clusterSettingsOf(spec).network, host.env, (url) => containerUrl(url, host.env)),
-    });
-    await this.#sync();
-    return loaded;
+    const stopped = this.driver.nodes().find(({ isUp }) => !isUp);
+    if (stopped !== undefined) throw notRunningError(hostnameOfNode(stopped));
+    return this.images;
+  }
+
+  /** The image commands, for the nodes that are running now. */
+  get images(): ImageManager {
+    return namespacesImages(this.#context, this.driver);
+  }
+
+  async load(sources: readonly ImageSource[], progress: (detail: string) => void): Promise<readonly LoadedImage[]> {
+    return (await this.#imagesForChange()).load(sources, progress);
+  }
+
+  listImages(): Promise<readonly ListedImage[]> {
+    return this.images.list();
+  }
+
+  async tagImage(reference: string, newName: string, progress: (detail: string) => void): Promise<LoadedImage> {
+    return (await this.#imagesForChange()).tag(reference, newName, progress);
+  }
+
+  async removeImages(
+    references: readonly string[],
+    force: boolean,
+    progress: (detail: string) => void,
+  ): Promise<readonly RemovedImage[]> {
+    return (await this.#imagesForChange()).remove(references, force, progress);
   }
 }

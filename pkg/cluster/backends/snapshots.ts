@@ -5,6 +5,8 @@ import { ensureImages } from '../bootstrap/bring-up.ts';
 import { runningVersion } from '../upgrade/change-version.ts';
 import { findExecutable } from '../host/find-executable.ts';
 import { toolboxFor } from '../host/toolbox.ts';
+import { imagePlaces } from '../images/cluster-images.ts';
+import { readReplacedBuilds } from '../images/replaced-builds.ts';
 import { isRoot } from '../host/user-namespace.ts';
 import { flushState, type NamespacesOptions } from '../quick/quick-cluster.ts';
 import { currentRootfs } from '../host/rootfs.ts';
@@ -12,6 +14,7 @@ import { openCluster } from '../snapshot/open-cluster.ts';
 import { partialName } from '../../snapshot/cluster-directory.ts';
 import { copyCluster, packCopy, type ClusterCopy } from '../snapshot/save-cluster.ts';
 import { sandboxFiles, sandboxOf, cacheOf } from '../state/layout.ts';
+import { listClusterImageUsers } from './namespaces-images.ts';
 import type { SaveResult } from './backend.ts';
 import { removePath, removePathSync } from '../host/removal.ts';
 
@@ -21,7 +24,10 @@ async function withCopy<T>(cluster: NamespacesOptions, use: (copy: ClusterCopy) 
   const nodes = driver.nodes();
   if (driver.quick !== undefined) await flushState(cluster);
   try {
-    return await use(await copyCluster(stateDirectory, nodes, progress, await runningVersion(cluster, nodes)));
+    const version = await runningVersion(cluster, nodes);
+    const hasReplacedBuilds = readReplacedBuilds(imagePlaces(stateDirectory).replaced).length > 0;
+    const users = hasReplacedBuilds ? await listClusterImageUsers(stateDirectory).catch(() => undefined) : [];
+    return await use(await copyCluster(stateDirectory, nodes, progress, version, users));
   } finally {
     await removePath(sandboxFiles.saving.pathIn(sandboxOf(stateDirectory)));
   }

@@ -21,5 +21,8 @@ export function vagrantBackend(context: BackendContext): ClusterBackend {
     save: async () => reject('save'),
     upgrade: async () => reject('upgrade'),
     load: async () => reject('load'),
+    listImages: async () => reject('image'),
+    tagImage: async () => reject('image'),
+    removeImages: async () => reject('image'),
   };
 }

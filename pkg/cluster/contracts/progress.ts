@@ -1,3 +1,7 @@
+const logIntervalMs = 2_000;
+/** A status that has not changed is repeated after this many intervals. */
+const quietTicksMax = 5;
+
 /** Prints one line for each phase of a command, with its duration. */
 export class Progress {
   readonly write: (text: string) => void;
@@ -26,6 +30,24 @@ export class Progress {
       this.#line('!!', title, startedMs);
       throw err;
     }
+  }
+
+  /** Like `phase`, but without a terminal, it prints the status of slow work in lines of its own. */
+  loggedPhase<T>(title: string, work: (detail: (text: string) => void) => Promise<T>): Promise<T> {
+    if (this.isTerminal) return this.phase(title, work);
+    let status = '';
+    let printed: string | undefined;
+    let quietTicks = 0;
+    const timer = setInterval(() => {
+      if (status === printed && ++quietTicks < quietTicksMax) return;
+      this.write(`  .. ${title}: ${status}\n`);
+      printed = status;
+      quietTicks = 0;
+    }, logIntervalMs);
+    const detail = (text: string): void => {
+      status = text;
+    };
+    return this.phase(title, () => work(detail)).finally(() => clearInterval(timer));
   }
 
   /** Prints a line during a phase. */

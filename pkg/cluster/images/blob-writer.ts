@@ -18,9 +18,11 @@ export async function writeBlob(
   try {
     let size = 0;
     for await (const chunk of content) {
+      // Another thread writes while this one hashes.
+      const writing = file.appendFile(chunk);
       hash.update(chunk);
       size += chunk.length;
-      await file.appendFile(chunk);
+      await writing;
     }
     const digest = `sha256:${hash.digest('hex')}`;
     if (digest === (expected ?? digest)) {

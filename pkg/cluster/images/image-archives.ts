@@ -1,7 +1,8 @@
 import { ClusterError } from '../contracts/cluster-error.ts';
-import { encodeIndex, imageName, type LayoutImage } from './layout-index.ts';
+import { blobsOfImage, type BlobStores, type StoredImage } from './blob-stores.ts';
+import { digestName, encodeIndex, imageName, nameAnnotation, type LayoutImage } from './layout-index.ts';
 import { layoutMarker, type OciLayout } from './oci-layout.ts';
-import { blobFile } from './oci.ts';
+import { blobFile, type Descriptor } from './oci.ts';
 import { tarStream, type TarEntry } from './tar-stream.ts';
 
 /** An entry in the manifest.json of `docker save`. */
@@ -13,22 +14,48 @@ interface DockerArchiveImage {
 
 const blobName = (digest: string): string => `blobs/${digest.replace(':', '/')}`;
 
-function archive(
-  layout: OciLayout,
-  files: Readonly<Record<string, string>>,
-  digests: readonly string[],
-): AsyncGenerator<Buffer> {
+/** `blobs` has the files by their digests. */
+function archive(files: Readonly<Record<string, string>>, blobs: ReadonlyMap<string, string>): AsyncGenerator<Buffer> {
   const entries = new Map<string, TarEntry>();
   for (const [name, content] of Object.entries(files)) entries.set(name, { type: 'file', mode: 0o644, content });
   for (const name of ['blobs', 'blobs/sha256']) entries.set(name, { type: 'directory', mode: 0o755 });
-  for (const digest of digests)
-    entries.set(blobName(digest), { type: 'copy', mode: 0o644, source: blobFile(layout.blobs, digest) });
+  for (const [digest, source] of blobs) entries.set(blobName(digest), { type: 'copy', mode: 0o644, source });
   return tarStream(entries);
 }
 
-/** Streams images as an OCI archive, which `ctr images import` reads. */
+function blobFiles(layout: OciLayout, digests: readonly string[]): ReadonlyMap<string, string> {
+  return new Map(digests.map((digest) => [digest, blobFile(layout.blobs, digest)]));
+}
+
+function ociFiles(images: readonly LayoutImage[]): Readonly<Record<string, string>> {
+  return { 'oci-layout': layoutMarker, 'index.json': encodeIndex(images) };
+}
+
+/** Reads an OCI archive on a node. Unlike a pull, it does not depend on the node's registry settings. */
+export const importCommand = ['ctr', '--namespace', 'k8s.io', 'images', 'import', '-'];
+
+export function namedRow(name: string, target: Descriptor): LayoutImage {
+  return { ...target, annotations: { [nameAnnotation]: name } };
+}
+
+/** Returns the rows with which an import names an image as a pull does: by its tag and by its digest. */
+export function importedNames(name: string, target: Descriptor): readonly LayoutImage[] {
+  return [...new Set([name, digestName(name, target.digest)])].map((each) => namedRow(each, target));
+}
+
+/** Streams images as an OCI archive. Blobs that the layout lacks are left out. */
 export function ociArchive(layout: OciLayout, images: readonly LayoutImage[]): AsyncGenerator<Buffer> {
-  return archive(layout, { 'oci-layout': layoutMarker, 'index.json': encodeIndex(images) }, layout.blobsOf(images));
+  return archive(ociFiles(images), blobFiles(layout, layout.blobsOf(images)));
+}
+
+/** Streams one image as an OCI archive that lists it in `rows`. */
+export function storedArchive(
+  image: StoredImage,
+  rows: readonly LayoutImage[],
+  stores: BlobStores,
+): AsyncGenerator<Buffer> {
+  const blobs = new Map(blobsOfImage(image).map((blob) => [blob.digest, stores.require(blob, image.name)]));
+  return archive(ociFiles(rows), blobs);
 }
 
 /**
@@ -53,5 +80,5 @@ export function dockerArchive(layout: OciLayout, images: readonly LayoutImage[])
     });
     digests.push(config.digest, ...layers.map(({ digest }) => digest));
   }
-  return archive(layout, { 'manifest.json': JSON.stringify([...byConfig.values()]) }, digests);
+  return archive({ 'manifest.json': JSON.stringify([...byConfig.values()]) }, blobFiles(layout, digests));
 }

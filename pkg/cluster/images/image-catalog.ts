@@ -3,14 +3,23 @@ import path from 'node:path';
 import { withoutTag } from '../../cri/client/image-name.ts';
 import {
   imageName,
-  indexesOf,
   layoutImages,
   loadedNames,
   registryDigestAnnotation,
+  topDigest,
   type LayoutImage,
 } from './layout-index.ts';
 import { builtInTest } from './built-in-images.ts';
-import { blobFile, childrenOf, isDigest, mediaTypeOf, readOciManifest, type OciManifest } from './oci.ts';
+import { imagesIfPresent, replacedLayouts, savedImages } from './cluster-images.ts';
+import {
+  blobFile,
+  childrenOf,
+  indexDepthMax,
+  isDigest,
+  mediaTypeOf,
+  readOciManifest,
+  type OciManifest,
+} from './oci.ts';
 import type { Content, ContentRequest } from './registry-api.ts';
 
 /** Where an image in a catalog is from. A component is one of the cluster's own, such as its API server's. */
@@ -22,6 +31,12 @@ export interface CatalogContent extends Content {
   readonly origin: ImageOrigin;
 }
 
+/** See `ImagePlaces`. */
+interface OtherImages {
+  readonly saved?: string | undefined;
+  readonly replaced?: string | undefined;
+}
+
 interface Entry {
   readonly layout: string;
   readonly image: LayoutImage;
@@ -30,7 +45,6 @@ interface Entry {
 
 /** Keeps the message within the 1,024 characters of an event. */
 const namesMax = 20;
-const indexDepthMax = 8;
 
 function fileIn(layout: string, digest: string): string | undefined {
   return ['blobs/sha256', 'indexes'].map((name) => blobFile(path.join(layout, name), digest)).find(existsSync);
@@ -63,16 +77,16 @@ function findBelow(layout: string, digest: string, wanted: string, depth = 0): C
  */
 export class ImageCatalog {
   readonly #layout: string;
-  readonly #saved: string | undefined;
-  /** `saved` is the layout of the images that came with a saved cluster. */
-  constructor(layout: string, saved?: string) {
+  readonly #others: OtherImages;
+  constructor(layout: string, others: OtherImages = {}) {
     this.#layout = layout;
-    this.#saved = saved;
+    this.#others = others;
   }
 
   /** In order of precedence: a saved cluster may have another image under a name that is built here. */
   #entries(): readonly Entry[] {
-    const [layout, saved] = [this.#layout, this.#saved];
+    const layout = this.#layout;
+    const { saved, replaced } = this.#others;
     const [loaded, isBuiltIn] = [loadedNames(layout), builtInTest(layout)];
     const own = layoutImages(layout).map((image): Entry => {
       const origin = loaded?.has(imageName(image)) === true ? 'loaded' : isBuiltIn(image) ? 'built-in' : 'component';
@@ -83,8 +97,11 @@ export class ImageCatalog {
       ...own.filter(({ origin }) => origin === 'loaded').reverse(),
       ...(saved === undefined
         ? []
-        : layoutImages(saved).map((image): Entry => ({ layout: saved, image, origin: 'saved' }))),
+        : savedImages(saved).map((image): Entry => ({ layout: saved, image, origin: 'saved' }))),
       ...own.filter(({ origin }) => origin !== 'loaded'),
+      ...(replaced === undefined ? [] : replacedLayouts(replaced)).flatMap((directory) =>
+        imagesIfPresent(directory).map((image): Entry => ({ layout: directory, image, origin: 'saved' })),
+      ),
     ];
   }
 
@@ -94,7 +111,7 @@ export class ImageCatalog {
       if (withoutTag(imageName(image)) !== name) continue;
       const isTagged = kind === 'manifests' && imageName(image) === `${name}:${reference}`;
       if (!isTagged && !isDigest(reference)) continue;
-      const top = indexesOf(image)[0] ?? image.digest;
+      const top = topDigest(image);
       const found = findBelow(layout, top, isTagged ? top : reference);
       if (found === undefined || (kind === 'manifests' && found.mediaType === undefined)) continue;
       return {

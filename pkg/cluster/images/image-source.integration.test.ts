@@ -5,6 +5,7 @@ import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { tarOf } from '../testing/sample-images.ts';
 import { writeBlob } from './blob-writer.ts';
 import { openSource } from './image-source.ts';
+import { Staging } from './staging.ts';
 
 jest.mock('./blob-writer.ts');
 const directory = temporaryDirectory('image-source-');
@@ -26,7 +27,9 @@ test.each([
   });
   const file = path.join(directory, 'bad.tar');
   writeFileSync(file, bytes);
-  await expect(openSource(file, directory, {})).rejects.toThrow('is not a valid tar archive');
+  await expect(openSource(file, { staging: new Staging(directory), env: {} })).rejects.toThrow(
+    'is not a valid tar archive',
+  );
   expect(writeBlob).toHaveBeenCalled();
   expect(running).toBe(0);
 });

@@ -4,15 +4,16 @@ import { open } from 'node:fs/promises';
 import path from 'node:path';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { Parser, type ReadEntry } from 'tar';
-import { errorCode, errorMessage } from '../../base/errors.ts';
+import { errorMessage } from '../../base/errors.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
-import { writeBlob } from './blob-writer.ts';
 import type { Environment } from '../host/host-user.ts';
-import { blobFile } from './oci.ts';
+import { isFullDisk } from '../state/disk-full.ts';
+import { fileRange, indexArchive, memberName, readArchive, type SourceFiles } from './archive-files.ts';
+import { isImageId } from './layout-index.ts';
+import type { Staging } from './staging.ts';
 
-/** Returns the file that holds a member of an archive or a layout, or undefined when there is no such member. */
-export type SourceFiles = (name: string) => string | undefined;
+/** An archive, an OCI layout or the name of an engine's image, or else a stream of an archive. */
+export type ImageSource = string | Readable;
 
 /** Marks a source that is an image of Docker or Podman, even if a file has its name. */
 export const enginePrefix = 'engine://';
@@ -25,44 +26,17 @@ export interface OpenedSource {
   readonly reference?: string;
 }
 
-export const isImageId = (reference: string): boolean => /^(sha256:[0-9a-f]+|[0-9a-f]{12,64})$/.test(reference);
+export interface SourceOptions {
+  readonly staging: Staging;
+  readonly env: Environment;
+  readonly signal?: AbortSignal | undefined;
+  /** The sizes of layers that an engine's archive has, but that the cluster does not need. */
+  readonly skippedSizes?: ReadonlySet<number> | undefined;
+}
 
 export function sourceError(problem: string, cause?: unknown): ClusterError {
   const fix = 'name an image of Docker or Podman, a file from "docker save", or an OCI layout';
   return new ClusterError('bad-file', problem, fix, { cause });
-}
-
-const memberName = (name: string): string => path.posix.normalize(`/${name}`).slice(1);
-
-/** Stores each file of a tar archive in `blobs` under its digest, so names and links in the archive reach no path. */
-async function readArchive(archive: Readable, blobs: string): Promise<SourceFiles> {
-  const [files, links] = [new Map<string, string>(), new Map<string, string>()];
-  const writes: Promise<unknown>[] = [];
-  let lastEntry: ReadEntry | undefined;
-  let hasFailed = false;
-  await new Promise<void>((resolve, reject) => {
-    const onReadEntry = (entry: ReadEntry): void => {
-      lastEntry = entry;
-      const [name, target] = [memberName(entry.path), entry.linkpath ?? ''];
-      // "docker save" stores a repeated layer as a link.
-      if (entry.type === 'SymbolicLink') links.set(name, memberName(path.posix.join(name, '..', target)));
-      if (entry.type === 'Link') links.set(name, memberName(target));
-      if (hasFailed || !entry.type.endsWith('File')) entry.resume();
-      else writes.push(writeBlob(blobs, entry).then(({ digest }) => files.set(name, blobFile(blobs, digest)), reject));
-    };
-    const parser = new Parser({ strict: true, onReadEntry, maxDecompressionRatio: Infinity });
-    parser.on('error', reject).on('end', resolve);
-    archive.on('error', reject).pipe(parser as NodeJS.WritableStream);
-  }).catch(async (err: unknown) => {
-    // The caller removes `blobs` next, so the writes must end first. A truncated entry would never end by itself.
-    hasFailed = true;
-    archive.unpipe();
-    lastEntry?.end();
-    await Promise.allSettled(writes);
-    throw err;
-  });
-  await Promise.all(writes);
-  return (name) => files.get(memberName(name)) ?? files.get(links.get(memberName(name)) ?? '');
 }
 
 /** Runs a command and passes its output to `read`. Throws with the last line of its error output if it fails. */
@@ -70,13 +44,17 @@ export async function readOutput<Result>(
   [program = '', ...args]: readonly string[],
   env: Environment,
   read: (output: Readable) => Promise<Result>,
+  signal?: AbortSignal,
 ): Promise<Result> {
-  const child = spawn(program, args, { env, stdio: ['ignore', 'pipe', 'pipe'] });
+  const child = spawn(program, args, { env, signal, stdio: ['ignore', 'pipe', 'pipe'] });
   const exit = new Promise<number | null>((resolve, reject) => {
     child.on('error', reject).on('close', resolve);
   });
   const reading = read(child.stdout).finally(() => child.stdout.resume());
+  reading.catch((err: unknown) => isUnrelated(err, signal) && child.kill());
   const [result, code, output] = await Promise.allSettled([reading, exit, text(child.stderr)]);
+  signal?.throwIfAborted();
+  if (result.status === 'rejected' && isUnrelated(result.reason, signal)) throw result.reason;
   if (code.status === 'rejected') throw new Error(`${program} is not installed`, { cause: code.reason });
   const errors = output.status === 'fulfilled' ? output.value.trim() : '';
   if (code.value !== 0) throw new Error(`${program}: ${errors.split('\n').at(-1) || `exit code ${code.value}`}`);
@@ -92,16 +70,31 @@ export async function compressionOf(file: string): Promise<'gzip' | 'zstd' | 'xz
   return (['gzip', 'zstd', 'xz', 'bzip2'] as const).find((name) => buffer.toString('hex').startsWith(magics[name]));
 }
 
-async function readArchiveFile(file: string, blobs: string, env: Environment, note: string): Promise<SourceFiles> {
-  try {
-    // A pipe, such as /dev/stdin, can be read only once.
-    const compression = statSync(file).isFile() ? await compressionOf(file) : undefined;
-    if (compression === undefined || compression === 'gzip') return await readArchive(createReadStream(file), blobs);
-    return await readOutput([compression, '-dc', '--', file], env, (output) => readArchive(output, blobs));
-  } catch (cause) {
-    if ((cause as NodeJS.ErrnoException).code === 'ENOSPC') throw cause;
-    throw sourceError(`${file} is not a valid tar archive: ${errorMessage(cause)}${note}`, cause);
-  }
+async function readArchiveFile(file: string, { staging, env, signal }: SourceOptions): Promise<SourceFiles> {
+  // A pipe, such as /dev/stdin, can be read only once.
+  const isSeekable = statSync(file).isFile();
+  const compression = isSeekable ? await compressionOf(file) : undefined;
+  const indexed = isSeekable && compression === undefined ? await indexArchive(file) : undefined;
+  if (indexed !== undefined) return indexed;
+  if (compression === undefined || compression === 'gzip') return readArchive(createReadStream(file), staging);
+  return readOutput([compression, '-dc', '--', file], env, (output) => readArchive(output, staging), signal);
+}
+
+/** Whether a failure says nothing about the source. */
+function isUnrelated(err: unknown, signal: AbortSignal | undefined): boolean {
+  return isFullDisk(err) || signal?.aborted === true;
+}
+
+function explainingArchive(
+  name: string,
+  reading: Promise<SourceFiles>,
+  signal: AbortSignal | undefined,
+  note = '',
+): Promise<SourceFiles> {
+  return reading.catch((cause: unknown) => {
+    if (isUnrelated(cause, signal)) throw cause;
+    throw sourceError(`${name} is not a valid tar archive: ${errorMessage(cause)}${note}`, cause);
+  });
 }
 
 const engines = ['docker', 'podman'];
@@ -120,42 +113,58 @@ export function engineReferenceOf(source: string): string | undefined {
   return /[:@][^/]*$/.test(source) || isImageId(source) ? source : `${source}:latest`;
 }
 
-/** Returns the digest of an image's configuration, or with Docker's containerd store, that of its manifest or index. */
-export async function engineImageId(reference: string, env: Environment): Promise<string | undefined> {
+export interface EngineImage {
+  /** The digest of its configuration, or with Docker's containerd store, that of its manifest or index. */
+  readonly id: string;
+  /** The digests of its uncompressed layers. */
+  readonly diffIds: readonly string[];
+}
+
+export async function inspectEngineImage(reference: string, env: Environment): Promise<EngineImage | undefined> {
+  const format = '{{ .Id }}{{ range .RootFS.Layers }} {{ . }}{{ end }}';
   for (const engine of engines) {
-    const id = await readOutput([engine, 'image', 'inspect', '-f', '{{ .Id }}', reference], env, text).catch(() => '');
-    if (id !== '') return `sha256:${id.trim().replace(/^sha256:/, '')}`;
+    const output = await readOutput([engine, 'image', 'inspect', '-f', format, reference], env, text).catch(() => '');
+    const [id = '', ...diffIds] = output.trim().split(/\s+/);
+    if (id !== '') return { id: `sha256:${id.replace(/^sha256:/, '')}`, diffIds };
   }
   return undefined;
 }
 
-/** Opens an archive, an OCI layout directory, or an image of Docker or Podman. `blobs` receives temporary files. */
-export async function openSource(source: string, blobs: string, env: Environment): Promise<OpenedSource> {
+function layoutFiles(directory: string): SourceFiles {
+  return (name) => {
+    const member = path.join(directory, memberName(name));
+    const stats = statSync(member, { throwIfNoEntry: false });
+    return stats?.isFile() === true ? fileRange(member, stats.size) : undefined;
+  };
+}
+
+/** Opens an archive, an OCI layout directory, or an image of Docker or Podman. */
+export async function openSource(source: ImageSource, options: SourceOptions): Promise<OpenedSource> {
+  const { staging, env, signal, skippedSizes } = options;
+  if (typeof source !== 'string')
+    return { files: await explainingArchive('the input', readArchive(source, staging), signal) };
   const reference = engineReferenceOf(source);
   const problems: string[] = [];
-  if (reference !== undefined)
-    for (const engine of engines)
+  if (reference !== undefined) {
+    const read = (tar: Readable): Promise<SourceFiles> => readArchive(tar, staging, skippedSizes);
+    for (const engine of engines) {
       try {
-        return {
-          reference,
-          files: await readOutput([engine, 'save', reference], env, (tar) => readArchive(tar, blobs)),
-        };
+        return { reference, files: await readOutput([engine, 'save', reference], env, read, signal) };
       } catch (err) {
-        if (errorCode(err) === 'ENOSPC') throw err;
+        if (isUnrelated(err, signal)) throw err;
         problems.push(errorMessage(err));
       }
+    }
+  }
   const file = withoutPrefix(source);
   const noImage = `${file} is neither a file nor an image on this host (${problems.join('; ')})`;
   if (!existsSync(file)) throw sourceError(reference === undefined ? `${file} does not exist` : noImage);
   const alsoNoImage = reference === undefined ? '' : `, and no engine has such an image (${problems.join('; ')})`;
-  if (!statSync(file).isDirectory()) return { files: await readArchiveFile(file, blobs, env, alsoNoImage) };
-  if (!existsSync(path.join(file, 'index.json')))
+  if (statSync(file).isDirectory()) {
+    if (existsSync(path.join(file, 'index.json'))) return { files: layoutFiles(file) };
     throw sourceError(`${file} has no index.json: it is not an OCI layout${alsoNoImage}`);
-  const files: SourceFiles = (name) => {
-    const member = path.join(file, memberName(name));
-    return existsSync(member) ? member : undefined;
-  };
-  return { files };
+  }
+  return { files: await explainingArchive(file, readArchiveFile(file, options), signal, alsoNoImage) };
 }
 
 export function withoutPrefix(source: string): string {

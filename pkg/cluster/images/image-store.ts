@@ -1,7 +1,7 @@
-import { existsSync } from 'node:fs';
 import { mkdir, readdir, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
-import { layoutHash } from './layout-index.ts';
+import { loadedImages } from './cluster-images.ts';
+import { builtImages, imagesHash, loadedAnnotation, loadedNames, type LayoutImage } from './layout-index.ts';
 import { importImages } from './import-images.ts';
 import { isSeeded } from './seed-images.ts';
 import { removePath } from '../host/removal.ts';
@@ -9,32 +9,46 @@ import { isIntact, recordContents } from '../state/tree-contents.ts';
 import { hasText } from '../state/stored-file.ts';
 import { replaceFile } from '../../base/files/replace-file.ts';
 
-/** Unpacks the images of a layout into a runtime's new root, `directory/root`. `directory` is in the store. */
-export type Unpack = (directory: string, layout: string, progress: (detail: string) => void) => Promise<void>;
+/** How one container runtime gets its images. */
+export interface Unpacker {
+  /** Returns the images of a layout that the template has. */
+  readonly select: (layout: string) => readonly LayoutImage[];
+  /** Unpacks those into the runtime's new root, `directory/root`. `directory` is in the store. */
+  readonly unpack: (directory: string, layout: string, progress: (detail: string) => void) => Promise<void>;
+}
 
-const unpackForContainerd: Unpack = async (directory, layout, progress) => {
+async function unpackForContainerd(
+  directory: string,
+  layout: string,
+  progress: (detail: string) => void,
+): Promise<void> {
   progress('unpacking images');
-  // A user's images must keep the times and extended attributes of their files.
-  if (existsSync(path.join(layout, 'loaded'))) return importImages(directory, { layout });
+  const images = builtImages(layout);
+  // Release 1.36.0 did not mark a user's images, which must keep the times and extended attributes of their files.
+  const hasUnmarked = loadedImages(layout).some(({ annotations }) => annotations?.[loadedAnnotation] === undefined);
+  if (hasUnmarked || loadedNames(layout)?.size === 0) return importImages(directory, { layout, images });
   const cache = path.join(directory, '../..');
   // Most files of the built-in images were copied from these entries.
   const originals = (await readdir(cache))
     .filter((name) => /^rootfs$|^commands-|^busybox-/.test(name))
     .map((name) => path.join(cache, name));
-  await importImages(directory, { layout, originals });
-};
+  await importImages(directory, { layout, images, originals });
+}
+
+/** Loaded images are not in this template, so a load does not outdate it. See node-template.ts. */
+const containerdUnpacker: Unpacker = { select: builtImages, unpack: unpackForContainerd };
 
 /**
- * A container runtime's root with every image imported and unpacked, made once for each set of images. Each node's own
+ * A container runtime's root with images imported and unpacked, made once for each set of images. Each node's own
  * root starts as a copy of it.
  */
 export class ImageStore {
   readonly #directory: string;
   readonly #stamp: string;
-  readonly #unpack: Unpack;
-  constructor(directory: string, unpack = unpackForContainerd) {
+  readonly #unpacker: Unpacker;
+  constructor(directory: string, unpacker = containerdUnpacker) {
     this.#directory = directory;
-    this.#unpack = unpack;
+    this.#unpacker = unpacker;
     this.#stamp = path.join(directory, 'digest');
   }
 
@@ -45,11 +59,11 @@ export class ImageStore {
 
   /** Imports the layout unless the template has exactly its images. Returns the hash that identifies them. */
   async prepare(layout: string, progress: (detail: string) => void): Promise<string> {
-    const digest = layoutHash(layout);
+    const digest = imagesHash(this.#unpacker.select(layout));
     if (hasText(this.#stamp, digest) && (await isIntact(this.#directory))) return digest;
     const fresh = path.join(this.#directory, 'fresh');
     await removePath(fresh);
-    await this.#unpack(fresh, layout, progress);
+    await this.#unpacker.unpack(fresh, layout, progress);
     await this.install(path.join(fresh, 'root'), digest);
     return digest;
   }
@@ -66,8 +80,8 @@ export class ImageStore {
     await replaceFile(this.#stamp, digest);
   }
 
-  /** Like `prepare`, but only if one of these roots needs the template. Loading an image outdates it. */
+  /** Like `prepare`, but only if one of these roots needs the template. */
   async prepareFor(roots: readonly string[], layout: string, progress: (detail: string) => void): Promise<string> {
-    return roots.every(isSeeded) ? layoutHash(layout) : this.prepare(layout, progress);
+    return roots.every(isSeeded) ? imagesHash(this.#unpacker.select(layout)) : this.prepare(layout, progress);
   }
 }

@@ -8,17 +8,14 @@ import { ociArchive } from './image-archives.ts';
 import { layoutImages, type LayoutImage } from './layout-index.ts';
 import { linkDuplicates } from './link-duplicates.ts';
 import { OciLayout } from './oci-layout.ts';
-import { withTemporaryDaemon } from './temporary-daemon.ts';
+import { withTemporaryDaemon, type RunBesideDaemon } from './temporary-daemon.ts';
 import { toolboxFor } from '../host/toolbox.ts';
-import type { Alias } from '../../snapshot/image-aliases.ts';
 import { inParallel } from '../host/in-parallel.ts';
 
 export interface ImportOptions {
-  /** An OCI layout. Absent when there are only aliases. */
-  readonly layout?: string;
-  readonly aliases?: readonly Alias[];
-  /** Set if the layout may contain pulled images, which lack the blobs of other platforms. */
-  readonly onlyOwnPlatform?: boolean;
+  readonly layout: string;
+  /** Defaults to all images of the layout. */
+  readonly images?: readonly LayoutImage[];
   /** Unpacked files that have an equal one below these paths become hard links, so the disk never writes them. */
   readonly originals?: readonly string[];
 }
@@ -42,24 +39,35 @@ async function shareBlobs(layout: OciLayout, root: string): Promise<void> {
   }
 }
 
-/** Returns the layout's images in groups that can be unpacked independently, the largest first. */
-function groupedByBaseLayer(layout: OciLayout): readonly (readonly LayoutImage[])[] {
+/** Returns images in groups that can be unpacked independently, the largest first. */
+function groupedByBaseLayer(layout: OciLayout, images: readonly LayoutImage[]): readonly (readonly LayoutImage[])[] {
   const groups = new Map<string, { readonly bytes: number; readonly images: LayoutImage[] }>();
-  for (const image of layoutImages(layout.directory)) {
+  for (const image of images) {
     // An index has no layers of its own. All indexes form one group.
     const { digest = '', size = 0 } = layout.manifest(image.digest)?.layers?.[0] ?? {};
     const group = groups.get(digest) ?? { bytes: size, images: [] };
     group.images.push(image);
     groups.set(digest, group);
   }
-  return [...groups.values()].sort((a, b) => b.bytes - a.bytes).map(({ images }) => images);
+  return [...groups.values()].sort((a, b) => b.bytes - a.bytes).map((group) => group.images);
 }
 
-/** Imports and unpacks images into the containerd root `directory/root`. */
-export async function importImages(directory: string, options: ImportOptions): Promise<void> {
-  const { aliases = [], onlyOwnPlatform = false, originals } = options;
-  const layout = options.layout === undefined ? undefined : new OciLayout(options.layout);
-  const [root, config] = [path.resolve(directory, 'root'), path.resolve(directory, 'config.toml')];
+export interface TemporaryContainerd {
+  readonly root: string;
+  /** Its socket, as this process reaches it. */
+  readonly socket: string;
+  readonly run: RunBesideDaemon;
+}
+
+const logFileIn = (directory: string): string => path.join(directory, 'containerd.log');
+
+/** Runs a containerd without CRI, whose root is `directory/root`, while `use` runs. */
+export async function withTemporaryContainerd(
+  directory: string,
+  use: (containerd: TemporaryContainerd) => Promise<void>,
+): Promise<void> {
+  const root = path.resolve(directory, 'root');
+  const config = path.resolve(directory, 'config.toml');
   await mkdir(root, { recursive: true });
   await writeFile(
     config,
@@ -68,25 +76,34 @@ export async function importImages(directory: string, options: ImportOptions): P
       'disabled_plugins = ["io.containerd.grpc.v1.cri", "io.containerd.cri.v1.images", "io.containerd.cri.v1.runtime", ',
     ),
   );
-  const logFile = path.join(directory, 'containerd.log');
-  const command = ['containerd', '--config', config];
-  const daemon = { toolbox: toolboxFor(directory), command, socket, probe: [...ctr, 'version'], logFile };
-  await withTemporaryDaemon(daemon, async (run) => {
-    if (layout !== undefined) {
-      const importing = [...ctr, 'images', 'import', '--local', ...(onlyOwnPlatform ? [] : ['--all-platforms']), '-'];
-      await inParallel(groupedByBaseLayer(layout), importsMax, (images) => run(importing, ociArchive(layout, images)));
-      const unusable = unusableImages(await run([...ctr, 'images', 'check']));
-      if (unusable.length > 0)
-        throw new ClusterError(
-          'command-failed',
-          `containerd did not unpack ${unusable.join(', ')}; its log is ${logFile}`,
-          'check that the disk has 2 GB free',
-        );
+  const daemon = {
+    toolbox: toolboxFor(directory),
+    command: ['containerd', '--config', config],
+    socket,
+    probe: [...ctr, 'version'],
+    logFile: logFileIn(directory),
+  };
+  await withTemporaryDaemon(daemon, (run, socketFromHere) => use({ root, socket: socketFromHere, run }));
+}
+
+/** Imports and unpacks images into the containerd root `directory/root`. */
+export async function importImages(directory: string, options: ImportOptions): Promise<void> {
+  const { images = layoutImages(options.layout), originals } = options;
+  const layout = new OciLayout(options.layout);
+  const root = path.resolve(directory, 'root');
+  await withTemporaryContainerd(directory, async ({ run }) => {
+    const importing = [...ctr, 'images', 'import', '--local', '--all-platforms', '-'];
+    await inParallel(groupedByBaseLayer(layout, images), importsMax, (group) =>
+      run(importing, ociArchive(layout, group)),
+    );
+    const unusable = unusableImages(await run([...ctr, 'images', 'check']));
+    if (unusable.length > 0) {
+      const problem = `containerd did not unpack ${unusable.join(', ')}; its log is ${logFileIn(directory)}`;
+      throw new ClusterError('command-failed', problem, 'check that the disk has 2 GB free');
     }
-    for (const { from, to } of aliases) await run([...ctr, 'images', 'tag', from, to]);
   });
-  if (layout !== undefined) await shareBlobs(layout, root);
+  await shareBlobs(layout, root);
   if (originals !== undefined) await linkDuplicates([path.join(root, snapshots)], originals);
   // Nodes get hard links to these files, and never check them.
-  await daemon.toolbox.sync(root);
+  await toolboxFor(directory).sync(root);
 }

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { normalizeImage, withoutTag } from '../../cri/client/image-name.ts';
 import { digestOf, indexType, type Descriptor } from './oci.ts';
 
 /** An entry in the index of an OCI layout. */
@@ -17,8 +18,32 @@ export const registryDigestAnnotation = 'io.coxswain.image.registry-digest';
 /** The digests of the indexes above a loaded image's manifest, the outermost first. Their content is in indexes/. */
 export const indexesAnnotation = 'io.coxswain.image.indexes';
 
+/** Marks a build that has lost its tag, and that a pod still names by its digest. The value is the image's ID. */
+export const replacedAnnotation = 'io.coxswain.image.replaced';
+
+export const isImageId = (reference: string): boolean => /^(sha256:[0-9a-f]+|[0-9a-f]{12,64})$/.test(reference);
+
+/** Returns the name under which runtimes know an image. They ignore a tag that comes with a digest. */
+export function fullImageName(name: string): string | undefined {
+  return normalizeImage(name)?.replace(/:[^:/@]+@/, '@');
+}
+
+/** Returns the name that a pull also gives an image: REPOSITORY@DIGEST. */
+export function digestName(name: string, digest: string): string {
+  return `${withoutTag(name)}@${digest}`;
+}
+
+export function digestOfName(name: string): string | undefined {
+  return name.split('@')[1];
+}
+
 export function indexesOf({ annotations }: LayoutImage): readonly string[] {
   return annotations?.[indexesAnnotation]?.split(',') ?? [];
+}
+
+/** Returns the digest by which registries know an image. */
+export function topDigest(image: LayoutImage): string {
+  return indexesOf(image)[0] ?? image.digest;
 }
 
 export function imageName({ annotations }: LayoutImage): string {
@@ -42,9 +67,14 @@ export function layoutImages(layout: string): readonly LayoutImage[] {
   return decodeIndex(readFileSync(path.join(layout, 'index.json'), 'utf8'));
 }
 
-/** Returns a hexadecimal hash that identifies the set of images in a layout. */
-export function layoutHash(layout: string): string {
-  return digestOf(readFileSync(path.join(layout, 'index.json'))).replace('sha256:', '');
+/** Returns the images that are not marked as loaded. */
+export function builtImages(layout: string): readonly LayoutImage[] {
+  return layoutImages(layout).filter((image) => image.annotations?.[loadedAnnotation] === undefined);
+}
+
+/** Returns a hexadecimal hash that identifies a list of images. */
+export function imagesHash(images: readonly LayoutImage[]): string {
+  return digestOf(encodeIndex(images)).replace('sha256:', '');
 }
 
 /**

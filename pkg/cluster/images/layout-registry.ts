@@ -24,6 +24,8 @@ export interface NodeImagesOptions {
   readonly key?: string | undefined;
   /** An OCI layout with the images that came with a saved cluster. Only nodes get them. */
   readonly saved?: string | undefined;
+  /** The directory of the builds that have lost their tags. Only nodes get them. */
+  readonly replaced?: string | undefined;
   /** The cluster's local registry. Only nodes get its images. */
   readonly pushed?: { readonly port: number; readonly images: PushedImages } | undefined;
   /** Built-in images are served only while this returns false. If absent, no registry is reachable. */
@@ -80,7 +82,7 @@ export class NodeImages {
   readonly #forOthers: ImageCatalog;
   constructor(layout: string, options: NodeImagesOptions) {
     this.#options = options;
-    this.#forNodes = new ImageCatalog(layout, options.saved);
+    this.#forNodes = new ImageCatalog(layout, options);
     this.#forOthers = new ImageCatalog(layout);
   }
 

@@ -215,7 +215,7 @@ export class OciLayout {
   }
 
   /** Runs `work` while no other process updates the index. */
-  withLock(work: () => Promise<void>): Promise<void> {
+  withLock<T>(work: () => Promise<T>): Promise<T> {
     return withClusterLock(this.directory, () => undefined, work);
   }
 

@@ -27,6 +27,9 @@ export const indexType = 'application/vnd.oci.image.index.v1+json';
 /** The limit of containerd and of the reference registry. */
 export const manifestBytesMax = 4 * 1024 * 1024;
 
+/** How many indexes can be above a manifest. */
+export const indexDepthMax = 8;
+
 export function isDigest(text: unknown): text is string {
   return typeof text === 'string' && /^sha256:[0-9a-f]{64}$/.test(text);
 }
@@ -74,6 +77,21 @@ export function childrenOf({ manifests, config, layers = [] }: OciManifest): rea
 /** A manifest need not state its media type. */
 export function mediaTypeOf(manifest: OciManifest): string {
   return manifest.mediaType ?? (manifest.manifests === undefined ? manifestType : indexType);
+}
+
+/** Returns the name under which a runtime keeps each unpacked layer. It depends on the layers below. */
+export function chainIds(diffIds: readonly string[]): readonly string[] {
+  const chain: string[] = [];
+  for (const diffId of diffIds) chain.push(chain.length === 0 ? diffId : digestOf(`${chain.at(-1)} ${diffId}`));
+  return chain;
+}
+
+/** Formats a size with decimal units, as Docker and crictl do. */
+export function formatBytes(bytes: number): string {
+  const units = ['B', 'kB', 'MB', 'GB', 'TB'];
+  const rounded = Number(bytes.toPrecision(3));
+  const exponent = Math.min(Math.floor(Math.log10(Math.max(rounded, 1)) / 3), units.length - 1);
+  return `${rounded / 1000 ** exponent} ${units[exponent]}`;
 }
 
 /** Returns the platform of the images that nodes on this host run. */

@@ -1,13 +1,11 @@
 import { createReadStream } from 'node:fs';
-import { readFile, stat } from 'node:fs/promises';
-import path from 'node:path';
+import { readFile } from 'node:fs/promises';
+import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
-import { normalizeImage } from '../../cri/client/image-name.ts';
-import { nameAnnotation } from './layout-index.ts';
-import { writeBlob } from './blob-writer.ts';
-import type { Environment } from '../host/host-user.ts';
+import type { SourceFile, SourceFiles } from './archive-files.ts';
+import { diffIdsOfConfig, preferredManifests } from './blob-stores.ts';
 import {
   archivePrefix,
   compressionOf,
@@ -15,14 +13,16 @@ import {
   readOutput,
   sourceError,
   withoutPrefix,
+  type ImageSource,
   type OpenedSource,
-  type SourceFiles,
+  type SourceOptions,
 } from './image-source.ts';
+import { fullImageName, nameAnnotation } from './layout-index.ts';
 import { configType, layerType } from './oci-layout.ts';
 import {
-  blobFile,
   childrenOf,
   digestOfStream,
+  indexDepthMax,
   manifestBytesMax,
   manifestType,
   mediaTypeOf,
@@ -30,40 +30,32 @@ import {
   type Descriptor,
   type OciManifest,
 } from './oci.ts';
+import type { StagedBlob } from './staging.ts';
 
-/** An image whose blobs are all in one directory. */
+/** An image whose blobs have been staged, except for layers that a cluster in a container has. */
 export interface StagedImage {
   /** The full name, such as docker.io/library/app:1. */
   readonly name: string;
-  /** The digest of its configuration, which runtimes show as its ID. */
-  readonly id: string;
   /** In GOARCH notation. It is not the nodes' if the source has nothing for them. */
   readonly architecture: string;
   /** The manifest for that architecture. */
   readonly manifest: Descriptor;
   /** The indexes above that manifest, the outermost first. Registries know the image by the outermost digest. */
   readonly indexes: readonly Descriptor[];
-  /** The digests of its configuration and layers. */
-  readonly parts: readonly string[];
 }
 
-export interface ReadOptions {
-  /** Receives the blobs. */
-  readonly blobs: string;
-  readonly env: Environment;
+export interface ReadOptions extends SourceOptions {
   /** In GOARCH notation: amd64 or arm64. */
   readonly architecture: string;
 }
 
 type Unnamed = Omit<StagedImage, 'name'>;
-const indexDepthMax = 8;
+type ImageConfig = JsonObject & { readonly architecture: string };
 /** A runtime keeps only images that have a name. Pods use such an image by its ID. */
 const namelessRepository = 'docker.io/library/imported';
 
-/** Returns the name under which runtimes know an image. They ignore a tag that comes with a digest. */
-export function fullImageName(name: string): string | undefined {
-  return normalizeImage(name)?.replace(/:[^:/@]+@/, '@');
-}
+/** A layer was left out because of its size, but it was another layer of the same size. */
+class SkippedLayerError extends Error {}
 
 /** Reads the images of one source. */
 class SourceReader {
@@ -71,14 +63,14 @@ class SourceReader {
   readonly #files: SourceFiles;
   readonly #options: ReadOptions;
   /** Keyed by file, because the images of one source share most of their layers. */
-  readonly #stored = new Map<string, Descriptor>();
+  readonly #stored = new Map<SourceFile, StagedBlob>();
   readonly #reference: string | undefined;
   readonly #acceptsNameless: boolean;
-  constructor(source: string, { files, reference }: OpenedSource, options: ReadOptions) {
-    this.#source = withoutPrefix(source);
+  constructor(source: ImageSource, { files, reference }: OpenedSource, options: ReadOptions) {
+    this.#source = typeof source === 'string' ? withoutPrefix(source) : 'the archive';
     this.#files = files;
     this.#reference = reference;
-    this.#acceptsNameless = reference !== undefined || source.startsWith(archivePrefix);
+    this.#acceptsNameless = reference !== undefined || (typeof source === 'string' && source.startsWith(archivePrefix));
     this.#options = options;
   }
 
@@ -111,51 +103,57 @@ class SourceReader {
     return full;
   }
 
-  #member(name: unknown): string {
+  #member(name: unknown): SourceFile {
     const file = typeof name === 'string' ? this.#files(name) : undefined;
     if (file === undefined) throw sourceError(`${this.#source} is incomplete: ${JSON.stringify(name)} is missing`);
     return file;
   }
 
-  async #text(file: string): Promise<string> {
-    if ((await stat(file)).size > manifestBytesMax)
-      throw sourceError(`${this.#source} has a manifest that is larger than 4 MiB`);
-    return readFile(file, 'utf8');
+  async #text(file: SourceFile): Promise<string> {
+    if (file.size > manifestBytesMax) throw sourceError(`${this.#source} has a manifest that is larger than 4 MiB`);
+    if (file.open !== undefined) return text(file.open());
+    return readFile(this.#options.staging.fileOf((await this.#store(file)).digest), 'utf8');
   }
 
-  async #json(file: string): Promise<unknown> {
-    const text = await this.#text(file);
+  async #json(file: SourceFile): Promise<unknown> {
+    const content = await this.#text(file);
     try {
-      return JSON.parse(text);
+      return JSON.parse(content);
     } catch (cause) {
       throw sourceError(`${this.#source} has a manifest or a configuration that is not JSON`, cause);
     }
   }
 
-  async #manifest(file: string): Promise<OciManifest> {
+  async #manifest(file: SourceFile): Promise<OciManifest> {
     const manifest = parseOciManifest(await this.#text(file));
     if (manifest === undefined) throw sourceError(`${this.#source} has an invalid manifest or index`);
     return manifest;
   }
 
-  /** Copies a file to the blobs, unless it is there already. */
-  async #store(file: string): Promise<Descriptor> {
-    const { blobs } = this.#options;
-    if (path.dirname(file) === blobs) return { digest: `sha256:${path.basename(file)}`, size: (await stat(file)).size };
-    const stored = this.#stored.get(file) ?? (await writeBlob(blobs, createReadStream(file)));
+  /** Stages a file, unless it has been staged already. */
+  async #store(file: SourceFile): Promise<StagedBlob> {
+    if (file.digest !== undefined) return { digest: file.digest, size: file.size };
+    if (file.open === undefined) throw new SkippedLayerError();
+    const stored = this.#stored.get(file) ?? (await this.#options.staging.write(file.open()));
     this.#stored.set(file, stored);
     return stored;
   }
 
-  /** Returns the verified copy of a blob of a layout. */
-  async #blob({ digest }: Descriptor): Promise<string> {
-    const stored = await this.#store(this.#member(`blobs/${digest.replace(':', '/')}`));
-    if (stored.digest !== digest)
-      throw sourceError(`${this.#source} is corrupt: the content of ${digest} does not match its digest`);
-    return blobFile(this.#options.blobs, digest);
+  #corrupt(digest: string): Error {
+    return sourceError(`${this.#source} is corrupt: the content of ${digest} does not match its digest`);
   }
 
-  async #config(file: string, name: string): Promise<JsonObject & { readonly architecture: string }> {
+  /** Stages and verifies a blob of a layout, unless the cluster has it. */
+  async #blob(blob: Descriptor): Promise<StagedBlob> {
+    const name = blobName(blob);
+    const size = this.#files(name)?.size ?? blob.size;
+    const known = size === undefined ? undefined : this.#options.staging.reuse({ digest: blob.digest, size });
+    const stored = known ?? (await this.#store(this.#member(name)));
+    if (stored.digest !== blob.digest) throw this.#corrupt(blob.digest);
+    return stored;
+  }
+
+  async #config(file: SourceFile, name: string): Promise<ImageConfig> {
     const config = await this.#json(file);
     const { architecture, os = 'linux' } = isJsonObject(config) ? config : ({} as JsonObject);
     if (typeof architecture !== 'string' || os !== 'linux')
@@ -163,23 +161,27 @@ class SourceReader {
     return { ...(config as JsonObject), architecture };
   }
 
+  /** Returns the digests that a configuration has for its uncompressed layers. Some tools leave out `rootfs`. */
+  #diffIds(config: ImageConfig, layerCount: number, name: string): readonly string[] | undefined {
+    if (!isJsonObject(config['rootfs'])) return undefined;
+    const diffIds = diffIdsOfConfig(config);
+    if (diffIds?.length === layerCount) return diffIds;
+    throw sourceError(
+      `${this.#source} is corrupt: the configuration of ${name} does not list its ${layerCount} layers`,
+    );
+  }
+
   /** An engine saves the whole index of an image, but only the platforms that it has pulled. */
-  async #hasContent({ digest }: Descriptor): Promise<boolean> {
-    const fileOf = (blob: string): string | undefined => this.#files(`blobs/${blob.replace(':', '/')}`);
-    const file = fileOf(digest);
+  async #hasContent(row: Descriptor): Promise<boolean> {
+    const file = this.#files(blobName(row));
     if (file === undefined) return false;
     const { layers = [] } = await this.#manifest(file);
-    return layers.every((layer) => fileOf(layer.digest) !== undefined);
+    return layers.every((layer) => (this.#files(blobName(layer)) ?? this.#options.staging.reuse(layer)) !== undefined);
   }
 
   /** Prefers the nodes' architecture. An emulator, such as Rosetta, may run another one. */
   async #chooseManifest(rows: readonly Descriptor[]): Promise<Descriptor | undefined> {
-    const ofLinux = rows.filter(({ platform }) => platform?.os === 'linux');
-    const candidates = [
-      ...ofLinux.filter(({ platform }) => platform?.architecture === this.#options.architecture),
-      ...rows.filter(({ platform }) => platform === undefined),
-      ...ofLinux,
-    ];
+    const candidates = preferredManifests(rows, this.#options.architecture);
     for (const row of candidates) if (await this.#hasContent(row)) return row;
     return candidates[0];
   }
@@ -197,34 +199,30 @@ class SourceReader {
   }
 
   async #ofDescriptor(row: Descriptor, name: string, indexes: readonly Descriptor[]): Promise<Unnamed> {
-    const file = await this.#blob(row);
-    const manifest = await this.#manifest(file);
-    const own = {
-      mediaType: manifest.mediaType ?? row.mediaType ?? mediaTypeOf(manifest),
-      ...(await this.#store(file)),
-    };
+    const blob = await this.#blob(row);
+    const manifest = await this.#manifest(blob);
+    const own = { mediaType: manifest.mediaType ?? row.mediaType ?? mediaTypeOf(manifest), ...blob };
     if (manifest.manifests !== undefined) {
       const child = await this.#chooseManifest(manifest.manifests);
       if (child === undefined || indexes.length >= indexDepthMax) throw sourceError(`${name} is not for Linux`);
       return this.#ofDescriptor(child, name, [...indexes, own]);
     }
     const parts = childrenOf(manifest);
-    const files: string[] = [];
-    for (const part of parts) files.push(await this.#blob(part));
-    const [configFile = '', ...layers] = files;
+    const blobs: StagedBlob[] = [];
+    for (const part of parts) blobs.push(await this.#blob(part));
+    const [configFile = { size: 0 }, ...layers] = blobs;
     const config = await this.#config(configFile, name);
-    const sizes = await Promise.all(files.map(async (part) => (await stat(part)).size));
     const isUsable = ({ mediaType, size }: Descriptor, at: number): boolean =>
-      mediaType !== undefined && size === sizes[at];
-    if (!isJsonObject(config['rootfs']) || !parts.every(isUsable)) return this.#assemble(configFile, layers, name);
-    const digests = parts.map(({ digest }) => digest);
+      mediaType !== undefined && size === blobs[at]?.size;
+    if (this.#diffIds(config, layers.length, name) === undefined || !parts.every(isUsable)) {
+      return this.#assemble(configFile, layers, name);
+    }
     const { architecture } = config;
     // A runtime ignores an index that has nothing for its own platform.
-    const usable = architecture === this.#options.architecture ? indexes : [];
-    return { id: digests[0] ?? '', architecture, manifest: own, indexes: usable, parts: digests };
+    return { architecture, manifest: own, indexes: architecture === this.#options.architecture ? indexes : [] };
   }
 
-  async #ofDockerSave(file: string): Promise<readonly StagedImage[]> {
+  async #ofDockerSave(file: SourceFile): Promise<readonly StagedImage[]> {
     const rows = await this.#json(file);
     if (!Array.isArray(rows) || rows.length === 0 || !rows.every(isJsonObject))
       throw sourceError(`manifest.json of ${this.#source} lists no image`);
@@ -237,36 +235,47 @@ class SourceReader {
     return images;
   }
 
+  /** Stages a layer that no manifest describes. The cluster may have its content, perhaps with another compression. */
+  async #layer(file: SourceFile, diffId: string | undefined): Promise<Descriptor> {
+    const { staging } = this.#options;
+    const isUncompressed = file.digest !== undefined && file.digest === diffId;
+    const known = diffId === undefined || isUncompressed ? undefined : staging.reuseLayer(diffId);
+    if (known !== undefined) return known;
+    const blob = await this.#store(file);
+    const compression = blob.digest === diffId ? undefined : await compressionOf(staging.fileOf(blob.digest));
+    if (compression === undefined && diffId !== undefined && blob.digest !== diffId) throw this.#corrupt(diffId);
+    const suffix = compression === 'gzip' || compression === 'zstd' ? `+${compression}` : '';
+    return { mediaType: layerType + suffix, ...blob };
+  }
+
   /** Writes a manifest for an image that comes without a usable one. A complete configuration keeps its digest. */
-  async #assemble(configFile: string, layerFiles: readonly string[], name: string): Promise<Unnamed> {
-    const { blobs } = this.#options;
-    const write = (value: object): Promise<Descriptor> => writeBlob(blobs, [Buffer.from(JSON.stringify(value))]);
+  async #assemble(configFile: SourceFile, layerFiles: readonly SourceFile[], name: string): Promise<Unnamed> {
+    const { staging } = this.#options;
+    const write = (value: object): Promise<StagedBlob> => staging.write([Buffer.from(JSON.stringify(value))]);
     const settings = await this.#config(configFile, name);
+    const listedDiffIds = this.#diffIds(settings, layerFiles.length, name);
     const layers: Descriptor[] = [];
-    for (const file of layerFiles) {
-      const compression = await compressionOf(file);
-      const suffix = compression === 'gzip' || compression === 'zstd' ? `+${compression}` : '';
-      layers.push({ mediaType: layerType + suffix, ...(await this.#store(file)) });
-    }
+    for (const [index, file] of layerFiles.entries()) layers.push(await this.#layer(file, listedDiffIds?.[index]));
     const diffIds = (): Promise<readonly string[]> => Promise.all(layers.map((layer) => this.#diffId(layer)));
-    const stored = isJsonObject(settings['rootfs'])
-      ? await this.#store(configFile)
-      : await write({ os: 'linux', ...settings, rootfs: { type: 'layers', diff_ids: await diffIds() } });
+    const stored =
+      listedDiffIds === undefined
+        ? await write({ os: 'linux', ...settings, rootfs: { type: 'layers', diff_ids: await diffIds() } })
+        : await this.#store(configFile);
     const config = { mediaType: configType, ...stored };
     const manifest = await write({ schemaVersion: 2, mediaType: manifestType, config, layers });
-    const parts = [config, ...layers].map(({ digest }) => digest);
-    const { architecture } = settings;
-    return { id: config.digest, architecture, manifest: { mediaType: manifestType, ...manifest }, indexes: [], parts };
+    return { architecture: settings.architecture, manifest: { mediaType: manifestType, ...manifest }, indexes: [] };
   }
 
   /** Returns the digest of a layer's uncompressed content. */
   async #diffId({ mediaType, digest }: Descriptor): Promise<string> {
     if (mediaType === layerType) return digest;
-    const file = blobFile(this.#options.blobs, digest);
+    const file = this.#options.staging.fileOf(digest);
     if (mediaType?.endsWith('gzip') === true) return pipeline(createReadStream(file), createGunzip(), digestOfStream);
     return readOutput(['zstd', '-dc', '--', file], this.#options.env, digestOfStream);
   }
 }
+
+const blobName = ({ digest }: Descriptor): string => `blobs/${digest.replace(':', '/')}`;
 
 /** The OCI annotation often holds only a tag, so it counts only when the source has no better name. */
 function nameOf({ annotations }: Descriptor, acceptsReference: boolean): string | undefined {
@@ -274,7 +283,12 @@ function nameOf({ annotations }: Descriptor, acceptsReference: boolean): string 
   return annotations?.[nameAnnotation] ?? reference;
 }
 
-/** Reads and verifies all images of an archive, an OCI layout, or an image name of Docker or Podman. */
-export async function readImages(source: string, options: ReadOptions): Promise<readonly StagedImage[]> {
-  return new SourceReader(source, await openSource(source, options.blobs, options.env), options).images();
+/** Stages and verifies all images of an archive, an OCI layout, or an image name of Docker or Podman. */
+export async function readImages(source: ImageSource, options: ReadOptions): Promise<readonly StagedImage[]> {
+  try {
+    return await new SourceReader(source, await openSource(source, options), options).images();
+  } catch (err) {
+    if (!(err instanceof SkippedLayerError) || options.skippedSizes === undefined) throw err;
+    return readImages(source, { ...options, skippedSizes: undefined });
+  }
 }

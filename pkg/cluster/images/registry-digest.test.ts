@@ -6,9 +6,9 @@ import path from 'node:path';
 import { freePort } from '../../base/testing/free-ports.ts';
 import { listening } from '../../base/testing/listening.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
+import { managerWithoutNodes } from '../testing/image-manager.ts';
 import { sampleImage, sampleLayoutFiles, tarOf, writeSampleLayout } from '../testing/sample-images.ts';
 import { layoutRegistry } from './layout-registry.ts';
-import { loadImages } from './load-images.ts';
 import { digestOf } from './oci.ts';
 import { absentTag, registryDigest } from './registry-digest.ts';
 
@@ -54,7 +54,7 @@ test.each([undefined, digestOf('old')])('the later of a load and a push wins, if
   writeSampleLayout(layout, {});
   writeFileSync(archive, tarOf(sampleLayoutFiles({ [`${host}/app:dev`]: sampleImage('loaded') })));
   const options = { registryDigest: (name: string) => registryDigest(name, network, env) };
-  const load = (): Promise<unknown> => loadImages({ sources: [archive], nodes: [], delivery: { layout }, ...options });
+  const load = (): Promise<unknown> => managerWithoutNodes(layout, options).load([archive], () => undefined);
   const port = await freePort();
   const stop = new AbortController();
   const running = layoutRegistry(layout, { host: '127.0.0.1', port }, options).run(stop.signal);

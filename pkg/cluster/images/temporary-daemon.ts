@@ -67,9 +67,10 @@ async function createNamespaces(toolbox: Toolbox): Promise<{ readonly holder: Ch
  */
 export async function withTemporaryDaemon(
   { toolbox, command, socket, probe, logFile, searchPath = standardPath }: DaemonOptions,
-  use: (run: RunBesideDaemon) => Promise<void>,
+  use: (run: RunBesideDaemon, socketFromHere: string) => Promise<void>,
 ): Promise<void> {
   const { holder, pid } = await createNamespaces(toolbox);
+  const socketFromHere = `/proc/${pid}/root${socket}`;
   const start = (wanted: readonly string[], stdio: StdioOptions): ChildProcess => {
     const filter = hasSingleId(pid) ? ['setpriv', '--seccomp-filter', '/usr/lib/coxswain/single-id.bpf'] : [];
     const [program, ...args] = toolbox.enter(pid, ['mount', 'net', 'pid'], [...filter, ...wanted]);
@@ -84,7 +85,7 @@ export async function withTemporaryDaemon(
     closeSync(log);
     const exited = once(daemon, 'exit');
     const isServing = async (): Promise<boolean> =>
-      existsSync(`/proc/${pid}/root${socket}`) &&
+      existsSync(socketFromHere) &&
       run(probe).then(
         () => true,
         () => false,
@@ -94,7 +95,7 @@ export async function withTemporaryDaemon(
       const lastLines = readValue(logFile).split('\n').slice(-5).join('\n');
       throw new ClusterError('command-failed', `${command[0]} did not start: ${lastLines}`, fix);
     }
-    await use(run);
+    await use(run, socketFromHere);
     // nsenter does not forward signals to its child.
     for (const child of childPids(daemon.pid ?? 0)) signalProcess(child, 'SIGTERM');
     await exited;

@@ -3,12 +3,19 @@ import { lookup } from 'node:dns/promises';
 import { readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
-import { must } from '../../base/assert.ts';
+import type { Readable } from 'node:stream';
+import { assert, must } from '../../base/assert.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { untilAborted } from '../../base/signals.ts';
 import { ClusterError, notRunningError } from '../contracts/cluster-error.ts';
 import { Progress } from '../contracts/progress.ts';
-import type { AgentEvent, AgentRequest, NodeAction, NodeState } from '../drivers/docker/agent-protocol.ts';
+import {
+  unknownMethodMessage,
+  type AgentEvent,
+  type AgentRequest,
+  type NodeAction,
+  type NodeState,
+} from '../drivers/docker/agent-protocol.ts';
 import { hostName } from '../drivers/docker/node-container.ts';
 import { missingBridgeFilter, namespaceHostChecks } from '../host/namespace-checks.ts';
 import { ownInstallation, packageDirectory } from '../host/package-directory.ts';
@@ -56,6 +63,27 @@ async function kernelWarnings(stateDirectory: string, sharesKernel: boolean): Pr
     .map(({ name, detail, fix }) => `Warning: ${name} on the engine's host: ${detail}; ${fix}`);
 }
 
+/** The host holds the cluster's lock, and shows the status that these send as progress. */
+function imageMethods(cluster: LocalCluster, progress: (detail: string) => void): Readonly<Record<string, unknown>> {
+  const open = async (): Promise<NamespacesBackend> => {
+    const backend = await cluster.open();
+    assert(backend instanceof NamespacesBackend, 'the cluster in a container runs in namespaces');
+    return backend;
+  };
+  return {
+    imageLayers: async () => (await open()).images.layers(),
+    loadImages: async () => (await open()).load([process.stdin], progress),
+    // Release 2.2.0 and older send a file, also to an agent that a later release has installed.
+    load: async ({ file }: { readonly file: string }) =>
+      (await open()).load([file], progress).finally(() => rm(file, { force: true })),
+    listImages: async () => (await open()).listImages(),
+    tagImage: async ({ reference, newName }: { readonly reference: string; readonly newName: string }) =>
+      (await open()).tagImage(reference, newName, progress),
+    removeImages: async ({ references, force }: { readonly references: string[]; readonly force: boolean }) =>
+      (await open()).removeImages(references, force, progress),
+  };
+}
+
 function methodsOf(
   stateDirectory: string,
   host: Omit<ClusterHost, 'backendOf'>,
@@ -68,6 +96,7 @@ function methodsOf(
   };
   const cluster = open();
   return {
+    ...imageMethods(cluster, host.progress.write),
     start: async ({ isReset, spec, changes, from, force, sharesKernel, ...engine }) => {
       if (cluster.record?.isComplete !== true)
         for (const warning of await kernelWarnings(stateDirectory, sharesKernel)) host.print(warning);
@@ -85,10 +114,6 @@ function methodsOf(
     stop: (options) => cluster.stop(options),
     save: ({ file }) => cluster.save(file),
     remove: ({ file }) => rm(file, { force: true }),
-    load: async ({ file }: { readonly file: string }) => {
-      const backend = await cluster.open();
-      return backend.load([file], () => undefined).finally(() => rm(file, { force: true }));
-    },
     nodes: async () => nodeStates((await cluster.status()).nodes),
     node: async ({ name, action }: { readonly name: string; readonly action: NodeAction }) => {
       const node = (await cluster.status()).nodes.find((each) => each.name === name);
@@ -96,6 +121,19 @@ function methodsOf(
       await (action === 'powerOn' || action === 'powerOff' ? node[action]() : node.setLink?.(action === 'connect'));
     },
   };
+}
+
+/** Reads one line, and leaves the rest of the input in the stream. */
+async function readLine(input: Readable): Promise<string> {
+  const chunks: Buffer[] = [];
+  for await (const chunk of input.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
+    const end = chunk.indexOf('\n');
+    chunks.push(end < 0 ? chunk : chunk.subarray(0, end));
+    if (end < 0) continue;
+    input.unshift(chunk.subarray(end + 1));
+    break;
+  }
+  return Buffer.concat(chunks).toString();
 }
 
 /** Serves one request on the standard streams. See drivers/docker/agent-protocol.ts. */
@@ -107,10 +145,12 @@ export async function runAgent(): Promise<void> {
   const listeners = [
     (): void => interruption.abort(new ClusterError('not-up', 'interrupted', 'run the command again')),
   ];
-  const lines = createInterface({ input: process.stdin }).on('close', () => listeners[0]?.());
-  const { method, params, isTerminal } = await new Promise<AgentRequest>((resolve) => {
-    lines.on('line', (line) => (line === '' ? listeners.at(-1)?.() : resolve(JSON.parse(line) as AgentRequest)));
-  });
+  const { method, params, isTerminal, hasBody = false } = JSON.parse(await readLine(process.stdin)) as AgentRequest;
+  if (!hasBody) {
+    createInterface({ input: process.stdin })
+      .on('line', () => listeners.at(-1)?.())
+      .on('close', () => listeners[0]?.());
+  }
   const host: Omit<ClusterHost, 'backendOf'> = {
     ...ownInstallation(),
     env: process.env,
@@ -124,7 +164,7 @@ export async function runAgent(): Promise<void> {
   };
   const methods = methodsOf(path.join(packageDirectory(), '..', 'state'), host);
   try {
-    const run = must(methods[method], 'the host calls a known method') as (params: unknown) => Promise<unknown>;
+    const run = must(methods[method], unknownMethodMessage) as (params: unknown) => Promise<unknown>;
     send({ type: 'result', value: await run(params) });
   } catch (err) {
     if (err instanceof OptionError) send({ type: 'bad-option', text: err.message });

@@ -39,6 +39,8 @@ import { resolveSpec } from '../settings/resolve.ts';
 import { profiles } from '../settings/profiles.ts';
 import { isOfflineEnvironment } from '../config/cluster-settings.ts';
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
+import type { RemovedImage } from '../images/image-manager.ts';
+import type { ListedImage } from '../images/list-images.ts';
 import type { LoadedImage } from '../images/load-images.ts';
 import { runPlan } from './steps.ts';
 
@@ -144,19 +146,23 @@ export class LocalCluster {
     return (await this.open()).status();
   }
 
-  /** Runs `work` while no other command changes the cluster. Calls can be nested. */
-  async locked<T>(work: () => Promise<T>): Promise<T> {
+  /**
+   * Runs `work` while no other command changes the cluster. Calls can be nested. With `isShared`, other commands that
+   * change only images can run at the same time.
+   */
+  async locked<T>(work: () => Promise<T>, { isShared = false } = {}): Promise<T> {
     if (this.#isLocked) return work();
     const existed = existsSync(this.stateDirectory);
     const onWait = (pid: number): void => this.#host.print(`Waiting for another command on this cluster (pid ${pid})`);
     const holding = (): Promise<T> => {
+      if (isShared) return work();
       this.#isLocked = true;
       return work().finally(() => (this.#isLocked = false));
     };
     try {
       return await reportFullDisk(
         this.stateDirectory,
-        withClusterLock(this.stateDirectory, onWait, holding, this.#host.signal),
+        withClusterLock(this.stateDirectory, onWait, holding, { signal: this.#host.signal, isShared }),
       );
     } finally {
       if (!existed) await removeEmpty(this.stateDirectory);
@@ -242,7 +248,7 @@ export class LocalCluster {
     present.require(feature);
     const status = await present.status();
     // Images can be loaded in advance, for the nodes that the directory will get.
-    const needsNodes = feature !== 'load' || !existsSync(layoutOf(this.stateDirectory));
+    const needsNodes = (feature !== 'load' && feature !== 'image') || !existsSync(layoutOf(this.stateDirectory));
     if (status.state === 'none' && needsNodes)
       throw new ClusterError('not-up', 'no cluster is up', 'run "coxswain create"');
     if (status.state === 'stopped')
@@ -264,12 +270,34 @@ export class LocalCluster {
     });
   }
 
+  #withImages<T>(feature: DriverFeature, use: (backend: ClusterBackend) => Promise<T>): Promise<T> {
+    return this.locked(async () => use((await this.#running(feature)).backend), { isShared: true });
+  }
+
   /** Copies images to every node, and to nodes that are added later. Stopped nodes would keep their old images. */
   load(sources: readonly string[]): Promise<readonly LoadedImage[]> {
-    return this.locked(async () => {
-      const { backend } = await this.#running('load');
-      return this.#host.progress.phase('images loaded', (detail) => backend.load(sources, detail));
-    });
+    const { progress } = this.#host;
+    return this.#withImages('load', (backend) =>
+      progress.loggedPhase('images loaded', (detail) => backend.load(sources, detail)),
+    );
+  }
+
+  listImages(): Promise<readonly ListedImage[]> {
+    return this.#withImages('image', (backend) => backend.listImages());
+  }
+
+  tagImage(reference: string, newName: string): Promise<LoadedImage> {
+    const { progress } = this.#host;
+    return this.#withImages('image', (backend) =>
+      progress.loggedPhase('image tagged', (detail) => backend.tagImage(reference, newName, detail)),
+    );
+  }
+
+  removeImages(references: readonly string[], { force = false } = {}): Promise<readonly RemovedImage[]> {
+    const { progress } = this.#host;
+    return this.#withImages('image', (backend) =>
+      progress.loggedPhase('images removed', (detail) => backend.removeImages(references, force, detail)),
+    );
   }
 
   save(file: string): Promise<SaveResult> {

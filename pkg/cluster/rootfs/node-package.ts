@@ -20,7 +20,7 @@ import { mustRun, runCommand } from '../host/run-command.ts';
 import { toolboxFor } from '../host/toolbox.ts';
 import { isComponentImage } from '../images/built-in-images.ts';
 import { ImageStore } from '../images/image-store.ts';
-import { imageName, layoutHash, layoutImages, loadedAnnotation, type LayoutImage } from '../images/layout-index.ts';
+import { imageName, imagesHash, layoutImages, loadedAnnotation, type LayoutImage } from '../images/layout-index.ts';
 import { linkDuplicates } from '../images/link-duplicates.ts';
 import { OciLayout } from '../images/oci-layout.ts';
 import { blobFile } from '../images/oci.ts';
@@ -156,7 +156,7 @@ export async function unpackNodePackage(nodePackage: NodePackage, cache: string,
   // Nodes get hard links to the unpacked images, and never check them.
   await toolboxFor(cache).sync(cache);
   const store = new ImageStore(cacheFiles.containerd.pathIn(cache));
-  await store.install(path.join(fresh, 'containerd'), layoutHash(packaged));
+  await store.install(path.join(fresh, 'containerd'), imagesHash(layoutImages(packaged)));
   await rm(fresh, { recursive: true });
   await replaceFile(stamp, release);
 }

@@ -1,10 +1,14 @@
 import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
+import { BlobStores } from '../images/blob-stores.ts';
+import { imagePlaces, userImages } from '../images/cluster-images.ts';
 import { listedImages } from '../images/ctr-tables.ts';
-import type { LayoutImage } from '../images/layout-index.ts';
+import { imageName, type LayoutImage } from '../images/layout-index.ts';
 import { blobFile, digestOf, manifestBytesMax } from '../images/oci.ts';
-import { userImages, isBuiltImage, isComplete, writeLayout } from './node-images.ts';
+import { keepReplacedBuild } from '../images/replaced-builds.ts';
+import { sampleImage, writeSampleLayout } from '../testing/sample-images.ts';
+import { imagesToSave, isBuiltImage } from './node-images.ts';
 
 const folder = temporaryDirectory('node-images-');
 
@@ -46,16 +50,19 @@ test('loaded images are saved before any node has pulled them, including those o
   mkdirSync(layout);
   const manifests = [row('docker.io/library/nginx:1.22', 'sha256:n'), row('docker.io/own/app:1', 'sha256:a')];
   writeFileSync(path.join(layout, 'index.json'), JSON.stringify({ manifests }));
-  expect(userImages(layout, saved)).toEqual([]);
+  expect(userImages({ layout, saved })).toEqual([]);
   // A copy of this directory may share the list but lack the images that were loaded later.
   writeFileSync(path.join(layout, 'loaded'), 'docker.io/own/app:1\ndocker.io/own/app:2\n');
-  expect(userImages(layout, saved)).toEqual([row('docker.io/own/app:1', 'sha256:a')]);
+  expect(userImages({ layout, saved })).toEqual([row('docker.io/own/app:1', 'sha256:a')]);
   mkdirSync(saved);
   const index = { ...row('docker.io/own/test:1', 'sha256:t'), mediaType: 'index' };
   writeFileSync(path.join(saved, 'index.json'), JSON.stringify({ manifests: [index] }));
-  expect(userImages(layout, saved)).toContainEqual(index);
+  expect(userImages({ layout, saved })).toContainEqual(index);
 });
 
+const isComplete = (image: LayoutImage, stores: readonly string[]): boolean => new BlobStores(stores).isComplete(image);
+const writeLayout = (directory: string, images: readonly LayoutImage[], stores: readonly string[]): Promise<void> =>
+  new BlobStores(stores).writeLayout(directory, images);
 const fileName = (name: string): string => blobFile('', digestOf(name));
 
 test('a layout has all blobs of its images, and of a multi-platform image those that the node has', async () => {
@@ -105,4 +112,21 @@ test('a blob that is too large for a manifest is not parsed, even if an index li
   expect(isComplete(image, [store])).toBe(false);
   write('manifest', manifest.padEnd(manifestBytesMax + 1));
   expect(isComplete(image, [store])).toBe(true);
+});
+
+test('a replaced build is saved only if an object names its digest', async () => {
+  const places = imagePlaces(path.join(folder, 'cluster'));
+  const [former, current] = [sampleImage('former'), sampleImage('current')];
+  const onNode = path.join(folder, 'node');
+  writeSampleLayout(places.layout, {});
+  writeSampleLayout(onNode, { former, current });
+  const stores = new BlobStores([path.join(onNode, 'blobs/sha256')]);
+  const formerName = `r.test/app@${former.manifest.digest}`;
+  await keepReplacedBuild(places.replaced, { id: former.config.digest, digestNames: [formerName] }, stores);
+  const onNodes = [row('r.test/app:1', current.manifest.digest), row(formerName, former.manifest.digest)];
+  const savedFor = (image: string): readonly LayoutImage[] =>
+    imagesToSave(places, onNodes, stores, [{ image, object: 'Pod default/a', isActivePod: true }]).images;
+  expect(savedFor('r.test/app:1').map(imageName)).toEqual(['r.test/app:1']);
+  expect(savedFor(formerName).map(imageName)).toEqual(['r.test/app:1', formerName]);
+  expect(savedFor(formerName)[1]?.annotations?.['io.coxswain.image.replaced']).toBe(former.config.digest);
 });

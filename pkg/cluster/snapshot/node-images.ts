@@ -1,9 +1,21 @@
-import { existsSync, statSync } from 'node:fs';
 import { isComponentImage } from '../images/built-in-images.ts';
+import type { BlobStores } from '../images/blob-stores.ts';
+import { loadedImages, userImages, type ImagePlaces } from '../images/cluster-images.ts';
 import { listedImages } from '../images/ctr-tables.ts';
-import { imageName, layoutImages, loadedNames, nameAnnotation, type LayoutImage } from '../images/layout-index.ts';
-import { OciLayout } from '../images/oci-layout.ts';
-import { blobFile, childrenOf, manifestType, readOciManifest } from '../images/oci.ts';
+import { namedRow } from '../images/image-archives.ts';
+import type { ImageUser } from '../images/image-users.ts';
+import {
+  builtImages,
+  digestName,
+  digestOfName,
+  imageName,
+  loadedAnnotation,
+  loadedNames,
+  replacedAnnotation,
+  topDigest,
+  type LayoutImage,
+} from '../images/layout-index.ts';
+import { isPinned, readReplacedBuilds } from '../images/replaced-builds.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { hostnameOfNode } from '../contracts/topology.ts';
 import type { ClusterNode } from '../contracts/node.ts';
@@ -23,73 +35,59 @@ export async function imagesOf(node: ClusterNode): Promise<readonly LayoutImage[
  * contains both; see `loadedNames`.
  */
 export function isBuiltImage(layout: string): (image: LayoutImage) => boolean {
-  const digests = new Map(layoutImages(layout).map((image) => [imageName(image), image.digest]));
-  const loaded = loadedNames(layout);
+  const digests = new Map(builtImages(layout).map((image) => [imageName(image), image.digest]));
+  const isAnyLoaded = loadedNames(layout)?.size === 0;
+  const unmarked = loadedImages(layout).filter(({ annotations }) => annotations?.[loadedAnnotation] === undefined);
   const isBuilt = (name: string, digest: string): boolean =>
     isComponentImage(name) ||
-    (digests.get(name) === digest && (loaded === undefined || (loaded.size > 0 && !loaded.has(name))));
+    (digests.get(name) === digest && !isAnyLoaded && !unmarked.some((image) => imageName(image) === name));
   const builtDigests = new Set([...digests].flatMap(([name, digest]) => (isBuilt(name, digest) ? digest : [])));
   // Each pull also adds a digest reference.
   return (image) =>
     isBuilt(imageName(image), image.digest) || (imageName(image).includes('@') && builtDigests.has(image.digest));
 }
 
-/**
- * Returns the images that the user loaded, which pods may need even if no node has pulled them yet. `saved` is the
- * layout of the snapshot that the cluster was restored from, if any.
- */
-export function userImages(layout: string, saved: string): readonly LayoutImage[] {
-  const loaded = loadedNames(layout);
-  return [
-    ...(existsSync(saved) ? layoutImages(saved) : []),
-    ...layoutImages(layout).filter((image) => loaded?.has(imageName(image)) === true),
-  ];
-}
-
-const findBlob = (digest: string, stores: readonly string[]): string | undefined =>
-  stores.map((store) => blobFile(store, digest)).find(existsSync);
-
-/** Returns the digests of an image's blobs. For a multi-platform image, the platforms that are absent are skipped. */
-function blobsOf(digest: string, stores: readonly string[]): readonly string[] {
-  const file = findBlob(digest, stores);
-  const manifest = file === undefined ? {} : (readOciManifest(file) ?? {});
-  const children = childrenOf(manifest).map((child) => child.digest);
-  if (manifest.manifests === undefined) return [digest, ...children];
-  const platforms = children.filter((child) => findBlob(child, stores) !== undefined);
-  return [digest, ...platforms.flatMap((platform) => blobsOf(platform, stores))];
+export interface SavedImages {
+  readonly images: readonly LayoutImage[];
+  /** The names of the images that a restored cluster will have to pull again. */
+  readonly incomplete: readonly string[];
 }
 
 /**
- * Returns whether the stores have all blobs of an image. A node does not download a layer that it has already unpacked,
- * so no store has the blob if that layer first arrived with another compression, as from `docker save`.
+ * Returns the images for a snapshot: those that the user has loaded or restored, and those that the nodes have pulled.
+ * A restored pod gets the current build of its tag, so a replaced build is included only if `users` name its digest or
+ * ID. Without `users`, they all are.
  */
-export function isComplete(image: LayoutImage, stores: readonly string[]): boolean {
-  return blobsOf(image.digest, stores).every((digest) => findBlob(digest, stores) !== undefined);
-}
-
-/** Writes an OCI layout with these images. Their blobs are searched in all `stores`. */
-export async function writeLayout(
-  directory: string,
-  images: readonly LayoutImage[],
-  stores: readonly string[],
-): Promise<void> {
-  const layout = new OciLayout(directory);
-  for (const image of images) {
-    for (const digest of blobsOf(image.digest, stores)) {
-      const file = findBlob(digest, stores);
-      if (file === undefined) {
-        const problem = `blob ${digest} of the image ${imageName(image)} is missing`;
-        throw new ClusterError('command-failed', problem, 'load the image again');
+export function imagesToSave(
+  places: ImagePlaces,
+  onNodes: readonly LayoutImage[],
+  stores: BlobStores,
+  users: readonly ImageUser[] | undefined,
+): SavedImages {
+  const isBuilt = isBuiltImage(places.layout);
+  const pulled = onNodes.filter((image) => !isBuilt(image));
+  const ofUser = userImages(places).map((row) =>
+    namedRow(imageName(row), topDigest(row) === row.digest ? row : { digest: topDigest(row) }),
+  );
+  // Later entries win, because pods run with the images that the nodes have.
+  const candidates = [...ofUser, ...pulled].filter((image) => stores.isComplete(image));
+  const images = new Map(candidates.map((image) => [imageName(image), image]));
+  const incomplete = new Set([...ofUser, ...pulled].map(imageName).filter((name) => !images.has(name)));
+  const tags = [...images.values()].filter((image) => digestOfName(imageName(image)) === undefined);
+  const currentNames = new Set([
+    ...ofUser.map(imageName),
+    ...tags.map((image) => digestName(imageName(image), image.digest)),
+  ]);
+  for (const build of readReplacedBuilds(places.replaced)) {
+    for (const name of build.digestNames.filter((each) => !currentNames.has(each))) {
+      const image = images.get(name);
+      if (image !== undefined && (users === undefined || isPinned(build, users))) {
+        images.set(name, { ...image, annotations: { ...image.annotations, [replacedAnnotation]: build.id } });
+      } else {
+        images.delete(name);
+        incomplete.delete(name);
       }
-      await layout.linkBlob(file, digest);
     }
   }
-  await layout.writeIndex(
-    images.map((image) => ({
-      mediaType: image.mediaType ?? manifestType,
-      digest: image.digest,
-      size: statSync(blobFile(layout.blobs, image.digest)).size,
-      annotations: { [nameAnnotation]: imageName(image) },
-    })),
-  );
+  return { images: [...images.values()], incomplete: [...incomplete] };
 }

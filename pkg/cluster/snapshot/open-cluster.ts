@@ -14,6 +14,8 @@ import { ClusterError } from '../contracts/cluster-error.ts';
 import { claimDirectories } from '../host/state-directory.ts';
 import type { Progress } from '../contracts/progress.ts';
 import { isUsedByHost } from '../drivers/namespaces/disk-paths.ts';
+import { adoptSavedImages } from '../images/changes/adopt-saved-images.ts';
+import { imagePlaces } from '../images/cluster-images.ts';
 import { clusterSchema, type ClusterManifest } from '../../snapshot/cluster-file.ts';
 import { parseManifest, requireArchitecture } from '../../snapshot/manifest.ts';
 import { openSavedFile } from '../../snapshot/open-saved-file.ts';
@@ -113,6 +115,7 @@ export async function resetDisks(root: string, halt: () => Promise<void>, progre
       withClusterErrors(() => unpackDisks(root, manifest, sandboxFiles.saved.pathIn(root))),
     );
   await halt();
+  await adoptSavedImages(imagePlaces(path.dirname(root)));
   // Swap the directories by renaming: after an interruption, a cluster without disks would start as a new one.
   await removePath(former);
   if (pathExists(nodes)) await rename(nodes, former);
@@ -142,6 +145,7 @@ async function unpack(file: string, root: string, manifest: ClusterManifest): Pr
     await mkdir(saved, { mode: 0o700 });
     await extractClusterFile(file, saved);
     await unpackDisks(root, manifest, file);
+    await adoptSavedImages(imagePlaces(path.dirname(root)));
     await rename(`${nodes}.new`, nodes);
   } catch (err) {
     // A new cluster in this directory must not mistake this snapshot for its initial state.

@@ -13,14 +13,16 @@ import { currentRootfs } from '../host/rootfs.ts';
 import { rangesOf } from '../config/address-ranges.ts';
 import { installedRanges } from '../drivers/namespaces/installed-ranges.ts';
 import { isControlPlane, networkOf, nodeNetworkCidr, type NodeSpec } from '../contracts/topology.ts';
+import { clusterBlobStores, imagePlaces } from '../images/cluster-images.ts';
+import type { ImageUser } from '../images/image-users.ts';
 import { imageName } from '../images/layout-index.ts';
 import { hasOnlyHostLines, writtenAtBoot } from './host-files.ts';
-import { userImages, imagesOf, isBuiltImage, isComplete, writeLayout } from './node-images.ts';
+import { imagesOf, imagesToSave, isBuiltImage } from './node-images.ts';
 import { formatVersionFor, type Compression, type ClusterManifest } from '../../snapshot/cluster-file.ts';
 import { removePath } from '../host/removal.ts';
 import { partialName, writeClusterFile } from '../../snapshot/cluster-directory.ts';
 import { reportFullDisk } from '../state/disk-full.ts';
-import { sandboxFiles, cacheOf, layoutOf, nodeDirectory } from '../state/layout.ts';
+import { sandboxFiles, cacheOf } from '../state/layout.ts';
 import { sandboxPathsOf } from '../host/sandbox-process.ts';
 
 /** A point-in-time copy of a cluster: a directory with `manifest.json`, `nodes` and `images`. */
@@ -30,8 +32,6 @@ export interface ClusterCopy {
   /** How long the cluster was paused. */
   readonly pausedMs: number;
 }
-
-const contentStore = 'var-lib/containerd/io.containerd.content.v1.content/blobs/sha256';
 
 /** Removes a node's copies of `rootfs` files that only the boot has changed, because another release has its own. */
 async function dropHostFiles(nodes: string, rootfs: string): Promise<void> {
@@ -53,9 +53,10 @@ export async function copyCluster(
   nodes: readonly ClusterNode[],
   progress: Progress,
   kubernetesVersion: KubernetesVersion,
+  imageUsers: readonly ImageUser[] | undefined,
 ): Promise<ClusterCopy> {
   const { root, scripts } = sandboxPathsOf(stateDirectory);
-  const layout = layoutOf(stateDirectory);
+  const places = imagePlaces(stateDirectory);
   const folder = sandboxFiles.saving.pathIn(root);
   const disks = path.join(folder, 'nodes');
   await removePath(folder);
@@ -69,20 +70,14 @@ export async function copyCluster(
   return progress.phase('images collected', async () => {
     // List the images after the disks are copied, so that every image that a pod used is included.
     const lists = await Promise.all(nodes.map(imagesOf));
-    const isBuilt = isBuiltImage(layout);
+    const isBuilt = isBuiltImage(places.layout);
     const onNodes = lists.flat();
-    const opened = path.join(sandboxFiles.saved.pathIn(root), 'images');
-    const stores = [
-      ...nodes.map(({ name }) => path.join(nodeDirectory(root, name), contentStore)),
-      ...[layout, opened].map((name) => path.join(name, 'blobs/sha256')),
-    ];
-    const pulled = onNodes.filter((image) => !isBuilt(image));
-    const complete = pulled.filter((image) => isComplete(image, stores));
-    // Later entries win, because pods run with the images that the nodes have.
-    const own = new Map([...userImages(layout, opened), ...complete].map((image) => [imageName(image), image]));
-    for (const name of new Set(pulled.map(imageName).filter((image) => !own.has(image))))
+    const stores = clusterBlobStores(places);
+    const { images, incomplete } = imagesToSave(places, onNodes, stores, imageUsers);
+    const own = new Set(images.map(imageName));
+    for (const name of incomplete)
       progress.note(`Warning: the image ${name} is incomplete on its node, so a restored cluster will pull it again.`);
-    await reportFullDisk(root, writeLayout(path.join(folder, 'images'), [...own.values()], stores));
+    await reportFullDisk(root, stores.writeLayout(path.join(folder, 'images'), images));
     const quick = sandboxFiles.quickFlags.read(root);
     const manifest: ClusterManifest = {
       format: 'coxswain-cluster',

@@ -42,3 +42,20 @@ test('a command runs on a disk that has no room for its lock', async () => {
   );
   await expect(result.finally(() => write.mockRestore())).resolves.toBe('ran');
 });
+
+test('shared holders run together, and exclude the others', async () => {
+  const events: string[] = [];
+  const quiet = (): void => undefined;
+  let exclusive = Promise.resolve();
+  const holdShared = (work: () => Promise<void>): Promise<void> =>
+    withClusterLock(directory, quiet, work, { isShared: true });
+  await holdShared(async () => {
+    await holdShared(async () => void events.push('second shared holder'));
+    await new Promise((resolve) => {
+      exclusive = withClusterLock(directory, resolve, async () => void events.push('exclusive holder'));
+    });
+    events.push('first shared holder');
+  });
+  await exclusive;
+  expect(events).toEqual(['second shared holder', 'first shared holder', 'exclusive holder']);
+});

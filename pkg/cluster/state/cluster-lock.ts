@@ -10,8 +10,10 @@ import { isFullDisk } from './disk-full.ts';
  * One command changes a cluster at a time. Each contender creates a file of its own in the state directory, and holds
  * the lock if it then finds no file of another live process. No contender ever takes over another's file, so a killed
  * holder needs no recovery.
+ *
+ * Commands that change only images share the lock. The last number in the names of their files starts with a zero.
  */
-const lockName = /^\.coxswain-lock-(\d+)-(\w*)-\d+$/;
+const lockName = /^\.coxswain-lock-(\d+-\w*)-(\d+)$/;
 
 /** Distinguishes a process from a later one with the same pid. It is empty without /proc, and for a zombie. */
 function startToken(pid: number): string {
@@ -24,20 +26,35 @@ function startToken(pid: number): string {
   }
 }
 
-function isAlive(pid: number, token: string): boolean {
+/** Returns a name for this process that no other process has, not even after a reboot. */
+export function processName(): string {
+  return `${process.pid}-${startToken(process.pid)}`;
+}
+
+/** Whether the process with this result of `processName` is still running. */
+export function isProcessAlive(name: string): boolean {
+  const [pid = '', token = ''] = name.split('-');
   try {
-    process.kill(pid, 0);
+    process.kill(Number(pid), 0);
   } catch (err) {
     if (errorCode(err) === 'ESRCH') return false;
   }
-  return startToken(pid) === token;
+  return startToken(Number(pid)) === token;
 }
 
-function contenders(directory: string): readonly { name: string; pid: number; isAlive: boolean }[] {
+interface Contender {
+  readonly name: string;
+  readonly pid: number;
+  readonly isAlive: boolean;
+  readonly isShared: boolean;
+}
+
+function contenders(directory: string): readonly Contender[] {
   const names = attempt(() => readdirSync(directory), 'ENOENT') ?? [];
   return names.flatMap((name) => {
-    const [, pid, token = ''] = lockName.exec(name) ?? [];
-    return pid === undefined ? [] : [{ name, pid: Number(pid), isAlive: isAlive(Number(pid), token) }];
+    const [, owner, number = ''] = lockName.exec(name) ?? [];
+    if (owner === undefined) return [];
+    return { name, pid: Number.parseInt(owner), isAlive: isProcessAlive(owner), isShared: number.startsWith('0') };
   });
 }
 
@@ -65,24 +82,31 @@ function announce(file: string): boolean {
   }
 }
 
+export interface LockOptions {
+  readonly signal?: AbortSignal | undefined;
+  /** Lets other holders that pass this option run at the same time. */
+  readonly isShared?: boolean;
+}
+
 /** Runs `work` while no other command changes the cluster. `onWait` is called once if it has to wait. */
 export async function withClusterLock<T>(
   directory: string,
   onWait: (pid: number) => void,
   work: () => Promise<T>,
-  signal?: AbortSignal,
+  { signal, isShared = false }: LockOptions = {},
 ): Promise<T> {
   // The threads of a test runner share a PID, but no counter.
-  const own = `.coxswain-lock-${process.pid}-${startToken(process.pid)}-${randomInt(2 ** 47)}`;
+  const own = `.coxswain-lock-${processName()}-${isShared ? '0' : ''}${randomInt(1, 2 ** 47)}`;
   const file = path.join(directory, own);
   let hasNotified = false;
   for (let round = 0; ; round++) {
     signal?.throwIfAborted();
     if (announce(file)) {
       const others = contenders(directory).filter(({ name }) => name !== own);
-      const holder = others.find((row) => row.isAlive);
+      const holder = others.find((row) => row.isAlive && !(isShared && row.isShared));
       if (holder === undefined) {
-        for (const { name } of others) rmSync(path.join(directory, name), { force: true });
+        for (const { name } of others.filter((row) => !row.isAlive))
+          rmSync(path.join(directory, name), { force: true });
         break;
       }
       rmSync(file, { force: true });

@@ -70,6 +70,10 @@ export const sandboxFiles = {
   saved: new StoredPath('saved'),
   /** The copy of the disks that a save or a fork packs. */
   saving: new StoredPath('saving'),
+  /** The builds that have lost their tags, but that pods still need. */
+  replacedImages: new StoredPath('replaced-images'),
+  /** A containerd root with the loaded and restored images, from which new nodes are seeded. */
+  nodeTemplate: new StoredPath('node-template'),
   localRegistry: new StoredPath('local-registry'),
   /** It persists, so that an open browser tab reconnects after a restart. */
   dashboard: new StoredFile('page.json', formats.dashboardFormat, { isPrivate: true }),
@@ -136,6 +140,9 @@ export const cacheFiles = {
   packagedImages: new StoredPath('images.new'),
 };
 
+/** Each command that is changing the cluster's images has a directory in the cache whose name starts with this. */
+export const imageChangePrefix = 'image-change-';
+
 /** Returns a pattern for the names of these paths, and for `others`, which are patterns themselves. */
 function namesOf(paths: Readonly<Record<string, StoredPath>>, ...others: readonly string[]): RegExp {
   const names = Object.values(paths).map(({ name }) => name.replaceAll('.', '\\.'));
@@ -175,6 +182,7 @@ export const ownedDirectories = {
       cacheFiles,
       ...generatedBuilds,
       'rootfs-\\w+|\\.build-\\w+',
+      `${imageChangePrefix}[\\w-]+`,
       'pulled|coxswain-base\\.tar|docker|node|node-layout|\\.(docker|node)\\.\\w{6}',
     ),
     markers: /^(debs|layout)$/,

@@ -41,5 +41,8 @@ export function fakeBackend(context: BackendContext, states: Map<string, 'runnin
     save: async () => ({ bytes: 0, pausedMs: 0 }),
     upgrade: (kubernetesVersion) => context.versions.write({ kubernetesVersion }),
     load: async () => [],
+    listImages: async () => [],
+    tagImage: async (_, name) => ({ name, digest: '', replacedOn: [] }),
+    removeImages: async () => [],
   };
 }

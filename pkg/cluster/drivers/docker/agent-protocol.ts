@@ -1,8 +1,9 @@
 /**
  * How the host drives the cluster in a container. It runs `coxswain cluster agent` there, and writes one request as a
- * line of JSON. Each further line interrupts the request, as Ctrl+C would. The agent responds with lines of events.
+ * line of JSON. Each further line interrupts the request, as Ctrl+C would, unless the request has a body: then the rest
+ * of the input is that. The agent responds with lines of events.
  */
-import { PassThrough } from 'node:stream';
+import { PassThrough, type Readable } from 'node:stream';
 import type { Container } from 'dockerode';
 import { OptionError } from '../../../base/option-error.ts';
 import { ClusterError, type ClusterErrorCode } from '../../contracts/cluster-error.ts';
@@ -14,7 +15,11 @@ export interface AgentRequest {
   readonly params: unknown;
   /** Whether progress is shown on a terminal. */
   readonly isTerminal: boolean;
+  readonly hasBody?: boolean;
 }
+
+/** An agent exits with this message if it lacks a method. */
+export const unknownMethodMessage = 'the host calls a known method';
 
 export type AgentEvent =
   | { readonly type: 'progress' | 'print' | 'bad-option'; readonly text: string }
@@ -30,6 +35,7 @@ export interface AgentCaller {
   readonly print: (line: string) => void;
   /** Calls `listener` for each interruption. Returns a function that removes it. */
   readonly onInterrupt?: ((listener: () => void) => () => void) | undefined;
+  readonly body?: Readable | undefined;
 }
 
 /** Sends a request to the agent that `command` starts, and returns its result. Throws the error that it reports. */
@@ -39,10 +45,18 @@ export async function callAgent(
   { method, params }: Omit<AgentRequest, 'isTerminal'>,
   caller?: AgentCaller,
 ): Promise<unknown> {
-  const request: AgentRequest = { method, params, isTerminal: caller?.progress.isTerminal === true };
+  const body = caller?.body;
+  const isTerminal = caller?.progress.isTerminal === true;
+  const request: AgentRequest = { method, params, isTerminal, hasBody: body !== undefined };
   const input = new PassThrough();
   input.write(`${JSON.stringify(request)}\n`);
-  const release = caller?.onInterrupt?.(() => input.write('\n'));
+  // The agent rejects a body that ends early.
+  const cutBody = (): void => {
+    body?.unpipe(input);
+    input.end();
+  };
+  body?.on('error', cutBody).pipe(input);
+  const release = caller?.onInterrupt?.(() => (body === undefined ? input.write('\n') : cutBody()));
   let last: AgentEvent | undefined;
   const onLine = (line: string): void => {
     // A line is cut short if the container stops.

@@ -1,11 +1,10 @@
 import type { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import type Docker from 'dockerode';
-import type { LoadedImage } from '../../images/load-images.ts';
 import { callAgent, type AgentCaller, type NodeState } from './agent-protocol.ts';
 import { clusterDirectory, volumeMount } from './container-config.ts';
 import { openCommand } from './container-exec.ts';
-import { archiveOf, downloadFile, installationArchive, installationStamp, uploadFile } from './container-files.ts';
+import { archiveOf, downloadFile, installationArchive, installationStamp } from './container-files.ts';
 import { NestedNode } from './container-node.ts';
 import { unlessMissing } from './engine.ts';
 import type { Installation } from '../../host/package-directory.ts';
@@ -60,11 +59,6 @@ export class ClusterContainer {
   /** Calls a method of the agent. See lifecycle/container-agent.ts. */
   call(method: string, params: unknown, caller?: AgentCaller): Promise<unknown> {
     return callAgent(this.container, containerCommand(this.#label, 'cluster', 'agent'), { method, params }, caller);
-  }
-
-  async loadArchive(archive: string): Promise<readonly LoadedImage[]> {
-    await uploadFile(this.container, archive, this.transferFile);
-    return (await this.call('load', { file: this.transferFile })) as readonly LoadedImage[];
   }
 
   /** Starts cluster-container.sh, and returns its standard input and output. */

@@ -1,5 +1,4 @@
 /** Clusters of releases 1.36.0 and 2.0.0 have a container for each node. They keep working, but no new ones are created. */
-import { createReadStream } from 'node:fs';
 import { rangesOf } from '../../config/address-ranges.ts';
 import type { ClusterSettings } from '../../config/cluster-settings.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
@@ -7,7 +6,8 @@ import { legacyClusterError } from '../../contracts/driver-features.ts';
 import { isControlPlane, addressOfNode } from '../../contracts/topology.ts';
 import { listedImages } from '../../images/ctr-tables.ts';
 import { decodeIndex, encodeIndex, imageName, markLoaded, type LayoutImage } from '../../images/layout-index.ts';
-import { importCommand, loadImages, type ImportArchive, type LoadedImage } from '../../images/load-images.ts';
+import type { LoadedImage } from '../../images/load-images.ts';
+import { loadIntoContainers } from './legacy-load.ts';
 import { subnetOf } from './cluster-network.ts';
 import { execCommand, isContainerRunning, killContainer, waitForBoot } from './container-exec.ts';
 import { archiveOf } from './container-files.ts';
@@ -189,10 +189,7 @@ export class LegacyDriver implements NodeDriver {
   async load(sources: readonly string[], progress: (detail: string) => void): Promise<readonly LoadedImage[]> {
     const { architecture } = await this.#objects.facts();
     const nodes = await this.nodes();
-    const importArchive: ImportArchive = async ({ name }, file) => {
-      await nodes.find((node) => node.name === name)?.mustExec(importCommand, { input: createReadStream(file) });
-    };
-    const loaded = await loadImages({ sources, progress, architecture, nodes, delivery: { importArchive } });
+    const loaded = await loadIntoContainers(sources, nodes, { architecture, env: process.env, progress });
     for (const control of nodes.filter(isControlPlane)) await serve(control, loaded);
     return loaded;
   }

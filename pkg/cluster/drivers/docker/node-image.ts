@@ -95,11 +95,8 @@ export async function ensureNodeImage(
   };
   // Test runners start their files in parallel, and the projects of one user share the image.
   const lock = path.join(tmpdir(), `coxswain-node-image-${process.getuid?.() ?? ''}`);
-  await withClusterLock(
-    lock,
-    (pid) => progress.note(`Waiting for process ${pid} to get the node image`),
-    provide,
-    signal,
-  );
+  await withClusterLock(lock, (pid) => progress.note(`Waiting for process ${pid} to get the node image`), provide, {
+    signal: signal,
+  });
   return name;
 }

@@ -2,7 +2,8 @@ import { existsSync } from 'node:fs';
 import { mkdir, rename, rm, symlink } from 'node:fs/promises';
 import path from 'node:path';
 import { dockerArchive } from '../../images/image-archives.ts';
-import { ImageStore } from '../../images/image-store.ts';
+import { lastByName } from '../../images/cluster-images.ts';
+import { ImageStore, type Unpacker } from '../../images/image-store.ts';
 import { layoutImages } from '../../images/layout-index.ts';
 import { OciLayout } from '../../images/oci-layout.ts';
 import { addPackages, type RootfsBuild } from '../../rootfs/build-rootfs.ts';
@@ -45,7 +46,8 @@ export async function installDocker(build: RootfsBuild, bin: string): Promise<vo
 
 /** Returns the store of Docker's images. `bin` has the links of `installDocker`. */
 export function dockerImageStore(cache: string, bin: string): ImageStore {
-  return new ImageStore(cacheFiles.dockerImages.pathIn(cache), async (directory, layout, progress) => {
+  const select: Unpacker['select'] = (layout) => lastByName(layoutImages(layout));
+  const unpack: Unpacker['unpack'] = async (directory, layout, progress) => {
     progress('loading images into Docker');
     const root = path.join(directory, 'root');
     await mkdir(root, { recursive: true });
@@ -59,9 +61,10 @@ export function dockerImageStore(cache: string, bin: string): ImageStore {
       searchPath: `${bin}:${standardPath}`,
     };
     await withTemporaryDaemon(daemon, async (run) => {
-      await run([...docker, 'load', '--quiet'], dockerArchive(new OciLayout(layout), layoutImages(layout)));
+      await run([...docker, 'load', '--quiet'], dockerArchive(new OciLayout(layout), select(layout)));
     });
-  });
+  };
+  return new ImageStore(cacheFiles.dockerImages.pathIn(cache), { select, unpack });
 }
 
 /** Gives a node's engine the images of a template. Each engine needs its own identity. */

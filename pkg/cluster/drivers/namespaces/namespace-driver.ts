@@ -4,13 +4,15 @@ import path from 'node:path';
 import { isDualStack } from '../../config/address-ranges.ts';
 import type { HostMount, EngineHost } from '../../config/cluster-settings.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
+import type { Progress } from '../../contracts/progress.ts';
 import type { DriverOptions } from '../../host/driver-options.ts';
 import { finishAll } from '../../host/in-parallel.ts';
 import { checkResult } from '../../host/run-command.ts';
 import type { ClusterNode, NodeDriver } from '../../contracts/node.ts';
 import { checkRemovable, removeClusterFiles, removeEmpty, removePath, requireUnmounted } from '../../host/removal.ts';
 import { claimDirectories } from '../../host/state-directory.ts';
-import { restoredTemplates } from '../../images/restored-images.ts';
+import { imagePlaces } from '../../images/cluster-images.ts';
+import { nodeTemplates } from '../../images/node-template.ts';
 import { isSeeded, seedImages } from '../../images/seed-images.ts';
 import { buildRootfs } from '../../rootfs/build-rootfs.ts';
 import { currentRootfs, hasUsableRootfs, removeUnusedRootfs } from '../../host/rootfs.ts';
@@ -30,6 +32,7 @@ import { dockerCriSocket, dockerImageStore, dockerServices, installDocker, seedD
 import { requireUsableHost } from '../../host/namespace-checks.ts';
 import { checkedMounts, savedMounts } from './host-mounts.ts';
 import { ImageStore } from '../../images/image-store.ts';
+import { runningRuntimes } from './image-host.ts';
 import { installedRanges } from './installed-ranges.ts';
 import { gatewayRegistryPort } from './registry-config.ts';
 import { NamespaceNode } from './namespace-node.ts';
@@ -54,6 +57,7 @@ export interface NamespaceDriverOptions extends DriverOptions {
   /** The address for the ports of the API server and the local registry. Defaults to 127.0.0.1. */
   readonly listenAddress?: string | undefined;
   readonly engineHost?: EngineHost | undefined;
+  readonly progress?: Progress;
 }
 
 /** Runs nodes as Linux namespaces on one host, connected by a bridge in a sandbox. See pkg/cluster/README.md. */
@@ -237,10 +241,17 @@ export class NamespaceDriver implements NodeDriver {
         : new ImageStore(cacheFiles.containerd.pathIn(this.#cache));
     const digest = await store.prepareFor(this.#wantedSpecs.map(diskOf), images, progress);
     const base = { root: store.template, layout: images, digest };
-    const templateOf = restoredTemplates(sandboxFiles.saved.pathIn(this.#paths.root), base);
-    const seedFrom = runtime === 'docker' ? seedDocker : seedImages;
+    const templateOf = nodeTemplates({
+      places: imagePlaces(stateDirectory),
+      base,
+      runningNodes: () => runningRuntimes(this.#paths.root),
+      progress,
+      warn: (text) => this.#options.progress?.note(`Warning: ${text}`),
+    });
     const seed = async (node: Pick<NodeSpec, 'name'>): Promise<void> => {
-      if (!isSeeded(diskOf(node))) await seedFrom(await templateOf(node.name), diskOf(node), digest);
+      if (isSeeded(diskOf(node))) return;
+      if (runtime === 'docker') await seedDocker(store.template, diskOf(node), digest);
+      else await seedImages(await templateOf(node.name), diskOf(node), digest);
     };
     const seedControlPlanes = (): Promise<void> => finishAll(this.#specs.filter(isControlPlane).map(seed));
     // Mounts and network settings are applied at boot, so a change restarts the nodes. Their disks are kept.

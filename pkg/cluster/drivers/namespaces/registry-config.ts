@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { NetworkSettings, RegistryMirror } from '../../config/cluster-settings.ts';
+import { imagePlaces } from '../../images/cluster-images.ts';
 import { hostnameOf, isLoopback } from '../../images/host-proxy.ts';
 import { PushedImages } from '../../images/pushed-images.ts';
 import { type ContainerLookup, registryDigest } from '../../images/registry-digest.ts';
@@ -53,13 +54,14 @@ export function nodeImagesOptions(
   { network, runtime, key }: RegistryConfig,
   containerUrl?: ContainerLookup,
 ): NodeImagesOptions {
-  const saved = path.join(sandboxFiles.saved.pathIn(root), 'images');
+  const { saved, replaced } = imagePlaces(path.dirname(root));
   const port = network.localRegistryPort;
   const advice = 'load it with "coxswain load IMAGE", or run "coxswain start --offline=false" to pull it';
   return {
     // A Docker Engine cannot send the key.
     key: runtime === 'containerd' ? key : undefined,
-    saved: existsSync(saved) ? saved : undefined,
+    saved,
+    replaced,
     pushed:
       port === undefined ? undefined : { port, images: new PushedImages(sandboxFiles.localRegistry.pathIn(root)) },
     registryDigest: (name) => registryDigest(name, network, process.env, containerUrl),

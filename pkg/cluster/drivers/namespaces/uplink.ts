@@ -4,6 +4,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import path from 'node:path';
 import type { Duplex } from 'node:stream';
 import { encryptText, nonceBytes } from '../../../base/crypto/aes-gcm.ts';
+import { errorMessage } from '../../../base/errors.ts';
 import { serveInOrder } from '../../../base/http/http-order.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/log.ts';
@@ -17,6 +18,8 @@ import { LayerCache } from '../../images/layer-cache.ts';
 import { isDigest } from '../../images/oci.ts';
 import { Reachability } from '../../images/reachability.ts';
 import { RegistryError, registryListener, sendContent, type ContentRequest } from '../../images/registry-api.ts';
+import { sharePull } from '../../images/share-pull.ts';
+import { runInSandbox, runningRuntimes } from './image-host.ts';
 import { mirrorsForNodes, nodeHeader, nodeImagesOptions, proxiedRegistry } from './registry-config.ts';
 import { keyHeader, NodeImages, redirectToNextHost } from '../../images/layout-registry.ts';
 import { UplinkProxy } from './uplink-proxy.ts';
@@ -115,6 +118,18 @@ class UplinkRoutes {
     response.end(key === undefined ? text : encryptText(text, key, randomBytes(nonceBytes)).toString('base64'));
   }
 
+  async #sharePull(disk: string, digest: string): Promise<void> {
+    const { root, config, logger } = this.#options;
+    const nodes = runningRuntimes(root);
+    const node = nodes.find((each) => each.disk === disk);
+    if (node === undefined) return;
+    const otherNodes = nodes.filter((each) => each !== node);
+    const run = (command: readonly string[]): Promise<string> => runInSandbox(root, command);
+    await sharePull({ digest, node, otherNodes, layout: config.layout, run }).catch((err: unknown) => {
+      logger.warn({ digest, cause: errorMessage(err) }, "cannot share an image's layers between nodes");
+    });
+  }
+
   /** Serves a request from the layer cache, or from a registry on the host's loopback interface. */
   async #elsewhere(request: IncomingMessage, response: ServerResponse, wanted: ContentRequest): Promise<boolean> {
     const { root, config } = this.#options;
@@ -130,6 +145,7 @@ class UplinkRoutes {
       const disk = nodeDirectory(root, path.basename(node));
       const store = path.join(disk, 'var-lib/containerd/io.containerd.content.v1.content');
       const cached = await this.#cache.get({ ...wanted, registry }, store);
+      if (cached !== undefined && kind === 'manifests') await this.#sharePull(disk, reference);
       if (cached !== undefined) return sendContent(request, response, cached).then(() => true);
     }
     // localhost in an image's name means the host, as it does for the user's Docker.
