@@ -1,5 +1,6 @@
 /** The commands that change a cluster, and what must hold after each was interrupted. */
 import { sampleImage, sampleLayoutFiles, tarOf } from '../../../pkg/cluster/testing/sample-images.ts';
+import { unpackedImages, userImages } from './images.ts';
 import type { ClusterKind, User } from './user.ts';
 
 /** `note` is a value by which `recover` recognizes an attempt. It may run on another laptop than `prepare`. */
@@ -129,22 +130,36 @@ const save: Command = {
   },
 };
 
-const load: Command = {
+/** Writes an archive of the image app:dev, whose file /id has `id`. */
+async function writeImage(user: User, file: string, id: string): Promise<void> {
+  const archive = tarOf(sampleLayoutFiles({ 'docker.io/library/app:dev': sampleImage(id) }));
+  await user.laptop.root('base64 -d <<< "$1" > "home/$2"; sync "home/$2"', archive.toString('base64'), file);
+}
+
+/**
+ * A command that starts with the image "former" as app:dev. Afterwards, the cluster has either that or `expected`, in its
+ * registry and on its node, and no other files.
+ */
+const imageChange = (args: readonly string[], expected: Readonly<Record<string, string>>): Command => ({
   async prepare(user) {
     await user.provide('quick');
-    const id = `image-${Date.now()}`;
-    const archive = tarOf(sampleLayoutFiles({ [`docker.io/library/${id}:1`]: sampleImage(id) }));
-    await user.laptop.root('base64 -d <<< "$1" > home/image.tar; sync home/image.tar', archive.toString('base64'));
-    return { args: ['load', 'image.tar'], note: id };
+    for (const id of ['former', 'new']) await writeImage(user, `${id}.tar`, id);
+    await user.laptop.coxswain(['image', 'remove', 'app:1']);
+    await user.must('load', 'former.tar');
+    return { args };
   },
-  async recover(user, { args, note: id, isAcknowledged }) {
+  async recover(user, { isAcknowledged }) {
     await user.startWithData();
-    if (!isAcknowledged) await user.must(...args);
-    expect(await user.must('shell', 'm-k8s', '--', 'crictl', 'images')).toContain(id);
-    await user.must('shell', 'm-k8s', '--', 'sh', '-c', `grep -qx ${id} /var/lib/containerd/*/snapshots/*/fs/id`);
-    expect(await user.laptop.root('find home/.local -maxdepth 7 -name ".load.*"')).toBe('');
+    const images = await userImages(
+      user,
+      'dev',
+      new Map(['former', 'new'].map((id) => [sampleImage(id).config.digest, id])),
+    );
+    expect(isAcknowledged ? [expected] : [expected, { 'app:dev': 'former' }]).toContainEqual(images);
+    expect(await unpackedImages(user, 'dev')).toEqual({ 'm-k8s': [...new Set(Object.values(images))] });
+    expect(await user.laptop.root('find home/.local -maxdepth 7 -name "image-change-*"')).toBe('');
   },
-};
+});
 
 const fork: Command = {
   async prepare(user) {
@@ -221,7 +236,9 @@ export const commands: Readonly<Record<string, Command>> = {
   stop: stop(false),
   'stop --force': stop(true),
   save,
-  load,
+  load: imageChange(['load', 'new.tar'], { 'app:dev': 'new' }),
+  'image tag': imageChange(['image', 'tag', 'app:dev', 'app:1'], { 'app:dev': 'former', 'app:1': 'former' }),
+  'image remove': imageChange(['image', 'remove', 'app:dev'], {}),
   fork,
   upgrade: upgrade('quick'),
   'start --workers=1': change('--workers=0', '--workers=1', hasNodes(2)),

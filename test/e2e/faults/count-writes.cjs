@@ -40,6 +40,7 @@ function reach(entry, { isPoint = true } = {}) {
 const finalName = (name) =>
   name
     .replace(/^\.coxswain-lock-.*/, 'lock')
+    .replace(/^image-change-.*/, 'image-change')
     .replace(/^\.(.*)\.(\d+-\d+-\d+\.tmp|partial)$/, '$1')
     .replace(/-\d+$|-[0-9a-f]{12}/g, '');
 

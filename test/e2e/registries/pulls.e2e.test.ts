@@ -170,6 +170,16 @@ describe('a second cluster, with its CA in SSL_CERT_FILE and with mirrors', () =
     expect([blobs.length, new Set(blobs).size]).toEqual([4, 4]);
   });
 
+  test('unpacks an image once for two nodes, each of which lists it by itself', async () => {
+    const image = 'plain.test/shared:1';
+    const script = 'stat -c %i /id';
+    const [first] = await host.runPods([{ image, nodeName: 'm-k8s', script }]);
+    expect(await host.coxswain(['shell', 'w1-k8s', '--', 'crictl', 'images'])).not.toContain('plain.test/shared');
+    expect(await host.runPods([{ image, nodeName: 'w1-k8s', script }])).toEqual([first]);
+    await host.coxswain(['shell', 'm-k8s', '--', 'crictl', 'rmi', image]);
+    expect(await host.runPods([{ image, nodeName: 'w1-k8s', imagePullPolicy: 'Never' }])).toEqual([image]);
+  });
+
   test('pulls from mirrors, also from one on the loopback', async () => {
     const outputs = await host.runPods(['example.org/app:1', 'example.net/app:1']);
     expect(outputs).toEqual(['mirror.test/app:1', '127.0.0.1:5003/app:1']);

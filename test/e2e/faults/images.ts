@@ -1,0 +1,31 @@
+/** Looks at a cluster's images, as the user sees them and on the nodes' disks. Each sample image has a file /id. */
+import type { ListedImage } from '../../../pkg/cluster/images/list-images.ts';
+import { clustersDirectory, type User } from './user.ts';
+
+/**
+ * Returns what each name of the user's means, given the samples' texts by image ID. Throws unless all nodes have that
+ * image under that name.
+ */
+export async function userImages(
+  user: User,
+  cluster: string,
+  samples: ReadonlyMap<string, string>,
+): Promise<Readonly<Record<string, string>>> {
+  const listed = JSON.parse(await user.must('image', 'list', '--name', cluster, '-o', 'json')) as ListedImage[];
+  const allNodes = [...new Set(listed.flatMap(({ nodes }) => nodes))];
+  const ofUser = listed.filter(({ source }) => source !== 'built-in' && source !== 'replaced');
+  for (const { name, nodes } of ofUser) expect({ name, nodes }).toEqual({ name, nodes: allNodes });
+  return Object.fromEntries(
+    ofUser.map(({ name, id }) => [name.replace('docker.io/library/', ''), samples.get(id) ?? id]),
+  );
+}
+
+/** Returns the sorted texts of the samples that each node has unpacked. */
+export async function unpackedImages(user: User, cluster: string): Promise<Readonly<Record<string, string[]>>> {
+  const script = `cd "$1"
+    for node in *; do
+      echo "$node" $(find "$node"/var-lib/containerd/*/snapshots -mindepth 3 -maxdepth 3 -name id -exec awk 1 {} + | sort)
+    done`;
+  const lines = (await user.laptop.root(script, `${clustersDirectory}/${cluster}/lab/nodes`)).trim().split('\n');
+  return Object.fromEntries(lines.map((line) => line.split(' ')).map(([node = '', ...texts]) => [node, texts]));
+}
