@@ -252,6 +252,8 @@ costs: node_modules ## Compare the cost of hot paths with the last release (COST
 
 bench-startup: node_modules dist/coxswain.cjs ## Measure cluster startup (CHECKOUT, BENCH_ROUNDS, COMMAND=up|kind, FLAGS, QUICK=1, EMPTY_CACHE=1, ARCHIVES=1, PORT, IDLE=0; needs root)
 
+bench-images: node_modules cached-images ## Measure loading and building images (CHECKOUT, ONLY, WORKERS, IMAGE_MB, REBUILDS, BENCH_ROUNDS; needs root)
+
 bench-testing: build ## Measure the startup of test clusters (BENCH_RUNS, BENCH_PARALLEL, BENCH_CLUSTERS)
 	@TESTCONTAINERS_RYUK_DISABLED=true npx tsx test/bench/testing/main.ts
 
@@ -297,7 +299,7 @@ test-all test-rest:
 structure clients test-cluster test-dashboard:
 	@npx jest --selectProjects $(@:test-%=%)
 
-bench-startup bench-etcd bench-apiserver bench-dns bench-node:
+bench-startup bench-images bench-etcd bench-apiserver bench-dns bench-node:
 	@npx tsx test/bench/$(@:bench-%=%)/main.ts
 
 bench-scheduler bench-controllers:

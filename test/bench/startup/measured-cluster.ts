@@ -43,18 +43,27 @@ export class MeasuredCluster {
     this.meter = new StartupMeter(stateDirectory);
   }
 
-  async #run(words: readonly string[], isMeasured = false): Promise<void> {
-    const command = [this.#program, ...words];
-    const env = {
+  get #env(): NodeJS.ProcessEnv {
+    return {
       ...process.env,
       XDG_STATE_HOME: this.directory,
       XDG_CACHE_HOME: this.#cache,
       KUBECONFIG: path.join(this.directory, 'config'),
     };
+  }
+
+  async #run(words: readonly string[], isMeasured = false): Promise<void> {
+    const command = [this.#program, ...words];
     const [program, args] = isMeasured
       ? ['sh', this.meter.measured([process.execPath, ...command])]
       : [process.execPath, command];
-    await promisify(execFile)(program, args, { cwd: this.directory, env });
+    await promisify(execFile)(program, args, { cwd: this.directory, env: this.#env });
+  }
+
+  /** Runs a `coxswain` command for this cluster, with a file as its input. */
+  async run(words: readonly string[], env: NodeJS.ProcessEnv = {}, inputFile = '/dev/null'): Promise<void> {
+    const args = ['-c', 'exec "$@" < "$0"', inputFile, process.execPath, this.#program, ...words];
+    await promisify(execFile)('sh', args, { cwd: this.directory, env: { ...this.#env, ...env } });
   }
 
   /** Resolves with the administrator's client when the command has returned. */
