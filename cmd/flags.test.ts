@@ -29,6 +29,7 @@ describe('checkFlags', () => {
     checkFlags(parse(flagTables['kube-controller-manager'].rows, ...line.split(' ')));
   test.each([
     '--min-resync-period=720m',
+    '--leader-elect true --use-service-account-credentials True',
     '--profiling=False --cluster-name=kind --logging-format=text',
     '-v=4 --namespace_sync_period 10s --leader-elect=0 --version=false',
   ])('%s is silent', (line) => {

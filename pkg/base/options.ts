@@ -213,10 +213,14 @@ function normalizeBooleans(rows: readonly OptionRow[], argv: readonly string[]):
       .flatMap((row) => [`--${row.name}`, ...(row.short === undefined ? [] : [`-${row.short}`])]),
   );
   const end = argv.includes('--') ? argv.indexOf('--') : argv.length;
-  return argv.map((word, at) => {
-    if (at >= end || !flags.has(word)) return word;
+  const isFlag = (at: number): boolean => at < end && flags.has(argv[at] ?? '');
+  // Release 2.1.0 accepted "--flag true", and its reference showed that form.
+  const isSeparateTrue = (at: number): boolean => isFlag(at - 1) && argv[at]?.toLowerCase() === 'true';
+  return argv.flatMap((word, at) => {
+    if (isSeparateTrue(at)) return [];
+    if (!isFlag(at)) return word;
     const flag = word.startsWith('--') ? word : longName(rows, word);
-    rejectSeparateBoolean(flag, argv[at + 1]);
+    if (!isSeparateTrue(at + 1)) rejectSeparateBoolean(flag, argv[at + 1]);
     return `${flag}=true`;
   });
 }
