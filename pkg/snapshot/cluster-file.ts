@@ -3,21 +3,26 @@ import { unrecordedVersion, type KubernetesVersion } from '../base/kubernetes-ve
 import type { Member } from './archive.ts';
 import { isStringList, readManifestArchive, type ManifestHeader, type ManifestSchema } from './manifest.ts';
 
-/** Increment this when a change makes the file unreadable for 2.1.0, the first release that reads version 4. */
-export const formatVersion = 4;
+/** Increment this when a change keeps an earlier release from restoring the whole cluster. */
+export const formatVersion = 5;
+
+export interface SavedTraits {
+  readonly kubernetesVersion: KubernetesVersion;
+  readonly isQuick: boolean;
+  readonly hasKindNames: boolean;
+  /** A node network other than 192.168.1.0/24, a Service range other than the default, or IPv6. */
+  readonly hasOwnAddresses: boolean;
+}
 
 /**
- * Returns the lowest version that describes a cluster, so that 1.36.0 and 2.0.0 open every file that they can run.
- * 1.36.0 would ignore `kubernetesVersion`, and lose data. `hasOwnAddresses` stands for a node network other than
- * 192.168.1.0/24, a Service range other than the default, IPv6, or nodes with kind's names.
+ * Returns the lowest version that describes a cluster, so that an earlier release opens the files that it can run, and
+ * rejects the others. The static pods that kubeadm writes run programs that the images of 2.2.0 lack. 2.1.0 would
+ * restore a kind cluster with empty volumes, and 1.36.0 would ignore `kubernetesVersion`.
  */
-export function formatVersionFor(
-  kubernetesVersion: KubernetesVersion,
-  isQuick: boolean,
-  hasOwnAddresses: boolean,
-): number {
-  if (hasOwnAddresses) return formatVersion;
-  return kubernetesVersion !== unrecordedVersion ? 3 : isQuick ? 2 : 1;
+export function formatVersionFor({ kubernetesVersion, isQuick, hasKindNames, hasOwnAddresses }: SavedTraits): number {
+  if (!isQuick || hasKindNames) return 5;
+  if (hasOwnAddresses) return 4;
+  return kubernetesVersion === unrecordedVersion ? 2 : 3;
 }
 
 export type Compression = 'zstd' | 'gzip';

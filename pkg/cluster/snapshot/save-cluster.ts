@@ -81,7 +81,12 @@ export async function copyCluster(
     const quick = sandboxFiles.quickFlags.read(root);
     const manifest: ClusterManifest = {
       format: 'coxswain-cluster',
-      version: formatVersionFor(kubernetesVersion, quick !== undefined, hasOwnAddresses(root, nodes)),
+      version: formatVersionFor({
+        kubernetesVersion,
+        isQuick: quick !== undefined,
+        hasKindNames: nodes.some(({ hostname }) => hostname !== undefined),
+        hasOwnAddresses: hasOwnAddresses(root, nodes),
+      }),
       kubernetesVersion,
       id: randomUUID(),
       savedAt: new Date().toISOString(),
@@ -110,8 +115,7 @@ export async function copyCluster(
 function hasOwnAddresses(root: string, nodes: readonly ClusterNode[]): boolean {
   const { services } = installedRanges(root, nodes.find(isControlPlane)?.name ?? '') ?? rangesOf({});
   return (
-    nodes.some(({ ip, hostname }) => networkOf(ip) !== nodeNetworkCidr || hostname !== undefined) ||
-    !isDeepStrictEqual(services, rangesOf({}).services)
+    nodes.some(({ ip }) => networkOf(ip) !== nodeNetworkCidr) || !isDeepStrictEqual(services, rangesOf({}).services)
   );
 }
 
