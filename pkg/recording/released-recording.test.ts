@@ -18,8 +18,8 @@ test('opens a recording from release 29933703 without loss', async () => {
   expect(history.stateAfter(history.changes.length).of('nodes').size).toBe(2);
 });
 
-test("opens check-operator's recording from release b1412221", async () => {
-  const name = 'b1412221/check-operator/crash-01-create-create-configmaps-first.json.gz';
+test.each(['b1412221', 'e91122d6', 'dfcad222'])("opens check-operator's recording from release %s", async (release) => {
+  const name = `${release}/check-operator/crash-01-create-create-configmaps-first.json.gz`;
   const bytes = readFileSync(path.resolve(__dirname, '../../test/recorded/stores', name));
   const history = new History();
   readRecording(await decompressRecording(new Uint8Array(bytes)), history, new Steps());

@@ -1,4 +1,4 @@
-/** The files that release b1412221 wrote, opened with the commands that its users run. */
+/** The files that releases b1412221, e91122d6 and dfcad222 wrote, opened with the commands that their users run. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
@@ -52,13 +52,51 @@ test.each([
   expect(await run('coxswain list')).toMatch(row);
 });
 
+describe.each(['e91122d6', 'dfcad222'])('release %s', (release) => {
+  const directory = `$SAMPLES/../${release}`;
+
+  test.each([
+    ['cluster.tar', /^v1\.36\.\S+ v1\.36\./],
+    ['kind-cluster-1.34.tar', /^v1\.34\.\S+ 50$/],
+    ['quick-cluster-1.35.tar', /^v1\.35\./],
+  ])('%s keeps its version, settings and volumes', async (file, settings) => {
+    await run(`coxswain create sample --from "${directory}/${file}"`);
+    expect(await nodeSettings()).toMatch(settings);
+    const note = 'cat /data/note.txt; stat -c "%u:%g %a" /data/note.txt';
+    expect(await run(`coxswain kubectl -n sample exec deploy/web -- sh -c '${note}'`)).toMatch(
+      /^written before the save\s*1000:2000 640\n$/,
+    );
+  });
+
+  test.each([
+    ['create --config', 'cluster-config.yaml', 'coxswain-cluster.json', /sample +Running +2\/2/],
+    ['kind create cluster --config', 'kind-config.yaml', 'coxswain-cluster-kind.json', /sample +Running +1\/1 .*1\.34/],
+  ])('"%s %s" creates a cluster, which then starts with the record %s', async (command, config, record, row) => {
+    await run(`coxswain ${command} "${directory}/${config}"; coxswain stop --force sample
+      sed "s|/home/user|$PWD|" "${directory}/${record}" > coxswain/clusters/sample/coxswain-cluster.json
+      coxswain start sample`);
+    expect(await run('coxswain list')).toMatch(row);
+  });
+
+  test('a quick cluster starts with its record', async () => {
+    await run(`coxswain create sample --quick --kubernetes-version 1.35 --service-cidr 10.200.0.0/20
+      coxswain stop --force sample
+      sed "s|/home/user|$PWD|" "${directory}/coxswain-cluster-quick.json" > coxswain/clusters/sample/coxswain-cluster.json
+      coxswain start sample`);
+    expect(await run('coxswain list')).toMatch(/sample +Running +1\/1 .*1\.35/);
+  });
+});
+
 test("check-operator's command line gives a report with the same fields and plans", async () => {
   const output = await run(`cp -r "$SAMPLES/check-operator/." .
     mkdir -p bin; printf '#!/bin/sh\\nexec node "%s" kubectl "$@"\\n' "$0/dist/coxswain/start.cjs" > bin/kubectl
     chmod +x bin/kubectl; PATH=$PWD/bin:$PATH
     coxswain check-operator --steps steps --faults crash --jobs 1 --confirm-patience 8s -o json -- sh operator.sh ||
       [ $? = 1 ]`);
-  const released = JSON.parse(readFileSync(path.join(samples, 'check-operator/report.json'), 'utf8')) as object;
   const [seconds, plansPerMinute, notes] = [expect.any(Number), expect.any(Number), expect.any(Array)] as unknown[];
-  expect(JSON.parse(output)).toMatchObject({ ...released, seconds, plansPerMinute, notes });
+  for (const release of ['b1412221', 'e91122d6', 'dfcad222']) {
+    const file = path.join(samples, '..', release, 'check-operator/report.json');
+    const released = JSON.parse(readFileSync(file, 'utf8')) as object;
+    expect(JSON.parse(output)).toMatchObject({ ...released, seconds, plansPerMinute, notes });
+  }
 });

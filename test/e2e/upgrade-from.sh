@@ -2,8 +2,9 @@
 # Usage: upgrade-from.sh RELEASE [TYPE...]
 #
 # RELEASE is a commit, or a checkout that has been built. It creates a cluster of each TYPE: default, quick or docker.
-# While that runs, this checkout's build replaces the package, as npm does. The cluster must keep its objects, volumes
-# and CNI plugins through a start, an upgrade, a version change, a new worker and a restart. Docker needs root.
+# While that runs, this checkout's build replaces the package, as npm does. The cluster must keep its objects, volumes,
+# images and CNI plugins through a start, an upgrade, a version change, a new worker and a restart. RELEASE must then
+# restore its snapshot whole, or reject it. Docker needs root.
 set -euo pipefail
 release=${1:?usage: upgrade-from.sh RELEASE [TYPE...]}
 [ ! -d "$release" ] || release=$(readlink -f "$release")
@@ -31,6 +32,37 @@ check_data() {
   fail "the volume's file is not served $1"
 }
 
+# load_image NAME: loads a copy of the built-in busybox under this name.
+load_image() {
+  node dist/coxswain/start.cjs cluster export-images docker .coxswain/cache/layout busybox:latest > "$home/image.tar"
+  mkdir -p "$home/image"
+  tar -C "$home/image" -xf "$home/image.tar"
+  sed -i "s|docker.io/library/busybox:latest|$1|" "$home/image/manifest.json"
+  tar -C "$home/image" -cf "$home/image.tar" .
+  cx load "$home/image.tar"
+}
+
+# check_images NODE
+check_images() {
+  for name in before:1 after:1; do
+    cx kubectl run "${name%:*}" --image=$name --image-pull-policy=Never --overrides="{\"spec\":{\"nodeName\":\"$1\"}}" \
+      --rm -i --restart=Never -- true
+  done
+}
+
+check_snapshot_in_release() {
+  cx save "$home/saved.tar"
+  cx delete
+  install_package "$release"
+  if cx create --from "$home/saved.tar" 2> "$home/errors"; then
+    check_data 'after the earlier release has restored it'
+    check_images w1-k8s
+    cx delete
+  else
+    grep -q 'saved by a newer release' "$home/errors" || fail "the earlier release says: $(< "$home/errors")"
+  fi
+}
+
 containers() { cx kubectl -n sample get pods -o 'jsonpath={..containerID}'; }
 plugins() { cx shell "$1" -- ls /opt/cni/bin; }
 
@@ -44,8 +76,10 @@ check_cluster() {
   cx kubectl -n sample rollout status deployment web --timeout=3m
   cx kubectl -n sample exec deploy/web -- sh -c 'echo kept > /data/note.txt'
   before=$(containers) had=$(plugins m-k8s)
+  load_image before:1
 
   install_package .
+  load_image after:1
   cx start
   check_data 'after the start'
   # A restart is the upgrade of a quick cluster, and a Docker cluster of 2.0.0 has none.
@@ -58,14 +92,14 @@ check_cluster() {
   cx upgrade --kubernetes-version=1.37
   [[ $(cx kubectl get node m-k8s -o 'jsonpath={..kubeletVersion}') = v1.37.* ]] || fail 'the version has not changed'
   cx start --workers=1
-  cx kubectl run on-worker --image=busybox --overrides='{"spec":{"nodeName":"w1-k8s"}}' --rm -i --restart=Never -- true
+  check_images w1-k8s
   cx stop
   cx start
   check_data 'after a restart'
   for node in m-k8s w1-k8s; do
     if grep -vxF "$(plugins $node)" <<< "$had"; then fail "$node lacks these CNI plugins"; fi
   done
-  cx delete
+  check_snapshot_in_release
   echo "ok: $type cluster"
 }
 

@@ -8,12 +8,14 @@ import { extractDiskFiles } from '../disk-files.ts';
 import { openSavedFile } from '../open-saved-file.ts';
 import { openState } from './read-state.ts';
 
-const released = (name: string): string => path.resolve(__dirname, '../../../test/recorded/stores/29933703', name);
+const released = (name: string): string => path.resolve(__dirname, '../../../test/recorded/stores', name);
 
 test.each([
-  ['cluster.tar', 3],
-  ['quick-cluster.tar', 1],
-])('a control plane starts with the objects of %s of release 29933703', async (name, nodes) => {
+  ['29933703/cluster.tar', 3],
+  ['29933703/quick-cluster.tar', 1],
+  ['e91122d6/cluster.tar', 2],
+  ['dfcad222/cluster.tar', 2],
+])('a control plane starts with the objects of %s', async (name, nodes) => {
   const { snapshot } = await openState(released(name), Date.now());
   const controlPlane = await startControlPlane({ from: snapshot, controllers: [], scheduler: false });
   const objects = (resource: string) =>
@@ -38,7 +40,7 @@ test('a sparse file is extracted with its holes, and counts against the limit wi
   truncateSync(source, 2 ** 21);
   appendFileSync(source, 'end');
   mkdirSync(target);
-  const { manifest } = await openSavedFile(released('cluster.tar'), 'cluster');
+  const { manifest } = await openSavedFile(released('29933703/cluster.tar'), 'cluster');
   writeFileSync(path.join(directory, 'manifest.json'), JSON.stringify({ ...manifest, compression: 'gzip' }));
   execFileSync('tar', [...tarCreateFlags, '--gzip', '--file=disks', 'log'], { cwd: directory });
   execFileSync('tar', ['-cf', 'saved.tar', 'manifest.json', 'disks'], { cwd: directory });

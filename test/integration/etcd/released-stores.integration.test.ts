@@ -51,6 +51,7 @@ test.each([
   ['a06d570', '610 7ffad8519d2213ae'],
   ['9c4cfd53', '745 1ec71f9c02bbc845'],
   ['29933703', '471 5fffb1b216ef6a4a'],
+  ['dfcad222', '424 993b9d260ca824d5'],
 ])(
   'the snapshot of %s',
   async (release, keys) => {
@@ -73,6 +74,7 @@ test.each([
   ['a06d570', '610 d0d8eb4e12dd6fae'],
   ['9c4cfd53', '745 fad79be20bfa4bae'],
   ['29933703', '471 07f39ddabee44641'],
+  ['dfcad222', '424 ad72e7186ee8d3d2'],
 ])(
   'the data of a member of %s',
   async (release, keys) => {
