@@ -3,6 +3,7 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { installDocker } from '../../../pkg/cluster/drivers/namespaces/docker-engine.ts';
 import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
+import type { ListedImage } from '../../../pkg/cluster/images/list-images.ts';
 import { sampleImage, sampleLayoutFiles, tarOf } from '../../../pkg/cluster/testing/sample-images.ts';
 import { blockOf, repository } from '../../docs/code-blocks.ts';
 import { MockHost } from '../../support/registries/mock-host.ts';
@@ -66,7 +67,7 @@ afterAll(async () => {
 describe.each([
   ['containerd', ['m-k8s', 'w1-k8s'], ['--quick', '--workers=1']],
   ['docker', ['m-k8s'], ['--runtime=docker', '--workers=0', '--all-in-one']],
-])('with %s', (_, nodes, flags) => {
+])('with %s', (runtime, nodes, flags) => {
   beforeAll(async () => {
     await host.create('default', ['--registry', `--ca=${host.caFile}`, ...flags]);
   });
@@ -105,6 +106,30 @@ describe.each([
     writeFileSync(file('my-app/id'), 'loaded');
     await shell(blockOf('docs/images.md', 'coxswain load app:1'));
     expect(await host.runPods([{ image: 'app:1', imagePullPolicy: 'Never' }])).toEqual(['loaded']);
+  });
+
+  test('the guide lists, tags and removes an image', async () => {
+    const output = await shell(blockOf('docs/images.md', 'coxswain image list'));
+    expect(output).toMatch(/docker\.io\/library\/app:1 .* loaded +all\n/);
+    expect(output).toContain('removed: docker.io/library/nginx:1.21.4');
+    expect(await host.coxswain(['image', 'ls', '-o', 'name'])).not.toContain('nginx:1.21.4');
+  });
+
+  test('a replaced build leaves the nodes, and a pulled image can be tagged for all of them', async () => {
+    const listed = async (): Promise<readonly ListedImage[]> =>
+      JSON.parse(await host.coxswain(['image', 'list', '-o', 'json'])) as ListedImage[];
+    writeArchive('former', 'plain.test/rebuilt:1');
+    await host.coxswain(['load', 'images.tar']);
+    const formerId = (await listed()).find(({ name }) => name === 'plain.test/rebuilt:1')?.id;
+    writeArchive('current', 'plain.test/rebuilt:1');
+    await host.coxswain(['load', 'images.tar']);
+    expect(formerId).toMatch(/^sha256:/);
+    expect((await listed()).map(({ id }) => id)).not.toContain(formerId);
+    if (runtime !== 'containerd') return;
+    await host.runPods([{ image: 'plain.test/pulled:1', nodeName: 'm-k8s' }]);
+    await host.coxswain(['image', 'tag', 'plain.test/pulled:1', 'copy:1']);
+    const pod = { image: 'copy:1', nodeName: 'w1-k8s', imagePullPolicy: 'Never' } as const;
+    expect(await host.runPods([pod])).toEqual(['plain.test/pulled:1']);
   });
 
   test('the guide pushes to the local registry, which is announced, and whose tags move', async () => {
