@@ -178,9 +178,15 @@ export async function removeClusterFiles(stateDirectory: string, scope: RemovalS
 export async function removeLeftovers(stateDirectory: string): Promise<void> {
   const root = sandboxOf(stateDirectory);
   const nodes = sandboxFiles.nodes.pathIn(root);
-  const layout = layoutOf(stateDirectory);
-  const loads = (await namesIn(layout)).filter((name) => name.startsWith('.load.')).map((name) => `${layout}/${name}`);
-  for (const entry of [sandboxFiles.saving.pathIn(root), `${nodes}.new`, `${nodes}.former`, ...loads])
+  const entriesIn = async (directory: string, prefix: string): Promise<readonly string[]> =>
+    (await namesIn(directory)).filter((name) => name.startsWith(prefix)).map((name) => path.join(directory, name));
+  const images = [
+    // Releases before 2.3.0 staged a load in the layout.
+    ...(await entriesIn(layoutOf(stateDirectory), '.load.')),
+    ...(await entriesIn(sandboxFiles.replacedImages.pathIn(root), '.')),
+    `${sandboxFiles.nodeTemplate.pathIn(root)}.new`,
+  ];
+  for (const entry of [sandboxFiles.saving.pathIn(root), `${nodes}.new`, `${nodes}.former`, ...images])
     await removePath(entry).catch(() => undefined);
 }
 

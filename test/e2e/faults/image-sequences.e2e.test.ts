@@ -19,7 +19,7 @@ import { busyboxLayers } from '../../support/registries/mock-registries.ts';
 import { DiskStore } from './disk-store.ts';
 import { unpackedImages, userImages } from './images.ts';
 import { Laptop } from './laptop.ts';
-import { User } from './user.ts';
+import { clustersDirectory, succeeded, User } from './user.ts';
 
 const { SEED = '1', SEEDS = '2', STEPS = '30' } = process.env;
 const names = ['app:dev', 'app:1', 'r.test/other:1'];
@@ -115,6 +115,33 @@ class Sequence {
     return String(message);
   }
 
+  /** Kills a load at one of its writes. The cluster may have either build afterwards, but only one, and on all nodes. */
+  async killLoad(): Promise<string> {
+    const name = this.#pick(names);
+    const build = this.#newBuild();
+    const point = this.#pick(['cache/image-change#1', 'cache/layout#1', 'cache/image-change#2', 'cache/layout#2']);
+    const signal = this.#pick(['KILL', 'INT']);
+    const kill = `kill -${signal} $(ls -A "$0" | sed -n 's/^.coxswain-lock-\\([0-9]*\\)-.*/\\1/p')`;
+    const stateDirectory = `${user.laptop.work}/${clustersDirectory}/${this.#cluster}`;
+    const action = async (): Promise<void> => {
+      succeeded('kill', await user.laptop.run(['sh', '-c', kill, stateDirectory]));
+    };
+    await this.#writeArchive({ [name]: imageOfBuild(build) });
+    const { writes } = await user.laptop.coxswain(['load', '--name', this.#cluster, 'images.tar'], { point, action });
+    expect(Object.keys(writes)).toContain(point);
+    // Before its journal, a load has changed nothing, and its files go without another command.
+    if (point.endsWith('#1')) {
+      const leftovers = (): Promise<string> =>
+        user.laptop.root('find "$1/cache" -maxdepth 1 -name "image-change-*"', stateDirectory);
+      await until('the work directory is gone', async () => (await leftovers()) === '', { intervalMs: 200 });
+      await this.#expectOnlyLiveBuilds();
+    }
+    if ((await userImages(user, this.#cluster, this.#samples))[name] === build) {
+      this.#model = { ...this.#model, builds: { ...this.#model.builds, [name]: build } };
+    }
+    return `${name} ${build} with SIG${signal} at ${point}`;
+  }
+
   async tag(): Promise<string> {
     const [source, build] = this.#pick(Object.entries(this.#model.builds));
     const target = this.#pick(names);
@@ -192,7 +219,7 @@ class Sequence {
   async step(): Promise<string> {
     const hasImages = Object.keys(this.#model.builds).length > 0;
     const steps = [
-      ...(['load', 'load', 'load', 'load', 'failToLoad', 'save', 'fork'] as const),
+      ...(['load', 'load', 'load', 'load', 'failToLoad', 'killLoad', 'killLoad', 'save', 'fork'] as const),
       ...(hasImages ? (['tag', 'tag', 'remove', 'remove', 'togglePod', 'togglePod'] as const) : []),
       ...(this.#snapshots.size > 0 ? (['restore'] as const) : []),
       // A drain would delete the pod.
@@ -202,17 +229,21 @@ class Sequence {
     return `${name} ${await this[name]()}`;
   }
 
-  async check(): Promise<void> {
-    const { builds, pinned } = this.#model;
-    expect(await userImages(user, this.#cluster, this.#samples)).toEqual(builds);
+  /** A build that a pod has needed goes in the background. */
+  async #expectOnlyLiveBuilds(): Promise<void> {
     const expected = JSON.stringify({ 'm-k8s': liveBuilds(this.#model), 'w1-k8s': liveBuilds(this.#model) });
     let found = '';
-    // A build that a pod has needed goes in the background.
     const hasOnlyLiveBuilds = async (): Promise<boolean> => {
       found = JSON.stringify(await unpackedImages(user, this.#cluster));
       return found === expected;
     };
     await until(`the nodes have ${expected}`, hasOnlyLiveBuilds, { intervalMs: 500, details: () => found });
+  }
+
+  async check(): Promise<void> {
+    const { builds, pinned } = this.#model;
+    expect(await userImages(user, this.#cluster, this.#samples)).toEqual(builds);
+    await this.#expectOnlyLiveBuilds();
     if (pinned !== undefined) expect(await this.#kubectl('exec', 'pinned', '--', 'cat', '/id')).toBe(pinned);
   }
 }

@@ -60,16 +60,16 @@ export class NodeSet {
   #onEach(work: (member: Member) => Promise<unknown>): Promise<void> {
     const named = async (member: Member): Promise<void> => {
       await work(member).catch((cause: unknown) => {
-        throw this.#explained(cause, member.node.hostname);
+        throw this.#explained(cause, member.node.hostname, member.node.hostname);
       });
     };
     return finishAll(this.#members.map(named));
   }
 
-  #explained(cause: unknown, hostname: string): unknown {
+  #explained(cause: unknown, subject: string, hostname = 'NODE'): unknown {
     if (cause instanceof ClusterError || isFullDisk(cause) || this.#options.signal?.aborted === true) return cause;
     const fix = `read the container runtime's log in /var/log ("coxswain shell ${hostname}")`;
-    return new ClusterError('command-failed', `${hostname}: ${errorMessage(cause)}`, fix, { cause });
+    return new ClusterError('command-failed', `${subject}: ${errorMessage(cause)}`, fix, { cause });
   }
 
   /** Waits for the runtimes, takes this command's lease, and releases those of killed commands. */
@@ -103,7 +103,7 @@ export class NodeSet {
     const targets = this.#members.flatMap(({ root }) => root ?? []);
     await installContent(image, stores, { ...this.#options, targets, progress }).catch((cause: unknown) => {
       if (cause instanceof UnpackError) throw cause.forImage(image.name);
-      throw this.#explained(cause, this.#members[0]?.node.hostname ?? '');
+      throw this.#explained(cause, `cannot install ${image.name}`);
     });
   }
 
