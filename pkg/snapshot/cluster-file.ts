@@ -3,7 +3,7 @@ import { unrecordedVersion, type KubernetesVersion } from '../base/kubernetes-ve
 import type { Member } from './archive.ts';
 import { isStringList, readManifestArchive, type ManifestHeader, type ManifestSchema } from './manifest.ts';
 
-/** Increment this when a change keeps an earlier release from restoring the whole cluster. */
+/** Increment this when 2.3.0, the first release that reads version 5, could not restore the whole cluster. */
 export const formatVersion = 5;
 
 export interface SavedTraits {

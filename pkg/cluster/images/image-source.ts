@@ -26,7 +26,7 @@ export interface OpenedSource {
   readonly reference?: string;
 }
 
-export interface SourceOptions {
+export interface OpenOptions {
   readonly staging: Staging;
   readonly env: Environment;
   readonly signal?: AbortSignal | undefined;
@@ -70,7 +70,7 @@ export async function compressionOf(file: string): Promise<'gzip' | 'zstd' | 'xz
   return (['gzip', 'zstd', 'xz', 'bzip2'] as const).find((name) => buffer.toString('hex').startsWith(magics[name]));
 }
 
-async function readArchiveFile(file: string, { staging, env, signal }: SourceOptions): Promise<SourceFiles> {
+async function readArchiveFile(file: string, { staging, env, signal }: OpenOptions): Promise<SourceFiles> {
   // A pipe, such as /dev/stdin, can be read only once.
   const isSeekable = statSync(file).isFile();
   const compression = isSeekable ? await compressionOf(file) : undefined;
@@ -139,7 +139,7 @@ function layoutFiles(directory: string): SourceFiles {
 }
 
 /** Opens an archive, an OCI layout directory, or an image of Docker or Podman. */
-export async function openSource(source: ImageSource, options: SourceOptions): Promise<OpenedSource> {
+export async function openSource(source: ImageSource, options: OpenOptions): Promise<OpenedSource> {
   const { staging, env, signal, skippedSizes } = options;
   if (typeof source !== 'string')
     return { files: await explainingArchive('the input', readArchive(source, staging), signal) };

@@ -15,7 +15,7 @@ import {
   withoutPrefix,
   type ImageSource,
   type OpenedSource,
-  type SourceOptions,
+  type OpenOptions,
 } from './image-source.ts';
 import { fullImageName, nameAnnotation } from './layout-index.ts';
 import { configType, layerType } from './oci-layout.ts';
@@ -44,7 +44,7 @@ export interface StagedImage {
   readonly indexes: readonly Descriptor[];
 }
 
-export interface ReadOptions extends SourceOptions {
+export interface ReadOptions extends OpenOptions {
   /** In GOARCH notation: amd64 or arm64. */
   readonly architecture: string;
 }
