@@ -1,4 +1,5 @@
 import { execFileSync } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
@@ -8,6 +9,8 @@ import { freePort } from '../../../pkg/base/testing/free-ports.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import type { CommandResult } from '../../../pkg/cluster/contracts/node.ts';
 import { mustRun, runCommand } from '../../../pkg/cluster/host/run-command.ts';
+import { blobFile } from '../../../pkg/cluster/images/oci.ts';
+import { sampleImage, sampleLayer, sampleLayoutFiles, tarOf } from '../../../pkg/cluster/testing/sample-images.ts';
 import { makeLocalImage } from './local-image.ts';
 import { startMockHub, type MockHub } from './mock-hub.ts';
 import { until } from './until.ts';
@@ -88,6 +91,27 @@ test('a loaded image and a pushed image run with the pull policy Always', async 
     await kubectl(`run ${pod} --image=${image} --image-pull-policy=Always --command -- /bin/busybox sleep 600`);
     await ready(pod);
   }
+});
+
+test('a changed image shares its base layer on both nodes, and can be tagged, listed and removed', async () => {
+  const base = sampleLayer({ base: randomBytes(2 ** 20) });
+  const archive = path.join(directory, 'app.tar');
+  for (const id of ['first', 'second']) {
+    const files = sampleLayoutFiles({ 'app:dev': sampleImage(id, { below: [base] }) });
+    // The second load would fail if it read the base layer.
+    const unreadBase =
+      id === 'first' ? {} : { [blobFile('blobs/sha256', base.digest)]: Buffer.alloc(base.bytes.length) };
+    writeFileSync(archive, tarOf({ ...files, ...unreadBase }));
+    await coxswain('load', archive);
+  }
+  const unpacked = 'cd /var/lib/containerd/*/snapshots; stat -c %h */fs/base; cat */fs/id | grep -o -e first -e second';
+  expect((await onWorker(unpacked)).stdout).toBe('2\nsecond\n');
+  await coxswain('image', 'tag', 'app:dev', 'app:1');
+  await coxswain('image', 'rm', 'app:dev');
+  const listed = await coxswain('image', 'ls');
+  expect(listed).toMatch(/library\/app:1 .* loaded +all/);
+  expect(listed).not.toContain('app:dev');
+  expect((await run(['image', 'rm', 'loaded:1'])).stderr).toContain('Pod default/loaded uses the image');
 });
 
 test('a node has the mount, etcdctl and a shell that passes input and the exit code', async () => {
