@@ -29,6 +29,7 @@ const wanted: Readonly<Record<PackageGroup, string>> = {
   trixie: `nginx ${nginx} libpcre2-8-0 libssl3t64 libzstd1 busybox-static`,
   bookworm: `nginx ${nginx} libpcre2-8-0 libssl3`,
   bullseye: `nginx-light ${nginx} libpcre3 libssl1.1`,
+  buildah: 'buildah crun busybox-static',
 };
 const fromTesting = new Set(['containerd']);
 
@@ -76,7 +77,8 @@ async function main(): Promise<void> {
   const lines: string[] = [];
   for (const release of new Set(Object.values(groupSuites)))
     for (const architecture of ['amd64', 'arm64']) lines.push(...(await currentLines(release, architecture)));
-  if (values.check !== true) return writeFileSync(list, `${lines.join('\n')}\n`);
+  // Two releases take packages from the testing suite, and each lists its date.
+  if (values.check !== true) return writeFileSync(list, `${[...new Set(lines)].join('\n')}\n`);
   const pinned = new Set(readFileSync(list, 'utf8').split('\n'));
   const newer = lines.filter((line) => !line.startsWith('published ') && !pinned.has(line));
   if (newer.length === 0) return;

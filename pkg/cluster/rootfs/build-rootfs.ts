@@ -78,9 +78,11 @@ async function fetchGroup(
 ): Promise<void> {
   const debs = path.join(cacheFiles.debs.pathIn(build.cache), only ?? group);
   const all = pinnedGroup(build.deployDirectory, group);
+  const base = pinnedGroup(build.deployDirectory, 'rootfs');
+  // A group of another Debian release cannot use the libraries of the root filesystem.
   const wanted =
     only === undefined
-      ? { ...all, installed: pinnedGroup(build.deployDirectory, 'rootfs').pinned }
+      ? { ...all, installed: all.suite === base.suite ? base.pinned : [] }
       : { ...all, pinned: all.pinned.filter((file) => packageName(file) === only) };
   const sources = build.sources ?? packageSources(process.env, build);
   if (!(await fetchPackages(debs, wanted, sources, build.progress, onPackage)))
@@ -96,6 +98,8 @@ export async function addPackages(
 ): Promise<void> {
   requireUnpackTools();
   await mkdir(target, { recursive: true });
+  // Buildah's package also has the programs of its test suite.
+  const excluded = group === 'buildah' ? [...excludedFiles, 'libexec/buildah'] : excludedFiles;
   const arrived = new Channel<string>(Infinity);
   const report = (count: number): void => {
     // Until then, the download reports its own progress.
@@ -103,7 +107,7 @@ export async function addPackages(
   };
   await finishAll([
     fetchGroup(group, build, only, (file) => arrived.push(file)).finally(() => arrived.close()),
-    unpackPackages(arrived, target, only === undefined ? excludedFiles : [], report),
+    unpackPackages(arrived, target, only === undefined ? excluded : [], report),
   ]);
 }
 

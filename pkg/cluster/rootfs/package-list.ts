@@ -18,6 +18,8 @@ export const groupSuites = {
   trixie: 'trixie',
   bookworm: 'bookworm',
   bullseye: 'bullseye',
+  // The Buildah of trixie lacks COPY --link and COPY --parents.
+  buildah: 'forky',
 } as const;
 export type PackageGroup = keyof typeof groupSuites;
 
@@ -68,7 +70,9 @@ const withoutLibraries = new Set(['nfs-common', 'kmod']);
 /** Returns the dependencies that nodes need. These are only shared libraries, because no maintainer script runs. */
 export function neededLibraries(file: IndexedPackage): readonly string[] {
   if (withoutLibraries.has(packageName(file))) return [];
-  return file.depends.filter((name) => /^lib|^zlib/.test(name) && !/-(dev|common|base|config|runtime)$/.test(name));
+  const isLibrary = (name: string): boolean =>
+    /^lib|^zlib/.test(name) && !/-(dev|common|base|config|runtime|modules-extra)$/.test(name);
+  return file.depends.filter(isLibrary);
 }
 
 /** Parses an archive's Packages index. */
