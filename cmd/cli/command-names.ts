@@ -2,7 +2,7 @@
 export const commandNames = [
   ...['create', 'list', 'status', 'stop', 'start', 'delete', 'save', 'fork', 'reset', 'upgrade'],
   ...['load', 'kubeconfig', 'shell', 'logs', 'dashboard', 'disconnect', 'connect'],
-  ...['image list', 'image tag', 'image remove'],
+  ...['image build', 'image list', 'image tag', 'image remove'],
   ...['doctor', 'completion', 'version', 'prune', 'help'],
 ] as const;
 export type CommandName = (typeof commandNames)[number];

@@ -2,6 +2,7 @@ import { driverNames } from '../../pkg/cluster/contracts/driver-features.ts';
 import type { CommandRow, FlagRow } from './command-line.ts';
 import type { CommandName } from './command-names.ts';
 import { name, output, selection } from './common-flags.ts';
+import { imageBuildCommand } from './image-build.ts';
 import { settingFlags } from './spec-of-flags.ts';
 
 const kubeconfig: FlagRow = {
@@ -190,6 +191,7 @@ export const commands = {
     completes: 'file',
     flags: selection,
   },
+  'image build': imageBuildCommand,
   'image list': {
     group: images,
     summary: 'List the images of a cluster',

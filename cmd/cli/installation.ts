@@ -1,6 +1,7 @@
 /** Commands that report on the host and the installation. */
 import { version as coxswainVersion } from '../../package.json';
 import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
+import { pruneBuildCache } from '../../pkg/cluster/builder/build-cache.ts';
 import { clustersDirectory } from '../../pkg/cluster/named/home-directories.ts';
 import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
 import { pruneCache } from '../../pkg/cluster/host/removal.ts';
@@ -53,6 +54,11 @@ export async function prune(line: CommandLine, session: Session): Promise<void> 
   for (const name of clusters.names({ leftovers: true }))
     if (line.boolean('all') === true ? await clusters.delete(name) : await clusters.deleteIfIncomplete(name))
       session.print(`Deleted the cluster "${name}".`);
+  for (const name of clusters.names()) {
+    if (await pruneBuildCache(clusters.get(name).stateDirectory)) {
+      session.print(`Removed the build cache of the cluster "${name}".`);
+    }
+  }
   const cache = cacheDirectory(process.env);
   const removed = await host.progress.phase('cache emptied', () =>
     pruneCache(cache, host.bundle, line.boolean('all') === true),

@@ -6,6 +6,7 @@ import { parseCommandLine, type CommandLine } from './command-line.ts';
 import { commands, shells } from './commands.ts';
 import { complete, completionScripts } from './completion.ts';
 import { commandHelp, componentsHelp, imageHelp, overview } from './help.ts';
+import { buildImage } from './image-build.ts';
 import { listImages, load, removeImages, tagImage } from './image-commands.ts';
 import { dashboard, kubeconfig, list, logs, setLink, shell, status } from './inspection.ts';
 import { doctor, prune, version } from './installation.ts';
@@ -29,6 +30,7 @@ const actions: Readonly<Record<CommandName, Action>> = {
   ...{ create, list, status, stop, start, delete: deleteClusters, save, fork, reset, upgrade },
   ...{ load, kubeconfig, shell, logs, dashboard, disconnect: setLink(false), connect: setLink(true) },
   ...{ doctor, version, prune, help },
+  'image build': buildImage,
   'image list': listImages,
   'image tag': tagImage,
   'image remove': removeImages,

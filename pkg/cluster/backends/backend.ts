@@ -1,4 +1,5 @@
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
+import type { BuildRequest, BuiltImage, LoadLayout } from '../builder/build-request.ts';
 import type { DriverFeature } from '../contracts/driver-features.ts';
 import type { ClusterNode, DownOptions, ForwardedPort } from '../contracts/node.ts';
 import type { Progress } from '../contracts/progress.ts';
@@ -104,6 +105,8 @@ export interface ClusterBackend {
   upgrade(version: KubernetesVersion | undefined): Promise<void>;
   /** Copies images to all nodes. `sources` are archives, OCI layouts, and names of images in Docker or Podman. */
   load(sources: readonly string[], progress: (detail: string) => void): Promise<readonly LoadedImage[]>;
+  /** Builds a Dockerfile into a running cluster. The caller holds no lock, and `load` takes it. */
+  build?(request: BuildRequest, load: LoadLayout): Promise<BuiltImage>;
   listImages(): Promise<readonly ListedImage[]>;
   /** Gives an image another name, on all nodes. */
   tagImage(reference: string, newName: string, progress: (detail: string) => void): Promise<LoadedImage>;

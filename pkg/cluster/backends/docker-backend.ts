@@ -8,6 +8,8 @@ import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { onAbort } from '../../base/signals.ts';
 import { partialName } from '../../snapshot/cluster-directory.ts';
 import { writeKubeconfig } from '../bootstrap/bring-up.ts';
+import type { BuildRequest, BuiltImage } from '../builder/build-request.ts';
+import { withUploadedContexts } from '../builder/upload-contexts.ts';
 import { notRunningError } from '../contracts/cluster-error.ts';
 import type { ForwardedPort, DownOptions } from '../contracts/node.ts';
 import type { AgentCaller, NodeState } from '../drivers/docker/agent-protocol.ts';
@@ -74,6 +76,7 @@ export interface AgentMethods {
   version(params: object): Promise<Versions>;
   stop(params: { readonly force: boolean }): Promise<ShutdownResult>;
   save(params: { readonly file: string }): Promise<SaveResult>;
+  build(params: BuildRequest): Promise<BuiltImage>;
   remove(params: { readonly file: string }): Promise<void>;
 }
 
@@ -233,6 +236,12 @@ export class DockerBackend implements ClusterBackend {
     const { print, signal } = this.#context.host;
     const onInterrupt: AgentCaller['onInterrupt'] = signal && ((listener) => onAbort(signal, listener));
     return new ContainerImages(await this.#running(), { print, onInterrupt }, progress);
+  }
+
+  async build(request: BuildRequest): Promise<BuiltImage> {
+    const container = await this.#running();
+    const build = (uploaded: BuildRequest): Promise<BuiltImage> => this.#call(container, 'build', uploaded);
+    return withUploadedContexts(container, request, this.#context.host, build);
   }
 
   async load(sources: readonly string[], progress: (detail: string) => void): Promise<readonly LoadedImage[]> {

@@ -4,6 +4,8 @@ import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { connectAdmin, ensureImages } from '../bootstrap/bring-up.ts';
 import { untaintControlPlanes } from '../bootstrap/control-planes.ts';
 import { removeWorkers } from '../bootstrap/remove-workers.ts';
+import { buildInCluster } from '../builder/build-image.ts';
+import type { BuildRequest, BuiltImage, LoadLayout } from '../builder/build-request.ts';
 import { ClusterError, notRunningError } from '../contracts/cluster-error.ts';
 import type { DriverFeature } from '../contracts/driver-features.ts';
 import type { ClusterNode, DownOptions, ForwardedPort } from '../contracts/node.ts';
@@ -270,6 +272,13 @@ export class NamespacesBackend implements ClusterBackend {
 
   async load(sources: readonly ImageSource[], progress: (detail: string) => void): Promise<readonly LoadedImage[]> {
     return (await this.#imagesForChange()).load(sources, progress);
+  }
+
+  async build(request: BuildRequest, load: LoadLayout): Promise<BuiltImage> {
+    // What would fail the load is reported before the build.
+    await this.#imagesForChange();
+    const { stateDirectory, host } = this.#context;
+    return buildInCluster(request, { ...host, stateDirectory, nodes: this.driver.nodes(), load });
   }
 
   listImages(): Promise<readonly ListedImage[]> {

@@ -7,7 +7,16 @@ export type DriverName = (typeof driverNames)[number];
 
 /** Commands, as the user types them. */
 export type DriverFeature =
-  '--from' | 'save' | 'fork' | 'reset' | 'load' | 'image' | 'upgrade' | 'upgrade --kubernetes-version' | 'disconnect';
+  | '--from'
+  | 'save'
+  | 'fork'
+  | 'reset'
+  | 'load'
+  | 'image'
+  | 'image build'
+  | 'upgrade'
+  | 'upgrade --kubernetes-version'
+  | 'disconnect';
 
 interface DriverTraits {
   /** Describes the driver's nodes. */
@@ -37,6 +46,7 @@ export const driverTraits: Readonly<Record<DriverName, DriverTraits>> = {
       '--offline': 'omit the flag and unset COXSWAIN_OFFLINE, or use another driver',
       load: 'push the image to a registry that the nodes can reach',
       image: 'run crictl on each node ("coxswain shell NODE crictl images")',
+      'image build': 'build the image with Docker or Podman, and push it to a registry that the nodes can reach',
       upgrade: upgradeByHand,
       'upgrade --kubernetes-version':
         'run "kubeadm upgrade apply VERSION" on m-k8s, then "kubeadm upgrade node" on the others',

@@ -113,6 +113,7 @@ function methodsOf(
     version: () => Promise.resolve(cluster.versions),
     stop: (options) => cluster.stop(options),
     save: ({ file }) => cluster.save(file),
+    build: (request) => cluster.build(request),
     remove: ({ file }) => rm(file, { force: true }),
     nodes: async () => nodeStates((await cluster.status()).nodes),
     node: async ({ name, action }: { readonly name: string; readonly action: NodeAction }) => {

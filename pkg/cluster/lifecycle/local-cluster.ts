@@ -1,7 +1,9 @@
 import { existsSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { must } from '../../base/assert.ts';
 import { SystemClock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
+import type { BuildRequest, BuiltImage } from '../builder/build-request.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { Progress } from '../contracts/progress.ts';
 import { hostnameOfNode } from '../contracts/topology.ts';
@@ -298,6 +300,16 @@ export class LocalCluster {
     return this.#withImages('image', (backend) =>
       progress.loggedPhase('images removed', (detail) => backend.removeImages(references, force, detail)),
     );
+  }
+
+  /** Builds a Dockerfile, and loads the image. Only the load takes the lock. */
+  async build(request: BuildRequest): Promise<BuiltImage> {
+    const { backend } = await this.#running('image build');
+    const building = must(
+      backend.build?.(request, (layout) => this.load([layout])),
+      'a back end with this feature builds',
+    );
+    return reportFullDisk(this.stateDirectory, building);
   }
 
   save(file: string): Promise<SaveResult> {

@@ -138,6 +138,8 @@ export const cacheFiles = {
   dockerImages: new StoredPath('docker-images'),
   nodeImage: new StoredPath('node.tar'),
   packagedImages: new StoredPath('images.new'),
+  /** Buildah and the build cache. builder/build-cache.ts declares its entries. */
+  builder: new StoredPath('builder'),
 };
 
 /** Each command that is changing the cluster's images has a directory in the cache whose name starts with this. */
