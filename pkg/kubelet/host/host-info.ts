@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, readFileSync, readlinkSync, statfsSync, statSync } from 'node:fs';
-import { arch, cpus, networkInterfaces, release, totalmem } from 'node:os';
+import { arch, cpus, networkInterfaces, totalmem } from 'node:os';
 import path from 'node:path';
 import type { Features } from '../../api/features/features.ts';
 import { attempt } from '../../base/errors.ts';
@@ -84,7 +84,8 @@ export function readHostInfo(rootDir: string, overrides: HostOverrides, features
       machineID: machineId,
       systemUUID: firstLine('/sys/class/dmi/id/product_uuid') || machineId,
       bootID: firstLine('/proc/sys/kernel/random/boot_id'),
-      kernelVersion: release(),
+      // `os.release()` comes from the startup snapshot, and so from the host that built the node.
+      kernelVersion: firstLine('/proc/sys/kernel/osrelease'),
       osImage: /^PRETTY_NAME="?([^"\n]*)"?$/m.exec(osRelease)?.[1] ?? 'Linux',
       kubeletVersion: gitVersionOf(features.version),
       kubeProxyVersion: '',
