@@ -10,6 +10,7 @@ import { strategicMergePatchBetween } from '../../api/patch/strategic-diff.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { Pod, PodCondition, PodStatus } from '../../generated/types/core-v1.ts';
 import { withForeignConditions } from '../pod/conditions.ts';
+import { withFinalInitStates } from '../pod/final-states.ts';
 import { formatPod, podUid } from '../contracts/labels.ts';
 import { writeStatus } from '../contracts/status-patch.ts';
 import { sameJson } from '../../base/same-json.ts';
@@ -38,6 +39,14 @@ const startingMs = 200;
 const replacedMax = 8;
 
 const versionOf = ({ metadata }: Pod): string => `${metadata.uid ?? ''} ${metadata.resourceVersion ?? ''}`;
+
+interface LastWrite {
+  readonly status: PodStatus;
+  /** The resulting pod. It is used while the informer has one of the versions in `over`. */
+  readonly answer: Pod;
+  /** The versions that our writes have replaced. */
+  readonly over: readonly string[];
+}
 
 /** Returns the pod in the API, for a static pod its mirror pod; undefined if there is none. */
 export type ApiCopy = (pod: Pod) => Pod | undefined;
@@ -96,8 +105,7 @@ export class StatusWriter implements Runnable {
   readonly #queue: WorkQueue;
   readonly #latest = new Map<string, { readonly pod: Pod; readonly status: PodStatus; readonly seenMs: number }>();
   readonly #clock: Clock;
-  /** The result of our last write, used while the informer has one of the versions that our writes have replaced. */
-  readonly #answers = new Map<string, { readonly over: readonly string[]; readonly answer: Pod }>();
+  readonly #answers = new Map<string, LastWrite>();
   /** How often the last status of a terminated pod was rejected in a row. */
   readonly #rejections = new Map<string, number>();
   /** Pods whose status could not be written because the API was unreachable. Only the first one is retried. */
@@ -129,6 +137,8 @@ export class StatusWriter implements Runnable {
   set(pod: Pod, status: PodStatus): void {
     const uid = podUid(pod);
     const before = this.#latest.get(uid);
+    // It is written or queued already, and must not shorten the back-off after a failed write.
+    if (before !== undefined && sameJson(before.status, status)) return;
     const isStarting = status.phase === 'Pending' && before?.status.phase === 'Pending';
     const seenMs = before?.seenMs ?? this.#clock.monotonicMs();
     countEnded(before?.status ?? pod.status, status);
@@ -191,14 +201,14 @@ export class StatusWriter implements Runnable {
     const known = this.#answers.get(uid);
     const behind = known?.over.indexOf(versionOf(copy)) ?? -1;
     const [seen, over] = known !== undefined && behind !== -1 ? [known.answer, known.over.slice(behind)] : [copy, []];
+    // A webhook may have changed our write. Repeating it would only bring another answer like this one.
+    if (known?.status === latest.status && versionOf(known.answer) === versionOf(seen)) return;
+    const patch = (stored: Pod): JsonObject | undefined =>
+      statusPatch(stored.status, withFinalInitStates(stored, latest.status));
     try {
-      const answer = await writeStatus(
-        client,
-        { resource: pods, seen, patch: ({ status }) => statusPatch(status, latest.status) },
-        { signal },
-      );
+      const answer = await writeStatus(client, { resource: pods, seen, patch }, { signal });
       if (answer !== seen && this.#latest.has(uid))
-        this.#answers.set(uid, { over: [...over, versionOf(seen)].slice(-replacedMax), answer });
+        this.#answers.set(uid, { status: latest.status, answer, over: [...over, versionOf(seen)].slice(-replacedMax) });
     } catch (err) {
       if (!hasCode(err, 'notFound')) throw err;
     }

@@ -173,3 +173,19 @@ test('an unresponsive runtime makes the node unhealthy after three minutes', asy
   expect(rig.cache.health()).toMatch('pleg was last seen active 180s ago');
   expect(rig.warnings).toEqual([['container runtime is unreachable', { cause: 'no connection' }]]);
 });
+
+test('a relist and a refresh that inspect the same exit both see that the container was replaced', async () => {
+  const rig = new TwoPods();
+  await rig.cache.relist();
+  await rig.cache.replace('b', rig.cache.get('b').containers[0]!);
+  rig.state = 'CONTAINER_EXITED';
+  rig.beforeB = () => sleep(rig.clock, 10);
+  const relisted = rig.cache.relist();
+  await rig.clock.advanceAsync(1);
+  const refreshed = rig.cache.refresh('b');
+  await rig.clock.advanceAsync(10);
+  await relisted;
+  const isReplaced = expect.objectContaining({ id: 'c-b', isReplaced: true }) as unknown;
+  expect((await refreshed).containers).toContainEqual(isReplaced);
+  expect(rig.cache.get('b').containers).toContainEqual(isReplaced);
+});

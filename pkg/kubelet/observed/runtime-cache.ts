@@ -1,6 +1,7 @@
 import { pollDelayMs } from '../../base/backoff.ts';
 import { type Clock, endsWithin, type Timer } from '../../base/clock.ts';
 import { relaxed } from '../../base/coalescing-clock.ts';
+import { getOrCompute } from '../../base/collections/get-or-compute.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
@@ -61,6 +62,10 @@ export class RuntimeCache implements Runnable {
   /** List results for pods that have not been inspected since. */
   readonly #unread = new Map<string, Listing>();
   readonly #reading = new Map<string, Promise<void>>();
+  /** The number of calls of `refresh` in progress, by pod UID. */
+  readonly #refreshing = new Map<string, number>();
+  /** The pods that were refreshed since the current relist, or their pending inspection, began. */
+  readonly #refreshed = new Set<string>();
   /** The pods whose last inspection failed. */
   readonly #unreadable = new Set<string>();
   /** The last lists that were compared with the states, unless a state was fetched since. */
@@ -77,8 +82,8 @@ export class RuntimeCache implements Runnable {
   #runtimeName: Promise<string> | undefined;
   /** Containers whose cached status is outdated although their state did not change. */
   readonly #changed = new Set<string>();
-  /** Containers that are being replaced, until they are seen as exited. */
-  readonly #replaced = new Set<string>();
+  /** The last instance of each container that was stopped in order to be replaced, by pod UID and container name. */
+  readonly #replaced = new Map<string, Map<string, string>>();
   /** The persisted copy, for the next kubelet. */
   readonly #replacedOnDisk: Pick<ReplacedContainers, 'add' | 'has'>;
   constructor(deps: {
@@ -158,23 +163,46 @@ export class RuntimeCache implements Runnable {
   /** Call before stopping a container that must start again. */
   async replace(uid: string, container: RuntimeContainer): Promise<void> {
     await this.#replacedOnDisk.add(uid, container);
-    this.#replaced.add(container.id);
+    this.#markReplaced(uid, container);
+    const state = this.#states.get(uid);
+    if (state !== undefined) this.#states.set(uid, this.#withMarks(state));
+  }
+
+  #markReplaced(uid: string, { id, name }: Pick<Container, 'id' | 'name'>): void {
+    getOrCompute(this.#replaced, uid, () => new Map<string, string>()).set(name, id);
+  }
+
+  #withMarks(state: PodRuntimeState): PodRuntimeState {
+    const replaced = this.#replaced.get(state.uid);
+    if (replaced === undefined) return state;
+    const containers = state.containers.map(
+      (container): RuntimeContainer =>
+        replaced.get(container.name) === container.id ? { ...container, isReplaced: true } : container,
+    );
+    return { ...state, containers };
   }
 
   /** Fetches the current state of the pod from the runtime and caches it. */
   async refresh(uid: string): Promise<PodRuntimeState> {
     const labels = { [podUidLabel]: uid };
-    const [sandboxes, containers] = await Promise.all([
-      this.#cri.listPodSandboxes(labels),
-      this.#cri.listContainers(labels),
-    ]);
-    const state = await this.#inspect(uid, { sandboxes, containers });
-    // This result may be older than the last relist.
-    this.#compared = undefined;
-    this.#unread.delete(uid);
-    this.#unreadable.delete(uid);
-    this.#keep(uid, { sandboxes, containers }, state);
-    return state;
+    this.#refreshing.set(uid, (this.#refreshing.get(uid) ?? 0) + 1);
+    try {
+      const [sandboxes, containers] = await Promise.all([
+        this.#cri.listPodSandboxes(labels),
+        this.#cri.listContainers(labels),
+      ]);
+      const state = await this.#inspect(uid, { sandboxes, containers });
+      this.#compared = undefined;
+      this.#refreshed.add(uid);
+      this.#unread.delete(uid);
+      this.#unreadable.delete(uid);
+      this.#keep(uid, { sandboxes, containers }, state);
+      return this.#states.get(uid) ?? state;
+    } finally {
+      const others = (this.#refreshing.get(uid) ?? 1) - 1;
+      if (others === 0) this.#refreshing.delete(uid);
+      else this.#refreshing.set(uid, others);
+    }
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -217,6 +245,9 @@ export class RuntimeCache implements Runnable {
     const startMs = this.#clock.monotonicMs();
     if (this.#relistedMs !== undefined) relistInterval.observeMs(startMs - this.#relistedMs);
     this.#relistedMs = startMs;
+    for (const uid of this.#refreshed) {
+      if (!this.#reading.has(uid)) this.#refreshed.delete(uid);
+    }
     try {
       const [sandboxes, containers] = await Promise.all([this.#cri.listPodSandboxes(), this.#cri.listContainers()]);
       // The client returns identical arrays while nothing changes.
@@ -252,8 +283,8 @@ export class RuntimeCache implements Runnable {
     for (const uid of new Set([...byUid.keys(), ...this.#states.keys(), ...this.#unread.keys()])) {
       const listing = byUid.get(uid) ?? nothing;
       if (!this.#unread.has(uid) && fingerprint(listing) === (this.#fingerprints.get(uid) ?? '')) continue;
-      this.#unread.set(uid, listing);
-      if (this.#reading.has(uid)) continue;
+      if (!this.#refreshed.has(uid)) this.#unread.set(uid, listing);
+      if (this.#reading.has(uid) || this.#yieldsToRefresh(uid)) continue;
       const reading = this.#read(uid, listing);
       this.#reading.set(uid, reading);
       started.push(reading);
@@ -261,18 +292,26 @@ export class RuntimeCache implements Runnable {
     if (started.length > 0) await endsWithin(this.#clock, inspectMsMax, Promise.all(started));
   }
 
+  /**
+   * Whether a refresh of the pod has overlapped the relist. Either result can be the older one, and a status must never
+   * go back in time. So the relist drops its result, and the pod's worker and the next relist look again.
+   */
+  #yieldsToRefresh(uid: string): boolean {
+    if (!this.#refreshing.has(uid) && !this.#refreshed.has(uid)) return false;
+    this.#compared = undefined;
+    this.#onChange(uid);
+    return true;
+  }
+
   /** Never rejects. */
   async #read(uid: string, listing: Listing): Promise<void> {
     try {
       const state = await this.#inspect(uid, listing);
       this.#unreadable.delete(uid);
-      const latest = this.#unread.get(uid);
-      // If it is undefined, a concurrent refresh has already updated the pod.
-      if (latest !== undefined) {
-        if (latest === listing) this.#unread.delete(uid);
-        this.#keep(uid, listing, state);
-        this.#onChange(uid);
-      }
+      if (this.#yieldsToRefresh(uid)) return;
+      if (this.#unread.get(uid) === listing) this.#unread.delete(uid);
+      this.#keep(uid, listing, state);
+      this.#onChange(uid);
     } catch (err) {
       const { name, namespace } = namesOf(listing);
       const fields = { pod: `${namespace}/${name}`, uid, cause: errorMessage(err) };
@@ -289,7 +328,8 @@ export class RuntimeCache implements Runnable {
     if (state.sandboxes.length === 0 && state.containers.length === 0) {
       this.#states.delete(uid);
       this.#fingerprints.delete(uid);
-    } else this.#states.set(uid, state);
+      this.#replaced.delete(uid);
+    } else this.#states.set(uid, this.#withMarks(state));
   }
 
   async #inspect(uid: string, listing: Listing): Promise<PodRuntimeState> {
@@ -309,16 +349,13 @@ export class RuntimeCache implements Runnable {
         const old = known?.containers.find(({ id }) => id === container.id);
         const isOutdated = this.#changed.delete(container.id);
         if (old !== undefined && old.state === container.state && !isOutdated) return old;
-        const isReplaced =
-          this.#replaced.delete(container.id) ||
-          // A previous kubelet may have started the replacement.
-          (known === undefined && (await this.#replacedOnDisk.has(uid, container)));
+        // A previous kubelet may have started the replacement.
+        if (known === undefined && (await this.#replacedOnDisk.has(uid, container))) this.#markReplaced(uid, container);
         try {
-          return await this.#container(container, isReplaced || old?.isReplaced === true);
+          return await this.#container(container);
         } catch (err) {
           // Keep the mark for the next attempt.
           if (isOutdated) this.#changed.add(container.id);
-          if (isReplaced) this.#replaced.add(container.id);
           throw err;
         }
       }),
@@ -346,7 +383,7 @@ export class RuntimeCache implements Runnable {
     return this.#runtimeName;
   }
 
-  async #container(container: Container, isReplaced: boolean): Promise<RuntimeContainer | undefined> {
+  async #container(container: Container): Promise<RuntimeContainer | undefined> {
     try {
       const status = await this.#cri.containerStatus(container.id);
       const { annotations } = container;
@@ -358,7 +395,6 @@ export class RuntimeCache implements Runnable {
         reference: `${await this.#name()}://${container.id}`,
         hash: annotations[containerHashAnnotation] ?? '',
         restartCount: Number(annotations[restartCountAnnotation] ?? status.attempt),
-        ...(isReplaced ? { isReplaced } : {}),
       };
     } catch (err) {
       if (isCriError(err, 'notFound')) return undefined;

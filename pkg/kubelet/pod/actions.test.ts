@@ -297,8 +297,12 @@ describe('computeActions', () => {
       return [killPod, containersToKill.map(({ message }) => message), names([...initToStart, ...containersToStart])];
     };
     const message = 'ontainer is in "unknown" state, try killing it before restart';
-    for (const restartPolicy of ['Always', 'OnFailure', 'Never'] as const)
+    for (const restartPolicy of ['Always', 'OnFailure'] as const)
       expect(what({ containers: [a, b], restartPolicy }, ran(a), lost(b))).toEqual([false, [`C${message}`], ['b']]);
+    // Its status says that it has terminated, and the API server would reject that of a successor.
+    const once = { containers: [a, b], restartPolicy: 'Never' } as const;
+    expect(what(once, ran(a), lost(b))).toEqual([false, [`C${message}`], []]);
+    expect(what(once, ran(a), { ...lost(b), startedAtNs: 0 })).toEqual([false, [`C${message}`], ['b']]);
     const init = { containers: [a], initContainers: [{ name: 'i' }] };
     expect(what(init, lost({ name: 'i' }))).toEqual([false, [`Init c${message}`], ['i']]);
     expect(what({ ...init, restartPolicy: 'Never' }, lost({ name: 'i' }))).toEqual([true, [], []]);

@@ -18,6 +18,7 @@ import {
   type PodRuntimeState,
   type RuntimeContainer,
 } from './runtime-state.ts';
+import { lostEnd } from './terminated-statuses.ts';
 
 export interface PodActions {
   /** Whether all containers and sandboxes must be stopped first. */
@@ -51,9 +52,11 @@ const nothingHeld: PodAmounts = { containers: {} };
 
 /** Whether an exited container must be started again. */
 export function shouldRestart(pod: Pod, container: Container, last: RuntimeContainer | undefined): boolean {
-  if (last === undefined || last.state === 'CONTAINER_CREATED' || last.state === 'CONTAINER_UNKNOWN') return true;
+  if (last === undefined || last.state === 'CONTAINER_CREATED') return true;
   if (last.state === 'CONTAINER_RUNNING') return false;
-  return last.isReplaced === true || afterExit(pod, container, last.exitCode) !== 'stay';
+  const isUnknown = last.state === 'CONTAINER_UNKNOWN';
+  if (last.isReplaced === true || (isUnknown && last.startedAtNs === 0)) return true;
+  return afterExit(pod, container, isUnknown ? lostEnd.exitCode : last.exitCode) !== 'stay';
 }
 
 /** Returns whether the pod needs a new sandbox, and its attempt number. */
@@ -169,8 +172,8 @@ function mainActions(
       }
       kill.push(doomed);
       if (doomed.cause === undefined || restartsAfterProbe) start.push(container);
-    } else if (shouldRestart(pod, container, last ?? latestContainer(all, container.name))) {
-      start.push(container);
+    } else {
+      if (shouldRestart(pod, container, last ?? latestContainer(all, container.name))) start.push(container);
       const unknown = unknownKill(last, 'Container');
       if (unknown !== undefined) kill.push(unknown);
     }

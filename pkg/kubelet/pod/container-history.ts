@@ -49,7 +49,7 @@ export class ContainerHistory {
 
   /**
    * Finds containers that have run, must not run again, and are missing. `state` must be fresh, because a cached one
-   * can predate a container. Containers that started before `savedAtMs` were dropped by a snapshot, not lost.
+   * can predate a container. Containers that were running at `savedAtMs` were dropped by a snapshot, not lost.
    */
   findLost(
     pod: Pod,
@@ -68,8 +68,8 @@ export class ContainerHistory {
       // An init container that has completed runs again in a new sandbox.
       if (initContainers.includes(container) && end.exitCode === 0) continue;
       const stays = ephemeral.includes(container) || afterExit(pod, container, end.exitCode) === 'stay';
-      if (stays && !(Date.parse(end.startedAt ?? '') <= savedAtMs))
-        this.#lost.set(name, standIn(last, end, readySandbox(state)?.id ?? '', nowMs));
+      const wasSaved = last.state?.terminated === undefined && Date.parse(end.startedAt ?? '') <= savedAtMs;
+      if (stays && !wasSaved) this.#lost.set(name, standIn(last, end, readySandbox(state)?.id ?? '', nowMs));
     }
   }
 

@@ -54,8 +54,6 @@ export function runningKill(
     message: `${kind} ${container.name} ${why}${restarts && kind === 'Container' ? ', will be restarted' : ''}`,
   });
   if (!isHashOf(last.hash, container)) return because('definition changed');
-  // A previous kubelet started stopping it, and may have run its hook and sent its signal.
-  if (last.isReplaced === true) return because('was being stopped');
   if (probes.livenessFailed(last.id))
     return { ...because('failed liveness probe', restartsAfterProbe), cause: 'liveness' };
   if (probes.startupFailed(last.id))
@@ -63,6 +61,8 @@ export function runningKill(
   const resize = containerResize(pod, container, current, held);
   if (resize !== undefined && resizeRestarts(resize))
     return { container: last, message: `Container ${container.name} resize requires restart` };
+  // An earlier attempt or a previous kubelet may have run its hook and sent its signal.
+  if (last.isReplaced === true) return because('was being stopped');
   return undefined;
 }
 

@@ -122,9 +122,8 @@ function runtimeStates(
     return { state: { running: { startedAt: formatTime(last.startedAtNs / 1e6) } }, lastState, restartCount };
   if (last.state === 'CONTAINER_EXITED') return { state: exitState(last), lastState, restartCount };
   // A container that has run must not look as if it had never started.
-  const hasRun = previous?.containerID === last.reference && previous.state?.waiting === undefined;
-  const state =
-    last.state === 'CONTAINER_UNKNOWN' && hasRun ? unknownEnd : { waiting: { reason: startingReason(pod) } };
+  const hasRun = last.state === 'CONTAINER_UNKNOWN' && last.startedAtNs > 0;
+  const state = hasRun ? unknownEnd : { waiting: { reason: startingReason(pod) } };
   return { state, lastState, restartCount };
 }
 
@@ -137,8 +136,10 @@ function withWaitingReason(
 ): States {
   const isReplaced = last?.isReplaced === true && !terminated;
   const why = waiting.get(container.name) ?? (isReplaced ? { reason: startingReason(pod), message: '' } : undefined);
-  if (why === undefined || pod.metadata.deletionTimestamp !== undefined || !shouldRestart(pod, container, last))
-    return states;
+  if (why === undefined || !shouldRestart(pod, container, last)) return states;
+  if (terminated && last?.isReplaced === true) return states;
+  // The successor of a replaced container may be starting while the pod is deleted, so its exit is not final yet.
+  if (pod.metadata.deletionTimestamp !== undefined && !isReplaced) return states;
   const hasCompleted = last?.state === 'CONTAINER_EXITED' && last.exitCode === 0 && !isReplaced;
   if (kind === 'init' && hasCompleted && last.sandboxId === state.sandboxes[0]?.id) return states;
   return {
