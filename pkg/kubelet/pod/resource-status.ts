@@ -1,4 +1,4 @@
-import { quantityOfInteger, quantityOfMilli } from '../../api/quantity.ts';
+import { quantityOfInteger, quantityOfMilli, quantityToMilli } from '../../api/quantity.ts';
 import { podLimits, podRequests, type ResourceList } from '../../api/resources.ts';
 import type {
   Container,
@@ -34,15 +34,24 @@ function memoryText(list: ResourceList, bytes: number): string | undefined {
   return bytes === 0 ? undefined : quantityOfInteger(bytes, 'BinarySI');
 }
 
-/** Returns the list with the actual amounts; missing names are not added. */
+/** A limit in the runtime has no fractional bytes, which `0.1Gi` has. */
+function memoryLimitText(list: ResourceList, bytes: number): string | undefined {
+  const isFractional = quantityToMilli(list['memory'] ?? '0') % 1000n !== 0n;
+  return memoryText(isFractional ? {} : list, bytes);
+}
+
+/**
+ * Returns the list with the actual amounts. They can come from the pod's limits, so they may add names to the list. As
+ * upstream does, this leaves a missing list out.
+ */
 function replaced(
   list: ResourceList | undefined,
   texts: Readonly<Record<string, (list: ResourceList) => string | undefined>>,
 ): ResourceList | undefined {
   if (list === undefined) return undefined;
   return Object.fromEntries(
-    Object.entries(list).flatMap(([name, text]) => {
-      const held = Object.hasOwn(texts, name) ? texts[name]?.(list) : text;
+    Object.keys({ ...list, ...texts }).flatMap((name) => {
+      const held = Object.hasOwn(texts, name) ? texts[name]?.(list) : list[name];
       return held === undefined ? [] : [[name, held]];
     }),
   );
@@ -76,7 +85,7 @@ export function containerResourceStatus(
     resources: requirements(
       replaced(limits, {
         cpu: (list) => cpuText(list, cpuLimit, cpuLimitMinMilli),
-        memory: (list) => memoryText(list, memoryLimit),
+        memory: (list) => memoryLimitText(list, memoryLimit),
       }),
       replaced(requests, {
         cpu: (list) => cpuText(list, cpuRequest, cpuSharesMin),

@@ -85,6 +85,17 @@ test('sends the path as written and every header, and drops default headers set 
   expect((await probe({ port, httpHeaders: [{ name: 'X', value: 'a\r\nY: b' }] })).output).toContain('invalid header');
 });
 
+test.each([
+  ['/a%2Fb?q=%2F', '/a%2Fb?q=%2F'],
+  ['/a%2Fb c(ö)', '/a/b%20c%28%C3%B6%29'],
+  ['/?q=a b', '/?q=a b'],
+  ['/100%?q#r', '/100%25%3Fq%23r'],
+  ['/?q=a\r\nX: b', '/%3Fq=a%0D%0AX:%20b'],
+])('sends the path %j as %j', async (path, target) => {
+  await probe({ port: await serve(`${ok}\r\n`), path });
+  expect(requests[0]?.split('\r\n')[0]).toBe(`GET ${target} HTTP/1.1`);
+});
+
 test('the timeout covers all redirects together', async () => {
   const port = await serve(() => {
     clock.advance(600);

@@ -9,6 +9,7 @@ import type { HTTPHeader } from '../../generated/types/core-v1.ts';
 import { bodyBytesMax, ByteReader, type ProbeResponse, NotHttp1Error, readResponse, utf8Of } from './http-response.ts';
 
 export interface HttpGet {
+  /** The result of `httpTarget`, whose path and query are sent as they are. */
   readonly url: string;
   readonly headers: readonly HTTPHeader[];
   readonly userAgent: string;
@@ -110,7 +111,7 @@ function firstRequest({ url, headers: given, userAgent }: HttpGet): Request {
   if (first('Accept') === '') dropped.push('Accept');
   return {
     url: new URL(url),
-    target: rest.replace(/[^\x21-\x7e]+/g, (text) => encodeURIComponent(text)),
+    target: rest,
     host: first('Host') || authority,
     headers: [...defaults, ...all.filter(({ name }) => !dropped.includes(name))],
   };

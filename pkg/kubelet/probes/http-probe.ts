@@ -26,12 +26,24 @@ export function targetHost(host: string | undefined, podIp: string): string {
   return host === undefined || host === '' ? podIp : host;
 }
 
-/** Escapes a path as Go's URL does. A path with a malformed escape is literal text, including its `?` and `#`. */
+/** Percent-encodes a path that has one character for each byte. */
+function encodePath(bytes: string): string {
+  const hex = (byte: string): string => byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0');
+  return bytes.replace(/[^\w.~$&+,/:;=@-]/g, (byte) => `%${hex(byte)}`);
+}
+
+/**
+ * Escapes a path as Go's URL does. The query stays as it is, even if that makes the request invalid. Text with a
+ * malformed escape or a control character is all path, including its `?` and `#`.
+ */
 function escapePath(text: string): string {
+  const bytesOf = (characters: string): string => Buffer.from(characters).toString('latin1');
   const [path = ''] = text.split(/[?#]/, 1);
-  const isMalformed = /%(?![\da-f]{2})/i.test(path);
-  if (isMalformed) return text.replace(/["#%<>?\\^`{|}]/g, encodeURIComponent);
-  return path.replace(/["<>\\^`{|}]/g, encodeURIComponent) + text.slice(path.length);
+  if (/%(?![\da-f]{2})/i.test(path) || /[^\x20-\x7e\x80-\uffff]/.test(text)) return encodePath(bytesOf(text));
+  if (/^[\w.~!$&'()*+,/:;=@[\]%-]*$/.test(path)) return text;
+  // One character that needs an escape makes Go decode the whole path and encode it again.
+  const decoded = bytesOf(path).replace(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(parseInt(hex, 16)));
+  return encodePath(decoded) + text.slice(path.length);
 }
 
 export function httpTarget(action: HTTPGetAction, podIp: string, port: number): string {

@@ -24,7 +24,7 @@ export interface ProbeTarget {
   readonly podIp: string;
 }
 
-const outputLengthMax = 10 * 1024;
+const outputBytesMax = 10 * 1024;
 
 /** Runs one probe once, within its timeout. Never rejects: a probe that cannot be run has an unknown result. */
 export async function runProbe(deps: ProbeDeps, probe: Probe, target: ProbeTarget): Promise<ProbeResult> {
@@ -78,7 +78,7 @@ async function execProbe(
 ): Promise<ProbeResult> {
   try {
     const { stdout, stderr, exitCode } = await cri.execSync(containerId, command, timeoutSeconds);
-    const output = Buffer.concat([stdout, stderr]).toString('utf8').slice(0, outputLengthMax);
+    const output = Buffer.concat([stdout, stderr]).toString('utf8', 0, outputBytesMax);
     return { outcome: exitCode === 0 ? 'success' : 'failure', output };
   } catch (err) {
     if (isCriError(err, 'deadline'))
