@@ -1,5 +1,6 @@
 import type { OutgoingRequest } from '../apiserver/contracts/outgoing.ts';
 import type { FunctionResponse } from '../apiserver/outgoing/function-outgoing.ts';
+import { containerStatusOf, missingLogMessage } from '../kubelet/pod/missing-log.ts';
 import type { ContainerLog, LogOptions } from './container-log.ts';
 import type { SimulatedPod } from './simulated-pod.ts';
 
@@ -42,16 +43,7 @@ function parseLogOptions(query: URLSearchParams, nowMs: number): LogOptions {
 
 /** Returns a container's log, or the kubelet's error message if there is none. */
 function chooseLog({ pod, containers }: SimulatedPod, name: string, isPrevious: boolean): ContainerLog | string {
-  const { containerStatuses = [], initContainerStatuses = [], ephemeralContainerStatuses = [] } = pod.status ?? {};
-  const status = [...containerStatuses, ...initContainerStatuses, ...ephemeralContainerStatuses].find(
-    (one) => one.name === name,
-  );
-  const reference = status?.lastState?.terminated?.containerID;
+  const reference = containerStatusOf(pod, name)?.lastState?.terminated?.containerID;
   const found = isPrevious ? containers.byReference(reference) : containers.newest(name);
-  if (found !== undefined) return found.log;
-  const start = `container "${name}" in pod "${pod.metadata.name ?? ''}"`;
-  if (isPrevious) return `previous terminated ${start} not found`;
-  const reason = status?.state?.waiting?.reason ?? 'ContainerCreating';
-  const isPulling = reason === 'ErrImagePull' || reason === 'ImagePullBackOff';
-  return `${start} is waiting to start: ${isPulling ? 'trying and failing to pull image' : reason}`;
+  return found?.log ?? missingLogMessage(pod, name, isPrevious);
 }

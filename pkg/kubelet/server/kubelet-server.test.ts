@@ -26,6 +26,7 @@ async function serving(
   work: (port: number) => Promise<void>,
   clock: Clock = new SystemClock(),
   view = { pods: () => [], find: () => undefined } as unknown as ServerView,
+  cri = {},
 ): Promise<void> {
   const settings = settingsFrom({
     authentication: { anonymous: { enabled: true } },
@@ -57,7 +58,7 @@ async function serving(
     {
       view,
       auth: new RequestAuth(settings, 'w1', { client: () => undefined, clock }),
-      cri: {} as never,
+      cri: cri as never,
       clock,
       logger: silentLogger,
     },
@@ -110,6 +111,21 @@ test('exec in an exited container fails with a message that kubectl can show', a
     new SystemClock(),
     view,
   );
+});
+
+test("attach uses the container's terminal setting, and an unknown container has no log", async () => {
+  const view = {
+    find: () => ({ metadata: { name: 'web', uid: 'u' }, spec: { containers: [{ name: 'a' }] } }),
+    cache: { get: () => ({ containers: [{ name: 'a', id: 'c', state: 'CONTAINER_RUNNING' }] }) },
+  } as unknown as ServerView;
+  const attach = jest.fn().mockRejectedValue(new Error('there is no stream'));
+  const work = async (port: number): Promise<void> => {
+    const headers = { connection: 'Upgrade', upgrade: 'SPDY/3.1' };
+    await request(port, '/attach/default/web/a?output=1&tty=1', { headers });
+    expect(await request(port, '/containerLogs/default/web/b')).toBe('404 container "b" not found in pod "web"');
+  };
+  await serving({}, work, new SystemClock(), view, { attach });
+  expect(attach).toHaveBeenCalledWith('c', { stdin: false, stdout: true, stderr: false, tty: false });
 });
 
 test("/logs serves the node's logs and no other files", async () => {

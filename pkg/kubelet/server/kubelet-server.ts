@@ -15,8 +15,8 @@ import type { Logger } from '../../base/log.ts';
 import type { TlsLimits } from '../../base/crypto/tls-limits.ts';
 import { isCriError } from '../../cri/client/cri-error.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
-import type { Pod } from '../../generated/types/core-v1.ts';
-import { podUid } from '../contracts/labels.ts';
+import type { Container, Pod } from '../../generated/types/core-v1.ts';
+import { podName, podUid } from '../contracts/labels.ts';
 import { isRunning, latestContainer, readySandbox } from '../pod/runtime-state.ts';
 import type { RuntimeCache } from '../observed/runtime-cache.ts';
 import { BadRequest, chooseLog, logOptions, sendLog } from './log-request.ts';
@@ -257,7 +257,8 @@ export class KubeletServer implements Runnable {
     const pod = this.#pod(parts[0], parts[1]);
     const options = logOptions(query, this.#clock.nowMs());
     const previous = query.get('previous') === 'true' || query.get('previous') === '1';
-    await sendLog(response, chooseLog(pod, parts[2] ?? '', previous, this.#view), options, this.#clock);
+    const { name } = containerSpec(pod, parts[2] ?? '');
+    await sendLog(response, chooseLog(pod, name, previous, this.#view), options, this.#clock);
   }
 
   async #nodeLogs(parts: readonly string[], query: URLSearchParams, response: ServerResponse): Promise<void> {
@@ -308,7 +309,10 @@ export class KubeletServer implements Runnable {
       if (!streams.stdin && !streams.stdout && !streams.stderr)
         throw new HttpError(400, 'you must specify at least 1 of stdin, stdout, stderr');
       const id = this.#containerId(rest);
-      return page === 'exec' ? this.#cri.exec(id, query.getAll('command'), streams) : this.#cri.attach(id, streams);
+      if (page === 'exec') return this.#cri.exec(id, query.getAll('command'), streams);
+      // A running process cannot gain or lose its terminal.
+      const { tty = false } = containerSpec(this.#pod(rest[0], rest[1]), rest.at(-1) ?? '');
+      return this.#cri.attach(id, { ...streams, tty });
     }
     if (page === 'portForward') {
       const pod = this.#pod(rest[0], rest[1]);
@@ -324,6 +328,13 @@ export class KubeletServer implements Runnable {
     }
     return notFound();
   }
+}
+
+function containerSpec(pod: Pod, name: string): Pick<Container, 'name' | 'tty'> {
+  const { initContainers = [], containers, ephemeralContainers = [] } = pod.spec;
+  const found = [...initContainers, ...containers, ...ephemeralContainers].find((container) => container.name === name);
+  if (found === undefined) throw new HttpError(404, `container "${name}" not found in pod "${podName(pod)}"`);
+  return found;
 }
 
 function notFound(): never {

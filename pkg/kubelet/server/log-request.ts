@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import type { ServerResponse } from 'node:http';
 import path from 'node:path';
 import type { Clock } from '../../base/clock.ts';
@@ -5,8 +6,10 @@ import { drained } from '../../base/drained.ts';
 import { errorMessage, isNotFound } from '../../base/errors.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { readLog, type LogOptions } from '../logs/log-reader.ts';
-import { podName, podUid } from '../contracts/labels.ts';
+import { podUid } from '../contracts/labels.ts';
 import type { RuntimeCache } from '../observed/runtime-cache.ts';
+import { containerStatusOf, missingLogMessage } from '../pod/missing-log.ts';
+import { isRunning } from '../pod/runtime-state.ts';
 import { podLogDirectory } from '../pod/sandbox-config.ts';
 
 export class BadRequest extends Error {
@@ -44,54 +47,49 @@ export function logOptions(query: URLSearchParams, nowMs: number): LogOptions {
   };
 }
 
-/** Returns the log file and whether its container still runs. Throws BadRequest if there is none. */
+export interface ChosenLog {
+  readonly file: string;
+  readonly running: () => boolean;
+  /** The text that upstream sends in the place of the log if the file does not exist. */
+  readonly missingText: string;
+}
+
+/** Returns the log of a container's last or previous instance. Throws BadRequest if there is none. */
 export function chooseLog(
   pod: Pod,
   name: string,
   previous: boolean,
   { cache, logsDir }: { readonly cache: RuntimeCache; readonly logsDir: string },
-): { readonly file: string; readonly running: () => boolean } {
-  const { containers } = cache.get(podUid(pod));
-  const all = [...(pod.spec.initContainers ?? []), ...pod.spec.containers, ...(pod.spec.ephemeralContainers ?? [])];
-  if (!all.some((container) => container.name === name))
-    throw new BadRequest(`container "${name}" in pod "${podName(pod)}" is not available`);
-  const own = containers.filter((container) => container.name === name);
-  const status = [
-    ...(pod.status?.containerStatuses ?? []),
-    ...(pod.status?.initContainerStatuses ?? []),
-    ...(pod.status?.ephemeralContainerStatuses ?? []),
-  ].find((one) => one.name === name);
+): ChosenLog {
+  const status = containerStatusOf(pod, name);
+  const instances = cache.get(podUid(pod)).containers.filter((container) => container.name === name);
+  const lastId = status?.lastState?.terminated?.containerID;
   // While a crashed container waits for a restart, its previous instance is the one that crashed.
-  const chosen = previous
-    ? own.find(({ reference }) => status?.lastState?.terminated?.containerID === reference)
-    : own[0];
-  if (chosen === undefined && status?.state?.terminated !== undefined) {
+  const chosen = previous ? instances.find(({ reference }) => reference === lastId) : instances[0];
+  if (chosen !== undefined) {
+    const { id, logPath: file } = chosen;
+    return {
+      file,
+      running: () => cache.get(podUid(pod)).containers.some((container) => container.id === id && isRunning(container)),
+      missingText: `failed to try resolving symlinks in path "${file}": lstat ${file}: no such file or directory`,
+    };
+  }
+  const terminated = status?.state?.terminated;
+  const id = previous ? lastId : terminated?.containerID;
+  if (status !== undefined && terminated !== undefined && id !== undefined) {
     // The log outlives the runtime's record, for example in a restored cluster.
-    const instance = status.restartCount - (previous ? 1 : 0);
-    const file = path.join(logsDir, podLogDirectory(pod), name, `${instance}.log`);
-    if ((previous ? status.lastState : status.state)?.terminated?.containerID !== undefined)
-      return { file, running: () => false };
-    if (!previous) throw new BadRequest(`container "${name}" in pod "${podName(pod)}" is terminated`);
+    const file = path.join(logsDir, podLogDirectory(pod), name, `${status.restartCount - (previous ? 1 : 0)}.log`);
+    if (!previous || existsSync(file)) {
+      return { file, running: () => false, missingText: `unable to retrieve container logs for ${id}` };
+    }
   }
-  if (chosen === undefined && previous)
-    throw new BadRequest(`previous terminated container "${name}" in pod "${podName(pod)}" not found`);
-  if (chosen === undefined) {
-    const waiting = status?.state?.waiting;
-    const why =
-      waiting?.reason === 'ErrImagePull' || waiting?.reason === 'ImagePullBackOff'
-        ? `is waiting to start: trying and failing to pull image`
-        : `is waiting to start: ${waiting?.reason ?? 'ContainerCreating'}`;
-    throw new BadRequest(`container "${name}" in pod "${podName(pod)}" ${why}`);
-  }
-  const running = (): boolean =>
-    cache.get(podUid(pod)).containers.some(({ id, state }) => id === chosen.id && state === 'CONTAINER_RUNNING');
-  return { file: chosen.logPath, running };
+  throw new BadRequest(missingLogMessage(pod, name, previous));
 }
 
 /** Streams the log into the response, with backpressure. */
 export async function sendLog(
   response: ServerResponse,
-  log: ReturnType<typeof chooseLog>,
+  log: ChosenLog,
   options: LogOptions,
   clock: Clock,
 ): Promise<void> {
@@ -106,8 +104,7 @@ export async function sendLog(
   } catch (err) {
     if (gone.signal.aborted) return;
     if (!isNotFound(err)) response.write(`failed to read the log: ${errorMessage(err)}\n`);
-    else if (!response.headersSent && !log.running())
-      response.write(`unable to retrieve container logs: ${log.file} does not exist\n`);
+    else if (!response.headersSent && !log.running()) response.write(log.missingText);
   }
   response.end();
 }
