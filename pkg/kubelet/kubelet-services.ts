@@ -115,12 +115,17 @@ function serverView(kubelet: Kubelet, { clock, logger }: ServerPaths, counts: He
         }
       },
       cadvisor: async () => {
-        const [details, holdings] = [await usage.details(), await usage.holdings()];
-        const figures = { containers: containers(), hostInfo: kubelet.deps.hostInfo, details, holdings };
+        const figures = {
+          details: await usage.details(),
+          holdings: await usage.holdings(),
+          sandboxes: await usage.sandboxes(),
+          containers: containers(),
+          hostInfo: kubelet.deps.hostInfo,
+        };
         return containerMetrics(await usage.now(), figures);
       },
       slis: () => counts.page(),
-      probes: async () => Promise.resolve(probeMetrics(prober.counts())),
+      probes: async () => probeMetrics(prober),
     },
     summary: async () => statsSummary({ ...(await usage.now()), ...(await usage.forSummary()) }, rates, startedMs()),
   };

@@ -19,11 +19,11 @@ import {
   podUid,
   podUidLabel,
 } from './contracts/labels.ts';
-import { isRunning } from './pod/runtime-state.ts';
+import { isRunning, readySandbox } from './pod/runtime-state.ts';
 import { containerAmounts } from './pod/resources.ts';
 import { podLogDirectory } from './pod/sandbox-config.ts';
 import { type ClaimUsage, measureClaim, measureContents, VolumeUsage } from './volumes/volume-usage.ts';
-import type { ContainerHoldings } from './server/container-metrics.ts';
+import type { ContainerHoldings, PodSandbox } from './server/container-metrics.ts';
 import {
   statsOfRunning,
   type NodeUsage,
@@ -43,6 +43,8 @@ export class KubeletUsage {
   readonly #ownVolumes: VolumeUsage;
   /** Caches one container PID per pod, because the runtime's verbose status is large. */
   readonly #pids = new Map<string, number>();
+  /** By pod UID. They are cached for the same reason. */
+  #sandboxes: ReadonlyMap<string, PodSandbox> = new Map();
   constructor(kubelet: Kubelet, clock: Clock, volumePeriodMs: number) {
     this.#kubelet = kubelet;
     this.#clock = clock;
@@ -153,6 +155,22 @@ export class KubeletUsage {
         found.set(id, { limits, processes: processes.length, ...(await deps.usage.openFiles(processes)) });
       }
     return found;
+  }
+
+  /** Returns the ready sandboxes, by pod UID. */
+  async sandboxes(): Promise<ReadonlyMap<string, PodSandbox>> {
+    const { deps, parts } = this.#kubelet;
+    const sandboxes = new Map<string, PodSandbox>();
+    for (const state of parts.cache.all()) {
+      const id = readySandbox(state)?.id;
+      if (id === undefined) continue;
+      const known = this.#sandboxes.get(state.uid);
+      // The call fails if the pod has just been removed.
+      const image = known?.id === id ? known.image : await deps.cri.sandboxImage(id).catch(() => undefined);
+      if (image !== undefined) sandboxes.set(state.uid, { id, image });
+    }
+    this.#sandboxes = sandboxes;
+    return sandboxes;
   }
 
   /** Returns the data that only the stats summary needs. */

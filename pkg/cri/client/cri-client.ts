@@ -239,6 +239,13 @@ export class CriClient {
       throw new CriError('failed', `the runtime returned no status for sandbox ${id}`);
     return readSandboxStatus(status);
   }
+  /** Returns the image of the sandbox's own container, or '' if the runtime does not report it. */
+  async sandboxImage(id: string): Promise<string> {
+    const request = { pod_sandbox_id: id, verbose: true };
+    const { info } = await this.#query<PodSandboxStatusResponse>('PodSandboxStatus', request);
+    const image = readInfo(info?.['info'], 'image');
+    return typeof image === 'string' ? image : '';
+  }
   /** Returns the same array as before if all sandboxes are listed and none has changed. */
   async listPodSandboxes(labels: Readonly<Record<string, string>> = {}): Promise<readonly Sandbox[]> {
     return this.#list<ListPodSandboxResponse, Sandbox>(

@@ -179,10 +179,14 @@ export class Sandboxes {
 
   async status({
     pod_sandbox_id: id = '',
+    verbose = false,
   }: {
     readonly pod_sandbox_id?: string | undefined;
+    readonly verbose?: boolean | undefined;
   }): Promise<PodSandboxStatusResponse> {
-    return { status: this.statusOf(await this.get(id)) };
+    const status = this.statusOf(await this.get(id));
+    if (!verbose) return { status };
+    return { status, info: { info: JSON.stringify({ image: this.#deps.environment.pauseImage }) } };
   }
 
   statusOf(row: Listed<SandboxRecord>): PodSandboxStatus {

@@ -1,8 +1,9 @@
 import type { Clock, Timer } from '../../base/clock.ts';
+import { Histogram, type Instrument } from '../../base/metrics/instruments.ts';
 import type { Random } from '../../base/random.ts';
 import type { Container, ContainerStatus, Pod, Probe } from '../../generated/types/core-v1.ts';
 import type { ProbeVerdicts } from '../pod/container-kill.ts';
-import { podUid } from '../contracts/labels.ts';
+import { podName, podNamespace, podUid } from '../contracts/labels.ts';
 import { sortPodIps } from '../pod/pod-ips.ts';
 import { latestContainer, type PodRuntimeState, readySandbox } from '../pod/runtime-state.ts';
 import type { PodEvents } from '../contracts/events.ts';
@@ -35,6 +36,11 @@ export interface ProbeCount {
 
 const resultNames = { success: 'successful', warning: 'successful', failure: 'failed', unknown: 'unknown' } as const;
 
+function newDurations(): Histogram {
+  const labels = ['container', 'namespace', 'pod', 'probe_type'];
+  return new Histogram('prober_probe_duration_seconds', 'Duration in seconds of a probe.', labels);
+}
+
 /** Empty for a container that is not in any status yet. */
 export type KnownContainer = Partial<Pick<ContainerStatus, 'ready' | 'started'>>;
 
@@ -56,6 +62,8 @@ interface Watched {
   /** The number of consecutive attempts with the same result. */
   streak: number;
   readonly results: Record<ProbeCount['result'], number>;
+  /** Each probe has its own histogram, so that its series end with its container. */
+  readonly durations: Histogram;
   /** The result of the last attempt, or undefined before the first. */
   last: 'success' | 'failure' | undefined;
   /**
@@ -130,6 +138,12 @@ export class Prober implements ProbeVerdicts {
     );
   }
 
+  /** Returns the durations of all probes as one metric. */
+  durations(): Instrument {
+    const { name, help, type } = newDurations();
+    return { name, help, type, rows: () => [...this.#watched.values()].flatMap(({ durations }) => durations.rows()) };
+  }
+
   /**
    * Starts probes for running containers and stops the others. `before` returns a container's state in the last status,
    * so that after a kubelet restart a started container stays started, and a ready one stays ready until its probe
@@ -190,7 +204,10 @@ export class Prober implements ProbeVerdicts {
 
   #begin(
     key: string,
-    what: Omit<Watched, 'timer' | 'isEarly' | 'tickMs' | 'results' | 'streak' | 'last' | 'verdict' | 'stopped'>,
+    what: Omit<
+      Watched,
+      'timer' | 'isEarly' | 'tickMs' | 'results' | 'durations' | 'streak' | 'last' | 'verdict' | 'stopped'
+    >,
     { ready: wasReady, started: wasStarted }: KnownContainer,
   ): void {
     const adopted = what.startedMs < this.#startedAtMs;
@@ -209,6 +226,7 @@ export class Prober implements ProbeVerdicts {
       tickMs: 0,
       streak: 0,
       results: { successful: 0, failed: 0, unknown: 0 },
+      durations: newDurations(),
       last: undefined,
       verdict: initial,
       stopped: false,
@@ -253,6 +271,7 @@ export class Prober implements ProbeVerdicts {
     const { isEarly } = watched;
     Object.assign(watched, { timer: undefined, isEarly: false });
     if (watched.tickMs === 0) watched.tickMs = this.#clock.monotonicMs() + periodMs;
+    const startMs = this.#clock.monotonicMs();
     const result = await this.#attempt(watched);
     if (watched.stopped) return;
     if (isEarly && resultNames[result.outcome] !== 'successful') {
@@ -261,6 +280,11 @@ export class Prober implements ProbeVerdicts {
       return;
     }
     watched.results[resultNames[result.outcome]]++;
+    // Upstream does not time failures.
+    if (result.outcome !== 'failure') {
+      const labels = [watched.container.name, podNamespace(watched.pod), podName(watched.pod), kindNames[watched.kind]];
+      watched.durations.observeMs(this.#clock.monotonicMs() - startMs, labels);
+    }
     if (result.outcome === 'warning')
       this.#report(watched, 'ProbeWarning', `${kindNames[watched.kind]} probe warning: ${result.output}`);
     if (result.outcome === 'failure')

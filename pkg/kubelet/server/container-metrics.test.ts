@@ -54,6 +54,7 @@ test('exposes container, pod cgroup, node and probe metrics for a running pod', 
     hostInfo,
     details: await usage.details(),
     holdings: await usage.holdings(),
+    sandboxes: await usage.sandboxes(),
   });
   const workingSets = text.split('\n').filter((line) => line.startsWith('container_memory_working_set_bytes'));
   const stamp = rig.clock.nowMs();
@@ -109,10 +110,15 @@ test('exposes container, pod cgroup, node and probe metrics for a running pod', 
     spec_memory_limit_bytes: '} 1048576',
   });
   expect(text).toMatch(/^container_memory_cache\{container="app".*\} 12 /m);
-  expect(text).toContain(
-    `\ncontainer_network_transmit_bytes_total{container="",image="",name="",namespace="default",pod="web",id="${cgroup}",interface="eth0"} 600 ${stamp}\n`,
+  const sandboxId = containers[0]?.sandboxId ?? '';
+  expect(text.match(/^container_network_transmit_bytes_total.*/gm)).toEqual([
+    `container_network_transmit_bytes_total{container="",image="registry.k8s.io/pause:3.10",name="${sandboxId}",namespace="default",pod="web",id="${cgroup}/${sandboxId}",interface="eth0"} 600 ${stamp}`,
+  ]);
+  const probes = await probeMetrics(rig.kubelet.parts.prober);
+  expect(probes).toContain(
+    'prober_probe_duration_seconds_count{container="app",namespace="default",pod="web",probe_type="Readiness"} 3\n',
   );
-  expect(probeMetrics(rig.kubelet.parts.prober.counts())).toMatch(
+  expect(probes).toMatch(
     /^prober_probe_total\{container="app",namespace="default",pod="web",pod_uid="[^"]+",probe_type="Readiness",result="successful"\} 3$/m,
   );
   await rig.end();

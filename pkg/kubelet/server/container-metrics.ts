@@ -1,7 +1,8 @@
+import { Registry } from '../../base/metrics/registry.ts';
 import type { ContainerStats } from '../../cri/client/messages.ts';
 import { containerNameLabel, podName, podNamespace, podUid, podUidLabel } from '../contracts/labels.ts';
 import type { RuntimeContainer } from '../pod/runtime-state.ts';
-import type { ProbeCount } from '../probes/prober.ts';
+import type { Prober } from '../probes/prober.ts';
 import type { CgroupDetails } from '../cgroups/cgroup-details.ts';
 import type { ReadableLimits } from '../cgroups/cgroup-tree.ts';
 import type { OpenFiles } from '../host/open-files.ts';
@@ -16,7 +17,15 @@ export interface ContainerHoldings extends OpenFiles {
   readonly processes: number;
 }
 
+export interface PodSandbox {
+  readonly id: string;
+  /** Empty if the runtime does not report it. */
+  readonly image: string;
+}
+
 export interface ContainerFigures {
+  /** Keyed by pod UID. */
+  readonly sandboxes: ReadonlyMap<string, PodSandbox>;
   readonly containers: readonly RuntimeContainer[];
   readonly hostInfo: { readonly cpuMilli: number; readonly memoryBytes: number };
   /** Keyed by pod UID or container ID. */
@@ -34,7 +43,6 @@ interface Row {
   readonly workingSetBytes: number;
   readonly container?: ContainerStats;
   readonly startedMs?: number | undefined;
-  readonly networks?: readonly NetworkCounters[];
   readonly details?: CgroupDetails | undefined;
   readonly holdings?: ContainerHoldings | undefined;
 }
@@ -50,6 +58,8 @@ const networkMetrics = [
   ['container_network_transmit_packets_dropped_total', 'txDropped'],
 ] as const;
 
+const emptyLabels = { container: '', image: '', name: '', namespace: '', pod: '' };
+
 function labels(values: Readonly<Record<string, string>>): string {
   return Object.entries(values)
     .map(([name, value]) => `${name}=${JSON.stringify(value)}`)
@@ -60,28 +70,25 @@ function rowsOf(
   { stats, pods, node }: UsageInputs,
   { containers, details, holdings }: ContainerFigures,
 ): readonly Row[] {
-  const nobody = { container: '', image: '', name: '', namespace: '', pod: '' };
   const { usageBytes, workingSetBytes } = node.memory;
   return [
     {
-      labels: labels({ ...nobody, id: '/' }),
+      labels: labels({ ...emptyLabels, id: '/' }),
       atMs: node.nowMs,
       cpuNs: node.cpuNs,
       usageBytes,
       workingSetBytes,
-      networks: node.networks,
     },
     ...pods.flatMap((pod): readonly Row[] => {
       const names = { namespace: pod.namespace, pod: pod.name };
       const own = stats.filter((row) => row.labels[podUidLabel] === pod.uid);
       return [
         {
-          labels: labels({ ...nobody, ...names, id: pod.cgroup }),
+          labels: labels({ ...emptyLabels, ...names, id: pod.cgroup }),
           atMs: node.nowMs,
           cpuNs: pod.cpuNs,
           usageBytes: pod.memoryBytes,
           workingSetBytes: pod.workingSetBytes,
-          networks: pod.networks,
           details: details.get(pod.uid),
         },
         ...own.map((row): Row => {
@@ -103,6 +110,19 @@ function rowsOf(
       ];
     }),
   ];
+}
+
+type NetworkRow = Pick<Row, 'labels' | 'atMs'> & { readonly networks: readonly NetworkCounters[] };
+
+/** A pod's network belongs to its sandbox. Dashboards select these series with `image!=""`. */
+function networkRows({ pods, node }: UsageInputs, { sandboxes }: ContainerFigures): readonly NetworkRow[] {
+  const ofPods = pods.flatMap(({ uid, namespace, name: pod, cgroup, networks }) => {
+    const sandbox = sandboxes.get(uid);
+    if (sandbox === undefined) return [];
+    const names = { container: '', image: sandbox.image, name: sandbox.id, namespace, pod };
+    return [{ labels: labels({ ...names, id: `${cgroup}/${sandbox.id}` }), atMs: node.nowMs, networks }];
+  });
+  return [{ labels: labels({ ...emptyLabels, id: '/' }), atMs: node.nowMs, networks: node.networks }, ...ofPods];
 }
 
 /** As upstream does, omit CFS periods for a cgroup without a CPU limit. */
@@ -172,7 +192,7 @@ const memoryMetrics: readonly (readonly [UsageMetricName, (row: Row) => number |
 ];
 
 /** Returns a sample of one device or interface of a row. */
-function sampleOf(row: Row, label: string, name: string, value: number): string {
+function sampleOf(row: Pick<Row, 'labels' | 'atMs'>, label: string, name: string, value: number): string {
   return `{${row.labels},${label}=${JSON.stringify(name)}} ${value} ${Math.round(row.atMs)}`;
 }
 
@@ -180,6 +200,7 @@ function sampleOf(row: Row, label: string, name: string, value: number): string 
 export function containerMetrics(inputs: UsageInputs, figures: ContainerFigures): string {
   const { hostInfo } = figures;
   const rows = rowsOf(inputs, figures);
+  const networks = networkRows(inputs, figures);
   const samples = (value: (row: Row) => number | undefined, more = ''): readonly string[] =>
     rows.flatMap((row) => {
       const found = value(row);
@@ -234,7 +255,7 @@ export function containerMetrics(inputs: UsageInputs, figures: ContainerFigures)
       metric(
         name,
         'counter',
-        rows.flatMap((row) => (row.networks ?? []).map((one) => sampleOf(row, 'interface', one.name, one[counter]))),
+        networks.flatMap((row) => row.networks.map((one) => sampleOf(row, 'interface', one.name, one[counter]))),
       ),
     ),
     ...metric('machine_cpu_cores', 'gauge', [` ${hostInfo.cpuMilli / 1000}`]),
@@ -244,10 +265,12 @@ export function containerMetrics(inputs: UsageInputs, figures: ContainerFigures)
 }
 
 /** Returns /metrics/probes. */
-export function probeMetrics(counts: readonly ProbeCount[]): string {
-  const samples = counts.map(({ pod, container, type, result, count }) => {
+export async function probeMetrics(prober: Pick<Prober, 'counts' | 'durations'>): Promise<string> {
+  const durations = new Registry();
+  durations.register(prober.durations());
+  const samples = prober.counts().map(({ pod, container, type, result, count }) => {
     const names = { container, namespace: podNamespace(pod), pod: podName(pod), pod_uid: podUid(pod) };
     return `{${labels({ ...names, probe_type: type, result })}} ${count}`;
   });
-  return [...metric('prober_probe_total', 'counter', samples), ''].join('\n');
+  return [...metric('prober_probe_total', 'counter', samples), await durations.metrics()].join('\n');
 }

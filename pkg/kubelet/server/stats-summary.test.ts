@@ -222,3 +222,9 @@ test('/stats/summary has pod usage rates and PVC usage', () => {
     }),
   ]);
 });
+
+test('the first /stats/summary has the average CPU usage since each start', () => {
+  const { pods } = statsSummary(inputs(3.6e9), new CpuRates(), new Map([['c1', nowMs - 60_000]]));
+  const anyRate = { usageNanoCores: expect.any(Number) as number };
+  expect(pods).toMatchObject([{ cpu: { usageNanoCores: 1e6 }, containers: [{ cpu: anyRate }] }]);
+});

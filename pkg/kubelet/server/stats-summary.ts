@@ -52,13 +52,12 @@ export interface PodUsage extends CgroupUsage {
 /** Stores the last sample of each container to compute rates. */
 export class CpuRates {
   readonly #last = new Map<string, { readonly atNs: number; readonly cpuNs: number; readonly rate: number }>();
-  /** Returns the CPU usage since the previous sample in nanocores; undefined for the first sample. */
-  rate(id: string, atNs: number, cpuNs: number): number | undefined {
-    const last = this.#last.get(id);
-    if (last !== undefined && atNs <= last.atNs) return last.rate;
-    const rate =
-      last === undefined ? undefined : Math.max(0, Math.round(((cpuNs - last.cpuNs) * 1e9) / (atNs - last.atNs)));
-    this.#last.set(id, { atNs, cpuNs, rate: rate ?? 0 });
+  /** Returns the CPU usage in nanocores since the previous sample, or else since `startMs`. */
+  rate(id: string, atNs: number, cpuNs: number, startMs: number): number {
+    const last = this.#last.get(id) ?? { atNs: startMs * 1e6, cpuNs: 0, rate: 0 };
+    const elapsedNs = atNs - last.atNs;
+    const rate = elapsedNs > 0 ? Math.max(0, Math.round(((cpuNs - last.cpuNs) * 1e9) / elapsedNs)) : last.rate;
+    if (elapsedNs > 0 || !this.#last.has(id)) this.#last.set(id, { atNs, cpuNs, rate });
     return rate;
   }
   keep(ids: ReadonlySet<string>): void {
@@ -134,10 +133,11 @@ export function statsSummary(inputs: SummaryInputs, rates: CpuRates, startedMs: 
     ]),
   );
   const time = iso(node.nowMs);
-  const cpu: CpuOf = (id, atNs, cpuNs) => {
-    const rate = rates.rate(id, atNs, cpuNs);
-    return { time, ...(rate === undefined ? {} : { usageNanoCores: rate }), usageCoreNanoSeconds: cpuNs };
-  };
+  const cpu: CpuOf = (id, atNs, cpuNs, startMs = node.startMs) => ({
+    time,
+    usageNanoCores: rates.rate(id, atNs, cpuNs, startMs),
+    usageCoreNanoSeconds: cpuNs,
+  });
   const { totalBytes, usageBytes: memoryBytes, ...memory } = node.memory;
   const imageFs = fsRow(time, storage.imageDisk, storage.images);
   return {
@@ -168,7 +168,7 @@ export function statsSummary(inputs: SummaryInputs, rates: CpuRates, startedMs: 
   };
 }
 
-type CpuOf = (id: string, atNs: number, cpuNs: number) => Usage;
+type CpuOf = (id: string, atNs: number, cpuNs: number, startMs?: number) => Usage;
 
 function podRow(
   { uid, namespace, name, startTime, networks, ...used }: PodUsage,
@@ -199,7 +199,7 @@ function podRow(
       return {
         name: row.labels[containerNameLabel] ?? row.name,
         ...withPressure(pressures.get(row.containerId), time, {
-          cpu: cpu(row.containerId, row.timestampNs, row.cpuNs ?? 0),
+          cpu: cpu(row.containerId, row.timestampNs, row.cpuNs ?? 0, ms),
           memory: memoryRow(memoryOf(row), time, memoryLimits.get(row.containerId)),
         }),
         ...swapRow(swap.get(row.containerId), time),
@@ -208,7 +208,7 @@ function podRow(
       };
     }),
     ...withPressure(pressures.get(uid), time, {
-      cpu: cpu(uid, node.nowMs * 1e6, used.cpuNs),
+      cpu: cpu(uid, node.nowMs * 1e6, used.cpuNs, Date.parse(startTime ?? time)),
       memory: memoryRow(used, time, memoryLimits.get(uid)),
     }),
     ...swapRow(swap.get(uid), time),

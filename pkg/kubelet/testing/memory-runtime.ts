@@ -181,6 +181,9 @@ export class MemoryRuntime implements ContainerRuntime {
   podSandboxStatus(id: string): Promise<SandboxStatus> {
     return this.#call('podSandboxStatus', () => ({ ...this.#find(this.#sandboxes, id) }));
   }
+  sandboxImage(): Promise<string> {
+    return this.#call('sandboxImage', () => 'registry.k8s.io/pause:3.10');
+  }
   listPodSandboxes(labels: Labels = {}): Promise<readonly Sandbox[]> {
     return this.#call('listPodSandboxes', () => matching(this.#sandboxes, labels));
   }
