@@ -6,6 +6,7 @@ import { quantityToInteger, quantityToMilli } from '../../pkg/api/quantity.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { aborted } from '../../pkg/base/signals.ts';
 import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
+import { gitVersionOf } from '../../pkg/base/kubernetes-version.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { type Runnable, runServices, type ServiceDependencies } from '../../pkg/base/lifecycle.ts';
 import { createLogger } from '../../pkg/base/create-logger.ts';
@@ -222,7 +223,9 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
   const hasSystemd = existsSync('/run/systemd/system');
   const cri = new CriClient(config.containerRuntimeEndpoint, { clock });
   const steps = new StepSender(deps);
-  const kubelet = new Kubelet({
+  const servedNames = { certDir: certificates.certDir, nodeName: node.name, addresses };
+  const isRegistered = (): boolean => kubelet.parts.agent.uid !== '';
+  const kubelet: Kubelet = new Kubelet({
     ...thisHost(options, config, node.name, logger),
     settings: config,
     metricsFormat,
@@ -245,16 +248,21 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
     connect:
       kubeconfig === ''
         ? undefined
-        : async (abort) =>
-            connectClient(
-              await certifiedClientConfig(certificates, { rotates: config.rotateCertificates }, deps, abort),
+        : async (abort) => {
+            const client = await certifiedClientConfig(
+              certificates,
+              { rotates: config.rotateCertificates },
               deps,
-            ),
+              abort,
+            );
+            const userAgent = `kubelet/${gitVersionOf(config.features.version)} (coxswain)`;
+            return connectClient({ ...client, userAgent }, deps);
+          },
     alongside: (client): readonly Runnable[] => [
       steps.through(client),
       ...(config.rotateCertificates ? [certificateRotation(client, certificates, deps)] : []),
       ...(config.serverTlsBootstrap && config.tlsCertFile === ''
-        ? [servingRotation(client, { certDir: certificates.certDir, nodeName: node.name, addresses }, deps)]
+        ? [servingRotation(client, servedNames, { ...deps, isRegistered })]
         : []),
     ],
   });

@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync } 
 import path from 'node:path';
 import { firstCertificate } from '../../base/crypto/parse-certificates.ts';
 import { clientCertificateLeft, clientRenewalErrors } from '../contracts/instruments.ts';
+import { Backoff } from '../../base/backoff.ts';
 import { sleep } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
@@ -26,6 +27,8 @@ export type SignerName = 'kubernetes.io/kube-apiserver-client-kubelet' | 'kubern
 /** Poll early: client CSRs are approved automatically. Other CSRs need manual approval. */
 const pollMs = { first: 50, most: 5_000 };
 const retryMs = 2_000;
+/** Upstream's delays between requests for a certificate. */
+export const certificateBackoff = { baseMs: retryMs, factor: 2, maxMs: 32_000, jitter: 0.1 };
 /** A CSR that is still pending after this time is recreated. */
 const requestMsMax = 15 * 60_000;
 const clientStem = 'kubelet-client';
@@ -142,6 +145,7 @@ async function ensureClientCertificate(
 ): Promise<void> {
   if (paths.bootstrapKubeconfig === '')
     throw new KubeletError('badConfig', `${paths.kubeconfig} does not exist and --bootstrap-kubeconfig is not set`);
+  const backoff = new Backoff(certificateBackoff, deps.random);
   for (;;) {
     signal.throwIfAborted();
     try {
@@ -165,8 +169,9 @@ async function ensureClientCertificate(
       if (signal.aborted) throw err;
       const level = hasCode(err, 'unauthorized', 'forbidden') ? 'warn' : 'debug';
       deps.logger[level]({ cause: errorMessage(err) }, 'failed to get a client certificate; retrying');
+      // A joining node often comes before its API server or token. Only a request that was denied leaves an object.
+      await sleep(deps.clock, err instanceof KubeletError ? backoff.nextMs() : retryMs, { signal });
     }
-    await sleep(deps.clock, retryMs, { signal });
   }
 }
 
@@ -230,6 +235,7 @@ export function certificateRotation(client: ApiClient, paths: CertificatePaths, 
   const run = async (signal: AbortSignal): Promise<void> => {
     const { clock, random, logger } = deps;
     const link = path.join(paths.certDir, clientLink);
+    const backoff = new Backoff(certificateBackoff, random);
     while (!signal.aborted) {
       try {
         const current = readFileSync(link, 'utf8');
@@ -242,12 +248,13 @@ export function certificateRotation(client: ApiClient, paths: CertificatePaths, 
           signal,
         );
         storePair(paths.certDir, clientStem, pair, clock.nowMs());
+        backoff.reset();
         logger.info({}, 'rotated the client certificate');
       } catch (err) {
         if (signal.aborted) return;
         clientRenewalErrors.add();
         logger.warn({ cause: errorMessage(err) }, 'failed to rotate the client certificate; retrying');
-        await sleep(clock, 60_000, { signal }).catch(() => undefined);
+        await sleep(clock, backoff.nextMs(), { signal }).catch(() => undefined);
       }
     }
   };

@@ -33,7 +33,7 @@ test('requests a certificate until it is approved, and again before it expires',
   const cluster = new Cluster();
   const names = { certDir, nodeName: 'w1', addresses: ['192.168.1.101'] };
   const stop = new AbortController();
-  const deps = { clock, random: new SeededRandom(1), logger: silentLogger };
+  const deps = { clock, random: new SeededRandom(1), logger: silentLogger, isRegistered: () => true };
   const running = servingRotation(cluster.client, names, deps).run(stop.signal);
   const sign = async (): Promise<void> => {
     const nowMs = clock.nowMs();
@@ -68,4 +68,29 @@ test('requests a certificate until it is approved, and again before it expires',
 
   stop.abort();
   await running;
+});
+
+test('requests a certificate once the node is registered, and backs off from 2 to 32 seconds', async () => {
+  const clock = new VirtualClock();
+  const attemptsMs: number[] = [];
+  let onAttempt = (): void => undefined;
+  const create = (): Promise<never> => {
+    attemptsMs.push(clock.nowMs());
+    onAttempt();
+    return Promise.reject(new Error('forbidden'));
+  };
+  const names = { certDir: temporaryDirectory('serving-'), nodeName: 'w1', addresses: [] };
+  const random = Object.assign(new SeededRandom(1), { next: () => 0 });
+  const deps = { clock, random, logger: silentLogger, isRegistered: () => clock.nowMs() >= 10_000 };
+  const stop = new AbortController();
+  const running = servingRotation({ create } as unknown as ApiClient, names, deps).run(stop.signal);
+  for (const seconds of [10, 2, 4, 8, 16, 32, 32]) {
+    // Key generation takes real time.
+    const attempted = new Promise<void>((resolve) => (onAttempt = resolve));
+    await advanceSeconds(clock, seconds);
+    await attempted;
+  }
+  stop.abort();
+  await running;
+  expect(attemptsMs.map((ms) => ms / 1000)).toEqual([10, 12, 16, 24, 40, 72, 104]);
 });

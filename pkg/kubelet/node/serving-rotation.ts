@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { Backoff } from '../../base/backoff.ts';
 import { sleep } from '../../base/clock.ts';
 import { firstCertificate } from '../../base/crypto/parse-certificates.ts';
 import { errorMessage } from '../../base/errors.ts';
@@ -8,10 +9,10 @@ import type { CertificateDetails } from '../../base/x509/certificate-details.ts'
 import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
 import { servingRenewalErrors } from '../contracts/instruments.ts';
 import { hostMismatch } from '../../pki/server-checks.ts';
-import { requestCertificate, rotationTimeMs, storePair } from './client-certificate.ts';
+import { certificateBackoff, requestCertificate, rotationTimeMs, storePair } from './client-certificate.ts';
 
 const stem = 'kubelet-server';
-const retryMs = 60_000;
+const unregisteredMs = 100;
 
 /** The names that the certificate must cover. */
 export interface ServedNames {
@@ -43,14 +44,21 @@ export function signedPair(names: ServedNames, nowMs: number): string | undefine
 
 /**
  * Implements `serverTLSBootstrap`: requests a serving certificate from the cluster and renews it before it expires.
- * Each CSR needs approval with `kubectl certificate approve NAME`.
+ * Each CSR needs approval with `kubectl certificate approve NAME`. The first one follows the node's registration at
+ * once, because scripts approve it as soon as the cluster is ready.
  */
-export function servingRotation(client: ApiClient, names: ServedNames, deps: ClientDependencies): Runnable {
+export function servingRotation(
+  client: ApiClient,
+  names: ServedNames,
+  deps: ClientDependencies & { readonly isRegistered: () => boolean },
+): Runnable {
   const run = async (signal: AbortSignal): Promise<void> => {
     const { clock, random, logger } = deps;
     const { certDir, nodeName, addresses } = names;
+    const backoff = new Backoff(certificateBackoff, random);
     while (!signal.aborted) {
       try {
+        while (!deps.isRegistered()) await sleep(clock, unregisteredMs, { signal });
         const current = signedPair(names, clock.nowMs());
         if (current !== undefined)
           await sleep(clock, Math.max(0, rotationTimeMs(current, random) - clock.nowMs()), { signal });
@@ -65,12 +73,13 @@ export function servingRotation(client: ApiClient, names: ServedNames, deps: Cli
           'requesting a serving certificate; approve it with "kubectl certificate approve"',
         );
         storePair(certDir, stem, await requestCertificate(client, request, deps, signal), clock.nowMs());
+        backoff.reset();
         logger.info({ node: nodeName }, 'received the serving certificate');
       } catch (err) {
         if (signal.aborted) return;
         servingRenewalErrors.add();
         logger.warn({ cause: errorMessage(err) }, 'failed to get a serving certificate; retrying');
-        await sleep(clock, retryMs, { signal }).catch(() => undefined);
+        await sleep(clock, backoff.nextMs(), { signal }).catch(() => undefined);
       }
     }
   };
