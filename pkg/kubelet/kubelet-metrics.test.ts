@@ -1,3 +1,4 @@
+import { podStartSli, podStartTotal } from './contracts/instruments.ts';
 import { kubeletMetrics } from './kubelet-metrics.ts';
 import { KubeletRig } from './testing/kubelet-rig.ts';
 
@@ -22,4 +23,18 @@ test('a volume that cannot be set up is desired, but not actual', async () => {
     'volume_manager_total_volumes{plugin_name="kubernetes.io/configmap",state="desired_state_of_world"} 1',
     'volume_manager_total_volumes{plugin_name="kubernetes.io/empty-dir",state="actual_state_of_world"} 1',
   ]);
+});
+
+test("a pod's start time is recorded once, and without its init containers for the SLI", async () => {
+  const node = new KubeletRig();
+  await node.start();
+  node.run('web', { initContainers: [{ name: 'init', image: 'busybox:1' }] });
+  await node.advanceSeconds(30);
+  node.runtime.exit('init', 0);
+  await node.until('it is ready', () => node.isReady('web'));
+  node.runtime.exit('web', 1);
+  await node.advanceSeconds(5);
+  await node.end();
+  expect(podStartTotal.cell().count).toBe(1);
+  expect(podStartTotal.cell().sum - podStartSli.cell().sum).toBeCloseTo(30);
 });

@@ -268,6 +268,7 @@ function makeFiles(deps: KubeletDeps, below: WithGrants): WithFiles {
     nodeName,
     connect: (endpoint) => new SocketCsiDriver(endpoint, clock),
     client: () => api.client,
+    onRegistered: triggers.syncAllSoon,
   });
   const csi = new CsiVolumes({
     rootDir,

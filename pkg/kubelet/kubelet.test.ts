@@ -88,8 +88,13 @@ test('the event of a failed mount names the PersistentVolume', async () => {
     containers: [{ name: 'c', image: 'busybox:1', volumeMounts: [{ name: 'data', mountPath: '/data' }] }],
     volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'claim' } }],
   });
-  const event = 'FailedMount: MountVolume.SetUp failed for volume "disk-7" : path "/nowhere" does not exist';
+  const event =
+    'FailedMount: MountVolume.NewMounter initialization failed for volume "disk-7" : path "/nowhere" does not exist';
   await rig.until('it is told', () => rig.events.includes(event));
+  const hostPath = { path: '/nowhere', type: 'Directory' };
+  rig.server.change(persistentVolumes, 'disk-7', (old) => ({ ...old, spec: { hostPath } }) as PersistentVolume);
+  const prefix = 'FailedMount: MountVolume.SetUp failed for volume "disk-7" : hostPath type check failed';
+  await rig.until('it is told again', () => rig.events.some((text) => text.startsWith(prefix)));
 });
 
 test('the API shows a static pod until its containers have stopped, not only until its manifest is gone', async () => {

@@ -1,5 +1,6 @@
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { pods } from '../client/resources.ts';
 import { savedAtFile } from './contracts/restored-node.ts';
 import type { ContainerStatus, Pod } from '../generated/types/core-v1.ts';
 import { KubeletRig } from './testing/kubelet-rig.ts';
@@ -97,4 +98,52 @@ test('logs are removed with their containers and pods, and a new instance never 
   await rig.until('it runs again', () => statusOf('p')?.restartCount === 8);
   await rig.advanceSeconds(30);
   expect(await readdir(logs)).toEqual([path.basename(path.dirname(directory))]);
+});
+
+test.each([
+  ['a new image', { image: 'missing:1' }, []],
+  ['a second container', {}, [{ name: 'second', image: 'missing:1' }]],
+])('a pod with restartPolicy Never that waits for %s fails when it loses its sandbox', async (_, edit, others) => {
+  await run({ restartPolicy: 'Never' });
+  rig.runtime.fails = (name) => name === 'imageStatus';
+  rig.server.change(pods, 'default/p', (pod) => {
+    const containers = [...pod.spec.containers.map((container) => ({ ...container, ...edit })), ...others];
+    return { ...pod, spec: { ...pod.spec, containers } };
+  });
+  await rig.until('it waits', () => rig.events.some((event) => event.startsWith('InspectFailed')));
+  rig.runtime.loseSandboxes();
+  await rig.until('it has failed', () => rig.pod('p')?.status.phase === 'Failed');
+  expect(statusOf('p')?.state?.terminated?.containerID).toBe(`memory://${rig.runtime.named('p')[0]?.id}`);
+});
+
+test('a pod with restartPolicy OnFailure is unready while its init container runs again in a new sandbox', async () => {
+  await run({ restartPolicy: 'OnFailure', ...init }, 'init');
+  rig.runtime.exit('init', 0);
+  await rig.until('it is ready', () => rig.isReady('p'));
+  rig.runtime.loseSandboxes();
+  await rig.until('it starts again', () => rig.runtime.running[0]?.name === 'init');
+  await rig.advanceSeconds(1);
+  expect(rig.isReady('p')).toBe(false);
+  expect(rig.pod('p')?.status.podIP).toBe('172.16.0.3');
+  rig.runtime.exit('init', 0);
+  await rig.until('it is ready again', () => rig.isReady('p'));
+  expect(statusOf('init')?.restartCount).toBe(1);
+});
+
+test('a container that completed before a snapshot does not run again', async () => {
+  await run({ restartPolicy: 'Never', containers: ['done', 'p'].map((name) => ({ name, image: 'busybox:1' })) });
+  rig.runtime.exit('done', 0);
+  await rig.until('it has completed', () => statusOf('done')?.state?.terminated !== undefined);
+  await writeFile(path.join(rig.directory, savedAtFile), new Date(rig.clock.nowMs()).toISOString());
+  await wipeRuntime();
+  await rig.until('the other runs again', () => statusOf('p')?.restartCount === 1 && statusOf('p')?.ready === true);
+  expect(rig.runtime.named('done')).toEqual([]);
+});
+
+test('preStop hooks do not run with a grace period of 0 when the sandbox is replaced', async () => {
+  const containers = [{ name: 'p', image: 'busybox:1', lifecycle: { preStop: { exec: { command: ['bye'] } } } }];
+  await run({ terminationGracePeriodSeconds: 0, containers });
+  rig.runtime.loseSandboxes({ areProcessesLeft: true });
+  await rig.until('it runs again', () => statusOf('p')?.restartCount === 1);
+  expect(rig.runtime.takeCalls()['execSync']).toBeUndefined();
 });

@@ -37,6 +37,7 @@ const mountRetryMs = 2_000;
 const resizeRetryMs = 10_000;
 /** The interval at which ConfigMap and Secret volumes are refreshed. */
 const refreshMs = 60_000;
+const startRetryMs = 10_000;
 const graceSecondsDefault = 30;
 /** The minimum time between the stop signal and SIGKILL. */
 const stopMsMin = 2_000;
@@ -188,7 +189,7 @@ export class SimulatedPod {
     } catch (err) {
       if (!(err instanceof ImageError || err instanceof StartError)) throw err;
       this.#waiting.set(container.name, { reason: err.code, message: err.message });
-      return err.retryAfterMs;
+      return err.backOffMs ?? startRetryMs;
     } finally {
       this.#report();
     }

@@ -5,7 +5,7 @@ import type { Container, Pod } from '../generated/types/core-v1.ts';
 import { ImageError } from '../kubelet/images/image-puller.ts';
 import { containerSecurity } from '../kubelet/pod/security.ts';
 import { hookFailureMessage } from '../kubelet/runtime/hooks.ts';
-import { StartError, startRetryMs } from '../kubelet/runtime/start-error.ts';
+import { StartError } from '../kubelet/runtime/start-error.ts';
 import type { Volume } from './files.ts';
 import type { NodeContext } from './node-context.ts';
 import { executableNotFound } from './simulated-container.ts';
@@ -41,7 +41,7 @@ export async function startContainer(container: Container, inputs: StartInputs):
   const fail = (code: string, err: unknown): never => {
     const message = errorMessage(err);
     recordEvent('Warning', 'Failed', `Error: ${message}`);
-    throw new StartError(code, message, startRetryMs, { cause: err });
+    throw new StartError(code, message, { cause: err });
   };
   const image = await images.ensure(pod, container, [], sandbox, { signal }).catch((err: unknown) => {
     if (err instanceof ImageError)
@@ -75,8 +75,6 @@ export async function startContainer(container: Container, inputs: StartInputs):
     recordEvent('Warning', 'FailedPostStartHook', 'PostStartHook failed');
     recordEvent('Normal', 'Killing', 'FailedPostStartHook');
     await containers.stop(id, Number(pod.spec.terminationGracePeriodSeconds ?? 30) * 1000);
-    throw new StartError('PostStartHookError', hookFailureMessage(hook, pod, container, err), startRetryMs, {
-      cause: err,
-    });
+    throw new StartError('PostStartHookError', hookFailureMessage(hook, pod, container, err), { cause: err });
   });
 }

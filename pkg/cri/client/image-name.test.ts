@@ -1,4 +1,4 @@
-import { normalizeImage } from './image-name.ts';
+import { imageNameError, normalizeImage } from './image-name.ts';
 
 const sha512 = `sha512:${'a'.repeat(128)}`;
 
@@ -16,3 +16,11 @@ test.each([
   ['example.com/', undefined],
   ['/app', undefined],
 ])('%s is %s', (image, full) => expect(normalizeImage(image)).toBe(full));
+
+test.each([
+  ['Nginx:1', 'invalid reference format: repository name (library/Nginx) must be lowercase'],
+  ['example.com:5000/team/App', 'invalid reference format: repository name (team/App) must be lowercase'],
+  ['nginx:A B', 'invalid reference format'],
+])('explains why %s is invalid', (image, message) => {
+  expect(imageNameError(image)).toBe(message);
+});

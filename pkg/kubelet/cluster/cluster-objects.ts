@@ -91,7 +91,10 @@ export class ClusterObjects {
     );
   }
 
-  /** Reads from the watch cache, except for a starting pod, for which the object is fetched. */
+  /**
+   * Reads from the watch cache, except for a starting pod, for which the object is fetched. A missing object is watched
+   * too, so that a pod that waits for it starts as soon as it exists.
+   */
   async #follow<T>(
     kind: WatchedKind,
     namespace: string,
@@ -99,7 +102,12 @@ export class ClusterObjects {
     ageMsMax: number,
     fetch: () => Promise<T | undefined>,
   ): Promise<T | undefined> {
-    const found = ageMsMax < objectAgeMsMax ? undefined : await this.#followed?.read(kind, namespace, name);
+    if (ageMsMax < objectAgeMsMax) {
+      const object = await fetch();
+      if (object === undefined) void this.#followed?.read(kind, namespace, name);
+      return object;
+    }
+    const found = await this.#followed?.read(kind, namespace, name);
     return found === undefined ? fetch() : (found.object as T | undefined);
   }
   claim(namespace: string, name: string): Promise<PersistentVolumeClaim | undefined> {

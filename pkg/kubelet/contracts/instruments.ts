@@ -47,12 +47,31 @@ export const podWork = published(
     'operation_type',
   ]),
 );
+const podStartSeconds = [
+  0.5, 1, 2, 3, 4, 5, 6, 8, 10, 20, 30, 45, 60, 120, 180, 240, 300, 360, 480, 600, 900, 1200, 1800, 2700, 3600,
+];
 export const podStart = published(
   new Histogram(
     'kubelet_pod_start_duration_seconds',
     'Duration in seconds from when the kubelet first sees a pod until it is running.',
     [],
-    [0.5, 1, 2, 3, 4, 5, 6, 8, 10, 20, 30, 45, 60, 120, 180, 240, 300, 360, 480, 600, 900, 1200, 1800, 2700, 3600],
+    podStartSeconds,
+  ),
+);
+export const podStartTotal = published(
+  new Histogram(
+    'kubelet_pod_start_total_duration_seconds',
+    'Duration in seconds from the creation of a pod until all of its containers have started.',
+    [],
+    podStartSeconds,
+  ),
+);
+export const podStartSli = published(
+  new Histogram(
+    'kubelet_pod_start_sli_duration_seconds',
+    'Duration in seconds of the start of a pod, without image pulls and init containers.',
+    [],
+    podStartSeconds,
   ),
 );
 export const cgroupWork = published(

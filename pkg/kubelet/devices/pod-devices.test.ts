@@ -42,7 +42,7 @@ const requesting = (name: string, count: number): Partial<Pod['spec']> => ({
       name,
       image: 'busybox:1',
       env: [{ name: 'HOME', value: '/' }],
-      resources: { limits: { [resource]: `${count}` } },
+      resources: { limits: { [resource]: `${count}` }, requests: { [resource]: `${count}` } },
     },
   ],
 });

@@ -5,7 +5,7 @@ import { untilAborted } from '../../base/signals.ts';
 import type { AuthConfig } from '../../generated/grpc/cri.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import { CriError } from '../../cri/client/cri-error.ts';
-import { normalizeImage } from '../../cri/client/image-name.ts';
+import { imageNameError, normalizeImage } from '../../cri/client/image-name.ts';
 import type { PullClient } from '../../cri/client/pull-client.ts';
 import type { Image, SandboxConfig } from '../../cri/client/messages.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
@@ -44,12 +44,12 @@ const noConnection = /(?:\/v2\/|\/manifests\/[^"]*)": dial tcp/;
 export class ImageError extends Error {
   override readonly name = 'ImageError';
   readonly code: ImageFailureReason;
-  /** The delay before the next attempt. */
-  readonly retryAfterMs: number;
-  constructor(code: ImageFailureReason, message: string, retryAfterMs: number, options?: ErrorOptions) {
+  /** The remaining delay, if the pull was not tried because it is backing off. */
+  readonly backOffMs: number | undefined;
+  constructor(code: ImageFailureReason, message: string, options?: ErrorOptions & { readonly backOffMs?: number }) {
     super(message, options);
     this.code = code;
-    this.retryAfterMs = retryAfterMs;
+    this.backOffMs = options?.backOffMs;
   }
 }
 
@@ -98,6 +98,7 @@ export class ImagePuller {
   readonly #backoff = new CrashBackoff(10_000, 300_000);
   readonly #pulling = new Map<string, Pulling>();
   readonly #waiting: (() => void)[] = [];
+  readonly #pullingMs = new Map<string, number>();
   #active = 0;
   readonly #onPulled: () => void;
   readonly #progress: PullClient['progress'];
@@ -144,9 +145,9 @@ export class ImagePuller {
     const fail = (reason: string, message: string): void =>
       this.#events.containerWaits(pod, container.name, 'Warning', reason, message);
     if (full === undefined) {
-      const message = `Failed to apply default image tag "${image}": couldn't parse image name "${image}": invalid reference format`;
+      const message = `Failed to apply default image tag "${image}": couldn't parse image name "${image}": ${imageNameError(image)}`;
       fail('InspectFailed', message);
-      throw new ImageError('InvalidImageName', message, 60_000);
+      throw new ImageError('InvalidImageName', message);
     }
     const present = await this.#inspect(pod, container, full);
     const policy = container.imagePullPolicy ?? (full.endsWith(':latest') ? 'Always' : 'IfNotPresent');
@@ -169,7 +170,7 @@ export class ImagePuller {
     if (policy === 'Never') {
       const message = `Container image "${image}" is not present with pull policy of Never`;
       fail('ErrImageNeverPull', message);
-      throw new ImageError('ErrImageNeverPull', message, 60_000);
+      throw new ImageError('ErrImageNeverPull', message);
     }
     const key = `${podUid(pod)}/${image}`;
     this.#assertNoBackoff(pod, container, key, image);
@@ -198,7 +199,7 @@ export class ImagePuller {
     } catch (err) {
       const message = `Failed to inspect image "${container.image ?? ''}": ${errorMessage(err)}`;
       this.#events.container(pod, container.name, 'Warning', 'InspectFailed', message);
-      throw new ImageError('ImageInspectError', message, 2_000, { cause: err });
+      throw new ImageError('ImageInspectError', message, { cause: err });
     }
   }
 
@@ -210,7 +211,9 @@ export class ImagePuller {
     const waitMs = this.#backoff.remainingMs(key, failed.atMs, this.#clock.nowMs());
     if (waitMs === 0) return;
     this.#events.containerWaits(pod, container.name, 'Normal', 'BackOff', `Back-off pulling image "${image}"`);
-    throw new ImageError('ImagePullBackOff', `Back-off pulling image "${image}": ${failed.message}`, waitMs);
+    throw new ImageError('ImagePullBackOff', `Back-off pulling image "${image}": ${failed.message}`, {
+      backOffMs: waitMs,
+    });
   }
 
   async #pull(
@@ -264,8 +267,9 @@ export class ImagePuller {
       this.#backoff.next(key, nowMs, nowMs);
       this.#failedAt.set(key, { atMs: nowMs, message: `${reason}: ${message}` });
       this.#events.container(pod, container.name, 'Warning', 'Failed', `Failed to pull image "${image}": ${text}`);
-      throw new ImageError(reason, message, this.#backoff.delayMs(key), { cause: err });
+      throw new ImageError(reason, message, { cause: err });
     } finally {
+      this.#pullingMs.set(podUid(pod), this.pullingMs(podUid(pod)) + this.#clock.monotonicMs() - startedMs);
       await this.#records?.ended(image, pulled);
     }
   }
@@ -353,7 +357,13 @@ export class ImagePuller {
     }
   }
 
+  /** Returns how long the pod has waited for pulls. */
+  pullingMs(uid: string): number {
+    return this.#pullingMs.get(uid) ?? 0;
+  }
+
   forgetPod(uid: string): void {
+    this.#pullingMs.delete(uid);
     this.#backoff.forget(`${uid}/`);
     for (const key of this.#failedAt.keys()) if (key.startsWith(`${uid}/`)) this.#failedAt.delete(key);
   }

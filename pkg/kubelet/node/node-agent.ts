@@ -23,6 +23,8 @@ import { networkProblem, nodeStatus } from './node-status.ts';
 
 /** Interval between checks while the node is not ready, so that readiness is detected quickly. */
 const unreadyCheckMs = 250;
+/** A node can stay without a network plugin for days. Upstream slows down after the same time. */
+const lateChecks = { everyMs: 5000, afterMs: 120_000 };
 /** A node that has just registered is usually about to become ready. Upstream checks it this often too. */
 const firstChecks = { everyMs: 100, forMs: 10_000 };
 const imagesEveryMs = 60_000;
@@ -72,6 +74,8 @@ export class NodeAgent implements Runnable {
   #changed = true;
   #comparedAtMs = -Infinity;
   #registeredAtMs = -Infinity;
+  /** Since when the runtime has reported that the pod network is not ready. */
+  #noNetworkSinceMs: number | undefined;
   #wake: (() => void) | undefined;
   constructor(deps: NodeAgentDeps) {
     this.#deps = deps;
@@ -147,17 +151,23 @@ export class NodeAgent implements Runnable {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const { clock, settings } = this.#deps;
     while (!signal.aborted) {
       await this.#checkRuntime();
       if (this.#client !== undefined && this.#node !== undefined && this.#isReportDue())
         await this.#report(this.#client, this.#node, signal);
-      // A change that arrived during the report could not interrupt the sleep.
-      const isBehind = this.#changed && this.#client !== undefined;
-      const isNew = clock.monotonicMs() - this.#registeredAtMs < firstChecks.forMs;
-      const checkMs = isNew ? firstChecks.everyMs : unreadyCheckMs;
-      await this.#pause(this.#ready && !isBehind ? settings.nodeStatusUpdateMs : checkMs, signal);
+      await this.#pause(this.#nextCheckMs(), signal);
     }
+  }
+
+  #nextCheckMs(): number {
+    const { clock, settings } = this.#deps;
+    const nowMs = clock.monotonicMs();
+    // A change that arrived during the report could not interrupt the sleep.
+    const isBehind = this.#changed && this.#client !== undefined;
+    if (this.#ready && !isBehind) return settings.nodeStatusUpdateMs;
+    if (nowMs - this.#registeredAtMs < firstChecks.forMs) return firstChecks.everyMs;
+    const isLate = nowMs - (this.#noNetworkSinceMs ?? nowMs) > lateChecks.afterMs;
+    return isLate && !isBehind ? lateChecks.everyMs : unreadyCheckMs;
   }
 
   get #ready(): boolean {
@@ -243,7 +253,11 @@ export class NodeAgent implements Runnable {
       this.#runtime = undefined;
       this.#runtimeStatus = unknownStatus;
     }
-    const seen = JSON.stringify([this.#runtime, this.#runtimeStatus, cache.health() === undefined]);
+    const lacksNetwork = this.#runtime !== undefined && this.networkProblem !== undefined;
+    this.#noNetworkSinceMs = lacksNetwork ? (this.#noNetworkSinceMs ?? clock.monotonicMs()) : undefined;
+    // A message can differ at each check. The regular reports carry it.
+    const conditions = this.#runtimeStatus.conditions.map(({ type, status }) => [type, status]);
+    const seen = JSON.stringify([this.#runtime, { ...this.#runtimeStatus, conditions }, cache.health() === undefined]);
     if (seen === this.#seen) return;
     this.#seen = seen;
     this.#changed = true;

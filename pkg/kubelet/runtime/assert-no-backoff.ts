@@ -37,5 +37,5 @@ export function assertNoBackoff(
     `Back-off restarting failed container ${name} in pod ${formatPod(pod)}`,
   );
   const message = `back-off ${formatGoDurationMs(backoff.delayMs(key))} restarting failed container=${name} pod=${formatPod(pod)}`;
-  throw new StartError('CrashLoopBackOff', message, waitMs);
+  throw new StartError('CrashLoopBackOff', message, { backOffMs: waitMs });
 }

@@ -41,6 +41,8 @@ export interface KillRequest {
   /** Undefined if the pod no longer exists in any source; the container's annotations are used then. */
   readonly pod: Pod | undefined;
   readonly graceSeconds?: number | undefined;
+  /** For a whole pod. Default: one second, so that the preStop hooks of a deleted pod always start. */
+  readonly graceSecondsMin?: number;
   readonly message?: string;
 }
 
@@ -85,7 +87,7 @@ export class ContainerKiller {
    * reverse order, each after the main containers and later sidecars have exited. Rejects if one could not be stopped.
    */
   async killAll(uid: string, state: PodRuntimeState, request: KillRequest): Promise<void> {
-    const graceSeconds = boundedGrace(graceSecondsOf(request, state.containers[0]));
+    const graceSeconds = boundedGrace(graceSecondsOf(request, state.containers[0]), request.graceSecondsMin);
     const podIp = readySandbox(state)?.ips[0] ?? '127.0.0.1';
     await stopInOrder(request.pod, runningContainers(state), (one, turn) =>
       this.kill(uid, one, { ...request, graceSeconds }, podIp, turn),

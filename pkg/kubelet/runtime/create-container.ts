@@ -5,6 +5,7 @@ import type { ServiceDependencies } from '../../base/lifecycle.ts';
 import type { Random } from '../../base/random.ts';
 import { untilAborted } from '../../base/signals.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
+import { containerErrorText, errorText } from '../contracts/error-text.ts';
 import type { SandboxConfig } from '../../cri/client/messages.ts';
 import type { PullCredential } from '../images/pull-secrets.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
@@ -31,7 +32,7 @@ import { containerEnvironment } from './environment.ts';
 import type { PodEvents } from '../contracts/events.ts';
 import { hookFailureMessage, runHook, type HookDeps } from './hooks.ts';
 import type { RuntimeCache } from '../observed/runtime-cache.ts';
-import { StartError, startRetryMs } from './start-error.ts';
+import { StartError } from './start-error.ts';
 import type { StartGate } from './start-gate.ts';
 
 export interface CreateContainerDeps extends Pick<HookDeps, 'version'>, ServiceDependencies {
@@ -139,9 +140,9 @@ export async function createContainer(
     });
     request = inUserNamespace(given.addTo(own), config);
   } catch (err) {
-    const message = errorMessage(err);
+    const message = errorText(err);
     events.container(pod, container.name, 'Warning', 'Failed', `Error: ${message}`);
-    throw new StartError('CreateContainerConfigError', message, startRetryMs, { cause: err });
+    throw new StartError('CreateContainerConfigError', message, { cause: err });
   }
   try {
     const id = await deps.gate.run(pod, async () => cri.createContainer(sandboxId, request, config));
@@ -153,9 +154,9 @@ export async function createContainer(
     events.container(pod, container.name, 'Normal', 'Created', `Container created`);
     return id;
   } catch (err) {
-    const message = errorMessage(err);
+    const message = containerErrorText(err);
     events.container(pod, container.name, 'Warning', 'Failed', `Error: ${message}`);
-    throw new StartError('CreateContainerError', message, startRetryMs, { cause: err });
+    throw new StartError('CreateContainerError', message, { cause: err });
   }
 }
 
@@ -171,9 +172,9 @@ async function imageMounts(
   } catch (err) {
     signal.throwIfAborted();
     if (err instanceof ImageError) throw err;
-    const message = errorMessage(err);
+    const message = errorText(err);
     deps.events.container(pod, container.name, 'Warning', 'Failed', `Error: ${message}`);
-    throw new StartError('CreateContainerError', message, startRetryMs, { cause: err });
+    throw new StartError('CreateContainerError', message, { cause: err });
   }
 }
 
@@ -217,8 +218,6 @@ export async function runPostStart(
     const state = await deps.cache.refresh(podUid(pod));
     const made = state.containers.find((candidate) => candidate.id === id);
     if (made !== undefined) await deps.killer.kill(podUid(pod), made, { pod, message: 'FailedPostStartHook' }, podIp);
-    throw new StartError('PostStartHookError', hookFailureMessage(hook, pod, container, err), startRetryMs, {
-      cause: err,
-    });
+    throw new StartError('PostStartHookError', hookFailureMessage(hook, pod, container, err), { cause: err });
   }
 }

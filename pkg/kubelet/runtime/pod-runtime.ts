@@ -1,6 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
+import { getOrCompute } from '../../base/collections/get-or-compute.ts';
 import { removeTree } from '../../base/files/file-tree.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import type { SandboxConfig } from '../../cri/client/messages.ts';
@@ -12,6 +13,8 @@ import {
   startedPodErrors,
   startedPods,
 } from '../contracts/instruments.ts';
+import { containerErrorText, errorText } from '../contracts/error-text.ts';
+import { RetrySchedule } from '../contracts/retry-schedule.ts';
 import { ImageError } from '../images/image-puller.ts';
 import { computeActions, type PodActions } from '../pod/actions.ts';
 import { probeGraceSeconds, type ProbeVerdicts } from '../pod/container-kill.ts';
@@ -25,6 +28,7 @@ import {
   readySandbox,
   type RuntimeContainer,
   runningContainers,
+  sameStates,
 } from '../pod/runtime-state.ts';
 import { podLogDirectory, sandboxConfig } from '../pod/sandbox-config.ts';
 import type { WaitingReason } from '../pod/container-status.ts';
@@ -35,7 +39,9 @@ import { containerLogPath } from './container-config.ts';
 import type { PodResizer } from './pod-resizer.ts';
 import { runtimeHandler } from './runtime-handler.ts';
 import { createContainer, runPostStart, type ContainerInputs, type CreateContainerDeps } from './create-container.ts';
-import { StartError, startRetryMs } from './start-error.ts';
+import type { KillRequest } from './container-killer.ts';
+import { sandboxDelayMs } from './sandbox-delay.ts';
+import { StartError } from './start-error.ts';
 import type { UserNamespaces } from './user-namespaces.ts';
 
 export interface PodRuntimeDeps extends CreateContainerDeps {
@@ -59,18 +65,24 @@ export interface SyncInputs extends ContainerInputs {
   readonly restartCount: (name: string) => number;
 }
 
-/** The delay before the next sync; undefined: wait for a change. */
 export interface SyncOutcome {
+  /** The delay before the next sync; undefined: wait for a change. */
   readonly retryAfterMs: number | undefined;
+  /** Whether the pod has stopped, and none of its containers can start again. */
+  readonly isFinished?: true;
 }
 
 const resizeRetryMs = 10_000;
+/** Upstream waits 10 to 15 seconds after every failure. The first retries come sooner, because many failures pass. */
+const startBackoff = { baseMs: 1000, factor: 2, maxMs: 10_000, jitter: 0.5 };
 
 /** Executes the result of computeActions. The pod worker ensures that there is one call at a time for each pod. */
 export class PodRuntime {
   readonly #deps: PodRuntimeDeps;
   readonly #backoff: CrashBackoff;
   readonly #waiting = new Map<string, Map<string, WaitingReason>>();
+  /** By pod UID and container name. */
+  readonly #startRetries = new Map<string, Map<string, RetrySchedule>>();
   constructor(deps: PodRuntimeDeps) {
     this.#deps = deps;
     const { restartDelayMsMax: maxMs } = deps;
@@ -82,8 +94,14 @@ export class PodRuntime {
     return this.#waiting.get(uid) ?? new Map();
   }
 
+  /** Lets the next sync retry the containers that failed to start. Crashes and failed pulls keep their back-off. */
+  retryNow(uid: string): void {
+    this.#startRetries.delete(uid);
+  }
+
   forgetPod(uid: string): void {
     this.#waiting.delete(uid);
+    this.#startRetries.delete(uid);
     this.#backoff.forget(`${uid}/`);
   }
 
@@ -97,19 +115,22 @@ export class PodRuntime {
     const uid = podUid(pod);
     const { cache } = this.#deps;
     const actions = computeActions(pod, state, this.#deps.probes, this.#deps.allocations.held(uid));
+    const delayMs = actions.createSandbox ? sandboxDelayMs(state, this.#deps.clock.nowMs()) : 0;
+    if (delayMs > 0) return { retryAfterMs: delayMs };
     for (const container of replacedBy(actions, state)) await cache.replace(uid, container);
     if (actions.killPod) {
-      await this.stop(
-        uid,
-        state,
-        pod,
-        actions.createSandbox && state.sandboxes.length > 0
-          ? 'Pod sandbox changed, it will be killed and re-created.'
-          : undefined,
-      );
+      if (actions.createSandbox && state.sandboxes.length > 0) {
+        this.#deps.events.pod(
+          pod,
+          'Normal',
+          'SandboxChanged',
+          'Pod sandbox changed, it will be killed and re-created.',
+        );
+      }
+      await this.stop(uid, state, { pod, graceSecondsMin: 0 });
       if (!actions.createSandbox) {
         onProgress(await cache.refresh(uid));
-        return { retryAfterMs: undefined };
+        return { retryAfterMs: undefined, isFinished: true };
       }
     }
     if (actions.restartAll !== undefined) return this.#restartAll(pod, state, actions.restartAll, onProgress);
@@ -126,20 +147,15 @@ export class PodRuntime {
     const current = changed ? await cache.refresh(uid) : state;
     if (changed) onProgress(current);
     const retries = (await this.#resize(pod, actions)) ? [] : [resizeRetryMs];
-    for (const container of [...actions.ephemeralToStart, ...actions.initToStart, ...actions.containersToStart]) {
+    const toStart = [...actions.ephemeralToStart, ...actions.initToStart, ...actions.containersToStart];
+    for (const container of toStart) {
       const retryMs = await this.#tryStart(inputs, container, { sandboxId, config, state: current }, state);
       if (retryMs !== undefined) retries.push(retryMs);
     }
-    if (
-      changed ||
-      actions.initToStart.length +
-        actions.containersToStart.length +
-        actions.ephemeralToStart.length +
-        actions.containersToResize.length >
-        0
-    ) {
-      onProgress(await cache.refresh(uid));
-      cache.expectExit();
+    if (changed || toStart.length > 0 || actions.containersToResize.length > 0) {
+      const after = await cache.refresh(uid);
+      onProgress(after);
+      if (!sameStates(state, after)) cache.expectExit();
     }
     return { retryAfterMs: retries.length === 0 ? undefined : Math.min(...retries) };
   }
@@ -173,7 +189,7 @@ export class PodRuntime {
       return true;
     } catch (err) {
       this.#deps.stopping.throwIfAborted();
-      allocations.failed(pod, errorMessage(err));
+      allocations.failed(pod, errorText(err));
       return false;
     }
   }
@@ -207,15 +223,9 @@ export class PodRuntime {
   }
 
   /** Stops all containers and sandboxes of the pod. */
-  async stop(
-    uid: string,
-    state: PodRuntimeState,
-    pod: Pod | undefined,
-    event?: string,
-    graceSeconds?: number,
-  ): Promise<void> {
-    if (event !== undefined && pod !== undefined) this.#deps.events.pod(pod, 'Normal', 'SandboxChanged', event);
-    await this.#deps.killer.killAll(uid, state, { pod, graceSeconds });
+  async stop(uid: string, state: PodRuntimeState, request: KillRequest): Promise<void> {
+    const { pod } = request;
+    await this.#deps.killer.killAll(uid, state, request);
     await Promise.all(
       state.sandboxes
         .filter(({ state: sandbox }) => sandbox === 'SANDBOX_READY')
@@ -260,9 +270,9 @@ export class PodRuntime {
     try {
       await this.#deps.devices.prepare(pod);
     } catch (err) {
-      const message = `Failed to prepare dynamic resources: ${errorMessage(err)}`;
+      const message = `Failed to prepare dynamic resources: ${errorText(err)}`;
       this.#deps.events.pod(pod, 'Warning', 'FailedPrepareDynamicResources', message);
-      throw new StartError('FailedPrepareDynamicResources', message, startRetryMs, { cause: err });
+      throw new StartError('FailedPrepareDynamicResources', message, { cause: err });
     }
     return this.#forSandbox(pod, async () => {
       await mkdir(config.log_directory, { recursive: true, mode: 0o755 });
@@ -278,10 +288,10 @@ export class PodRuntime {
     try {
       return await work();
     } catch (err) {
-      const message = `Failed to create pod sandbox: ${errorMessage(err)}`;
+      const message = `Failed to create pod sandbox: ${errorText(err)}`;
       startedPodErrors.add();
       this.#deps.events.pod(pod, 'Warning', 'FailedCreatePodSandBox', message);
-      throw new StartError('CreatePodSandboxError', message, startRetryMs, { cause: err });
+      throw new StartError('CreatePodSandboxError', message, { cause: err });
     }
   }
 
@@ -300,10 +310,14 @@ export class PodRuntime {
     const uid = podUid(inputs.pod);
     const waiting = this.#waiting.get(uid) ?? new Map<string, WaitingReason>();
     this.#waiting.set(uid, waiting);
+    const schedules = getOrCompute(this.#startRetries, uid, () => new Map<string, RetrySchedule>());
+    const schedule = getOrCompute(schedules, container.name, () => new RetrySchedule(this.#deps));
+    if (schedule.remainingMs > 0) return schedule.remainingMs;
     try {
       assertNoBackoff(inputs.pod, container, before, { ...this.#deps, backoff: this.#backoff });
       await this.#start(inputs, container, where);
       waiting.delete(container.name);
+      schedule.reset();
       return undefined;
     } catch (err) {
       if (err instanceof ImageError || err instanceof StartError) {
@@ -312,7 +326,7 @@ export class PodRuntime {
           { pod: formatPod(inputs.pod), container: container.name, reason: err.code, cause: err.message },
           'failed to start container',
         );
-        return err.retryAfterMs;
+        return err.backOffMs ?? schedule.fail(startBackoff);
       }
       throw err;
     }
@@ -345,11 +359,11 @@ export class PodRuntime {
       await gate.run(pod, async () => cri.startContainer(id));
       startedContainers.add([type]);
     } catch (err) {
-      const message = errorMessage(err);
+      const message = containerErrorText(err);
       // With the id, the events of repeated attempts could not be combined.
       events.container(pod, container.name, 'Warning', 'Failed', `Error: ${message.replaceAll(id, container.name)}`);
       startedContainerErrors.add([type, 'RunContainerError']);
-      throw new StartError('RunContainerError', message, startRetryMs, { cause: err });
+      throw new StartError('RunContainerError', message, { cause: err });
     }
     events.container(pod, container.name, 'Normal', 'Started', 'Container started');
     await linkLog(this.#deps.logLinksDir, pod, container.name, {

@@ -1,12 +1,11 @@
-/** The waiting reason of a container that failed to start, and the retry delay. */
+/** The waiting reason of a container that failed to start. */
 export class StartError extends Error {
   readonly code: string;
-  readonly retryAfterMs: number;
-  constructor(code: string, message: string, retryAfterMs: number, options?: ErrorOptions) {
+  /** The remaining delay, if the container was not tried because it is backing off. */
+  readonly backOffMs: number | undefined;
+  constructor(code: string, message: string, options?: ErrorOptions & { readonly backOffMs?: number }) {
     super(message, options);
     this.code = code;
-    this.retryAfterMs = retryAfterMs;
+    this.backOffMs = options?.backOffMs;
   }
 }
-
-export const startRetryMs = 5_000;

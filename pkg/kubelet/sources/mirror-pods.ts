@@ -1,7 +1,7 @@
 import type { Runnable, ServiceDependencies } from '../../base/lifecycle.ts';
 import { type ReconcileResult, WorkQueue } from '../../base/workqueue.ts';
 import type { ApiClient } from '../../client/api-client.ts';
-import { ignoreCodes } from '../../client/client-error.ts';
+import { hasCode, ignoreCodes } from '../../client/client-error.ts';
 import type { NewObject } from '../../client/resource.ts';
 import { pods } from '../../client/resources.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
@@ -29,16 +29,19 @@ export interface MirrorView {
   readonly nodeName: string;
 }
 
+function manifestHash({ metadata }: Pod): string {
+  return metadata.annotations?.[configHashAnnotation] ?? '';
+}
+
 /** Returns the mirror pod that represents a static pod in the API. */
 export function mirrorOf(pod: Pod, node: { readonly name: string; readonly uid: string }): NewObject<Pod> {
   const { uid: _uid, resourceVersion: _version, ...metadata } = pod.metadata;
-  const hash = pod.metadata.annotations?.[configHashAnnotation] ?? '';
   const { status: _status, ...rest } = pod;
   return {
     ...rest,
     metadata: {
       ...metadata,
-      annotations: { ...metadata.annotations, [configMirrorAnnotation]: hash },
+      annotations: { ...metadata.annotations, [configMirrorAnnotation]: manifestHash(pod) },
       ownerReferences: [{ apiVersion: 'v1', kind: 'Node', name: node.name, uid: node.uid, controller: true }],
     },
   };
@@ -50,6 +53,8 @@ export class MirrorPods implements Runnable {
   readonly #client: ApiClient;
   readonly #view: MirrorView;
   readonly #queue: WorkQueue;
+  /** The manifest hashes of the static pods whose mirror pod could not be created, by key. */
+  readonly #failed = new Map<string, string>();
   constructor(client: ApiClient, view: MirrorView, deps: ServiceDependencies) {
     this.#client = client;
     this.#view = view;
@@ -58,7 +63,8 @@ export class MirrorPods implements Runnable {
       clock: deps.clock,
       logger: deps.logger,
       workers: 5,
-      backoff: { baseMs: 100, factor: 2, maxMs: 10_000, jitter: 0 },
+      // Upstream tries again with each periodic sync of the static pod.
+      backoff: { baseMs: 100, factor: 2, maxMs: 60_000, jitter: 0 },
     });
   }
 
@@ -67,12 +73,19 @@ export class MirrorPods implements Runnable {
     this.#queue.add(key);
   }
 
+  /** Like `check`, for the periodic scan of the manifests, which must not shorten a back-off. */
+  checkManifest(key: string): void {
+    const wanted = this.#view.staticPod(key);
+    if (wanted === undefined || this.#failed.get(key) !== manifestHash(wanted)) this.check(key);
+  }
+
   async run(signal: AbortSignal): Promise<void> {
     await this.#queue.run(async (key) => this.#reconcile(key), signal);
   }
 
   async #reconcile(key: string): Promise<ReconcileResult> {
     const wanted = this.#view.staticPod(key);
+    this.#failed.delete(key);
     if (wanted === undefined && !this.#view.complete()) return {};
     const mirror = this.#view.apiPod(key);
     if (mirror !== undefined) {
@@ -85,9 +98,11 @@ export class MirrorPods implements Runnable {
     }
     const uid = this.#view.nodeUid();
     if (wanted === undefined || uid === '') return {};
-    await this.#client
-      .create(pods, mirrorOf(wanted, { name: this.#view.nodeName, uid }))
-      .catch(ignoreCodes('alreadyExists'));
+    await this.#client.create(pods, mirrorOf(wanted, { name: this.#view.nodeName, uid })).catch((err: unknown) => {
+      if (hasCode(err, 'alreadyExists')) return;
+      this.#failed.set(key, manifestHash(wanted));
+      throw err;
+    });
     return {};
   }
 

@@ -104,7 +104,7 @@ export class KubeletRig {
   readonly #logger: Logger = {
     ...silentLogger,
     debug: (fields, message) => {
-      if (message.startsWith('reconcile')) this.problems.push(`${message}: ${JSON.stringify(fields)}`);
+      if (/^(reconcile|failed to sync pod)/.test(message)) this.problems.push(`${message}: ${JSON.stringify(fields)}`);
     },
     warn: (fields, message) => void this.problems.push(`${message}: ${JSON.stringify(fields)}`),
     child: () => this.#logger,

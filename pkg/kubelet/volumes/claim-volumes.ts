@@ -54,8 +54,8 @@ export interface ClaimUse {
   readonly isSetUp: boolean;
 }
 
-/** The volume cannot be used on this node. The message is used for the event. */
-export class NodeAffinityError extends Error {}
+/** A failure that upstream reports under another step than SetUp. The message is used for the event. */
+export class MountStepError extends Error {}
 
 const localPlugin = 'kubernetes.io/local-volume';
 
@@ -86,7 +86,7 @@ export class ClaimVolumes {
     const required = volume.spec.nodeAffinity?.required;
     // Pods with nodeName bypass the scheduler. A pod that already has the volume keeps it when labels change.
     if (required !== undefined && !use.isSetUp && !matchesNodeSelector(required, this.#deps.node()))
-      throw new NodeAffinityError(
+      throw new MountStepError(
         `MountVolume.NodeAffinity check failed for volume "${name}" : no matching NodeSelectorTerms`,
       );
     const seLinuxLabel = this.#deps.seLinux?.mountLabel(pod, use.name, volume);
@@ -162,8 +162,10 @@ export class ClaimVolumes {
     const options = withReadOnly(mountOptionsOf(volume), readOnly);
     if (isDirectoryVolume(volume)) await this.#turns.take(source, async () => makeClaimDirectory(source));
     const found = await stat(source).catch((err: unknown) => {
-      if (isNotFound(err)) throw new KubeletError('volume', `path "${source}" does not exist`);
-      throw err;
+      if (!isNotFound(err)) throw err;
+      throw new MountStepError(
+        `MountVolume.NewMounter initialization failed for volume "${name}" : path "${source}" does not exist`,
+      );
     });
     if (volume.spec.volumeMode === 'Block') {
       const device = await prepareHostPath({ path: source, type: 'BlockDevice' });

@@ -50,7 +50,7 @@ class Node {
         ensure: (_, container) => {
           this.log.push(`pull ${container.image} ${container.imagePullPolicy}`);
           return this.missing
-            ? Promise.reject(new ImageError('ErrImagePull', 'no such image', 1))
+            ? Promise.reject(new ImageError('ErrImagePull', 'no such image'))
             : Promise.resolve({ ref: 'sha256:1', uid: undefined, username: '' });
         },
       },

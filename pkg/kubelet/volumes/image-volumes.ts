@@ -1,6 +1,7 @@
 import { mkdir, readdir } from 'node:fs/promises';
 import path from 'node:path';
-import { errorMessage, ifMissing } from '../../base/errors.ts';
+import { ifMissing } from '../../base/errors.ts';
+import { errorText } from '../contracts/error-text.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import type { ImageSpec, SandboxConfig } from '../../cri/client/messages.ts';
 import type { PullCredential } from '../images/pull-secrets.ts';
@@ -114,7 +115,7 @@ export class ImageVolumes {
     } catch (err) {
       throw new KubeletError(
         'volume',
-        `ImageVolumeMountFailed: image ${reference} of volume "${name}": ${errorMessage(err)}`,
+        `ImageVolumeMountFailed: image ${reference} of volume "${name}": ${errorText(err)}`,
         { cause: err },
       );
     }

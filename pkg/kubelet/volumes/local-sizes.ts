@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
-import { errorMessage } from '../../base/errors.ts';
 import type { PersistentVolumeClaim, Pod } from '../../generated/types/core-v1.ts';
 import type { ClusterObjects } from '../cluster/cluster-objects.ts';
+import { errorText } from '../contracts/error-text.ts';
 import { podUid } from '../contracts/labels.ts';
 import type { PodEvents } from '../contracts/events.ts';
 import { expandClaim } from './csi/expand-claim.ts';
@@ -46,7 +46,7 @@ export class LocalSizes {
     const problems: string[] = [];
     for (const volume of this.#volumes.get(podUid(pod))?.values() ?? [])
       await this.#expand(pod, volume).catch((err: unknown) => {
-        problems.push(`NodeExpandVolume failed for volume "${nameOf(volume)}" : ${errorMessage(err)}`);
+        problems.push(`NodeExpandVolume failed for volume "${nameOf(volume)}" : ${errorText(err)}`);
       });
     return problems;
   }

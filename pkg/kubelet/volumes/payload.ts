@@ -1,5 +1,5 @@
 import type { ConfigMap, KeyToPath, Pod, Secret } from '../../generated/types/core-v1.ts';
-import { errorMessage } from '../../base/errors.ts';
+import { errorText } from '../contracts/error-text.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 import { podFieldValue, resourceValue, type NodeFacts } from '../pod/downward.ts';
 import type { DownwardAPIVolumeFile } from '../../generated/types/core-v1.ts';
@@ -73,7 +73,7 @@ export function downwardFiles(
 export async function mergePayloads(sources: readonly Promise<Payload>[]): Promise<Payload> {
   const results = await Promise.allSettled(sources);
   const errors = results.flatMap((result): unknown[] => (result.status === 'rejected' ? [result.reason] : []));
-  const messages = [...new Set(errors.map((err) => errorMessage(err)))];
+  const messages = [...new Set(errors.map((err) => errorText(err)))];
   if (messages.length > 1) throw new KubeletError('volume', `[${messages.join(', ')}]`);
   if (errors.length > 0) throw errors[0];
   return new Map(results.flatMap((result) => (result.status === 'fulfilled' ? [...result.value] : [])));

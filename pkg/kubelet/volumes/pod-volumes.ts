@@ -1,15 +1,16 @@
 import { mkdir, readdir } from 'node:fs/promises';
 import path from 'node:path';
-import { errorMessage, ifMissing } from '../../base/errors.ts';
+import { ifMissing } from '../../base/errors.ts';
 import { removeTree } from '../../base/files/file-tree.ts';
 import type { Pod, Volume } from '../../generated/types/core-v1.ts';
 import { objectAgeMsMax, objectFreshMs } from '../cluster/cluster-objects.ts';
+import { errorText } from '../contracts/error-text.ts';
 import { storageLabels, storageWork, volumePluginName } from '../contracts/instruments.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 import type { NodeFacts } from '../pod/downward.ts';
 import { podName, podNamespace, podUid } from '../contracts/labels.ts';
 import { isWritten } from './atomic-writer.ts';
-import { ClaimVolumes, type ClaimVolumesDeps, NodeAffinityError } from './claim-volumes.ts';
+import { ClaimVolumes, type ClaimVolumesDeps, MountStepError } from './claim-volumes.ts';
 import { inlineSource } from './csi/csi-source.ts';
 import { isMountedDevice, unlinkLocalDevices } from './device-links.ts';
 import { setUpEmptyDir } from './empty-dir.ts';
@@ -24,6 +25,15 @@ export interface PodVolumesDeps extends ClaimVolumesDeps, LiveVolumesDeps {
   readonly images: ImageVolumes;
   /** Called when a pod's directory has been removed. */
   readonly onRemoved: (uid: string) => void;
+}
+
+export class VolumeSetUpError extends KubeletError {
+  /** An event's message for each volume that failed. */
+  readonly problems: readonly string[];
+  constructor(problems: readonly string[]) {
+    super('volume', problems.join('; '));
+    this.problems = problems;
+  }
 }
 
 function claimNameOf(pod: Pod, { name, persistentVolumeClaim, ephemeral }: Volume): string | undefined {
@@ -69,7 +79,7 @@ export class PodVolumes {
 
   /**
    * Sets up all volumes that containers of the pod use and that are not ready yet. Returns their paths on the node. Tries
-   * all volumes; then rejects with KubeletError `volume` for the first failure.
+   * all volumes; then rejects with VolumeSetUpError if any has failed.
    */
   async setUp(pod: Pod, facts: NodeFacts): Promise<ReadonlyMap<string, string>> {
     const uid = podUid(pod);
@@ -94,7 +104,7 @@ export class PodVolumes {
         ready.set(volume.name, found);
       },
     );
-    if (problems[0] !== undefined) throw new KubeletError('volume', problems[0]);
+    if (problems.length > 0) throw new VolumeSetUpError(problems);
     await fitFileMountPoints(pod, usedVolumes(pod).filter(isLive), ready);
     return ready;
   }
@@ -120,9 +130,9 @@ export class PodVolumes {
         work(volume).then(
           () => undefined,
           async (err: unknown) =>
-            err instanceof NodeAffinityError
+            err instanceof MountStepError
               ? err.message
-              : `MountVolume.SetUp failed for volume "${await this.#nameOf(pod, volume)}" : ${errorMessage(err)}`,
+              : `MountVolume.SetUp failed for volume "${await this.#nameOf(pod, volume)}" : ${errorText(err)}`,
         ),
       ),
     );

@@ -58,7 +58,7 @@ export class ApiSession implements Runnable {
   checkMirrors(before: readonly Pod[]): void {
     const mirrors = (this.#pods?.list() ?? []).filter(isMirrorPod);
     for (const key of new Set([...before, ...this.#deps.manifests.all(), ...mirrors].map(podKey)))
-      this.#mirrors?.check(key);
+      this.#mirrors?.checkManifest(key);
   }
 
   async run(signal: AbortSignal): Promise<void> {

@@ -24,6 +24,8 @@ const busyEveryMs = 2_000;
 const earlyMaxMs = 1;
 /** Leftover pod directories are rare. They come from a killed kubelet or a busy volume. */
 const leftoversEveryMs = 20_000;
+/** Upstream's delay after a pod has failed to stop. */
+const orphanRetryMs = 10_000;
 const imagesEveryMs = 300_000;
 
 export interface HousekeepingDeps extends ServiceDependencies {
@@ -68,7 +70,7 @@ export class Housekeeping implements Runnable {
     while (!signal.aborted) {
       await sleep(relaxed(this.#deps.clock), this.#pauseMs, { signal }).catch(() => undefined);
       if (signal.aborted) return;
-      this.#removeOrphans();
+      this.#removeOrphans(signal);
       if (this.#knowsPods())
         await this.#guarded('allocation checkpoint', async () => this.#deps.allocationFiles.write());
       const nowMs = this.#deps.clock.monotonicMs() + earlyMaxMs;
@@ -111,7 +113,7 @@ export class Housekeeping implements Runnable {
   }
 
   /** Runs concurrently, so that a pod that stops slowly does not block the others. */
-  #removeOrphans(): void {
+  #removeOrphans(signal: AbortSignal): void {
     const { cache, known, logger } = this.#deps;
     const orphans = cache.all().filter(({ uid }) => !known(uid));
     this.#isBusy = !this.#knowsPods() || orphans.length > 0;
@@ -119,7 +121,12 @@ export class Housekeeping implements Runnable {
     for (const state of orphans.filter(({ uid }) => !this.#leaving.has(uid))) {
       const { uid, namespace, name } = state;
       logger.info({ pod: `${namespace}/${name}`, uid }, 'removing a pod that no longer exists in any source');
-      const removed = this.#guarded(`orphaned pod ${uid}`, async () => this.#removeOrphan(state));
+      const removed = this.#guarded(`orphaned pod ${uid}`, async () =>
+        this.#removeOrphan(state).catch(async (err: unknown) => {
+          await sleep(this.#deps.clock, orphanRetryMs, { signal });
+          throw err;
+        }),
+      );
       this.#leaving.set(
         uid,
         removed.finally(() => this.#leaving.delete(uid)),
@@ -129,7 +136,7 @@ export class Housekeeping implements Runnable {
 
   async #removeOrphan(state: PodRuntimeState): Promise<void> {
     const { cache, runtime } = this.#deps;
-    await runtime.stop(state.uid, state, undefined);
+    await runtime.stop(state.uid, state, { pod: undefined });
     await runtime.remove(await cache.refresh(state.uid), `${state.namespace}_${state.name}_${state.uid}`);
     await cache.refresh(state.uid);
   }

@@ -1,11 +1,12 @@
 import { isMirrorPod, isPodTerminal } from '../../api/pod.ts';
-import { errorMessage } from '../../base/errors.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { PodCgroups } from '../cgroups/pod-cgroups.ts';
 import type { ApiPods } from '../cluster/api-pods.ts';
 import type { ClusterObjects } from '../cluster/cluster-objects.ts';
 import type { ImagePuller } from '../images/image-puller.ts';
 import type { PodPlacement } from '../placement/pod-placement.ts';
+import { errorText } from '../contracts/error-text.ts';
+import { KubeletError } from '../contracts/kubelet-error.ts';
 import { formatPod } from '../contracts/labels.ts';
 import { isRunning, type PodRuntimeState, runningContainers } from '../pod/runtime-state.ts';
 import { podLogDirectory } from '../pod/sandbox-config.ts';
@@ -61,8 +62,8 @@ export class PodCleanup {
         : undefined;
     const graceMax = record.verdict?.graceSecondsMax;
     const grace = graceMax === undefined ? ownGrace : Math.min(graceMax, ownGrace ?? wantedGrace(record.pod));
-    await runtime.stop(uid, state, record.pod, undefined, grace).catch((err: unknown) => {
-      this.#deps.events.pod(record.pod, 'Warning', 'FailedToKillPod', `error killing pod: ${errorMessage(err)}`);
+    await runtime.stop(uid, state, { pod: record.pod, graceSeconds: grace }).catch((err: unknown) => {
+      this.#deps.events.pod(record.pod, 'Warning', 'FailedToKillPod', `error killing pod: ${errorText(err)}`);
       throw err;
     });
     state = await cache.refresh(uid);
@@ -79,7 +80,7 @@ export class PodCleanup {
   /** If a driver cannot release the pod's devices, the pod stays and gets an event with the reason. */
   async #releasePlace({ uid, pod }: WorkRecord): Promise<void> {
     await this.#deps.placement.release(uid).catch((err: unknown) => {
-      const message = `Failed to unprepare dynamic resources: ${errorMessage(err)}`;
+      const message = `Failed to unprepare dynamic resources: ${errorText(err)}`;
       this.#deps.events.pod(pod, 'Warning', 'FailedUnprepareDynamicResources', message);
       throw err;
     });
@@ -93,7 +94,9 @@ export class PodCleanup {
     const { uid, pod } = record;
     const { volumes, cgroups, statuses, runtime } = this.#deps;
     if (!record.cleaned) {
-      await volumes.tearDown(uid);
+      await volumes.tearDown(uid).catch((err: unknown) => {
+        throw new KubeletError('volume', 'failed to tear down the volumes', { cause: err });
+      });
       if (!(await cgroups.remove(uid))) throw new Error(`the cgroup of ${formatPod(pod)} is still in use`);
       record.cleaned = true;
     }

@@ -2,6 +2,7 @@ import { isStaticPod } from '../../api/pod.ts';
 import type { Pod, PodStatus } from '../../generated/types/core-v1.ts';
 import type { PodTermination } from '../pod/termination.ts';
 import { podKey, podNamespace, podUid } from '../contracts/labels.ts';
+import type { RetrySchedule } from '../contracts/retry-schedule.ts';
 import { ContainerHistory } from '../pod/container-history.ts';
 import type { PodRuntimeState } from '../pod/runtime-state.ts';
 import type { PodProgress, PodStage } from './pod-reporter.ts';
@@ -28,6 +29,8 @@ export interface WorkRecord extends PodProgress {
   readonly ending: AbortController;
   /** When the next periodic sync and live volume refresh is due. */
   volumesDueMs: number;
+  /** The back-off after a step of the pod's worker has failed. */
+  readonly retry: RetrySchedule;
 }
 
 /** Whether the pod must terminate. Its containers may still be running. */
@@ -67,7 +70,7 @@ export class PodRecords {
       .filter(({ stage }) => stage !== 'terminated')
       .map(({ pod }) => pod);
   }
-  add(pod: Pod, volumesDueMs: number): void {
+  add(pod: Pod, volumesDueMs: number, retry: RetrySchedule): void {
     const uid = podUid(pod);
     this.#records.set(uid, {
       uid,
@@ -83,6 +86,7 @@ export class PodRecords {
       history: new ContainerHistory(isStaticPod(pod) ? undefined : pod.status),
       ending: new AbortController(),
       volumesDueMs,
+      retry,
     });
   }
   delete(uid: string): void {

@@ -9,7 +9,7 @@ export interface TriggerReceiver {
   readonly volumesChanged: (uid: string) => void;
   /** Reports a probe result, even while a sync of the pod is in progress. */
   readonly probeChanged: (uid: string) => void;
-  /** Syncs all pods, which may have been waiting for the runtime or the network. */
+  /** Syncs all pods, which may have been waiting for the runtime, the network or a CSI driver. */
   readonly syncAllSoon: () => void;
   /** Fails a pod that cannot continue on this node. */
   readonly end: (uid: string, ending: PodTermination) => unknown;

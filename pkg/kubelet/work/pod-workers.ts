@@ -2,7 +2,6 @@ import { errorMessage } from '../../base/errors.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import type { Random } from '../../base/random.ts';
-import { sameJson } from '../../base/same-json.ts';
 import type { StepRecorder } from '../../base/tracing/step.ts';
 import { WorkQueue, type ReconcileResult } from '../../base/workqueue.ts';
 import { isPodTerminal } from '../../api/pod.ts';
@@ -15,9 +14,14 @@ import type { NodeFacts } from '../pod/downward.ts';
 import type { PodPlacement } from '../placement/pod-placement.ts';
 import { withSourceAnnotations } from '../pod/source-annotations.ts';
 import { deadlineExceeded, type PodTermination } from '../pod/termination.ts';
-import { podNamespace, podUid } from '../contracts/labels.ts';
+import { errorText } from '../contracts/error-text.ts';
+import { KubeletError } from '../contracts/kubelet-error.ts';
+import { formatPod, podNamespace, podUid } from '../contracts/labels.ts';
+import { RetrySchedule } from '../contracts/retry-schedule.ts';
 import { type PodRuntimeState, sameStates } from '../pod/runtime-state.ts';
+import { hasStarted, observeStart } from './start-latency.ts';
 import { traceSync } from './trace-sync.ts';
+import { isEdited, needsSync } from './pod-changes.ts';
 import { PodCleanup, type PodCleanupDeps } from './pod-cleanup.ts';
 import type { TriggerReceiver } from './pod-triggers.ts';
 import { hasEnded, type PodRecords, type WorkRecord } from './pod-records.ts';
@@ -25,15 +29,25 @@ import { PodReporter, type PodReporterDeps } from './pod-reporter.ts';
 import { type PodFit, NodeCapacity, type NodeCapacityDeps } from './node-capacity.ts';
 import type { ContainerKiller } from '../runtime/container-killer.ts';
 import { unenforcedSettings, type NodeAbilities } from '../pod/unenforced-settings.ts';
-import type { PodRuntime } from '../runtime/pod-runtime.ts';
+import type { PodRuntime, SyncOutcome } from '../runtime/pod-runtime.ts';
 import { removeDeadContainers } from '../runtime/dead-containers.ts';
 import type { ManifestPods } from '../sources/manifest-pods.ts';
+import { VolumeSetUpError } from '../volumes/pod-volumes.ts';
 import { firstRefreshMs, referencesObject } from '../volumes/referenced-objects.ts';
 
 /** Interval between syncs of an unchanged pod, with jitter. */
 const resyncMs = 60_000;
 const workersMax = 1000;
-const networkRetryMs = 500;
+/** The interval at which a pod that waits for other pods to terminate is checked. */
+const waitCheckMs = 500;
+/** All pods are also synced as soon as the network is ready. */
+const networkRetryMs = 10_000;
+/** Upstream waits 10 to 15 seconds after every failure. */
+const stepBackoff = { baseMs: 250, factor: 2, maxMs: 30_000, jitter: 0 };
+/** Upstream's maximum for volume operations. */
+const volumeBackoff = { ...stepBackoff, maxMs: 122_000 };
+const firstWarnedFailure = 5;
+const warnEveryFailures = 100;
 const endingError = new Error('the pod is terminating');
 
 /** The node's state as needed by pod workers. */
@@ -66,15 +80,6 @@ export interface PodWorkerDeps extends PodReporterDeps, NodeCapacityDeps, PodCle
   readonly api: Pick<ApiPods, 'statusOf' | 'deleteNow'>;
 }
 
-/** Whether more than the status has changed. */
-function isEdited({ metadata: before }: Pod, { metadata: after }: Pod): boolean {
-  return (
-    before.generation !== after.generation ||
-    !sameJson(before.labels, after.labels) ||
-    !sameJson(before.annotations, after.annotations)
-  );
-}
-
 /** Syncs all pods of this node: one step at a time for each pod, independently of the others. */
 export class PodWorkers implements Runnable, TriggerReceiver {
   readonly name = 'pod workers';
@@ -98,12 +103,11 @@ export class PodWorkers implements Runnable, TriggerReceiver {
       clock: deps.clock,
       logger: deps.logger,
       workers: workersMax,
-      backoff: { baseMs: 250, factor: 2, maxMs: 30_000, jitter: 0 },
     });
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    await this.#queue.run(async (uid) => this.#step(uid), signal);
+    await this.#queue.run(async (uid) => this.#reconcile(uid, signal), signal);
   }
 
   /** Adds or updates a pod from the API server. */
@@ -116,21 +120,25 @@ export class PodWorkers implements Runnable, TriggerReceiver {
     const uid = podUid(pod);
     const record = this.#records.get(uid);
     if (record === undefined) {
-      this.#records.add(pod, this.#deps.clock.monotonicMs() + firstRefreshMs(pod));
-    } else {
-      if (isEdited(record.pod, pod)) {
-        this.#deps.prober.probeUnready(uid);
-        // Downward API volumes show its labels, annotations and resources.
-        record.volumesDueMs = 0;
-      }
-      record.pod = pod;
-      const grace = pod.metadata.deletionGracePeriodSeconds;
-      // A container may already be stopping after a failed probe, with a longer grace period than the pod now has.
-      if (grace !== undefined) this.#deps.killer.shortenGracePeriod(uid, grace);
-      if (pod.metadata.deletionTimestamp !== undefined) record.ending.abort(endingError);
+      this.#records.add(pod, this.#deps.clock.monotonicMs() + firstRefreshMs(pod), new RetrySchedule(this.#deps));
+      this.#records.changed(uid);
+      this.#queue.add(uid);
+      return;
     }
+    const before = record.pod;
+    record.pod = pod;
+    const grace = pod.metadata.deletionGracePeriodSeconds;
+    // A container may already be stopping after a failed probe, with a longer grace period than the pod now has.
+    if (grace !== undefined) this.#deps.killer.shortenGracePeriod(uid, grace);
+    if (pod.metadata.deletionTimestamp !== undefined) record.ending.abort(endingError);
     this.#records.changed(uid);
-    this.#queue.add(uid);
+    if (isEdited(before, pod)) {
+      this.#deps.prober.probeUnready(uid);
+      // Downward API volumes show its labels, annotations and resources.
+      this.volumesChanged(uid);
+    } else if (needsSync(before, pod)) {
+      this.#queue.add(uid);
+    }
   }
 
   /**
@@ -203,7 +211,7 @@ export class PodWorkers implements Runnable, TriggerReceiver {
     const record = this.#records.get(uid);
     if (record === undefined) return;
     record.volumesDueMs = 0;
-    this.#queue.add(uid);
+    this.#syncWithoutBackoff(record);
   }
   probeChanged(uid: string): void {
     const record = this.#records.get(uid);
@@ -213,7 +221,7 @@ export class PodWorkers implements Runnable, TriggerReceiver {
     this.syncSoon(uid);
   }
   syncAllSoon(): void {
-    for (const { uid } of this.#records.all()) this.#queue.add(uid);
+    for (const record of this.#records.all()) this.#syncWithoutBackoff(record);
   }
   has(uid: string): boolean {
     return this.#records.get(uid) !== undefined;
@@ -226,33 +234,70 @@ export class PodWorkers implements Runnable, TriggerReceiver {
     return this.#records.find(namespace, name);
   }
 
-  async #step(uid: string): Promise<ReconcileResult> {
+  /** Call this after a change from outside, which may have removed the cause of a failure. */
+  #syncWithoutBackoff({ uid, retry }: WorkRecord): void {
+    retry.reset();
+    this.#deps.runtime.retryNow(uid);
+    this.#queue.add(uid);
+  }
+
+  async #reconcile(uid: string, signal: AbortSignal): Promise<ReconcileResult> {
     const record = this.#records.get(uid);
     if (record === undefined) return {};
     const { clock } = this.#deps;
+    const startMs = clock.monotonicMs();
+    let delayMs: number;
+    try {
+      delayMs = await this.#step(record);
+    } catch (err) {
+      // The pod is already queued and terminates in its next sync.
+      if (err === endingError || signal.aborted) return {};
+      delayMs = this.#backOff(record, err);
+    }
+    const deadlineMs = record.stage === 'syncing' ? this.#deadlineMs(record) : undefined;
+    // A step that began after the deadline has failed before it could end the pod, and keeps its back-off.
+    if (deadlineMs !== undefined && deadlineMs + clock.monotonicMs() - startMs > 0) {
+      delayMs = Math.min(delayMs, deadlineMs);
+    }
+    return delayMs === Infinity ? {} : { requeueAfterMs: Math.max(1, delayMs) };
+  }
+
+  /** Records a failed step, and returns the time until the next attempt. */
+  #backOff({ pod, retry }: WorkRecord, err: unknown): number {
+    const isVolumeError = err instanceof KubeletError && err.code === 'volume';
+    const delayMs = retry.fail(isVolumeError ? volumeBackoff : stepBackoff);
+    const { failures } = retry;
+    const level = failures % warnEveryFailures === firstWarnedFailure ? 'warn' : 'debug';
+    this.#deps.logger[level](
+      { pod: formatPod(pod), failures, cause: errorMessage(err) },
+      'failed to sync pod; retrying',
+    );
+    return delayMs;
+  }
+
+  /** Returns the time until the pod's next step, or Infinity if it waits for a change. */
+  async #step(record: WorkRecord): Promise<number> {
+    const { clock } = this.#deps;
     if (record.stage === 'syncing') {
       const type = record.admitted ? 'sync' : 'create';
-      const result = await podWork
-        .time(
-          clock,
-          () => [type],
-          () => traceSync(this.#deps, record.pod, () => this.#sync(record)),
-        )
-        .catch((err: unknown): ReconcileResult => {
-          // The pod is already queued and terminates in its next sync.
-          if (err === endingError) return {};
-          throw err;
-        });
-      if (result !== undefined) return result;
+      const delayMs = await podWork.time(
+        clock,
+        () => [type],
+        () => traceSync(this.#deps, record.pod, () => this.#sync(record)),
+      );
+      if (delayMs !== undefined) return delayMs;
     }
-    if (record.stage === 'terminating')
+    if (record.stage === 'terminating') {
       await podWork.time(
         clock,
         () => ['kill'],
         () => this.#clearance.terminate(record, () => this.#capacity.decideResizes()),
       );
+      record.retry.reset();
+    }
     if (await this.#clearance.finish(record)) this.#forget(record);
-    return {};
+    record.retry.reset();
+    return Infinity;
   }
 
   #forget({ uid, pod }: WorkRecord): void {
@@ -262,8 +307,8 @@ export class PodWorkers implements Runnable, TriggerReceiver {
     if (again !== undefined) this.update(again);
   }
 
-  /** Returns undefined if the pod must be terminated. */
-  async #sync(record: WorkRecord): Promise<ReconcileResult | undefined> {
+  /** Returns the time until the next sync, or undefined if the pod must be terminated. */
+  async #sync(record: WorkRecord): Promise<number | undefined> {
     const { pod, uid } = record;
     const { cache, node, allocations } = this.#deps;
     if (
@@ -273,7 +318,7 @@ export class PodWorkers implements Runnable, TriggerReceiver {
       record.verdict !== undefined
     )
       return this.#end(record);
-    if (this.#records.waitsForPredecessor(record)) return { requeueAfterMs: networkRetryMs };
+    if (this.#records.waitsForPredecessor(record)) return waitCheckMs;
     // Only the kubelet creates sandboxes, so there is no need to query the runtime for a new pod.
     const state = !record.admitted && cache.lacks(uid) ? cache.get(uid) : await cache.refresh(uid);
     allocations.load(pod);
@@ -289,7 +334,7 @@ export class PodWorkers implements Runnable, TriggerReceiver {
     if (isNew && this.#deps.abilities !== undefined)
       for (const { reason, message } of unenforcedSettings(pod, this.#deps.abilities))
         this.#deps.events.pod(pod, 'Warning', reason, message);
-    if (this.#capacity.isWaiting(uid)) return { requeueAfterMs: networkRetryMs };
+    if (this.#capacity.isWaiting(uid)) return waitCheckMs;
     record.admitted = true;
     allocations.grant(pod, state);
     if (allocations.isWaiting(pod)) this.#capacity.decideResizes();
@@ -304,25 +349,22 @@ export class PodWorkers implements Runnable, TriggerReceiver {
     const problem = pod.spec.hostNetwork === true ? undefined : node.networkProblem();
     if (problem !== undefined) {
       this.#deps.events.pod(pod, 'Warning', 'NetworkNotReady', `network is not ready: ${problem}`);
-      return { requeueAfterMs: networkRetryMs };
+      return networkRetryMs;
     }
-    const retryAfterMs = await this.#advance(record, state);
-    if (hasEnded(record)) return this.#end(record);
-    return {
-      requeueAfterMs: Math.max(
-        1,
-        Math.min(
-          retryAfterMs ?? Infinity,
-          deadlineMs ?? Infinity,
-          record.volumesDueMs - this.#deps.clock.monotonicMs(),
-        ),
-      ),
-    };
+    if (record.retry.remainingMs > 0) return record.retry.remainingMs;
+    // Failed attempts can leave containers and sandboxes behind too.
+    const outcome = await this.#advance(record, state).finally(() => removeDeadContainers(cache.get(uid), this.#deps));
+    record.retry.reset();
+    if (outcome.isFinished === true || hasEnded(record)) return this.#end(record);
+    await this.#refreshVolumes(record);
+    if (!sameStates(state, cache.get(uid))) return 0;
+    return Math.min(outcome.retryAfterMs ?? Infinity, record.volumesDueMs - this.#deps.clock.monotonicMs());
   }
 
   #end(record: WorkRecord, verdict?: WorkRecord['verdict']): undefined {
     record.verdict ??= verdict;
     record.stage = 'terminating';
+    record.retry.reset();
     this.#capacity.forget(record.uid);
     return undefined;
   }
@@ -335,18 +377,19 @@ export class PodWorkers implements Runnable, TriggerReceiver {
       : Date.parse(start) + seconds * 1000 - this.#deps.clock.nowMs();
   }
 
-  async #advance(record: WorkRecord, state: PodRuntimeState): Promise<number | undefined> {
+  async #advance(record: WorkRecord, state: PodRuntimeState): Promise<SyncOutcome> {
     const { uid } = record;
     const { volumes, cgroups, node, runtime, events, allocations } = this.#deps;
     const pod = allocations.granted(record.pod);
     const settingUp = [
       cgroups.ensure(pod).catch((err: unknown) => {
-        const message = `unable to ensure pod container exists: ${errorMessage(err)}`;
+        const message = `unable to ensure pod container exists: ${errorText(err)}`;
         events.pod(pod, 'Warning', 'FailedToCreatePodContainer', message);
         throw err;
       }),
       volumes.setUp(pod, node.facts(state.sandboxes[0]?.ips ?? [])).catch((err: unknown) => {
-        events.pod(pod, 'Warning', 'FailedMount', errorMessage(err));
+        const problems = err instanceof VolumeSetUpError ? err.problems : [errorText(err)];
+        for (const problem of problems) events.pod(pod, 'Warning', 'FailedMount', problem);
         throw err;
       }),
     ] as const;
@@ -369,9 +412,7 @@ export class PodWorkers implements Runnable, TriggerReceiver {
       (current) => this.#publish(record, current),
     );
     this.#publish(record, this.#deps.cache.get(uid));
-    await removeDeadContainers(this.#deps.cache.get(uid), this.#deps);
-    await this.#refreshVolumes(record);
-    return sameStates(state, this.#deps.cache.get(uid)) ? outcome.retryAfterMs : 0;
+    return outcome;
   }
 
   /**
@@ -388,8 +429,13 @@ export class PodWorkers implements Runnable, TriggerReceiver {
   }
 
   #publish(record: WorkRecord, state: PodRuntimeState): void {
+    const hadStarted = hasStarted(record.status ?? record.pod.status);
     record.shown = state;
     record.status = this.#reporter.report(record, state);
+    if (record.stage === 'syncing' && !hadStarted && hasStarted(record.status)) {
+      const { clock, images } = this.#deps;
+      observeStart(record.pod, record.status, { nowMs: clock.nowMs(), pullingMs: images.pullingMs(record.uid) });
+    }
     this.#records.changed(record.uid);
   }
 }

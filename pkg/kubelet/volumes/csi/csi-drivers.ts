@@ -21,6 +21,7 @@ export interface CsiDriversDeps {
   readonly connect: (endpoint: string) => CsiDriver;
   /** Undefined until the node is registered. */
   readonly client: () => ApiClient | undefined;
+  readonly onRegistered?: () => void;
 }
 
 /**
@@ -63,6 +64,7 @@ export class CsiDrivers implements PluginHandler {
     }
     this.#drivers.get(name)?.close();
     this.#drivers.set(name, driver);
+    this.#deps.onRegistered?.();
   }
 
   /** Refreshes the driver's volume limit for this node. Does nothing while the driver is unregistered. */

@@ -2,13 +2,13 @@ import { mkdir, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { type Clock, sleep } from '../../../base/clock.ts';
 import { sha256 } from '../../../base/digest.ts';
-import { errorMessage } from '../../../base/errors.ts';
 import type { Logger } from '../../../base/log.ts';
 import { replaceFile } from '../../../base/files/replace-file.ts';
 import type { NodeServiceCapability_RPC_Type as Capability, VolumeCapability } from '../../../generated/grpc/csi.ts';
 import type { PersistentVolume, Pod, SecretReference } from '../../../generated/types/core-v1.ts';
 import type { CSIDriver } from '../../../generated/types/storage-v1.ts';
 import { type ClusterObjects, objectFreshMs } from '../../cluster/cluster-objects.ts';
+import { errorText } from '../../contracts/error-text.ts';
 import { removeIfEmpty } from '../../contracts/directory-entries.ts';
 import { KubeletError } from '../../contracts/kubelet-error.ts';
 import type { PodRejection } from '../../pod/admission.ts';
@@ -175,7 +175,7 @@ export class CsiVolumes {
       [...(this.#mounted.get(podUid(pod))?.values() ?? [])].map(async (mounted) =>
         this.#refreshOne(pod, mounted).then(
           () => undefined,
-          (err: unknown) => `MountVolume.SetUp failed for volume "${mounted.source.name}" : ${errorMessage(err)}`,
+          (err: unknown) => `MountVolume.SetUp failed for volume "${mounted.source.name}" : ${errorText(err)}`,
         ),
       ),
     );
