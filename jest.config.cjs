@@ -26,6 +26,7 @@ function project(displayName, testMatch, { timeoutMs = 120_000, exclude = [], ..
       '<rootDir>/test/runner/set-timeout.cjs',
       '<rootDir>/test/runner/seed-properties.cjs',
       '<rootDir>/test/runner/fail-on-rejected-events.ts',
+      '<rootDir>/test/runner/fail-on-invalid-writes.ts',
       ...(settings.setupFilesAfterEnv ?? []),
     ],
   };

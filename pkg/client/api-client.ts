@@ -3,6 +3,7 @@ import { afterIoTimeout, type Clock, sleep } from '../base/clock.ts';
 import type { ServiceDependencies } from '../base/lifecycle.ts';
 import { clientRequests } from '../base/metrics/client-metrics.ts';
 import { Histogram, published } from '../base/metrics/instruments.ts';
+import type { Logger } from '../base/log.ts';
 import type { JsonObject, JsonValue } from '../base/json.ts';
 import { jsonText } from '../base/json-text.ts';
 import type { Random } from '../base/random.ts';
@@ -11,6 +12,7 @@ import type { StepRecorder } from '../base/tracing/step.ts';
 import { workListener } from '../base/tracing/work-listener.ts';
 import type { DeleteOptions, ListMeta } from '../generated/types/meta-v1.ts';
 import { ClientError, connectionError, errorFromResponse } from './client-error.ts';
+import { reportInvalidWrite } from './invalid-writes.ts';
 import type { ClientConfig } from './kubeconfig.ts';
 import {
   apiVersionOf,
@@ -123,13 +125,20 @@ export class ApiClient {
   readonly #transport: Transport;
   readonly #token: TokenSource;
   readonly #clock: Clock;
+  readonly #deps: { readonly clock: Clock; readonly logger?: Logger };
   readonly #host: string;
   readonly #closing: Cancellation;
-  constructor(config: ClientConfig, transport: Transport, token: TokenSource, deps: Pick<ClientDependencies, 'clock'>) {
+  constructor(
+    config: ClientConfig,
+    transport: Transport,
+    token: TokenSource,
+    deps: { readonly clock: Clock; readonly logger?: Logger },
+  ) {
     this.config = config;
     this.#transport = transport;
     this.#token = token;
     this.#clock = deps.clock;
+    this.#deps = deps;
     this.#host = new URL(config.server).host;
     this.#closing = closings.get(transport) ?? new Cancellation();
     closings.set(transport, this.#closing);
@@ -145,12 +154,12 @@ export class ApiClient {
    * certificate: a certificate takes precedence over a token.
    */
   withToken(token: TokenSource): ApiClient {
-    return new ApiClient(this.config, this.#transport, token, { clock: this.#clock });
+    return new ApiClient(this.config, this.#transport, token, this.#deps);
   }
 
   /** Returns a client for the same server and connections with another User-Agent, and so another field manager. */
   named(userAgent: string): ApiClient {
-    return new ApiClient({ ...this.config, userAgent }, this.#transport, this.#token, { clock: this.#clock });
+    return new ApiClient({ ...this.config, userAgent }, this.#transport, this.#token, this.#deps);
   }
 
   close(): void {
@@ -402,8 +411,11 @@ export class ApiClient {
     try {
       const response = await this.#send(call, link.signal);
       const text = await readText(response);
-      if (response.status < 200 || response.status > 299)
-        throw errorFromResponse(response.status, text, response.header('retry-after'));
+      if (response.status < 200 || response.status > 299) {
+        const error = errorFromResponse(response.status, text, response.header('retry-after'));
+        reportInvalidWrite({ ...call, userAgent: this.config.userAgent }, error, this.#deps.logger);
+        throw error;
+      }
       const reply = response.header('content-type')?.includes('json') === true ? (readJson(text) as unknown) : text;
       workListener.onResponse?.(call.method, reply);
       return reply;

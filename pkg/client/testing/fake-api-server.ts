@@ -57,8 +57,8 @@ interface Fault {
 /**
  * An in-memory API server for tests: discovery, create, get, list (pages, selectors), watch (resume, bookmarks, 410,
  * timeout), update, patch, delete (finalizers, grace, propagation), status, binding, eviction, token. It validates only
- * Events, and has no admission, authorization or TLS. It serves every kind of the schema tables. It can also simulate
- * failures: `cutWatches`, `expireHistory`, `bookmark`, `stop`/`start` on the same port, `failNext`.
+ * Events and statuses, and has no admission, authorization or TLS. It serves every kind of the schema tables. It can
+ * simulate failures: `cutWatches`, `expireHistory`, `bookmark`, `stop`/`start` on the same port, `failNext`.
  */
 export class FakeApiServer {
   readonly store: FakeStore;

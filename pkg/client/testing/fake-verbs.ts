@@ -12,6 +12,7 @@ import { parseLabelSelector } from '../../api/selectors/parse-label-selector.ts'
 import type { KindRow } from '../../generated/schema-types.ts';
 import { typeNames } from '../../generated/schema.ts';
 import type { DeleteOptions, LabelSelector } from '../../generated/types/meta-v1.ts';
+import { checkStatus } from './check-status.ts';
 import { qualified, FakeStatusError, type FakeCollection, type FakeStore, type StoredObject } from './fake-store.ts';
 
 export interface Target {
@@ -140,6 +141,7 @@ function selectParts(
   if (subresource === '')
     return hasStatus(collection) && old['status'] !== undefined ? { ...next, status: old['status'] } : next;
   if (subresource === 'status' || subresource === 'approval') {
+    checkStatus(collection.row, { ...old, ...status }, old);
     // Like the real server: a status update may also change annotations and finalizers.
     const { annotations, finalizers } = next.metadata;
     return {
