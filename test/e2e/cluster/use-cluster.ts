@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { invalidWriteMessage } from '../../../pkg/client/invalid-writes.ts';
 import { driver, isClusterUp, repository, runCluster, stateDirectory } from './cluster.ts';
 
 /** What a test file needs from the cluster in .coxswain, and how it leaves that cluster. */
@@ -44,6 +45,30 @@ export function recreateCluster(): void {
   recordCondition('new');
 }
 
+/** Returns the lines in which the kubelets and the pods of kube-system have logged an invalid write. */
+async function loggedInvalidWrites(): Promise<readonly string[]> {
+  const logs = '/var/log/kubelet.log* /var/log/single-node.log* /var/log/pods/kube-system_*/*/*.log';
+  const nodes = driver.nodes().filter(({ isUp }) => isUp);
+  const results = await Promise.all(
+    nodes.map((node) => node.exec(['sh', '-c', `grep -shF "$0" ${logs}`, invalidWriteMessage])),
+  );
+  return results.flatMap(({ stdout }) => stdout.split('\n')).filter((line) => line !== '');
+}
+
+/** Fails each test during which the API server has rejected a write of a component as invalid. */
+function failOnInvalidWrites(): void {
+  const known = new Set<string>();
+  beforeAll(async () => {
+    // An earlier file has reported these.
+    for (const line of await loggedInvalidWrites()) known.add(line);
+  });
+  afterEach(async () => {
+    const lines = (await loggedInvalidWrites()).filter((line) => !known.has(line));
+    for (const line of lines) known.add(line);
+    expect(lines).toEqual([]);
+  });
+}
+
 /**
  * Call this at the top of a test file. It provides the cluster that the file needs, whichever files ran before it. With
  * KEEP_CLUSTER=1, any running cluster is used.
@@ -55,4 +80,5 @@ export function useCluster(use: ClusterUse): void {
   const isSuitable = use === 'new' ? condition === 'new' : isHealthy;
   if (use !== 'custom' && !(isClusterUp() && (isSuitable || isKept))) recreateCluster();
   recordCondition(use === 'new' || use === 'shared' ? 'used' : 'damaged');
+  failOnInvalidWrites();
 }

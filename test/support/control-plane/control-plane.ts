@@ -4,6 +4,8 @@ import { request } from 'node:https';
 import { connect } from 'node:net';
 import path from 'node:path';
 import { sleep, type Clock } from '../../../pkg/base/clock.ts';
+import { attempt } from '../../../pkg/base/errors.ts';
+import { recordLoggedInvalidWrites } from '../../../pkg/client/testing/logged-invalid-writes.ts';
 import {
   apiserverFlags,
   controllerManagerFlags,
@@ -134,7 +136,8 @@ export class ControlPlane {
 
   /** Stops all processes in reverse order of start; a process that does not exit in time is killed. */
   async stop(): Promise<void> {
-    for (const { child } of this.#running.splice(0).reverse()) {
+    const processes = this.#running.splice(0).reverse();
+    for (const { child } of processes) {
       if (child.exitCode !== null || child.signalCode !== null) continue;
       const gone = new Promise<void>((resolve) => {
         child.once('exit', () => resolve());
@@ -145,6 +148,9 @@ export class ControlPlane {
       child.kill('SIGTERM');
       await gone;
       timer.cancel();
+    }
+    for (const { logFile } of processes) {
+      recordLoggedInvalidWrites(attempt(() => readFileSync(logFile, 'utf8'), 'ENOENT') ?? '');
     }
   }
 
