@@ -14,7 +14,7 @@ const retryMs = 10_000;
 export interface QueuedEvent {
   readonly type: 'Normal' | 'Warning';
   readonly reason: string;
-  /** The name of the object that the event is about, for logs. */
+  /** The name of the object that the event is about. */
   readonly object: string;
   /** Must be idempotent, because it is repeated after a request whose response was lost. */
   readonly write: () => Promise<void>;
@@ -23,7 +23,7 @@ export interface QueuedEvent {
 type Dependencies = Pick<ClientDependencies, 'clock' | 'random' | 'logger'>;
 
 /**
- * Writes events in the background, in order. `add` never blocks and never fails. While the API server is unavailable, a
+ * Writes events in the background, in order for each object. `add` never blocks and never fails. While the API server is unavailable, a
  * write is retried until the client is closed, for about two minutes. Every event that is not written is counted. The
  * recorders built on the queue differ in the API version that they write.
  */
@@ -31,9 +31,12 @@ export class EventQueue {
   readonly #client: Pick<ApiClient, 'closed'>;
   readonly #deps: Dependencies;
   readonly #waiting: QueuedEvent[] = [];
-  #writing: Promise<void> | undefined;
+  readonly #writersMax: number;
+  /** The writes in progress, by the name of their object. */
+  readonly #writing = new Map<string, Promise<void>>();
   #isOverflowing = false;
-  constructor(client: Pick<ApiClient, 'closed'>, deps: Dependencies) {
+  constructor(client: Pick<ApiClient, 'closed'>, deps: Dependencies, writersMax = 1) {
+    this.#writersMax = writersMax;
     this.#client = client;
     this.#deps = deps;
   }
@@ -41,12 +44,12 @@ export class EventQueue {
   add(event: QueuedEvent): void {
     this.#waiting.push(event);
     if (this.#waiting.length > queueMax) this.#evict();
-    this.#writing ??= this.#drain();
+    this.#startWrites();
   }
 
   /** Resolves when all events are written or dropped. */
   async flush(): Promise<void> {
-    while (this.#writing !== undefined) await this.#writing;
+    while (this.#writing.size > 0) await Promise.all(this.#writing.values());
   }
 
   /** Returns a unique event name: the object's name and the time, or a UUID if that is too long or invalid. */
@@ -65,11 +68,18 @@ export class EventQueue {
     this.#isOverflowing = true;
   }
 
-  async #drain(): Promise<void> {
-    for (let next = this.#waiting.shift(); next !== undefined; next = this.#waiting.shift()) await this.#deliver(next);
-    this.#isOverflowing = false;
-    // Reset this in the same tick as the last queue check. Otherwise an event added in between would not be written.
-    this.#writing = undefined;
+  #startWrites(): void {
+    while (this.#writing.size < this.#writersMax) {
+      const index = this.#waiting.findIndex(({ object }) => !this.#writing.has(object));
+      const [event] = index < 0 ? [] : this.#waiting.splice(index, 1);
+      if (event === undefined) break;
+      const written = this.#deliver(event).finally(() => {
+        this.#writing.delete(event.object);
+        this.#startWrites();
+      });
+      this.#writing.set(event.object, written);
+    }
+    if (this.#writing.size === 0) this.#isOverflowing = false;
   }
 
   async #deliver(event: QueuedEvent): Promise<void> {

@@ -20,7 +20,7 @@ export type Verdict =
       readonly kind: 'unschedulable' | 'unresolvable';
       readonly plugin: string;
       readonly reasons: readonly string[];
-      /** The problem is in the pod itself, so it applies to all nodes. */
+      /** The filter failed because of the pod itself. This ends the cycle with an error. */
       readonly isForAll?: true;
     };
 

@@ -69,3 +69,13 @@ test('long names of the pod, the profile and the host, and a long note, give a v
   await recorder.flush();
   expect(server.all(events)).toMatchObject([{ reportingController: 's'.repeat(62) }]);
 });
+
+test('a slow write delays the later events of its pod only', async () => {
+  const { transport, recorder } = make();
+  for (const name of ['a', 'a', 'b']) recorder.record(pod(name, name), { ...failure, reason: `Reason${name}` });
+  // No response has arrived yet.
+  await Promise.resolve();
+  expect(transport.takeCalls()).toEqual({ 'create events': 2 });
+  await recorder.flush();
+  expect(transport.takeCalls()).toEqual({ 'patch events': 1 });
+});

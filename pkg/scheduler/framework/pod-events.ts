@@ -29,6 +29,8 @@ const seriesEvents: Resource<Event> = {
 
 /** Events that are remembered to extend their series; the least recent are forgotten first. */
 const rememberedMax = 4096;
+/** Pods are bound concurrently, so a single writer would fall behind. */
+const writersMax = 16;
 const noteMax = 1024;
 const controllerMax = 63;
 const instanceMax = 128;
@@ -64,7 +66,7 @@ export class PodEvents {
     this.#client = client;
     this.#hostname = hostname;
     this.#deps = deps;
-    this.#queue = new EventQueue(client, deps);
+    this.#queue = new EventQueue(client, deps, writersMax);
   }
 
   record(pod: Pod, event: PodEvent): void {
