@@ -23,6 +23,7 @@ export class InformerSet implements Runnable {
       options.namespace,
       options.labelSelector,
       options.fieldSelector,
+      resource.metadataOnly === true,
     ]);
     const existing = this.#informers.get(id) as Informer<T> | undefined;
     if (existing !== undefined) {
@@ -34,11 +35,14 @@ export class InformerSet implements Runnable {
     return informer;
   }
 
-  /** Returns the informer of the whole collection, if one was created. */
+  /** Returns the informer of the whole collection, if one was created. It may hold only metadata. */
   find(resource: Resource): Informer<ApiObject> | undefined {
-    return this.#informers.get(
-      JSON.stringify([apiVersionOf(resource), resource.plural, undefined, undefined, undefined]),
+    const [whole, metadataOnly] = [false, true].map((isPartial) =>
+      this.#informers.get(
+        JSON.stringify([apiVersionOf(resource), resource.plural, undefined, undefined, undefined, isPartial]),
+      ),
     );
+    return whole ?? metadataOnly;
   }
 
   async run(signal: AbortSignal): Promise<void> {

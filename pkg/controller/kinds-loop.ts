@@ -5,7 +5,8 @@ import { ControllerLoop, type LoopOptions } from './loop.ts';
 
 export type Sync = (key: string, signal: AbortSignal) => Promise<ReconcileResult | void>;
 
-interface KindsLoopOptions<Kind extends string> extends Pick<LoopOptions, 'name' | 'waitFor' | 'workers'> {
+interface KindsLoopOptions<Kind extends string>
+  extends Pick<LoopOptions, 'name' | 'waitFor' | 'workers' | 'retryMaxMs'> {
   readonly syncs: Readonly<Record<Kind, Sync>>;
   /** Calls `add` for every object that may need a sync. */
   readonly watch: (add: (kind: Kind, key: string) => void) => void;

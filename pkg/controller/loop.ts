@@ -1,3 +1,4 @@
+import type { BackoffOptions } from '../base/backoff.ts';
 import type { Runnable } from '../base/lifecycle.ts';
 import { traceWork } from '../base/tracing/step-scope.ts';
 import { WorkQueue, type ReconcileResult } from '../base/workqueue.ts';
@@ -10,6 +11,8 @@ import { reconcileStep, type OwnerLookup } from './reconcile-step.ts';
 export interface LoopOptions {
   readonly name: string;
   readonly workers?: number;
+  /** The longest back-off after a failed reconcile. Defaults to upstream's 1,000 seconds. */
+  readonly retryMaxMs?: number;
   /** These informers must sync before the first reconcile. The queue's keys refer to objects of the first one. */
   readonly waitFor: readonly (OwnerLookup & {
     waitForSync(options: { readonly signal?: AbortSignal }): Promise<void>;
@@ -18,6 +21,9 @@ export interface LoopOptions {
 }
 
 const defaultWorkers = 5;
+
+/** The back-off of upstream's default rate limiter. */
+export const retryBackoff: BackoffOptions = { baseMs: 5, factor: 2, maxMs: 1_000_000, jitter: 0 };
 
 /**
  * The work queue of one controller and the workers that process it. Keys may be added at any time, also before `run`.
@@ -36,6 +42,7 @@ export class ControllerLoop implements Runnable {
       clock: context.clock,
       logger: context.logger,
       workers: context.workers ?? options.workers ?? defaultWorkers,
+      backoff: { ...retryBackoff, maxMs: options.retryMaxMs ?? retryBackoff.maxMs },
     });
   }
 

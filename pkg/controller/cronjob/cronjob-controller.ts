@@ -19,7 +19,7 @@ import { type MissedTimes, missedTimes, nextSyncMs } from './missed-times.ts';
 import { parseSchedule, type Schedule } from './schedule.ts';
 import { ZoneClock } from './zone-clock.ts';
 
-const cleanupRetryMs = 60_000;
+const cleanupRetryMs = 300_000;
 
 /** Creates a Job at each time of a schedule and removes finished Jobs beyond the history limits. */
 export const cronJobController: ControllerFactory = (context) => {

@@ -1,3 +1,4 @@
+import { backoffMs, type BackoffOptions } from '../../base/backoff.ts';
 import { sleep } from '../../base/clock.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import { runServices } from '../../base/lifecycle.ts';
@@ -7,8 +8,10 @@ import { ClientError, ignoreCodes } from '../../client/client-error.ts';
 import type { EventRecorder } from '../../client/event-recorder.ts';
 import { patchUnchanged } from '../../client/patch-unchanged.ts';
 import type { ApiObject, ObjectKey, Resource } from '../../client/resource.ts';
+import { customResourceDefinitions } from '../../client/resources.ts';
 import type { OwnerReference } from '../../generated/types/meta-v1.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
+import { retryBackoff } from '../loop.ts';
 import { AbsentOwners } from './absent-owners.ts';
 import {
   blockers,
@@ -22,9 +25,10 @@ import {
 } from './graph.ts';
 import { Monitors } from './monitors.ts';
 
-const syncPollMs = 50;
+/** The checks whether the first lists are complete. They slow down while discovery keeps failing. */
+const syncBackoff: BackoffOptions = { baseMs: 50, factor: 1.05, maxMs: 5000, jitter: 0 };
 /** An owner that exists but is not watched may be deleted unnoticed. */
-const unobservedPollMs = 30_000;
+const unobservedBackoff: BackoffOptions = { ...retryBackoff, baseMs: 30_000 };
 
 /** Deletes objects whose owners are all gone, and carries out foreground deletion and orphaning. */
 class GarbageCollector implements Runnable {
@@ -36,20 +40,31 @@ class GarbageCollector implements Runnable {
   readonly #orphans: WorkQueue;
   readonly #monitors: Monitors;
   readonly #absent = new AbsentOwners();
+  /** How often each unobserved owner has been looked up, by its UID. */
+  readonly #lookups = new Map<string, number>();
   readonly #events: EventRecorder;
   constructor(context: ControllerContext) {
     this.#context = context;
     this.#events = context.recorder(this.name);
     this.#client = context.client;
     const { clock, logger, random, workers = 20 } = context;
-    this.#checks = new WorkQueue({ name: 'garbage collector', clock, logger, workers });
-    this.#orphans = new WorkQueue({ name: 'garbage collector orphans', clock, logger, workers: 2 });
+    this.#checks = new WorkQueue({ name: 'garbage collector', clock, logger, workers, backoff: retryBackoff });
+    this.#orphans = new WorkQueue({
+      name: 'garbage collector orphans',
+      clock,
+      logger,
+      workers: 2,
+      backoff: retryBackoff,
+    });
     this.#monitors = new Monitors(
       { client: context.reader, shared: context.informers, deps: { clock, logger, random } },
       ({ kind, object }) => {
         this.#enqueue(kind === 'deleted' ? this.#forget(object) : this.#graph.observe(object));
       },
     );
+    context.informers
+      .informer({ ...customResourceDefinitions, metadataOnly: true })
+      .onChange(() => this.#monitors.refreshSoon());
   }
 
   run(signal: AbortSignal): Promise<void> {
@@ -64,8 +79,9 @@ class GarbageCollector implements Runnable {
   }
 
   async #work(queue: WorkQueue, reconcile: Reconcile, signal: AbortSignal): Promise<void> {
-    while (!this.#monitors.synced && !signal.aborted)
-      await sleep(this.#context.clock, syncPollMs, { signal }).catch(() => undefined);
+    for (let check = 1; !this.#monitors.synced && !signal.aborted; check++) {
+      await sleep(this.#context.clock, backoffMs(syncBackoff, check), { signal }).catch(() => undefined);
+    }
     await queue.run(reconcile, signal);
   }
 
@@ -93,8 +109,10 @@ class GarbageCollector implements Runnable {
 
   async #check(uid: string, signal: AbortSignal): Promise<ReconcileResult | void> {
     const node = this.#graph.node(uid);
+    const lookups = this.#lookups.get(uid) ?? 0;
+    this.#lookups.delete(uid);
     if (node === undefined || (node.beingDeleted && !node.awaitsDependents)) return;
-    if (node.virtual) return this.#lookFor(uid, signal);
+    if (node.virtual) return this.#lookFor(uid, lookups + 1, signal);
     const resource = this.#resourceOf(node);
     const object = await this.#read(resource, keyIn(resource, node), signal);
     if (object === undefined || object.metadata.uid !== uid) {
@@ -137,7 +155,7 @@ class GarbageCollector implements Runnable {
   }
 
   /** Looks up an unobserved owner under each distinct reference of its dependents. */
-  async #lookFor(uid: string, signal: AbortSignal): Promise<ReconcileResult | void> {
+  async #lookFor(uid: string, lookups: number, signal: AbortSignal): Promise<ReconcileResult | void> {
     const responses = await Promise.allSettled(
       this.#graph.claims(uid).map(({ reference, namespace }) => this.#ownerState(reference, namespace, signal)),
     );
@@ -150,7 +168,8 @@ class GarbageCollector implements Runnable {
     }
     if (absent.length > 0) for (const dependent of this.#graph.dependentsOf(uid)) this.#checks.add(dependent.uid);
     for (const response of responses) if (response.status === 'rejected') throw response.reason;
-    return { requeueAfterMs: unobservedPollMs };
+    this.#lookups.set(uid, lookups);
+    return { requeueAfterMs: backoffMs(unobservedBackoff, lookups) };
   }
 
   async #ownerState(owner: OwnerReference, namespace: string, signal: AbortSignal): Promise<OwnerState> {

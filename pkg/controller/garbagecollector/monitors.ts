@@ -1,5 +1,5 @@
-import type { Clock } from '../../base/clock.ts';
-import { sleep } from '../../base/clock.ts';
+import { backoffMs, type BackoffOptions } from '../../base/backoff.ts';
+import { sleep, type Timer } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { linkSignal, type LinkedSignal } from '../../base/signals.ts';
 import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
@@ -10,9 +10,13 @@ import { apiVersionOf, type ApiObject, type Resource } from '../../client/resour
 
 /** Events are excluded: they have no owners or dependents, and there are too many to keep in memory. */
 const ignored = new Set(['/events', 'events.k8s.io/events']);
-const discoveryPeriodMs = 10_000;
+const discoveryPeriodMs = 30_000;
 /** The wait is limited, because an aggregated API server may be down for a long time. */
 const timeoutMs = 30_000;
+/** The delays before discovery has been complete once. */
+const startBackoff: BackoffOptions = { baseMs: 500, factor: 2, maxMs: discoveryPeriodMs, jitter: 0 };
+/** The time that discovery takes to follow a CRD. */
+const definitionDelayMs = 1000;
 
 interface Monitor {
   readonly informer: Informer<ApiObject>;
@@ -41,6 +45,9 @@ export class Monitors {
   #kinds = new Map<string, Resource>();
   #complete = false;
   readonly #startedMs: number;
+  /** Aborting it ends the wait for the next discovery. */
+  #pause: LinkedSignal | undefined;
+  #refreshTimer: Timer | undefined;
   constructor(sources: MonitorSources, onEvent: (event: InformerEvent<ApiObject>) => void) {
     this.#sources = sources;
     this.#onEvent = onEvent;
@@ -67,14 +74,28 @@ export class Monitors {
     return this.#sources.deps.clock.monotonicMs() - startedMs > timeoutMs;
   }
 
+  /** Call this when a CRD has changed, so that its objects are collected before the next period. */
+  refreshSoon(): void {
+    if (!this.#complete) return;
+    this.#refreshTimer ??= this.#sources.deps.clock.after(definitionDelayMs, () => {
+      this.#refreshTimer = undefined;
+      this.#pause?.abort();
+    });
+  }
+
   async run(signal: AbortSignal): Promise<void> {
     const { clock, logger } = this.#sources.deps;
-    while (!signal.aborted) {
+    for (let attempt = 1; !signal.aborted; attempt++) {
+      const pause = linkSignal(signal);
+      this.#pause = pause;
       await this.#refresh(signal).catch((err: unknown) => {
         if (!signal.aborted) logger.warn({ cause: errorMessage(err) }, 'discovery failed');
       });
-      await pause(clock, this.#complete ? discoveryPeriodMs : 500, signal);
+      const delayMs = this.#complete ? discoveryPeriodMs : backoffMs(startBackoff, attempt);
+      await sleep(clock, delayMs, { signal: pause.signal }).catch(() => undefined);
+      pause.unlink();
     }
+    this.#refreshTimer?.cancel();
     await Promise.all(
       [...this.#monitors.values()].map(async ({ own }) => {
         own?.link.abort();
@@ -143,8 +164,4 @@ function keepIdentity(object: ApiObject): ApiObject {
     ),
   );
   return { apiVersion: object.apiVersion, kind: object.kind, metadata };
-}
-
-async function pause(clock: Clock, delayMs: number, signal: AbortSignal): Promise<void> {
-  await sleep(clock, delayMs, { signal }).catch(() => undefined);
 }

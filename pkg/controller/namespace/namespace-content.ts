@@ -12,6 +12,33 @@ const parallelMax = 8;
 export interface ContentProgress extends DeletionProgress {
   /** Seconds until all remaining pods should have terminated. */
   readonly graceSeconds: number;
+  /** The resources that still have objects. */
+  readonly blockers: readonly Blocker[];
+}
+
+export interface Blocker {
+  readonly resource: ListedResource;
+  /** See `summaryOf`. */
+  readonly summary: string;
+}
+
+/** Returns what a namespace's conditions say about these objects: their number and their finalizers. */
+function summaryOf(objects: readonly ApiObject[]): string {
+  return `${objects.length} ${objects.flatMap(({ metadata }) => metadata.finalizers ?? []).join()}`;
+}
+
+/** Whether another attempt would find the same objects in the way. This takes one request for each resource. */
+export async function isStillBlocked(
+  client: ApiClient,
+  namespace: string,
+  blockers: readonly Blocker[],
+  signal: AbortSignal,
+): Promise<boolean> {
+  for (const { resource, summary } of blockers) {
+    const list = await client.list({ ...resource, metadataOnly: true }, { namespace }, { signal });
+    if (summaryOf(list.items) !== summary) return false;
+  }
+  return true;
 }
 
 /** Deletes all objects in a namespace, pods first, and returns what remains. */
@@ -30,9 +57,12 @@ export async function deleteContent(
     remaining: new Map<string, number>(),
     finalizers: new Map<string, number>(),
     graceSeconds: 0,
+    blockers: [] as Blocker[],
   };
   const note = (resource: ListedResource, left: readonly ApiObject[]): void => {
-    if (left.length > 0) progress.remaining.set(`${resource.plural}.${resource.group}`, left.length);
+    if (left.length === 0) return;
+    progress.remaining.set(`${resource.plural}.${resource.group}`, left.length);
+    progress.blockers.push({ resource, summary: summaryOf(left) });
     for (const finalizer of left.flatMap(({ metadata }) => metadata.finalizers ?? []))
       progress.finalizers.set(finalizer, (progress.finalizers.get(finalizer) ?? 0) + 1);
     if (resource.group === '' && resource.plural === 'pods') progress.graceSeconds = slowestGrace(left);

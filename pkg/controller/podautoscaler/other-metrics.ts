@@ -52,6 +52,14 @@ async function customMetric(
   return response;
 }
 
+function onlyItem({ items }: MetricValueList): MetricValueList['items'][number] {
+  const [item] = items;
+  if (item === undefined || items.length > 1) {
+    throw new Error(`the custom metrics API server returned ${items.length} results when we asked for exactly one`);
+  }
+  return item;
+}
+
 function identifier(metric: MetricIdentifier): MetricIdentifier {
   return { name: metric.name, ...(metric.selector !== undefined && { selector: metric.selector }) };
 }
@@ -112,16 +120,15 @@ export async function objectProposal(
         : customMetric(metricsRequest, metric, {
             below: `${(await targetKind(metricsRequest.client, describedObject, metricsRequest.signal)).resource}/${encodeURIComponent(name)}`,
           });
-    const { items } = await request().catch((err: unknown) => {
-      throw new Error(
-        query.features?.atLeast('1.37') === true
-          ? `unable to get metric ${metric.name} on ${kind} ${query.namespace}/${name}: ${errorMessage(err)}`
-          : `unable to get metric ${metric.name}: ${kind} on ${query.namespace} ${name}/${errorMessage(err)}`,
-      );
-    });
-    const [item] = items;
-    if (item === undefined || items.length > 1)
-      throw new Error(`the custom metrics API server returned ${items.length} results when we asked for exactly one`);
+    const item = await request()
+      .then(onlyItem)
+      .catch((err: unknown) => {
+        throw new Error(
+          query.features?.atLeast('1.37') === true
+            ? `unable to get metric ${metric.name} on ${kind} ${query.namespace}/${name}: ${errorMessage(err)}`
+            : `unable to get metric ${metric.name}: ${kind} on ${query.namespace} ${name}/${errorMessage(err)}`,
+        );
+      });
     const milli = quantityToMilli(item.value);
     const replicas = replicasForTotal({ ...query, milli, target });
     const current = currentValue(target, milli, query.present);

@@ -16,7 +16,7 @@ import type { MetricProposal, MetricQuery } from './metric-proposal.ts';
 import { proposalOf } from './metrics.ts';
 import { PodSelectors } from './pod-selectors.ts';
 import { limitReplicas, withChange, withProposal, type ScalingHistory } from './scaling-rules.ts';
-import { targetKind } from './target-kind.ts';
+import { TargetKinds } from './target-kind.ts';
 import { toleranceOf } from './tolerance.ts';
 
 export const autoscalers: Resource<HorizontalPodAutoscaler> = {
@@ -111,7 +111,9 @@ export class PodAutoscaler {
   readonly #context: ControllerContext;
   readonly #history = new Map<string, ScalingHistory>();
   readonly #pods;
+  readonly #kinds: TargetKinds;
   constructor(context: ControllerContext) {
+    this.#kinds = new TargetKinds(context.client, context.clock);
     this.#context = context;
     this.selectors = new PodSelectors(context.features);
     this.#pods = context.informers.informer(pods);
@@ -165,7 +167,7 @@ export class PodAutoscaler {
 
   /** Returns the path of the target's scale subresource. */
   async #scalePath({ metadata, spec }: HorizontalPodAutoscaler, signal: AbortSignal): Promise<string> {
-    const kind = await targetKind(this.#context.client, spec.scaleTargetRef, signal);
+    const kind = await this.#kinds.find(spec.scaleTargetRef, signal);
     return scalePath(kind, metadata.namespace ?? '', spec.scaleTargetRef.name);
   }
 

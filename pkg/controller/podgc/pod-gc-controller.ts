@@ -40,9 +40,10 @@ export function podsToRemove(
     else if (deleted && isOutOfService(node(nodeName)))
       removals.push({ pod, disruptionMessage: 'PodGC: node is out of service' });
   }
-  return terminatedMax <= 0
-    ? removals
-    : [...removals, ...surplusTerminated(all, terminatedMax).map((pod) => ({ pod }))];
+  if (terminatedMax <= 0) return removals;
+  const removed = new Set(removals.map(({ pod }) => pod));
+  const surplus = surplusTerminated(all, terminatedMax).filter((pod) => !removed.has(pod));
+  return [...removals, ...surplus.map((pod) => ({ pod }))];
 }
 
 /** Returns the finished pods beyond `max`: first those that were evicted, which have no results, then the oldest. */
@@ -63,6 +64,12 @@ function isEvicted({ status }: Pod): boolean {
   return status.phase === 'Failed' && status.reason === 'Evicted';
 }
 
+/** Whether the pod has ended and is deleted without a grace period. Another deletion would change nothing. */
+function awaitsFinalizers(pod: Pod): boolean {
+  const { deletionGracePeriodSeconds, finalizers = [] } = pod.metadata;
+  return deletionGracePeriodSeconds === 0 && finalizers.length > 0 && isPodTerminal(pod);
+}
+
 function isOutOfService(node: Node | undefined): boolean {
   const ready = node?.status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
   return !ready && (node?.spec?.taints?.some(({ key }) => key === 'node.kubernetes.io/out-of-service') ?? false);
@@ -75,11 +82,11 @@ export const podGcController =
     const podInformer = context.informers.informer(pods);
     const nodeInformer = context.informers.informer(nodes);
     const missingSinceMs = new Map<string, number>();
+    const candidates = (): readonly Pod[] => podInformer.list().filter((pod) => !awaitsFinalizers(pod));
     const pass = async (signal: AbortSignal): Promise<void> => {
       const nowMs = context.clock.monotonicMs();
       const missing = new Set(
-        podInformer
-          .list()
+        candidates()
           .map((pod) => pod.spec.nodeName ?? '')
           .filter((name) => name !== '' && nodeInformer.get(name) === undefined),
       );
@@ -92,7 +99,7 @@ export const podGcController =
       };
       const removals = (): readonly PodRemoval[] =>
         podsToRemove(
-          podInformer.list(),
+          candidates(),
           (name) => nodeInformer.get(name),
           (name) => lost.has(name),
           terminatedMax,

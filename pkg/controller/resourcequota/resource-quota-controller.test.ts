@@ -93,9 +93,9 @@ test('count/RESOURCE.GROUP counts resources that are not watched before a quota 
       metadata: { namespace: 'a', name: 'd' },
     } as unknown as Deployment);
     rig.server.seed(resourceQuotas, quota('q', { 'count/deployments.apps': '2', 'count/nothing.example.com': '1' }));
-    await settles(rig, 'q', { 'count/deployments.apps': '1', 'count/nothing.example.com': '0' });
+    await settles(rig, 'q', { 'count/deployments.apps': '1' });
     rig.server.remove(deployments, 'a/d');
-    await settles(rig, 'q', { 'count/deployments.apps': '0', 'count/nothing.example.com': '0' });
+    await settles(rig, 'q', { 'count/deployments.apps': '0' });
   });
 });
 

@@ -7,6 +7,7 @@ import type { Informer, InformerEvent } from '../../client/informer.ts';
 import type { ApiObject, Resource, Persisted } from '../../client/resource.ts';
 import {
   configMaps,
+  customResourceDefinitions,
   persistentVolumeClaims,
   pods,
   replicationControllers,
@@ -98,6 +99,7 @@ class ResourceQuotaController implements Runnable {
     this.#informers = counted.map((resource) => informers.informer(resource));
     this.#loop = new ControllerLoop(context, {
       name: this.name,
+      retryMaxMs: 300_000,
       waitFor: [this.#quotas, ...this.#informers],
       reconcile: (key, signal) => this.#reconcile(key, signal),
     });
@@ -108,6 +110,14 @@ class ResourceQuotaController implements Runnable {
       if (kind === 'deleted') this.#recountNamespace(object.metadata.namespace ?? '');
       else if (previous === undefined || jsonText(previous.spec) !== jsonText(object.spec))
         this.#loop.queue.add(keyOf(object));
+    });
+    // Objects of a new kind are rejected until the quotas that name it have a usage. Discovery follows the CRD shortly.
+    informers.informer({ ...customResourceDefinitions, metadataOnly: true }).onChange(({ object }) => {
+      for (const quota of this.#quotas.list()) {
+        if (quota.spec?.hard?.[`count/${object.metadata.name}`] !== undefined) {
+          this.#loop.queue.addAfter(keyOf(quota), recheckMs);
+        }
+      }
     });
   }
 
@@ -141,17 +151,12 @@ class ResourceQuotaController implements Runnable {
     const collections = [...this.#alwaysCounted, ...extra]
       .filter((informer) => !unlisted.includes(informer))
       .map((informer): Counted => ({ ...informer.resource, objects: informer.list(quota.metadata.namespace) }));
-    const { hard, used } = quotaStatus(quota, collections, {
+    const status = quotaStatus(quota, collections, {
       classes: (classes?.list() ?? []) as readonly DeviceClass[],
       nowMs: this.#context.clock.nowMs(),
       features: this.#context.features,
     });
-    // Without a usage, the API server rejects new objects of the resource instead of assuming that there are none.
-    const isUnknown = (name: string): boolean =>
-      quota.status?.used?.[name] === undefined &&
-      unlisted.some((informer) => isOf(informer, countedResource(name) ?? { group: '', plural: '' }));
-    const status = { hard, used: Object.fromEntries(Object.entries(used).filter(([name]) => !isUnknown(name))) };
-    const isRecounted = !sameQuantities(quota.status?.used as never, status.used);
+    const isRecounted = !sameQuantities((quota.status?.used ?? {}) as never, status.used);
     if (isRecounted || !sameQuantities(quota.status?.hard as never, status.hard)) {
       // The update fails with a conflict when the API server charged the quota in the meantime; the retry includes that
       // charge.

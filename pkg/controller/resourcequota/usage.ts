@@ -16,7 +16,7 @@ export interface Counted {
 
 /**
  * Computes the status of a quota: its present limits and the usage of each. A resource that cannot be counted keeps its
- * last value.
+ * last value, if it has one. The API server then rejects new objects of it, instead of assuming that there are none.
  */
 export function quotaStatus(
   quota: ResourceQuota,
@@ -42,7 +42,8 @@ export function quotaStatus(
       );
     }
   }
-  return { hard, used: Object.fromEntries(names.map((name) => [name, used[name] ?? before[name] ?? '0'])) };
+  const known = Object.entries({ ...before, ...used }).filter(([name]) => name in hard);
+  return { hard, used: Object.fromEntries(known) };
 }
 
 /** Returns whether both lists have the same names with equal amounts, regardless of notation. */

@@ -229,6 +229,7 @@ export const directorySnapshotterController: ControllerFactory = (context): Runn
   const snapshotter = new DirectorySnapshotter(context, served);
   const loop = kindsLoop(context, {
     name: 'folder-snapshotter-controller',
+    retryMaxMs: 300_000,
     waitFor: snapshotter.informers,
     syncs: {
       content: (name, signal) => snapshotter.syncContent(name, signal),

@@ -222,6 +222,7 @@ export function groupSnapshotService(
   const binder = new GroupBinder(context, single, served);
   const loop = kindsLoop(context, {
     name: 'volumegroupsnapshot-controller',
+    retryMaxMs: 300_000,
     waitFor: [...binder.informers, ...other.informers],
     syncs: {
       group: other.unlessInstalled((key, signal) => binder.syncGroup(key, signal)),

@@ -270,6 +270,7 @@ export const volumeSnapshotController: ControllerFactory = (context): Runnable =
   const other = new OtherController(context);
   const loop = kindsLoop(context, {
     name: 'volumesnapshot-controller',
+    retryMaxMs: 300_000,
     waitFor: [...binder.informers, ...other.informers],
     syncs: {
       snapshot: (key, signal) => (other.isInstalled ? binder.assist(key, signal) : binder.syncSnapshot(key, signal)),

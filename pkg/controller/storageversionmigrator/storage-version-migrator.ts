@@ -1,5 +1,6 @@
 import type { Features } from '../../api/features/features.ts';
 import { parseTime } from '../../api/meta/time.ts';
+import { sameTyped } from '../../base/same-json.ts';
 import type { ReconcileResult } from '../../base/workqueue.ts';
 import { readOrUndefined } from '../../client/client-error.ts';
 import { discoverResources } from '../../client/discovery.ts';
@@ -10,7 +11,7 @@ import type { CustomResourceDefinition } from '../../generated/types/apiextensio
 import type { StorageVersionMigration } from '../../generated/types/storagemigration-v1.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
 import { equalStatus } from '../equal-status.ts';
-import { ControllerLoop, enqueueChanges } from '../loop.ts';
+import { ControllerLoop, retryBackoff } from '../loop.ts';
 import { OwnWrites } from '../own-writes.ts';
 import {
   asEnded,
@@ -64,7 +65,11 @@ class StorageVersionMigrator {
       waitFor: [this.#migrations],
       reconcile: (target, signal) => this.#reconcile(target, signal),
     });
-    enqueueChanges(this.#migrations, this.loop.queue, targetOf);
+    this.#migrations.onChange(({ kind, object, previous }) => {
+      // The report of a transient error must not end the back-off.
+      if (kind === 'updated' && sameTyped(withoutMessages(object), withoutMessages(previous))) return;
+      this.loop.queue.add(targetOf(object));
+    });
   }
 
   async #reconcile(target: string, signal: AbortSignal): Promise<ReconcileResult | void> {
@@ -88,7 +93,9 @@ class StorageVersionMigrator {
     if (resource === undefined) {
       const ageMs = clock.nowMs() - (parseTime(migration.metadata.creationTimestamp) ?? 0);
       const mayAppear = ageMs < discoveryGraceMs || failed.some((version) => version.startsWith(`${group}/`));
-      return mayAppear ? { requeueAfterMs: recheckMs } : fail('resource does not exist in discovery');
+      if (!mayAppear) return fail('resource does not exist in discovery');
+      // Waiting as long as the migration is old doubles the delay each time.
+      return { requeueAfterMs: Math.min(Math.max(recheckMs, ageMs), retryBackoff.maxMs) };
     }
     const shown = `${group}/${resource.version}, Resource=${plural}`;
     if (!requiredVerbs.every((verb) => resource.verbs.includes(verb)))
@@ -154,3 +161,8 @@ class StorageVersionMigrator {
 }
 
 export const storageVersionMigrator: ControllerFactory = (context) => new StorageVersionMigrator(context).loop;
+
+function withoutMessages({ metadata, status }: Migration): object {
+  const conditions = status.conditions?.map((condition) => `${condition.type} ${condition.status}`);
+  return { uid: metadata.uid, checkpoint: status.resourceVersion, conditions };
+}

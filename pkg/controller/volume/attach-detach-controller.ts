@@ -281,6 +281,7 @@ export const attachDetachController: ControllerFactory = (context) => {
   const attachDetach = new AttachDetach(context);
   return kindsLoop(context, {
     name: 'persistentvolume-attach-detach-controller',
+    retryMaxMs: 122_000,
     waitFor: attachDetach.informers,
     syncs: {
       volume: async (name, signal) => ({ requeueAfterMs: await attachDetach.syncVolume(name, signal) }),

@@ -263,6 +263,7 @@ export const directoryProvisionerController =
     const provisioner = new DirectoryProvisioner(context, sources);
     return kindsLoop(context, {
       name: 'folder-provisioner-controller',
+      retryMaxMs: 300_000,
       waitFor: provisioner.informers,
       syncs: {
         claim: (key, signal) => provisioner.syncClaim(key, signal),

@@ -1,0 +1,12 @@
+import { configMaps, namespaces } from '../../client/resources.ts';
+import { change, inOrder, remove, type Step } from '../../client/testing/idempotence/steps.ts';
+import { runScript } from '../testing/virtual-cluster.ts';
+
+test('a namespace that was stuck for long goes within seconds of its last finalizer', async () => {
+  const hold = (finalizers: readonly string[]): Step => change(configMaps, 'one', { metadata: { finalizers } });
+  const steps = { 0: inOrder(hold(['example.com/hold']), remove(namespaces, 'default')), 1000: hold([]) };
+  const stuck = await runScript('namespace-controller', { steps, seconds: 999 });
+  expect(stuck.server.get(namespaces, 'default')).toBeDefined();
+  const released = await runScript('namespace-controller', { steps, seconds: 1010 });
+  expect(released.server.get(namespaces, 'default')).toBeUndefined();
+});
