@@ -43,6 +43,24 @@ export function readiness(node: Node): 'True' | 'False' | 'Unknown' | undefined 
   return findCondition(node.status?.conditions, 'Ready')?.status as 'True' | 'False' | 'Unknown' | undefined;
 }
 
+/** Whether this controller has marked the node, because its heartbeats stopped. A kubelet gives other reasons. */
+export function isSilent(node: Node): boolean {
+  const ready = findCondition(node.status?.conditions, 'Ready');
+  return ready?.status === 'Unknown' && ['NodeStatusUnknown', 'NodeStatusNeverUpdated'].includes(ready.reason ?? '');
+}
+
+/** Returns the deprecated labels that are missing, or that differ from their stable counterparts. */
+export function outdatedBetaLabels({ metadata: { labels = {} } }: Node): Readonly<Record<string, string>> {
+  const outdated: Record<string, string> = {};
+  for (const name of ['kubernetes.io/os', 'kubernetes.io/arch']) {
+    const value = labels[name];
+    if (value !== undefined && labels[`beta.${name}`] !== value) {
+      outdated[`beta.${name}`] = value;
+    }
+  }
+  return outdated;
+}
+
 /** Returns when the kubelet last updated the node's status, according to the status itself. */
 export function heartbeatMs(node: Node): number | undefined {
   return parseTime(findCondition(node.status?.conditions, 'Ready')?.lastHeartbeatTime);

@@ -16,7 +16,16 @@ import type { Node, Pod } from '../../generated/types/core-v1.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
 import { nodeEvictions } from '../instruments.ts';
 import { ControllerLoop, enqueueChanges } from '../loop.ts';
-import { desiredTaints, evictionTaint, heartbeatMs, isEvicting, readiness, unknownConditions } from './node-health.ts';
+import {
+  desiredTaints,
+  evictionTaint,
+  heartbeatMs,
+  isEvicting,
+  isSilent,
+  outdatedBetaLabels,
+  readiness,
+  unknownConditions,
+} from './node-health.ts';
 import { nodeIndex, nodeIndexValues } from './pods-of-node.ts';
 import { evictionRates, isOutage, ZoneLimiter, zoneInMetrics, zoneKey, type EvictionRates } from './zones.ts';
 
@@ -49,8 +58,6 @@ class NodeLifecycleController implements Runnable {
    */
   readonly #lastHeartbeatMs = new Map<string, number>();
   readonly #lastReady = new Map<string, string | undefined>();
-  /** Nodes with pods that are still to be marked as not ready. */
-  readonly #unmarked = new Set<string>();
   readonly #limiter = new ZoneLimiter();
   constructor(context: ControllerContext, options: NodeLifecycleOptions) {
     this.#context = context;
@@ -61,6 +68,7 @@ class NodeLifecycleController implements Runnable {
     this.#leases = context.informers.informer(leases, { namespace: leaseNamespace });
     this.#loop = new ControllerLoop(context, {
       name: this.name,
+      retryMaxMs: 60_000,
       waitFor: [this.#nodes, this.#pods, this.#leases],
       reconcile: (name, signal) => this.#reconcile(name, signal),
     });
@@ -101,7 +109,6 @@ class NodeLifecycleController implements Runnable {
   #forget({ metadata: { name = '' } }: Persisted<Node>): void {
     this.#lastHeartbeatMs.delete(name);
     this.#lastReady.delete(name);
-    this.#unmarked.delete(name);
   }
 
   async #monitor(signal: AbortSignal): Promise<void> {
@@ -174,25 +181,34 @@ class NodeLifecycleController implements Runnable {
         if (evict && !isEvicting(node)) nodeEvictions.add([zoneInMetrics(node)]);
       },
       () => this.#reportReadiness(node, signal),
+      () => this.#writeBetaLabels(node, signal),
     );
     return waitMs === undefined ? undefined : { requeueAfterMs: waitMs };
   }
 
+  /** A kubelet that reports its node as not ready still reports the readiness of its pods, so those are left alone. */
   async #reportReadiness(node: Persisted<Node>, signal: AbortSignal): Promise<void> {
     const { name } = node.metadata;
-    const ready = readiness(node);
-    const before = this.#lastReady.get(name);
+    const wasReady = this.#lastReady.get(name) === 'True';
     // Update this before any step that may be retried, so that the event is recorded once.
-    this.#lastReady.set(name, ready);
-    if (ready !== 'True' && ready !== undefined) {
-      if (before === 'True')
-        this.#recordNodeEvent(node, 'Normal', 'NodeNotReady', `Node ${name} status is now: NodeNotReady`);
-      if (before === 'True' || ready === 'Unknown' || this.#unmarked.has(name)) {
-        this.#unmarked.add(name);
-        await this.#markPods(name, signal);
-      }
+    this.#lastReady.set(name, readiness(node));
+    if (!isSilent(node)) return;
+    if (wasReady) {
+      this.#recordNodeEvent(node, 'Normal', 'NodeNotReady', `Node ${name} status is now: NodeNotReady`);
     }
-    this.#unmarked.delete(name);
+    await this.#markPods(name, signal);
+  }
+
+  async #writeBetaLabels(node: Persisted<Node>, signal: AbortSignal): Promise<void> {
+    const labels = outdatedBetaLabels(node);
+    if (Object.keys(labels).length === 0) return;
+    const { name, uid } = node.metadata;
+    await this.#context.client.patch(
+      nodes,
+      { name },
+      { type: 'merge', body: { metadata: { uid, labels } } },
+      { signal },
+    );
   }
 
   async #writeTaints(

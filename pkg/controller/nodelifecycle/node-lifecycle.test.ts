@@ -279,7 +279,8 @@ test('conflicts neither repeat the NodeNotReady event nor prevent other pods fro
       .sort();
   await until('the node is known', () => server.all(events).length === 1);
   transport.conflicts.set('update pods/status', 2);
-  server.change(nodes, 'n', (old) => ({ ...old, status: { conditions: [ready('False')] } }));
+  const silent = { ...ready('Unknown'), reason: 'NodeStatusUnknown' };
+  server.change(nodes, 'n', (old) => ({ ...old, status: { conditions: [silent] } }));
   await until('all are told', () => reported().length === 4);
   stop.abort();
   await running;
