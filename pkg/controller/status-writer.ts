@@ -28,6 +28,12 @@ export class StatusWriter<T extends ApiObject & { readonly status?: unknown }> {
     this.#required = required;
   }
 
+  /** Whether the cache has yet to show this writer's last update of the object. */
+  isStale(object: T): boolean {
+    const atMs = this.#replacedAtMs.get(versionKey(object));
+    return atMs !== undefined && this.#context.clock.monotonicMs() - atMs < staleMaxMs;
+  }
+
   /** Does nothing if the status is unchanged or the object is gone. */
   async write(object: T, status: object, signal: AbortSignal): Promise<void> {
     const { client, clock } = this.#context;
@@ -36,15 +42,18 @@ export class StatusWriter<T extends ApiObject & { readonly status?: unknown }> {
       if (clock.monotonicMs() - atMs < staleMaxMs) break;
       this.#replacedAtMs.delete(old);
     }
-    const version = `${metadata.uid} ${metadata.resourceVersion}`;
-    if (this.#replacedAtMs.has(version) || equalStatus(status, object.status)) return;
+    if (this.isStale(object) || equalStatus(status, object.status)) return;
     const body = { ...object, status: withoutEmptyFields(status, this.#required) };
     try {
       const written = await client.update(this.#resource, body, { subresource: 'status', signal });
       if (written.metadata.resourceVersion !== metadata.resourceVersion)
-        this.#replacedAtMs.set(version, clock.monotonicMs());
+        this.#replacedAtMs.set(versionKey(object), clock.monotonicMs());
     } catch (err) {
       if (!hasCode(err, 'notFound')) throw err;
     }
   }
+}
+
+function versionKey({ metadata }: ApiObject): string {
+  return `${metadata.uid} ${metadata.resourceVersion}`;
 }

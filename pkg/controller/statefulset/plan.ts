@@ -111,16 +111,12 @@ const removal = (pod: Pod): StatefulStep => ({ kind: 'delete', pod });
  * Plans the steps for pods within the range: missing pods are created, finished ones replaced, and missing name labels
  * set.
  */
-function replicaSteps(view: StatefulView, { first, wanted, byOrdinal, partition }: Arranged, ordered: boolean): Steps {
+function replicaSteps(view: StatefulView, arranged: Arranged, ordered: boolean): Steps {
+  const { first, wanted, byOrdinal } = arranged;
   const steps: StatefulStep[] = [];
   for (let ordinal = first; ordinal < first + wanted; ordinal++) {
     const pod = byOrdinal.get(ordinal);
-    if (pod === undefined)
-      steps.push({
-        kind: 'create',
-        ordinal,
-        revision: ordinal < partition ? view.currentRevision : view.updateRevision,
-      });
+    if (pod === undefined) steps.push({ kind: 'create', ordinal, revision: revisionFor(view, arranged, ordinal) });
     else if (isPodTerminal(pod) && !isPodTerminating(pod)) steps.push(removal(pod));
     else if (!ordered || isHealthy(view, pod)) {
       if (pod.metadata.labels?.[statefulPodNameLabel] !== pod.metadata.name) steps.push({ kind: 'name', pod });
@@ -129,6 +125,27 @@ function replicaSteps(view: StatefulView, { first, wanted, byOrdinal, partition 
     if (ordered) return { steps, blocked: true };
   }
   return { steps, blocked: false };
+}
+
+/** Whether the status, and not a partition, says how far a rolling update has come. */
+export function rollsByStatus({ spec: { updateStrategy } }: StatefulSet): boolean {
+  return updateStrategy?.type === 'RollingUpdate' && updateStrategy.rollingUpdate === undefined;
+}
+
+/** Returns the revision of a new pod. A pod that the update has not reached is recreated from the current revision. */
+function revisionFor(view: StatefulView, { first, partition }: Arranged, ordinal: number): string {
+  const firstUpdated = rollsByStatus(view.set) ? first + (view.set.status?.currentReplicas ?? 0) : partition;
+  return ordinal < firstUpdated ? view.currentRevision : view.updateRevision;
+}
+
+/**
+ * Returns the pods whose claims follow the retention policy now. While a scale-down has to wait for lower replicas,
+ * the loss of a surplus pod must not delete its claims.
+ */
+export function podsWithManagedClaims(view: StatefulView): readonly Pod[] {
+  const arranged = arrange(view);
+  const ordered = view.set.spec.podManagementPolicy !== 'Parallel';
+  return replicaSteps(view, arranged, ordered).blocked ? [...arranged.byOrdinal.values()] : view.pods;
 }
 
 /**

@@ -1,3 +1,4 @@
+import type { Features } from '../../api/features/features.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { hasCode, isNamespaceTerminating } from '../../client/client-error.ts';
@@ -13,6 +14,9 @@ import { ordinalOf, podIndexLabel, statefulPodNameLabel } from './plan.ts';
 import { statefulPod, volumeClaimsOf } from './stateful-pod.ts';
 import { splitKey } from '../../api/meta/accessors.ts';
 
+const titles = { create: 'Create', delete: 'Delete', update: 'Update' } as const;
+type Verb = keyof typeof titles;
+
 /** Thrown when a claim of the pod to create is being deleted: the pod must wait for a new claim. */
 export class ClaimBeingDeleted extends Error {
   override readonly name = 'ClaimBeingDeleted';
@@ -24,7 +28,9 @@ export class StatefulPodControl {
   readonly #client: ApiClient;
   readonly #claims: Informer<PersistentVolumeClaim>;
   readonly #events: EventRecorder;
-  constructor(client: ApiClient, claims: Informer<PersistentVolumeClaim>, events: EventRecorder) {
+  readonly #features: Features;
+  constructor(client: ApiClient, claims: Informer<PersistentVolumeClaim>, events: EventRecorder, features: Features) {
+    this.#features = features;
     this.#client = client;
     this.#claims = claims;
     this.#events = events;
@@ -119,7 +125,7 @@ export class StatefulPodControl {
         this.#events.record(set, {
           type: 'Normal',
           reason: 'SuccessfulCreate',
-          message: `create Claim ${name} Pod ${podName} in StatefulSet ${set.metadata.name ?? ''} success`,
+          message: `${this.#wordFor('create')} Claim ${name} Pod ${podName} in StatefulSet ${set.metadata.name ?? ''} success`,
         });
       } catch (err) {
         if (hasCode(err, 'alreadyExists')) return;
@@ -130,9 +136,14 @@ export class StatefulPodControl {
     });
   }
 
-  #recordEvent(set: StatefulSet, verb: 'create' | 'delete' | 'update', what: string, err?: unknown): void {
-    const title = verb.charAt(0).toUpperCase() + verb.slice(1);
-    const message = `${verb} ${what} in StatefulSet ${set.metadata.name ?? ''}`;
+  /** Messages start with a capital letter since 1.35. */
+  #wordFor(verb: Verb): string {
+    return this.#features.atLeast('1.35') ? titles[verb] : verb;
+  }
+
+  #recordEvent(set: StatefulSet, verb: Verb, what: string, err?: unknown): void {
+    const title = titles[verb];
+    const message = `${this.#wordFor(verb)} ${what} in StatefulSet ${set.metadata.name ?? ''}`;
     if (err === undefined)
       this.#events.record(set, { type: 'Normal', reason: `Successful${title}`, message: `${message} successful` });
     else

@@ -99,7 +99,7 @@ test('pods are created in order, updated from the highest ordinal down to the pa
         .sort(),
     ).toEqual([1, 2]);
     await rig.until('the event', () =>
-      rig.events().includes('SuccessfulCreate: create Pod db-2 in StatefulSet db successful'),
+      rig.events().includes('SuccessfulCreate: Create Pod db-2 in StatefulSet db successful'),
     );
   });
 });

@@ -16,7 +16,15 @@ import { followPods, ownerKey } from '../owned-pods.ts';
 import { StatusWriter } from '../status-writer.ts';
 import { slowStart } from '../slow-start.ts';
 import { forgetAvailability, recordAvailability } from './availability-metrics.ts';
-import { ordinalOf, statefulStatus, statefulSteps, type StatefulStep, type StatefulView } from './plan.ts';
+import {
+  ordinalOf,
+  podsWithManagedClaims,
+  rollsByStatus,
+  statefulStatus,
+  statefulSteps,
+  type StatefulStep,
+  type StatefulView,
+} from './plan.ts';
 import { StatefulPodControl } from './stateful-pod-control.ts';
 import { isClaimOf, templateOf } from './stateful-pod.ts';
 import { controllerOf, splitKey } from '../../api/meta/accessors.ts';
@@ -44,7 +52,7 @@ class StatefulSetController {
     this.#pods = context.informers.informer(pods, { indexes });
     this.#revisions = context.informers.informer(controllerRevisions, { indexes });
     const claims = context.informers.informer(persistentVolumeClaims);
-    this.#control = new StatefulPodControl(context.client, claims, context.recorder(this.name));
+    this.#control = new StatefulPodControl(context.client, claims, context.recorder(this.name), context.features);
     this.#status = new StatusWriter(context, statefulSets, ['replicas', 'availableReplicas', 'collisionCount']);
     this.loop = new ControllerLoop(context, {
       name: this.name,
@@ -87,6 +95,8 @@ class StatefulSetController {
     }
     const selector = requirementsOfSelector(set.spec.selector) ?? [];
     if (selector.length === 0) return undefined;
+    // An outdated status would recreate the pod that is being updated from the old revision.
+    if (rollsByStatus(set) && this.#status.isStale(set)) return { requeueAfterMs: expectationCheckMs };
     const expectationsMet = this.#expectations.satisfied(key);
     const claimer = {
       client: this.#context.client,
@@ -134,7 +144,7 @@ class StatefulSetController {
     const steps = expectationsMet ? statefulSteps(view) : [];
     if (expectationsMet) {
       const made = new Map([current, update].map((revision) => [revision.metadata.name ?? '', revision]));
-      failure = await this.#control.updateClaims(set, owned, signal).then(
+      failure = await this.#control.updateClaims(set, podsWithManagedClaims(view), signal).then(
         () => this.#execute(key, view, steps, made, signal),
         (err: unknown) => err,
       );
