@@ -73,7 +73,7 @@ export const disruptionController: ControllerFactory = (context) => {
     waitFor: [budgets, podInformer, ...expectedScale.informers],
     reconcile: async (key, signal) => {
       const budget = budgets.get(key);
-      if (budget === undefined || budget.metadata.deletionTimestamp !== undefined) return undefined;
+      if (budget === undefined) return undefined;
       const { status, recheckMs } = await compute(budget, signal).catch((err: unknown) => {
         if (signal.aborted) throw err;
         const message = errorMessage(err);

@@ -55,6 +55,7 @@ class JobController {
     this.#pods = context.informers.informer(pods, { indexes: { [controllerIndex]: controllerIndexValues } });
     this.loop = new ControllerLoop(context, {
       name: this.name,
+      retryMaxMs: 60_000,
       waitFor: [this.#jobs, this.#pods],
       reconcile: (key, signal) => this.#reconcile(key, signal),
     });
@@ -112,13 +113,13 @@ class JobController {
       },
       signal,
     );
-    if (isJobFinished(job) || job.metadata.deletionTimestamp !== undefined) {
+    if (isJobFinished(job)) {
       this.#streaks.delete(key);
       await tryEach(owned, (pod) => this.#release(pod, signal));
       return undefined;
     }
-    const { clock } = this.#context;
-    const plan = planJob(job, owned, clock.nowMs(), this.#streaks.get(key));
+    const { clock, features } = this.#context;
+    const plan = planJob(job, owned, clock.nowMs(), this.#streaks.get(key), features);
     let succeeded = false;
     try {
       const result = await this.#carryOut(key, job, plan, expectationsMet, signal);

@@ -1,3 +1,4 @@
+import { defaultFeatures, type Features } from '../../api/features/features.ts';
 import { isPodActive, isPodReady, isPodTerminal, isPodTerminating } from '../../api/pod.ts';
 import { isConditionTrue } from '../../api/meta/conditions.ts';
 import { formatTime, parseTime } from '../../api/meta/time.ts';
@@ -57,6 +58,11 @@ export function isJobFinished(job: Job): boolean {
   );
 }
 
+/** A Job that is being deleted still counts its pods and can finish, but it neither adds pods nor scales down. */
+function isManaged(job: Job): boolean {
+  return job.metadata.deletionTimestamp === undefined;
+}
+
 /** Keeps the list of UIDs in the status under 20 KB. */
 const uncountedMax = 500;
 
@@ -106,10 +112,10 @@ function tally(job: Job, pods: readonly Pod[], active: readonly Pod[], outcome?:
     failed.filter((pod) => isFailed(job, pod)),
   );
   const running = new Set(active.map(indexOf));
-  const awaiting =
-    outcome === undefined
-      ? awaitingReplacement(job, failed, (index) => completed.has(index) || lost.has(index) || running.has(index))
-      : new Map<number, Pod>();
+  const continues = outcome === undefined && isManaged(job);
+  const awaiting = continues
+    ? awaitingReplacement(job, failed, (index) => completed.has(index) || lost.has(index) || running.has(index))
+    : new Map<number, Pod>();
   const counting = failed.filter((pod) => awaiting.get(indexOf(pod) ?? -1) !== pod);
   for (const pod of counting) {
     const uid = pod.metadata.uid ?? '';
@@ -131,9 +137,7 @@ function tally(job: Job, pods: readonly Pod[], active: readonly Pod[], outcome?:
     release: [
       ...ended,
       ...counting,
-      ...(outcome === undefined
-        ? []
-        : pods.filter((pod) => isTracked(pod) && !ended.includes(pod) && !counting.includes(pod))),
+      ...(continues ? [] : pods.filter((pod) => isTracked(pod) && !ended.includes(pod) && !counting.includes(pod))),
     ],
   };
 }
@@ -142,21 +146,26 @@ function tally(job: Job, pods: readonly Pod[], active: readonly Pod[], outcome?:
  * Plans the next step of a job. `before` is its failure streak from the last plan, which is empty after a controller
  * restart.
  */
-export function planJob(job: Job, pods: readonly Pod[], nowMs: number, before: FailureStreak = noFailures): JobPlan {
+export function planJob(
+  job: Job,
+  pods: readonly Pod[],
+  nowMs: number,
+  before: FailureStreak = noFailures,
+  features: Features = defaultFeatures,
+): JobPlan {
   const active = pods.filter(isPodActive);
   const terminating = pods.filter((pod) => isPodTerminating(pod) && !isPodTerminal(pod));
   const first = tally(job, pods, active);
   const streak = continueStreak(before, first.fresh.succeeded, first.fresh.failed);
   const started = startOf(job, nowMs);
-  const isSuspended = job.spec.suspend === true;
   const ending = evaluateOutcome(job, first, pods, parseTime(started), nowMs);
-  const surplus = ending !== undefined || isSuspended ? active : surplusOf(job, first, active);
+  const surplus = ending === undefined ? surplusOf(job, first, active) : active;
   const staying = surplus.length === active.length ? [] : active.filter((pod) => !surplus.includes(pod));
   const outcome = ending ?? completion(job, first, staying);
   const counted = outcome === undefined ? first : tally(job, pods, active, outcome);
   const awaited = replacesFailedOnly(job) ? terminating : [];
-  const wanted =
-    outcome !== undefined || isSuspended || surplus.length > 0 ? [] : missing(job, counted, staying, awaited);
+  const mayCreate = outcome === undefined && isManaged(job) && job.spec.suspend !== true && surplus.length === 0;
+  const wanted = mayCreate ? missing(job, counted, staying, awaited) : [];
   const waits = wanted.map((index) =>
     job.spec.backoffLimitPerIndex === undefined
       ? backoffLeftMs(streak, nowMs)
@@ -173,6 +182,7 @@ export function planJob(job: Job, pods: readonly Pod[], nowMs: number, before: F
     outcome?.type === 'Complete' && allCounted
       ? { completionTime: job.status?.completionTime ?? formatTime(nowMs) }
       : {};
+  const startTime = outcome === undefined && isManaged(job) ? startAfterSuspension(job, nowMs, features) : started;
   const postponed = beyondUncountedLimit(job, counted);
   const deadlines = [
     ...(outcome === undefined ? [deadlineLeftMs(job, parseTime(started), nowMs) ?? 0] : []),
@@ -181,7 +191,7 @@ export function planJob(job: Job, pods: readonly Pod[], nowMs: number, before: F
   return {
     status: {
       ...(conditions.length === 0 ? {} : { conditions }),
-      ...startTimeOf(job, started, outcome, nowMs),
+      ...(startTime === undefined ? {} : { startTime }),
       ...ended,
       active: staying.length,
       ready: staying.filter(isPodReady).length,
@@ -226,17 +236,13 @@ function startOf(job: Job, nowMs: number): string | undefined {
   return job.status?.startTime ?? (job.spec.suspend === true ? undefined : formatTime(nowMs));
 }
 
-/** Suspending a job clears its start time, so that its deadline counts from when it resumes. */
-function startTimeOf(
-  { spec, status }: Job,
-  started: string | undefined,
-  outcome: Outcome | undefined,
-  nowMs: number,
-): Pick<JobStatus, 'startTime'> {
-  const wasSuspended = isConditionTrue(status?.conditions ?? [], 'Suspended');
-  if (outcome === undefined && spec.suspend === true && !wasSuspended) return {};
-  if (outcome === undefined && spec.suspend !== true && wasSuspended) return { startTime: formatTime(nowMs) };
-  return started === undefined ? {} : { startTime: started };
+/** Resuming a Job resets its start time, so that its deadline counts from then. */
+function startAfterSuspension(job: Job, nowMs: number, features: Features): string | undefined {
+  const isSuspended = job.spec.suspend === true;
+  const wasSuspended = isConditionTrue(job.status?.conditions ?? [], 'Suspended');
+  if (wasSuspended && !isSuspended) return formatTime(nowMs);
+  if (isSuspended && !wasSuspended && features.enabled('MutableSchedulingDirectivesForSuspendedJobs')) return undefined;
+  return startOf(job, nowMs);
 }
 
 function total({ succeeded, uncounted }: Tally): number {
@@ -321,6 +327,8 @@ function wantedOf(job: Job, counted: Tally, active: readonly Pod[]): number {
 
 /** Returns the pods to remove: those with an invalid or duplicate index, and those in excess of the parallelism. */
 function surplusOf(job: Job, counted: Tally, active: readonly Pod[]): readonly Pod[] {
+  if (!isManaged(job)) return [];
+  if (job.spec.suspend === true) return active;
   const ordered = [...active].sort(leastWorkFirst);
   const invalid = new Set<Pod>();
   if (job.spec.completionMode === 'Indexed') {
@@ -374,6 +382,7 @@ function conditionsOf(
   };
   const current = conditions.find(({ type }) => type === 'Suspended')?.status;
   if (outcome === undefined) {
+    if (!isManaged(job)) return { conditions, events };
     if (job.spec.suspend === true && current !== 'True') {
       add('Suspended', 'True', 'JobSuspended', 'Job suspended');
       events.push({ type: 'Normal', reason: 'Suspended', message: 'Job suspended' });

@@ -104,7 +104,6 @@ export const tokenController =
           await forget(splitKey(key), signal);
           return;
         }
-        if (secret.metadata.deletionTimestamp !== undefined) return;
         const { name, uid } = accountOf(secret);
         if (name === '') return;
         // Check with the API server before deleting a Secret, because a new account may be missing from the cache.

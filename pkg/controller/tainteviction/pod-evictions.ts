@@ -1,5 +1,5 @@
 import { splitKey } from '../../api/meta/accessors.ts';
-import { setCondition } from '../../api/meta/conditions.ts';
+import { findCondition, setCondition } from '../../api/meta/conditions.ts';
 import { formatTime } from '../../api/meta/time.ts';
 import type { ReconcileResult } from '../../base/workqueue.ts';
 import { hasCode } from '../../client/client-error.ts';
@@ -65,7 +65,7 @@ export class PodEvictions {
   /** Deletes the pod if its eviction is due, at most once. */
   async evict(pod: Pod, dueMs: number, signal: AbortSignal): Promise<EvictionResult> {
     const { uid = '' } = pod.metadata;
-    if (this.#evicted.has(uid)) return { evicted: false };
+    if (this.#evicted.has(uid) || this.#wasEvicted(pod)) return { evicted: false };
     const nowMs = this.#context.clock.nowMs();
     this.#waiting.set(uid, { sinceMs: this.sinceMs(pod), dueMs });
     if (dueMs > nowMs) return { evicted: false, requeueAfterMs: dueMs - nowMs };
@@ -74,6 +74,12 @@ export class PodEvictions {
     this.#waiting.delete(uid);
     this.#evicted.add(uid);
     return { evicted: true };
+  }
+
+  /** Recognizes an eviction from before a restart. */
+  #wasEvicted({ metadata, status }: Pod): boolean {
+    const reason = findCondition(status?.conditions, 'DisruptionTarget')?.reason;
+    return metadata.deletionTimestamp !== undefined && reason === this.#texts.condition.reason;
   }
 
   #record(pod: Pod, message: (key: string) => string): void {

@@ -21,21 +21,23 @@ export const taintEvictionController: ControllerFactory = (context) => {
   const loop = new ControllerLoop(context, {
     name: 'taint-eviction-controller',
     workers: 8,
+    retryMaxMs: 60_000,
     waitFor: [nodeInformer, podInformer],
     reconcile: async (key, signal): Promise<ReconcileResult | void> => {
       const pod = podInformer.get(key);
       if (pod === undefined) return undefined;
       const taints = nodeInformer.get(pod.spec.nodeName ?? '')?.spec?.taints;
-      const isEnding = pod.metadata.deletionTimestamp !== undefined;
       const waitingMs = evictions.dueMs(pod);
-      const dueMs = isEnding ? undefined : evictionMs(pod, taints, waitingMs, context.clock.nowMs());
+      const dueMs = evictionMs(pod, taints, waitingMs, context.clock.nowMs());
       if (dueMs !== waitingMs) evictions.cancel(pod);
       return dueMs === undefined ? undefined : evictions.evict(pod, dueMs, signal);
     },
   });
   podInformer.onChange(({ kind, object }) => {
-    if (kind === 'deleted') evictions.forget(object);
-    else if (
+    if (kind === 'deleted') {
+      if ((evictions.dueMs(object) ?? 0) > context.clock.nowMs()) evictions.cancel(object);
+      evictions.forget(object);
+    } else if (
       nodeInformer.get(object.spec.nodeName ?? '')?.spec?.taints?.some(({ effect }) => effect === 'NoExecute') ===
         true ||
       evictions.isWaiting(object)

@@ -66,7 +66,6 @@ class Binder {
   }
 
   async #findVolume(claim: PersistentVolumeClaim, signal: AbortSignal): Promise<number | undefined> {
-    if (claim.metadata.deletionTimestamp !== undefined) return undefined;
     const volume = this.#isDelayed(claim)
       ? this.#volumes.list().find((one) => isVolumeReservedFor(one, claim) && mismatch(one, claim) === undefined)
       : bestVolume(this.#volumes.list(), claim);
@@ -325,6 +324,7 @@ export const volumeBinderController: ControllerFactory = (context) => {
   const loop: ControllerLoop = kindsLoop(context, {
     name: 'persistentvolume-binder-controller',
     workers: 1,
+    retryMaxMs: 60_000,
     waitFor: binder.informers,
     syncs: {
       volume: (name, signal) => binder.syncVolume(name, (claim) => loop.queue.add(`claim:${claim}`), signal),
