@@ -33,10 +33,13 @@ export const endpointsController: ControllerFactory = (context) => {
    * them.
    */
   const left = new Map<string, string | undefined>();
+  /** The Services whose sync waits for the cache to show the last write. */
+  const postponed = new Set<string>();
   const loop = new ControllerLoop(context, {
     name: 'endpoints-controller',
     waitFor: [serviceInformer, podInformer, endpointsInformer],
     reconcile: async (key, signal) => {
+      postponed.delete(key);
       const service = serviceInformer.get(key);
       const current = endpointsInformer.get(key);
       if (service === undefined) {
@@ -46,8 +49,11 @@ export const endpointsController: ControllerFactory = (context) => {
         return undefined;
       }
       left.delete(key);
-      // The event of the last write syncs the Service again.
-      if (!selectsPods(service) || !writes.areSeen(key)) return undefined;
+      if (!selectsPods(service)) return undefined;
+      if (!writes.areSeen(key)) {
+        postponed.add(key);
+        return undefined;
+      }
       const selected = podInformer.list(service.metadata.namespace).filter((pod) => serviceSelects(service, pod));
       const trigger = triggers.next(service, selected);
       const desired = desiredEndpoints(service, endpointSubsets(service, selected));
@@ -75,7 +81,10 @@ export const endpointsController: ControllerFactory = (context) => {
     left.set(key, endpointsInformer.get(key)?.metadata.uid);
   });
   enqueueChanges(serviceInformer, loop.queue, keyOf);
-  enqueueChanges(endpointsInformer, loop.queue, keyOf);
+  // As upstream, a manual edit stays until the Service or one of its pods changes.
+  endpointsInformer.onChange(({ kind, object }) => {
+    if (kind !== 'updated' || postponed.has(keyOf(object))) loop.queue.add(keyOf(object));
+  });
   enqueueServicesOfPods(serviceInformer, podInformer, loop.queue);
   return loop;
 };

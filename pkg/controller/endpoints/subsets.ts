@@ -1,5 +1,3 @@
-import { canonicalJson } from '../../api/hash.ts';
-
 import { isPodReady } from '../../api/pod.ts';
 import { isHeadless } from '../../api/service-backends.ts';
 import { groupBy } from '../../base/collections/group-by.ts';
@@ -16,7 +14,7 @@ interface Row {
 }
 
 /**
- * Groups the pods of a service by the ports they expose. Addresses are sorted, with ready and unready ones in separate
+ * Groups the pods and ports of a Service into subsets. Addresses are sorted, with ready and unready ones in separate
  * lists. `truncated` is true when addresses were left out.
  */
 export function endpointSubsets(
@@ -38,30 +36,45 @@ export function endpointSubsets(
     rows.length <= addressesMax
       ? rows
       : [...rows.filter((row) => row.ready), ...rows.filter((row) => !row.ready)].slice(0, addressesMax);
-  return { subsets: groupByPorts(kept), truncated: rows.length > addressesMax };
+  return { subsets: groupByAddresses(kept), truncated: rows.length > addressesMax };
 }
 
-function groupByPorts(rows: readonly Row[]): readonly EndpointSubset[] {
-  const groups = groupBy(rows, (row) => canonicalJson(row.ports));
-  return [...groups]
-    .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([, group]) => {
-      const sorted = [...group].sort((a, b) =>
-        a.address.ip < b.address.ip ? -1 : a.address.ip > b.address.ip ? 1 : 0,
-      );
-      const addresses = sorted.filter((row) => row.ready).map((row) => row.address);
-      const notReadyAddresses = sorted.filter((row) => !row.ready).map((row) => row.address);
-      const ports = group[0]?.ports ?? [];
-      return {
-        ...(addresses.length === 0 ? {} : { addresses }),
-        ...(notReadyAddresses.length === 0 ? {} : { notReadyAddresses }),
-        ...(ports.length === 0 ? {} : { ports }),
-      };
-    });
+/** Returns one subset for each set of addresses, with all the ports that exactly those addresses serve. */
+function groupByAddresses(rows: readonly Row[]): readonly EndpointSubset[] {
+  const sorted = rows.toSorted((a, b) => compareText(a.address.ip, b.address.ip));
+  const served = sorted.flatMap((row, index) => row.ports.map((port) => ({ port, row, index })));
+  // A headless Service needs no ports.
+  if (served.length === 0) return sorted.length === 0 ? [] : [addressesOf(sorted)];
+  const byPort = [...groupBy(served, ({ port }) => portKey(port))].sort(([a], [b]) => compareText(a, b));
+  const byAddresses = groupBy(
+    byPort.map(([, servers]) => servers),
+    (servers) => servers.map(({ index }) => index).join(),
+  );
+  return [...byAddresses.values()].map((group) => ({
+    ...addressesOf(group[0].map(({ row }) => row)),
+    ports: group.map(([{ port }]) => port),
+  }));
+}
+
+function addressesOf(rows: readonly Row[]): EndpointSubset {
+  const addresses = rows.filter((row) => row.ready).map((row) => row.address);
+  const notReadyAddresses = rows.filter((row) => !row.ready).map((row) => row.address);
+  return {
+    ...(addresses.length === 0 ? {} : { addresses }),
+    ...(notReadyAddresses.length === 0 ? {} : { notReadyAddresses }),
+  };
+}
+
+function compareText(a: string, b: string): number {
+  return Number(a > b) - Number(a < b);
+}
+
+function portKey({ protocol = 'TCP', port, name = '' }: EndpointPort): string {
+  return `${protocol} ${String(port).padStart(5, '0')} ${name}`;
 }
 
 function portsOf(service: Service, pod: Pod): readonly EndpointPort[] {
-  const ports = (service.spec.ports ?? []).flatMap((port): readonly EndpointPort[] => {
+  return (service.spec.ports ?? []).flatMap((port): readonly EndpointPort[] => {
     const number = targetPort(pod, port);
     if (number === undefined) return [];
     const name = (port.name ?? '') === '' ? {} : { name: port.name };
@@ -74,9 +87,6 @@ function portsOf(service: Service, pod: Pod): readonly EndpointPort[] {
       },
     ];
   });
-  const text = (port: EndpointPort): string =>
-    `${port.protocol ?? ''} ${String(port.port).padStart(5, '0')} ${port.name ?? ''}`;
-  return ports.sort((a, b) => (text(a) < text(b) ? -1 : 1));
 }
 
 function addressOf(service: Service, pod: Pod, ip: string): EndpointAddress {
