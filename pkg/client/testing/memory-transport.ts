@@ -10,7 +10,7 @@ const piecesMax = 100_000;
 const verbs: Readonly<Record<string, string>> = { POST: 'create', PUT: 'update', PATCH: 'patch', DELETE: 'delete' };
 
 /** Returns verb, resource and subresource of a request, such as "patch pods/status". */
-function callName(method: string, path: string): string {
+export function callName(method: string, path: string): string {
   const url = new URL(path, 'http://memory');
   const [, root, ...rest] = url.pathname.split('/');
   const below = rest.slice(root === 'api' ? 1 : 2);

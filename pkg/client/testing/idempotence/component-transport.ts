@@ -1,8 +1,10 @@
 import { Readable } from 'node:stream';
 import type { JsonObject } from '../../../base/json.ts';
+import { aborted } from '../../../base/signals.ts';
 import type { FaultyRun } from '../../../base/testing/faulty-run.ts';
 import { connectionError } from '../../client-error.ts';
 import { FaultyTransport } from '../faulty-transport.ts';
+import { callName } from '../memory-transport.ts';
 import type { Transport, TransportRequest, TransportResponse } from '../../transport.ts';
 
 /**
@@ -23,16 +25,23 @@ export interface Traffic {
   /** Writes that could have hit another object with the same name. */
   readonly byName: Set<string>;
   readonly failed: Set<string>;
+  /** Every request, with a name such as "patch pods/status". */
+  readonly requests: { readonly call: string; readonly pathname: string }[];
 }
 
 export interface Interference {
   readonly failedWrite?: FailedWrite | undefined;
+  /** A call, such as "create pods", that always fails. */
+  readonly refusedCall?: string | undefined;
   /** Resolves when watch events for this resource may be delivered. */
   readonly released: (plural: string) => Promise<void>;
   /** Changes the resourceVersion of every object. */
   readonly touchAll: () => void;
   readonly traffic: Traffic;
 }
+
+/** Later requests get no answer. Virtual time would never pass while a component retries without a delay. */
+const requestsMax = 10_000;
 
 /** A transport for a component that may be killed. Events are informational and do not count as writes. */
 export class ComponentTransport implements Transport {
@@ -51,7 +60,15 @@ export class ComponentTransport implements Transport {
   async send(request: TransportRequest): Promise<TransportResponse> {
     const { pathname, searchParams } = new URL(request.path, 'http://memory');
     const plural = pluralOf(pathname);
-    const { traffic, failedWrite } = this.#interference;
+    const { traffic, failedWrite, refusedCall } = this.#interference;
+    const call = callName(request.method, request.path);
+    traffic.requests.push({ call, pathname });
+    if (traffic.requests.length > requestsMax) {
+      if (!request.signal.aborted) await aborted(request.signal);
+      throw connectionError('too many requests');
+    }
+    // Real messages contain generated names or port numbers. A status that quotes them changes with every attempt.
+    if (call === refusedCall) return failure(500, 'InternalError', `request ${traffic.requests.length} was refused`);
     if (request.method === 'GET') {
       const isWatch = searchParams.get('watch') === 'true';
       // Watches restart constantly, so only the first one counts.
@@ -76,7 +93,7 @@ export class ComponentTransport implements Transport {
     const fails = this.#writes++ === failedWrite?.atWrite;
     if (fails) traffic.failed.add(write);
     if (fails && failedWrite?.kind === 'refused') throw connectionError('connection refused');
-    if (fails && failedWrite?.kind === 'conflicting') return conflict();
+    if (fails && failedWrite?.kind === 'conflicting') return failure(409, 'Conflict', 'the object has been modified');
     if (fails && failedWrite?.kind === 'overtaken') this.#interference.touchAll();
     const response = await this.#living.send(request);
     if (fails && failedWrite?.kind === 'unanswered')
@@ -96,9 +113,9 @@ export class ComponentTransport implements Transport {
   }
 }
 
-function conflict(): TransportResponse {
-  const status = { kind: 'Status', reason: 'Conflict', message: 'the object has been modified', code: 409 };
-  return { status: 409, header: () => undefined, headers: () => [], body: Readable.from([JSON.stringify(status)]) };
+function failure(code: number, reason: string, message: string): TransportResponse {
+  const status = { kind: 'Status', reason, message, code };
+  return { status: code, header: () => undefined, headers: () => [], body: Readable.from([JSON.stringify(status)]) };
 }
 
 function pluralOf(pathname: string): string {

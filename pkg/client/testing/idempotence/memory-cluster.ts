@@ -25,13 +25,15 @@ export interface Run {
   /** Simulates kubelets, drivers and other actors whenever the component is idle. */
   readonly others: (cluster: MemoryCluster) => void;
   readonly failedWrite?: FailedWrite;
+  /** A call, such as "create pods", that always fails. */
+  readonly refusedCall?: string | undefined;
 }
 
 /** An in-memory cluster with virtual time. Its objects persist across component restarts. */
 export class MemoryCluster {
   readonly clock: VirtualClock;
   readonly server: FakeApiServer;
-  readonly traffic: Traffic = { reads: 0, watched: new Set(), byName: new Set(), failed: new Set() };
+  readonly traffic: Traffic = { reads: 0, watched: new Set(), byName: new Set(), failed: new Set(), requests: [] };
   readonly #random: SeededRandom;
   readonly #customKinds: readonly KindRow[];
   readonly #held = new Map<string, (() => void)[]>();
@@ -59,11 +61,12 @@ export class MemoryCluster {
     return ended;
   }
 
-  async #run({ component, seconds, others, failedWrite }: Run, faultyRun: FaultyRun): Promise<void> {
+  async #run({ component, seconds, others, failedWrite, refusedCall }: Run, faultyRun: FaultyRun): Promise<void> {
     const clock = new FaultyClock(this.clock);
     const deps = { clock, random: this.#random, logger: silentLogger };
     const transport = new ComponentTransport(new MemoryTransport(this.server), faultyRun, {
       failedWrite,
+      refusedCall,
       released: (plural) => this.#released(plural),
       touchAll: () => this.touchAll(),
       traffic: this.traffic,
