@@ -24,6 +24,10 @@ export interface Placement {
   readonly claims: ClaimPlan;
   /** Pending writes for the pod. A PodScheduled=False update must not arrive after the binding. */
   readonly after?: Promise<void> | undefined;
+  /** Runs before volumes or devices are bound, which may take long. It must not reject. */
+  readonly announce?: (() => Promise<void>) | undefined;
+  /** The previous attempt ended with an error. The queue's back-off then replaces the quick retries. */
+  readonly hasFailed?: boolean;
   /** The timeout for binding volumes. Defaults to ten minutes. */
   readonly volumesMaxMs?: number | undefined;
 }
@@ -73,11 +77,12 @@ export class PodBinder {
 
   /** Returns why the pod could not be bound, or undefined if it was, or if the signal aborted. */
   async #place(
-    { pod, nodeName, volumes, claims, after, volumesMaxMs }: Placement,
+    { pod, nodeName, volumes, claims, after, announce, hasFailed = false, volumesMaxMs }: Placement,
     signal: AbortSignal,
   ): Promise<string | undefined> {
     const steps = new StepTimer(schedulerOf(pod), this.#deps.clock);
     if (volumes.volumes.length + volumes.claims.length + claims.writes.length + claims.awaited.length > 0) {
+      await announce?.();
       let step = 'PreBind plugin "VolumeBinding": binding volumes';
       try {
         await this.#deps.volumes.bind(pod, volumes, signal, volumesMaxMs);
@@ -86,16 +91,14 @@ export class PodBinder {
       } catch (err) {
         if (signal.aborted) return undefined;
         steps.ended('PreBind', 'Error');
-        const note = `running ${step}: ${errorMessage(err)}`;
-        this.#deps.events.record(pod, { type: 'Warning', reason: 'FailedScheduling', note, action: 'Scheduling' });
-        return note;
+        return `running ${step}: ${errorMessage(err)}`;
       }
     }
     if (after !== undefined) await after;
     steps.ended('PreBind', 'Success');
     this.#requests++;
     try {
-      const cause = await this.#bind(pod, nodeName, signal);
+      const cause = await this.#bind(pod, nodeName, hasFailed, signal);
       steps.ended('Bind', cause === undefined ? 'Success' : 'Error');
       return cause;
     } finally {
@@ -104,7 +107,7 @@ export class PodBinder {
     }
   }
 
-  async #bind(pod: Pod, nodeName: string, signal: AbortSignal): Promise<string | undefined> {
+  async #bind(pod: Pod, nodeName: string, hasFailed: boolean, signal: AbortSignal): Promise<string | undefined> {
     const { client, events, clock } = this.#deps;
     const { name = '', namespace, uid } = pod.metadata;
     const target = { apiVersion: 'v1', kind: 'Node', name: nodeName };
@@ -112,9 +115,9 @@ export class PodBinder {
     const bind = (): Promise<unknown> =>
       client.createSubresource(podResource, { namespace, name }, 'binding', binding, { signal });
     try {
-      await withRetries(clock, bind, { signal });
+      await (hasFailed ? bind() : withRetries(clock, bind, { signal }));
     } catch (err) {
-      return signal.aborted ? undefined : errorMessage(err);
+      return signal.aborted ? undefined : `running Bind plugin "DefaultBinder": ${errorMessage(err)}`;
     }
     const note = `Successfully assigned ${keyOf(pod)} to ${nodeName}`;
     events.record(pod, { type: 'Normal', reason: 'Scheduled', note, action: 'Binding' });

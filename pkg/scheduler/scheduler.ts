@@ -1,14 +1,12 @@
 import { defaultFeatures, type Features } from '../api/features/features.ts';
 import { jsonText } from '../base/json-text.ts';
-import { formatTime } from '../api/meta/time.ts';
 import { isPodTerminal } from '../api/pod.ts';
 import { errorMessage } from '../base/errors.ts';
 import type { Runnable } from '../base/lifecycle.ts';
 import type { ApiClient, ClientDependencies } from '../client/api-client.ts';
 import type { Informer } from '../client/informer.ts';
 import { keyOf } from '../client/resource.ts';
-import { pods as podResource } from '../client/resources.ts';
-import type { Namespace, Node, Pod, PodCondition, Service } from '../generated/types/core-v1.ts';
+import type { Namespace, Node, Pod, Service } from '../generated/types/core-v1.ts';
 import type { PodDisruptionBudget } from '../generated/types/policy-v1.ts';
 import { ClusterCache } from './cluster-cache.ts';
 import { priorityOf, unschedulableMessage, scheduleOne, type CycleResult } from './cycle.ts';
@@ -16,8 +14,8 @@ import { Explanations, type PodExplanation } from './explanations.ts';
 import type { DeviceClaims } from './framework/device-claims.ts';
 import type { Snapshot } from './framework/framework.ts';
 import { podAmounts } from './framework/node-state.ts';
-import { withRetries } from './with-retries.ts';
 import { PodBinder } from './pod-binder.ts';
+import { PodStatusWriter } from './pod-status-writer.ts';
 import type { PodEvents } from './framework/pod-events.ts';
 import { Evictions } from './evictions.ts';
 import { planPreemption, type PreemptionResult } from './preemption.ts';
@@ -40,7 +38,6 @@ import { worthRetry } from './plugins/registry.ts';
 import { planVolumes } from './plugins/volume-binding.ts';
 import { VolumeBinder, type VolumeInformers } from './volume-binder.ts';
 import { sameJson } from '../base/same-json.ts';
-import { splitKey } from '../api/meta/accessors.ts';
 
 export interface SchedulerInformers extends VolumeInformers {
   readonly pods: Informer<Pod>;
@@ -84,8 +81,9 @@ export class Scheduler implements Runnable {
   readonly #volumes: VolumeBinder;
   readonly #binder: PodBinder;
   readonly #evictions: Evictions;
-  /** Pending writes by pod: writes for one pod run one after another. */
-  readonly #writing = new Map<string, Promise<void>>();
+  readonly #status: PodStatusWriter;
+  /** The keys of the pods that a PreEnqueue plugin keeps out of the queue. */
+  readonly #gated = new Set<string>();
   /** Index of the node where the next search starts. */
   #from = 0;
   constructor(
@@ -102,6 +100,7 @@ export class Scheduler implements Runnable {
     this.#deps = deps;
     this.#volumes = new VolumeBinder(deps.informers, deps.client, deps);
     this.#binder = new PodBinder({ ...deps, volumes: this.#volumes });
+    this.#status = new PodStatusWriter(deps, (key) => this.#cache.isAssumed(key));
     this.#evictions = new Evictions(deps.client, deps.events, deps);
     this.#cache = new ClusterCache(
       {
@@ -165,7 +164,7 @@ export class Scheduler implements Runnable {
     const { informers } = this.#deps;
     this.#follow();
     this.#deps.steps?.onWanted(() => this.#reportKept(), signal);
-    pendingPods.sizes = () => ({ ...this.#queue.sizes, gated: this.#gatedCount() });
+    pendingPods.sizes = () => ({ ...this.#queue.sizes, gated: this.#gated.size });
     await Promise.all(
       Object.values(informers).map((informer: Pick<Informer<Pod>, 'waitForSync'>) => informer.waitForSync({ signal })),
     );
@@ -177,23 +176,14 @@ export class Scheduler implements Runnable {
         this.#decide(entry, signal);
       } catch (err) {
         this.#deps.logger.error({ pod: entry.key, err }, 'scheduling failed');
-        this.#queue.reject(entry.key, entry.pod, []);
+        this.#fail(entry, entry.pod, errorMessage(err));
       }
       // Let informers and bindings run between two cycles.
       await new Promise<void>((resolve) => {
         setImmediate(resolve);
       });
     }
-    await Promise.allSettled([this.#binder.idle(), ...this.#writing.values()]);
-  }
-
-  #gatedCount(): number {
-    let count = 0;
-    for (const pod of this.#deps.informers.pods.list()) {
-      const profile = (pod.spec.nodeName ?? '') === '' ? this.#profiles.get(schedulerOf(pod)) : undefined;
-      if (profile !== undefined && isGated(pod, profile)) count++;
-    }
-    return count;
+    await Promise.allSettled([this.#binder.idle(), this.#status.idle()]);
   }
 
   #follow(): void {
@@ -215,10 +205,34 @@ export class Scheduler implements Runnable {
       this.#queue.event('namespace-changed');
     });
     this.#volumes.follow(() => this.#queue.event('volume-changed'));
-    this.#deps.claims.follow((event) => this.#queue.event(event));
+    this.#deps.claims.follow((event) => {
+      this.#queue.event(event);
+      if (event === 'claim-changed') this.#recheckGated();
+    });
+  }
+
+  #recheckGated(): void {
+    for (const key of this.#gated) {
+      const pod = this.#deps.informers.pods.get(key);
+      if (pod !== undefined && !this.#holdIfGated(pod)) this.#queue.add(key, pod);
+    }
+  }
+
+  /** Keeps the pod out of the queue, without a condition or an event, while a PreEnqueue plugin blocks it. */
+  #holdIfGated(pod: Pod): boolean {
+    const key = keyOf(pod);
+    const plugins = this.#profiles.get(schedulerOf(pod))?.plugins ?? [];
+    if (plugins.every(({ plugin }) => plugin.preEnqueue?.(pod) === undefined)) {
+      this.#gated.delete(key);
+      return false;
+    }
+    this.#queue.remove(key);
+    this.#gated.add(key);
+    return true;
   }
 
   #podSeen(pod: Pod, previous: Pod | undefined): void {
+    this.#gated.delete(keyOf(pod));
     if (pod.metadata.deletionTimestamp !== undefined) this.#evictions.seen(pod);
     if ((pod.spec.nodeName ?? '') !== '') {
       this.#queue.remove(keyOf(pod));
@@ -236,7 +250,7 @@ export class Scheduler implements Runnable {
     if (!this.#cache.isAssumed(keyOf(pod))) this.#cache.nominations.seen(pod, previous);
     const profile = this.#profiles.get(schedulerOf(pod));
     if (profile === undefined || this.#cache.isAssumed(keyOf(pod))) return;
-    if (isGated(pod, profile)) return;
+    if (this.#holdIfGated(pod)) return;
     if (previous === undefined) this.#queue.add(keyOf(pod), pod);
     else this.#queue.update(keyOf(pod), pod, shouldRetry(previous, pod));
   }
@@ -244,6 +258,7 @@ export class Scheduler implements Runnable {
   #podGone(pod: Pod): void {
     this.#evictions.seen(pod);
     this.#queue.remove(keyOf(pod));
+    this.#gated.delete(keyOf(pod));
     this.#explanations.forget(keyOf(pod));
     const placed = (pod.spec.nodeName ?? '') !== '' || this.#cache.isAssumed(keyOf(pod));
     this.#cache.removePod(pod);
@@ -269,6 +284,8 @@ export class Scheduler implements Runnable {
       this.#queue.done(key);
       return;
     }
+    // A claim may have been deleted since the pod was queued.
+    if (this.#holdIfGated(current)) return;
     const { clock } = this.#deps;
     const startMs = clock.monotonicMs();
     const record = (outcome: 'scheduled' | 'unschedulable' | 'error'): void => {
@@ -302,7 +319,9 @@ export class Scheduler implements Runnable {
           nodeName: result.nodeName,
           volumes,
           claims,
-          after: this.#writing.get(key),
+          after: this.#status.pending(key),
+          announce: this.#features.atLeast('1.35') ? () => this.#status.announce(current, result.nodeName) : undefined,
+          hasFailed: entry.failures.errors > 0,
           volumesMaxMs: profile.volumesMaxMs,
         },
         (cause) => {
@@ -318,6 +337,12 @@ export class Scheduler implements Runnable {
         },
         signal,
       );
+    } else if (result.everywhere?.isForAll === true) {
+      record('error');
+      const { plugin, reasons } = result.everywhere;
+      const message = `running "${plugin}" filter plugin: ${reasons.join(', ')}`;
+      this.#explain(current, result, message, snapshot, startMs);
+      this.#fail(entry, current, message);
     } else {
       record('unschedulable');
       this.#reject(current, result, snapshot, profile, steps, startMs);
@@ -331,9 +356,16 @@ export class Scheduler implements Runnable {
     if (current === undefined || current.metadata.uid !== pod.metadata.uid) return;
     if ((current.spec.nodeName ?? '') !== '') return;
     this.#cache.forget(pod);
-    this.#cache.nominations.seen(current, undefined);
     this.#queue.event('pod-deleted');
-    this.#queue.failed(entry, current);
+    this.#fail(entry, current, cause);
+  }
+
+  /** Reports an attempt that ended with an error. The pod loses its nomination, and is retried after its back-off. */
+  #fail(entry: QueuedPod, pod: Pod, message: string): void {
+    this.#removeNomination(pod);
+    this.#queue.failed(entry, pod);
+    this.#deps.events.record(pod, { type: 'Warning', reason: 'FailedScheduling', note: message, action: 'Scheduling' });
+    this.#status.reportUnscheduled(pod, { reason: 'SchedulerError', message, nominatedNodeName: '' });
   }
 
   #reject(
@@ -367,7 +399,7 @@ export class Scheduler implements Runnable {
     const released = this.#deps.claims.release(pod, refusals);
     const { write: release } = released;
     // After a failure, no event would retry the pod.
-    if (release !== undefined) this.#enqueueWrite(key, () => release().catch(() => this.#queue.retry(key)));
+    if (release !== undefined) void this.#status.enqueue(key, () => release().catch(() => this.#queue.retry(key)));
     if (preemption !== undefined && preemption.message !== '')
       message += ` ${released.message}, preemption: ${preemption.message}`;
     if (preemption?.kind === 'plan' && this.#features.atLeast('1.37')) {
@@ -378,12 +410,15 @@ export class Scheduler implements Runnable {
     this.#queue.reject(key, pod, rejectedBy(refusals));
     events.record(pod, { type: 'Warning', reason: 'FailedScheduling', note: message, action: 'Scheduling' });
     const pushedOut = this.#nominate(pod, preemption);
-    this.#enqueueWrite(key, () => this.#writeUnschedulable(pod, message, preemption));
-    for (const other of pushedOut)
-      this.#enqueueWrite(keyOf(other), () => this.#patchStatus(other, { nominatedNodeName: null }));
+    this.#status.reportUnscheduled(pod, {
+      reason: 'Unschedulable',
+      message,
+      nominatedNodeName: nominationOf(preemption),
+    });
+    for (const other of pushedOut) this.#status.removeNomination(other);
     if (preemption?.kind !== 'plan') return;
     const evict = this.#evictions.begin(pod, preemption.plan);
-    this.#enqueueWrite(key, async () => {
+    void this.#status.enqueue(key, async () => {
       if (!(await evict())) this.#queue.retry(key);
     });
   }
@@ -401,51 +436,12 @@ export class Scheduler implements Runnable {
     nominations.set(pod, preemption.plan.nodeName);
     return pushedOut;
   }
+}
 
-  /** Runs concurrently with the next cycles, but one write at a time for each pod. */
-  #enqueueWrite(key: string, write: () => Promise<void>): void {
-    const done = (this.#writing.get(key) ?? Promise.resolve())
-      .then(write)
-      .catch((err: unknown) => {
-        this.#deps.logger.debug({ pod: key, cause: errorMessage(err) }, 'failed to update an unschedulable pod');
-      })
-      .finally(() => {
-        if (this.#writing.get(key) === done) this.#writing.delete(key);
-      });
-    this.#writing.set(key, done);
-  }
-
-  async #writeUnschedulable(pod: Pod, message: string, preemption: PreemptionResult | undefined): Promise<void> {
-    const known = pod.status.conditions?.find((row) => row.type === 'PodScheduled');
-    const before = pod.status.nominatedNodeName ?? '';
-    const nominated =
-      preemption?.kind === 'plan' ? preemption.plan.nodeName : preemption?.kind === 'none' ? '' : before;
-    if (known?.status === 'False' && known.message === message && nominated === before) return;
-    const now = formatTime(this.#deps.clock.nowMs());
-    const condition: PodCondition = {
-      type: 'PodScheduled',
-      observedGeneration: pod.metadata.generation,
-      status: 'False',
-      reason: 'Unschedulable',
-      message,
-      lastTransitionTime: known?.status === 'False' ? (known.lastTransitionTime ?? now) : now,
-    };
-    await this.#patchStatus(pod, {
-      conditions: [condition],
-      ...(nominated === before ? {} : { nominatedNodeName: nominated === '' ? null : nominated }),
-    });
-  }
-
-  async #patchStatus(pod: Pod, status: object): Promise<void> {
-    const { clock, client } = this.#deps;
-    const body = { metadata: { uid: pod.metadata.uid }, status };
-    // Cluster autoscalers read this condition, and the pod may not be tried again for minutes.
-    const patch = async (): Promise<void> => {
-      if (this.#cache.isAssumed(keyOf(pod))) return;
-      await client.patch(podResource, splitKey(keyOf(pod)), { type: 'strategic', body, subresource: 'status' });
-    };
-    await withRetries(clock, patch, { onConflict: true });
-  }
+/** Returns the node that preemption has chosen, an empty name if it found none, or undefined if nothing changes. */
+function nominationOf(preemption: PreemptionResult | undefined): string | undefined {
+  if (preemption?.kind === 'plan') return preemption.plan.nodeName;
+  return preemption?.kind === 'none' ? '' : undefined;
 }
 
 function rejectedBy(refusals: ReadonlyMap<number, { readonly plugin: string }>): readonly string[] {
@@ -492,9 +488,4 @@ function shouldRetry(before: Pod, after: Pod): boolean {
 function specChanged(before: Pod, after: Pod): boolean {
   const [old, now] = [before.metadata.generation, after.metadata.generation];
   return (old === undefined || old !== now) && !sameJson(before.spec, after.spec);
-}
-
-/** Reports whether a PreEnqueue plugin blocks the pod. */
-function isGated(pod: Pod, { plugins }: Profile): boolean {
-  return plugins.some(({ plugin }) => plugin.preEnqueue?.(pod) !== undefined);
 }

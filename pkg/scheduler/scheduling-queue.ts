@@ -138,7 +138,7 @@ export class SchedulingQueue {
     else incomingPods.add(['unschedulable', failure]);
   }
 
-  /** Call when a pod could not be bound: it is tried again after its back-off. */
+  /** Call when an attempt has ended with an error: it is tried again after its back-off. */
   failed(entry: QueuedPod, pod: Pod): void {
     this.remove(entry.key);
     this.#hold(entry, pod, []);

@@ -86,7 +86,7 @@ test('binding fails if the provisioner gives up or the volume was taken by anoth
     };
     binder.assume(plan);
     const binding = binder.bind(pod, plan, signal);
-    const rejected = expect(binding).rejects.toThrow('the provisioner failed to create a volume for this node');
+    const rejected = expect(binding).rejects.toThrow('provisioning failed for PVC');
     while (server.get(persistentVolumeClaims, 'x/c')?.metadata.annotations === undefined)
       await new Promise((resolve) => {
         setTimeout(resolve, 5);

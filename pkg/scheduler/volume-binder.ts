@@ -186,14 +186,11 @@ export class VolumeBinder implements VolumeView {
         this.#checkPlaces(claims, plan);
         return;
       }
-      if (plan.claims.some((claim) => this.#isGivenUp(claim, plan.nodeName)))
-        throw new VolumesNotBound('the provisioner failed to create a volume for this node');
+      const givenUp = plan.claims.find((claim) => this.#isGivenUp(claim, plan.nodeName));
+      if (givenUp !== undefined) throw new VolumesNotBound(`provisioning failed for PVC "${givenUp.metadata.name}"`);
       const lost = plan.volumes.find((volume) => this.#isLost(volume));
       if (lost !== undefined) throw new VolumesNotBound(`ClaimRef got reset for pv "${keyOf(lost)}"`);
-      if (clock.monotonicMs() > endMs)
-        throw new VolumesNotBound(
-          `volumes of ${plan.volumes.length + plan.claims.length} claims were not bound within ${maxMs / 1000} s`,
-        );
+      if (clock.monotonicMs() > endMs) throw new VolumesNotBound('context deadline exceeded');
       await sleep(clock, lookMs, { signal });
     }
   }

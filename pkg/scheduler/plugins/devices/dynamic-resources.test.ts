@@ -226,9 +226,16 @@ test("a selector that fails on one node's device makes the pod unschedulable on 
   await rejected('p', 'claim x/c: selector #0: CEL runtime error: no such key: model');
 });
 
-test('reports missing claims and classes', async () => {
+/** A gated pod has neither a condition nor an event, so that cluster autoscalers ignore it. */
+async function expectGated(name: string): Promise<void> {
+  await rig.pass(5);
+  expect(rig.get(name)?.status).toEqual({ phase: 'Pending' });
+  expect(rig.count(`FailedScheduling ${name}`)).toBe(0);
+}
+
+test('waits for a missing claim, and reports a missing class', async () => {
   user('p', ['absent']);
-  await rejected('p', 'resourceclaim "absent" not found');
+  await expectGated('p');
   claim('absent', one({ deviceClassName: 'nothing' }));
   await rejected('p', 'request r: device class nothing does not exist');
 });
@@ -236,7 +243,7 @@ test('reports missing claims and classes', async () => {
 test('a pod waits for the claim of its template', async () => {
   slice('n1', [gpu('a', 'x')]);
   rig.pod('p', 0, '1', undefined, { resourceClaims: [{ name: 'mine', resourceClaimTemplateName: 't' }] });
-  await rejected('p', 'waiting for the resourceclaim of "mine" to be created');
+  await expectGated('p');
   claim('p-mine', one());
   const pod = rig.get('p');
   rig.server.change(resourceClaims, 'x/p-mine', (made) => ({

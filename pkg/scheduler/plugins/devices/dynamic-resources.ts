@@ -76,24 +76,37 @@ export function ownClaimOn({ allocatable }: NodeState, { pod, classNames }: PodC
   return { claim, mappings };
 }
 
-/** Returns the pod's claims, or why it cannot be scheduled yet. */
-export function podClaimsOf(pod: Pod, view: DeviceView): PodClaims | Unschedulable {
+/** Returns the claims that the pod names, or why one of them is missing. */
+function existingClaims(pod: Pod, view: DeviceView): readonly ResourceClaim[] | Unschedulable {
   const { namespace = '' } = pod.metadata;
-  const allocated: ResourceClaim[] = [];
-  const unallocated: ResourceClaim[] = [];
-  const requests: (readonly Alternative[])[] = [];
+  const claims: ResourceClaim[] = [];
   for (const entry of pod.spec.resourceClaims ?? []) {
     const name = claimNameOf(pod, entry);
     if (name === null) continue;
     if (name === undefined) return new Unschedulable(`waiting for the resourceclaim of "${entry.name}" to be created`);
     const claim = view.claim(namespace, name);
     if (claim === undefined) return new Unschedulable(`resourceclaim "${name}" not found`);
-    if (claim.metadata.deletionTimestamp !== undefined)
+    if (claim.metadata.deletionTimestamp !== undefined) {
       return new Unschedulable(`resourceclaim "${name}" is being deleted`);
-    if (!isUsableBy(claim, pod, entry))
+    }
+    if (!isUsableBy(claim, pod, entry)) {
       return new Unschedulable(
         `ResourceClaim ${namespace}/${name} was not created for pod ${namespace}/${pod.metadata.name ?? ''} (pod is not owner)`,
       );
+    }
+    claims.push(claim);
+  }
+  return claims;
+}
+
+/** Returns the pod's claims, or why it cannot be scheduled yet. */
+export function podClaimsOf(pod: Pod, view: DeviceView): PodClaims | Unschedulable {
+  const claims = existingClaims(pod, view);
+  if (claims instanceof Unschedulable) return claims;
+  const allocated: ResourceClaim[] = [];
+  const unallocated: ResourceClaim[] = [];
+  const requests: (readonly Alternative[])[] = [];
+  for (const claim of claims) {
     if (claim.status?.allocation !== undefined) {
       if (!isReservedFor(claim, pod) && (claim.status.reservedFor ?? []).length >= consumersMax)
         return new Unschedulable('resourceclaim in use');
@@ -150,6 +163,10 @@ export function dynamicResources(view: DeviceView): Plugin {
   return {
     name: pluginName,
     retryOn: ['claim-changed', 'device-class-changed', 'node-added', 'node-updated'],
+    preEnqueue: (pod) => {
+      const claims = existingClaims(pod, view);
+      return claims instanceof Unschedulable ? claims.reason : undefined;
+    },
     preFilter: (pod) => {
       if (!usesDevices(pod, view)) return { skip: true };
       const claims = podClaimsOf(pod, view);

@@ -60,7 +60,8 @@ test('no device is allocated twice, and a node with a device plugin needs no cla
 test('a claim whose pod could not be bound is deleted', async () => {
   map();
   slice('n1', [gpu('a', 'x')]);
-  rig.transport.conflicts.set('patch pods/status', 1);
+  // The nomination is tried five times, and then the pod is told about its claim.
+  rig.transport.conflicts.set('patch pods/status', 6);
   user('p');
   await rig.until('the first attempt has failed', () => rig.count('FailedScheduling p') > 0);
   await rig.until('it is placed', () => isPlaced('p'));

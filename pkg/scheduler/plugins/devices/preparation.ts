@@ -31,7 +31,7 @@ export function preparationOf(claim: ResourceClaim, nowMs: number, maxMs: number
     if (failure !== undefined)
       return {
         kind: 'failed',
-        message: `claim ${name} binding failed: reason=${failure.reason}, message=${JSON.stringify(failure.message)}`,
+        message: `device binding failed: claim=${name}, reason=${failure.reason}, message=${JSON.stringify(failure.message)}`,
       };
   }
   const isPrepared = devices.every((device) =>
@@ -40,7 +40,7 @@ export function preparationOf(claim: ResourceClaim, nowMs: number, maxMs: number
   if (isPrepared) return { kind: 'ready' };
   const since = parseTime(claim.status.allocation?.allocationTimestamp);
   return since !== undefined && nowMs - since > maxMs
-    ? { kind: 'failed', message: `claim ${name} binding timeout` }
+    ? { kind: 'failed', message: `device binding timeout: claim=${name}` }
     : { kind: 'waiting' };
 }
 
