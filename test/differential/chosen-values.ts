@@ -62,3 +62,19 @@ export function withPlaceholders(response: string): Normalized {
 export function withValues(request: string, values: ReadonlyMap<string, string>): string {
   return request.replace(placeholders, (name) => values.get(name) ?? name);
 }
+
+const timeField = new RegExp(`"(\\w+)":"(${currentTime.source})"`, 'g');
+
+/**
+ * Returns the largest distance from the present of each field's times, such as 30 for a deletion with a grace period.
+ * All times between `startMs` and `nowMs` count as the present.
+ */
+export function timeOffsets(response: string, startMs: number, nowMs: number): Readonly<Record<string, number>> {
+  const offsets: Record<string, number> = {};
+  for (const [, field = '', time = ''] of response.matchAll(timeField)) {
+    const timeMs = Date.parse(time);
+    const seconds = Math.round((timeMs - Math.min(Math.max(timeMs, startMs), nowMs)) / 1000);
+    if (Math.abs(seconds) >= Math.abs(offsets[field] ?? 0)) offsets[field] = seconds;
+  }
+  return offsets;
+}

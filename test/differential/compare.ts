@@ -8,23 +8,56 @@ import type { Answer, AnswerPair, Step } from './step.ts';
 export interface Difference {
   /**
    * The same for most differences with one cause. The first word is `accepts` or `rejects` if only Coxswain does so,
-   * `fails` if only Coxswain responds with 5xx, and `returns` for another object.
+   * `fails` if only Coxswain responds with 5xx, `responds` for another error code, and `returns` for another object.
    */
   readonly signature: string;
   readonly detail: string;
 }
 
 /** Compares the outcomes of a request. The wording of errors, and upstream's own failures, do not count. */
-export function compare(step: Step, { upstream, coxswain }: AnswerPair): readonly Difference[] {
+export function compare(step: Step, answers: AnswerPair): readonly Difference[] {
+  const { upstream, coxswain } = answers;
   if (upstream.status >= 500) return [];
   if (coxswain.status >= 500) return causesOf('fails', coxswain);
-  if (upstream.status >= 400) return coxswain.status >= 400 ? [] : causesOf('accepts', upstream);
+  if (upstream.status >= 400 && coxswain.status >= 400) return compareRejections(answers);
+  if (upstream.status >= 400) return causesOf('accepts', upstream);
   if (coxswain.status >= 400) return causesOf('rejects', coxswain);
+  return [...compareObjects(step, answers), ...compareTimes(answers)];
+}
+
+function compareRejections({ upstream, coxswain }: AnswerPair): readonly Difference[] {
+  if (upstream.status === coxswain.status) return [];
+  const [wanted] = causesOf('', upstream);
+  return causesOf(`responds instead of ${upstream.status} with`, coxswain).map(({ signature, detail }) => ({
+    signature,
+    detail: `${detail}, but upstream has ${wanted?.detail}`,
+  }));
+}
+
+/** The two servers get a request at about the same time. */
+const toleranceSeconds = 5;
+
+function compareTimes({ upstream, coxswain }: AnswerPair): readonly Difference[] {
+  return Object.entries(upstream.offsetsSeconds ?? {}).flatMap(([field, wanted]) => {
+    const actual = coxswain.offsetsSeconds?.[field] ?? wanted;
+    if (Math.abs(actual - wanted) <= toleranceSeconds) return [];
+    return [
+      { signature: `returns another time in ${field}`, detail: `${actual} s from now, but upstream has ${wanted} s` },
+    ];
+  });
+}
+
+function compareObjects(step: Step, { upstream, coxswain }: AnswerPair): readonly Difference[] {
   const isSameWrite = upstream.status === coxswain.status && upstream.isWritten === coxswain.isWritten;
   if (isSameWrite && upstream.text === coxswain.text) return [];
   const wanted = withoutNoise(step, upstream);
   const kind = String(at(wanted, 'body', 'kind') ?? 'watch');
-  return differencesOf(kind, wanted, withoutNoise(step, coxswain));
+  const actual = withoutNoise(step, coxswain);
+  if (upstream.isUnchanged !== true || wanted['isWritten'] !== true || actual['isWritten'] !== false) {
+    return differencesOf(kind, wanted, actual);
+  }
+  const skippedWrite = { signature: `returns ${kind} without a write that changes nothing`, detail: '' };
+  return [...differencesOf(kind, wanted, { ...actual, isWritten: true }), skippedWrite];
 }
 
 function causesOf(outcome: string, { status, text }: Answer): readonly Difference[] {
@@ -36,7 +69,7 @@ function causesOf(outcome: string, { status, text }: Answer): readonly Differenc
 }
 
 /** Returns one difference for each place at which two values differ. */
-export function differencesOf(kind: string, upstream: JsonValue, coxswain: JsonValue): readonly Difference[] {
+function differencesOf(kind: string, upstream: JsonValue, coxswain: JsonValue): readonly Difference[] {
   const found = new Map<string, Difference>();
   const visit = (path: string, wanted: JsonValue | undefined, actual: JsonValue | undefined): void => {
     if (wanted === actual) return;

@@ -11,12 +11,25 @@ export interface KnownDifference {
   readonly steps?: RegExp;
   /** Matches upstream's answer. */
   readonly upstream?: RegExp;
+  /** A condition that the patterns cannot express. It gets the texts that they get. */
+  readonly applies?: (difference: string, steps: readonly string[], upstream: string) => boolean;
+}
+
+const zeroTimeField = /(\w+)\\*"(?:,"value")?:\\*"0001-01-01T00:00:00/g;
+
+/** The difference must name the field with the zero time, or be a side effect of the request that changes that field. */
+function followsFromZeroTime(difference: string, steps: readonly string[], upstream: string): boolean {
+  const fieldsOf = (text = ''): readonly string[] => [...text.matchAll(zeroTimeField)].map(([, field = '']) => field);
+  const fields = fieldsOf(steps.join());
+  if (fields.some((field) => new RegExp(`\\b${field}\\b`).test(difference))) return true;
+  const isInvolved = fieldsOf(steps.at(-1)).length > 0 || fields.some((field) => upstream.includes(`"${field}":null`));
+  return isInvolved && /^.*(metadata\.(generation|managedFields)|isWritten|event\.namespace)\b/.test(difference);
 }
 
 const knownDifferences: readonly KnownDifference[] = [
   {
     reason: 'Upstream also writes an object if only the times of its managers, or the defaults in its bytes, change.',
-    difference: /^returns \w+ with other isWritten\n.*: false, but/,
+    difference: /^returns \w+ without a write that changes nothing/,
   },
   {
     reason: 'An empty table of a kind without columns of its own has `rows: []` instead of null.',
@@ -24,9 +37,8 @@ const knownDifferences: readonly KnownDifference[] = [
   },
   {
     reason: "Go's zero time is always treated as absent. Upstream stores it as null in an optional field.",
-    difference:
-      /^(returns|accepts|rejects) .*(Time|Timestamp|time|timeAdded|managedFields|event\.namespace|taints|generation)\b/s,
-    steps: /"0001-01-01T00:00:00/,
+    difference: /^(returns|accepts|rejects) /,
+    applies: followsFromZeroTime,
   },
   {
     reason: "Upstream 1.34 checks `generateName` in a NetworkPolicy's update. The recorded decisions of 1.36 do not.",
@@ -65,11 +77,6 @@ const knownDifferences: readonly KnownDifference[] = [
     steps: /\/v1\/(namespaces\/plain\/)?things.*\/v2\/|\/v2\/(namespaces\/plain\/)?things.*\/v1\//,
   },
   {
-    reason: "Upstream leaves a disruption budget's status stale when a pod's new labels no longer match it.",
-    difference: /^returns settled state with other poddisruptionbudgets\.(status|conditions)/,
-    steps: /"app":"other"/,
-  },
-  {
     reason: 'A toleration of a device can have the effect None, which 1.35 introduced.',
     difference: /^accepts 422 .*tolerations\.effect: .*\n.*Unsupported value: "None"/,
   },
@@ -104,24 +111,6 @@ const knownDifferences: readonly KnownDifference[] = [
     steps: /"metadata":\{[^{}]*"(example|externalDocs)":/,
   },
   {
-    reason:
-      "Upstream leaves a DaemonSet's status stale when a node with one of its pods gains or loses a NoSchedule taint.",
-    difference: /^returns settled state with other daemonsets\.status/,
-    steps: /"effect":"NoSchedule"/,
-  },
-  {
-    reason:
-      "Upstream updates a DaemonSet's nodes in random order, so a later change of a node affects any of its pods.",
-    difference: /^returns settled state/,
-    steps:
-      /daemonsets\/w".*"image":"unready".*"\/api\/v1\/nodes\/|"image":"unready".*daemonsets\/w".*"\/api\/v1\/nodes\//,
-  },
-  {
-    reason: "A DaemonSet's pods with anti-affinity race for a zone, so upstream's choice of a node varies.",
-    difference: /^returns settled state with other daemonNodes/,
-    steps: /"podAntiAffinity"/,
-  },
-  {
     reason: 'The review of a token that starts with a space fails. Upstream authenticates it as the anonymous user.',
     difference: /^returns TokenReview with \w+ status/,
     upstream: /"system:anonymous"/,
@@ -138,10 +127,13 @@ export function knownDifference(
   steps: readonly Step[],
   upstream = '',
 ): KnownDifference | undefined {
+  const text = `${signature}\n${detail}`;
+  const stepTexts = steps.map((step) => withReadablePatches(jsonText(step)));
   return knownDifferences.find(
     (known) =>
-      known.difference.test(`${signature}\n${detail}`) &&
-      (known.steps?.test(withReadablePatches(jsonText(steps))) ?? true) &&
-      (known.upstream?.test(upstream) ?? true),
+      known.difference.test(text) &&
+      (known.steps?.test(stepTexts.join()) ?? true) &&
+      (known.upstream?.test(upstream) ?? true) &&
+      (known.applies?.(text, stepTexts, upstream) ?? true),
   );
 }

@@ -5,7 +5,7 @@ import { parseArgs } from 'node:util';
 import { errorMessage } from '../../pkg/base/errors.ts';
 import { jsonText } from '../../pkg/base/json-text.ts';
 import { OptionError } from '../../pkg/base/option-error.ts';
-import { runWorkloads } from './controllers/run-workloads.ts';
+import { generateHistories, type History, historyOf, runHistories } from './controllers/run-histories.ts';
 import { Findings, type Finding } from './findings.ts';
 import { readCatalog } from './generate/catalog.ts';
 import { admission } from './parts/admission.ts';
@@ -21,13 +21,14 @@ import { runPart } from './run-part.ts';
 import { Servers } from './servers.ts';
 
 const findingsFile = path.resolve('.cache/differential/findings.jsonl');
-/** A workload takes as long as this many requests. */
-const requestsPerWorkload = 2500;
+/** The default run has three histories of each family. */
+const requestsPerHistory = 375;
 
 interface Options {
   readonly seed: number;
   readonly requests: number;
-  /** Limits the time in which requests are generated. */
+  readonly histories: readonly History[];
+  /** Limits the time in which requests are generated and histories are started. */
   readonly minutes: number;
   readonly only: readonly string[] | undefined;
   readonly manifests: string;
@@ -35,8 +36,11 @@ interface Options {
 
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
-/** Returns the number of new differences. */
-async function explore(servers: Servers, { seed, requests, minutes, only, manifests }: Options): Promise<number> {
+/** Returns the number of new differences and blind spots. */
+async function explore(
+  servers: Servers,
+  { seed, requests, histories, minutes, only, manifests }: Options,
+): Promise<number> {
   const all = [objects, sequences, reads, users, admission, customResources, manifestsIn(manifests)];
   const names = [...all.map(({ name }) => name), 'controllers'];
   if (only?.some((name) => !names.includes(name))) throw new OptionError(`ONLY takes some of ${names.join()}`);
@@ -62,21 +66,24 @@ async function explore(servers: Servers, { seed, requests, minutes, only, manife
     const fraction = part.share / shares;
     report(part.name, await runPart(run, part, requests * fraction, minutes * 60_000 * fraction));
   }
-  if (only?.includes('controllers') ?? true)
-    report(
-      'controllers',
-      await runWorkloads(run, Math.ceil(requests / requestsPerWorkload), (minutes * 60_000) / (parts.length + 1)),
-    );
+  const playsHistories = only?.includes('controllers') ?? true;
+  if (playsHistories) {
+    report('controllers', await runHistories(servers, findings, histories, (minutes * 60_000) / (parts.length + 1)));
+  }
   print(`Upstream accepted ${findings.accepted} of ${findings.requests} requests, and failed on ${findings.failed}.`);
-  print(`${findings.settledStates} settled states were compared. Known differences:`);
+  print(`${findings.histories} histories had ${findings.settledStates} settled states.`);
+  if (findings.unrepeatable.length > 0) print(`Not repeatable: ${findings.unrepeatable.join()}`);
+  print('Known differences:');
   for (const [{ reason }, times] of findings.knownCounts) print(`${String(times).padStart(6)} ${reason}`);
   if (confirmed.length > 0) print(`The cases of ${confirmed.length} new differences are in ${findingsFile}.`);
-  return confirmed.length;
+  const blindSpots = findings.blindSpots(playsHistories);
+  for (const spot of blindSpots) print(`The run does not count. ${spot}`);
+  return confirmed.length + blindSpots.length;
 }
 
 /** Returns the number of cases that still differ. With UPDATE=1, the others are recorded. */
 async function replay(servers: Servers, file: string): Promise<number> {
-  const cases = readCases(file).filter(({ signature }) => !signature.startsWith('returns settled'));
+  const cases = readCases(file).filter(({ steps }) => steps.length > 0);
   await servers.start();
   const agreeing: RecordedCase[] = [];
   let count = 0;
@@ -93,10 +100,15 @@ async function replay(servers: Servers, file: string): Promise<number> {
   return count;
 }
 
+/** The option is a number, or a list such as `job:3,drain:7`. */
+function historiesOf(option: string, seed: number): readonly History[] {
+  return /^\d+$/.test(option) ? generateHistories(seed, Number(option)) : option.split(',').map(historyOf);
+}
+
 async function main(): Promise<number> {
   const text = { type: 'string' } as const;
   const { values } = parseArgs({
-    options: { seed: text, requests: text, minutes: text, only: text, manifests: text, replay: text },
+    options: { seed: text, requests: text, histories: text, minutes: text, only: text, manifests: text, replay: text },
   });
   const seed = Number(values.seed ?? 1);
   const requests = Number(values.requests ?? 20_000);
@@ -107,6 +119,7 @@ async function main(): Promise<number> {
   const options = {
     seed,
     requests,
+    histories: historiesOf(values.histories ?? String(Math.ceil(requests / requestsPerHistory)), seed),
     minutes,
     only: values.only?.split(','),
     manifests: values.manifests ?? 'test/integration',

@@ -9,14 +9,20 @@ import { finalizersOf } from '../../pkg/apiserver/contracts/object-meta.ts';
 /** Returns an answer without what differs between two runs of the same server. */
 export function withoutNoise(step: Step, { status, text, isWritten }: Answer): JsonObject {
   let body = readJson(text) as JsonObject;
-  // The server's own controllers write the status of a CRD at any time.
-  if (body['kind'] === 'CustomResourceDefinition' && !isDryRun(step)) return { status };
+  if (body['kind'] === 'CustomResourceDefinition' && !isDryRun(step)) return { status, body: withoutStatus(body) };
   const name = metadataOf(body)['name'];
   const isGenerated = step.method === 'POST' && !at(step.body, 'metadata', 'name') && typeof name === 'string';
   if (isGenerated) body = readJson(text.replaceAll(name, caseName)) as JsonObject;
   body = mapItems(stableObject(body), 'items', stableObject);
   body = mapItems(body, 'events', (event) => mapMember(event, 'object', stableObject));
   return { status, isWritten, body: 'events' in body ? { events: byObject(jsonObjects(body['events'])) } : body };
+}
+
+/** The server's own controllers write the status of a stored CRD at any time. */
+function withoutStatus(definition: JsonObject): JsonObject {
+  const entries = jsonObjects(metadataOf(definition)['managedFields']);
+  const managedFields = entries.filter(({ manager }) => manager !== 'kube-apiserver');
+  return stableObject(withMetadata(withMembers(definition, { status: undefined }), { managedFields }));
 }
 
 /** The deletion of a collection removes its objects in any order. */

@@ -26,7 +26,9 @@ export function readCases(file: string): readonly RecordedCase[] {
 
 /** Adds cases to the recording. A case replaces one with the same steps. */
 export function recordCases(cases: readonly RecordedCase[]): void {
-  const all = [...(existsSync(recordedFile) ? readCases(recordedFile) : []), ...cases];
+  // A replay has a stopped clock.
+  const timeless = cases.map((each) => ({ ...each, upstream: { ...each.upstream, offsetsSeconds: undefined } }));
+  const all = [...(existsSync(recordedFile) ? readCases(recordedFile) : []), ...timeless];
   const lines = new Map(all.map((each) => [jsonText(each.steps), `${jsonText(each)}\n`]));
   writeFileSync(recordedFile, gzipSync([...lines.values()].join(''), { level: 9 }));
 }

@@ -1,5 +1,6 @@
+import { at } from '../../pkg/api/behavior.ts';
 import { readJson } from '../../pkg/api/decode/json-text.ts';
-import type { JsonObject } from '../../pkg/base/json.ts';
+import { type JsonObject, textOrEmpty } from '../../pkg/base/json.ts';
 import { compare } from './compare.ts';
 import type { Finding, Findings } from './findings.ts';
 import type { Catalog } from './generate/catalog.ts';
@@ -47,17 +48,19 @@ export async function runPart(run: Run, part: Part, requests: number, limitMs: n
 
 async function runCase({ catalog, findings }: Run, part: Part, origin: string, sessions: SessionPair): Promise<void> {
   const history: Step[] = [];
+  const createdPaths = new Set<string>();
   const send = async (step: Step): Promise<Reply> => {
     const answers = await sendToBoth(sessions, step);
     const { upstream, coxswain } = answers;
     const differences = compare(step, answers);
-    findings.requests++;
-    if (upstream.status < 300) findings.accepted++;
-    if (upstream.status >= 500) findings.failed++;
+    findings.countRequest(upstream.status);
     if (differences.length > 0) findings.add(differences, origin, [...history, step], upstream);
     const isAccepted = upstream.status < 300 && differences.length === 0;
     const isAnyAccepted = upstream.status < 300 || coxswain.status < 300;
     if (isWrite(step) && isAnyAccepted && !isAccepted) throw new DivergedError();
+    if (isAccepted && upstream.status === 201 && upstream.isWritten === true) {
+      for (const path of createdPath(step)) createdPaths.add(path);
+    }
     // A later step may refer to the resourceVersion or the continue token of a list.
     const isList = step.method === 'GET' && step.path.includes('limit=');
     if (step.until !== undefined || (isAccepted && (isWrite(step) || isList))) history.push(step);
@@ -65,9 +68,19 @@ async function runCase({ catalog, findings }: Run, part: Part, origin: string, s
   };
   try {
     await part.generate({ dice: new Dice(origin), catalog, send });
+    // A server could answer a write without storing it.
+    for (const path of createdPaths) await send({ method: 'GET', path });
   } catch (err) {
     if (!(err instanceof DivergedError)) throw err;
   }
+}
+
+/** Returns the path of the object that a step has created, unless its name was generated. */
+function createdPath({ method, path, body }: Step): readonly string[] {
+  const [url = ''] = path.split('?');
+  if (method !== 'POST') return [url];
+  const name = textOrEmpty(at(body, 'metadata', 'name'));
+  return name === '' ? [] : [`${url}/${encodeURIComponent(name)}`];
 }
 
 async function firstRepeatable(

@@ -7,7 +7,7 @@ import type { JsonObject } from '../../pkg/base/json.ts';
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { freePorts } from '../../pkg/base/testing/free-ports.ts';
 import { ControlPlane, type ControlPlaneOptions } from '../support/control-plane/control-plane.ts';
-import { writeCredentials } from '../support/control-plane/credentials.ts';
+import { type Credentials, writeCredentials } from '../support/control-plane/credentials.ts';
 import { Client } from './client.ts';
 import { createFixtures } from './fixtures.ts';
 import { newCaseName, Session } from './session.ts';
@@ -29,9 +29,10 @@ function upstreamProgram(name: string): string {
   return path.resolve(file);
 }
 
-interface Server {
+export interface Server {
   readonly plane: ControlPlane;
   readonly client: Client;
+  readonly credentials: Credentials;
 }
 
 /** Upstream's control plane, Coxswain's, and the webhook that both call. */
@@ -70,9 +71,9 @@ export class Servers {
     this.#coxswain = await this.#startServer('coxswain', { sharedFlags: [`--emulated-version=${upstreamVersion}`] });
   }
 
-  /** Controllers change objects at any time, so only the last part runs with them. */
-  startControllers(): void {
-    for (const plane of this.#planes) plane.startControllers();
+  /** Controllers change objects at any time, so only the last part starts them. */
+  get both(): { readonly upstream: Server; readonly coxswain: Server } {
+    return { upstream: this.#upstream, coxswain: this.#coxswain };
   }
 
   /** Runs a case under a new name, and then deletes its objects. */
@@ -111,8 +112,8 @@ export class Servers {
       bundle: bundledBinary('coxswain'),
       etcdProgram: undefined,
       apiserverFlags: ['--enable-priority-and-fairness=false'],
-      // The nodes have no kubelet that would renew their leases.
-      controllers: '*,-node-lifecycle-controller',
+      // The range of a node would depend on the order of concurrent histories.
+      controllers: '*,-node-ipam-controller',
       apiOnly: true,
       clock,
       ...options,
@@ -126,6 +127,6 @@ export class Servers {
       String(at(users, 'users', 'admin', 'token')),
     );
     await createFixtures(client);
-    return { plane, client };
+    return { plane, client, credentials };
   }
 }

@@ -1,16 +1,20 @@
 import { at } from '../../pkg/api/behavior.ts';
+import { canonicalJson } from '../../pkg/api/hash.ts';
 import { sleep, SystemClock } from '../../pkg/base/clock.ts';
 import { type JsonObject, type JsonValue } from '../../pkg/base/json.ts';
 import { jsonText } from '../../pkg/base/json-text.ts';
 import { randomName, SystemRandom } from '../../pkg/base/random.ts';
-import { firstVersion, storedVersion, withPlaceholders, withValues } from './chosen-values.ts';
+import { firstVersion, storedVersion, timeOffsets, withPlaceholders, withValues } from './chosen-values.ts';
 import type { Client } from './client.ts';
+import { withoutNoise } from './noise.ts';
 import { caseName, isDryRun, isWrite, mergePatch, type Answer, type Step } from './step.ts';
 import type { Webhook } from './webhook.ts';
 
 const clock = new SystemClock();
 const pollIntervalMs = 100;
 const pollsMax = 100;
+/** No server has chosen a time before this one. */
+const runStartMs = performance.timeOrigin - 1000;
 
 export function newCaseName(): string {
   return `n${randomName(new SystemRandom(), caseName.length - 1)}`;
@@ -33,6 +37,8 @@ export class Session {
   readonly #created = new Set<string>();
   /** The resourceVersion of the last object that was returned. That of a list also depends on other cases. */
   #objectVersion: string | undefined;
+  /** The last object of each kind that was returned. */
+  readonly #lastAnswers = new Map<string, Answer>();
   constructor(client: Client, webhook: Webhook, name: string) {
     this.client = client;
     this.#webhook = webhook;
@@ -49,17 +55,21 @@ export class Session {
     }
     const { status } = response;
     const { text, values } = withPlaceholders(this.#webhook.hideAddress(response.text).replaceAll(this.name, caseName));
-    if (status >= 300 || isDryRun(step)) return { status, text };
+    const answer = { status, text, offsetsSeconds: timeOffsets(response.text, runStartMs, clock.nowMs()) };
+    if (status >= 300 || isDryRun(step)) return answer;
     const version = values.get(storedVersion);
     const isWritten = version !== this.#objectVersion;
     if (version !== undefined && !/"kind":"(\w*List|Table)"/.test(text)) this.#objectVersion = version;
     for (const [placeholder, value] of values) this.#values.set(placeholder, value);
     if (version !== undefined && !this.#values.has(firstVersion)) this.#values.set(firstVersion, version);
     if (status === 201 && version !== undefined) this.#noteCreation(sent, response);
+    const kind = /"kind":"\w+"/.exec(text)?.[0] ?? '';
+    const previous = this.#lastAnswers.get(kind);
+    this.#lastAnswers.set(kind, answer);
     // The version of a list also changes with the objects of other cases.
-    return isWrite(step) && version !== undefined && !step.path.includes('Selector=')
-      ? { status, text, isWritten }
-      : { status, text };
+    if (!isWrite(step) || version === undefined || step.path.includes('Selector=')) return answer;
+    const bodyOf = (each: Answer): string => canonicalJson(withoutNoise(step, each)['body']);
+    return { ...answer, isWritten, isUnchanged: previous !== undefined && bodyOf(previous) === bodyOf(answer) };
   }
 
   /** Deletes what the case created, because an object can affect later cases. */

@@ -28,6 +28,10 @@ export interface Answer {
   readonly text: string;
   /** Whether a write changed the resourceVersion. */
   readonly isWritten?: boolean;
+  /** Whether a write left the object as it was last returned, apart from its resourceVersion and its managers' times. */
+  readonly isUnchanged?: boolean;
+  /** How far the times that the server chose are from the present, by field. Recordings lack this. */
+  readonly offsetsSeconds?: Readonly<Record<string, number>> | undefined;
 }
 
 export interface AnswerPair {

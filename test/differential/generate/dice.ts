@@ -17,6 +17,16 @@ export class Dice {
     return choices[randomInt(this.#random, 0, choices.length)] as T;
   }
 
+  /** Includes both ends. */
+  int(low: number, high: number): number {
+    return randomInt(this.#random, low, high + 1);
+  }
+
+  /** Keeps each item with this probability. */
+  subset<T>(items: readonly T[], probability = 0.5): readonly T[] {
+    return items.filter(() => this.chance(probability));
+  }
+
   /** Calls one of the functions. */
   oneOf<T>(choices: readonly (() => T)[]): T {
     return this.pick(choices)();
