@@ -52,6 +52,11 @@ export interface ControlPlaneOptions extends FlagOptions {
   readonly clock: Clock;
 }
 
+interface ExtraFlags {
+  readonly controllerManager?: readonly string[];
+  readonly scheduler?: readonly string[];
+}
+
 const etcdReadyTimeoutMs = 20_000;
 const apiReadyTimeoutMs = 60_000;
 const stopTimeoutMs = 10_000;
@@ -98,9 +103,9 @@ export class ControlPlane {
   }
 
   /** Starts kube-controller-manager and kube-scheduler. `start` does so too, unless `apiOnly` is set. */
-  startControllers(): void {
-    this.#startClient('kube-controller-manager', controllerManagerFlags(this.#options));
-    this.#startClient('kube-scheduler', schedulerFlags(this.#options));
+  startControllers({ controllerManager = [], scheduler = [] }: ExtraFlags = {}): void {
+    this.#startClient('kube-controller-manager', [...controllerManagerFlags(this.#options), ...controllerManager]);
+    this.#startClient('kube-scheduler', [...schedulerFlags(this.#options), ...scheduler]);
   }
 
   /** Starts an API server on the same etcd, and waits until it is ready. `stop` stops it too. */
