@@ -29,6 +29,11 @@ describe('simulation', () => {
       expect(sum(name)).toBeGreaterThan(0);
   });
 
+  test('a watcher reconnects when its member restarts while the watcher is catching up', async () => {
+    const { failure } = await outsideMicrotasks(() => runSeed(435_836_771));
+    expect(failure).toBeUndefined();
+  });
+
   test('two runs of one seed have the same steps, and two seeds do not', async () => {
     const [first, again, other] = await outsideMicrotasks(() => [runSeed(7), runSeed(7), runSeed(8)]);
     expect(again).toEqual(first);

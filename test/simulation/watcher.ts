@@ -82,6 +82,7 @@ export class Connection {
       cluster: { world, network },
       client,
       member,
+      server,
     } = this.#options;
     const timeout = world.after(3000, client, 'watch timeout', () => this.break());
     network.call(
@@ -92,6 +93,11 @@ export class Connection {
         timeout.cancel();
         this.#sending = false;
         if (!this.open) return;
+        if (!server.life.alive) {
+          // The member has restarted. Its host resets a connection of the earlier process.
+          this.break();
+          return;
+        }
         this.#requests.shift();
         next();
         this.#send();
