@@ -1,8 +1,11 @@
-import type { Duplex } from 'node:stream';
+import type { Duplex, Writable } from 'node:stream';
+import { drained } from '../../base/drained.ts';
 import {
   encodeData,
   encodeGoAway,
+  cancelledStatus,
   encodePing,
+  encodeRstStream,
   encodeSynStream,
   SpdyFrameReader,
   HeaderBlockWriter,
@@ -13,8 +16,8 @@ import { limitedReplies } from './reply-limit.ts';
 
 export interface StreamEvents {
   onData(payload: Buffer): void;
-  /** The peer sends no more data on this stream. */
-  onEnd(): void;
+  /** The peer sends no more data. `isComplete` is false if it reset the stream, or if the connection closed. */
+  onEnd(isComplete: boolean): void;
 }
 
 export interface SpdyStream {
@@ -22,6 +25,8 @@ export interface SpdyStream {
   write(payload: Buffer): boolean;
   /** Ends the sending side of the stream. */
   end(): void;
+  /** Abandons both directions, so that the peer stops sending. No more events follow. */
+  reset(): void;
 }
 
 /**
@@ -34,6 +39,8 @@ export class SpdyClient {
   readonly #reader = new SpdyFrameReader();
   readonly #headers = new HeaderBlockWriter();
   readonly #streams = new Map<number, StreamEvents>();
+  /** The socket is paused until these have drained. */
+  readonly #fullTargets = new Set<Writable>();
   #nextStream = 1;
 
   constructor(socket: Duplex, head: Buffer, onClose: (cause?: Error) => void) {
@@ -45,7 +52,7 @@ export class SpdyClient {
       cause = err;
     });
     socket.on('close', () => {
-      for (const stream of [...this.#streams.keys()]) this.#endStream(stream);
+      for (const stream of [...this.#streams.keys()]) this.#endStream(stream, false);
       onClose(cause);
     });
     socket.on('end', () => socket.end());
@@ -56,17 +63,22 @@ export class SpdyClient {
     const id = this.#nextStream;
     this.#nextStream += 2;
     this.#streams.set(id, events);
-    this.#socket.write(encodeSynStream(id, this.#headers.write(headers)));
+    this.#send(encodeSynStream(id, this.#headers.write(headers)));
     let ended = false;
     return {
       write: (payload) => {
         let writable = true;
         for (let i = 0; i < payload.length; i += maxDataBytes)
-          writable = this.#socket.write(encodeData(id, payload.subarray(i, i + maxDataBytes), false));
+          writable = this.#send(encodeData(id, payload.subarray(i, i + maxDataBytes), false));
         return writable;
       },
       end: () => {
-        if (!ended) this.#socket.write(encodeData(id, Buffer.alloc(0), true));
+        if (!ended) this.#send(encodeData(id, Buffer.alloc(0), true));
+        ended = true;
+      },
+      reset: () => {
+        const wasReceiving = this.#streams.delete(id);
+        if (wasReceiving || !ended) this.#send(encodeRstStream(id, cancelledStatus));
         ended = true;
       },
     };
@@ -91,6 +103,23 @@ export class SpdyClient {
     this.#socket.resume();
   }
 
+  /** Writes received data to its target. While any target is full, the whole connection waits. */
+  deliver(payload: Buffer, target: Writable): void {
+    if (!target.writable) return;
+    if (target.write(payload) || this.#fullTargets.has(target)) return;
+    this.#fullTargets.add(target);
+    this.pause();
+    void drained(target).then(() => {
+      this.#fullTargets.delete(target);
+      if (this.#fullTargets.size === 0) this.resume();
+    });
+  }
+
+  /** Discards the frame if the connection is closing. A failed write would lose the data that is still to be read. */
+  #send(frame: Buffer): boolean {
+    return !this.#socket.writable || this.#socket.write(frame);
+  }
+
   #read(chunk: Buffer): void {
     try {
       for (const frame of this.#reader.read(chunk)) this.#handleFrame(frame);
@@ -103,13 +132,13 @@ export class SpdyClient {
     switch (frame.type) {
       case 'data':
         if (frame.payload.length > 0) this.#streams.get(frame.stream)?.onData(frame.payload);
-        if (frame.fin) this.#endStream(frame.stream);
+        if (frame.fin) this.#endStream(frame.stream, true);
         return;
       case 'syn-reply':
-        if (frame.fin) this.#endStream(frame.stream);
+        if (frame.fin) this.#endStream(frame.stream, true);
         return;
       case 'rst-stream':
-        this.#endStream(frame.stream);
+        this.#endStream(frame.stream, false);
         return;
       case 'ping':
         // Pings with even numbers come from the server and must be returned.
@@ -121,10 +150,10 @@ export class SpdyClient {
     }
   }
 
-  #endStream(id: number): void {
+  #endStream(id: number, isComplete: boolean): void {
     const events = this.#streams.get(id);
     if (events === undefined) return;
     this.#streams.delete(id);
-    events.onEnd();
+    events.onEnd(isComplete);
   }
 }

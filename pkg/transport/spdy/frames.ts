@@ -22,6 +22,8 @@ const frameHeaderBytes = 8;
 const controlBytesMin: Readonly<Record<number, number>> = { 1: 10, 2: 4, 3: 8, 6: 4 };
 
 export const maxDataBytes = 32 * 1024;
+/** The status of RST_STREAM for a stream that is no longer needed. */
+export const cancelledStatus = 5;
 
 export function encodeData(stream: number, payload: Buffer, fin: boolean): Buffer {
   const head = Buffer.alloc(8);

@@ -41,6 +41,8 @@ export function failureText(message: string): string {
 
 /** Sends the result to the client, and closes the connection once everything is flushed. */
 export async function finish(streams: RemoteStreams, status: string): Promise<void> {
+  // Unread input would block the connection, which would then never close.
+  streams.stdin?.unpipe().resume();
   const ended = [streams.stdout, streams.stderr].map((stream) => end(stream));
   await Promise.race([Promise.all([...ended, end(streams.error, status)]), streams.closed]);
   streams.close();

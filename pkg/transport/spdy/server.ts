@@ -1,6 +1,7 @@
 import { Duplex } from 'node:stream';
 import { ByteCollector } from '../../base/memory/byte-collector.ts';
 import {
+  cancelledStatus,
   encodeData,
   encodePing,
   encodeRstStream,
@@ -17,7 +18,6 @@ import { SpdyError } from './spdy-error.ts';
 const streamsMax = 1000;
 /** A stream with this much unread data blocks the connection. */
 const unreadBytesMax = 16 * 1024;
-const cancelled = 5;
 const rejected = 3;
 
 interface Incoming {
@@ -26,13 +26,14 @@ interface Incoming {
   readonly unread: ByteCollector;
   /** Whether the Duplex has asked for more data. */
   isWaiting: boolean;
-  /** Whether the peer has ended its side, by a frame or with the connection. */
+  /** Whether the peer has ended its side. */
   ended: boolean;
 }
 
 /**
  * The server side of a SPDY/3.1 connection that has already been upgraded. Each stream is a Duplex whose ends close
- * separately. When the connection breaks, all streams end, and `closed` resolves.
+ * separately. When the connection closes, `closed` resolves, writes fail, and each stream that the peer has not ended is
+ * destroyed.
  */
 export class SpdyServer {
   readonly closed: Promise<void>;
@@ -54,7 +55,9 @@ export class SpdyServer {
     this.#onStream = onStream;
     this.closed = new Promise((resolve) => {
       socket.on('close', () => {
-        for (const incoming of this.#streams.values()) this.#end(incoming);
+        for (const { stream, ended } of this.#streams.values()) {
+          if (!ended) stream.destroy();
+        }
         this.#headers.close();
         resolve();
       });
@@ -146,8 +149,8 @@ export class SpdyServer {
 
   #open(id: number, headers: ReadonlyMap<string, string>, fin: boolean): void {
     const send = (bytes: Buffer, done: (err?: Error | null) => void): void => {
-      if (this.#socket.destroyed || this.#socket.writableEnded) done();
-      else this.#socket.write(bytes, () => done());
+      if (this.#socket.destroyed || this.#socket.writableEnded) done(new SpdyError('the connection has closed'));
+      else this.#socket.write(bytes, done);
     };
     const stream = new Duplex({
       allowHalfOpen: true,
@@ -164,7 +167,7 @@ export class SpdyServer {
       },
       destroy: (err, done) => {
         this.#streams.delete(id);
-        if (!(incoming.ended && stream.writableFinished)) this.#reply(encodeRstStream(id, cancelled));
+        if (!(incoming.ended && stream.writableFinished)) this.#reply(encodeRstStream(id, cancelledStatus));
         this.#unblock(incoming);
         done(err);
       },

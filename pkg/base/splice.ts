@@ -1,0 +1,101 @@
+import type { Duplex } from 'node:stream';
+import { SystemClock } from './clock.ts';
+import { attempt, errorCode } from './errors.ts';
+
+/** How long a peer has to read the last data of a broken connection. A reset discards whatever is still unsent. */
+const lingerMs = 1_000;
+
+const clock = new SystemClock();
+
+/**
+ * Copies data between two connections, and resolves when both have closed.
+ *
+ * - Each side is read only as fast as the other accepts the data.
+ * - Each direction ends separately, after all its data.
+ * - If one side breaks, the other gets the data that has arrived, and is then aborted.
+ */
+export async function splice(first: Duplex, second: Duplex): Promise<void> {
+  for (const side of [first, second]) {
+    side.allowHalfOpen = true;
+    // A failure is handled when the side closes.
+    side.on('error', () => undefined);
+  }
+  await Promise.all([copy(first, second), copy(second, first)]);
+}
+
+/**
+ * Calls the listener when the peer has ended its data normally. Node.js also emits `end` for a TCP reset that arrives
+ * together with data. An empty write reveals that reset, and destroys the socket.
+ */
+export function onNormalEnd(connection: Duplex, listener: () => void): void {
+  const isPlainSocket = 'resetAndDestroy' in connection && !('encrypted' in connection);
+  connection.once('end', () => {
+    if (!isPlainSocket || !connection.writable || connection.writableLength > 0) {
+      listener();
+      return;
+    }
+    connection.write(Buffer.alloc(0), (err) => {
+      if (errorCode(err) !== 'ECONNRESET') listener();
+    });
+  });
+}
+
+/**
+ * Closes a connection so that its peer sees a failure, after the data that was written. Only plain TCP and multiplexed
+ * streams can be reset. Over TLS or a Unix socket, the protocol inside must detect that it was cut off.
+ */
+export function abortConnection(connection: Duplex): void {
+  if (connection.writableLength === 0) {
+    reset(connection);
+    return;
+  }
+  resetAfterLinger(connection);
+  if (connection.writable) {
+    connection.write(Buffer.alloc(0), () => reset(connection));
+  }
+}
+
+async function copy(from: Duplex, to: Duplex): Promise<void> {
+  from.pipe(to, { end: false });
+  if (from.readableEnded) to.end();
+  else onNormalEnd(from, () => to.end());
+  await closed(from);
+  passOnClose(from, to);
+}
+
+function closed(connection: Duplex): Promise<void> {
+  if (connection.destroyed) return Promise.resolve();
+  return new Promise((resolve) => {
+    connection.once('close', () => resolve());
+  });
+}
+
+function passOnClose(from: Duplex, to: Duplex): void {
+  if (to.destroyed) return;
+  if (to.writableEnded && to.readableEnded) return;
+  from.unpipe(to);
+  // Further input is discarded, because a peer that is blocked in a write may never read.
+  to.unpipe(from).resume();
+  if (to.writableEnded) {
+    // The peer has sent everything and left. `to` may read that at its own pace, but must not send forever.
+    to.end(() => resetAfterLinger(to));
+    return;
+  }
+  for (let chunk: unknown = from.read(); chunk !== null; chunk = from.read()) {
+    to.write(chunk);
+  }
+  abortConnection(to);
+}
+
+function resetAfterLinger(connection: Duplex): void {
+  if (connection.destroyed) return;
+  const timer = clock.after(lingerMs, () => reset(connection));
+  connection.once('close', () => timer.cancel());
+}
+
+function reset(connection: Duplex & { resetAndDestroy?(): Duplex }): void {
+  if (connection.destroyed) return;
+  // Node.js cannot reset a socket that it is shutting down, and throws for one that is not plain TCP.
+  const resetSocket = connection.writableEnded ? undefined : attempt(() => connection.resetAndDestroy?.());
+  if (resetSocket === undefined) connection.destroy();
+}
