@@ -1,3 +1,5 @@
+import { failOnBrokenPipe } from '../base/broken-pipe.ts';
+import { drained } from '../base/drained.ts';
 import { parseDurationMs } from '../base/duration.ts';
 import { type Options, OptionError } from '../base/options.ts';
 import { SpdyClient, type SpdyStream } from '../transport/spdy/client.ts';
@@ -60,6 +62,7 @@ async function connect(url: string, streams: ExecStreams): Promise<number> {
   const response = await readUpgrade(nodeOutgoing().upgrade({ ...request, tls: 'none' }), (err) => err.message);
   if (response.kind === 'refused')
     throw new Error(`the runtime rejected the stream: ${response.status} ${response.body}`);
+  failOnBrokenPipe(process.stdout);
   const raw = streams.tty && process.stdin.isTTY;
   if (raw) process.stdin.setRawMode(true);
   try {
@@ -94,8 +97,8 @@ function join(
     status += payload.toString();
   });
   const stdin = streams.stdin ? send('stdin') : undefined;
-  if (streams.stdout) receive('stdout', (payload) => process.stdout.write(payload));
-  if (streams.stderr) receive('stderr', (payload) => process.stderr.write(payload));
+  if (streams.stdout) receive('stdout', (payload) => spdy.deliver(payload, process.stdout));
+  if (streams.stderr) receive('stderr', (payload) => spdy.deliver(payload, process.stderr));
   if (streams.tty) {
     const resize = send('resize');
     const reportSize = (): void => {
@@ -144,5 +147,7 @@ export async function showLogs(options: Options, runtime: RuntimeConnection): Pr
     { clock: runtime.clock, running: async () => (await query()).state === 'CONTAINER_RUNNING' },
     new AbortController().signal,
   );
-  for await (const { bytes } of log) process.stdout.write(bytes);
+  for await (const { bytes } of log) {
+    if (!process.stdout.write(bytes)) await drained(process.stdout);
+  }
 }

@@ -3,11 +3,10 @@ import type { UpgradeResponse } from './upgrade.ts';
 import type { ExecOptions } from './pod-location.ts';
 import { SpdyClient, type SpdyStream } from '../../transport/spdy/client.ts';
 import { messageBuffer } from '../../base/http/web-socket.ts';
+import { WebSocketSender } from './web-socket-sender.ts';
 
 /** The first byte of every WebSocket message. */
 const channels = { stdin: 0, stdout: 1, stderr: 2, error: 3, resize: 4, close: 255 } as const;
-/** The limit of output that the client has not received. Above it, the kubelet's stream is paused. */
-const bufferedBytesMax = 1024 * 1024;
 
 /** The WebSocket subprotocols that are translated; v5 adds the close message to v4. */
 export const translatedProtocols: readonly string[] = ['v5.channel.k8s.io', 'v4.channel.k8s.io'];
@@ -25,19 +24,15 @@ export function translateCommand(
   return new Promise((resolve) => {
     let errorSent = false;
     const spdy = new SpdyClient(backend.socket, backend.head, (cause) => {
-      if (!errorSent)
-        sendFailure(
-          client,
-          cause === undefined ? 'the connection to the node closed before the command ended' : cause.message,
-        );
-      client.close(1000);
+      if (!errorSent) {
+        sender.send(failureMessage(cause?.message ?? 'the connection to the node closed before the command ended'));
+      }
+      sender.end();
       resolve();
     });
+    const sender = new WebSocketSender(client, spdy);
     const send = (channel: number, payload: Buffer): void => {
-      client.send(Buffer.concat([Buffer.from([channel]), payload]), () => {
-        if (client.bufferedAmount < bufferedBytesMax) spdy.resume();
-      });
-      if (client.bufferedAmount >= bufferedBytesMax) spdy.pause();
+      sender.send(Buffer.concat([Buffer.from([channel]), payload]));
     };
     const waitingFor = new Set<string>();
     const receive = (type: 'stdout' | 'stderr' | 'error'): SpdyStream => {
@@ -52,7 +47,7 @@ export function translateCommand(
           onEnd: () => {
             waitingFor.delete(type);
             if (waitingFor.size > 0) return;
-            if (errorSent) client.close(1000);
+            if (errorSent) sender.end();
             spdy.close();
           },
         },
@@ -96,8 +91,8 @@ export function translateCommand(
   });
 }
 
-/** Sends a Status on the error channel, with which version 4 and later report why a command did not run. */
-export function sendFailure(client: WebSocket, message: string): void {
+/** Returns a Status on the error channel, with which version 4 and later report why a command did not run. */
+export function failureMessage(message: string): Buffer {
   const text = `Internal error occurred: ${message}`;
   const status = {
     metadata: {},
@@ -107,5 +102,5 @@ export function sendFailure(client: WebSocket, message: string): void {
     details: { causes: [{ message }] },
     code: 500,
   };
-  client.send(Buffer.concat([Buffer.from([channels.error]), Buffer.from(JSON.stringify(status))]));
+  return Buffer.concat([Buffer.from([channels.error]), Buffer.from(JSON.stringify(status))]);
 }

@@ -5,16 +5,17 @@ import { badRequest, notFound, resourceName } from '../contracts/api-error.ts';
 import type { ConnectHandler, ConnectRequest } from '../contracts/handlers.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { errorMessage } from '../../base/errors.ts';
-import { sendFailure, spdyProtocol, translateCommand, translatedProtocols } from './command-translator.ts';
+import { failureMessage, spdyProtocol, translateCommand, translatedProtocols } from './command-translator.ts';
 import { dialText, type KubeletEndpoint, type KubeletTransport } from './kubelet-transport.ts';
 import { assignedNode, chooseContainer, commandOptions, commandQuery, type ExecOptions } from './pod-location.ts';
 import { readUpgrade, splice, writeErrorResponse, writeSwitchingProtocols, type UpgradeResponse } from './upgrade.ts';
 import { acceptWebSocket, isWebSocket, messageBuffer, offeredProtocols } from '../../base/http/web-socket.ts';
+import { abortConnection } from '../../base/splice.ts';
+import { WebSocketSender } from './web-socket-sender.ts';
 
 type Upgrade = NonNullable<ConnectRequest['upgrade']>;
 
 const tunnelProtocol = 'SPDY/3.1+portforward.k8s.io';
-const tunnelBufferedBytesMax = 1024 * 1024;
 
 /** Handles exec, attach and portforward: streams between a client and the kubelet of the pod's node. */
 export function podStreamHandlers(
@@ -90,9 +91,9 @@ async function runCommand(
       await translateCommand(client, response, options);
       return;
     }
-    sendFailure(client, `error sending request: unable to upgrade connection: ${response.body.trim()}`);
+    client.send(failureMessage(`error sending request: unable to upgrade connection: ${response.body.trim()}`));
   } catch (err) {
-    sendFailure(client, errorMessage(err));
+    client.send(failureMessage(errorMessage(err)));
   }
   client.resume();
   client.close(1000);
@@ -155,27 +156,22 @@ async function forwardPorts(
   }
   const client = await acceptWebSocket(incoming, upgrade.socket, upgrade.head, tunnelProtocol);
   const { socket, head } = response;
-  const toClient = (chunk: Buffer): void => {
-    client.send(chunk, () => {
-      if (client.bufferedAmount < tunnelBufferedBytesMax) socket.resume();
-    });
-    if (client.bufferedAmount >= tunnelBufferedBytesMax) socket.pause();
-  };
+  const sender = new WebSocketSender(client, socket);
   await new Promise<void>((resolve) => {
     client.on('message', (message) => {
       if (!socket.write(messageBuffer(message))) client.pause();
     });
-    client.on('close', () => socket.end());
+    client.on('close', () => abortConnection(socket));
     client.on('error', () => socket.destroy());
     socket.on('drain', () => client.resume());
-    socket.on('data', toClient);
+    socket.on('data', (chunk: Buffer) => sender.send(chunk));
     socket.on('end', () => socket.end());
     socket.on('error', () => undefined);
     socket.on('close', () => {
-      client.close(1000);
+      sender.end();
       resolve();
     });
-    if (head.length > 0) toClient(head);
+    if (head.length > 0) sender.send(head);
     client.resume();
   });
 }

@@ -1,4 +1,5 @@
 import type { Duplex } from 'node:stream';
+import { splice as spliceConnections } from '../../base/splice.ts';
 import { ApiError } from '../contracts/api-error.ts';
 import type { OutgoingResponse, Upgraded } from '../contracts/outgoing.ts';
 import { bodyText } from './respond.ts';
@@ -53,24 +54,9 @@ export function writeErrorResponse(
   );
 }
 
-/** Copies bytes between two connections until both directions have ended; an error on one destroys the other. */
+/** Copies bytes between two upgraded connections, starting with those that arrived with the headers. */
 export function splice(client: Duplex, clientHead: Buffer, backend: Duplex, backendHead: Buffer): Promise<void> {
-  return new Promise((resolve) => {
-    let open = 2;
-    const watch = (one: Duplex, other: Duplex): void => {
-      one.on('error', () => other.destroy());
-      one.on('close', () => {
-        // Without a reader, the socket would never emit `end`. The pipe must go first, because its removal pauses it.
-        other.unpipe(one).end().resume();
-        open--;
-        if (open === 0) resolve();
-      });
-    };
-    watch(client, backend);
-    watch(backend, client);
-    if (backendHead.length > 0) client.write(backendHead);
-    if (clientHead.length > 0) backend.write(clientHead);
-    client.pipe(backend);
-    backend.pipe(client);
-  });
+  if (backendHead.length > 0) client.write(backendHead);
+  if (clientHead.length > 0) backend.write(clientHead);
+  return spliceConnections(client, backend);
 }

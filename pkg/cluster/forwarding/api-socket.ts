@@ -1,15 +1,13 @@
 /** A container with a network of its own cannot reach the host's loopback, so it gets the API server as a socket. */
 import { once } from 'node:events';
 import { open, rm } from 'node:fs/promises';
-import { connect, createServer, type Socket } from 'node:net';
+import { connect, createServer } from 'node:net';
 import path from 'node:path';
-import { pipeline } from 'node:stream';
 import { listen } from '../../base/http/listen.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
+import { splice } from '../../base/splice.ts';
 import { serveUntil } from '../host/serve-until.ts';
 import type { Target } from './forward-plan.ts';
-
-const join = (client: Socket, target: Socket): void => void pipeline(client, target, client, () => undefined);
 
 /** Connects a client to `target` when it first sends data. A silent client only learns when this process exits. */
 export function apiSocketServer(file: string, target: Target): Runnable {
@@ -17,7 +15,7 @@ export function apiSocketServer(file: string, target: Target): Runnable {
     client.on('error', () => undefined);
     client.once('data', (first) => {
       client.pause().unshift(first);
-      join(client, connect({ ...target, noDelay: true }));
+      void splice(client, connect({ ...target, noDelay: true }));
     });
   });
   const run = async (signal: AbortSignal): Promise<void> => {
@@ -34,7 +32,7 @@ export function apiSocketServer(file: string, target: Target): Runnable {
 export async function relayApiSocket(file: string, port: number, onReady: () => void): Promise<void> {
   const idle = connect(file).resume();
   await once(idle, 'connect');
-  const server = createServer({ noDelay: true }, (client) => join(client, connect(file)));
+  const server = createServer({ noDelay: true }, (client) => void splice(client, connect(file)));
   const closed = once(idle, 'close');
   await listen(server, { port });
   onReady();

@@ -2,6 +2,7 @@ import { Socket as DatagramSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import type { Runnable } from '../../base/lifecycle.ts';
+import { abortConnection, splice } from '../../base/splice.ts';
 import { serveUntil } from '../host/serve-until.ts';
 import { forwardDatagrams } from './forward-datagrams.ts';
 import type { Target } from './forward-plan.ts';
@@ -38,16 +39,8 @@ export function forwardConnections(server: Server, targets: () => readonly Targe
     client.on('error', () => client.destroy());
     client.setNoDelay(true);
     connectFirst(targets()).then(
-      (target) => {
-        client.on('close', () => {
-          if (client.errored !== null) target.destroy();
-        });
-        target.on('error', () => client.destroy());
-        if (client.destroyed) target.destroy();
-        client.pipe(target);
-        target.pipe(client);
-      },
-      () => client.resetAndDestroy(),
+      (target) => splice(client, target),
+      () => abortConnection(client),
     );
   });
 }

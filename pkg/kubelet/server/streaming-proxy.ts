@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { connect, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { splice } from '../../base/splice.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 
 const connectMsMax = 10_000;
@@ -23,16 +24,7 @@ export async function passThrough(request: IncomingMessage, client: Duplex, head
   }
   upstream.write(`${lines.join('\r\n')}\r\n\r\n`);
   if (first.length > 0) upstream.write(first);
-  client.pipe(upstream);
-  upstream.pipe(client);
-  const end = (): void => {
-    client.destroy();
-    upstream.destroy();
-  };
-  client.on('error', end);
-  upstream.on('error', end);
-  client.on('close', () => upstream.destroy());
-  upstream.on('close', () => client.end());
+  void splice(client, upstream);
 }
 
 /** Some clients declare a chunked body for a request without one. Its terminator precedes the stream's first byte. */

@@ -1,12 +1,27 @@
 import { createInterface } from 'node:readline';
-import { Duplex, PassThrough, Readable } from 'node:stream';
+import { Duplex, PassThrough, Readable, type Writable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Container, Exec } from 'dockerode';
+import { failOnBrokenPipe } from '../../../base/broken-pipe.ts';
+import { drained } from '../../../base/drained.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import type { CommandOptions, CommandResult } from '../../contracts/node.ts';
 
 const pollMs = 20;
+/** A command that still runs this long after its output has ended has lost its connection. */
+const exitMsMax = 30_000;
+
+/** Splits the engine's stream into standard output and standard error, and reads it at the pace of the slower one. */
+function demultiplex(container: Container, stream: Duplex, stdout: Writable, stderr: Writable): void {
+  container.modem.demuxStream(stream, stdout, stderr);
+  stream.on('data', () => {
+    const fullOutputs = [stdout, stderr].filter((output) => output.writableNeedDrain);
+    if (fullOutputs.length === 0) return;
+    stream.pause();
+    void Promise.all(fullOutputs.map(drained)).then(() => stream.resume());
+  });
+}
 
 async function start(container: Container, command: readonly string[], hasInput: boolean) {
   const run = await container.exec({
@@ -17,7 +32,7 @@ async function start(container: Container, command: readonly string[], hasInput:
   });
   const stream = await run.start({ hijack: true, stdin: hasInput });
   const [stdout, stderr] = [new PassThrough(), new PassThrough()];
-  container.modem.demuxStream(stream, stdout, stderr);
+  demultiplex(container, stream, stdout, stderr);
   const end = (): void => {
     stdout.end();
     stderr.end();
@@ -88,7 +103,8 @@ export async function attachCommand(container: Container, command: readonly stri
     stdout.on('resize', resize);
     resize();
     stream.pipe(stdout, { end: false });
-  } else container.modem.demuxStream(stream, stdout, stderr);
+  } else demultiplex(container, stream, stdout, stderr);
+  failOnBrokenPipe(stdout);
   stdin.pipe(stream);
   try {
     await new Promise((resolve) => {
@@ -105,11 +121,16 @@ export async function attachCommand(container: Container, command: readonly stri
 
 /** The engine records the exit code a moment after the output ends. */
 async function exitCodeOf(run: Pick<Exec, 'inspect'>): Promise<number> {
-  for (;;) {
+  for (let waitedMs = 0; waitedMs < exitMsMax; waitedMs += pollMs) {
     const { Running, ExitCode } = await run.inspect();
     if (!Running) return ExitCode ?? 1;
     await delay(pollMs);
   }
+  throw new ClusterError(
+    'command-failed',
+    'the connection to the container engine was lost before the command ended',
+    'check that the engine is running; the command may still be running on the node',
+  );
 }
 
 const bootMs = 60_000;

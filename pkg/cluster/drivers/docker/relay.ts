@@ -1,6 +1,7 @@
 import { Socket as DatagramSocket } from 'node:dgram';
-import type { Server, Socket } from 'node:net';
+import type { Server } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { abortConnection, splice } from '../../../base/splice.ts';
 import { Flow, forwardDatagrams } from '../../forwarding/forward-datagrams.ts';
 import type { Target } from '../../forwarding/forward-plan.ts';
 import { connectFirst } from '../../forwarding/forward.ts';
@@ -38,13 +39,6 @@ function onDatagram(stream: Duplex, receive: (data: Buffer) => void): void {
   });
 }
 
-/** Copies both directions. Each can end by itself; a failure ends both. */
-function splice(socket: Socket, stream: Duplex): void {
-  socket.on('error', () => stream.destroy());
-  stream.on('error', () => (socket.writableFinished ? socket.destroy() : socket.resetAndDestroy()));
-  socket.pipe(stream).pipe(socket);
-}
-
 /** Connects the streams of `link` to those of their targets that `allows` accepts. Resolves when the link ends. */
 export function serveRelay(link: Duplex, allows: (target: Target) => boolean = () => true): Promise<void> {
   return new Multiplexer(link, (stream, request) => {
@@ -60,7 +54,7 @@ export function serveRelay(link: Duplex, allows: (target: Target) => boolean = (
       return;
     }
     connectFirst(targets).then(
-      (socket) => (stream.destroyed ? socket.destroy() : splice(socket, stream)),
+      (socket) => splice(socket, stream),
       () => stream.destroy(),
     );
   }).closed;
@@ -95,8 +89,8 @@ export class RelayClient {
     Object.assign(server, { allowHalfOpen: true }).on('connection', (client) => {
       client.setNoDelay(true).on('error', () => undefined);
       this.#open('tcp', targets()).then(
-        (stream) => (client.destroyed ? stream.destroy() : splice(client, stream)),
-        () => client.destroy(),
+        (stream) => splice(client, stream),
+        () => abortConnection(client),
       );
     });
   }

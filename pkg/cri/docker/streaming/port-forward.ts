@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
-import { pipeline } from 'node:stream';
 import { errorMessage } from '../../../base/errors.ts';
+import { splice } from '../../../base/splice.ts';
 import { SpdyServer } from '../../../transport/spdy/server.ts';
 import { NamespaceDialer } from './namespace-dialer.ts';
 
@@ -49,9 +49,9 @@ export async function forward(
   error.resume();
   try {
     const target = await dialer.connect(port);
-    target.allowHalfOpen = true;
     target.setNoDelay(true);
-    await Promise.all([copy(data, target), copy(target, data)]);
+    // A broken connection only resets its data stream. kubectl would exit after a message on the error stream.
+    await splice(data, target);
     error.end();
   } catch (err) {
     error.end(`error forwarding port ${port} to pod: ${reasonOf(err, port)}`);
@@ -63,11 +63,4 @@ export async function forward(
 function reasonOf(err: unknown, port: number): string {
   const message = errorMessage(err);
   return message.includes('ECONNREFUSED') ? `dial tcp4 127.0.0.1:${port}: connect: connection refused` : message;
-}
-
-/** Ends `to` after `from` has ended. A broken connection ends both and is not reported as an error. */
-function copy(from: Duplex, to: Duplex): Promise<void> {
-  return new Promise((resolve) => {
-    pipeline(from, to, () => resolve());
-  });
 }

@@ -1,5 +1,5 @@
-import { once } from 'node:events';
 import type { Duplex } from 'node:stream';
+import { drained } from '../../../base/drained.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import { failureText, finish, type RemoteStreams, statusText } from '../../../transport/spdy/remote-streams.ts';
 import { framesOf, type Session } from '../commands.ts';
@@ -14,20 +14,21 @@ export async function runSession(session: Session, streams: RemoteStreams, tty: 
   followSizes(streams.resize, session);
   void streams.closed.then(() => socket.destroy());
   try {
-    if (tty) await copy(socket, streams.stdout);
-    else
-      for await (const { source, payload } of framesOf(socket)) {
-        const target = streams[source];
-        if (target?.write(payload) === false) await Promise.race([once(target, 'drain'), streams.closed]);
-      }
+    if (tty) {
+      for await (const chunk of socket) await write(streams.stdout, chunk as Buffer);
+    } else {
+      for await (const { source, payload } of framesOf(socket)) await write(streams[source], payload);
+    }
     await finish(streams, statusText(await session.exitCode()));
   } catch (err) {
     await finish(streams, failureText(errorMessage(err)));
   }
 }
 
-async function copy(source: Duplex, target: Duplex | undefined): Promise<void> {
-  for await (const chunk of source) if (target?.write(chunk) === false) await once(target, 'drain');
+/** Output is discarded if the client did not request it, or has reset its stream. */
+async function write(target: Duplex | undefined, output: Buffer): Promise<void> {
+  if (target === undefined || !target.writable) return;
+  if (!target.write(output)) await drained(target);
 }
 
 function followSizes(sizes: Duplex | undefined, session: Session): void {

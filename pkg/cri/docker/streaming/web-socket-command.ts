@@ -24,7 +24,9 @@ export async function acceptWebSocketCommand(
       },
     });
   const incoming = (): Duplex =>
-    new Duplex({ read: () => client.resume(), write: (_chunk, _encoding, done) => done() });
+    new Duplex({ read: () => client.resume(), write: (_chunk, _encoding, done) => done() })
+      // The client has sent input after closing the stream.
+      .on('error', () => client.terminate());
   const stdin = streams.stdin ? incoming() : undefined;
   const resize = streams.tty ? incoming() : undefined;
   client.on('message', (data) => {

@@ -27,7 +27,7 @@ export async function forwardWebSocketPorts(
   client.on('message', (message) => {
     const bytes = messageBuffer(message);
     const data = pairs[(bytes[0] ?? 0) / 2]?.data;
-    if (bytes.length > 1 && data !== undefined && !data.readableEnded && !data.push(bytes.subarray(1))) client.pause();
+    if (bytes.length > 1 && data?.readable === true && !data.push(bytes.subarray(1))) client.pause();
   });
   client.on('error', () => undefined);
   client.on('close', () => {
@@ -51,6 +51,11 @@ function stream(client: WebSocket, number: number): Duplex {
     final(done) {
       this.push(null);
       done();
+    },
+    destroy: (err, done) => {
+      // The client may have been paused for this stream.
+      client.resume();
+      done(err);
     },
   });
 }
