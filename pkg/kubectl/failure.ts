@@ -20,6 +20,13 @@ export class RequestTimeout extends Failure {
   }
 }
 
+/** The connection of a remote command broke, so its result is unknown. */
+export class ConnectionLost extends Failure {
+  constructor(reason: string, options?: ErrorOptions) {
+    super(`error: error reading from error stream: ${reason}`, 1, options);
+  }
+}
+
 /** An error response from the API server. */
 export class StatusError extends Error {
   override readonly name = 'StatusError';

@@ -16,6 +16,11 @@ export interface Terminal {
   /** Writes binary output. */
   outBytes?(bytes: Uint8Array): void;
   err(text: string): void;
+  /**
+   * Resolves when the readers of the output have caught up. `out` and `err` buffer without a limit, so a command that
+   * copies a stream awaits this after each chunk.
+   */
+  drained?(signal: AbortSignal): Promise<void>;
   /** For `exec -i` and `attach -i`. */
   readonly input?: AsyncIterable<Uint8Array>;
   readonly columns?: number;
@@ -27,8 +32,11 @@ export interface Terminal {
 
 /** A WebSocket with binary messages. */
 export interface MessageSocket {
+  /** Received only as fast as they are read. Throws ConnectionLost if the connection breaks. */
   readonly messages: AsyncIterable<Uint8Array>;
-  send(message: Uint8Array): void;
+  /** A socket with backpressure resolves when it accepts the next message. It never rejects: `messages` does. */
+  send(message: Uint8Array): void | Promise<void>;
+  /** Disconnects, and discards unsent messages. */
   close(): void;
 }
 
@@ -72,6 +80,8 @@ export interface ProxyOptions {
 /** Extracts a tar archive that arrives in chunks. */
 export interface ArchiveExtractor {
   write(bytes: Uint8Array): void;
+  /** The first error. Everything after it is discarded, so the caller should stop the transfer. */
+  readonly error?: Error | undefined;
   /** Resolves when all files are written. Rejects with Failure. */
   end(): Promise<void>;
 }

@@ -7,6 +7,9 @@ import { Failure } from '../failure.ts';
 import { escapeTerminal } from '../output/escape-terminal.ts';
 import type { Archives, ArchiveExtractor } from '../terminal.ts';
 
+/** Each chunk becomes one message. The library's default is 16 MiB. */
+const readBytesMax = 256 * 1024;
+
 /** Packs and extracts local files as tar archives, for `kubectl cp`. */
 export const archives: Archives = {
   pack: (file, name) => {
@@ -17,6 +20,7 @@ export const archives: Archives = {
       {
         cwd: path.dirname(source),
         portable: false,
+        maxReadSize: readBytesMax,
         onWriteEntry: (entry) => {
           entry.path = name + entry.path.replace(/^\.\//, '').slice(base.length);
         },
@@ -55,6 +59,10 @@ class FileWriter implements ArchiveExtractor {
         resolve();
       });
     });
+  }
+
+  get error(): Error | undefined {
+    return this.#error;
   }
 
   write(bytes: Uint8Array): void {

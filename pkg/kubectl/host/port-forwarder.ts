@@ -5,6 +5,9 @@ import { text } from 'node:stream/consumers';
 import { errorMessage } from '../../base/errors.ts';
 import { listen } from '../../base/http/listen.ts';
 import { parseJsonObject } from '../../base/json.ts';
+import { onAbort, untilAborted } from '../../base/signals.ts';
+import { abortConnection, onNormalEnd } from '../../base/splice.ts';
+import { connectionError } from '../../client/client-error.ts';
 import type { Status } from '../../generated/types/meta-v1.ts';
 import { Failure } from '../failure.ts';
 import type { ForwardingListener, PortPair, ExtendedTerminal } from '../terminal.ts';
@@ -19,12 +22,12 @@ export async function forwardPorts(
   ...[pod, ports, listener, signal, addresses = ['localhost']]: Parameters<Forward>
 ): Promise<void> {
   const hosts = addresses.flatMap(hostsOf);
-  const [socket, head] = await upgrade(transport, pod);
+  const [socket, head] = await upgrade(transport, pod, signal);
   const servers: Server[] = [];
   try {
     await new Promise<void>((resolve, reject) => {
       const spdy = new SpdyClient(socket, head, () => reject(new Failure('error: lost connection to pod')));
-      signal.addEventListener('abort', () => resolve(), { once: true });
+      onAbort(signal, resolve);
       const waiting = new Set<Socket>();
       spdy.onDrain(() => {
         for (const connection of waiting) connection.resume();
@@ -49,6 +52,7 @@ function hostsOf(address: string): readonly string[] {
 async function upgrade(
   transport: LazyTransport,
   { namespace, name }: Parameters<Forward>[0],
+  signal: AbortSignal,
 ): Promise<readonly [Duplex, Buffer]> {
   const request = transport.request('POST', `/api/v1/namespaces/${namespace}/pods/${name}/portforward`, {
     connection: 'Upgrade',
@@ -56,12 +60,18 @@ async function upgrade(
     'x-stream-protocol-version': 'portforward.k8s.io',
     'content-length': 0,
   });
-  return new Promise((resolve, reject) => {
+  const upgraded = new Promise<readonly [Duplex, Buffer]>((resolve, reject) => {
     request.on('upgrade', (_, socket: Duplex, head: Buffer) => resolve([socket, head]));
     request.on('response', (response) => void statusError(response).then(reject, reject));
-    request.on('error', reject);
+    request.on('error', (cause) => reject(connectionError(errorMessage(cause), cause)));
     request.end();
   });
+  try {
+    return await untilAborted(upgraded, signal);
+  } catch (err) {
+    request.destroy();
+    throw err;
+  }
 }
 
 async function statusError(response: IncomingMessage): Promise<Failure> {
@@ -126,6 +136,12 @@ function join({ spdy, waiting, listener }: Link, port: PortPair, connection: Soc
   listener.used(port);
   const headers = { port: String(port.remote), requestid: String(requests++) };
   let problem = '';
+  let isResponseComplete = false;
+  let isServerDone = false;
+  const closeIfDone = (): void => {
+    // The server no longer reads the stream, so more input would block the other connections.
+    if (isResponseComplete && isServerDone) connection.destroySoon();
+  };
   const errors = spdy.open(
     { ...headers, streamtype: 'error' },
     {
@@ -133,9 +149,13 @@ function join({ spdy, waiting, listener }: Link, port: PortPair, connection: Soc
         problem += payload.toString();
       },
       onEnd: () => {
-        if (problem === '') return;
+        isServerDone = true;
+        if (problem === '') {
+          closeIfDone();
+          return;
+        }
         listener.failed(port, problem);
-        connection.destroy();
+        abortConnection(connection);
       },
     },
   );
@@ -143,25 +163,29 @@ function join({ spdy, waiting, listener }: Link, port: PortPair, connection: Soc
   const stream = spdy.open(
     { ...headers, streamtype: 'data' },
     {
-      onData: (payload) => {
-        if (connection.write(payload)) return;
-        spdy.pause();
-        connection.once('drain', () => spdy.resume());
+      onData: (payload) => spdy.deliver(payload, connection),
+      onEnd: (isComplete) => {
+        if (!isComplete) {
+          abortConnection(connection);
+          return;
+        }
+        isResponseComplete = true;
+        connection.end();
+        closeIfDone();
       },
-      onEnd: () => connection.end(),
     },
   );
   connection.on('data', (chunk: Buffer) => {
-    if (stream.write(chunk)) return;
+    if (isServerDone || stream.write(chunk)) return;
     connection.pause();
     waiting.add(connection);
   });
-  connection.on('end', () => stream.end());
+  onNormalEnd(connection, () => stream.end());
   connection.on('error', () => undefined);
   connection.on('close', () => {
     waiting.delete(connection);
-    stream.end();
-    // Resume reading, in case it was paused for this connection.
-    spdy.resume();
+    stream.reset();
+    // After a complete response, the server may still explain why it was empty.
+    if (!isResponseComplete) errors.reset();
   });
 }

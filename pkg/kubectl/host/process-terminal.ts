@@ -2,11 +2,14 @@ import { lstatSync, readdirSync, statSync } from 'node:fs';
 import { readFile, realpath } from 'node:fs/promises';
 import type { Readable, Writable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
+import { failOnBrokenPipe } from '../../base/broken-pipe.ts';
 import { compareUtf8 } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';
+import { drained } from '../../base/drained.ts';
 import { decodeText } from '../../base/files/decode-text.ts';
 import { attempt, errorMessage } from '../../base/errors.ts';
 import { jsonText } from '../../base/json-text.ts';
+import { untilAborted } from '../../base/signals.ts';
 import { Failure } from '../failure.ts';
 import { kubeconfigObject, kubeconfigText } from '../kubeconfig/kubeconfig.ts';
 import type { ExtendedTerminal } from '../terminal.ts';
@@ -99,6 +102,11 @@ export function processTerminal(
     out: (text) => void stdout.write(text),
     outBytes: (bytes) => void stdout.write(bytes),
     err: (text) => void stderr.write(text),
+    drained: async (signal) => {
+      for (const output of [stdout, stderr]) {
+        if (output.writableNeedDrain) await untilAborted(drained(output), signal);
+      }
+    },
     input: stdin,
     ...(stdout.columns !== undefined && { columns: stdout.columns }),
     processId: process.pid,
@@ -125,7 +133,10 @@ export function processTerminal(
       await serveApi(transport, buildContext, signal);
     },
     archives: async () => (await import('./archives.ts')).archives,
-    openSocket: (path, protocol, signal) => transport.openSocket(path, protocol, signal),
+    openSocket: (path, protocol, signal) => {
+      failOnBrokenPipe(stdout);
+      return transport.openSocket(path, protocol, signal);
+    },
     ...(transport.address !== undefined && { serverAddress: transport.address }),
     ...(stdin.isTTY === true && { takeOver }),
   };

@@ -5,7 +5,8 @@ import { posix } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { errorMessage } from '../../base/errors.ts';
 import { serveInOrder } from '../../base/http/http-order.ts';
-import { aborted } from '../../base/signals.ts';
+import { aborted, onAbort } from '../../base/signals.ts';
+import { abortConnection, splice } from '../../base/splice.ts';
 import { Failure } from '../failure.ts';
 import type { ProxyOptions } from '../terminal.ts';
 import type { LazyTransport } from './connection.ts';
@@ -26,9 +27,12 @@ export async function serveApi(transport: LazyTransport, options: ProxyOptions, 
   transport.checkConfig();
   const server = createServer((request, response) => proxyRequest(transport, options, request, response));
   serveInOrder(server);
-  server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) =>
-    proxyUpgrade(transport, options, request, socket, head),
-  );
+  server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
+    // The server does not close upgraded connections when it stops.
+    const release = onAbort(signal, () => abortConnection(socket));
+    socket.once('close', release);
+    proxyUpgrade(transport, options, request, socket, head);
+  });
   await new Promise<void>((resolve, reject) => {
     server.once('error', (err) => reject(new Failure(`error: ${errorMessage(err)}`)));
     if (options.socket === undefined) server.listen(options.port, options.address, resolve);
@@ -124,8 +128,9 @@ function proxyUpgrade(
     options.appendsServerPath,
   );
   const begin = (reply: IncomingMessage): void => {
+    // Node.js decodes a chunked body, so the end of the connection marks the end of a rejection.
     const lines = reply.rawHeaders.flatMap((name, at, all) =>
-      at % 2 === 0 ? [`${name}: ${all[at + 1] ?? ''}\r\n`] : [],
+      at % 2 === 0 && name.toLowerCase() !== 'transfer-encoding' ? [`${name}: ${all[at + 1] ?? ''}\r\n`] : [],
     );
     socket.write(`HTTP/1.1 ${reply.statusCode ?? 502} ${reply.statusMessage ?? ''}\r\n${lines.join('')}\r\n`);
   };
@@ -133,12 +138,11 @@ function proxyUpgrade(
     begin(reply);
     socket.write(first);
     upstream.write(head);
-    upstream.on('error', () => socket.destroy());
-    upstream.pipe(socket).pipe(upstream);
+    void splice(socket, upstream);
   });
   onward.on('response', (reply) => {
     begin(reply);
-    reply.on('error', () => socket.destroy()).pipe(socket);
+    reply.on('error', () => abortConnection(socket)).pipe(socket);
   });
   onward.on('error', () => socket.destroy());
   socket.on('close', () => onward.destroy());

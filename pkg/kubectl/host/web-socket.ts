@@ -2,12 +2,14 @@ import { on } from 'node:events';
 import type { Agent, IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { WebSocket } from 'ws';
-import { attempt } from '../../base/errors.ts';
+import { attempt, errorMessage } from '../../base/errors.ts';
+import { untilAborted } from '../../base/signals.ts';
+import { connectionError } from '../../client/client-error.ts';
 import { verifyingAgent } from '../../pki/verify-peer.ts';
 import type { CredentialFiles } from '../../client/credentials.ts';
 import type { ClientConfig } from '../../client/kubeconfig.ts';
 import type { Status } from '../../generated/types/meta-v1.ts';
-import { StatusError } from '../failure.ts';
+import { ConnectionLost, StatusError } from '../failure.ts';
 import type { MessageSocket } from '../terminal.ts';
 
 export interface SocketRequest {
@@ -22,6 +24,10 @@ export interface SocketRequest {
 
 /** The number of unread messages at which backpressure starts. */
 const waitingMax = 64;
+/** Probes detect a server that has vanished without closing the connection. */
+const keepAliveMs = 15_000;
+const normalClosure = 1000;
+const abnormalClosure = 1006;
 
 async function statusErrorOf(response: IncomingMessage): Promise<StatusError> {
   const body = await text(response);
@@ -31,8 +37,22 @@ async function statusErrorOf(response: IncomingMessage): Promise<StatusError> {
   );
 }
 
-async function* messagesOf(events: AsyncIterable<unknown>): AsyncGenerator<Uint8Array> {
-  for await (const event of events) yield (event as readonly [Buffer])[0];
+/** Yields the received messages. Throws unless the server has closed the WebSocket normally. */
+async function* messagesOf(
+  events: AsyncIterable<unknown>,
+  closeCode: Promise<number>,
+  signal: AbortSignal,
+): AsyncGenerator<Uint8Array> {
+  try {
+    for await (const event of events) yield (event as readonly [Buffer])[0];
+  } catch (cause) {
+    signal.throwIfAborted();
+    throw new ConnectionLost(`next reader: ${errorMessage(cause)}`, { cause });
+  }
+  const code = await closeCode;
+  if (code === normalClosure) return;
+  const meaning = code === abnormalClosure ? ' (abnormal closure): unexpected EOF' : '';
+  throw new ConnectionLost(`next reader: websocket: close ${code}${meaning}`);
 }
 
 /** Opens a WebSocket to the API server. Rejects with StatusError if the server denies the upgrade. */
@@ -40,6 +60,7 @@ export async function openWebSocket(
   { config, credentials, agent, path, protocol, headers }: SocketRequest,
   signal: AbortSignal,
 ): Promise<MessageSocket> {
+  signal.throwIfAborted();
   const token = credentials.token();
   const socket = new WebSocket(config.server.replace(/^http/, 'ws').replace(/\/$/, '') + path, protocol, {
     ...(config.server.startsWith('https:') && { agent: verifyingAgent() }),
@@ -51,18 +72,29 @@ export async function openWebSocket(
   });
   // The first messages may arrive together with the handshake response.
   const events = on(socket, 'message', { close: ['close'], highWaterMark: waitingMax, signal });
-  await new Promise<void>((resolve, reject) => {
+  const closeCode = new Promise<number>((resolve) => {
+    socket.once('close', resolve);
+  });
+  const opened = new Promise<void>((resolve, reject) => {
     socket.once('open', resolve);
-    socket.once('error', reject);
+    socket.on('error', (cause) => reject(connectionError(errorMessage(cause), cause)));
+    socket.once('upgrade', (response) => response.socket.setKeepAlive(true, keepAliveMs));
     socket.once('unexpected-response', (_, response) => {
       statusErrorOf(response).then(reject, reject);
     });
   });
+  try {
+    await untilAborted(opened, signal);
+  } catch (err) {
+    socket.terminate();
+    throw err;
+  }
   return {
-    messages: messagesOf(events),
-    send: (message) => {
-      if (socket.readyState === WebSocket.OPEN) socket.send(message);
-    },
-    close: () => socket.close(),
+    messages: messagesOf(events, closeCode, signal),
+    send: (message) =>
+      new Promise((resolve) => {
+        socket.send(message, () => resolve());
+      }),
+    close: () => socket.terminate(),
   };
 }

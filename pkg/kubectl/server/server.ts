@@ -204,7 +204,9 @@ async function readAll(response: TransportResponse): Promise<string> {
 
 /** Converts a chunk of a binary body, in which each character is one byte. */
 export function bytesOf(chunk: string): Uint8Array {
-  return Uint8Array.from(chunk, (character) => character.charCodeAt(0));
+  const bytes = new Uint8Array(chunk.length);
+  for (let index = 0; index < chunk.length; index++) bytes[index] = chunk.charCodeAt(index);
+  return bytes;
 }
 
 function statusOf(text: string, code: number): Partial<Status> {

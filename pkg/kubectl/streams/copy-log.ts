@@ -8,6 +8,9 @@ export interface LoggedContainer {
   readonly container: string;
 }
 
+/** A longer line is printed in parts, between which other containers may print. */
+const lineLengthMax = 1024 * 1024;
+
 /** Prints a container's log. With a prefix, it is printed line by line. */
 export async function copyLog(
   call: Call,
@@ -19,12 +22,21 @@ export async function copyLog(
   const request = { query: { container, ...options }, accept: '*/*' };
   if (prefix === '') return copyResponse(call, 'GET', path, request);
   const { body } = await call.server.open('GET', path, request);
-  let rest = '';
+  let unfinishedLine = '';
+  let linePrefix = prefix;
   for await (const chunk of body) {
-    const lines = chunk.split('\n');
-    lines[0] = rest + (lines[0] ?? '');
-    rest = lines.pop() ?? '';
-    if (lines.length > 0) call.terminal.out(lines.map((line) => `${prefix}${line}\n`).join(''));
+    const lines = (unfinishedLine + chunk).split('\n');
+    unfinishedLine = lines.pop() ?? '';
+    if (lines.length > 0) {
+      call.terminal.out(`${linePrefix}${lines.join(`\n${prefix}`)}\n`);
+      linePrefix = prefix;
+    }
+    if (unfinishedLine.length > lineLengthMax) {
+      call.terminal.out(linePrefix + unfinishedLine);
+      unfinishedLine = '';
+      linePrefix = '';
+    }
+    await call.terminal.drained?.(call.signal);
   }
-  if (rest !== '') call.terminal.out(`${prefix}${rest}`);
+  if (unfinishedLine !== '') call.terminal.out(linePrefix + unfinishedLine);
 }

@@ -6,16 +6,18 @@ import { bytesOf, type ServerRequest } from '../server/server.ts';
 
 /** Streams a response to the terminal, as raw bytes if the terminal supports it. */
 export async function copyResponse(
-  { server, terminal }: Call,
+  { server, terminal, signal }: Call,
   method: string,
   path: string,
   options: ServerRequest = {},
 ): Promise<void> {
   const wanted = { ...options, ...(terminal.outBytes !== undefined && { binary: true as const }) };
   const { body, isBinary } = await server.open(method, path, wanted);
-  for await (const chunk of body)
+  for await (const chunk of body) {
     if (isBinary === true) terminal.outBytes?.(bytesOf(chunk));
     else terminal.out(chunk);
+    await terminal.drained?.(signal);
+  }
 }
 
 /** Implements --raw: sends the file of --filename and prints the response. */

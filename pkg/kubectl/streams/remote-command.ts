@@ -1,7 +1,9 @@
+import { errorMessage } from '../../base/errors.ts';
+import { parseJsonObject } from '../../base/json.ts';
 import type { Call } from '../command.ts';
-import { Failure, unsupported } from '../failure.ts';
+import { ConnectionLost, Failure, unsupported } from '../failure.ts';
 import type { Status } from '../../generated/types/meta-v1.ts';
-import type { MessageSocket } from '../terminal.ts';
+import type { MessageSocket, Terminal } from '../terminal.ts';
 import type { LoggedContainer } from './copy-log.ts';
 
 /** In this protocol, each message starts with its stream number. */
@@ -35,21 +37,47 @@ function message(channel: number, bytes: Uint8Array): Uint8Array {
   return whole;
 }
 
-/** Sends input until the input or the command ends. */
-async function sendInput(input: AsyncIterator<Uint8Array>, socket: MessageSocket): Promise<void> {
-  for (;;) {
-    const { done, value } = await input.next();
-    if (done === true) break;
-    socket.send(message(channels.stdin, value));
+/** Sends input at the pace of the container, until the input or the command ends. */
+async function sendInput(input: AsyncIterable<Uint8Array>, socket: MessageSocket, ended: AbortSignal): Promise<void> {
+  const chunks = input[Symbol.asyncIterator]();
+  // The iterator stays open, because a terminal passes the same input to its next command.
+  for (let chunk = await chunks.next(); chunk.done !== true; chunk = await chunks.next()) {
+    if (ended.aborted) return;
+    await socket.send(message(channels.stdin, chunk.value));
   }
-  socket.send(Uint8Array.of(channels.closed, channels.stdin));
+  await socket.send(Uint8Array.of(channels.closed, channels.stdin));
 }
 
-/** Returns the exit code in a Status. Throws Failure if the command could not run. */
-function exitCodeOf(text: string): number {
-  if (text === '') return 0;
-  const status = JSON.parse(text) as Partial<Status>;
-  if (status.status === 'Success') return 0;
+/** Prints the output at the pace of the terminal. Returns the Status that the server sends when the command ends. */
+async function receiveOutput(socket: MessageSocket, terminal: Terminal, signal: AbortSignal): Promise<Partial<Status>> {
+  const stdout = new TextDecoder();
+  const stderr = new TextDecoder();
+  let statusText = '';
+  let lost: ConnectionLost | undefined;
+  try {
+    for await (const bytes of socket.messages) {
+      const [channel] = bytes;
+      const payload = bytes.subarray(1);
+      if (channel === channels.stdout && terminal.outBytes !== undefined) terminal.outBytes(payload);
+      else if (channel === channels.stdout) terminal.out(stdout.decode(payload, { stream: true }));
+      else if (channel === channels.stderr) terminal.err(stderr.decode(payload, { stream: true }));
+      else if (channel === channels.status) statusText += new TextDecoder().decode(payload);
+      await terminal.drained?.(signal);
+    }
+  } catch (err) {
+    if (!(err instanceof ConnectionLost)) throw err;
+    lost = err;
+  }
+  // The Status follows all output, so it does not matter how the connection ended after it.
+  const status = parseJsonObject(statusText);
+  if (status !== undefined) return status as Partial<Status>;
+  signal.throwIfAborted();
+  throw lost ?? new ConnectionLost('the connection closed before the command ended');
+}
+
+/** Throws Failure unless the command has succeeded. */
+function checkStatus(status: Partial<Status>): void {
+  if (status.status === 'Success') return;
   const code = status.details?.causes?.find(({ reason }) => reason === 'ExitCode')?.message;
   if (code === undefined) throw new Failure(`error: ${status.message ?? 'the command failed'}`);
   throw new Failure(`command terminated with exit code ${code}`, Number(code));
@@ -74,26 +102,22 @@ export async function runRemotely(
   if (remote.command === undefined && !flags.on('quiet')) terminal.err(attachNote);
   const socket = await terminal.openSocket(pathOf(remote), protocol, signal);
   const resize = (Width: number, Height: number): void =>
-    socket.send(message(channels.size, new TextEncoder().encode(JSON.stringify({ Width, Height }))));
+    void socket.send(message(channels.size, new TextEncoder().encode(JSON.stringify({ Width, Height }))));
   const giveBack = remote.tty ? terminal.takeOver?.(resize) : undefined;
-  const input = remote.stdin ? terminal.input?.[Symbol.asyncIterator]() : undefined;
-  const decoders = new Map([channels.stdout, channels.stderr].map((channel) => [channel, new TextDecoder()] as const));
-  const write = { [channels.stdout]: terminal.out, [channels.stderr]: terminal.err };
-  let status = '';
+  const ended = new AbortController();
   try {
-    // If the socket closes, the loop below ends the command.
-    if (input !== undefined) sendInput(input, socket).catch(() => undefined);
-    for await (const bytes of socket.messages) {
-      const [channel] = bytes;
-      const rest = bytes.subarray(1);
-      if (channel === channels.stdout && terminal.outBytes !== undefined) terminal.outBytes(rest);
-      else if (channel === channels.stdout || channel === channels.stderr)
-        write[channel](decoders.get(channel)?.decode(rest, { stream: true }) ?? '');
-      else if (channel === channels.status) status += new TextDecoder().decode(rest);
-    }
+    const status = await new Promise<Partial<Status>>((resolve, reject) => {
+      receiveOutput(socket, terminal, signal).then(resolve, reject);
+      if (!remote.stdin || terminal.input === undefined) return;
+      sendInput(terminal.input, socket, ended.signal).catch((cause: unknown) => {
+        reject(new Failure(`error: ${errorMessage(cause)}`, 1, { cause }));
+      });
+    });
+    checkStatus(status);
+    return 0;
   } finally {
+    ended.abort();
     giveBack?.();
     socket.close();
   }
-  return exitCodeOf(status);
 }

@@ -1,5 +1,5 @@
 import type { Call, Command } from '../command.ts';
-import { Failure } from '../failure.ts';
+import { ConnectionLost, Failure } from '../failure.ts';
 import { int, on, text } from '../flags/flag.ts';
 import { withSlashes } from '../objects/local-path.ts';
 import { runRemotely } from '../streams/remote-command.ts';
@@ -56,7 +56,7 @@ async function copyToPod(call: Call, archives: Archives, from: FileSpec, to: Fil
   const isDirectoryPath = await run(['test', '-d', to.path], { out: nothing, outBytes: nothing, err: nothing }).then(
     () => true,
     (err: unknown) => {
-      if (err instanceof Failure) return false;
+      if (err instanceof Failure && !(err instanceof ConnectionLost)) return false;
       throw err;
     },
   );
@@ -73,7 +73,11 @@ async function copyFromPod(call: Call, archives: Archives, from: FileSpec, to: F
   // tar strips the leading slash from names.
   const prefix = cleaned(from.path.replace(/^\/+/, '')).replace(/^(?:\.\.\/)+/, '');
   const unpacking = archives.unpack(to.path, prefix === '.' ? '' : prefix, err);
-  const code = await run(['tar', 'cf', '-', from.path], { outBytes: (bytes) => unpacking.write(bytes), err: out });
+  const outBytes = (bytes: Uint8Array): void => {
+    unpacking.write(bytes);
+    if (unpacking.error !== undefined) throw unpacking.error;
+  };
+  const code = await run(['tar', 'cf', '-', from.path], { outBytes, err: out });
   await unpacking.end();
   return code;
 }

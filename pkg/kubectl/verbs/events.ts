@@ -85,6 +85,7 @@ async function run(call: Call): Promise<undefined> {
     for await (const line of splitLines(body)) {
       const { type, object } = readWatchEvent(line);
       if (type !== 'DELETED' && type !== 'BOOKMARK' && isWanted(object)) print([object]);
+      await terminal.drained?.(call.signal);
     }
     return undefined;
   }

@@ -101,6 +101,7 @@ export async function watchObjects(call: Call, printer: Printer | undefined): Pr
       const text = type === 'BOOKMARK' ? '' : print(object, type);
       if (!isRepetition) terminal.out(text);
       isRepetition = false;
+      await terminal.drained?.(call.signal);
     }
   } catch (err) {
     if (!(err instanceof RequestTimeout)) throw err;
