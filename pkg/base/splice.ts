@@ -5,6 +5,8 @@ import { attempt, errorCode } from './errors.ts';
 /** How long a peer has to read the last data of a broken connection. A reset discards whatever is still unsent. */
 const lingerMs = 1_000;
 
+type WriteCallback = (err?: Error | null) => void;
+
 const clock = new SystemClock();
 
 /**
@@ -17,6 +19,7 @@ const clock = new SystemClock();
 export async function splice(first: Duplex, second: Duplex): Promise<void> {
   for (const side of [first, second]) {
     side.allowHalfOpen = true;
+    readBeforeWriteErrors(side);
     // A failure is handled when the side closes.
     side.on('error', () => undefined);
   }
@@ -24,12 +27,41 @@ export async function splice(first: Duplex, second: Duplex): Promise<void> {
 }
 
 /**
+ * Delays the failure of a write until the socket's remaining data has been read. A server that responds and closes
+ * without reading all input resets the connection, as containerd does when a command exits. Node.js would destroy the
+ * socket at the next write, and so lose the response.
+ */
+export function readBeforeWriteErrors(socket: Duplex): void {
+  const writev = socket._writev?.bind(socket);
+  if (!('resetAndDestroy' in socket) || writev === undefined) return;
+  const write = socket._write.bind(socket);
+  const delayed = (done: WriteCallback): WriteCallback => {
+    return (err) => {
+      if (!err || !socket.readable) {
+        done(err);
+        return;
+      }
+      const fail = (): void => {
+        timer.cancel();
+        socket.off('end', fail).off('close', fail);
+        done(err);
+      };
+      const timer = clock.after(lingerMs, fail);
+      socket.prependListener('end', fail).on('close', fail);
+    };
+  };
+  socket._write = (chunk, encoding, done) => write(chunk, encoding, delayed(done));
+  socket._writev = (chunks, done) => writev(chunks, delayed(done));
+}
+
+/**
  * Calls the listener when the peer has ended its data normally. Node.js also emits `end` for a TCP reset that arrives
  * together with data. An empty write reveals that reset, and destroys the socket.
  */
 export function onNormalEnd(connection: Duplex, listener: () => void): void {
-  const isPlainSocket = 'resetAndDestroy' in connection && !('encrypted' in connection);
+  const isPlainSocket = 'resetAndDestroy' in connection && !isEncrypted(connection);
   connection.once('end', () => {
+    if (errorCode(connection.errored) === 'ECONNRESET') return;
     if (!isPlainSocket || !connection.writable || connection.writableLength > 0) {
       listener();
       return;
@@ -76,15 +108,19 @@ function passOnClose(from: Duplex, to: Duplex): void {
   from.unpipe(to);
   // Further input is discarded, because a peer that is blocked in a write may never read.
   to.unpipe(from).resume();
-  if (to.writableEnded) {
-    // The peer has sent everything and left. `to` may read that at its own pace, but must not send forever.
-    to.end(() => resetAfterLinger(to));
-    return;
-  }
-  for (let chunk: unknown = from.read(); chunk !== null; chunk = from.read()) {
+  for (let chunk: unknown = from.read(); chunk !== null && to.writable; chunk = from.read()) {
     to.write(chunk);
   }
-  abortConnection(to);
+  if (to.writableEnded || isEncrypted(to)) {
+    // There is no failure to report, or no way to report it. The peer may read at its own pace, but not send forever.
+    to.end(() => resetAfterLinger(to));
+  } else {
+    abortConnection(to);
+  }
+}
+
+function isEncrypted(connection: Duplex): boolean {
+  return 'encrypted' in connection;
 }
 
 function resetAfterLinger(connection: Duplex): void {

@@ -1,5 +1,6 @@
 import type { Duplex, Writable } from 'node:stream';
 import { drained } from '../../base/drained.ts';
+import { readBeforeWriteErrors } from '../../base/splice.ts';
 import {
   encodeData,
   encodeGoAway,
@@ -45,6 +46,7 @@ export class SpdyClient {
 
   constructor(socket: Duplex, head: Buffer, onClose: (cause?: Error) => void) {
     this.#socket = socket;
+    readBeforeWriteErrors(socket);
     this.#reply = limitedReplies(socket);
     let cause: Error | undefined;
     socket.on('data', (chunk: Buffer) => this.#read(chunk));
