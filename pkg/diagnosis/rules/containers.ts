@@ -1,8 +1,11 @@
-import { isPodTerminal, isSidecar } from '../../api/pod.ts';
+import { isPodTerminal, isSidecar, podCondition } from '../../api/pod.ts';
 import type { Container, ContainerStateTerminated, ContainerStatus } from '../../generated/types/core-v1.ts';
 import type { Text } from '../model/language.ts';
 import type { Workload } from '../model/workloads.ts';
 import { isRecent, text, timeOf, type Context, type PodOfWorkload } from './problem.ts';
+
+/** How long the kubelet may take to notice a new sandbox. */
+const statusDelayMs = 2000;
 
 export interface ContainerView {
   readonly pod: PodOfWorkload;
@@ -61,6 +64,23 @@ export function runTimeMs({ startedAt, finishedAt }: ContainerStateTerminated): 
 }
 
 /**
+ * Reports whether a container ended with its pod's sandbox, as all do when their node stops. Its exit code then shows
+ * only how it handles SIGTERM.
+ */
+function endedWithSandbox({ pod }: ContainerView, exit: ContainerStateTerminated): boolean {
+  // The runtime reports Unknown for containers that were running when the node lost power.
+  if (exit.reason === 'Unknown') return true;
+  // The OOM killer can take the sandbox too.
+  if (exit.reason === 'OOMKilled') return false;
+  const changedAt = timeOf(podCondition(pod.pod, 'PodReadyToStartContainers')?.lastTransitionTime);
+  const startedAt = timeOf(exit.startedAt);
+  const finishedAt = timeOf(exit.finishedAt);
+  if (changedAt === undefined || !startedAt || finishedAt === undefined) return false;
+  // Times are in whole seconds, and the condition can follow the first start of a container by a moment.
+  return changedAt >= finishedAt && changedAt - startedAt > statusDelayMs;
+}
+
+/**
  * Returns how a container last exited, unless the exit was expected or the container has recovered. A restarted
  * container has recovered once it has run for a minute and for twice as long as before, or for ten minutes.
  */
@@ -73,10 +93,9 @@ export function unexpectedExit(view: ContainerView, context: Context): Container
     const mustKeepRunning = view.isInit ? false : view.pod.pod.spec?.restartPolicy === 'Always';
     const isExpected =
       state.terminated.exitCode === 0 && !((mustKeepRunning || isSidecar(view.spec)) && restartCount > 0);
-    return isExpected || state.terminated.reason === 'Unknown' ? undefined : state.terminated;
+    return isExpected || endedWithSandbox(view, state.terminated) ? undefined : state.terminated;
   }
-  // The runtime reports Unknown for containers that were running when the node restarted.
-  if (last === undefined || last.reason === 'Unknown') return undefined;
+  if (last === undefined || endedWithSandbox(view, last)) return undefined;
   const windowMs = Math.min(600_000, Math.max(60_000, 2 * (runTimeMs(last) ?? 0)));
   return isRecent(context, timeOf(state?.running?.startedAt), windowMs) ? last : undefined;
 }
