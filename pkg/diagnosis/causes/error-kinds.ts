@@ -1,10 +1,27 @@
 /** Error messages that many programs share, each with a description. The first match classifies a line. */
-export const errorKinds = [
+const errorKinds = [
   [
     'forbidden',
     'a request that was forbidden',
     /cannot [a-z]+ resource \\?"|\b403:? \(?Forbidden|returned error: 403|attempting to grant RBAC/,
   ],
+  [
+    'key-limit',
+    "the kernel's limit on keys",
+    /(create keyring|session key(ring)?|add_key|keyctl\w*)[ :].*quota exceeded/i,
+  ],
+  [
+    'inotify-limit',
+    "the kernel's limit on file watches",
+    /\b(inotify|fsnotify).*(too many open files|no space left|limit.* reached)|limit (for|on|of) .{0,30}(file watchers|inotify)/i,
+  ],
+  ['namespace-limit', "the kernel's limit on namespaces", /\b(unshare|clone|netns)( failed|\(.*\))?: no space left/i],
+  [
+    'process-limit',
+    'a limit on processes',
+    /\b(fork|clone|pthread_create)\b.*temporarily unavailable|create new OS thread|unable to create (new )?native thread/i,
+  ],
+  ['open-files', 'a limit on open files', /too many open files|\bEMFILE\b/i],
   ['exec-format', 'a file that cannot run on this CPU architecture, or lacks a `#!` line', /exec format error/i],
   [
     'too-open',
@@ -130,3 +147,5 @@ export const errorKinds = [
 ] as const;
 
 export type SymptomKind = (typeof errorKinds)[number][0];
+
+export const errorKindOf = (line: string) => errorKinds.find(([, , pattern]) => pattern.test(line));

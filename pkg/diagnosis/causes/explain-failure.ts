@@ -8,6 +8,7 @@ import { configFileCause } from './config-files.ts';
 import { earlyExit, endlessInit } from './lifetime.ts';
 import { brokenDependency, connectionCause } from './connections.ts';
 import { credentialCause } from './credentials.ts';
+import { hostLimitCause } from './host-limits.ts';
 import { memoryCause } from './memory.ts';
 import { mentionCause } from './mentions.ts';
 import { originNote } from './origins.ts';
@@ -28,6 +29,7 @@ import { lastWords, symptomsOf, type Symptom } from './symptoms.ts';
 
 /** A wrong value also breaks the lookup or the file access that uses it, so the environment comes first. */
 const joins: readonly Join[] = [
+  hostLimitCause,
   rootlessCause,
   permissionCause,
   environmentCause,

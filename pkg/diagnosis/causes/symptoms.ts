@@ -1,4 +1,4 @@
-import { errorKinds, type SymptomKind } from './error-kinds.ts';
+import { errorKindOf, type SymptomKind } from './error-kinds.ts';
 
 export interface Address {
   readonly host: string;
@@ -133,7 +133,7 @@ const mentionsIn = (line: string) => ({
 });
 
 function symptomOf(line: string): readonly Symptom[] {
-  const [kind, description] = errorKinds.find(([, , pattern]) => pattern.test(line)) ?? [];
+  const [kind, description] = errorKindOf(line) ?? [];
   if (kind === undefined || description === undefined) return [];
   return [{ kind, description, ...mentionsIn(line) }];
 }

@@ -1,3 +1,4 @@
+import { hostLimitAdvice } from '../causes/host-limits.ts';
 import { eventsAbout } from '../model/events-about.ts';
 import type { Text } from '../model/language.ts';
 import { lookup } from '../model/lookup.ts';
@@ -103,7 +104,7 @@ export const podSetup: WorkloadRule = (workload, context) => {
       ...summary(reason, `node ${nodeName} ${step.en}`, `${nodeName} 노드가 ${step.ko}`),
       reasoning: joined(
         text('The pod stays in ContainerCreating.', '파드가 ContainerCreating 상태에 머뭅니다.'),
-        advice.find(([pattern]) => pattern.test(message))?.[1],
+        hostLimitAdvice(message) ?? advice.find(([pattern]) => pattern.test(message))?.[1],
         availabilityNote(workload, pod),
       ),
       ...(surge ?? { command: rollbackCommand(workload, pod) }),

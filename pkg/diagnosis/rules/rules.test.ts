@@ -513,6 +513,14 @@ test.each<[string, Given, RegExp]>([
     /^FailedCreatePodSandBox: .*CNI plugin/,
   ],
   [
+    "a pod sandbox beyond the user's kernel keys",
+    {
+      pod: waits('ContainerCreating', ''),
+      events: [['FailedCreatePodSandBox', 'OCI runtime create failed: create keyring `7c3e`: Disk quota exceeded', 5]],
+    },
+    /^FailedCreatePodSandBox: .*kernel\.keys\.maxkeys/,
+  ],
+  [
     'a node under disk pressure',
     {
       replicas: 0,
@@ -597,6 +605,39 @@ describe('a crash loop', () => {
   });
 
   test('is not inferred from node restarts', () => expect(problemsAfter(5, restarted('Unknown'))).toEqual([]));
+
+  /** A container that ran from 00:50 to 00:55, and whose pod's sandbox has changed at the given time. */
+  const withSandbox = (status: string, changedAt: string, exit: Fields, isRunning: boolean): Given => {
+    const terminated = { ...exit, startedAt: '2026-12-24T00:50:00Z', finishedAt: '2026-12-24T00:55:00Z' };
+    const states = isRunning
+      ? { state: { running: { startedAt: born } }, lastState: { terminated } }
+      : { state: { terminated } };
+    const conditions = [
+      { type: 'Ready', status: isRunning ? 'True' : 'False', lastTransitionTime: born },
+      { type: 'PodReadyToStartContainers', status, lastTransitionTime: changedAt },
+    ];
+    const containerStatuses = [{ name: 'nginx', ready: isRunning, restartCount: 3, ...states }];
+    return { spec: { restartPolicy: 'Always' }, pod: { status: { phase: 'Running', conditions, containerStatuses } } };
+  };
+
+  describe.each([
+    { exitCode: 0, reason: 'Completed' },
+    { exitCode: 1, reason: 'Error' },
+    { exitCode: 137, reason: 'Error' },
+    { exitCode: 143, reason: 'Error' },
+  ])('with exit code $exitCode', (exit) => {
+    test('is not inferred from a graceful stop of the node', () => {
+      expect(problemsAfter(5, withSandbox('True', born, exit, true))).toEqual([]);
+    });
+
+    test('is not inferred while the node is starting the pod again', () => {
+      expect(problemsAfter(5, withSandbox('False', born, exit, false))).toEqual([]);
+    });
+
+    test('is reported if the container has exited since the node started', () => {
+      expect(only(withSandbox('True', '2026-12-24T00:50:00Z', exit, true), 5).reason).toBe('CrashLoopBackOff');
+    });
+  });
 });
 
 describe('a Warning event', () => {
