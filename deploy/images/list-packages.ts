@@ -22,7 +22,7 @@ const wanted: Readonly<Record<PackageGroup, string>> = {
     netbase ca-certificates util-linux mount procps sysvinit-utils e2fsprogs busybox-static vim-tiny vim-common jq curl
     openssl tini containerd crun runc containernetworking-plugins kubectl iptables nftables iproute2 conntrack ipset
     ipvsadm slirp4netns keepalived haproxy libjemalloc2 libstdc++6 libatomic1
-    kmod ethtool nfs-common rpcbind libtirpc-common tzdata
+    kmod keyutils ethtool nfs-common rpcbind libtirpc-common tzdata
     dpkg tcc musl-dev linux-libc-dev make bzip2
     nodejs node-acorn node-cjs-module-lexer node-minimatch node-brace-expansion node-balanced-match node-undici`,
   docker: 'docker.io docker-cli',
