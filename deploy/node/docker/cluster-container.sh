@@ -132,7 +132,9 @@ run_node() {
   connect_node
   link_images
   sed -i -E "s/\"offline\":[a-z]+/\"offline\":$offline/" /etc/coxswain/images.json
-  set -- bash -c 'containerd &> /var/log/containerd.log & exec coxswain single-node "$@"' node "$@"
+  set -- bash -c 'log=/var/log/containerd.log; . "$0"
+    { containerd & keep_log_rotated $log & } &>> $log
+    exec coxswain single-node "$@"' "${0%/*}/../rotate-log.sh" "$@"
   # With cgroup v1, engines mount only the container's cgroups, but create no namespace for them by default.
   is_unified || set -- unshare --cgroup "$@"
   exec "$@"

@@ -12,7 +12,7 @@ const logBytesMax = 32 * 2 ** 20;
 /** Uses only options that the BusyBox of Docker nodes has too. */
 const listLogs = ['find', '-L', '/var/log', '-maxdepth', '4', '-type', 'f'];
 /** The logs of the node's services, and those of its containers. */
-const logFile = /^\/var\/log\/([^/]*\.log|pods\/[^/]*\/[^/]*\/[^/]*)$/;
+const logFile = /^\/var\/log\/([^/]*\.log(\.1)?|pods\/[^/]*\/[^/]*\/[^/]*)$/;
 
 const reports: Readonly<Record<string, readonly string[]>> = {
   'nodes.txt': ['describe', 'nodes'],
@@ -54,7 +54,8 @@ export async function exportLogs(
   };
   await mkdir(directory, { recursive: true, mode: 0o700 });
   // The logs of the namespaces driver's own processes: the port forwarder, the registry and outbound networking.
-  for (const file of sandboxLogs.map((name) => sandboxLog(sandboxOf(stateDirectory), name)))
+  const hostLogs = sandboxLogs.map((name) => sandboxLog(sandboxOf(stateDirectory), name));
+  for (const file of hostLogs.flatMap((log) => [log, `${log}.1`]))
     if (existsSync(file)) await cp(file, path.join(directory, 'host', path.basename(file)));
   for (const node of nodes)
     await ofNode(node).catch((err: unknown) => problems.push(`${hostnameOfNode(node)}: ${errorMessage(err)}`));

@@ -28,6 +28,7 @@ export const transientFiles = {
 export const forwarderFiles = {
   pid: new StoredPath('docker-forward.pid'),
   log: new StoredPath('docker-forward.log'),
+  rotatedLog: new StoredPath('docker-forward.log.1'),
   ports: new StoredFile('docker-forward.ports.json', listFormat<ForwardedPort>('kind')),
   kubeconfig: new StoredFile('docker-forward.kubeconfig', textFormat, { isPrivate: true }),
   addresses: new StoredFile('docker-forward.nodes', textFormat),
@@ -169,7 +170,7 @@ export interface OwnedDirectory {
 export const ownedDirectories = {
   sandbox: {
     path: new StoredPath('lab'),
-    names: namesOf(sandboxFiles, `(${sandboxLogs.join('|')})\\.log`, 'uplink\\.(ready|sock)'),
+    names: namesOf(sandboxFiles, `(${sandboxLogs.join('|')})\\.log(\\.1)?`, 'uplink\\.(ready|sock)'),
     markers: /^(cgroup|host-port)$/,
   },
   bin: {

@@ -15,6 +15,7 @@ const ephemeralPaths = ['/proc', '/sys', '/dev', '/run', '/var/run'];
 const componentPaths = [
   ...['/var/lib/containerd', '/var/lib/kubelet', '/var/lib/coxswain', '/var/lib/cni', '/var/log/pods'],
   ...['/var/log/containers', '/var/log/containerd.log', '/etc/kubernetes', '/etc/cni', '/etc/coredns'],
+  '/var/log/containerd.log.1',
   // These belong to the installed release.
   ...['/usr/lib/coxswain', '/usr/local/lib/coxswain'],
 ];

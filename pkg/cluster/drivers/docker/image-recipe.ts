@@ -43,7 +43,7 @@ function settingsLayer({ deployDirectory }: ImageBuild, layout: string, manifest
   for (const name of bundleCommands) addCommand(name, `coxswain ${name}`);
   addCommand('kubeconfig', `${imageScript} kubeconfig`);
   layer.addCopy('usr/local/bin/coxswain', path.join(deployDirectory, 'images/coxswain.sh'), 0o755);
-  for (const name of ['docker/cluster-container.sh', 'cgroups.sh', 'network.sh'])
+  for (const name of ['docker/cluster-container.sh', 'cgroups.sh', 'network.sh', 'rotate-log.sh'])
     layer.addCopy(`usr/lib/coxswain/scripts/${name}`, path.join(deployDirectory, 'node', name), 0o755);
   for (const name of ['etc/cni/net.d', 'etc/kubernetes', 'var/log/pods', 'var/lib/kubelet', 'var/lib/cni'])
     layer.addDirectory(name);

@@ -42,7 +42,7 @@ export class PortForwarder {
     if (this.#isRunning) return;
     mkdirSync(this.#stateDirectory, { recursive: true });
     rmSync(forwarderFiles.ports.pathIn(this.#stateDirectory), { force: true });
-    const log = openSync(forwarderFiles.log.pathIn(this.#stateDirectory), 'w');
+    const log = openSync(forwarderFiles.log.pathIn(this.#stateDirectory), 'a');
     const [program, ...args] = builtInCommand(bundle, [
       'cluster',
       'docker-forward',

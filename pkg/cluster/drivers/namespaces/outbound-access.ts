@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { closeSync, existsSync, openSync, realpathSync } from 'node:fs';
+import { closeSync, constants, existsSync, openSync, realpathSync } from 'node:fs';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { writeStateFile } from './boot.ts';
 import { addToSandboxCgroup } from '../../host/cgroups.ts';
@@ -44,7 +44,8 @@ export async function startOutboundAccess(root: string, sandbox: number, firewal
   ];
   const [program, ...args] = toolbox.command(['slirp4netns', ...flags, `${sandbox}`, 'uplink0']);
   const logFile = sandboxLog(root, 'uplink');
-  const log = openSync(logFile, 'w');
+  // Every writer must append, because the log is emptied when it rotates.
+  const log = openSync(logFile, constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC | constants.O_APPEND);
   const child = spawn(program, args, { detached: true, stdio: ['ignore', log, log, 'pipe'] });
   closeSync(log);
   const readyPipe = child.stdio[3];
