@@ -11,6 +11,8 @@ import { EngineObjects, nodeLabel } from '../../pkg/cluster/drivers/docker/engin
 import { isControlPlane } from '../../pkg/cluster/contracts/topology.ts';
 import { ClusterContainer } from '../../pkg/cluster/drivers/docker/cluster-container.ts';
 import { remoteHostOf } from '../../pkg/cluster/drivers/docker/engine-address.ts';
+import { logRotation } from '../../pkg/cluster/host/own-log.ts';
+import { forwarderFiles } from '../../pkg/cluster/state/layout.ts';
 import { isInContainer } from '../../pkg/cluster/host/user-namespace.ts';
 
 /**
@@ -48,6 +50,7 @@ export function forward(stateDirectory: string): Promise<void> {
         { clock: new SystemClock(), random: new SystemRandom(), logger },
         signal,
       ),
+      logRotation(forwarderFiles.log.pathIn(stateDirectory), new SystemClock(), logger).run(signal),
       cluster && serveLoopback(() => cluster.open('cluster', 'relay', ...ports), ports.map(Number), signal),
     ]);
   });

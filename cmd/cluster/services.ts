@@ -14,6 +14,7 @@ import { sandboxBuildCollector } from '../../pkg/cluster/drivers/namespaces/imag
 import { Uplink } from '../../pkg/cluster/drivers/namespaces/uplink.ts';
 import { apiSocketServer } from '../../pkg/cluster/forwarding/api-socket.ts';
 import { socketForwarder } from '../../pkg/cluster/forwarding/forward.ts';
+import { logRotation } from '../../pkg/cluster/host/own-log.ts';
 import { layoutRegistry } from '../../pkg/cluster/images/layout-registry.ts';
 import { LocalRegistry } from '../../pkg/cluster/images/local-registry.ts';
 import { hostNetworkFd, openHostPorts } from '../../pkg/cluster/forwarding/forward-listen.ts';
@@ -29,13 +30,22 @@ import { findDashboardBundle, StaticFiles } from '../../pkg/dashboard/server/sta
 import { KubeconfigBackend } from '../../pkg/dashboard/server/kubeconfig-backend.ts';
 import { DashboardServer } from '../../pkg/dashboard/server/dashboard-server.ts';
 import type { DashboardState } from '../../pkg/cluster/state/formats.ts';
-import { sandboxFiles, stateFiles } from '../../pkg/cluster/state/layout.ts';
+import { sandboxFiles, sandboxLog, sandboxLogs, stateFiles } from '../../pkg/cluster/state/layout.ts';
 
 /** Runs one of the long-lived processes of a cluster. */
 export function serve(options: Options): Promise<void> {
   const name = options.args[0] ?? '';
   const logger = createLogger(name);
-  return runMain(logger, (signal) => runServices(servicesOf(name, options, logger), signal));
+  return runMain(logger, (signal) =>
+    runServices([...servicesOf(name, options, logger), ...logRotations(name, options, logger)], signal),
+  );
+}
+
+function logRotations(name: string, options: Options, logger: Logger): readonly Runnable[] {
+  const log = sandboxLogs.find((each) => each === name);
+  const root = name === 'page' ? path.dirname(options.required('page-file')) : options.optional('lab-dir');
+  if (log === undefined || root === undefined) return [];
+  return [logRotation(sandboxLog(root, log), new SystemClock(), logger)];
 }
 
 function serviceForwarders(options: Options, logger: Logger): readonly ServiceForwarder[] {

@@ -2,8 +2,8 @@
 # Usage: supervise.sh LOG CONDITION-FILE COMMAND...
 #
 # A minimal service manager. Starts COMMAND once CONDITION-FILE exists ("-" means at once), appends its output to LOG,
-# and restarts it half a second after it exits. SIGTERM stops both. The service is named after its log, and
-# tools/systemctl reads its state from /run/services/NAME.
+# which it rotates, and restarts it half a second after it exits. SIGTERM stops both. The service is named after its log,
+# and tools/systemctl reads its state from /run/services/NAME.
 #
 # This is shell because a node runs one supervisor per service, and a Node.js process would use ten times the memory.
 log=$1 condition=$2
@@ -32,9 +32,24 @@ make_cgroup "system.slice/$name.service"
 join_cgroup "system.slice/$name.service"
 exec < /dev/null >> "$log" 2>&1
 
+. "${0%/*}/rotate-log.sh"
+keep_log_rotated "$log" &
+rotation=$!
+
+# On a rootless node, containers inherit the runtime's session keyring, as tools/crun-rootless explains. It must not be
+# the user's, so the service gets its own, as under systemd.
+in_own_keyring=()
+unset COXSWAIN_OWN_KEYRING
+read -r _ _ mapped_ids < /proc/self/uid_map
+if [ "$mapped_ids" != 4294967295 ] && keyctl session - true &> /dev/null; then
+  in_own_keyring=(keyctl session -)
+  export COXSWAIN_OWN_KEYRING=1
+fi
+
 child=
 stop() {
   trap - TERM
+  kill $rotation
   [ -n "$child" ] && kill -TERM "$child" && wait "$child"
   rm -f "$state/pid" "$state/supervisor"
   echo "0 $EPOCHSECONDS" > "$state/ended"
@@ -54,7 +69,7 @@ fi 2> /dev/null < "$state/pid"
 
 [ "$condition" = - ] || until [ -e "$condition" ]; do pause 0.05; done
 while :; do
-  "$@" {idle}<&- &
+  "${in_own_keyring[@]}" "$@" {idle}<&- &
   child=$!
   read_start_time $child
   echo "$child $EPOCHSECONDS $started" > "$state/pid"

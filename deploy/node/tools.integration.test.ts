@@ -139,3 +139,13 @@ asRoot('systemctl restarts a service whose supervisor script has moved (needs ro
 systemctl restart kubelet && systemctl is-active kubelet`);
   expect(output).toBe('active\n');
 });
+
+asRoot("a service's log is rotated, and journalctl also reads the earlier lines (needs root)", () => {
+  const service =
+    'yes $(printf %01000d 0) | head -c 11M; echo; echo before; until [ -e /run/go ]; do sleep 0.1; done; echo after';
+  const output = run(`log=/var/log/noisy.log
+setsid -f ${__dirname}/supervise.sh $log - bash -c '${service}; sleep 100'
+until grep -qs earlier $log; do sleep 0.1; done; touch /run/go; until grep -q after $log; do sleep 0.1; done
+stat -c %s $log.1; cat $log; journalctl -u noisy -o cat -g 'before|after'`);
+  expect(output).toBe('10485760\nearlier lines are in /var/log/noisy.log.1\nafter\nbefore\nafter\n');
+});
