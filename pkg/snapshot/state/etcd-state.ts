@@ -15,11 +15,11 @@ import { builtInResources, customResource, StateBuilder, type SavedState, featur
 const codec = createValueCodec('application/vnd.kubernetes.protobuf');
 const definitionsPrefix = '/apiextensions.k8s.io/customresourcedefinitions/';
 const versionPath = storeKey(dataVersionResource, dataVersionKey).replace('/registry', '');
-/** The API server's internal keys: allocated addresses and ports, and server leases. */
-const internal = /^\/(ranges|masterleases|peerserverleases)\//;
+/** The API server's internal keys: allocated addresses and ports, server leases, and the last compaction. */
+const internal = /^\/(ranges|masterleases|peerserverleases)\/|^compact_rev_key$/;
 
 interface StoredValue {
-  /** The key without the storage prefix, which is usually /registry. */
+  /** The key without the storage prefix, which is usually /registry. A key of one part has no prefix. */
   readonly path: string;
   readonly value: Buffer;
 }
@@ -28,7 +28,7 @@ function valuesOf(versions: readonly Version[]): readonly StoredValue[] {
   return versions.map(({ key, value }) => ({
     path: keyBytes(key)
       .toString()
-      .replace(/^\/?[^/]+/, ''),
+      .replace(/^\/?[^/]+(?=\/)/, ''),
     value,
   }));
 }
