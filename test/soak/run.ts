@@ -12,6 +12,7 @@ import { churnOnce, recoveryMs } from './churn.ts';
 import { expendableNode, randomFaults, waitForRecovery } from './faults.ts';
 import { Ledger } from './ledger.ts';
 import { followsWorkloads, type Sample, sampleNode, trendFailures, trendsOf } from './samples.ts';
+import { trendTable } from './trend.ts';
 import { ledgerNames, verify, writeContinuously } from './writes.ts';
 
 export interface SoakOptions {
@@ -118,11 +119,7 @@ export class Soak {
       ...trendFailures(trends),
       ...Object.entries(counts).flatMap(([name, count]) => (count === 0 ? [`no ${name} were completed`] : [])),
     ];
-    const row = (name: string, ...cells: readonly string[]): string =>
-      `${name.padEnd(40)}${cells.map((cell) => cell.padStart(10)).join('')}\n`;
-    process.stdout.write(row('SERIES', 'TYPICAL', 'GROWTH', 'ALLOWED', 'VERDICT'));
-    for (const { name, typical, growth, allowed, verdict } of trends)
-      process.stdout.write(row(name, ...[typical, growth, allowed].map((value) => String(Math.round(value))), verdict));
+    process.stdout.write(trendTable(trends));
     this.#print(`${counts.writes} acknowledged writes, ${counts.faults} faults, ${counts.rounds} churn rounds`);
     const { minutes, seed, outputDirectory } = this.#options;
     const summary = JSON.stringify({ minutes, seed, ...counts, failures, trends }, undefined, 2);

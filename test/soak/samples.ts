@@ -1,5 +1,5 @@
 import type { ClusterNode } from '../../pkg/cluster/contracts/node.ts';
-import { type Point, type Tolerance, type Trend, trendOf } from './trend.ts';
+import { growthFailures, type NamedTrend, type Point, type Tolerance, trendOf } from './trend.ts';
 
 const tolerances = {
   memoryMb: { absolute: 24, relative: 0.15 },
@@ -58,8 +58,7 @@ export async function sampleNode(node: ClusterNode, seconds: number): Promise<re
   });
 }
 
-export interface SeriesTrend extends Trend {
-  readonly name: string;
+export interface SeriesTrend extends NamedTrend {
   readonly measure: Measure;
 }
 
@@ -85,10 +84,5 @@ export function trendFailures(trends: readonly SeriesTrend[]): readonly string[]
   const untested = Object.keys(tolerances).filter(
     (measure) => !trends.some((trend) => trend.measure === measure && trend.verdict !== 'too short'),
   );
-  return [
-    ...trends
-      .filter(({ verdict }) => verdict === 'growing')
-      .map(({ name, growth, allowed }) => `${name} grew by ${growth.toFixed(0)}; ${allowed.toFixed(0)} is allowed`),
-    ...untested.map((measure) => `too few samples of ${measure}; run for longer`),
-  ];
+  return [...growthFailures(trends), ...untested.map((measure) => `too few samples of ${measure}; run for longer`)];
 }

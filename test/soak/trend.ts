@@ -20,7 +20,10 @@ export interface Trend {
   readonly allowed: number;
 }
 
-const pointsMin = 12;
+export interface NamedTrend extends Trend {
+  readonly name: string;
+}
+
 /** Bounds the number of pairs in a fit. */
 const fittedPointsMax = 400;
 
@@ -28,7 +31,7 @@ const fittedPointsMax = 400;
  * Tests whether a series levels off. The first third is warm-up. The series is growing if the rest rises by more than
  * the tolerance, and is still rising in the last third, so that an earlier step is not a leak.
  */
-export function trendOf(points: readonly Point[], { absolute, relative }: Tolerance): Trend {
+export function trendOf(points: readonly Point[], { absolute, relative }: Tolerance, pointsMin = 12): Trend {
   const steady = points.slice(Math.floor(points.length / 3));
   const typical = median(steady.map(({ value }) => value)) || 0;
   const allowed = absolute + relative * typical;
@@ -46,4 +49,20 @@ function riseOf(all: readonly Point[]): number {
     points.slice(index + 1).map((second) => (second.value - first.value) / (second.seconds - first.seconds)),
   );
   return (median(slopes) || 0) * ((all.at(-1)?.seconds ?? 0) - (all[0]?.seconds ?? 0));
+}
+
+export function trendTable(trends: readonly NamedTrend[]): string {
+  const row = (name: string, ...cells: readonly string[]): string =>
+    `${name.padEnd(40)}${cells.map((cell) => cell.padStart(10)).join('')}\n`;
+  const rows = trends.map(({ name, typical, growth, allowed, verdict }) =>
+    row(name, ...[typical, growth, allowed].map((value) => String(Math.round(value))), verdict),
+  );
+  return [row('SERIES', 'TYPICAL', 'GROWTH', 'ALLOWED', 'VERDICT'), ...rows].join('');
+}
+
+/** Returns a line for each growing series. */
+export function growthFailures(trends: readonly NamedTrend[]): readonly string[] {
+  return trends
+    .filter(({ verdict }) => verdict === 'growing')
+    .map(({ name, growth, allowed }) => `${name} grew by ${growth.toFixed(0)}; ${allowed.toFixed(0)} is allowed`);
 }
