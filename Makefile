@@ -225,9 +225,9 @@ differential: node_modules ## Compare generated requests with upstream's API ser
 	  $(call value_flag,REQUESTS,requests) $(call value_flag,ONLY,only) $(call value_flag,MANIFESTS,manifests) \
 	  $(call value_flag,MINUTES,minutes) $(call value_flag,REPLAY,replay) $(call value_flag,HISTORIES,histories)
 
-soak: node_modules dist/coxswain.cjs ## Run a cluster under churn and faults, and check for lost writes and leaks (MINUTES, SEED)
+soak: node_modules cached-images ## Run clusters under faults and daily use, and check for lost writes and leaks (MINUTES, SEED, ONLY)
 	@npx tsx test/soak/main.ts --minutes=$(or $(MINUTES),20) --seed=$(or $(SEED),$(shell date +%s)) \
-	  $(call value_flag,PORT,port)
+	  $(call value_flag,PORT,port) $(call value_flag,ONLY,only)
 
 conformance: node_modules dist/coxswain.cjs ## Run upstream's E2E_TEST on a new cluster (FOCUS, SKIP, IMAGES, KUBERNETES_VERSION)
 	@# The tsx command kills a process that does not acknowledge a signal within milliseconds, which loses the results.
