@@ -3,21 +3,34 @@ import { relaxed } from '../base/coalescing-clock.ts';
 import * as heap from '../base/memory/heap.ts';
 
 /** The subset of a member that idle detection uses. */
-export interface AppliedIndex {
+export interface MemberActivity {
   readonly appliedIndex: number;
+  readonly state: { readonly store: { readonly bytes: number } };
 }
 
-/** Collects garbage when no entry was applied for a while, which is when the member is idle. */
+/** An idle Kubernetes cluster still renews its Leases, so a member is idle with this many entries between two checks. */
+const idleEntriesMax = 20;
+
+/** Collects garbage when the member is idle after a burst of work, or after a compaction that has freed much. */
 export function collectWhenMemberIdle(
-  member: AppliedIndex,
+  member: MemberActivity,
   clock: Clock,
   options: { readonly signal: AbortSignal },
+  collect = heap.collectGarbage,
 ): Promise<void> {
-  let before = member.appliedIndex;
+  let lastIndex = member.appliedIndex;
   const isIdle = (): boolean => {
-    const same = member.appliedIndex === before;
-    before = member.appliedIndex;
-    return same;
+    const entries = member.appliedIndex - lastIndex;
+    lastIndex = member.appliedIndex;
+    return entries <= idleEntriesMax;
   };
-  return heap.collectWhenIdle({ isIdle, clock: relaxed(clock) }, options);
+  // A compaction makes garbage without allocating anything, so the bytes that it frees count as growth.
+  let storedBytes = member.state.store.bytes;
+  let freedBytes = 0;
+  const usedBytes = (): number => {
+    freedBytes += Math.max(0, storedBytes - member.state.store.bytes);
+    storedBytes = member.state.store.bytes;
+    return heap.heapAndBuffers() + freedBytes;
+  };
+  return heap.collectWhenIdle({ isIdle, usedBytes, collect, clock: relaxed(clock) }, options);
 }

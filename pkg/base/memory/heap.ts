@@ -145,7 +145,7 @@ function idleSinceLastCall(): () => boolean {
   };
 }
 
-function heapAndBuffers(): number {
+export function heapAndBuffers(): number {
   const { heapUsed, external } = process.memoryUsage();
   return heapUsed + external;
 }
