@@ -8,23 +8,22 @@ const base64 = (text: string): string => Buffer.from(text).toString('base64');
  */
 export function adminKubeconfig(url: string, authorityPem: string, admin: KeyPair): string {
   return `apiVersion: v1
-kind: Config
 clusters:
-  - name: embedded
-    cluster:
-      certificate-authority-data: ${base64(authorityPem)}
-      server: ${url}
+- cluster:
+    certificate-authority-data: ${base64(authorityPem)}
+    server: ${url}
+  name: embedded
 contexts:
-  - name: admin@embedded
-    context:
-      cluster: embedded
-      user: admin
+- context:
+    cluster: embedded
+    user: admin
+  name: admin@embedded
 current-context: admin@embedded
-preferences: {}
+kind: Config
 users:
-  - name: admin
-    user:
-      client-certificate-data: ${base64(admin.certPem)}
-      client-key-data: ${base64(admin.keyPem)}
+- name: admin
+  user:
+    client-certificate-data: ${base64(admin.certPem)}
+    client-key-data: ${base64(admin.keyPem)}
 `;
 }

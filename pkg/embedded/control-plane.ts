@@ -14,6 +14,7 @@ import { silentLogger } from '../base/log.ts';
 import { SystemRandom } from '../base/random.ts';
 import type { KeyPair } from '../pki/certificates.ts';
 import { SimulatedCluster } from '../simulator/simulated-cluster.ts';
+import { adminCertificateOf } from './admin-certificate.ts';
 import { adminKubeconfig } from './admin-kubeconfig.ts';
 import { FakeExec } from './fake-nodes/fake-exec.ts';
 import { fakeNodeOutgoing } from './fake-nodes/fake-node-outgoing.ts';
@@ -57,7 +58,7 @@ export interface NodeAccess {
 /** An in-process control plane that serves the Kubernetes API on a TLS port. */
 export interface ControlPlane extends CoreControlPlane {
   readonly url: string;
-  /** The contents of an admin kubeconfig. */
+  /** The contents of an admin kubeconfig. The first read in a process generates its RSA key. */
   readonly kubeconfig: string;
   /** Scripts `exec` in pods on fake nodes. Simulated containers run their commands themselves. */
   readonly exec: FakeExec;
@@ -81,15 +82,15 @@ export async function startControlPlane(
   const clock = options.clock ?? (keepsProcess ? new SystemClock() : new UnrefClock());
   const random = new SystemRandom();
   const identity = access === undefined ? await processIdentity() : withCa(access.identity);
-  const admin = await identity.issue('kubernetes-admin', 'system:masters');
+  const kubeletClient = await identity.issue('kubernetes-admin', 'system:masters');
   const { certPem: caPem } = identity.ca;
   const tokenKey = tokenKeyOf(access?.serviceAccountKeyPem);
   // Aggregated API servers run in pods, so only a control plane with real nodes needs a proxy certificate.
   const proxy = access === undefined ? undefined : await identity.issue(proxyName);
   const files: Readonly<Record<string, string>> = {
     'ca.crt': caPem,
-    'kubelet-client.crt': admin.certPem,
-    'kubelet-client.key': admin.keyPem,
+    'kubelet-client.crt': kubeletClient.certPem,
+    'kubelet-client.key': kubeletClient.keyPem,
     'sa.key': tokenKey.privateKey,
     'sa.pub': tokenKey.publicKey,
     ...(proxy !== undefined && { 'proxy-client.crt': proxy.certPem, 'proxy-client.key': proxy.keyPem }),
@@ -148,7 +149,9 @@ export async function startControlPlane(
     ...core,
     url,
     exec,
-    kubeconfig: adminKubeconfig(url, caPem, admin),
+    get kubeconfig() {
+      return adminKubeconfig(url, caPem, adminCertificateOf(identity.ca).pair());
+    },
     fork: (overrides = {}) => startControlPlane({ ...options, port: 0, ...overrides, from: core.snapshot() }),
     [Symbol.asyncDispose]: () => core.stop(),
   };

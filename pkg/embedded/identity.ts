@@ -32,7 +32,7 @@ const serviceNames = [
  * Clients validate certificates against the system clock, even if the control plane has a virtual one. The end date is
  * the value that RFC 5280 defines for "no expiration".
  */
-const validity = { notBeforeMs: 0, notAfterMs: Date.UTC(9999, 11, 31, 23, 59, 59) };
+export const validity = { notBeforeMs: 0, notAfterMs: Date.UTC(9999, 11, 31, 23, 59, 59) };
 
 /**
  * Creates a CA and a serving certificate. `names` are additional IP addresses and DNS names of the server. Pass an

@@ -15,8 +15,7 @@ export interface ControlPlane extends UnrecordedControlPlane {
 function withRecording(controlPlane: UnrecordedControlPlane): ControlPlane {
   const { beforeLoss } = noteCluster(controlPlane);
   const stop = (): Promise<void> => beforeLoss(true).then(() => controlPlane.stop());
-  return {
-    ...controlPlane,
+  const additions: Pick<ControlPlane, 'record' | 'restore' | 'reset' | 'stop' | 'fork' | typeof Symbol.asyncDispose> = {
     record: (file, options) => recordCluster(controlPlane, file, options),
     restore: (snapshot) => beforeLoss(false).then(() => controlPlane.restore(snapshot)),
     reset: () => beforeLoss(false).then(() => controlPlane.reset()),
@@ -24,6 +23,9 @@ function withRecording(controlPlane: UnrecordedControlPlane): ControlPlane {
     [Symbol.asyncDispose]: stop,
     fork: async (options) => withRecording(await controlPlane.fork(options)),
   };
+  // A spread would read `kubeconfig`, which generates a key.
+  const copy = Object.defineProperties({}, Object.getOwnPropertyDescriptors(controlPlane)) as UnrecordedControlPlane;
+  return Object.assign(copy, additions);
 }
 
 /**

@@ -7,7 +7,7 @@ import { derInteger, numbered, numberedList, octets, sequence, time, yes } from 
 import { oids, writeExtensions, type Extension } from '../base/x509/extensions.ts';
 import { pemText } from '../base/x509/pem.ts';
 import { writeSubject } from '../base/x509/subject.ts';
-import { generateKeys, privateKeyPem, type KeyAlgorithm } from './keys.ts';
+import { generateKeys, privateKeyPem, type KeyAlgorithm, type KeyObjects } from './keys.ts';
 import { verifiedRequest, type CertificateIdentity } from './signing-requests.ts';
 import { hostNames, nameExtensions, publicKeyInfo, signed, writeAlgorithm } from './syntax.ts';
 import type { KeyPair } from './pem-pair.ts';
@@ -73,7 +73,11 @@ export async function createCa(
 
 /** Creates a key and a leaf certificate signed by `ca`. */
 export async function createCertificate(ca: KeyPair, request: CertificateRequest): Promise<KeyPair> {
-  const { publicKey, privateKey } = await generateKeys(request.keyAlgorithm);
+  return certifyKeys(ca, request, await generateKeys(request.keyAlgorithm));
+}
+
+/** Creates a leaf certificate for existing keys. */
+export function certifyKeys(ca: KeyPair, request: CertificateRequest, { publicKey, privateKey }: KeyObjects): KeyPair {
   const subject = writeSubject({ commonName: request.commonName, organizations: request.organizations ?? [] });
   const names = hostNames(request.dnsNames, request.ipAddresses);
   const grant = { ...request, usages: [...tlsUsages, ...request.usages] };

@@ -15,9 +15,17 @@ export interface KeyObjects {
 
 const digestOfCurve: Readonly<Record<string, string>> = { secp384r1: 'sha384', secp521r1: 'sha512' };
 
+const modulusLengthOf = (kind: KeyAlgorithm): number => Number(kind.slice('RSA-'.length));
+
 export async function generateKeys(kind: KeyAlgorithm = 'ECDSA-P256'): Promise<KeyObjects> {
-  if (kind.startsWith('RSA-')) return promisify(generateKeyPair)('rsa', { modulusLength: Number(kind.slice(4)) });
+  if (kind.startsWith('RSA-')) return promisify(generateKeyPair)('rsa', { modulusLength: modulusLengthOf(kind) });
   // Synchronous generation is faster than a round trip to the thread pool.
+  return generateKeysSync(kind);
+}
+
+/** An RSA key blocks the event loop for a tenth of a second or more. */
+export function generateKeysSync(kind: KeyAlgorithm): KeyObjects {
+  if (kind.startsWith('RSA-')) return generateKeyPairSync('rsa', { modulusLength: modulusLengthOf(kind) });
   if (kind === 'Ed25519') return generateKeyPairSync('ed25519');
   return generateKeyPairSync('ec', { namedCurve: kind.replace('ECDSA-P', 'P-') });
 }

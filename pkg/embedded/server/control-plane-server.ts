@@ -11,8 +11,10 @@ import { nodes, pods, serviceAccounts } from '../../client/resources.ts';
 import { controllers, selectControllers } from '../../controller/registry.ts';
 import { silentLogger } from '../../base/log.ts';
 import { processMemoryPressure } from '../../base/memory/process-memory.ts';
+import { adminCertificateOf } from '../admin-certificate.ts';
 import { startControlPlane, type ControlPlane, type ControlPlaneOptions, type Snapshot } from '../control-plane.ts';
 import { fakeNodeAddress, fakeNodeLabels, fakeNode } from '../fake-nodes/fake-node.ts';
+import { processIdentity } from '../identity.ts';
 import { ActiveFaults } from './active-faults.ts';
 import { RequestLog } from './request-log.ts';
 import { controlHandler } from './control-handler.ts';
@@ -66,6 +68,7 @@ export class ControlPlaneServer implements ControlActions {
     { nodes: nodeCount = 0, isForeign = false } = {},
   ): Promise<ControlPlaneServer> {
     const selected = selectControllers(controllers, options.controllers ?? ['*']);
+    const adminKey = adminCertificateOf((await processIdentity()).ca).prepare();
     let served: ControlPlaneServer | undefined;
     const origin = { isForeign };
     // The simulator registers its own nodes. Fake nodes are added by label, so that they can be removed again.
@@ -84,6 +87,7 @@ export class ControlPlaneServer implements ControlActions {
       if (!isSimulated) for (let n = 0; n < nodeCount; n++) await server.addNode();
       while ((await server.#client.list(nodes, {})).items.length < nodeCount) await new Promise(setImmediate);
       if (selected.some(({ name }) => name === 'serviceaccount-controller')) await server.#waitForDefaultAccount();
+      await adminKey;
     } catch (err) {
       await controlPlane.stop();
       throw err;

@@ -13,6 +13,7 @@ import { SystemRandom } from '../../../base/random.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
 import { connectClient } from '../../../client/connect-client.ts';
 import { loadKubeconfig } from '../../../client/kubeconfig.ts';
+import { adminCertificateOf } from '../../../embedded/admin-certificate.ts';
 import { adminKubeconfig } from '../../../embedded/admin-kubeconfig.ts';
 import { startControlPlane } from '../../../embedded/control-plane.ts';
 import { createIdentity, tokenKeyOf } from '../../../embedded/identity.ts';
@@ -56,13 +57,15 @@ export interface FirstNodeOptions extends NodeSettings {
 }
 
 const corefilePath = '/etc/coredns/Corefile';
+/** For DNS and this process, which start before admin.conf has its RSA key. */
+const internalKubeconfig = '/etc/kubernetes/internal.conf';
 /** Must match /etc/containerd/certs.d/_default/hosts.toml in the node image. */
 const registryAddress = { host: '127.0.0.1', port: 5000 };
 
 async function writeCorefile(files: NodeFiles, address: string): Promise<void> {
   const hostsFile = (await files.readIfExists('/etc/hosts')) ?? '';
   const { dnsDomain } = completeCluster({}).networking;
-  await files.write(corefilePath, dnsCorefile(dnsDomain, kubeadmPaths.adminConf, address, hostsFile), 0o644);
+  await files.write(corefilePath, dnsCorefile(dnsDomain, internalKubeconfig, address, hostsFile), 0o644);
 }
 
 /** Creates the objects of a new cluster. `address` is the node's. */
@@ -132,6 +135,7 @@ export async function runFirstNode(
     [address, nthAddress(serviceCidr, 1), nodeName, ...options.tlsSans],
     saved?.keys.authority,
   );
+  const adminKey = adminCertificateOf(identity.ca).prepare();
   const after = saved === undefined ? undefined : await reserveRevisions(saved.file, stateFile, target);
   const controlPlane = await startControlPlane(
     {
@@ -163,11 +167,11 @@ export async function runFirstNode(
   const files = new NodeFiles();
   await Promise.all([
     configureNode(identity.ca.certPem, ranges),
-    files.write(kubeadmPaths.adminConf, controlPlane.kubeconfig),
+    files.write(internalKubeconfig, await kubeconfigOf('kubernetes-admin')),
     files.write(kubeadmPaths.kubeletConf, await admitNode(nodeName)),
     writeCorefile(files, address),
   ]);
-  const client = connectClient(loadKubeconfig(kubeadmPaths.adminConf), { clock, random: new SystemRandom(), logger });
+  const client = connectClient(loadKubeconfig(internalKubeconfig), { clock, random: new SystemRandom(), logger });
   // A restored cluster already has these objects.
   if (saved === undefined) await createInitialObjects(client, address, options);
   await grantNodeNetwork(client);
@@ -190,6 +194,8 @@ export async function runFirstNode(
   const kubelet = new AbortController();
   const stopKubelet = (): void => kubelet.abort(new Error('the node is shutting down'));
   const keep = writer === undefined ? undefined : () => writer.write();
+  const adminConf = adminKey.then(() => files.write(kubeadmPaths.adminConf, controlPlane.kubeconfig));
+  const control = new ControlServer(options.controlAddress, { identity, admitNode, stopKubelet, keep }, ready);
   const running = [
     runServices(
       [
@@ -197,17 +203,18 @@ export async function runFirstNode(
           isReachable: (name) => reachability.check(name),
           redirects: pulls,
         }),
-        new ControlServer(options.controlAddress, { identity, admitNode, stopKubelet, keep }, ready),
       ],
       signal,
     ),
+    // The host reads admin.conf as soon as the control server listens.
+    adminConf.then(() => runServices([control], signal)),
     // The API server accepts writes already, and pods can take a minute to come back.
     ...(writer === undefined ? [] : [runServices([writer], signal)]),
     ...startNode(options, await splitKubeconfig(kubeadmPaths.kubeletConf), mains, kubelet.signal),
     mains.dns([`-conf=${corefilePath}`]),
   ];
   try {
-    await waitUntilUsable(client, nodeName, signal);
+    await Promise.all([adminConf, waitUntilUsable(client, nodeName, signal)]);
     await (disks ?? images.start());
     const notReady = saved === undefined ? [] : await waitForExpected(client, saved.expected, target, signal);
     client.close();
