@@ -102,9 +102,15 @@ export async function provideNodeCommands(cacheDirectory: string, bundle: string
   return { bundle: copy, files: commandFiles(copy) };
 }
 
+/** The programs of upstream's images. kubeadm's manifests and users' `kubectl exec` commands name them. */
+const upstreamPrograms = 'etcd etcdctl etcdutl kube-apiserver kube-controller-manager kube-scheduler kube-proxy';
+
 /** Adds the `coxswain` command to a layer: its launcher and the given commands. */
 export function addCoxswainCommand(layer: Layer, deployDirectory: string, { bundle, files }: NodeCommands): void {
   layer.addCopy('usr/local/bin/coxswain', path.join(deployDirectory, 'images/coxswain.sh'), 0o755);
+  for (const name of upstreamPrograms.split(' ')) {
+    layer.addFile(`usr/local/bin/${name}`, `#!/bin/sh\nexec /usr/local/bin/coxswain ${name} "$@"\n`, 0o755);
+  }
   layer.addCopy('usr/local/lib/coxswain/coxswain.cjs', bundle, modeOf(bundle));
   for (const file of files) layer.addCopy(`usr/local/lib/coxswain/coxswain/${path.basename(file)}`, file, modeOf(file));
 }
