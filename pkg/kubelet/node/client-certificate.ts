@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
+import { yamlText } from '../../api/yaml/yaml-text.ts';
 import { firstCertificate } from '../../base/crypto/parse-certificates.ts';
 import { clientCertificateLeft, clientRenewalErrors } from '../contracts/instruments.ts';
 import { Backoff } from '../../base/backoff.ts';
@@ -186,7 +187,6 @@ function writeKubeconfig(file: string, server: string, ca: TextSource | undefine
     apiVersion: 'v1',
     kind: 'Config',
     'current-context': 'default-context',
-    preferences: {},
     clusters: [{ name: 'default-cluster', cluster: { server, ...authority } }],
     contexts: [
       { name: 'default-context', context: { cluster: 'default-cluster', namespace: 'default', user: 'default-auth' } },
@@ -194,7 +194,7 @@ function writeKubeconfig(file: string, server: string, ca: TextSource | undefine
     users: [{ name: 'default-auth', user: { 'client-certificate': link, 'client-key': link } }],
   };
   mkdirSync(path.dirname(file), { recursive: true });
-  replaceFileSync(file, `${JSON.stringify(config, null, 2)}\n`, { mode: 0o600 });
+  replaceFileSync(file, yamlText(config), { mode: 0o600 });
 }
 
 /**
