@@ -50,7 +50,7 @@ export const kubeletClientBinding: JsonObject = clusterRoleBinding(
 export function kubeadmConfigObjects(cluster: ClusterConfiguration): readonly JsonObject[] {
   return [
     configMap('kube-system', 'kubeadm-config', { ClusterConfiguration: clusterText(cluster) }),
-    ...reader('kube-system', 'kubeadm:nodes-kubeadm-config', ['configmaps', 'kubeadm-config'], joining),
+    ...reader('kube-system', 'kubeadm:nodes-kubeadm-config', ['configmaps', 'kubeadm-config'], joining.toReversed()),
   ];
 }
 

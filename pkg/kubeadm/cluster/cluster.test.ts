@@ -1,6 +1,5 @@
 import { writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { algorithmIsGiven } from '../config/kinds.ts';
 import { sleep, SystemClock, VirtualClock } from '../../base/clock.ts';
 import { SeededRandom } from '../../base/random.ts';
 import type { Secret } from '../../generated/types/core-v1.ts';
@@ -105,7 +104,7 @@ describe('ClusterSession', () => {
     await session.apply(objects);
     await session.apply(objects);
     // The stored configuration names the default algorithm.
-    expect(await session.clusterConfiguration()).toEqual({ ...node.cluster, [algorithmIsGiven]: true });
+    expect(await session.clusterConfiguration()).toEqual(node.cluster);
   });
 
   test('creates a workload only after its ServiceAccount, so that its first pod is admitted', async () => {

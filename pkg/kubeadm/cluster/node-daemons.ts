@@ -1,13 +1,15 @@
-import { stringify } from 'yaml';
+import { yamlText } from '../../api/yaml/yaml-text.ts';
 import { emulatedVersionFlags } from '../../base/flags/emulated-version-flag.ts';
 import type { JsonObject } from '../../base/json.ts';
+import { isAtLeast } from '../../base/kubernetes-version.ts';
 import type { DaemonSet } from '../../generated/types/apps-v1.ts';
 import { versionOf } from '../config/cluster-version.ts';
 import { overDefaults } from '../config/defaults.ts';
+import { unsetProxyFields } from '../config/unset-fields.ts';
 import { commonEndpoint, type ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { controlPlaneImage } from '../plan/images.ts';
-import { kubeconfig } from '../pki/kubeconfigs.ts';
-import { sharedShim } from '../config/constants.ts';
+import { defaultNodeTokenGroup, sharedShim } from '../config/constants.ts';
+import { reader } from './cluster-objects.ts';
 import { bindingObject, boundRole } from './rbac-objects.ts';
 
 /** `given` holds the user's overrides. */
@@ -15,13 +17,16 @@ export function kubeProxyConfiguration(
   { cluster }: Pick<ControlPlaneNode, 'cluster'>,
   given: JsonObject = {},
 ): JsonObject {
-  const defaults = {
+  // kind sets the mode, and so does kubeadm from 1.37 on, where an unset mode causes a warning.
+  const setsMode = hasKindAddOns({ cluster }) || isAtLeast(versionOf(cluster), '1.37');
+  const defaults = overDefaults(unsetProxyFields, {
     apiVersion: 'kubeproxy.config.k8s.io/v1alpha1',
     kind: 'KubeProxyConfiguration',
+    bindAddress: '0.0.0.0',
     clientConnection: { kubeconfig: '/var/lib/kube-proxy/kubeconfig.conf' },
     clusterCIDR: cluster.networking.podSubnet,
-    mode: 'iptables',
-  };
+    mode: setsMode ? 'iptables' : '',
+  });
   return overDefaults(defaults, given);
 }
 
@@ -29,12 +34,24 @@ export function kubeProxyConfiguration(
  * An in-cluster kubeconfig with the control plane's real address. The Service address only works once kube-proxy runs.
  */
 function podKubeconfig(node: ControlPlaneNode): string {
-  return kubeconfig('default', `https://${commonEndpoint(node)}`, '', 'default', { token: '' })
-    .replace(
-      /certificate-authority-data: .*/,
-      'certificate-authority: /var/run/secrets/kubernetes.io/serviceaccount/ca.crt',
-    )
-    .replace(/token: .*/, 'tokenFile: /var/run/secrets/kubernetes.io/serviceaccount/token');
+  return `apiVersion: v1
+kind: Config
+clusters:
+- cluster:
+    certificate-authority: /var/run/secrets/kubernetes.io/serviceaccount/ca.crt
+    server: https://${commonEndpoint(node)}
+  name: default
+contexts:
+- context:
+    cluster: default
+    namespace: default
+    user: default
+  name: default
+current-context: default
+users:
+- name: default
+  user:
+    tokenFile: /var/run/secrets/kubernetes.io/serviceaccount/token`;
 }
 
 interface NodeDaemon {
@@ -43,16 +60,21 @@ interface NodeDaemon {
   readonly labels: Readonly<Record<string, string>>;
   readonly command: readonly string[];
   readonly config: Readonly<Record<string, string>>;
+  /** The labels of the ConfigMap. Default: `labels`. */
+  readonly configLabels?: Readonly<Record<string, string>>;
   readonly rules: readonly JsonObject[] | 'system:node-proxier';
-  readonly hostPaths: readonly (readonly [name: string, path: string, readOnly: boolean, type: string])[];
+  readonly hostPaths: readonly (readonly [name: string, path: string, readOnly: boolean, type?: string])[];
 }
 
 function daemon(row: NodeDaemon): readonly JsonObject[] {
-  const { name, labels } = row;
+  const { name, labels, configLabels = labels } = row;
   const subject = { kind: 'ServiceAccount', name, namespace: 'kube-system' };
   const volumes = [
-    { name: 'config', configMap: { name } },
-    ...row.hostPaths.map(([volume, path, , type]) => ({ name: volume, hostPath: { path, type } })),
+    { name, configMap: { name } },
+    ...row.hostPaths.map(([volume, path, , type]) => ({
+      name: volume,
+      hostPath: { path, ...(type !== undefined && { type }) },
+    })),
   ];
   const container: JsonObject = {
     name,
@@ -60,9 +82,9 @@ function daemon(row: NodeDaemon): readonly JsonObject[] {
     imagePullPolicy: 'IfNotPresent',
     command: [...row.command],
     securityContext: { privileged: true },
-    env: [{ name: 'NODE_NAME', valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'spec.nodeName' } } }],
+    env: [{ name: 'NODE_NAME', valueFrom: { fieldRef: { fieldPath: 'spec.nodeName' } } }],
     volumeMounts: [
-      { name: 'config', mountPath: `/var/lib/${name}` },
+      { name, mountPath: `/var/lib/${name}` },
       ...row.hostPaths.map(([volume, mountPath, readOnly]) => ({
         name: volume,
         mountPath,
@@ -75,7 +97,12 @@ function daemon(row: NodeDaemon): readonly JsonObject[] {
     ...(row.rules === 'system:node-proxier'
       ? [bindingObject({ name: 'kubeadm:node-proxier' }, row.rules, [subject])]
       : boundRole({ name: `coxswain:${name}` }, row.rules, [subject])),
-    { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, namespace: 'kube-system', labels }, data: row.config },
+    {
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata: { name, namespace: 'kube-system', labels: configLabels },
+      data: row.config,
+    },
     {
       apiVersion: 'apps/v1',
       kind: 'DaemonSet',
@@ -101,8 +128,7 @@ function daemon(row: NodeDaemon): readonly JsonObject[] {
 }
 
 const kubeProxyCommand = [
-  'coxswain',
-  'kube-proxy',
+  '/usr/local/bin/kube-proxy',
   '--config=/var/lib/kube-proxy/config.conf',
   '--hostname-override=$(NODE_NAME)',
 ];
@@ -120,18 +146,24 @@ export function kubeProxyObjects(
   given: JsonObject = {},
   flags: readonly string[] = [],
 ): readonly JsonObject[] {
-  return daemon({
+  const objects = daemon({
     name: 'kube-proxy',
     image: controlPlaneImage(node.cluster),
     labels: { 'k8s-app': 'kube-proxy' },
     command: [...kubeProxyCommand, ...emulatedVersionFlags(versionOf(node.cluster)), ...flags],
     config: {
-      'config.conf': stringify(kubeProxyConfiguration(node, given), { compat: 'yaml-1.1' }),
+      'config.conf': yamlText(kubeProxyConfiguration(node, given)).trimEnd(),
       'kubeconfig.conf': podKubeconfig(node),
     },
+    configLabels: { app: 'kube-proxy' },
     rules: 'system:node-proxier',
-    hostPaths: [['xtables-lock', '/run/xtables.lock', false, 'FileOrCreate']],
+    hostPaths: [
+      ['xtables-lock', '/run/xtables.lock', false, 'FileOrCreate'],
+      ['lib-modules', '/lib/modules', true],
+    ],
   });
+  const access = reader('kube-system', 'kube-proxy', ['configmaps', 'kube-proxy'], [['Group', defaultNodeTokenGroup]]);
+  return [...objects, ...access];
 }
 
 export const nodeNetworkRules: readonly JsonObject[] = [
@@ -141,7 +173,7 @@ export const nodeNetworkRules: readonly JsonObject[] = [
 ];
 
 /** Whether the add-ons have the names of kind's, which scripts wait for. */
-export function hasKindAddOns({ cluster }: ControlPlaneNode): boolean {
+export function hasKindAddOns({ cluster }: Pick<ControlPlaneNode, 'cluster'>): boolean {
   return cluster.featureGates?.['KindAddOns'] === true;
 }
 

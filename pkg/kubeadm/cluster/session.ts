@@ -9,7 +9,7 @@ import { configMaps, nodes } from '../../client/resources.ts';
 import type { Taint } from '../../generated/types/core-v1.ts';
 import { storedCluster } from '../config/load.ts';
 import { readDocuments } from '../config/read-documents.ts';
-import type { ClusterConfiguration } from '../config/kinds.ts';
+import { algorithmIsGiven, type ClusterConfiguration } from '../config/kinds.ts';
 import { KubeadmError } from '../config/kubeadm-error.ts';
 import type { NodeFiles } from '../node/files.ts';
 import { controlPlaneLabel, kubeadmPaths } from '../config/constants.ts';
@@ -140,8 +140,11 @@ export class ClusterSession {
   }
 }
 
+/** Parses the content of kubeadm-config, which has an `encryptionAlgorithm` even if the user has chosen none. */
 export function parseCluster(text: string): ClusterConfiguration {
-  return storedCluster(readDocuments(Buffer.from(text), 'ConfigMap kubeadm-config'));
+  const documents = readDocuments(Buffer.from(text), 'ConfigMap kubeadm-config');
+  const { [algorithmIsGiven]: _, ...cluster } = storedCluster(documents);
+  return cluster;
 }
 
 /** Reads one key of a ConfigMap in kube-system. */

@@ -138,6 +138,7 @@ export async function printUserKubeconfig(invocation: Invocation): Promise<void>
             commonName: name,
             organizations: found.list('org'),
             usages: ['client auth'],
+            keyAlgorithm: cluster.encryptionAlgorithm,
             ...lifetime,
             notAfterMs: clock.nowMs() + parseDurationMs(options.string('validity-period')),
           }),

@@ -13,6 +13,7 @@ import { runPhases, runPhasesOverlapping } from '../phases/phase.ts';
 import { newCertificateKey } from '../cluster/certificate-copies.ts';
 import { kubeadmPaths } from '../config/constants.ts';
 import { ignoredChecks } from '../preflight/run-checks.ts';
+import { caKeyAlgorithm } from '../pki/key-algorithms.ts';
 import type { Invocation } from './invocation.ts';
 import { configDocuments, given, GivenOptions } from './config-source.ts';
 import type { OptionName } from './options.ts';
@@ -63,7 +64,11 @@ export function initDocuments(options: GivenOptions): readonly ConfigDocument[] 
 function comparable({ init, cluster, kubelet, proxy }: InitSettings): JsonObject {
   const { nodeRegistration, localAPIEndpoint } = init;
   const { ignorePreflightErrors: _, ...registration } = nodeRegistration;
-  return JSON.parse(JSON.stringify({ registration, localAPIEndpoint, cluster, kubelet, proxy })) as JsonObject;
+  // 2.2.0 and earlier releases recorded the CAs' algorithm, which was their default for all certificates.
+  const recorded = { ...cluster, encryptionAlgorithm: caKeyAlgorithm(cluster) };
+  return JSON.parse(
+    JSON.stringify({ registration, localAPIEndpoint, cluster: recorded, kubelet, proxy }),
+  ) as JsonObject;
 }
 
 function skippedPhases(options: GivenOptions, { init }: InitSettings): readonly string[] {

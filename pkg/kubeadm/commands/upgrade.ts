@@ -17,6 +17,7 @@ import { ignoredChecks } from '../preflight/run-checks.ts';
 import { diffText, upgradePlan } from '../upgrade/plan.ts';
 import { currentEndpoint, currentNodeName, type UpgradeContext, currentVersion } from '../upgrade/upgrade-context.ts';
 import { upgradeTarget, checkGatesForTarget } from '../upgrade/version-policy.ts';
+import { withoutFormerAlgorithm } from '../upgrade/former-algorithm.ts';
 import type { Invocation } from './invocation.ts';
 import { GivenOptions, readConfigFile } from './config-source.ts';
 import { phaseOf } from './phase-arguments.ts';
@@ -83,7 +84,13 @@ async function open(action: Action, requested: string | undefined, invocation: I
     printLine('[upgrade] Reading configuration from the "kubeadm-config" ConfigMap in namespace "kube-system"...');
   const cluster = await session.clusterConfiguration();
   const wanted = requested ?? section.kubernetesVersion ?? '';
-  const target = await targetCluster(cluster, wanted, action, plain);
+  const kubelet = readYaml(await session.configMap('kubelet-config', 'kubelet')) as JsonObject;
+  const target = await targetCluster(
+    await withoutFormerAlgorithm(cluster, kubelet, plain.files),
+    wanted,
+    action,
+    plain,
+  );
   // A worker stores no objects, and its kubelet may not ask what a downgrade would lose.
   if (endpoint !== undefined && !isAtLeast(versionOf(target), await currentVersion(plain)))
     await checkDowngrade(session.client, versionOf(target));
@@ -97,7 +104,7 @@ async function open(action: Action, requested: string | undefined, invocation: I
       endpoint: endpoint ?? { advertiseAddress: '', bindPort: 0 },
       startTimeout: configuration.timeouts.controlPlaneComponentHealthCheck,
     },
-    kubelet: readYaml(await session.configMap('kubelet-config', 'kubelet')) as JsonObject,
+    kubelet,
     isControlPlane: endpoint !== undefined,
     ignoredChecks: ignoredChecks(options.list('ignore-preflight-errors'), section.ignorePreflightErrors),
     renewsCertificates: invocation.given.includes('certificate-renewal')

@@ -13,8 +13,11 @@ export const kubeadmPaths = {
   schedulerConf: '/etc/kubernetes/scheduler.conf',
   kubelet: '/var/lib/kubelet',
   kubeletConfig: '/var/lib/kubelet/config.yaml',
+  kubeletInstanceConfig: '/var/lib/kubelet/instance-config.yaml',
   kubeletFlags: '/var/lib/kubelet/kubeadm-flags.env',
   etcdData: '/var/lib/etcd',
+  /** Copies of the manifests and of the kubelet's configuration, without the user's edits. */
+  generated: '/etc/kubernetes/generated',
   /** Manifest backups and the output of dry runs. */
   temporary: '/etc/kubernetes/tmp',
   /** Holds etcd's manifest during a reset, because it names the data directory that is still to be deleted. */

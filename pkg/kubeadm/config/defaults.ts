@@ -23,6 +23,7 @@ export interface HostDefaults {
 
 export const defaultCriSocket = 'unix:///run/containerd/containerd.sock';
 export const defaultBindPort = 6443;
+export const defaultEncryptionAlgorithm = 'RSA-2048';
 /** The built-in pod network allocates from the cluster's pod CIDR, so there is always a default. */
 export const defaultPodSubnet = '172.16.0.0/16';
 
@@ -120,7 +121,7 @@ export function completeCluster(given: JsonObject, bindPort = defaultBindPort): 
       certificatesDir: kubeadmPaths.pki,
       imageRepository: 'registry.k8s.io',
       clusterName: 'kubernetes',
-      encryptionAlgorithm: 'ECDSA-P256',
+      encryptionAlgorithm: defaultEncryptionAlgorithm,
       certificateValidityPeriod: '8760h0m0s',
       caCertificateValidityPeriod: '87600h0m0s',
     },

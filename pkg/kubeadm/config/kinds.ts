@@ -179,5 +179,5 @@ export interface UpgradeConfiguration {
   readonly timeouts: Timeouts;
 }
 
-/** Marks a ClusterConfiguration whose `encryptionAlgorithm` was not defaulted. A symbol is not written to YAML. */
+/** Marks a ClusterConfiguration whose file names an `encryptionAlgorithm`. A symbol is not written to YAML. */
 export const algorithmIsGiven = Symbol('algorithmIsGiven');

@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import type { ClusterConfiguration } from '../config/kinds.ts';
-import { type ControlPlaneContainer, withExtraArgs } from '../plan/pod-parts.ts';
+import { componentFlags, type ControlPlaneContainer } from '../plan/pod-parts.ts';
 
 /** Whether kube-apiserver, kube-controller-manager and kube-scheduler share one process, with a single etcd member. */
 export function isAllInOne({ featureGates }: Pick<ClusterConfiguration, 'featureGates'>): boolean {
@@ -13,7 +13,7 @@ export function inOneProcess(
   others: readonly ControlPlaneContainer[],
 ): ControlPlaneContainer {
   const all = [first, ...others];
-  const words = all.map(({ name, flags, settings }) => [name, ...withExtraArgs(flags, settings?.extraArgs)]);
+  const words = all.map((row) => [row.name, ...componentFlags(row)]);
   const mounts = new Map(all.flatMap((row) => row.mounts).map((mount) => [mount.path, mount]));
   const milliCpus = all.reduce((sum, { cpu }) => sum + Number.parseInt(cpu, 10), 0);
   return {

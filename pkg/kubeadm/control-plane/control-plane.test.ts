@@ -48,8 +48,8 @@ scheduler:
     expect(programs).toEqual(['kube-apiserver', 'kube-controller-manager', 'kube-scheduler']);
     expect(command.at(-1)).toBe('--v=4');
     expect(volumeMounts.map(({ mountPath }) => mountPath)).toEqual([
-      '/etc/kubernetes/pki',
       '/etc/ssl/certs',
+      '/etc/kubernetes/pki',
       '/etc/kubernetes/controller-manager.conf',
       '/etc/kubernetes/scheduler.conf',
       '/etc/profiles',
@@ -161,7 +161,7 @@ test("upstream's binaries start with the same flags", () => {
   const foreign = podsOf(configured())
     .flatMap(({ spec }) => spec?.containers ?? [])
     .flatMap(({ command = [] }) => {
-      const [, program = '', ...flags] = command;
+      const [program = '', ...flags] = command;
       return flags.filter((flag) => !known[program]?.some(({ name }) => flag.startsWith(`--${name}=`)));
     });
   expect(foreign).toEqual([]);

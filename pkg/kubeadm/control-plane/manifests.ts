@@ -1,3 +1,4 @@
+import { recordGenerated } from '../node/generated-files.ts';
 import type { RunContext } from '../node/run-context.ts';
 import { isExternal } from '../pki/renew.ts';
 import type { ControlPlaneNode, HostFacts } from '../plan/control-plane-node.ts';
@@ -53,5 +54,7 @@ export async function writeManifest(
         ? `[control-plane] "${component}" runs in the process of "kube-apiserver"`
         : `[control-plane] Creating static Pod manifest for "${component}"`,
     );
-  if (text !== undefined) await context.files.write(manifestFile(component), text);
+  if (text === undefined) return;
+  await context.files.write(manifestFile(component), text);
+  await recordGenerated(context.files, manifestFile(component), text);
 }

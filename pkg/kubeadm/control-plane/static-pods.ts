@@ -1,5 +1,6 @@
-import { stringify } from 'yaml';
+import { yamlText } from '../../api/yaml/yaml-text.ts';
 import { emulatedVersionFlags } from '../../base/flags/emulated-version-flag.ts';
+import type { JsonObject } from '../../base/json.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { versionOf } from '../config/cluster-version.ts';
 import { kubeadmPaths } from '../config/constants.ts';
@@ -20,17 +21,18 @@ export function etcdPod(node: ControlPlaneNode, plan: EtcdPlan): Pod {
   const { hostPath, mountPath } = plan.data ?? { hostPath: configured, mountPath: configured };
   const mounts: readonly HostMount[] = [
     { name: dataVolume, path: hostPath, inside: mountPath, type: 'DirectoryOrCreate', writable: true },
-    { name: 'etcd-certs', path: `${pki}/etcd`, type: 'DirectoryOrCreate' },
+    { name: 'etcd-certs', path: `${pki}/etcd`, type: 'DirectoryOrCreate', writable: true },
   ];
   const rows = plan.members.map(
-    (member): ControlPlaneContainer => ({
+    (member, index): ControlPlaneContainer => ({
       name: plan.members.length === 1 ? 'etcd' : member.name,
       image: foreign ?? controlPlaneImage(cluster),
-      command: foreign === undefined ? ['coxswain', 'etcd'] : ['etcd'],
+      command: ['etcd'],
       settings: cluster.etcd.local ?? {},
       cpu: '100m',
       memory: '100Mi',
       mounts,
+      keepsMountOrder: true,
       flags: [
         `--name=${member.name}`,
         `--data-dir=${member.dataDir}`,
@@ -39,7 +41,7 @@ export function etcdPod(node: ControlPlaneNode, plan: EtcdPlan): Pod {
         `--initial-advertise-peer-urls=${peerUrl(ip, member)}`,
         `--listen-peer-urls=${peerUrl(ip, member)}`,
         `--initial-cluster=${plan.initialCluster}`,
-        `--initial-cluster-state=${plan.state}`,
+        ...(plan.state === 'new' ? [] : [`--initial-cluster-state=${plan.state}`]),
         `--listen-metrics-urls=http://127.0.0.1:${member.metricsPort}`,
         '--client-cert-auth=true',
         `--cert-file=${pki}/etcd/server.crt`,
@@ -61,7 +63,11 @@ export function etcdPod(node: ControlPlaneNode, plan: EtcdPlan): Pod {
       // is raised by at least this much, and by more for older snapshots. This is an environment variable because
       // upstream's etcd rejects unknown flags.
       env: foreign === undefined ? [{ name: 'ETCD_RESTORED_BUMP_REVISION', value: '1000000000' }] : [],
-      probes: probes(node, '127.0.0.1', member.metricsPort, 'HTTP', { live: '/health?serializable=true' }),
+      probes: probes(node, '127.0.0.1', member.metricsPort, 'HTTP', {
+        // Another image may be older than etcd 3.5.11, which added /livez.
+        live: foreign === undefined ? '/livez' : '/health?serializable=true',
+        ...(index > 0 && { portName: `probe-port-${index}` }),
+      }),
     }),
   );
   return staticPod('etcd', rows, {
@@ -149,7 +155,7 @@ function apiserver(node: ControlPlaneNode, etcd: EtcdPlan | undefined): ControlP
   return {
     name: 'kube-apiserver',
     image: controlPlaneImage(cluster),
-    command: ['coxswain', 'kube-apiserver'],
+    command: ['kube-apiserver'],
     settings: cluster.apiServer,
     flags,
     cpu: '250m',
@@ -190,7 +196,7 @@ function controllerManager(node: ControlPlaneNode): ControlPlaneContainer {
   return {
     name: 'kube-controller-manager',
     image: controlPlaneImage(cluster),
-    command: ['coxswain', 'kube-controller-manager'],
+    command: ['kube-controller-manager'],
     settings: cluster.controllerManager,
     flags,
     cpu: '200m',
@@ -209,7 +215,7 @@ function scheduler(node: ControlPlaneNode): ControlPlaneContainer {
   return {
     name: 'kube-scheduler',
     image: controlPlaneImage(cluster),
-    command: ['coxswain', 'kube-scheduler'],
+    command: ['kube-scheduler'],
     settings: cluster.scheduler,
     cpu: '100m',
     flags: [
@@ -221,7 +227,7 @@ function scheduler(node: ControlPlaneNode): ControlPlaneContainer {
       '--leader-elect=true',
     ],
     mounts: [{ name: 'kubeconfig', path: conf, type: 'FileOrCreate' }],
-    probes: probes(node, '127.0.0.1', 10259, 'HTTPS', { live: '/healthz' }),
+    probes: probes(node, '127.0.0.1', 10259, 'HTTPS', { live: '/livez' }),
   };
 }
 
@@ -259,5 +265,5 @@ export function componentPod(
 }
 
 export function manifestText(pod: object): string {
-  return stringify(pod, { lineWidth: 0, compat: 'yaml-1.1' });
+  return yamlText(pod as JsonObject);
 }

@@ -33,7 +33,7 @@ import {
   neededRows,
   type CertificateContext,
 } from '../pki/certificates.ts';
-import { ensureKubeconfig, kubeconfigRows } from '../pki/kubeconfigs.ts';
+import { beginKubeconfig, kubeconfigRows } from '../pki/kubeconfigs.ts';
 import { controlPlaneLabel, kubeadmPaths } from '../config/constants.ts';
 import { initChecks, isPrivilegedUser } from '../preflight/checks.ts';
 import { runChecks } from '../preflight/run-checks.ts';
@@ -110,7 +110,10 @@ const kubeconfigs: InitPhase = {
     description: `Write ${row.file.slice(kubeadmPaths.kubernetes.length + 1)}`,
     startsWith: 'certs/sa',
     run: async (context) => {
-      await ensureKubeconfig(row, context.node, certificateContext(context), context.kubeconfigDirectory);
+      const { node, kubeconfigDirectory } = context;
+      const { written } = await beginKubeconfig(row, node, certificateContext(context), kubeconfigDirectory);
+      // The administrators' RSA keys are generated while the control plane starts.
+      return row.isForUser === true ? { done: written, before: 'wait-control-plane' } : written;
     },
   })),
 };

@@ -3,6 +3,7 @@ import type { JsonObject } from '../../base/json.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { overDefaults } from '../config/defaults.ts';
 import type { ClusterConfiguration, NodeRegistration } from '../config/kinds.ts';
+import { unsetKubeletFields } from '../config/unset-fields.ts';
 import { nthAddress } from '../plan/control-plane-node.ts';
 import { withExtraArgs } from '../plan/pod-parts.ts';
 import { controlPlaneLabel, kubeadmPaths } from '../config/constants.ts';
@@ -15,6 +16,7 @@ const resolvedServers = '/run/systemd/resolve/resolv.conf';
 export function kubeletConfiguration(cluster: ClusterConfiguration, given: JsonObject = {}): JsonObject {
   return overDefaults(
     {
+      ...unsetKubeletFields,
       apiVersion: 'kubelet.config.k8s.io/v1beta1',
       kind: 'KubeletConfiguration',
       authentication: {
@@ -26,7 +28,6 @@ export function kubeletConfiguration(cluster: ClusterConfiguration, given: JsonO
       cgroupDriver: 'cgroupfs',
       clusterDNS: [nthAddress(cluster.networking.serviceSubnet, 10)],
       clusterDomain: cluster.networking.dnsDomain,
-      containerRuntimeEndpoint: 'unix:///run/containerd/containerd.sock',
       healthzBindAddress: '127.0.0.1',
       healthzPort: 10248,
       rotateCertificates: true,

@@ -1,11 +1,14 @@
 import { yamlText } from '../../api/yaml/yaml-text.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { kubeadmPaths } from '../config/constants.ts';
+import { recordGenerated } from '../node/generated-files.ts';
 import type { RunContext } from '../node/run-context.ts';
 import { runKubelet } from '../node/service-manager.ts';
 
 export interface KubeletFiles {
   readonly configuration: JsonObject;
+  /** Applies the user's edits of the current file to the patched configuration. By default, they are discarded. */
+  readonly withEdits?: (configuration: JsonObject) => JsonObject;
   /** Content of the flags file. */
   readonly flags: string;
   /** Where to back up the current configuration before replacing it, since the user may have edited it. */
@@ -13,9 +16,13 @@ export interface KubeletFiles {
 }
 
 /** Writes the kubelet's settings and restarts it, unless it already runs with them. */
-export async function startKubelet(context: RunContext, { configuration, flags, backup }: KubeletFiles): Promise<void> {
+export async function startKubelet(
+  context: RunContext,
+  { configuration, withEdits, flags, backup }: KubeletFiles,
+): Promise<void> {
   const { files, patches, printLine, dryRun } = context;
-  const text = yamlText(patches.apply('kubeletconfiguration', configuration, printLine));
+  const generated = patches.apply('kubeletconfiguration', configuration, printLine);
+  const text = yamlText(withEdits?.(generated) ?? generated);
   const before = [
     await files.readIfExists(kubeadmPaths.kubeletConfig),
     await files.readIfExists(kubeadmPaths.kubeletFlags),
@@ -26,9 +33,12 @@ export async function startKubelet(context: RunContext, { configuration, flags, 
   }
   printLine(`[kubelet-start] Writing kubelet environment file with flags to file "${kubeadmPaths.kubeletFlags}"`);
   await files.write(kubeadmPaths.kubeletFlags, flags, 0o644);
+  const instance = `containerRuntimeEndpoint: ${JSON.stringify(configuration['containerRuntimeEndpoint'])}\n`;
+  await files.write(kubeadmPaths.kubeletInstanceConfig, instance, 0o644);
   // Write this file last: a kubelet in a restart loop stays up as soon as it finds it.
   printLine(`[kubelet-start] Writing kubelet configuration to file "${kubeadmPaths.kubeletConfig}"`);
   await files.write(kubeadmPaths.kubeletConfig, text, 0o644);
+  await recordGenerated(files, kubeadmPaths.kubeletConfig, yamlText(generated));
   if (dryRun) {
     printLine('[dryrun] Would start the kubelet');
     return;

@@ -56,6 +56,38 @@ describe('phases', () => {
   });
 });
 
+describe("a phase's remainder", () => {
+  type Log = { readonly printLine: (line: string) => void };
+  async function run(skip: readonly string[], error?: Error): Promise<string> {
+    const events: string[] = [];
+    const finish = async (): Promise<void> => {
+      await setImmediate();
+      events.push('remainder');
+      if (error !== undefined) throw error;
+    };
+    const steps: Phase<Log>[] = [
+      { name: 'a', description: '', run: () => Promise.resolve({ done: finish(), before: 'c' }) },
+      ...['b', 'c', 'd'].map((name) => ({ name, description: '', run: () => void events.push(name) })),
+    ];
+    await runPhasesOverlapping(steps, { printLine: () => undefined }, { skip }).catch((err: Error) => {
+      events.push(err.message);
+    });
+    return events.join(', ');
+  }
+
+  test.each([
+    [[], 'b, remainder, c, d'],
+    [['c'], 'b, remainder, d'],
+    [['c', 'd'], 'b, remainder'],
+  ])('is awaited before the first phase that needs it, skipping %j', async (skip, events) => {
+    expect(await run(skip)).toBe(events);
+  });
+
+  test('fails with the name of its phase', async () => {
+    expect(await run([], new Error('failed'))).toBe('b, remainder, error execution phase a: failed');
+  });
+});
+
 describe('overlapping phases', () => {
   async function run(failing: readonly string[], skip: readonly string[] = []) {
     const events: string[] = [];

@@ -7,11 +7,12 @@ import { parseIp } from '../../base/ip-address.ts';
 import { createCa, createCertificate, type CertificateRequest, type KeyPair } from '../../pki/certificates.ts';
 import { generateKeys, privateKeyPem, type KeyObjects } from '../../pki/keys.ts';
 import { hostMismatch } from '../../pki/server-checks.ts';
-import { algorithmIsGiven, type ClusterConfiguration } from '../config/kinds.ts';
+import type { ClusterConfiguration } from '../config/kinds.ts';
 import { nthAddress, type ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { KubeadmError } from '../config/kubeadm-error.ts';
 import type { NodeFiles } from '../node/files.ts';
 import { kubeletClientUser } from '../config/constants.ts';
+import { caKeyAlgorithm, componentKeyAlgorithm } from './key-algorithms.ts';
 
 /** Certificates are backdated by five minutes, because the clock of a joining node may be behind. */
 const earlyMs = 300_000;
@@ -143,11 +144,10 @@ export interface CertificateContext {
 export function leafLifetime(
   cluster: ClusterConfiguration,
   nowMs: number,
-): Pick<CertificateRequest, 'notBeforeMs' | 'notAfterMs' | 'keyAlgorithm'> {
+): Pick<CertificateRequest, 'notBeforeMs' | 'notAfterMs'> {
   return {
     notBeforeMs: nowMs - earlyMs,
     notAfterMs: nowMs + parseDurationMs(cluster.certificateValidityPeriod),
-    keyAlgorithm: cluster.encryptionAlgorithm,
   };
 }
 
@@ -207,7 +207,7 @@ export async function ensureCa(
   }
   printLine(`[certs] Generating "${row.base}" certificate and key`);
   const endMs = nowMs + parseDurationMs(cluster.caCertificateValidityPeriod);
-  await writePair(files, path, await createCa(row.commonName, nowMs - earlyMs, endMs, cluster.encryptionAlgorithm));
+  await writePair(files, path, await createCa(row.commonName, nowMs - earlyMs, endMs, caKeyAlgorithm(cluster)));
 }
 
 /**
@@ -244,11 +244,8 @@ export async function ensureLeaf(
     printLine(
       `[certs] ${row.base} serving cert is signed for DNS names [${request.dnsNames.join(' ')}] and IPs [${(request.ipAddresses ?? []).join(' ')}]`,
     );
-  await writePair(
-    files,
-    path,
-    await createCertificate(authority, { ...request, ...leafLifetime(node.cluster, nowMs) }),
-  );
+  const terms = { ...leafLifetime(node.cluster, nowMs), keyAlgorithm: componentKeyAlgorithm(node.cluster, authority) };
+  await writePair(files, path, await createCertificate(authority, { ...request, ...terms }));
 }
 
 /** Returns why a user-provided certificate is unusable. Intermediate CAs follow the certificate in its file. */
@@ -276,10 +273,6 @@ function missingName({ certPem }: KeyPair, request: LeafRequest): string | undef
   return hosts.find((host) => !host.startsWith('*') && hostMismatch(certificate, host) !== undefined);
 }
 
-/** Unlike the certificates' keys, this one is RSA by default, because some consumers of tokens accept only RS256. */
-const newTokenKeys = (cluster: ClusterConfiguration): Promise<KeyObjects> =>
-  generateKeys(cluster[algorithmIsGiven] === true ? cluster.encryptionAlgorithm : 'RSA-2048');
-
 /** By the configuration that they were generated for. */
 const preparedTokenKeys = new WeakMap<ClusterConfiguration, Promise<KeyObjects>>();
 
@@ -289,7 +282,7 @@ const preparedTokenKeys = new WeakMap<ClusterConfiguration, Promise<KeyObjects>>
  */
 export function prepareServiceAccountKeys(cluster: ClusterConfiguration, files: CertificateContext['files']): void {
   if (preparedTokenKeys.has(cluster) || files.exists(`${cluster.certificatesDir}/sa.key`)) return;
-  const keys = newTokenKeys(cluster);
+  const keys = generateKeys(cluster.encryptionAlgorithm);
   preparedTokenKeys.set(cluster, keys);
   // The error is thrown where the key is awaited.
   keys.catch(() => undefined);
@@ -303,7 +296,7 @@ export async function ensureServiceAccountKeys(
   const path = `${cluster.certificatesDir}/sa`;
   if (!files.exists(`${path}.key`)) {
     printLine('[certs] Generating "sa" key and public key');
-    const { privateKey } = await (preparedTokenKeys.get(cluster) ?? newTokenKeys(cluster));
+    const { privateKey } = await (preparedTokenKeys.get(cluster) ?? generateKeys(cluster.encryptionAlgorithm));
     preparedTokenKeys.delete(cluster);
     await files.write(`${path}.key`, privateKeyPem(privateKey));
   } else printLine('[certs] Using the existing "sa" key');

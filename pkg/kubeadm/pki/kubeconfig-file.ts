@@ -1,5 +1,5 @@
-import { stringify } from 'yaml';
 import { readYaml } from '../../api/yaml/read-yaml.ts';
+import { yamlText } from '../../api/yaml/yaml-text.ts';
 import { KubeadmError } from '../config/kubeadm-error.ts';
 
 type Fields = Readonly<Record<string, string | undefined>>;
@@ -52,16 +52,13 @@ export function withCurrentContext(
 ): string {
   const config = readYaml(text) as KubeconfigFile;
   const { clusterName, userName } = find(config, file);
-  return stringify(
-    {
-      ...config,
-      clusters: config.clusters?.map((row) =>
-        row.name === clusterName ? { ...row, cluster: { ...row.cluster, ...changes.cluster } } : row,
-      ),
-      users: config.users?.map((row) =>
-        row.name === userName ? { ...row, user: { ...row.user, ...changes.user } } : row,
-      ),
-    },
-    { lineWidth: 0, compat: 'yaml-1.1' },
-  );
+  return yamlText({
+    ...config,
+    clusters: config.clusters?.map((row) =>
+      row.name === clusterName ? { ...row, cluster: { ...row.cluster, ...changes.cluster } } : row,
+    ),
+    users: config.users?.map((row) =>
+      row.name === userName ? { ...row, user: { ...row.user, ...changes.user } } : row,
+    ),
+  });
 }

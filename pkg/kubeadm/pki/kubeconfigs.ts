@@ -1,11 +1,13 @@
-import { stringify } from 'yaml';
+import { yamlText } from '../../api/yaml/yaml-text.ts';
 import { parseCertificates } from '../../base/crypto/parse-certificates.ts';
+import type { JsonObject } from '../../base/json.ts';
 import { createCertificate, type KeyPair } from '../../pki/certificates.ts';
 import { commonEndpoint, localEndpoint, type ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { KubeadmError } from '../config/kubeadm-error.ts';
 import type { NodeFiles } from '../node/files.ts';
 import { adminGroup, kubeadmPaths } from '../config/constants.ts';
 import { leafLifetime, readCa, type CertificateContext } from './certificates.ts';
+import { componentKeyAlgorithm } from './key-algorithms.ts';
 import { contextInUse, type CurrentContext } from './kubeconfig-file.ts';
 
 export type KubeconfigCredential =
@@ -26,21 +28,17 @@ export function kubeconfig(
   credential?: KubeconfigCredential,
 ): string {
   const context = user === '' ? '' : `${user}@${clusterName}`;
-  return stringify(
-    {
-      apiVersion: 'v1',
-      kind: 'Config',
-      clusters: [{ name: clusterName, cluster: { 'certificate-authority-data': base64(caPem), server } }],
-      contexts: user === '' ? null : [{ name: context, context: { cluster: clusterName, user } }],
-      'current-context': context,
-      preferences: {},
-      users: credential === undefined ? null : [{ name: user, user: userEntry(credential) }],
-    },
-    { lineWidth: 0, compat: 'yaml-1.1' },
-  );
+  return yamlText({
+    apiVersion: 'v1',
+    kind: 'Config',
+    clusters: [{ name: clusterName, cluster: { 'certificate-authority-data': base64(caPem), server } }],
+    contexts: user === '' ? null : [{ name: context, context: { cluster: clusterName, user } }],
+    'current-context': context,
+    users: credential === undefined ? null : [{ name: user, user: userEntry(credential) }],
+  });
 }
 
-function userEntry(credential: KubeconfigCredential): object {
+function userEntry(credential: KubeconfigCredential): JsonObject {
   if ('token' in credential) return { token: credential.token };
   if ('keyPem' in credential) return { 'client-key-data': base64(credential.keyPem) };
   if ('certificateFile' in credential)
@@ -59,6 +57,8 @@ export interface KubeconfigRow {
   readonly server: 'common' | 'local';
   readonly user: (node: ControlPlaneNode) => string;
   readonly organizations: readonly string[];
+  /** Whether users copy the file to other programs. Otherwise it belongs to a component. */
+  readonly isForUser?: true;
   /** Completes the sentence "Renew the ...". Unset for the kubelet, which rotates its own certificate. */
   readonly longName?: string;
 }
@@ -72,6 +72,7 @@ export const kubeconfigRows: readonly KubeconfigRow[] = [
     server: 'common',
     user: () => 'kubernetes-admin',
     organizations: [adminGroup],
+    isForUser: true,
     longName: `${embedded} the admin to use and for kubeadm itself`,
   },
   {
@@ -80,6 +81,7 @@ export const kubeconfigRows: readonly KubeconfigRow[] = [
     server: 'common',
     user: () => 'kubernetes-super-admin',
     organizations: ['system:masters'],
+    isForUser: true,
     longName: `${embedded} the super-admin`,
   },
   {
@@ -123,9 +125,20 @@ export function serverOf(row: Pick<KubeconfigRow, 'server'>, node: ControlPlaneN
 export async function ensureKubeconfig(
   row: KubeconfigRow,
   node: ControlPlaneNode,
-  { files, nowMs, printLine }: CertificateContext,
+  context: CertificateContext,
   directory: string = kubeadmPaths.kubernetes,
 ): Promise<void> {
+  const { written } = await beginKubeconfig(row, node, context, directory);
+  await written;
+}
+
+/** Like `ensureKubeconfig`, but resolves after the checks and the output, while the key is still being generated. */
+export async function beginKubeconfig(
+  row: KubeconfigRow,
+  node: ControlPlaneNode,
+  { files, nowMs, printLine }: CertificateContext,
+  directory: string,
+): Promise<{ readonly written: Promise<void> }> {
   const file = kubeconfigFile(row, directory);
   const server = serverOf(row, node);
   const existing = await files.readIfExists(file);
@@ -141,20 +154,22 @@ export async function ensureKubeconfig(
         `[kubeconfig] WARNING: a kubeconfig file "${file}" exists already but has an unexpected API Server URL: expected: ${server}, got: ${cluster['server'] ?? 'none'}`,
       );
     printLine(`[kubeconfig] Using existing kubeconfig file: "${file}"`);
-    return;
+    return { written: Promise.resolve() };
   }
   const authority = await readCa('ca', node.cluster, files);
   printLine(`[kubeconfig] Writing "${file.slice(file.lastIndexOf('/') + 1)}" kubeconfig file`);
-  const certificate = await createCertificate(authority, {
-    commonName: row.user(node),
+  const { clusterName, encryptionAlgorithm } = node.cluster;
+  const user = row.user(node);
+  const written = createCertificate(authority, {
+    commonName: user,
     organizations: row.organizations,
     usages: ['client auth'],
+    keyAlgorithm: row.isForUser === true ? encryptionAlgorithm : componentKeyAlgorithm(node.cluster, authority),
     ...leafLifetime(node.cluster, nowMs),
-  });
-  await files.write(
-    file,
-    kubeconfig(node.cluster.clusterName, server, authority.certPem, row.user(node), { certificate }),
+  }).then((certificate) =>
+    files.write(file, kubeconfig(clusterName, server, authority.certPem, user, { certificate })),
   );
+  return { written };
 }
 
 /** Whether the kubeconfig's first CA is one of the cluster's CAs. The cluster has two during a rotation. */

@@ -4,6 +4,7 @@ import type { ClusterConfiguration } from '../config/kinds.ts';
 import type { NodeFiles } from '../node/files.ts';
 import { caSpecs, leafLifetime, leafCertificates, neededRows, readCa, writePair, type CaSpec } from './certificates.ts';
 import { contextInUse, withCurrentContext } from './kubeconfig-file.ts';
+import { componentKeyAlgorithm } from './key-algorithms.ts';
 import { kubeconfigRows } from './kubeconfigs.ts';
 import { firstCertificate } from '../../base/crypto/parse-certificates.ts';
 import type { CertificateDetails } from '../../base/x509/certificate-details.ts';
@@ -14,6 +15,7 @@ export interface RenewableRow {
   readonly longName: string;
   readonly authority: CaSpec['name'];
   readonly usages: readonly ('server auth' | 'client auth')[];
+  readonly isForUser?: boolean;
   readonly place:
     | { readonly kind: 'pair'; readonly base: string }
     | { readonly kind: 'kubeconfig'; readonly file: string };
@@ -29,11 +31,12 @@ export const renewableRows: readonly RenewableRow[] = [
   ...kubeconfigRows
     .filter(({ longName }) => longName !== undefined)
     .map(
-      ({ name, file, longName = '' }): RenewableRow => ({
+      ({ name, file, longName = '', isForUser = false }): RenewableRow => ({
         name: `${name}.conf`,
         longName,
         authority: 'ca',
         usages: ['client auth'],
+        isForUser,
         place: { kind: 'kubeconfig', file },
       }),
     ),
@@ -85,6 +88,7 @@ export async function renewCertificate(
     usages: row.usages,
     dnsNames: old.names.dnsNames,
     ipAddresses: old.names.ips.map((ip) => formatIp([...ip])),
+    keyAlgorithm: row.isForUser === true ? cluster.encryptionAlgorithm : componentKeyAlgorithm(cluster, authority),
     ...leafLifetime(cluster, nowMs),
   });
   if (row.place.kind === 'pair') await writePair(files, `${cluster.certificatesDir}/${row.place.base}`, pair);

@@ -1,3 +1,4 @@
+import { compareUtf8 } from '../../base/bytes.ts';
 import { parseDurationMs } from '../../base/duration.ts';
 import type { Container, Pod, Probe, Volume } from '../../generated/types/core-v1.ts';
 import type { Arg, ComponentSettings, HostPathType } from '../config/kinds.ts';
@@ -17,9 +18,11 @@ function hostVolume(mount: HostMount): Volume {
   return { name: mount.name, hostPath: { path: mount.path, type: mount.type } };
 }
 
-function probe(host: string, path: string, port: number, scheme: 'HTTP' | 'HTTPS', more: Partial<Probe>): Probe {
+function probe(host: string, path: string, port: string, scheme: 'HTTP' | 'HTTPS', more: Partial<Probe>): Probe {
   return { httpGet: { host, path, port, scheme }, timeoutSeconds: 15, ...more };
 }
+
+type ProbeFields = Pick<Container, 'ports' | 'livenessProbe' | 'readinessProbe' | 'startupProbe'>;
 
 const startSecondsMin = 240;
 
@@ -32,12 +35,14 @@ const startSecondsMin = 240;
 export function probes(
   { startTimeout = '0' }: ControlPlaneNode,
   host: string,
-  port: number,
+  containerPort: number,
   scheme: 'HTTP' | 'HTTPS',
-  paths: { readonly live: string; readonly ready?: string },
-): Pick<Container, 'livenessProbe' | 'readinessProbe' | 'startupProbe'> {
+  paths: { readonly live: string; readonly ready?: string; readonly portName?: string },
+): ProbeFields {
+  const port = paths.portName ?? 'probe-port';
   const startSeconds = Math.max(startSecondsMin, Math.ceil(parseDurationMs(startTimeout) / 1000));
   return {
+    ports: [{ containerPort, name: port, protocol: 'TCP' }],
     livenessProbe: probe(host, paths.live, port, scheme, { periodSeconds: 20, failureThreshold: 4 }),
     ...(paths.ready !== undefined && {
       readinessProbe: probe(host, paths.ready, port, scheme, { periodSeconds: 20, failureThreshold: 2 }),
@@ -59,14 +64,28 @@ export interface ControlPlaneContainer {
   readonly cpu: string;
   readonly memory?: string;
   readonly mounts: readonly HostMount[];
-  readonly probes: Pick<Container, 'livenessProbe' | 'readinessProbe' | 'startupProbe'>;
+  /** Upstream sorts the mounts by name, except etcd's. */
+  readonly keepsMountOrder?: boolean;
+  readonly probes: ProbeFields;
+}
+
+const flagName = (flag: string): string => flag.slice(2).split('=')[0] ?? '';
+
+function sortedByName<T extends { readonly name: string }>(items: readonly T[]): T[] {
+  return items.toSorted((left, right) => compareUtf8(left.name, right.name));
+}
+
+/** Returns a component's flags in upstream's order: kubeadm's own by name, and then the user's. */
+export function componentFlags({ flags, settings }: ControlPlaneContainer): readonly string[] {
+  const sorted = flags.toSorted((left, right) => compareUtf8(flagName(left), flagName(right)));
+  return withExtraArgs(sorted, settings?.extraArgs);
 }
 
 /** Extra arguments override kubeadm's own. An argument that is given twice is passed twice. */
 export function withExtraArgs(flags: readonly string[], extra: readonly Arg[] = []): readonly string[] {
   const names = new Set(extra.map(({ name }) => name));
   return [
-    ...flags.filter((flag) => !names.has(flag.slice(2).split('=')[0] ?? '')),
+    ...flags.filter((flag) => !names.has(flagName(flag))),
     ...extra.map(({ name, value }) => `--${name}=${value ?? ''}`),
   ];
 }
@@ -91,15 +110,16 @@ function withExtraVolumes(
 }
 
 function container(row: ControlPlaneContainer): Container {
-  const env = [...(row.env ?? []), ...(row.settings?.extraEnvs ?? [])];
+  const env = sortedByName([...(row.env ?? []), ...(row.settings?.extraEnvs ?? [])]);
+  const mounts = withExtraVolumes(row.mounts, row.settings);
   return {
     name: row.name,
     image: row.image,
     imagePullPolicy: 'IfNotPresent',
-    command: [...row.command, ...withExtraArgs(row.flags, row.settings?.extraArgs)],
+    command: [...row.command, ...componentFlags(row)],
     ...(env.length > 0 && { env }),
     resources: { requests: { cpu: row.cpu, ...(row.memory !== undefined && { memory: row.memory }) } },
-    volumeMounts: withExtraVolumes(row.mounts, row.settings).map((mount) => ({
+    volumeMounts: (row.keepsMountOrder === true ? mounts : sortedByName(mounts)).map((mount) => ({
       name: mount.name,
       mountPath: mount.inside ?? mount.path,
       ...(mount.writable !== true && { readOnly: true }),
@@ -131,7 +151,7 @@ export function staticPod(
       priorityClassName: 'system-node-critical',
       securityContext: { seccompProfile: { type: 'RuntimeDefault' } },
       containers: rows.map(container),
-      volumes: [...mounts.values()].map(hostVolume),
+      volumes: sortedByName([...mounts.values()]).map(hostVolume),
     },
     status: {},
   };

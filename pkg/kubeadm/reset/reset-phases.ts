@@ -33,6 +33,7 @@ async function cleanUp(context: ResetContext): Promise<void> {
     kubeadmPaths.superAdminConf,
     kubeadmPaths.controllerManagerConf,
     kubeadmPaths.schedulerConf,
+    kubeadmPaths.generated,
     kubeadmPaths.progress,
     ...(reset.cleanupTmpDir === true ? [kubeadmPaths.temporary] : []),
   ];

@@ -8,10 +8,14 @@ import { kubeadmPaths } from '../config/constants.ts';
 import { SimulatedNode } from './simulated-node.ts';
 import { nodeOf, settingsOf } from './fixture.ts';
 
+/** RSA keys would take most of a test's time. */
+const fastSettings = (): InitSettings =>
+  settingsOf('apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\nencryptionAlgorithm: ECDSA-P256\n');
+
 export function initContextOf(
   simulated: SimulatedNode,
   faultyRun: FaultyRun,
-  settings: InitSettings = settingsOf(),
+  settings: InitSettings = fastSettings(),
 ): InitContext {
   const context = simulated.context(faultyRun);
   return {
@@ -31,7 +35,7 @@ export function initContextOf(
 
 /** Returns a node on which `kubeadm init`, or some of its phases, has run. */
 export async function initializedNode({
-  settings = settingsOf(),
+  settings = fastSettings(),
   only,
 }: {
   readonly settings?: InitSettings;

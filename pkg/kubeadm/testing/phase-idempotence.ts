@@ -27,6 +27,11 @@ export interface PhaseSuite<C> {
   readonly context: (simulated: SimulatedNode, faultyRun: FaultyRun) => C | Promise<C>;
 }
 
+async function runWhole<C>(phase: Phase<C>, context: C): Promise<void> {
+  const remainder = await phase.run?.(context);
+  await remainder?.done;
+}
+
 /** Tests that each phase of a command is idempotent, on a node where the earlier phases have run. */
 export function testPhaseIdempotence<C>(title: string, { phases, rows, begin, context }: PhaseSuite<C>): void {
   const listed = phaseRows(phases);
@@ -37,7 +42,7 @@ export function testPhaseIdempotence<C>(title: string, { phases, rows, begin, co
     const simulated = await begin();
     for (const { path, phase } of listed) {
       made.set(path, new SimulatedNode(simulated));
-      await phase.run?.(await context(simulated, new FaultyRun(simulated.folder)));
+      await runWhole(phase, await context(simulated, new FaultyRun(simulated.folder)));
     }
     simulated.end();
     return made;
@@ -59,7 +64,7 @@ export function testPhaseIdempotence<C>(title: string, { phases, rows, begin, co
     for (const { path, phase } of listed) {
       const row = rows[path];
       const run = async (simulated: SimulatedNode, faultyRun: FaultyRun): Promise<void> => {
-        await phase.run?.(await context(simulated, faultyRun));
+        await runWhole(phase, await context(simulated, faultyRun));
       };
       if (row === undefined) continue;
       if (row === 'writes nothing')

@@ -18,7 +18,8 @@ import {
 import { ClusterSession, parseCluster } from '../cluster/session.ts';
 import { defaultTimeouts } from '../config/defaults.ts';
 import { clusterText } from '../config/print.ts';
-import { manifestFile } from '../control-plane/static-pods.ts';
+import { recordGenerated } from '../node/generated-files.ts';
+import { manifestFile, type Component } from '../control-plane/static-pods.ts';
 import { kubeProxyObjects } from '../cluster/node-daemons.ts';
 import { runPhases } from '../phases/phase.ts';
 import { createCertificate } from '../../pki/certificates.ts';
@@ -27,14 +28,21 @@ import { kubeadmPaths } from '../config/constants.ts';
 import { initializedNode } from '../testing/initialized-node.ts';
 import type { SimulatedNode } from '../testing/simulated-node.ts';
 import { testPhaseIdempotence, type PhaseExpectation } from '../testing/phase-idempotence.ts';
-import { edited, editFile, moveEtcdData } from '../testing/user-changes.ts';
+import { edited, editFile, extraFlag, moveEtcdData } from '../testing/user-changes.ts';
 import { currentEndpoint, currentNodeName, type UpgradeContext } from './upgrade-context.ts';
 import { upgradeApplyPhases, upgradeNodePhases } from './upgrade-phases.ts';
+
+async function useOlderImage({ files }: SimulatedNode, component: Component): Promise<void> {
+  const file = manifestFile(component);
+  const manifest = (await files.read(file)).replaceAll('coxswain:1.36.0', 'coxswain:1.35.0');
+  await files.write(file, manifest);
+  await recordGenerated(files, file, manifest);
+}
 
 /** Returns a cluster with one component from another build. More would only make the test slower. */
 async function olderCluster(): Promise<SimulatedNode> {
   const simulated = await initializedNode();
-  await editFile(simulated, manifestFile('etcd'), (text) => text.replaceAll('coxswain:1.36.0', 'coxswain:1.35.0'));
+  await useOlderImage(simulated, 'etcd');
   return simulated;
 }
 
@@ -82,10 +90,10 @@ const kubeletConfig: PhaseExpectation = {
       editFile(simulated, kubeadmPaths.kubeletConfig, (config) => config.replace('containerd/containerd', 'crio/crio')),
     'nothing but adds a flag': (simulated) =>
       editFile(simulated, kubeadmPaths.kubeletFlags, (flags) => flags.replace('"\n', ' --v=4"\n')),
-  },
-  reverts: {
-    'a setting of this kubelet alone, which belongs into a patch': (simulated) =>
-      editFile(simulated, kubeadmPaths.kubeletConfig, (config) => `${config}maxPods: 20\n`),
+    'a setting of this kubelet alone': (simulated) =>
+      editFile(simulated, kubeadmPaths.kubeletConfig, (config) =>
+        config.replace('memorySwap', 'maxPods: 20\nmemorySwap'),
+      ),
   },
 };
 
@@ -97,7 +105,7 @@ testPhaseIdempotence('kubeadm upgrade apply', {
     preflight: 'writes nothing',
     'control-plane': {
       renews: true,
-      keeps: { 'the disk of the data': moveEtcdData },
+      keeps: { 'the disk of the data': moveEtcdData, 'a flag': extraFlag('kube-scheduler') },
     },
     'upload-config': 'writes nothing',
     'upload-config/kubeadm': {
@@ -129,7 +137,9 @@ testPhaseIdempotence('kubeadm upgrade apply', {
       reverts: { 'nothing but removes it': removed(deployments, kubeSystem('coredns')) },
     },
     'addon/kube-proxy': {
-      keeps: { 'its mode': text(kubeSystem('kube-proxy'), 'config.conf', (old) => old.replace('iptables', 'ipvs')) },
+      keeps: {
+        'its mode': text(kubeSystem('kube-proxy'), 'config.conf', (old) => old.replace('mode: ""', 'mode: ipvs')),
+      },
     },
     'addon/node-network': {
       keeps: {
@@ -183,7 +193,7 @@ testPhaseIdempotence('kubeadm upgrade node, on a worker', {
 
 test('an upgrade backs up the kubelet configuration that it replaces', async () => {
   const simulated = await initializedNode();
-  await editFile(simulated, kubeadmPaths.kubeletConfig, (config) => `${config}maxPods: 20\n`);
+  await editFile(simulated, kubeadmPaths.kubeletConfig, (config) => `${config}maxPods: 20 # small\n`);
   await runPhases(upgradeNodePhases, await contextOf(simulated, new FaultyRun(simulated.folder)), {
     only: ['kubelet-config'],
   });
@@ -192,8 +202,8 @@ test('an upgrade backs up the kubelet configuration that it replaces', async () 
   );
   const backup = await simulated.files.read(`${kubeadmPaths.temporary}/${dated}/config.yaml`);
   expect([backup, await simulated.files.read(kubeadmPaths.kubeletConfig)]).toEqual([
-    expect.stringContaining('maxPods: 20'),
-    expect.not.stringContaining('maxPods'),
+    expect.stringContaining('maxPods: 20 # small\n'),
+    expect.stringContaining('maxPods: 20\n'),
   ]);
   simulated.end();
 });
@@ -222,7 +232,7 @@ test("an upgrade changes kube-proxy's version, and keeps the flags that were add
   const simulated = await initializedNode();
   const context = await contextOf(simulated, new FaultyRun(simulated.folder));
   const command = (): unknown =>
-    simulated.server.get(daemonSets, kubeSystem('kube-proxy'))?.spec?.template.spec?.containers[0]?.command?.slice(4);
+    simulated.server.get(daemonSets, kubeSystem('kube-proxy'))?.spec?.template.spec?.containers[0]?.command?.slice(3);
   await context.session.apply(kubeProxyObjects(context.node, {}, ['--proxy-mode=nftables']));
   const node = { ...context.node, cluster: { ...context.node.cluster, kubernetesVersion: 'v1.37.0' } };
   await runPhases(upgradeApplyPhases, { ...context, node }, { only: ['addon/kube-proxy'] });
@@ -272,9 +282,7 @@ test("the API server's kubelet client certificate has a binding, and loses the a
     ...leafLifetime(cluster, context.clock.nowMs()),
   });
   await writePair(files, base, pair);
-  await editFile(simulated, manifestFile('kube-apiserver'), (yaml) =>
-    yaml.replace('coxswain:1.36.0', 'coxswain:1.35.0'),
-  );
+  await useOlderImage(simulated, 'kube-apiserver');
   await runPhases(upgradeApplyPhases, context, { only: ['control-plane'] });
   expect(await subject()).toBe('CN=kube-apiserver-kubelet-client');
   expect(await context.session.find(clusterRoleBindings, { name })).toMatchObject(binding);

@@ -2,11 +2,11 @@ import { unifiedDiff } from '../../api/line-diff.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { paddedColumns } from '../../base/padded-columns.ts';
 import { nodes } from '../../client/resources.ts';
-import { currentEtcdPlan, renderManifest } from '../control-plane/manifests.ts';
+import { currentEtcdPlan } from '../control-plane/manifests.ts';
 import { components, manifestFile, type Component } from '../control-plane/static-pods.ts';
 import { dnsImage, image, kubernetesVersion } from '../config/constants.ts';
 import type { UpgradeContext } from './upgrade-context.ts';
-import { sameManifest } from './upgrade-static-pods.ts';
+import { upgradedManifest } from './manifest-edits.ts';
 import { newestVersion } from './version-policy.ts';
 
 export interface ManifestChange {
@@ -20,9 +20,8 @@ export async function manifestChanges(context: UpgradeContext): Promise<readonly
   const etcd = await currentEtcdPlan(context.node, context);
   const changes: ManifestChange[] = [];
   for (const component of components) {
-    const after = await renderManifest(component, context.node, etcd, context);
-    const before = (await context.files.readIfExists(manifestFile(component))) ?? '';
-    if (after !== undefined && !sameManifest(before, after)) changes.push({ component, before, after });
+    const manifest = await upgradedManifest(component, etcd, context);
+    if (manifest?.isChanged === true) changes.push({ component, before: manifest.before ?? '', after: manifest.after });
   }
   return changes;
 }

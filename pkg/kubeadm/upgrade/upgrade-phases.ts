@@ -9,13 +9,14 @@ import { addedProxyFlags } from '../cluster/node-daemons.ts';
 import { dnsAddon, isClass, isDnsReplaced, keepChanges, kubeProxyAddon } from '../cluster/preserve-changes.ts';
 import { versionOf } from '../config/cluster-version.ts';
 import { controlPlaneLabel, kubeadmPaths } from '../config/constants.ts';
-import { instanceConfiguration, kubeletConfiguration, withKubeletVersion } from '../kubelet/kubelet-files.ts';
+import { kubeletConfiguration, withKubeletVersion } from '../kubelet/kubelet-files.ts';
 import { startKubelet } from '../kubelet/start-kubelet.ts';
 import type { Phase } from '../phases/phase.ts';
 import { renewableOf, renewCertificate } from '../pki/renew.ts';
 import { isPrivilegedUser } from '../preflight/checks.ts';
 import { runChecks, type Check } from '../preflight/run-checks.ts';
 import { backupDirectory } from './backups.ts';
+import { upgradedKubeletConfiguration } from './kubelet-edits.ts';
 import type { UpgradeContext } from './upgrade-context.ts';
 import { upgradeStaticPods } from './upgrade-static-pods.ts';
 
@@ -91,13 +92,10 @@ const kubeletConfig: UpgradePhase = {
   name: 'kubelet-config',
   description: "Upgrade this node's kubelet configuration",
   run: async (context) => {
-    const { files, node, kubelet, isControlPlane } = context;
-    const present = readYaml((await files.readIfExists(kubeadmPaths.kubeletConfig)) ?? '{}') as JsonObject;
-    const criSocket = String(present['containerRuntimeEndpoint'] ?? 'unix:///run/containerd/containerd.sock');
-    const shared = isControlPlane ? kubeletConfiguration(node.cluster, kubelet) : kubelet;
+    const { files, node } = context;
     await startKubelet(context, {
       backup: `${backupDirectory('kubeadm-kubelet-config', context)}/config.yaml`,
-      configuration: instanceConfiguration(shared, { criSocket }, files),
+      ...(await upgradedKubeletConfiguration(context)),
       flags: withKubeletVersion(await files.read(kubeadmPaths.kubeletFlags), versionOf(node.cluster)),
     });
   },

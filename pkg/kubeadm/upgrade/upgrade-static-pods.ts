@@ -1,20 +1,20 @@
-import { readYaml } from '../../api/yaml/read-yaml.ts';
-import { jsonText } from '../../base/json-text.ts';
 import { parseDurationMs } from '../../base/duration.ts';
 import { isAtLeast } from '../../base/kubernetes-version.ts';
 import { ignoreCodes } from '../../client/client-error.ts';
 import { pods } from '../../client/resources.ts';
 import { versionOf } from '../config/cluster-version.ts';
 import { waitFor } from '../connections/api.ts';
-import { currentEtcdPlan, renderManifest } from '../control-plane/manifests.ts';
+import { currentEtcdPlan } from '../control-plane/manifests.ts';
 import { components, manifestFile, type Component } from '../control-plane/static-pods.ts';
 import { isAllInOne } from '../control-plane/all-in-one.ts';
 import { waitForComponent } from '../control-plane/wait-healthy.ts';
 import { explain, KubeadmError } from '../config/kubeadm-error.ts';
+import { recordGenerated } from '../node/generated-files.ts';
 import { renewableOf, renewCertificate } from '../pki/renew.ts';
 import { adminGroup } from '../config/constants.ts';
 import { kubeletClientBinding } from '../cluster/cluster-objects.ts';
 import { backUpEtcd, backupDirectory, restoreEtcd, type EtcdBackup } from './backups.ts';
+import { upgradedManifest } from './manifest-edits.ts';
 import { type UpgradeContext, currentVersion } from './upgrade-context.ts';
 
 /** Certificates that a component reads when it starts. */
@@ -30,10 +30,6 @@ function certificatesFor(component: Component, { cluster }: UpgradeContext['node
   return component === 'kube-apiserver' && isAllInOne(cluster)
     ? components.filter((each) => each !== 'etcd').flatMap((each) => certificatesOf[each])
     : certificatesOf[component];
-}
-
-export function sameManifest(left: string, right: string): boolean {
-  return left === right || jsonText(readYaml(left)) === jsonText(readYaml(right));
 }
 
 interface RunningPod {
@@ -59,15 +55,19 @@ export async function upgradeStaticPods(context: UpgradeContext): Promise<void> 
   const { files, node, printLine, dryRun, upgradesEtcd } = context;
   const etcd = await currentEtcdPlan(node, context);
   const replaced = new Map<Component, string>();
+  const generated = new Map<Component, string>();
   const backups = backupDirectory('kubeadm-backup-manifests', context);
   // No component may be newer than the API server, so a downgrade replaces the API server last.
   const isDowngrade = !isAtLeast(versionOf(node.cluster), await currentVersion(context));
   for (const component of isDowngrade ? components.toReversed() : components) {
     if (component === 'etcd' && !upgradesEtcd) continue;
-    const text = await renderManifest(component, node, etcd, context);
-    const before = await files.readIfExists(manifestFile(component));
-    if (text === undefined) continue;
-    if (before !== undefined && sameManifest(before, text))
+    const manifest = await upgradedManifest(component, etcd, context);
+    if (manifest === undefined) continue;
+    const { before, after: text } = manifest;
+    generated.set(component, manifest.generated);
+    if (text !== manifest.generated)
+      printLine(`[upgrade/staticpods] Keeping the edits in "${manifestFile(component)}"`);
+    if (!manifest.isChanged)
       printLine(`[upgrade/staticpods] Current and new manifests of ${component} are equal, skipping upgrade`);
     else if (dryRun)
       printLine(
@@ -83,6 +83,9 @@ export async function upgradeStaticPods(context: UpgradeContext): Promise<void> 
     }
     if (!dryRun && component !== 'etcd') await waitForComponent(component, node.endpoint, context, context.timeouts);
   }
+  if (dryRun) return;
+  // Until now, a rollback could have restored the manifests that the previous copies belong to.
+  for (const [component, text] of generated) await recordGenerated(files, manifestFile(component), text);
 }
 
 /** Rolls the control plane back to one version. etcd is not rolled back, because its data may have a newer format. */

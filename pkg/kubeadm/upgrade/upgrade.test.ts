@@ -8,7 +8,8 @@ import { ClusterSession } from '../cluster/session.ts';
 import { defaultTimeouts } from '../config/defaults.ts';
 import { newEtcdPlan } from '../control-plane/etcd-plan.ts';
 import { writeManifest } from '../control-plane/manifests.ts';
-import { components, manifestFile } from '../control-plane/static-pods.ts';
+import { components, manifestFile, type Component } from '../control-plane/static-pods.ts';
+import { recordGenerated } from '../node/generated-files.ts';
 import { createFixture, nodeOf, plainKubeconfig, type NodeFixture } from '../testing/fixture.ts';
 import { diffText, manifestChanges } from './plan.ts';
 import { currentEndpoint, currentNodeName, type UpgradeContext } from './upgrade-context.ts';
@@ -95,10 +96,12 @@ describe('static pods', () => {
       metadata: { ...pod.metadata, annotations: { 'kubernetes.io/config.hash': 'after' } },
     }));
   };
-  const old = async (): Promise<string> => {
-    const file = manifestFile('kube-scheduler');
-    const text = (await fixture.files.read(file)).replace('cpu: 100m', 'cpu: 150m');
+  /** Replaces a manifest with that of another release. */
+  const old = async (component: Component = 'kube-scheduler'): Promise<string> => {
+    const file = manifestFile(component);
+    const text = (await fixture.files.read(file)).replace(/cpu: \d+m/, 'cpu: 150m');
     await fixture.files.write(file, text);
+    await recordGenerated(fixture.files, file, text);
     return text;
   };
 
@@ -113,7 +116,7 @@ describe('static pods', () => {
   test('that differ appear in the diff, and are replaced once the kubelet runs the new ones', async () => {
     await old();
     expect((await manifestChanges(context)).map(({ component }) => component)).toEqual(['kube-scheduler']);
-    expect(await diffText(context, 0)).toContain('-          cpu: 150m\n+          cpu: 100m\n');
+    expect(await diffText(context, 0)).toContain('-        cpu: 150m\n+        cpu: 100m\n');
     await mirror('kube-scheduler', 'before');
     const upgrade = upgradeStaticPods({
       ...context,
@@ -133,8 +136,7 @@ describe('static pods', () => {
     ['is kept if the old etcd comes back', 'True', 'new format'],
   ])("etcd's data is backed up, and %s", async (_, isOldReady, expected) => {
     const [file, data] = [manifestFile('etcd'), '/var/lib/etcd/etcd-0/member/wal/0.wal'];
-    const manifest = (await fixture.files.read(file)).replace(/cpu: \d+m/, 'cpu: 150m');
-    await fixture.files.write(file, manifest);
+    const manifest = await old('etcd');
     await fixture.files.write(data, 'old format');
     await mirror('etcd', 'before', isOldReady);
     const upgrade = upgradeStaticPods({
@@ -164,9 +166,7 @@ describe('static pods', () => {
   test('are all rolled back if one fails to start, except etcd', async () => {
     const before: string[] = [];
     for (const component of components) {
-      const text = (await fixture.files.read(manifestFile(component))).replace(/cpu: \d+m/, 'cpu: 150m');
-      await fixture.files.write(manifestFile(component), text);
-      before.push(text);
+      before.push(await old(component));
       await mirror(component, 'before');
     }
     const upgrade = upgradeStaticPods({
