@@ -18,7 +18,7 @@ export async function main(argv: readonly string[]): Promise<void> {
   omitAddressAsServerName();
   process.exitCode = await runEtcdctlCommand(argv, {
     env: process.env,
-    stdout: (chunk) => process.stdout.write(chunk),
+    stdout: (chunk) => void process.stdout.write(chunk),
     stderr: (text) => process.stderr.write(text),
     readStdin: () => buffer(process.stdin),
     // Signals end the process.
