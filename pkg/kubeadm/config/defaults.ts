@@ -108,6 +108,7 @@ export function completeInit(given: JsonObject, hostValues: HostDefaults): InitC
 export function completeCluster(given: JsonObject, bindPort = defaultBindPort): ClusterConfiguration {
   const etcd = objectOrEmpty(given['etcd']);
   const external = isJsonObject(etcd['external']) ? etcd : undefined;
+  const prefersEcdsa = objectOrEmpty(given['featureGates'])['PublicKeysECDSA'] === true;
   const cluster = filled<ClusterConfiguration>(
     {
       apiServer: {},
@@ -121,7 +122,7 @@ export function completeCluster(given: JsonObject, bindPort = defaultBindPort): 
       certificatesDir: kubeadmPaths.pki,
       imageRepository: 'registry.k8s.io',
       clusterName: 'kubernetes',
-      encryptionAlgorithm: defaultEncryptionAlgorithm,
+      encryptionAlgorithm: prefersEcdsa ? 'ECDSA-P256' : defaultEncryptionAlgorithm,
       certificateValidityPeriod: '8760h0m0s',
       caCertificateValidityPeriod: '87600h0m0s',
     },

@@ -30,6 +30,7 @@ test.each([
   ['super-admin', '', 'rsa'],
   ['scheduler', '', 'ec'],
   ['admin', 'encryptionAlgorithm: ECDSA-P256', 'ec'],
+  ['admin', 'featureGates: {PublicKeysECDSA: true}', 'ec'],
 ])(
   '%s.conf with the configuration %j has a key of type %s, also after a renewal',
   async (name, fields, type) => {

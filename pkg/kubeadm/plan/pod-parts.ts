@@ -43,7 +43,11 @@ export function probes(
   const startSeconds = Math.max(startSecondsMin, Math.ceil(parseDurationMs(startTimeout) / 1000));
   return {
     ports: [{ containerPort, name: port, protocol: 'TCP' }],
-    livenessProbe: probe(host, paths.live, port, scheme, { periodSeconds: 20, failureThreshold: 4 }),
+    livenessProbe: probe(host, paths.live, port, scheme, {
+      initialDelaySeconds: 10,
+      periodSeconds: 20,
+      failureThreshold: 4,
+    }),
     ...(paths.ready !== undefined && {
       readinessProbe: probe(host, paths.ready, port, scheme, { periodSeconds: 20, failureThreshold: 2 }),
     }),

@@ -17,6 +17,7 @@ export async function withoutFormerAlgorithm(
 ): Promise<ClusterConfiguration> {
   const isFormerRelease = Object.keys(unsetKubeletFields).some((name) => !(name in kubelet));
   if (cluster.encryptionAlgorithm !== 'ECDSA-P256' || !isFormerRelease) return cluster;
+  if (cluster.featureGates?.['PublicKeysECDSA'] === true) return cluster;
   // An algorithm that the user has chosen also applies to this key.
   const tokenKey = await files.readIfExists(`${cluster.certificatesDir}/sa.key`);
   if (tokenKey === undefined || parsePrivateKey(tokenKey).asymmetricKeyType !== 'rsa') return cluster;

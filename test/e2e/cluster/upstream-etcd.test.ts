@@ -57,9 +57,10 @@ test("a running cluster moves to upstream's etcd and back", async () => {
         --initial-cluster="$cluster" --initial-advertise-peer-urls="https://$address:$((2380 + 100 * i))"
     done
     # Upstream's binary is mounted from the node. A real cluster would use an image.
-    sed -E '/^ +- coxswain$/d; s#^( +)- etcd$#\\1- /usr/bin/etcd#; s#path: /var/lib/etcd$#path: ${folder}#
-      s#^( +)volumeMounts:#&\\n\\1  - { name: upstream, mountPath: /usr/bin/etcd, readOnly: true }#
-      s#^( +)volumes:#&\\n\\1  - { name: upstream, hostPath: { path: /usr/bin/etcd, type: File } }#' ${parked}/etcd.yaml > ${parked}/upstream.yaml
+    sed -E 's#^( +)- etcd$#\\1- /usr/bin/etcd#; s#path: /var/lib/etcd$#path: ${folder}#
+      s#path: /livez#path: /health#
+      s#^( +)volumeMounts:#&\\n\\1- { name: upstream, mountPath: /usr/bin/etcd, readOnly: true }#
+      s#^( +)volumes:#&\\n\\1- { name: upstream, hostPath: { path: /usr/bin/etcd, type: File } }#' ${parked}/etcd.yaml > ${parked}/upstream.yaml
     cp ${parked}/upstream.yaml ${manifests}/etcd.yaml; mv ${parked}/kube-apiserver.yaml ${manifests}/`);
   await serving();
   expect(await onControlPlane(`${etcdctl} endpoint status -w json`)).toContain('"version":"3.4.');
