@@ -1,3 +1,7 @@
+import { writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
+import type { ComponentName } from '../../pkg/cluster/config/component-settings.ts';
 import { parseConfig } from '../../pkg/cluster/settings/config-file.ts';
 import { checkComponents } from './check-components.ts';
 
@@ -8,6 +12,7 @@ function check(patches: readonly string[], quick = false): readonly string[] {
 }
 
 const manager = (args: string): string => `{kind: ClusterConfiguration, controllerManager: {extraArgs: ${args}}}`;
+const apiserver = (args: string): string => `{kind: ClusterConfiguration, apiServer: {extraArgs: ${args}}}`;
 const workers = (args: string): string => `{kind: JoinConfiguration, nodeRegistration: {kubeletExtraArgs: ${args}}}`;
 
 test.each([false, true])('the flags of a kind file are accepted as a map and as a list; quick: %s', (quick) => {
@@ -38,6 +43,33 @@ test.each([
   ['{kind: KubeletConfiguration, maxPod: 5}', 'unknown field'],
   ['{kind: KubeProxyConfiguration, mode: userspace}', 'is not one of iptables, nftables, ipvs'],
   ['{kind: ClusterConfiguration, apiServer: {extraArgs: {allow-privileged: "false"}}}', 'is not supported'],
+  [apiserver('{enable-admission-plugins: ImagePolicyWebhook}'), 'ImagePolicyWebhook is not supported'],
+  [apiserver('{tls-min-version: TLS13}'), 'unknown tls version'],
 ])('%s is rejected before anything is created', (patch, message) => {
   expect(() => check([patch])).toThrow(message);
+});
+
+test.each([
+  ['{runtime-config: admissionregistration.k8s.io/v1alpha1=true}', 'admissionregistration.k8s.io/v1alpha1 has no effect'],
+  ['{audit-log-path: /var/log/audit.log}', '--audit-log-path has no effect without --audit-policy-file'],
+])("the API server's own warning about %s comes before anything is created", (args, warning) => {
+  expect(check([apiserver(args)])).toEqual([expect.stringContaining(warning)]);
+});
+
+const schedulerHeading = 'apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration';
+
+test.each<[ComponentName, string, string, string]>([
+  ['kube-scheduler', 'config', `{${schedulerHeading}, podInitialBackoffSeconds: 0}`, 'podInitialBackoffSeconds'],
+  ['kube-apiserver', 'audit-policy-file', '{kind: Policy}', 'audit.k8s.io/v1'],
+  ['kube-apiserver', 'encryption-provider-config', '{kind: Encryption}', 'EncryptionConfiguration'],
+  ['kube-apiserver', 'authentication-config', '{kind: Authentication}', 'AuthenticationConfiguration'],
+  ['kube-apiserver', 'authorization-config', '{kind: Authorization}', 'AuthorizationConfiguration'],
+])("the file of %s's --%s is read before anything is created", (component, name, content, problem) => {
+  const hostPath = temporaryDirectory('flag-file-');
+  writeFileSync(path.join(hostPath, 'file.yaml'), content);
+  const spec = {
+    mounts: [{ hostPath, nodePath: '/config', readOnly: true }],
+    extraArgs: [{ component, name, value: '/config/file.yaml' }],
+  };
+  expect(() => checkComponents(spec)).toThrow(new RegExp(`^${component}: ${hostPath}/file.yaml: .*${problem}`));
 });

@@ -6,14 +6,21 @@ import { defaultKubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import { OptionError, type OptionRow, type Options } from '../../pkg/base/options.ts';
 import type { ClusterSpec } from '../../pkg/cluster/settings/cluster-spec.ts';
 import { withSource } from '../../pkg/cluster/settings/spec-values.ts';
-import { componentNames, type ComponentName } from '../../pkg/cluster/config/component-settings.ts';
+import { componentNames, type ComponentArg, type ComponentName } from '../../pkg/cluster/config/component-settings.ts';
 import { sharedDiskSettings } from '../../pkg/cluster/config/shared-disk.ts';
 import { UnknownController } from '../../pkg/controller/registry.ts';
 import { proxySettings } from '../../pkg/proxy/settings.ts';
 import { etcdOptions } from '../etcd/options.ts';
 import { readFeatures } from '../../pkg/api/features/read-features.ts';
 import { optionRows as apiserverOptions } from '../kube-apiserver/options.ts';
-import { auditConfig, authenticationConfig, enabledVersions, nodePorts } from '../kube-apiserver/security-config.ts';
+import { featureSettings } from '../kube-apiserver/feature-options.ts';
+import {
+  auditConfig,
+  authenticationConfig,
+  nodePorts,
+  securityWarnings,
+  servingConfig,
+} from '../kube-apiserver/security-config.ts';
 import { optionRows as managerOptions } from '../kube-controller-manager/options.ts';
 import { selectedControllers } from '../kube-controller-manager/selected-controllers.ts';
 import { checkServingFlags } from '../kube-controller-manager/serving-options.ts';
@@ -24,6 +31,7 @@ import { kubeletOptions } from '../kubelet/options.ts';
 import { fieldsOutsideLimits, settingsWithFlags } from '../kubelet/settings.ts';
 import { checkQuickArgs } from '../single-node/component-args.ts';
 import { optionsOfArgs } from './component-options.ts';
+import { checkFlagFileContents } from './check-flag-files.ts';
 import { checkKubeadmPatches, patchedFields } from './check-patches.ts';
 
 interface FlagTable {
@@ -32,10 +40,10 @@ interface FlagTable {
   readonly check?: (options: Options, spec: ClusterSpec) => readonly string[] | void;
 }
 
-function checkApiserver(options: Options): void {
+function checkApiserver(options: Options): readonly string[] {
   if (!options.bool('allow-privileged'))
     throw new OptionError('--allow-privileged=false is not supported: use Pod Security Admission');
-  enabledVersions(options);
+  servingConfig(options);
   authenticationConfig(options);
   auditConfig(options);
   nodePorts(options.string('service-node-port-range'));
@@ -47,6 +55,7 @@ function checkApiserver(options: Options): void {
   } catch (cause) {
     throw new OptionError(errorMessage(cause), { cause });
   }
+  return securityWarnings(options, featureSettings(options).features.version);
 }
 
 function checkManager(options: Options): void {
@@ -80,6 +89,13 @@ export const flagTables: Readonly<Record<ComponentName, FlagTable>> = {
   'kube-proxy': { rows: proxyOptions, check: checkProxy },
 };
 
+/** Returns the flags of a cluster that the checks depend on. Without a mode, an API server allows every request. */
+function impliedArgs(component: ComponentName, args: readonly ComponentArg[]): readonly ComponentArg[] {
+  const choosesAuthorizers = args.some(({ name }) => /^authorization-(mode|config)$/.test(name));
+  if (component !== 'kube-apiserver' || choosesAuthorizers) return [];
+  return [{ component, name: 'authorization-mode', value: 'Node,RBAC' }];
+}
+
 /** Checks the command line of a component on each node that has its own flags, and on the others. */
 function checkArgs(spec: ClusterSpec, component: ComponentName): readonly string[] {
   const { rows, check } = flagTables[component];
@@ -89,7 +105,7 @@ function checkArgs(spec: ClusterSpec, component: ComponentName): readonly string
   const version = { name: 'emulated-version', value: spec.kubernetesVersion ?? defaultKubernetesVersion };
   const nodes = new Set(args.length === 0 ? [undefined] : args.map(({ node }) => node));
   return [...nodes].flatMap((name) => {
-    const own = args.filter(({ node }) => node === undefined || node === name);
+    const own = [...impliedArgs(component, args), ...args.filter(({ node }) => node === undefined || node === name)];
     const options = optionsOfArgs(rows, component === 'etcd' ? own : [version, ...own]);
     return [
       ...checkFlags(options),
@@ -111,6 +127,7 @@ export function checkComponents(spec: ClusterSpec): readonly string[] {
       withSource(component, () => checkArgs(spec, component)).map((warning) => `${component}: ${warning}`),
     ),
     ...checkKubeadmPatches(spec),
+    ...checkFlagFileContents(spec),
   ];
   if (spec.quick === true) checkQuickArgs(spec.extraArgs ?? []);
   return [...new Set(warnings)];

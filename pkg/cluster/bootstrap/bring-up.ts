@@ -14,6 +14,8 @@ import type { DriverOptions } from '../host/driver-options.ts';
 import { isOwnKubeconfig } from '../host/state-directory.ts';
 import { buildImages } from '../rootfs/build-images.ts';
 import { trackBoots, type BootTimes } from './boot-times.ts';
+import { apiComponents } from './component-failures.ts';
+import { whileComponentsRun } from './watch-components.ts';
 import { waitForNodes, type ApiPoller, type NodeWait } from './wait-for-nodes.ts';
 import { stateFiles, layoutOf, kubeconfigOf } from '../state/layout.ts';
 
@@ -93,9 +95,11 @@ export async function waitForClusterNodes(
   wait: Pick<NodeWait, 'detail'> & Partial<NodeWait>,
 ): Promise<void> {
   const client = connectAdmin(options);
-  const poll = createApiPoller(client, options);
-  const { clock, signal } = options;
-  await waitForNodes(nodes, { poll, client, clock, signal, boots: new Map(), ...wait }).finally(() => client.close());
+  const { clock } = options;
+  await whileComponentsRun({ ...options, nodes, components: apiComponents }, (signal) => {
+    const poll = createApiPoller(client, { clock, signal });
+    return waitForNodes(nodes, { poll, client, clock, signal, boots: new Map(), ...wait });
+  }).finally(() => client.close());
 }
 
 /**

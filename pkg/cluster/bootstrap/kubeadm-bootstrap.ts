@@ -8,6 +8,7 @@ import { finishAll } from '../host/in-parallel.ts';
 import { poll } from '../host/poll.ts';
 import type { BootTimes } from './boot-times.ts';
 import { type AdminClient, Bootstrap, createApiPoller, installsPodNetwork, writeKubeconfig } from './bring-up.ts';
+import { apiComponents, systemComponents } from './component-failures.ts';
 import { joinControlPlanes, untaintControlPlanes } from './control-planes.ts';
 import { JoinToken, removeFixedTokenFromConfig } from './join-token.ts';
 import { hasFile } from './node-commands.ts';
@@ -15,7 +16,8 @@ import { releaseLeases } from './release-leases.ts';
 import { renewControlPlanes, renewKubelets } from './renew-certificates.ts';
 import { initControlPlane, join, resumeHint } from './run-kubeadm.ts';
 import { waitForNodes } from './wait-for-nodes.ts';
-import { isFailingSystemPod, waitForPods } from './wait-for-pods.ts';
+import { isFailingSystemPod, waitForPods, WorkloadsNotReadyError } from './wait-for-pods.ts';
+import { ComponentFailedError, requireRunningComponents, whileComponentsRun } from './watch-components.ts';
 
 /** Marks one-time setup as done. It stays on the first control-plane node until `kubeadm reset`. */
 const setupMarker = '/var/lib/kubelet/load-balancer-addresses';
@@ -26,6 +28,7 @@ export class KubeadmBootstrap extends Bootstrap {
   #token: JoinToken | undefined;
   #joining: Promise<void> | undefined;
   #isExisting = false;
+  #hasNewWorkers = false;
   #initialPods: readonly Pod[] | undefined;
   #releasing: Promise<void> | undefined;
 
@@ -52,7 +55,10 @@ export class KubeadmBootstrap extends Bootstrap {
         if (line.startsWith('[upload-config]') && this.#otherControlPlanes.length === 0)
           this.#joinWorkers(token).catch(() => undefined);
       };
-      this.#isExisting = await initControlPlane(control, options, token, onInitLine).catch(async (err: unknown) => {
+      const init = this.#runKubeadm([control], (signal) =>
+        initControlPlane(control, { ...options, signal }, token, onInitLine),
+      );
+      this.#isExisting = await init.catch(async (err: unknown) => {
         await this.#cancelJoins();
         throw err;
       });
@@ -62,7 +68,7 @@ export class KubeadmBootstrap extends Bootstrap {
           renewKubelets(nodes, control, options.clock.nowMs()),
         ]);
       this.#connected = this.dependencies.api(await writeKubeconfig(control, options), options.clock);
-      await this.#waitForApi();
+      await this.#watching([control], apiComponents, (signal) => this.#waitForApi(signal));
     });
     await token.revokeEarlier(this.#client, options.clock);
     if (!this.#isExisting) return;
@@ -75,11 +81,17 @@ export class KubeadmBootstrap extends Bootstrap {
   async joinNodes(): Promise<void> {
     const { options, control } = this;
     const token = must(this.#token, 'the control plane starts first');
+    const credentials = { endpoint: this.#endpoint, token };
     if (this.#otherControlPlanes.length > 0)
       await options.progress.phase('control planes (kubeadm join --control-plane)', (detail) =>
-        joinControlPlanes(this.#otherControlPlanes, control, { endpoint: this.#endpoint, token }, options, detail),
+        this.#runKubeadm(this.nodes.filter(isControlPlane), (signal) =>
+          joinControlPlanes(this.#otherControlPlanes, control, credentials, { ...options, signal }, detail),
+        ),
       );
-    if (this.workers.length > 0) await options.progress.phase('workers (kubeadm join)', () => this.#joinWorkers(token));
+    if (this.workers.length > 0)
+      await options.progress.phase('workers (kubeadm join)', () =>
+        this.#runKubeadm(this.nodes, () => this.#joinWorkers(token)),
+      );
     // Only once, because the user may have restored the taint or deleted the address pool.
     if (await hasFile(control, setupMarker)) return;
     if (this.workers.length === 0) await untaintControlPlanes(this.#client);
@@ -87,17 +99,20 @@ export class KubeadmBootstrap extends Bootstrap {
   }
 
   async waitUntilReady(): Promise<void> {
-    const { progress, clock, signal } = this.options;
+    const { progress, clock } = this.options;
     const boots: BootTimes = this.#isExisting ? await this.bootTimes() : new Map();
     const needsReady = installsPodNetwork(this.options);
-    const api = { client: this.#client, poll: createApiPoller(this.#client, this.options) };
-    await progress.phase(needsReady ? 'nodes ready' : 'nodes registered', (detail) =>
-      waitForNodes(this.nodes, { ...api, clock, signal, detail, boots, needsReady }),
-    );
+    // A node needs the scheduler and the controllers only for its first pods.
+    const components = this.#isExisting && !this.#hasNewWorkers ? apiComponents : systemComponents;
+    await progress.phase(needsReady ? 'nodes ready' : 'nodes registered', async (detail) => {
+      await this.#watching(this.nodes, components, (signal) => {
+        const api = { client: this.#client, poll: createApiPoller(this.#client, { clock, signal }) };
+        return waitForNodes(this.nodes, { ...api, clock, signal, detail, boots, needsReady });
+      });
+      if (!this.#isExisting) await requireRunningComponents({ ...this.options, nodes: this.nodes, components });
+    });
     if (boots.size > 0 || this.#initialPods?.some((pod) => isFailingSystemPod(pod)) === true)
-      await progress.phase('pods ready', (detail) =>
-        waitForPods({ listPods: this.#podLister(), clock, detail, boots, initialPods: this.#initialPods }),
-      );
+      await progress.phase('pods ready', (detail) => this.#waitForPods(boots, detail));
     await this.#releasing;
   }
 
@@ -105,9 +120,42 @@ export class KubeadmBootstrap extends Bootstrap {
     this.#connected?.close();
   }
 
+  #watching<T>(
+    nodes: readonly ClusterNode[],
+    components: readonly string[],
+    wait: (signal: AbortSignal) => Promise<T>,
+  ): Promise<T> {
+    return whileComponentsRun({ ...this.options, nodes, components }, wait);
+  }
+
+  /** If a component cannot start, kubeadm would go on waiting for it, so it is terminated. */
+  #runKubeadm<T>(nodes: readonly ClusterNode[], run: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    return this.#watching(nodes, systemComponents, run).catch(async (err: unknown) => {
+      if (err instanceof ComponentFailedError)
+        await Promise.all(nodes.map((node) => node.exec(['pkill', '-f', 'kubeadm (init|join) '])));
+      throw err;
+    });
+  }
+
+  /** A cluster whose API server responds has started, even if another component fails. */
+  async #waitForPods(boots: BootTimes, detail: (text: string) => void): Promise<void> {
+    const wait = { clock: this.options.clock, detail, boots, initialPods: this.#initialPods };
+    try {
+      await this.#watching(this.nodes, systemComponents, (signal) =>
+        waitForPods({ ...wait, listPods: this.#podLister(signal) }),
+      );
+    } catch (err) {
+      if (!(err instanceof ComponentFailedError) || !systemComponents.includes(err.failure.component)) throw err;
+      throw new WorkloadsNotReadyError([`pod kube-system/${err.failure.component} (${err.message})`]);
+    }
+  }
+
   /** Starts the joins once. `kubeadm join` waits for the API server, so half of it can overlap with `kubeadm init`. */
   #joinWorkers(token: JoinToken): Promise<void> {
-    this.#joining ??= finishAll(this.workers.map((worker) => join(worker, this.#endpoint, token, this.options)));
+    const joinWorker = async (worker: ClusterNode): Promise<void> => {
+      if (await join(worker, this.#endpoint, token, this.options)) this.#hasNewWorkers = true;
+    };
+    this.#joining ??= finishAll(this.workers.map(joinWorker));
     return this.#joining;
   }
 
@@ -119,14 +167,14 @@ export class KubeadmBootstrap extends Bootstrap {
     await this.#joining.catch(() => undefined);
   }
 
-  #podLister(): () => Promise<readonly Pod[] | undefined> {
-    const ask = createApiPoller(this.#client, this.options);
+  #podLister(signal = this.options.signal): () => Promise<readonly Pod[] | undefined> {
+    const ask = createApiPoller(this.#client, { ...this.options, signal });
     return async () => (await ask<PodList>('/api/v1/pods'))?.items;
   }
 
-  async #waitForApi(): Promise<void> {
+  async #waitForApi(signal: AbortSignal): Promise<void> {
     const { kubeletLog, readyTimeoutMs } = this.control;
-    const ask = createApiPoller(this.#client, this.options);
+    const ask = createApiPoller(this.#client, { ...this.options, signal });
     const isReady = async (): Promise<boolean> => (await ask('/readyz')) !== undefined;
     if (await poll(isReady, readyTimeoutMs, 200, this.options.clock)) return;
     const message = `timed out waiting for the API server on ${hostnameOfNode(this.control)}`;

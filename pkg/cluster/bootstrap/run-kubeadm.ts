@@ -57,14 +57,15 @@ export async function initControlPlane(
   return false;
 }
 
-/** Runs `kubeadm join` unless the worker has joined already. */
+/** Runs `kubeadm join` unless the worker has joined already, and returns whether it had to. */
 export async function join(
   worker: ClusterNode,
   endpoint: string,
   token: JoinToken,
   options: BringUpOptions,
-): Promise<void> {
-  if (await hasJoined(worker)) return;
+): Promise<boolean> {
+  if (await hasJoined(worker)) return false;
   const args = await joinArguments(worker, { endpoint, token: await token.forJoin() }, options.spec);
   await kubeadm(worker, args, { signal: options.signal });
+  return true;
 }

@@ -32,7 +32,7 @@ function innermost<T>(items: readonly T[], pathOf: (item: T) => string, file: st
   return around.sort((a, b) => pathOf(b).length - pathOf(a).length)[0];
 }
 
-function flagFiles({ extraArgs = [], extraVolumes = [], mounts = [] }: ClusterSpec): readonly FlagFile[] {
+export function flagFiles({ extraArgs = [], extraVolumes = [], mounts = [] }: ClusterSpec): readonly FlagFile[] {
   return extraArgs
     .filter(({ name, value }) => inputFlag.test(name) && value.startsWith('/'))
     .map((arg) => {

@@ -1,9 +1,13 @@
 import { gitVersionOf } from '../../base/kubernetes-version.ts';
 import { builtInKubectl } from '../host/built-in-kubectl.ts';
+import { canInspect, NodeInspector, systemComponents } from '../bootstrap/component-failures.ts';
+import { readStaticManifests } from '../bootstrap/static-manifests.ts';
 import { quorumWarning } from '../bootstrap/control-planes.ts';
 import type { ForwardedPort, ClusterNode } from '../contracts/node.ts';
 import { hostnameOfNode } from '../contracts/topology.ts';
 import type { LocalCluster } from '../lifecycle/local-cluster.ts';
+
+const recentExitMs = 15_000;
 
 function portLine({ service, servicePort, protocol, kind, port, wanted, address, usedBy = {} }: ForwardedPort): string {
   const reasons = [
@@ -22,6 +26,19 @@ export function notices(nodes: readonly ClusterNode[]): string {
   const [common, ...others] = new Set(nodes.map(({ notice }) => notice));
   if (common !== undefined && others.length === 0) return `The cluster ${common}\n`;
   return nodes.map((node) => (node.notice === undefined ? '' : `${hostnameOfNode(node)} ${node.notice}\n`)).join('');
+}
+
+/** Returns what a node's kubelet says only in its log, and what kubectl cannot show without an API server. */
+async function componentProblems(node: ClusterNode): Promise<readonly string[]> {
+  if (!node.isUp) return [];
+  const manifestErrors = (await readStaticManifests(node)).flatMap(({ error }) => error ?? []);
+  if (!canInspect(node)) return manifestErrors;
+  const inspector = new NodeInspector(node);
+  const failures = [
+    ...(await inspector.failedServices(Date.now() - recentExitMs)),
+    ...(await inspector.exitingContainers(systemComponents)),
+  ];
+  return [...manifestErrors, ...failures.map(({ message }) => message)];
 }
 
 /** Prints the nodes, the published ports and the pods. Returns false unless the API server responds. */
@@ -58,6 +75,9 @@ export async function printStatus(
       ...exited.map((name) => `\nWarning: ${name} has exited. Run "coxswain start" to restart it.\n`),
     ].join(''),
   );
+  for (const problems of await Promise.all(nodes.map((node) => componentProblems(node).catch(() => [])))) {
+    for (const problem of problems) write(`\nWarning: ${problem}\n`);
+  }
   for (const args of [
     ['get', 'nodes', '-o', 'wide'],
     ['get', 'pods', '-A', '-o', 'wide'],

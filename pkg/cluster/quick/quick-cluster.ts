@@ -14,7 +14,7 @@ import { poll } from '../host/poll.ts';
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
 import { apiPort } from '../contracts/topology.ts';
 import { ControlClient } from './control-client.ts';
-import { exitReasonFromLog } from './exit-reason.ts';
+import { exitReasonFromLog } from '../bootstrap/exit-reason.ts';
 import { adminFile, controlSocket, joinFile, externalAdminFile, logFile } from '../config/quick-node.ts';
 
 export type NamespacesOptions = Omit<BringUpOptions, 'driver'> & { readonly driver: NamespaceDriver };
