@@ -10,6 +10,7 @@ import { ClusterError, isNodeFailure } from '../contracts/cluster-error.ts';
 import { checkFlagFiles, checkMountPoints } from '../host/host-paths.ts';
 import { differingSettings, hasSetting, withChanges } from '../settings/cluster-spec.ts';
 import { hiddenHostNetworks } from '../settings/range-conflicts.ts';
+import { resumeHint } from '../bootstrap/run-kubeadm.ts';
 import { checkConflicts } from '../settings/setting-conflicts.ts';
 import { hasRecord, writeRecord } from '../state/cluster-record.ts';
 import { reportFullDisk } from '../state/disk-full.ts';
@@ -139,7 +140,8 @@ export async function runPlan(run: PlanRun, remove: () => Promise<void>): Promis
     const hadNodes = hasRecord(run.stateDirectory);
     await remove().catch((failure: unknown) => print(`Cannot remove the incomplete cluster: ${errorMessage(failure)}`));
     if (!isNodeFailure(cause) || !hadNodes) throw cause;
-    const fix = `${cause.fix}\n        The incomplete cluster was deleted. To inspect it, create it again with --retain.`;
+    const advice = cause.fix.replace(`; ${resumeHint}`, '');
+    const fix = `${advice}\n        The incomplete cluster was deleted. To inspect it, create it again with --retain.`;
     throw new ClusterError(cause.code, cause.message, fix, { cause });
   }
 }
