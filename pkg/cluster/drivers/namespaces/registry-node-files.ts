@@ -65,9 +65,14 @@ export function withUplink(
   });
 }
 
+/** A shell expands this to ",NAME" for each name in the node's /etc/hosts, whenever the runtime starts. */
+const namesInHostsFile = String.raw`$(sed -E 's/#.*//; s/^\s*\S+//; s/\s+$//; s/\s+/,/g' /etc/hosts | tr -d '\n')`;
+
+/** The host cannot resolve the names that only a node knows, so the runtime connects to those itself. */
 function proxyEnvironment(registryUrl: string, key: string, direct: readonly string[]): string {
   const proxy = registryUrl.replace('//', `//node:${key}@`);
-  return `export HTTP_PROXY=${proxy} HTTPS_PROXY=${proxy} NO_PROXY=${[...direct, ...serviceDomains].join(',')}\n`;
+  const noProxy = [...direct, ...serviceDomains].join(',') + namesInHostsFile;
+  return `export HTTP_PROXY=${proxy} HTTPS_PROXY=${proxy} NO_PROXY="${noProxy}"\n`;
 }
 
 /** Returns the hosts.toml files that an earlier boot wrote for mirrors. Files that the user added stay. */
@@ -82,7 +87,7 @@ async function previousHostsFiles(etc: string): Promise<readonly string[]> {
 export async function writeRegistryFiles(
   etc: string,
   { network, gateway, ranges, layout, runtime, key = '', encryptionKey }: RegistryConfig,
-  { node, nodes }: { readonly node: string; readonly nodes: readonly string[] },
+  { node }: { readonly node: string },
 ): Promise<void> {
   const registryUrl = `http://${gateway}:${gatewayRegistryPort}`;
   const isPulling = pullsFromOutside(network);
@@ -95,8 +100,7 @@ export async function writeRegistryFiles(
     ...Object.fromEntries(Object.entries(hosts).map(([name, text]) => [`${hostsDirectory}/${name}`, generated + text])),
     'resolv.conf': `nameserver ${uplinkNetwork.resolver}\n`,
     [proxyFile]:
-      isPulling &&
-      proxyEnvironment(registryUrl, key, [networkOf(gateway), ...allRanges(ranges), ...nodes, ...hostNames]),
+      isPulling && proxyEnvironment(registryUrl, key, [networkOf(gateway), ...allRanges(ranges), ...hostNames]),
     [caFile]: (isPulling || network.caFiles.length > 0) && (await hostCaBundle(process.env, network.caFiles)),
     [nodeImageSettingsFile]: nodeImageSettings({
       layout,

@@ -127,7 +127,7 @@ export class SandboxNetwork {
     // A node of a cluster that release 1.36.0 started keeps its files.
     if (config === undefined) return;
     const [node = ''] = path.relative(sandboxFiles.nodes.pathIn(this.#paths.root), etc).split(path.sep);
-    await writeRegistryFiles(etc, config, { node, nodes: this.#options.cluster().specs.map(({ name }) => name) });
+    await writeRegistryFiles(etc, config, { node });
   }
 
   /** Returns the container runtime's services, with the environment that they need to pull images. */

@@ -2,7 +2,7 @@ import { request as httpRequest, type IncomingMessage, type ServerResponse } fro
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { errorMessage } from '../../../base/errors.ts';
+import { errorCode, errorMessage } from '../../../base/errors.ts';
 import type { NetworkSettings } from '../../config/cluster-settings.ts';
 import { dial, DialError, isHostOnly, requestOver, secure, splice } from '../../images/dial.ts';
 import { hostnameOf, portOf } from '../../images/host-proxy.ts';
@@ -15,6 +15,8 @@ const dialMsMax = 25_000;
 /** The request headers that a registry needs. The others belong to one connection, or hold the node's key. */
 const passedHeaders = /^(accept|accept-encoding|authorization|content-length|content-type|range|user-agent)$/;
 const connectionHeaders = /^(connection|keep-alive|transfer-encoding|upgrade|proxy-.*)$/;
+
+const hostsFileAdvice = 'after you add a name to /etc/hosts on a node, run "systemctl restart containerd" there';
 
 const endpointOf = (url: URL): string => `${url.hostname}:${portOf(url)}`;
 
@@ -97,5 +99,6 @@ function failure(host: string, err: unknown): RegistryError {
   if (err instanceof DialError && err.code === 'forbidden') return new RegistryError(403, 'DENIED', err.message);
   // A name with several addresses fails once for each.
   const cause = err instanceof AggregateError ? err.errors.map(errorMessage).join(', ') : errorMessage(err);
-  return new RegistryError(502, 'UNAVAILABLE', `the host cannot reach ${host}: ${cause}`);
+  const advice = ['ENOTFOUND', 'EAI_AGAIN'].includes(errorCode(err) ?? '') ? `; ${hostsFileAdvice}` : '';
+  return new RegistryError(502, 'UNAVAILABLE', `the host cannot reach ${host}: ${cause}${advice}`);
 }

@@ -1,5 +1,6 @@
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, request } from 'node:http';
 import { connect, type AddressInfo } from 'node:net';
 import path from 'node:path';
@@ -132,10 +133,22 @@ test('the headers that containerd passes on to other servers do not hold the key
     runtime: 'containerd',
     key: 'k1',
   } as const;
-  await writeRegistryFiles(path.join(root, 'etc'), config, { node: 'm-k8s', nodes: [] });
+  await writeRegistryFiles(path.join(root, 'etc'), config, { node: 'm-k8s' });
   const hosts = readFileSync(path.join(root, 'etc/containerd/certs.d/_default/hosts.toml'), 'utf8');
   expect(hosts).toContain(`[host."${proxiedRegistry}"]`);
   expect(hosts).not.toContain('k1');
+});
+
+test('a runtime connects directly to the names in its /etc/hosts', async () => {
+  const network = { offline: false, mirrors: [], caFiles: [] };
+  const addresses = { gateway: '192.168.1.1', ranges: rangesOf({}) };
+  const etc = path.join(root, 'etc');
+  const config = { network, ...addresses, layout: path.join(root, 'layout'), runtime: 'containerd' } as const;
+  await writeRegistryFiles(etc, config, { node: 'm-k8s' });
+  writeFileSync(`${etc}/hosts`, '# nodes\n192.168.1.101 kind-worker\n\n10.96.0.9\tregistry  registry.test # mine\n');
+  const script = readFileSync(`${etc}/coxswain/proxy.env`, 'utf8').replace('/etc/hosts', `${etc}/hosts`);
+  const noProxy = execFileSync('sh', ['-c', `${script} printf %s "$NO_PROXY"`], { encoding: 'utf8' });
+  expect(noProxy.split(',').slice(-3)).toEqual(['kind-worker', 'registry', 'registry.test']);
 });
 
 test('tells "create" whether built-in images replace those of Docker Hub', async () => {
