@@ -45,7 +45,7 @@ test.each([
       { name: 'coxswain-dev', context: { cluster: names.cluster, user: 'coxswain-dev' } },
     ]) as unknown,
   });
-  expect(withoutContext(added, names, server)).toBe(text);
+  expect(withoutContext(added, names, (found) => found === server)).toBe(text);
 });
 
 test.each(['', '# nothing yet\n', '---\n', 'clusters: null\nusers: []\ncontexts:\ncurrent-context: ""\n'])(
@@ -66,18 +66,18 @@ test("an update replaces the server and keeps the user's namespace", () => {
 });
 
 test('removing the current context selects no other one', () => {
-  const removed = withoutContext(withContext(handWritten, entries, true), names, server);
+  const removed = withoutContext(withContext(handWritten, entries, true), names, (found) => found === server);
   expect(readYaml(removed)).toEqual({ ...(readYaml(handWritten) as object), 'current-context': '' });
 });
 
 test('a comment above a removed entry stays', () => {
   const text = withContext(handWritten, entries, false).replace('- name: coxswain-dev\n', '# local clusters\n$&');
-  expect(withoutContext(text, names, server)).toContain('# local clusters');
+  expect(withoutContext(text, names, (found) => found === server)).toContain('# local clusters');
 });
 
 test('the context of another cluster with the same name stays', () => {
   const text = withContext('', entries, true);
-  expect(withoutContext(text, names, 'https://127.0.0.1:9443')).toBe(text);
+  expect(withoutContext(text, names, () => false)).toBe(text);
 });
 
 test('the cluster entry has a prefix that Tilt accepts as local', () => {

@@ -124,13 +124,13 @@ export function withContext(text: string, { names, cluster, user }: ContextEntri
 }
 
 /**
- * Removes the entries, unless they point to a server other than `server`: root and a user can each have a cluster with
- * the same name. No other context is selected, because the next command would then reach the wrong cluster.
+ * Removes the entries, unless they point to another cluster's server: root and a user can each have a cluster with the
+ * same name. No other context is selected, because the next command would then reach the wrong cluster.
  */
-export function withoutContext(text: string, names: EntryNames, server: string | undefined): string {
+export function withoutContext(text: string, names: EntryNames, isOwnServer: (server: unknown) => boolean): string {
   const document = parseEditable(text);
   const found = named(document, 'cluster', names.cluster)?.getIn(['cluster', 'server']);
-  if (server !== undefined && found !== undefined && found !== server) return text;
+  if (found !== undefined && !isOwnServer(found)) return text;
   const isCurrent = document.get('current-context') === names.context;
   if (!isCurrent && lists.every((kind) => named(document, kind, names[kind]) === undefined)) return text;
   for (const kind of lists) removeEntry(document, kind, names[kind]);

@@ -8,8 +8,16 @@ import { ClusterError } from '../contracts/cluster-error.ts';
 import { removeEmpty } from '../host/removal.ts';
 import { namesIn } from '../host/state-directory.ts';
 import { checkSpec, type ClusterSpec, hasSetting } from '../settings/cluster-spec.ts';
+import { contextServer, isContextServer } from './context-server.ts';
 import { clustersDirectory } from './home-directories.ts';
-import { entriesOf, entryNames, withContext, withoutContext, type EntryNames } from './kubeconfig-text.ts';
+import {
+  entriesOf,
+  entryNames,
+  withContext,
+  withoutContext,
+  type ContextEntries,
+  type EntryNames,
+} from './kubeconfig-text.ts';
 import {
   LocalCluster,
   type DeleteOptions,
@@ -238,7 +246,12 @@ export class NamedClusters {
 
   /** Returns a kubeconfig that contains only this cluster. */
   kubeconfig(name: string, server?: string): string {
-    return withContext('', entriesOf(readOwnKubeconfig(this.get(name)), this.entryNames(name), server), true);
+    return withContext('', this.#entries(name, this.get(name), server), true);
+  }
+
+  #entries(name: string, cluster: LocalCluster, server?: string): ContextEntries {
+    const chosen = server ?? contextServer(cluster.stateDirectory, this.#readableRecord(name)?.spec ?? {});
+    return entriesOf(readOwnKubeconfig(cluster), this.entryNames(name), chosen);
   }
 
   /** Adds the cluster's context to a file, or to the user's kubeconfig, and selects it. Returns the files. */
@@ -255,7 +268,7 @@ export class NamedClusters {
     select: boolean,
     server?: string,
   ): Promise<void> {
-    const entries = entriesOf(readOwnKubeconfig(cluster), this.entryNames(name), server);
+    const entries = this.#entries(name, cluster, server);
     const { record } = cluster;
     // Record the files first, so that a deletion never misses a context.
     if (record !== undefined)
@@ -303,7 +316,10 @@ export class NamedClusters {
     const { env, print } = this.#host;
     const files = new Set([...(record?.kubeconfigs ?? []), ...kubeconfigFiles(env), ...extra]);
     const names = entryNames(name, record?.spec.kindName === name);
-    const without = (text: string): string => withoutContext(text, names, serverOf(record));
+    const own = serverOf(record);
+    const isOwn = (server: unknown): boolean =>
+      own === undefined || server === own || isContextServer(server, record?.spec ?? {});
+    const without = (text: string): string => withoutContext(text, names, isOwn);
     for (const file of files)
       if (existsSync(file))
         await updateKubeconfig(file, without, env).catch((err: unknown) => print(`Warning: ${errorMessage(err)}`));
