@@ -58,6 +58,12 @@ configs."localhost:5001".tls.insecure_skip_verify = true`;
   expect(kind(registry(text, plugin))).toMatchObject({ spec: { mirrors }, warnings: [] });
 });
 
+test("a mount of a node's own data is ignored with a warning", () => {
+  const { spec, warnings } = kind('nodes: [{extraMounts: [{hostPath: /tmp, containerPath: /var/lib/containerd}]}]');
+  expect(spec.mounts).toBeUndefined();
+  expect(warnings).toEqual([expect.stringContaining('containerPath is ignored: nodes keep /var/lib/containerd')]);
+});
+
 test('an error in a containerd patch does not quote it', () => {
   expect(() => kind(registry('password = secret'))).toThrow(/^containerdConfigPatches\[0\]: line 2 is not valid TOML$/);
 });

@@ -18,11 +18,18 @@ import { choiceOf, hostMount, hostPathOf, nodePathOf, portMapping, withSource } 
 const isNewDirectory = (file: string): boolean =>
   !existsSync(file) && path.extname(file) === '' && !/^\/(dev|proc|sys|run|var\/run|lib|usr|etc|boot)(\/|$)/.test(file);
 
-function mountOf(mount: Fields, directory: string, result: Translation): HostMount {
+/** kind files move these out of a node's container, for speed or to keep them. Coxswain's nodes manage them. */
+const dataDirectories = ['/var/lib/containerd', '/var/lib/etcd', '/var/lib/kubelet', '/var/log'];
+
+function mountOf(mount: Fields, directory: string, result: Translation): HostMount | undefined {
   result.ignore(mount, 'selinuxRelabel', 'mounts keep their SELinux labels');
   mount.parsed('propagation', (text) => choiceOf(text, ['None', 'HostToContainer', 'Bidirectional']));
   result.ignore(mount, 'propagation', 'mount propagation cannot be chosen', 'None');
   const [given, nodePath] = [mount.required('hostPath'), mount.required('containerPath')];
+  if (dataDirectories.includes(nodePathOf(nodePath))) {
+    result.ignore(mount, 'containerPath', `nodes keep ${nodePath} in the cluster's state directory`);
+    return undefined;
+  }
   const [hostPath, readOnly] = [hostPathOf(given, directory), mount.boolean('readOnly') ?? false];
   if (!isNewDirectory(hostPath)) return hostMount({ hostPath: given, nodePath, readOnly }, directory);
   result.directories.push(hostPath);
@@ -32,10 +39,8 @@ function mountOf(mount: Fields, directory: string, result: Translation): HostMou
 function applyMounts(nodes: readonly KindNode[], directory: string, result: Translation): void {
   const ofNodes = nodes.flatMap(({ name, fields }) => {
     const listed = fields.list('extraMounts', (item, source) => [new Fields(item, 'any', source), source] as const);
-    return (listed ?? []).map(([mount, source]) => ({
-      node: name,
-      mount: withSource(source, () => mountOf(mount, directory, result)),
-    }));
+    const mounts = (listed ?? []).map(([mount, source]) => withSource(source, () => mountOf(mount, directory, result)));
+    return mounts.flatMap((mount) => (mount === undefined ? [] : [{ node: name, mount }]));
   });
   for (const row of ofNodes) {
     const same = ofNodes.filter(({ mount }) => JSON.stringify(mount) === JSON.stringify(row.mount));
@@ -104,7 +109,7 @@ function networkingOf(fields: Fields, result: Translation): ClusterSpec {
   return { apiPort: apiPortOf(fields, result), ...kindRanges(fields, result.warnings) };
 }
 
-/** The kubeconfig always uses 127.0.0.1. Another address gets a port mapping, and a place in the certificate. */
+/** An address other than 127.0.0.1 gets a port mapping, and a place in the certificate. See named/context-server.ts. */
 function apiPortOf(networking: Fields, result: Translation): number | undefined {
   // For kind, 0 and -1 mean any free port.
   const hostPort = Math.max(networking.number('apiServerPort') ?? 0, 0);

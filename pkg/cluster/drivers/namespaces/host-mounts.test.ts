@@ -20,6 +20,12 @@ test.each(['/', '/usr', '/etc', '/var/lib', '/src/../proc'])(
   },
 );
 
+test("the host's devices can be mounted at /dev, but no other directory", () => {
+  const devices = { hostPath: '/dev', nodePath: '/dev', readOnly: false };
+  expect(checkedMounts([devices], own)).toEqual([devices]);
+  expect(() => check('/dev')).toThrow('which nodes need');
+});
+
 test('a directory that contains the state directory can be mounted at its own path', () => {
   expect(check(hostPath)).toEqual([hostPath]);
 });

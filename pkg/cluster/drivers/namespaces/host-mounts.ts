@@ -1,4 +1,4 @@
-import { existsSync, realpathSync } from 'node:fs';
+import { existsSync, realpathSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { shareNode, type HostMount } from '../../config/cluster-settings.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
@@ -11,6 +11,18 @@ const reserved = [
   ...['/var/lib/kubelet', '/var/lib/containerd', '/var/lib/etcd', '/var/log'],
 ];
 
+/** With the docker driver, the host's /dev has another path. */
+function isDeviceDirectory(directory: string): boolean {
+  return statSync(directory).isDirectory() && existsSync(path.join(directory, 'null'));
+}
+
+function hiddenPathFix(target: string, hidden: string): string {
+  if (target === '/proc' || target === '/sys') return `mount it at another path, such as /host${target}`;
+  if (target === hidden && target.startsWith('/var/'))
+    return 'remove the mount: nodes keep this directory on the host already, until the cluster is deleted';
+  return 'mount single files or subdirectories, or choose another path on the nodes, such as /src';
+}
+
 /** Resolves symbolic links, and orders the mounts so that none hides another. Throws for one that cannot work. */
 export function checkedMounts(mounts: readonly HostMount[], bin: string): readonly HostMount[] {
   const checked = mounts.map(({ hostPath, nodePath, readOnly, node }): HostMount => {
@@ -20,11 +32,12 @@ export function checkedMounts(mounts: readonly HostMount[], bin: string): readon
     // Nodes have Coxswain's programs at the same paths as the host, which a mount at its own path preserves.
     const programs = target === path.resolve(hostPath) ? [] : [bin];
     const hidden = [...reserved, ...programs].find((needed) => target === '/' || `${needed}/`.startsWith(`${target}/`));
-    if (hidden !== undefined)
+    const keepsDevices = target === '/dev' && isDeviceDirectory(hostPath);
+    if (hidden !== undefined && !keepsDevices)
       throw new ClusterError(
         'bad-file',
         `cannot mount ${hostPath} at ${target}: it would hide ${hidden}, which nodes need`,
-        'choose another path on the nodes, such as /src',
+        hiddenPathFix(target, hidden),
       );
     return { hostPath: realpathSync(hostPath), nodePath: target, readOnly, ...(node !== undefined && { node }) };
   });
