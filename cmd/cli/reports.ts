@@ -2,6 +2,7 @@ import { chownSync } from 'node:fs';
 import { type ClusterSpec, ignoredSettings } from '../../pkg/cluster/settings/cluster-spec.ts';
 import type { RunningCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
 import { invokingUser } from '../../pkg/cluster/host/host-user.ts';
+import { mountOwnersNotice } from '../../pkg/cluster/operations/mount-owners.ts';
 import { notices } from '../../pkg/cluster/operations/print-status.ts';
 import type { Reports, Session } from './session.ts';
 import { driverTraits } from '../../pkg/cluster/contracts/driver-features.ts';
@@ -32,6 +33,8 @@ export function reportDriver(session: Session, { driver, checks, skipped }: Driv
 function reportNotices(session: Session, { nodes, spec, notice }: RunningCluster): void {
   if (!warnedOfNodes.has(session)) session.write(notices(nodes));
   if (notice !== undefined) session.warn(notice);
+  const owners = mountOwnersNotice(spec);
+  if (owners !== undefined) session.print(owners);
   const hasOwnSources = (spec.mirrors ?? []).length > 0 || spec.registryPort !== undefined;
   if (spec.offline)
     session.print(
