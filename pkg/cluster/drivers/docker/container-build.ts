@@ -9,7 +9,7 @@ import type { ImageBuild } from '../../rootfs/build-images.ts';
 import { downloadVariables, loopbackPortsOf, sharedCache, volumeMount } from './container-config.ts';
 import { openCommand } from './container-exec.ts';
 import { archiveOf, downloadFile, installationArchive } from './container-files.ts';
-import { hasStatus, isConflict, unlessMissing } from './engine.ts';
+import { hasStatus, isConflict, startContainer, unlessMissing } from './engine.ts';
 import { serveLoopback } from './loopback-relay.ts';
 import { officialImage, pullImage } from './pull-image.ts';
 
@@ -111,7 +111,7 @@ async function runBuild(container: Docker.Container, progress: (detail: string) 
         .replace(/ {2,}/g, ' '),
     );
   });
-  await container.start();
+  await startContainer(container, 'the container that builds the node image');
   const ports = relayedPorts();
   const exited = new AbortController();
   const relay = [...coxswain, 'cluster', 'relay', ...ports.map(String)];

@@ -89,6 +89,13 @@ function contextAddress(name: string, configDirectory: string, env: Environment)
   return { url, origin, tlsDirectory, options: optionsOf(url, env, tlsDirectory) };
 }
 
+/** On macOS, each running Podman machine has the socket NAME-api.sock. The default machine comes first. */
+function podmanMachineSockets(temporaryDirectory: string): readonly string[] {
+  const directory = path.posix.join(temporaryDirectory, 'podman');
+  const names = listDirectory(directory).filter((name) => name.endsWith('-api.sock'));
+  return [...new Set(['podman-machine-default-api.sock', ...names])].map((name) => path.posix.join(directory, name));
+}
+
 function defaultSockets(env: Environment, home: string, platform: NodeJS.Platform): readonly string[] {
   if (platform === 'win32') return ['npipe:////./pipe/docker_engine', 'npipe:////./pipe/podman-machine-default'];
   const below = (directory: string | undefined, name: string): string[] =>
@@ -99,7 +106,7 @@ function defaultSockets(env: Environment, home: string, platform: NodeJS.Platfor
     ...below(env['XDG_RUNTIME_DIR'], 'docker.sock'),
     ...below(env['XDG_RUNTIME_DIR'], 'podman/podman.sock'),
     '/run/podman/podman.sock',
-    ...below(platform === 'darwin' ? env['TMPDIR'] : undefined, 'podman/podman-machine-default-api.sock'),
+    ...(platform === 'darwin' && env['TMPDIR'] ? podmanMachineSockets(env['TMPDIR']) : []),
   ].map((file) => `unix://${file}`);
 }
 

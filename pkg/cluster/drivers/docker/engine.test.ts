@@ -54,10 +54,13 @@ test('the check names the context whose engine does not respond', async () => {
   ]);
 });
 
-const factsOf = (component: string, info: object): Promise<EngineFacts> =>
+const factsOf = (component: string, info: object, cgroupControllers?: readonly string[]): Promise<EngineFacts> =>
   engineFacts({
     info: () => Promise.resolve({ OSType: 'linux', MemTotal: 2 ** 32, CgroupVersion: '2', ...info }),
     version: () => Promise.resolve({ Version: '28.0.0', Arch: 'arm64', Components: [{ Name: component }] }),
+    modem: {
+      dial: (_: object, done: (err: null, info: object) => void) => done(null, { host: { cgroupControllers } }),
+    },
   } as unknown as Docker);
 
 test('rootless Podman gets a privileged container without device rules or SELinux labels', async () => {
@@ -75,6 +78,19 @@ test.each([
 ])('an engine with %j at %s has the problems %j', async (info, url, expected) => {
   const checks = engineChecks(await factsOf('Engine', info), { url, origin: '', options: {} });
   expect(checks.slice(1).map(({ name, status }) => `${name}: ${status}`)).toEqual(expected);
+});
+
+test('rootless Podman has cgroups only if its user has the controllers', async () => {
+  const info = { SecurityOptions: ['name=rootless'], MemoryLimit: true };
+  expect((await factsOf('Podman Engine', info, ['memory', 'pids'])).hasCgroups).toBe(false);
+  expect((await factsOf('Podman Engine', info, ['cpu', 'memory', 'pids'])).hasCgroups).toBe(true);
+});
+
+test('on macOS, a Podman machine of any name is tried', () => {
+  mkdirSync(path.join(directory, 'podman'));
+  writeFileSync(path.join(directory, 'podman/dev-api.sock'), '');
+  const addresses = engineAddresses({ HOME: directory, TMPDIR: directory }, 'darwin');
+  expect(addresses.at(-1)?.url).toBe(`unix://${directory}/podman/dev-api.sock`);
 });
 
 test('br_netfilter is checked only for an engine on this kernel', async () => {

@@ -15,7 +15,7 @@ export interface EngineFacts {
   readonly architecture: string;
   readonly isRootless: boolean;
   readonly cgroupVersion: string;
-  /** Whether it can limit memory, which it cannot without a delegated cgroup. */
+  /** Whether it can limit CPU and memory, which it cannot without a delegated cgroup. */
   readonly hasCgroups: boolean;
   readonly memoryBytes: number;
   /** Whether host.docker.internal leads to the host's loopback, as it does for an engine in a virtual machine. */
@@ -34,16 +34,32 @@ interface EngineInfo {
   readonly MemTotal?: number;
 }
 
+interface PodmanInfo {
+  readonly host?: { readonly cgroupControllers?: readonly string[] | null };
+}
+
+/** Returns the controllers that Podman's user has. Its Docker API reports those of the kernel. */
+function podmanControllers({ modem }: Docker): Promise<readonly string[] | undefined> {
+  const request = { path: '/v4.0.0/libpod/info', method: 'GET', statusCodes: { 200: true } };
+  return new Promise((resolve) => {
+    modem.dial(request, (_, info) => resolve((info as PodmanInfo | null)?.host?.cgroupControllers ?? undefined));
+  });
+}
+
 export async function engineFacts(docker: Docker): Promise<EngineFacts> {
   const [info, version] = await Promise.all([docker.info() as Promise<EngineInfo>, docker.version()]);
+  const isPodman = version.Components?.some(({ Name }) => Name.includes('Podman')) === true;
+  const isRootless = info.SecurityOptions?.includes('name=rootless') === true;
+  const controllers = isPodman && isRootless ? await podmanControllers(docker) : undefined;
+  const lacksController = ['cpu', 'memory', 'pids'].some((name) => controllers?.includes(name) === false);
   return {
-    product: version.Components?.some(({ Name }) => Name.includes('Podman')) === true ? 'Podman' : 'Docker',
+    product: isPodman ? 'Podman' : 'Docker',
     version: version.Version,
     osType: info.OSType ?? 'linux',
     architecture: version.Arch,
-    isRootless: info.SecurityOptions?.includes('name=rootless') === true,
+    isRootless,
     cgroupVersion: info.CgroupVersion ?? '1',
-    hasCgroups: info.MemoryLimit !== false,
+    hasCgroups: info.MemoryLimit !== false && !lacksController,
     memoryBytes: info.MemTotal ?? 0,
     reachesHostLoopback: process.platform !== 'linux' || /Desktop/.test(info.OperatingSystem ?? ''),
     sharesKernel: info.KernelVersion === undefined ? process.platform === 'linux' : info.KernelVersion === release(),

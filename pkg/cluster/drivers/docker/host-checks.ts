@@ -33,7 +33,7 @@ export function engineChecks(facts: EngineFacts, address: EngineAddress, hasBrid
       (cgroupVersion !== '2' || !hasCgroups) && {
         name: 'cgroups',
         status: 'failed',
-        detail: `rootless ${product} has no delegated cgroup v2 subtree`,
+        detail: `rootless ${product} has no delegated cgroup v2 subtree with the cpu, memory and pids controllers`,
         fix: 'set Delegate=yes for user@.service (https://rootlesscontaine.rs/getting-started/common/cgroup2/)',
       },
     host !== undefined && {
