@@ -181,7 +181,7 @@ const clusterPart = (siblings: string): PackageRule => clusterBase(`${siblings} 
 /** Ordered from the user's named clusters down to the configuration. */
 const cluster: Readonly<Record<string, PackageRule>> = {
   'pkg/cluster/named': clusterPart('lifecycle backends bootstrap'),
-  'pkg/cluster/operations': clusterPart('lifecycle backends bootstrap'),
+  'pkg/cluster/operations': clusterPart('lifecycle backends shutdown bootstrap tunnel'),
   'pkg/cluster/testcontainers': clusterPart('quick drivers/docker'),
   'pkg/cluster/lifecycle': clusterPart('backends shutdown snapshot bootstrap builder drivers/docker forwarding images'),
   'pkg/cluster/backends': clusterPart(
@@ -193,10 +193,11 @@ const cluster: Readonly<Record<string, PackageRule>> = {
   'pkg/cluster/snapshot': clusterPart('drivers/namespaces images'),
   'pkg/cluster/builder': clusterPart('drivers/namespaces drivers/docker rootfs images'),
   'pkg/cluster/bootstrap': clusterPart('rootfs'),
-  'pkg/cluster/drivers/namespaces': clusterPart('forwarding rootfs images'),
+  'pkg/cluster/drivers/namespaces': clusterPart('forwarding tunnel rootfs images'),
   'pkg/cluster/drivers/docker': clusterPart('forwarding rootfs images'),
   'pkg/cluster/drivers/vagrant': clusterPart('rootfs images'),
   'pkg/cluster/forwarding': clusterPart(''),
+  'pkg/cluster/tunnel': clusterPart(''),
   'pkg/cluster/rootfs': clusterPart('images'),
   'pkg/cluster/images': clusterPart(''),
   'pkg/cluster/host': clusterBase('state settings config'),

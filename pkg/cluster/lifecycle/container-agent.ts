@@ -32,7 +32,15 @@ import type { ClusterNode } from '../contracts/node.ts';
 const lookupMs = 5_000;
 
 const nodeStates = (nodes: readonly ClusterNode[]): readonly NodeState[] =>
-  nodes.map(({ name, hostname, ip, ipv6, isUp, notice }) => ({ name, hostname, ip, ipv6, isUp, notice }));
+  nodes.map(({ name, hostname, ip, ipv6, isUp, isPaused, notice }) => ({
+    name,
+    hostname,
+    ip,
+    ipv6,
+    isUp,
+    isPaused,
+    notice,
+  }));
 
 /** Waits for a start, and describes the cluster. A cluster whose workloads do not recover is still running. */
 async function stateAfter(cluster: LocalCluster, start: Promise<unknown>): Promise<StartedState> {
@@ -116,6 +124,9 @@ function methodsOf(
     build: (request) => cluster.build(request),
     remove: ({ file }) => rm(file, { force: true }),
     nodes: async () => nodeStates((await cluster.status()).nodes),
+    pause: async ({ name, isPaused }: { readonly name: string; readonly isPaused: boolean }) => {
+      await (await cluster.status()).nodes.find((each) => each.name === name)?.setPaused?.(isPaused);
+    },
     node: async ({ name, action }: { readonly name: string; readonly action: NodeAction }) => {
       const node = (await cluster.status()).nodes.find((each) => each.name === name);
       if (node === undefined) throw notRunningError(name);

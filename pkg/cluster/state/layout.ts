@@ -78,6 +78,8 @@ export const sandboxFiles = {
   localRegistry: new StoredPath('local-registry'),
   /** It persists, so that an open browser tab reconnects after a restart. */
   dashboard: new StoredFile('page.json', formats.dashboardFormat, { isPrivate: true }),
+  /** Exists while the user wants a tunnel, and names its link. The tunnel's process exits when it is removed. */
+  tunnel: new StoredFile('tunnel', textFormat),
 
   // These have the settings of the last boot. If the record has others, the next start reboots the nodes.
   hostPort: new StoredFile('host-port', formats.portFormat),
