@@ -18,7 +18,8 @@ link_cgroups '' "$@"
 mkdir -p /run/lock /run/netns
 hostname lab
 
-commands=('link set lo up' 'link add lab0 type bridge')
+# Without an address of its own, the bridge would change it when a node stops, and the others would lose their gateway.
+commands=('link set lo up' 'link add lab0 address 02:63:6f:78:00:01 type bridge')
 for address in $addresses; do commands+=("addr add $address dev lab0"); done
 commands+=('link set lab0 up' 'route add prohibit default metric 4000')
 if [[ $addresses = *:* ]]; then
