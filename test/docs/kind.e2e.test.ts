@@ -133,6 +133,17 @@ nodes:
     expect(ofHost).toBe(await run('docker exec shop-worker readlink /proc/1/ns/net'));
   });
 
+  test('docker pauses, stops and starts a node', async () => {
+    const state = `docker inspect --format '{{.State.Status}}' shop-worker`;
+    const request = `curl -sf --noproxy '*' --max-time 1 127.0.0.1:${port} || echo down`;
+    expect(await run(`docker pause shop-worker; ${state}; ${request}`)).toBe('shop-worker\npaused\ndown');
+    expect(await run(`docker unpause shop-worker; ${state}`)).toBe('shop-worker\nrunning');
+    expect(await page()).toBe('hello');
+    expect(await run(`docker stop shop-worker; ${state}; ${request}`)).toBe('shop-worker\nexited\ndown');
+    expect(await run('kubectl get --raw /readyz; docker start shop-worker')).toBe('okshop-worker');
+    expect(await page()).toBe('hello');
+  });
+
   test('exports its logs, and keeps its node names through a restart, a new worker and a restore', async () => {
     expect(await run('kind export logs --name shop logs; ls logs | grep shop')).toBe(
       'logs\nshop-control-plane\nshop-worker',

@@ -40,8 +40,11 @@ for directory in $PATH; do
 done
 unset IFS
 case "$1 $2" in
-  'ps '* | 'inspect '* | 'exec '* | 'cp '* | 'container '* | 'network inspect' | 'network connect') ;;
-  *) [ -z "$docker" ] || exec "$docker" "$@" ;;
+  'ps '* | 'inspect '* | 'exec '* | 'cp '* | 'container '* | 'port '* | 'logs '*) ;;
+  'network inspect' | 'network connect' | 'network disconnect') ;;
+  'stop '* | 'kill '* | 'start '* | 'restart '* | 'pause '* | 'unpause '* | 'rm '* | 'update '* | 'stats '*) ;;
+  'top '* | 'attach '* | 'wait '* | 'rename '* | 'commit '* | 'export '* | 'diff '*) ;;
+  *) case $* in *container:*) ;; *) [ -z "$docker" ] || exec "$docker" "$@" ;; esac ;;
 esac
 node=${shellArgument(node)}
 [ -x "$node" ] || node=node

@@ -28,6 +28,8 @@ export interface ClusterNode {
   /** The second address of a dual-stack node. */
   readonly ipv6?: string | undefined;
   readonly isUp: boolean;
+  /** Whether the processes of a node that is up are paused. */
+  readonly isPaused?: boolean | undefined;
   /** Instructions for reading the kubelet's log, for use in error messages. */
   readonly kubeletLog: string;
   /** The CRI socket, if the container runtime is not containerd. */
@@ -57,6 +59,8 @@ export interface ClusterNode {
    * open until they time out. Absent if the driver cannot disconnect a node.
    */
   setLink?(isUp: boolean): Promise<void>;
+  /** Pauses all processes of a running node, or resumes them. Absent if the driver cannot pause a node. */
+  setPaused?(isPaused: boolean): Promise<void>;
   /** Boots the node and starts its services. It does not wait until they are ready. */
   powerOn(): Promise<void>;
 }

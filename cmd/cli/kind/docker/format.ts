@@ -1,4 +1,4 @@
-import type { JsonObject, JsonValue } from '../../../../pkg/base/json.ts';
+import { jsonObjects, objectOrEmpty, textOrEmpty, type JsonObject, type JsonValue } from '../../../../pkg/base/json.ts';
 import type { TemplateFunction } from '../../../../pkg/kubectl/output/go-template/functions.ts';
 import { GoTemplate } from '../../../../pkg/kubectl/output/go-template/go-template.ts';
 
@@ -28,4 +28,15 @@ export function formatObject(
   // Docker's structures spell this field in another way than its JSON.
   const fields = typeof object['Id'] === 'string' && text.includes('.ID') ? { ...object, ID: object['Id'] } : object;
   return new GoTemplate(text, { extraFunctions }).fill(fields);
+}
+
+/** Like `formatObject`. Guides print `.IPAM.Config` whole, and expect the subnet first, as in Docker's structure. */
+export function formatNetwork(format: string, network: JsonObject): string {
+  const ranges = jsonObjects(objectOrEmpty(network['IPAM'])['Config']).map(
+    (range) => `{${['Subnet', 'IPRange', 'Gateway'].map((field) => textOrEmpty(range[field])).join(' ')} map[]}`,
+  );
+  const expanded = format
+    .replace(/\{\{\s*\.IPAM\.Config\s*\}\}/g, `[${ranges.join(' ')}]`)
+    .replace(/\{\{\s*\(?index \.IPAM\.Config (\d+)\)?\s*\}\}/g, (whole, index) => ranges[Number(index)] ?? whole);
+  return formatObject(expanded, network);
 }

@@ -2,9 +2,10 @@
 import { attempt } from '../../../../pkg/base/errors.ts';
 import type { CommandLine } from '../../command-line.ts';
 import { formatObject } from './format.ts';
-import { kindNetwork, portBindings, runningContainers, type NodeContainer } from './node-containers.ts';
+import { containerStates, kindNetwork, portBindings, readStates, type NodeContainer } from './node-containers.ts';
 
 const defaultFormat = String.raw`table {{.ID}}\t{{.Image}}\t{{.Command}}\t{{.RunningFor}}\t{{.Status}}\t{{.Ports}}\t{{.Names}}`;
+const statusTexts = { running: 'Up', paused: 'Up (Paused)', exited: 'Exited' };
 const titles = { ID: 'CONTAINER ID', RunningFor: 'CREATED' };
 
 function matches(container: NodeContainer, state: string, key: string, value: string): boolean {
@@ -44,12 +45,12 @@ export async function containerLines(
     .replaceAll('\\t', isTable ? '   ' : '\t')
     .replaceAll('\\n', '\n');
   const showsStopped = line.boolean('all') === true || filters.some((filter) => filter.startsWith('status='));
-  const candidates = all.filter((each) => ['running', 'exited'].some((state) => passes(each, state, filters)));
-  const running = await runningContainers(candidates);
+  const candidates = all.filter((each) => containerStates.some((state) => passes(each, state, filters)));
+  const stateOf = await readStates(candidates);
   const lines: string[] = [];
   for (const container of candidates) {
     const { id, name, image, labels } = container;
-    const State = running.includes(container) ? 'running' : 'exited';
+    const State = stateOf(container);
     if (!passes(container, State, filters) || (State === 'exited' && !showsStopped)) continue;
     const ports = (await portBindings(container)).map(({ port, HostIp, HostPort }) => `${HostIp}:${HostPort}->${port}`);
     const row = {
@@ -58,7 +59,7 @@ export async function containerLines(
       Command: '"coxswain"',
       RunningFor: '-',
       State,
-      Status: State === 'running' ? 'Up' : 'Exited',
+      Status: statusTexts[State],
       Ports: ports.join(', '),
       Names: name,
       Networks: kindNetwork,

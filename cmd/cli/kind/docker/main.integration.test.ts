@@ -33,12 +33,27 @@ test.each([
   ],
   [`docker inspect --format '{{ .State.Pid }}' dev-worker`, '0\n'],
   [`docker network inspect kind -f '{{(index .IPAM.Config 0).Subnet}}'`, '192.168.9.0/24\n'],
+  [`docker network inspect kind -f '{{.IPAM.Config}}'`, '[{192.168.9.0/24  192.168.9.2 map[]}]\n'],
+  ['docker port dev-control-plane; docker port dev-control-plane 6443', '6443/tcp -> 127.0.0.1:1\n127.0.0.1:1\n'],
+  ['docker stop -t 1 dev-worker registry', 'dev-worker\nengine: stop -t 1 registry\n'],
+  ['docker restart registry; docker rm -f registry', 'engine: restart registry\nengine: rm -f registry\n'],
   [
     `docker exec -i my-worker ls -l; docker run --rm 'a  b'`,
     'engine: exec -i my-worker ls -l\nengine: run --rm a  b\n',
   ],
 ])('%s', (script, stdout) => {
   expect(bash(script)).toEqual({ status: 0, stdout, stderr: '' });
+});
+
+test.each([
+  ['docker pause dev-worker', 'container dev-worker is not running'],
+  ['docker rm -f dev-worker', 'kind delete cluster --name dev'],
+  ['docker container update --cpus 1 dev-worker', 'systemReserved'],
+  ['docker stats --no-stream dev-worker', 'kubectl top node dev-worker'],
+  ['docker network connect other dev-worker', 'only on the network kind'],
+  ['docker run --network container:dev-worker curl', 'docker exec dev-worker'],
+])('%s says what to do instead', (script, advice) => {
+  expect(bash(script)).toEqual({ status: 1, stdout: '', stderr: expect.stringContaining(advice) as string });
 });
 
 test('the installation never replaces docker', () => {

@@ -1,22 +1,28 @@
 /** The `docker` command of `coxswain kind --install --docker`. It answers for nodes, and passes everything else on. */
 import { attempt } from '../../../../pkg/base/errors.ts';
 import type { JsonObject } from '../../../../pkg/base/json.ts';
+import { setNodeLink } from '../../../../pkg/cluster/operations/running-node.ts';
 import { parseCommandLine, type CommandLine, type FlagRow } from '../../command-line.ts';
 import type { Session } from '../../session.ts';
 import { kindClusters } from '../clusters.ts';
+import { print, refuse, type Call, type Handler } from './docker-call.ts';
 import { EngineCommand } from './engine-command.ts';
-import { formatObject } from './format.ts';
+import { formatNetwork, formatObject } from './format.ts';
 import { containerLines } from './list-containers.ts';
 import { joinKindNetwork } from './network.ts';
-import { copyFiles, execInNodeContainer, type CopyEnd } from './node-commands.ts';
+import { copyFiles, execInNodeContainer, printNodeLogs, type CopyEnd } from './node-commands.ts';
 import {
   findContainer,
   inspectContainer,
   inspectNetwork,
   kindNetwork,
   nodeContainers,
+  portBindings,
   type NodeContainer,
+  type PortBinding,
 } from './node-containers.ts';
+import { powerHandlers } from './power-commands.ts';
+import { unsupportedCommandError } from './unsupported-commands.ts';
 
 /** The flags of the commands, in the form -SHORT,--LONG. Those that end in "=" take a value. */
 const dockerFlags = {
@@ -25,11 +31,21 @@ const dockerFlags = {
   'network inspect': '-f,--format= -v,--verbose',
   exec: '-d,--detach --detach-keys= -e,--env= --env-file= -i,--interactive --privileged -t,--tty -u,--user= -w,--workdir=',
   cp: '-a,--archive -L,--follow-link -q,--quiet',
+  stop: '-s,--signal= -t,--timeout= --time=',
+  restart: '-s,--signal= -t,--timeout= --time=',
+  kill: '-s,--signal=',
+  start: '-a,--attach -i,--interactive',
+  pause: '',
+  unpause: '',
+  port: '',
+  logs: '-f,--follow -n,--tail= --since= --until= -t,--timestamps --details',
+  'network connect': '--ip= --ip6= --alias=',
+  'network disconnect': '-f,--force',
 };
 type DockerCommand = keyof typeof dockerFlags;
 
 function parse(command: DockerCommand, words: readonly string[]): CommandLine | undefined {
-  const flags = dockerFlags[command].split(' ').map((text): FlagRow => {
+  const flags = (dockerFlags[command].match(/\S+/g) ?? []).map((text): FlagRow => {
     const [, short, name = '', hasValue] = /^(?:-(\w),)?--([\w-]+)(=)?$/.exec(text) ?? [];
     return { name, short, description: '', repeats: true, ...(hasValue !== undefined && { value: 'VALUE' }) };
   });
@@ -44,16 +60,6 @@ function commandOf(argv: readonly string[]): readonly [command: string, words: r
   if (first === 'container') return [second === 'ls' || second === 'list' ? 'ps' : second, argv.slice(2)];
   return [first, argv.slice(1)];
 }
-
-interface Call {
-  readonly argv: readonly string[];
-  readonly line: CommandLine;
-  readonly engine: EngineCommand;
-  readonly containers: readonly NodeContainer[];
-  readonly bundle: string;
-}
-
-const print = (lines: readonly string[]): void => lines.forEach((line) => process.stdout.write(`${line}\n`));
 
 async function list({ argv, line, engine, containers }: Call): Promise<number> {
   const { code, stdout, stderr } = await engine.capture(argv);
@@ -88,12 +94,44 @@ async function inspect({ argv, line, engine, containers }: Call, type?: string):
   }
   const format = line.text('format');
   if (format === undefined || format === 'json') print([JSON.stringify(objects, undefined, format ? 0 : 4)]);
-  else print(objects.map((object) => formatObject(format, object)));
+  else print(objects.map((object) => ('IPAM' in object ? formatNetwork : formatObject)(format, object)));
   return exitCode;
 }
 
-/** Each returns the exit code, or undefined if the call is not about a node. */
-const handlers: Readonly<Record<DockerCommand, (call: Call) => Promise<number | undefined> | undefined>> = {
+async function listPorts({ line, containers }: Call): Promise<number | undefined> {
+  const [name, wanted] = line.args;
+  const container = findContainer(containers, name);
+  if (container === undefined) return undefined;
+  const bindings = await portBindings(container);
+  const hostEnd = ({ HostIp, HostPort }: PortBinding): string => `${HostIp.replace(/.*:.*/, '[$&]')}:${HostPort}`;
+  if (wanted === undefined) {
+    print(bindings.map((binding) => `${binding.port} -> ${hostEnd(binding)}`));
+    return 0;
+  }
+  const matching = bindings.filter(({ port }) => port === wanted || port === `${wanted}/tcp`);
+  print(matching.map(hostEnd));
+  return matching.length > 0 ? 0 : refuse(`no public port '${wanted}' published for ${name}`);
+}
+
+function changeLink(isUp: boolean): Handler {
+  return async ({ line, containers }) => {
+    const [network, name] = line.args;
+    const container = findContainer(containers, name);
+    if (container === undefined || network !== kindNetwork) return undefined;
+    await setNodeLink(await container.cluster.open(), container.name, isUp);
+    return 0;
+  };
+}
+
+const handlers: Readonly<Record<DockerCommand, Handler>> = {
+  ...powerHandlers,
+  port: listPorts,
+  'network connect': changeLink(true),
+  'network disconnect': changeLink(false),
+  logs: ({ line, containers, bundle }) => {
+    const container = findContainer(containers, line.args[0]);
+    return container && printNodeLogs(bundle, container, line);
+  },
   ps: list,
   inspect: (call) => inspect(call, call.line.text('type')),
   'network inspect': (call) => inspect(call, 'network'),
@@ -117,10 +155,13 @@ export async function runDocker(file: string, argv: readonly string[], session: 
   const engine = new EngineCommand(file);
   const containers = nodeContainers(session);
   const [command, words] = commandOf(argv);
-  const line = containers.length > 0 && command in handlers ? parse(command as DockerCommand, words) : undefined;
-  const call = line && { argv, line, engine, containers, bundle: session.host().bundle };
+  const line =
+    containers.length > 0 && Object.hasOwn(handlers, command) ? parse(command as DockerCommand, words) : undefined;
+  const call = line && { argv, line, engine, containers, session, bundle: session.host().bundle };
   const exitCode = call && (await handlers[command as DockerCommand](call));
   if (exitCode !== undefined) return exitCode;
+  const unsupported = unsupportedCommandError(command, words, containers);
+  if (unsupported !== undefined) return refuse(unsupported);
   // The cluster may have restarted, or be older than this command or the engine's last "docker network prune".
   if (command === 'network connect' && words.includes(kindNetwork) && containers.length > 0)
     await joinKindNetwork(engine, kindClusters(session).names, session);

@@ -1,4 +1,4 @@
-/** `docker exec` and `docker cp` for nodes. */
+/** `docker exec`, `docker logs` and `docker cp` for nodes. */
 import { fstatSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { OptionError } from '../../../../pkg/base/option-error.ts';
@@ -39,6 +39,18 @@ export function execInNodeContainer(bundle: string, container: NodeContainer, li
   ];
   const stdio = [hasInput ? 'inherit' : 'ignore', 'inherit', 'inherit'] as const;
   return startProgram(commandOnNode(bundle, container, command), [...stdio]).exitCode;
+}
+
+/** A node has no console, so its log is that of its services. */
+export function printNodeLogs(bundle: string, container: NodeContainer, line: CommandLine): Promise<number> {
+  const tail = line.text('tail') ?? 'all';
+  // Docker's relative times have no sign.
+  const times = ['since', 'until'].flatMap((flag) =>
+    (line.all(flag) ?? []).map((time) => `--${flag}=${time.replace(/^\d+[smh]$/, '-$&')}`),
+  );
+  const flags = [...times, ...(/^\d+$/.test(tail) ? [`--lines=${tail}`] : [])];
+  const command = ['journalctl', '--no-pager', ...flags, ...(line.boolean('follow') === true ? ['--follow'] : [])];
+  return startProgram(commandOnNode(bundle, container, command), ['ignore', 'inherit', 'inherit']).exitCode;
 }
 
 /** One end of a copy. Without a container, it is on the host. */

@@ -50,10 +50,18 @@ export function findContainer(all: readonly NodeContainer[], word = ''): NodeCon
   return all.find(({ id, name }) => name === word.replace(/^\//, '') || (word.length >= 12 && id.startsWith(word)));
 }
 
-export async function runningContainers(all: readonly NodeContainer[]): Promise<readonly NodeContainer[]> {
+export const containerStates = ['running', 'paused', 'exited'] as const;
+export type ContainerState = (typeof containerStates)[number];
+
+/** Returns a function that gives the current state of each of these containers. */
+export async function readStates(all: readonly NodeContainer[]): Promise<(container: NodeContainer) => ContainerState> {
   const statuses = await Promise.all([...new Set(all.map(({ cluster }) => cluster))].map((each) => each.status()));
-  const running = new Set(statuses.flatMap(({ nodes }) => nodes.filter(({ isUp }) => isUp).map(hostnameOfNode)));
-  return all.filter(({ name }) => running.has(name));
+  const nodes = new Map(statuses.flatMap((status) => status.nodes).map((node) => [hostnameOfNode(node), node]));
+  return ({ name }) => {
+    const node = nodes.get(name);
+    if (node?.isUp !== true) return 'exited';
+    return node.isPaused === true ? 'paused' : 'running';
+  };
 }
 
 export interface PortBinding {
@@ -90,7 +98,7 @@ function pidOf({ cluster, node }: NodeContainer): number {
 /** Returns the result of `docker inspect`. */
 export async function inspectContainer(container: NodeContainer): Promise<JsonObject> {
   const { id, name, image, labels } = container;
-  const isRunning = (await runningContainers([container])).length > 0;
+  const state = (await readStates([container]))(container);
   const { ip, ipv6 } = addressesOf(container);
   const ports: Record<string, readonly JsonObject[]> = {};
   for (const { port, ...binding } of await portBindings(container)) ports[port] = [...(ports[port] ?? []), binding];
@@ -99,7 +107,7 @@ export async function inspectContainer(container: NodeContainer): Promise<JsonOb
   return {
     Id: id,
     Name: `/${name}`,
-    State: { Status: isRunning ? 'running' : 'exited', Running: isRunning, Pid: pidOf(container) },
+    State: { Status: state, Running: state !== 'exited', Paused: state === 'paused', Pid: pidOf(container) },
     Config: { Hostname: name, Image: image, Labels: labels },
     HostConfig: { NetworkMode: kindNetwork, PortBindings: ports },
     NetworkSettings: { IPAddress: '', Ports: ports, Networks: { [kindNetwork]: endpoint } },

@@ -26,7 +26,7 @@ export type AgentEvent =
   | { readonly type: 'error'; readonly code: ClusterErrorCode; readonly text: string; readonly fix: string }
   | { readonly type: 'result'; readonly value?: unknown };
 
-export type NodeState = Pick<ClusterNode, 'name' | 'hostname' | 'ip' | 'ipv6' | 'isUp' | 'notice'>;
+export type NodeState = Pick<ClusterNode, 'name' | 'hostname' | 'ip' | 'ipv6' | 'isUp' | 'isPaused' | 'notice'>;
 export type NodeAction = 'powerOn' | 'powerOff' | 'connect' | 'disconnect';
 
 /** Where the output of a request goes. */

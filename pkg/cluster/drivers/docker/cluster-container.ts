@@ -70,8 +70,8 @@ export class ClusterContainer {
     const shell = containerCommand(this.#label, 'shell', `--state-dir=${this.#directory}/state`);
     return states.map((state) => {
       const { name } = state;
-      return new NestedNode(state, this.container, [...shell, name, '--'], (action) =>
-        this.call('node', { name, action }),
+      return new NestedNode(state, this.container, [...shell, name, '--'], (method, params) =>
+        this.call(method, params),
       );
     });
   }

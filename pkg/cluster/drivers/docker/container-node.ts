@@ -15,6 +15,7 @@ export abstract class ContainerNode extends RemoteNode implements ClusterNode {
   readonly sharesDisk = true;
   /** The state at the last listing or the last power operation. */
   isUp: boolean;
+  isPaused: boolean | undefined;
   notice: string | undefined;
   readonly container: Container;
   protected readonly fix = 'check the nodes with "coxswain status"';
@@ -23,7 +24,7 @@ export abstract class ContainerNode extends RemoteNode implements ClusterNode {
   constructor(state: NodeState, container: Container, enter: readonly string[] = []) {
     super();
     ({ name: this.name, hostname: this.hostname, ip: this.ip, ipv6: this.ipv6 } = state);
-    ({ isUp: this.isUp, notice: this.notice } = state);
+    ({ isUp: this.isUp, isPaused: this.isPaused, notice: this.notice } = state);
     this.container = container;
     this.#enter = enter;
   }
@@ -52,15 +53,25 @@ export abstract class ContainerNode extends RemoteNode implements ClusterNode {
 
 /** A node of the namespaces driver that runs in a cluster's container. */
 export class NestedNode extends ContainerNode {
-  readonly #act: (action: NodeAction) => Promise<unknown>;
+  readonly #callAgent: (method: string, params: object) => Promise<unknown>;
   constructor(
     state: NodeState,
     container: Container,
     enter: readonly string[],
-    act: (action: NodeAction) => Promise<unknown>,
+    callAgent: (method: string, params: object) => Promise<unknown>,
   ) {
     super(state, container, enter);
-    this.#act = act;
+    this.#callAgent = callAgent;
+  }
+
+  #act(action: NodeAction): Promise<unknown> {
+    return this.#callAgent('node', { name: this.name, action });
+  }
+
+  /** The agent of release 2.2.0 would take an unknown action for "disconnect", so this is a method of its own. */
+  async setPaused(isPaused: boolean): Promise<void> {
+    await this.#callAgent('pause', { name: this.name, isPaused });
+    this.isPaused = isPaused;
   }
 
   async powerOff(): Promise<void> {

@@ -15,7 +15,7 @@ import { sandboxFiles } from '../../state/layout.ts';
 type Paths = Pick<SandboxPaths, 'root' | 'scripts'>;
 
 /** Sends SIGSTOP to the descendants of a process, parents first. Returns whether all of them had stopped already. */
-function stopDescendants(pid: number, beforeStop: (pid: number) => void): boolean {
+export function stopDescendants(pid: number, beforeStop: (pid: number) => void): boolean {
   let hadStopped = true;
   for (const child of childPids(pid)) {
     // A process that its pod has stopped is not reported, so it stays stopped.

@@ -5,12 +5,13 @@ import { lstat, mkdir, readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { replaceFile } from '../../../base/files/replace-file.ts';
 import { isDualStack, rangesOf, type ClusterRanges } from '../../config/address-ranges.ts';
-import { notRunningError } from '../../contracts/cluster-error.ts';
+import { ClusterError, notRunningError } from '../../contracts/cluster-error.ts';
 import type { CommandOptions, CommandResult, ClusterNode } from '../../contracts/node.ts';
 import { writeFileCommand } from '../../host/remote-node.ts';
 import { checkResult, exitCodeOf, runCommand } from '../../host/run-command.ts';
 import { hostnameOfNode, ipv6AddressOf, type NodeSpec } from '../../contracts/topology.ts';
 import { bootNode, killNode } from './boot.ts';
+import { isNodePaused, pauseNode, resumeNode } from './pause-node.ts';
 import { delegatedScope, isBelowUserManager } from '../../host/cgroup-support.ts';
 import { poll } from '../../host/poll.ts';
 import { listDirectory } from '../../host/proc.ts';
@@ -121,6 +122,19 @@ export class NamespaceNode implements ClusterNode {
     return pids;
   }
 
+  /** Like `#runningPids`, but also throws if the node is paused, where a command could hang. */
+  get #activePids(): readonly [sandbox: number, node: number] {
+    const pids = this.#runningPids;
+    if (!isNodePaused(pids)) return pids;
+    const name = hostnameOfNode(this);
+    throw new ClusterError('not-up', `${name} is paused`, `run "docker unpause ${name}" or "coxswain start"`);
+  }
+
+  get isPaused(): boolean {
+    const pids = this.#pids;
+    return pids !== undefined && isNodePaused(pids);
+  }
+
   get isUp(): boolean {
     return this.#pids !== undefined;
   }
@@ -141,13 +155,13 @@ export class NamespaceNode implements ClusterNode {
 
   async exec(command: readonly string[], options: CommandOptions = {}): Promise<CommandResult> {
     await this.#booting;
-    return this.#run(this.#runningPids, command, options);
+    return this.#run(this.#activePids, command, options);
   }
 
   /** Runs a command, by default an interactive shell, on this process's terminal. Returns its exit code. */
   async shell(command: readonly string[] = []): Promise<number> {
     const wanted = ['env', `--chdir=${home}`, '--', ...(command.length > 0 ? command : ['bash', '-i'])];
-    const [program, ...args] = enterCommand(this.#paths, this.#runningPids, wanted);
+    const [program, ...args] = enterCommand(this.#paths, this.#activePids, wanted);
     // kubectl works from the start, and a file that the user copies to ~/.kube/config takes precedence.
     const hasAdmin = existsSync(this.pathFromHere(adminKubeconfig));
     const KUBECONFIG = hasAdmin ? `${home}/.kube/config:${adminKubeconfig}` : undefined;
@@ -208,11 +222,13 @@ export class NamespaceNode implements ClusterNode {
 
   /**
    * Restarts services whose supervisor was killed, as by "pkill -f kubelet", but not those that "systemctl stop" has
-   * stopped. Also adds the lines of `hosts` that /etc/hosts lacks, for nodes that have joined since this one booted.
+   * stopped. Also adds the lines of `hosts` that /etc/hosts lacks, for nodes that have joined since this one booted,
+   * and resumes a paused node.
    */
   async repair(hosts: string): Promise<void> {
     // `exec` and `readFile` would deadlock here, because the driver passes this call to `waitFor`.
     const pids = this.#runningPids;
+    await this.setPaused(false);
     await this.relinkScripts();
     const present = (await this.#run(pids, ['cat', '/etc/hosts'])).stdout.split('\n');
     const missing = hosts.split('\n').filter((line) => line !== '' && !present.includes(line));
@@ -246,6 +262,8 @@ export class NamespaceNode implements ClusterNode {
     if (pids === undefined) return;
     // The link goes down first. Otherwise the kernel would close the killed processes' connections gracefully.
     await this.#run([pids[0]], ['ip', 'link', 'set', `v-${this.name}`, 'down']);
+    // The launcher is paused with the node, and could not reap it.
+    await resumeNode(this.#paths.root, this.name, pids);
     await killNode(this.#paths.root, this.name, pids[0]);
     // Its launcher has yet to reap it.
     await poll(() => !this.isUp, 10_000);
@@ -253,6 +271,10 @@ export class NamespaceNode implements ClusterNode {
 
   async setLink(isUp: boolean): Promise<void> {
     await this.#mustRun([this.#sandboxPid], ['ip', 'link', 'set', `v-${this.name}`, isUp ? 'up' : 'down']);
+  }
+
+  async setPaused(isPaused: boolean): Promise<void> {
+    await (isPaused ? pauseNode : resumeNode)(this.#paths.root, this.name, this.#runningPids);
   }
 
   async powerOn(): Promise<void> {
