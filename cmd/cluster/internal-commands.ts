@@ -1,5 +1,6 @@
 import type { Options } from '../../pkg/base/options.ts';
 import { handOverPorts } from '../../pkg/cluster/forwarding/forward-listen.ts';
+import type { TunnelPlan } from '../../pkg/cluster/tunnel/tunnel-plan.ts';
 
 const serve = async (options: Options): Promise<void> => (await import('./services.ts')).serve(options);
 
@@ -14,6 +15,8 @@ export const internalCommands: Readonly<Record<string, (options: Options) => Pro
   'stop-pods': async (options) =>
     (await import('../../pkg/cluster/shutdown/node/run-stop-pods.ts')).runStopPods(options.args[1]),
   uplink: serve,
+  tunnel: async ({ args: [, plan = ''] }) =>
+    (await import('../../pkg/cluster/tunnel/tunnel-process.ts')).runTunnel(JSON.parse(plan) as TunnelPlan),
   agent: async () => (await import('../../pkg/cluster/lifecycle/container-agent.ts')).runAgent(),
   relay: async (options) => (await import('./docker-processes.ts')).relay(options.args.slice(1)),
   'docker-forward': async (options) => (await import('./docker-processes.ts')).forward(options.required('state-dir')),

@@ -37,6 +37,7 @@ const scripts = {
   'checkout/dist/coxswain/start.cjs': `const fs = require('fs');
     const [, , command, , file] = process.argv;
     if (command === 'save') fs.writeFileSync(file, 'snapshot');
+    else if (command === 'tunnel') console.log('tunnel', process.argv[3]);
     else fs.copyFileSync('kind', file + '/kind');`,
   kind: '#!/bin/sh\necho "kind $*"; mkdir -p cache/coxswain/images; [ "$1" != "$FAILING" ]',
   'bin/sudo': '#!/bin/sh',
@@ -75,10 +76,12 @@ async function job(variables: Readonly<Record<string, string>>): Promise<string>
 test('a second job restores the nodes and the prepared cluster, and no log has a secret', async () => {
   const inputs = { INPUT_CLUSTER_NAME: 'ci', INPUT_CACHE_KEY: '1', INPUT_PREPARE: 'echo preparing' };
   const first = await job(inputs);
-  expect(first).toMatch(/create cluster --name=ci\npreparing\n[^]*main: 0\nkind delete cluster --name=ci\n/);
+  expect(first).toMatch(/create cluster --name=ci\ntunnel ci\npreparing\n[^]*main: 0\nkind delete cluster --name=ci\n/);
   expect(first).toContain('post: 0\ncache_hit=false');
   const second = await job(inputs);
-  expect(second).toMatch(/Restored coxswain-nodes[^]*create cluster --name=ci --from=\S+\nmain: 0[^]*cache_hit=true/);
+  expect(second).toMatch(
+    /Restored coxswain-nodes[^]*create cluster --name=ci --from=\S+\ntunnel ci\nmain: 0[^]*cache_hit=true/,
+  );
   expect(first + second).not.toContain('secret');
   expect(await job({ ...inputs, INPUT_CACHE_KEY: '2' })).toContain('preparing');
 });

@@ -44,10 +44,10 @@ inputs:
     description: Whether the job succeeds if the cluster cannot be deleted afterwards.
     default: 'false'
   cloud_provider:
-    description: Whether LoadBalancer Services get addresses. The runner reaches them at localhost.
+    description: Whether LoadBalancer Services get addresses, which the runner can reach.
     default: 'false'
   docker_command:
-    description: Whether to install a docker command that runs ps, inspect, exec and cp for nodes too.
+    description: Whether to install a docker command whose exec, cp, stop and other commands act on nodes too.
     default: 'true'
   prepare:
     description: Bash commands that set the new cluster up. They do not run if the cluster is restored from the cache.

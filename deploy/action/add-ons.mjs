@@ -35,11 +35,12 @@ export function addRegistry(cluster, hasKindNetwork) {
   setOutput('LOCAL_REGISTRY', address);
 }
 
-/** @type {(cluster: string) => void} */
-export function addLoadBalancer(cluster) {
+/** @type {(cluster: string, hasTunnel: boolean) => void} */
+export function addLoadBalancer(cluster, hasTunnel) {
   const node = `${cluster}-control-plane`;
   // Every cluster computes its pool, but a kind cluster does not use it.
   const addresses = run(['coxswain', 'shell', node, '--', 'cat', '/var/lib/kubelet/load-balancer-addresses'], capture);
   applyConfigMap(node, 'kube-system', 'load-balancer-addresses', { addresses: addresses.trim() });
-  annotate('warning', 'The runner reaches load balancers at localhost. Their own addresses work only in the cluster.');
+  if (!hasTunnel)
+    annotate('warning', 'The runner reaches load balancers only at localhost, not at their own addresses.');
 }

@@ -70,8 +70,9 @@ await runStep(async () => {
     isCached && (await optionally('use the cached cluster', () => createCluster([`--from=${snapshot}`])));
   if (!isRestored) createCluster();
   setOutput('cache_hit', String(isRestored === true));
+  const hasTunnel = (await optionally('route the node network', () => run(['coxswain', 'tunnel', name]))) !== undefined;
   if (hasRegistry) addRegistry(name, withDocker);
-  if (hasLoadBalancer) addLoadBalancer(name);
+  if (hasLoadBalancer) addLoadBalancer(name, hasTunnel);
   const env = { ...process.env, ...(input('kubeconfig') && { KUBECONFIG: path.resolve(input('kubeconfig')) }) };
   if (!isRestored && input('prepare')) run(['bash', '-eo', 'pipefail', '-c', input('prepare')], { env });
   if (key !== '' && !isCached) {

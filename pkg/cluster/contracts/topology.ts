@@ -68,6 +68,8 @@ export const networkOf = (neighbor: string): string => `${addressIn(neighbor, 0)
 export const gatewayOf = (neighbor: string): string => addressIn(neighbor, 1);
 /** The address that `hostNames` have in a cluster of Linux namespaces. */
 export const hostAddressOf = (neighbor: string): string => addressIn(neighbor, 2);
+/** The address of the host's own interface, while `coxswain tunnel` runs. */
+export const tunnelAddressOf = (neighbor: string): string => addressIn(neighbor, 3);
 /** The virtual IP of a highly available control plane. */
 export const sharedAddressOf = (neighbor: string): string => addressIn(neighbor, 100);
 

@@ -4,7 +4,8 @@ import { shellArgument } from '../../base/shell/quote.ts';
 export type ClusterSelector =
   { readonly name: string; readonly isAmbiguous?: boolean } | { readonly stateDirectory: string };
 
-const commands = 'create|start|stop|delete|status|reset|shell|logs|load|save|fork|upgrade|dashboard|connect|disconnect';
+const commands =
+  'create|start|stop|delete|status|reset|shell|logs|load|save|fork|upgrade|dashboard|connect|disconnect|tunnel';
 
 /**
  * Adds the flag that selects this cluster to suggested commands such as "coxswain delete". Drivers do not know how the

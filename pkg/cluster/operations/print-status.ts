@@ -5,9 +5,15 @@ import { readStaticManifests } from '../bootstrap/static-manifests.ts';
 import { quorumWarning } from '../bootstrap/control-planes.ts';
 import type { ForwardedPort, ClusterNode } from '../contracts/node.ts';
 import { hostnameOfNode } from '../contracts/topology.ts';
+import { tunnelWarning, updateTunnel } from '../tunnel/tunnel.ts';
 import type { LocalCluster } from '../lifecycle/local-cluster.ts';
 
 const recentExitMs = 15_000;
+
+function powerState({ isUp, isPaused }: ClusterNode): string {
+  if (!isUp) return 'off';
+  return isPaused === true ? 'paused' : 'on';
+}
 
 function portLine({ service, servicePort, protocol, kind, port, wanted, address, usedBy = {} }: ForwardedPort): string {
   const reasons = [
@@ -57,26 +63,27 @@ export async function printStatus(
     );
     return false;
   }
+  const tunnel = await updateTunnel(cluster.stateDirectory);
   const ports = backend.publishedPorts();
   const addresses = new Set(ports.map(({ address = '127.0.0.1' }) => address));
   const hostnames = new Map(nodes.map((node) => [node.name, hostnameOfNode(node)]));
   const width = Math.max(8, ...nodes.map((node) => hostnameOfNode(node).length));
   write(
     [
-      ...nodes.map(
-        (node) => `${hostnameOfNode(node).padEnd(width)} ${node.ip.padEnd(15)} ${node.isUp ? 'on' : 'off'}\n`,
-      ),
+      ...nodes.map((node) => `${hostnameOfNode(node).padEnd(width)} ${node.ip.padEnd(15)} ${powerState(node)}\n`),
       notices(nodes),
       `\nKubernetes: ${gitVersionOf(cluster.spec.kubernetesVersion)}\n`,
       dashboardUrl === undefined ? '' : `Dashboard: ${dashboardUrl}\n`,
+      tunnel.state === 'running' ? `Tunnel: ${cluster.spec.nodeNetwork}\n` : '',
       ports.length === 0 ? '' : `\nPublished at ${[...addresses].join(', ')}:\n`,
       ...ports.map((port) => portLine({ ...port, service: hostnames.get(port.service) ?? port.service })),
       quorumWarning(nodes),
       ...exited.map((name) => `\nWarning: ${name} has exited. Run "coxswain start" to restart it.\n`),
     ].join(''),
   );
-  for (const problems of await Promise.all(nodes.map((node) => componentProblems(node).catch(() => [])))) {
-    for (const problem of problems) write(`\nWarning: ${problem}\n`);
+  const ofNodes = await Promise.all(nodes.map((node) => componentProblems(node).catch(() => [])));
+  for (const problem of [tunnelWarning(tunnel), ...ofNodes.flat()]) {
+    if (problem !== undefined) write(`\nWarning: ${problem}\n`);
   }
   for (const args of [
     ['get', 'nodes', '-o', 'wide'],
