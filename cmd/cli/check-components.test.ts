@@ -50,7 +50,10 @@ test.each([
 });
 
 test.each([
-  ['{runtime-config: admissionregistration.k8s.io/v1alpha1=true}', 'admissionregistration.k8s.io/v1alpha1 has no effect'],
+  [
+    '{runtime-config: admissionregistration.k8s.io/v1alpha1=true}',
+    'admissionregistration.k8s.io/v1alpha1 has no effect',
+  ],
   ['{audit-log-path: /var/log/audit.log}', '--audit-log-path has no effect without --audit-policy-file'],
 ])("the API server's own warning about %s comes before anything is created", (args, warning) => {
   expect(check([apiserver(args)])).toEqual([expect.stringContaining(warning)]);

@@ -21,6 +21,7 @@ import {
   stop,
   upgrade,
 } from './lifecycle.ts';
+import { otherToolsHint } from './other-tools.ts';
 import { directoryReports } from './reports.ts';
 import { Session, type Action } from './session.ts';
 import { defaultStateDirectory } from '../../pkg/cluster/state/layout.ts';
@@ -88,7 +89,8 @@ export async function runClusterAlias(argv: readonly string[]): Promise<void> {
   if (line === 'help') return session.write(help());
   const [name = '', ...args] = line.args;
   const alias = Object.hasOwn(aliases, name) ? aliases[name] : aliases[formerAliases[name] ?? ''];
-  if (alias === undefined) throw new OptionError(`unknown command "${name}"; available commands:\n${listing}`);
+  if (alias === undefined)
+    throw new OptionError(`unknown command "${name}"${otherToolsHint(name)}; available commands:\n${listing}`);
   if (alias.argument !== undefined && args.length === 0)
     throw new OptionError(`${name}: specify ${alias.argument[0]}, for example "${name} ${alias.argument[1]}"`);
   // These two work in a subdirectory of a project.

@@ -1,6 +1,7 @@
 import { parseArgs } from 'node:util';
 import { OptionError, rejectSeparateBoolean } from '../../pkg/base/option-error.ts';
 import type { FlagSyntax } from '../../pkg/cluster/settings/setting.ts';
+import { otherToolsHint } from './other-tools.ts';
 
 /** The shell completions of a value: a fixed list, or a kind of name. */
 export type Completions = readonly string[] | 'cluster' | 'node' | 'file' | 'command';
@@ -86,7 +87,7 @@ export function parseCommandLine(command: CommandRow, words: readonly string[]):
     if (token.kind !== 'option') continue;
     if (token.rawName === '--help' || token.rawName === '-h') return 'help';
     const flag = flagOf(command, token.rawName);
-    if (flag === undefined) throw new OptionError(`unknown flag ${token.rawName}`);
+    if (flag === undefined) throw new OptionError(`unknown flag ${token.rawName}${otherToolsHint(token.rawName)}`);
     if (flag.value === undefined && token.value === undefined)
       rejectSeparateBoolean(`--${flag.name}`, words[token.index + 1]);
     const isNextFlag = token.inlineValue === false && token.value.startsWith('--');

@@ -8,6 +8,7 @@ import { settingRows, specOf, type ClusterConfig, type ClusterSpec } from './clu
 import { Fields } from './config-fields.ts';
 import { kindConfig, type KindOptions } from './kind-config.ts';
 import { decodeKindFile, isKindFile, kindApiVersion } from './kind-file.ts';
+import { otherToolsAdvice } from './other-tools-advice.ts';
 import { choiceOf, hostPathOf, withSource } from './spec-values.ts';
 
 const apiVersion = 'coxswain.io/v1alpha1';
@@ -45,8 +46,10 @@ export function parseConfig(
   const version = heading.string('apiVersion') ?? apiVersion;
   if (version === kindApiVersion)
     throw new OptionError('kind reads only the first YAML document, which is empty or invalid');
-  if (version !== apiVersion)
-    throw new OptionError(`apiVersion: must be ${apiVersion} or ${kindApiVersion}, not "${version}"`);
+  if (version !== apiVersion) {
+    const advice = version.startsWith('k3d.io/') ? `; ${otherToolsAdvice}` : '';
+    throw new OptionError(`apiVersion: must be ${apiVersion} or ${kindApiVersion}, not "${version}"${advice}`);
+  }
   if (options.needsKind === true) throw new OptionError(`apiVersion: must be ${kindApiVersion}`);
   heading.parsed('kind', (kind) => choiceOf(kind, ['Cluster']));
   const fields = new Fields(document, ['apiVersion', 'kind', 'name', 'from', 'kubeconfig', ...specFields]);
