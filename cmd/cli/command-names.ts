@@ -1,7 +1,7 @@
 /** The subcommands of cmd/cli. They are listed here, not in commands.ts, because every component loads this file. */
 export const commandNames = [
   ...['create', 'list', 'status', 'stop', 'start', 'delete', 'save', 'fork', 'reset', 'upgrade'],
-  ...['load', 'kubeconfig', 'shell', 'logs', 'dashboard', 'disconnect', 'connect'],
+  ...['load', 'kubeconfig', 'shell', 'logs', 'dashboard', 'disconnect', 'connect', 'tunnel'],
   ...['image build', 'image list', 'image tag', 'image remove'],
   ...['doctor', 'completion', 'version', 'prune', 'help'],
 ] as const;

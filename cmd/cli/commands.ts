@@ -183,6 +183,13 @@ export const commands = {
     argumentsMax: 1,
     flags: selection,
   },
+  tunnel: {
+    group: working,
+    summary: 'Route the addresses of nodes and load balancers from this host',
+    details: 'It runs sudo once, and returns. The tunnel lasts until you delete the cluster or reboot the host.',
+    ...byName,
+    flags: [...selection, { name: 'stop', description: 'Remove the tunnel.' }],
+  },
   load: {
     group: images,
     summary: 'Copy images to all nodes',

@@ -21,6 +21,7 @@ import {
 import { readConfigFile } from '../../pkg/cluster/settings/config-file.ts';
 import { hostPathOf } from '../../pkg/cluster/settings/spec-values.ts';
 import { readManifest } from '../../pkg/cluster/snapshot/open-cluster.ts';
+import { tunnelWarning, updateTunnel } from '../../pkg/cluster/tunnel/tunnel.ts';
 import type { CommandLine } from './command-line.ts';
 import { onInterruption } from './interruption.ts';
 import { giveToUser, reportDriver } from './reports.ts';
@@ -58,6 +59,8 @@ async function starting(
     throw err;
   });
   session.reports.running(session, running, name);
+  const tunnelProblem = tunnelWarning(await updateTunnel(running.stateDirectory));
+  if (tunnelProblem !== undefined) session.warn(tunnelProblem);
   await whenRunning?.(running);
   const dashboard = session.reports.dashboard(running.dashboardUrl);
   if (dashboard !== undefined) session.print(`Dashboard: ${dashboard}`);

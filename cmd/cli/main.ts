@@ -14,6 +14,8 @@ import { create, deleteClusters, fork, reset, save, start, stop, upgrade } from 
 import { environmentName } from './select-cluster.ts';
 import { namedReports } from './reports.ts';
 import { Session, type Action } from './session.ts';
+import { tunnel } from './tunnel.ts';
+import { otherToolsHint } from './other-tools.ts';
 import { imageGroup, isCommand, splitCommand, type CommandName } from './command-names.ts';
 
 function help({ args }: CommandLine, session: Session): void {
@@ -28,7 +30,7 @@ function help({ args }: CommandLine, session: Session): void {
 
 const actions: Readonly<Record<CommandName, Action>> = {
   ...{ create, list, status, stop, start, delete: deleteClusters, save, fork, reset, upgrade },
-  ...{ load, kubeconfig, shell, logs, dashboard, disconnect: setLink(false), connect: setLink(true) },
+  ...{ load, kubeconfig, shell, logs, dashboard, disconnect: setLink(false), connect: setLink(true), tunnel },
   ...{ doctor, version, prune, help },
   'image build': buildImage,
   'image list': listImages,
@@ -52,12 +54,13 @@ function withoutNoun(name: string, words: readonly string[]): readonly string[] 
   return isNoun && /^(create|delete|list|start|stop)$/.test(name) ? words.slice(1) : words;
 }
 
-function rejectCommand(name: string): void {
-  if (name === '') process.stderr.write(overview());
-  else if (name === imageGroup) process.stderr.write(imageHelp());
-  else if (name.startsWith('-')) process.stderr.write(`coxswain: unknown flag ${name}; see "coxswain --help"\n`);
-  else process.stderr.write(`coxswain: unknown command "${name}"\nSee "coxswain ${imageGroup} --help".\n`);
-  process.exitCode = 2;
+/** Returns what to print for a first word that is not a command. */
+function unknownCommandText(name: string): string {
+  if (name === '') return overview();
+  if (name === imageGroup) return imageHelp();
+  if (!name.startsWith('-')) return `coxswain: unknown command "${name}"\nSee "coxswain ${imageGroup} --help".\n`;
+  const advice = otherToolsHint(name.split('=')[0] ?? '') || '; see "coxswain --help"';
+  return `coxswain: unknown flag ${name}${advice}\n`;
 }
 
 const isHelpFlag = (word: string | undefined): boolean => word === '--help' || word === '-h';
@@ -70,7 +73,11 @@ export async function main(argv: readonly string[]): Promise<void> {
   if (first === imageGroup && isHelpFlag(words[0])) return session.write(imageHelp());
   const flagCommand = isHelpFlag(first) ? 'help' : first;
   const name = first === '--version' ? 'version' : flagCommand;
-  if (!isCommand(name)) return rejectCommand(name);
+  if (!isCommand(name)) {
+    process.stderr.write(unknownCommandText(name));
+    process.exitCode = 2;
+    return;
+  }
   try {
     const line = parseCommandLine(commands[name], withoutNoun(name, words));
     if (line === 'help') return session.write(commandHelp(name, commands[name]));

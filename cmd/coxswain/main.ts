@@ -59,6 +59,7 @@ const [name = '', ...argv] = withEntryPoint(process.argv.slice(2));
 runProgram(name === 'cli' ? 'coxswain' : name, async () => {
   if (Object.hasOwn(programs, name)) return (await programs[name as EntryPoint]()).main(argv);
   const hint = Object.hasOwn(otherNames, name) ? `Did you mean "coxswain ${otherNames[name]}"? ` : '';
-  process.stderr.write(`coxswain: unknown command "${name}"\n${hint}See "coxswain --help".\n`);
+  const { otherToolsHint } = await import('../cli/other-tools.ts');
+  process.stderr.write(`coxswain: unknown command "${name}"${otherToolsHint(name)}\n${hint}See "coxswain --help".\n`);
   process.exitCode = 2;
 });

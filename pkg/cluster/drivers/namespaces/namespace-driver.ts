@@ -52,6 +52,7 @@ import { type ClusterSpec, specOfNodes } from '../../settings/cluster-spec.ts';
 import { installScripts, installCommands } from './node-programs.ts';
 import { provideCniPlugins, hasExtraCniPlugins } from './cni-plugins.ts';
 import { type SandboxConfig, sandboxConfigOf } from './sandbox-config.ts';
+import { updateTunnel } from '../../tunnel/tunnel.ts';
 
 export interface NamespaceDriverOptions extends DriverOptions {
   /** The address for the ports of the API server and the local registry. Defaults to 127.0.0.1. */
@@ -261,6 +262,7 @@ export class NamespaceDriver implements NodeDriver {
     if (this.#sandboxPid === undefined)
       await this.#startSandbox(images, () => this.#createNamespaces(mounts, seedControlPlanes), progress);
     else await this.network.repair(images, progress);
+    await updateTunnel(stateDirectory);
     await sandboxFiles.nodeList.write(this.#paths.root, this.#wantedSpecs);
     const hostLine = `${hostAddressOf(this.#addresses.gateway)} ${hostNames.join(' ')}\n`;
     const hosts = this.#specs.map((node) => `${node.ip} ${hostnameOfNode(node)}\n`).join('') + hostLine;
@@ -349,6 +351,7 @@ export class NamespaceDriver implements NodeDriver {
   async halt(): Promise<void> {
     await this.#powerOff();
     await cleanUpSandbox(this.#paths.root);
+    await updateTunnel(this.#options.stateDirectory);
   }
 
   async down({ purge }: { readonly purge: boolean }): Promise<void> {
@@ -357,6 +360,7 @@ export class NamespaceDriver implements NodeDriver {
     await checkRemovable(stateDirectory, scope);
     await this.halt();
     await removeClusterFiles(stateDirectory, scope);
+    await updateTunnel(stateDirectory);
     if (purge) await removeEmpty(stateDirectory);
   }
 
