@@ -1,5 +1,6 @@
 /** Finds the components of a node that cannot start. It reads the node's files, so it needs no API server. */
 import { at } from '../../api/behavior.ts';
+import type { Clock } from '../../base/clock.ts';
 import { jsonObjects, textOrEmpty } from '../../base/json.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import { hostnameOfNode } from '../contracts/topology.ts';
@@ -28,6 +29,8 @@ const serviceExitsMin = 4;
 const silentExitsMin = 3;
 /** A run that fails later may have timed out on a busy host, and the next one can succeed. */
 const earlyExitMs = 10_000;
+/** The kubelet delays a restart for this long only after several exits, whose logs it may have removed. */
+const backOffMs = 15_000;
 const logBytesMax = 64 * 1024;
 
 /** One run of a container, as its log shows it. */
@@ -72,6 +75,7 @@ export const canInspect = (node: ClusterNode): boolean => node.listFiles !== und
 /** Follows the components of one node over several looks. */
 export class NodeInspector {
   readonly node: ClusterNode;
+  readonly #clock: Clock;
   /** The records of each service's exits that the looks have seen. */
   readonly #serviceExits = new Map<string, Set<string>>();
   /** The number of each container's run at the first look. */
@@ -79,8 +83,9 @@ export class NodeInspector {
   /** Runs that have failed, by their logs. The kubelet removes the logs of all but the last dead container. */
   readonly #failedRuns = new Map<string, Run>();
 
-  constructor(node: ClusterNode) {
+  constructor(node: ClusterNode, clock: Clock) {
     this.node = node;
+    this.#clock = clock;
   }
 
   /** Whether the looks have seen a container fail. */
@@ -179,7 +184,8 @@ export class NodeInspector {
     const previous = await this.#run(container, latest - 1);
     if (!hasFailed) return previous;
     const isRepeated = hasFailedEarly(previous) && previous.startMs >= kubeletMs && previous.failure === run.failure;
-    return isRepeated || latest - first >= silentExitsMin ? run : undefined;
+    const isBackingOff = this.#clock.nowMs() - run.endMs > backOffMs;
+    return isRepeated || isBackingOff || latest - first >= silentExitsMin ? run : undefined;
   }
 
   /** The logs of a pod stay for a while after its manifest was corrected. */

@@ -55,6 +55,15 @@ test('a container that is killed again and again is reported with its last messa
   expect(outcome.error?.message).toBe('etcd on m-k8s keeps exiting: its last message is "loading"');
 });
 
+test('a container that was backing off before the wait is reported, although only its last log is left', async () => {
+  const { clock, log, watch } = rig();
+  log('etcd', 6, failed('no space'));
+  await clock.advanceAsync(60_000);
+  const outcome = watch();
+  await clock.advanceAsync(8_000);
+  expect(outcome.error?.message).toBe('etcd on m-k8s keeps exiting: no space');
+});
+
 describe('the wait goes on after', () => {
   test('exits from before the boot', async () => {
     const { clock, log, watch } = rig();

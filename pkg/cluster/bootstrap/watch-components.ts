@@ -32,8 +32,8 @@ export interface ComponentWatch {
   readonly signal?: AbortSignal | undefined;
 }
 
-function inspectorsOf(nodes: readonly ClusterNode[]): readonly NodeInspector[] {
-  return nodes.filter(canInspect).map((node) => new NodeInspector(node));
+function inspectorsOf({ nodes, clock }: ComponentWatch): readonly NodeInspector[] {
+  return nodes.filter(canInspect).map((node) => new NodeInspector(node, clock));
 }
 
 /** Without `sinceMs`, the look is thorough: it includes the manifests, and exits from before this command. */
@@ -89,12 +89,12 @@ async function runWatched<T>(
 
 /** Runs `wait`. If a component cannot start meanwhile, aborts its signal and throws a ComponentFailedError. */
 export function whileComponentsRun<T>(watch: ComponentWatch, wait: (signal: AbortSignal) => Promise<T>): Promise<T> {
-  return runWatched(inspectorsOf(watch.nodes), watch, wait);
+  return runWatched(inspectorsOf(watch), watch, wait);
 }
 
 /** Throws for a component that keeps exiting although no wait depended on it, such as kube-proxy. */
 export async function requireRunningComponents(watch: ComponentWatch): Promise<void> {
-  const inspectors = inspectorsOf(watch.nodes);
+  const inspectors = inspectorsOf(watch);
   const failure = await look(inspectors, watch.components, 0);
   if (failure !== undefined) throw new ComponentFailedError(failure);
   if (!inspectors.some(({ hasSeenFailure }) => hasSeenFailure)) return;

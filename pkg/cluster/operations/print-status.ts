@@ -1,3 +1,4 @@
+import { SystemClock } from '../../base/clock.ts';
 import { gitVersionOf } from '../../base/kubernetes-version.ts';
 import { builtInKubectl } from '../host/built-in-kubectl.ts';
 import { canInspect, NodeInspector, systemComponents } from '../bootstrap/component-failures.ts';
@@ -39,9 +40,10 @@ async function componentProblems(node: ClusterNode): Promise<readonly string[]> 
   if (!node.isUp) return [];
   const manifestErrors = (await readStaticManifests(node)).flatMap(({ error }) => error ?? []);
   if (!canInspect(node)) return manifestErrors;
-  const inspector = new NodeInspector(node);
+  const clock = new SystemClock();
+  const inspector = new NodeInspector(node, clock);
   const failures = [
-    ...(await inspector.failedServices(Date.now() - recentExitMs)),
+    ...(await inspector.failedServices(clock.nowMs() - recentExitMs)),
     ...(await inspector.exitingContainers(systemComponents)),
   ];
   return [...manifestErrors, ...failures.map(({ message }) => message)];
