@@ -15,7 +15,7 @@ export const internalCommands: Readonly<Record<string, (options: Options) => Pro
   'stop-pods': async (options) =>
     (await import('../../pkg/cluster/shutdown/node/run-stop-pods.ts')).runStopPods(options.args[1]),
   uplink: serve,
-  tunnel: async ({ args: [, plan = ''] }) =>
+  'keep-tunnel': async ({ args: [, plan = ''] }) =>
     (await import('../../pkg/cluster/tunnel/tunnel-process.ts')).runTunnel(JSON.parse(plan) as TunnelPlan),
   agent: async () => (await import('../../pkg/cluster/lifecycle/container-agent.ts')).runAgent(),
   relay: async (options) => (await import('./docker-processes.ts')).relay(options.args.slice(1)),

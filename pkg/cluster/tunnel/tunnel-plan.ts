@@ -24,7 +24,10 @@ export function tunnelLinkOf(stateDirectory: string): string {
 }
 
 /** An abstract socket leaves no file, and belongs to one network namespace, as the link does. */
-export const tunnelSocketOf = (stateDirectory: string): string => `\0${tunnelLinkOf(stateDirectory)}-tunnel`;
+export function tunnelSocketOf(stateDirectory: string): string {
+  // Node.js 20 pads the name to this length, and later versions do not.
+  return `\0${tunnelLinkOf(stateDirectory)}-tunnel`.padEnd(108, '\0');
+}
 
 export function planTunnel(
   stateDirectory: string,

@@ -57,13 +57,14 @@ export async function stopTunnel(stateDirectory: string): Promise<void> {
 export async function startTunnel(plan: TunnelPlan, bundle: string): Promise<void> {
   const { stateDirectory } = plan;
   await sandboxFiles.tunnel.write(sandboxOf(stateDirectory), `${tunnelLinkOf(stateDirectory)}\n`);
-  if ((await askProcess(stateDirectory)) === undefined) {
-    const [program, ...args] = builtInCommand(bundle, ['cluster', 'tunnel', JSON.stringify(plan)]);
-    spawn(program, args, { detached: true, stdio: 'ignore', cwd: '/', env: {} }).unref();
-  }
+  const [program, ...args] = builtInCommand(bundle, ['cluster', 'keep-tunnel', JSON.stringify(plan)]);
+  // It exits at once if another one has the socket.
+  const child = spawn(program, args, { detached: true, stdio: 'ignore', cwd: '/', env: {} });
+  child.unref();
   const respond = async (): Promise<TunnelState | undefined> => {
+    const hasExited = child.exitCode !== null;
     const tunnel = await updateTunnel(stateDirectory);
-    return tunnel.state === 'exited' ? undefined : tunnel;
+    return tunnel.state === 'exited' && !hasExited ? undefined : tunnel;
   };
   const tunnel = await poll(respond, responseMsMax, 50);
   if (tunnel?.state === 'running') return;
