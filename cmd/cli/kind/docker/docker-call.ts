@@ -1,5 +1,4 @@
 import type { CommandLine } from '../../command-line.ts';
-import type { Session } from '../../session.ts';
 import type { EngineCommand } from './engine-command.ts';
 import type { NodeContainer } from './node-containers.ts';
 
@@ -10,7 +9,6 @@ export interface Call {
   readonly engine: EngineCommand;
   /** The nodes of all kind clusters. */
   readonly containers: readonly NodeContainer[];
-  readonly session: Session;
   readonly bundle: string;
 }
 

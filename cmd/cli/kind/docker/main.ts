@@ -157,7 +157,7 @@ export async function runDocker(file: string, argv: readonly string[], session: 
   const [command, words] = commandOf(argv);
   const line =
     containers.length > 0 && Object.hasOwn(handlers, command) ? parse(command as DockerCommand, words) : undefined;
-  const call = line && { argv, line, engine, containers, session, bundle: session.host().bundle };
+  const call = line && { argv, line, engine, containers, bundle: session.host().bundle };
   const exitCode = call && (await handlers[command as DockerCommand](call));
   if (exitCode !== undefined) return exitCode;
   const unsupported = unsupportedCommandError(command, words, containers);

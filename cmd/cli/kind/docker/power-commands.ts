@@ -2,6 +2,8 @@
 import { OptionError } from '../../../../pkg/base/option-error.ts';
 import type { LocalCluster } from '../../../../pkg/cluster/lifecycle/local-cluster.ts';
 import { setNodePaused, startNodes, stopNodes, type NodeStop } from '../../../../pkg/cluster/operations/node-power.ts';
+import { kindReports } from '../../reports.ts';
+import { Session } from '../../session.ts';
 import { kindClusters } from '../clusters.ts';
 import { print, refuse, type Call, type Handler } from './docker-call.ts';
 import { joinKindNetwork } from './network.ts';
@@ -27,8 +29,10 @@ const isKill = (signal: string): boolean => /^((SIG)?KILL|9)$/i.test(signal);
 async function start(cluster: LocalCluster, targets: readonly NodeContainer[], call: Call, stop?: NodeStop) {
   if (await startNodes(cluster, namesOf(targets), stop)) return;
   const name = cluster.spec.kindName ?? '';
-  await kindClusters(call.session).clusters.start(name);
-  await joinKindNetwork(call.engine, [name], call.session);
+  // This takes a while, so it shows its progress.
+  const session = new Session(kindReports, 'stderr');
+  await kindClusters(session).clusters.start(name);
+  await joinKindNetwork(call.engine, [name], session);
 }
 
 function changePause(isPaused: boolean): PowerAction {
