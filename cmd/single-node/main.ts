@@ -1,40 +1,24 @@
 import { createLogger } from '../../pkg/base/create-logger.ts';
-import {
-  defaultKubernetesVersion,
-  unrecordedVersion,
-  type KubernetesVersion,
-} from '../../pkg/base/kubernetes-version.ts';
 import { runMain } from '../../pkg/base/main.ts';
-import { parseOptions, type Options } from '../../pkg/base/options.ts';
-import { parseKubernetesVersion } from '../../pkg/base/parse-kubernetes-version.ts';
+import { parseOptions } from '../../pkg/base/options.ts';
 import { runWorker } from '../../pkg/cluster/quick/node/node-components.ts';
 import { runFirstNode } from '../../pkg/cluster/quick/node/run-node.ts';
-import { openNodeFile } from '../../pkg/snapshot/node/open-node.ts';
 import { main as cloud } from '../cloud-controller-manager/main.ts';
 import { main as dns } from '../cluster-dns/main.ts';
 import { main as proxy } from '../kube-proxy/main.ts';
 import { main as kubelet } from '../kubelet/main.ts';
 import { main as network } from '../node-network/main.ts';
+import { nodeVersion } from './node-version.ts';
 import { extraArgsOf, rangesOfOptions, singleNodeOptions } from './options.ts';
 
 const mains = { kubelet, proxy, network, dns, cloud };
-
-async function versionOf(options: Options): Promise<KubernetesVersion> {
-  const [given, from] = [
-    options.has('kubernetes-version') ? options.string('kubernetes-version') : undefined,
-    options.optional('from'),
-  ];
-  const version = parseKubernetesVersion('--kubernetes-version', given);
-  if (version !== undefined || from === undefined) return version ?? defaultKubernetesVersion;
-  return (await openNodeFile(from)).manifest.kubernetesVersion ?? unrecordedVersion;
-}
 
 export async function main(argv: readonly string[]): Promise<void> {
   const options = parseOptions(singleNodeOptions, argv);
   const logger = createLogger('single-node', options.int('v') >= 4 ? 'debug' : 'info');
   await runMain(logger, async (signal) => {
     const extraArgs = extraArgsOf(options);
-    const kubernetesVersion = await versionOf(options);
+    const kubernetesVersion = await nodeVersion(options);
     const node = {
       kubernetesVersion,
       nodeName: options.string('node-name'),

@@ -1,5 +1,5 @@
 import { version as coxswainVersion } from '../../package.json';
-import { defaultKubernetesVersion, versionRangeText } from '../../pkg/base/kubernetes-version.ts';
+import { supportedVersionsText } from '../../pkg/base/parse-kubernetes-version.ts';
 import type { Options, OptionTable } from '../../pkg/base/options.ts';
 import {
   defaultServiceCidr,
@@ -19,8 +19,7 @@ export const singleNodeOptions: OptionTable = {
     {
       name: 'kubernetes-version',
       type: 'string',
-      default: defaultKubernetesVersion,
-      description: `Kubernetes version: ${versionRangeText}. With --from, the default is the snapshot's version.`,
+      description: `Kubernetes version: ${supportedVersionsText}. With --from or --state, defaults to the file's version.`,
     },
     { name: 'node-name', type: 'string', default: 'node-1', description: 'Name of the node.' },
     { name: 'api-port', type: 'int', default: String(apiPort), description: 'Port of the API server.' },

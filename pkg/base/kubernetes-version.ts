@@ -5,14 +5,17 @@ export const kubernetesVersions = ['1.34', '1.35', '1.36', '1.37'] as const;
 
 export type KubernetesVersion = (typeof kubernetesVersions)[number];
 
-/** The version of a component that runs without --emulated-version. */
+/** The version of a new cluster or control plane for which none is requested. Never use it for one that exists. */
 export const defaultKubernetesVersion: KubernetesVersion = '1.36';
 
 export const oldestKubernetesVersion: KubernetesVersion = kubernetesVersions[0];
 
 export const newestKubernetesVersion: KubernetesVersion = kubernetesVersions.at(-1) ?? defaultKubernetesVersion;
 
-/** The version of saved files and stored data that record none. */
+/**
+ * The version of saved files, stored data and components' command lines that name none. Releases up to 2.2.0 omitted
+ * this version, so it never changes.
+ */
 export const unrecordedVersion: KubernetesVersion = '1.36';
 
 const patchReleases: Readonly<Record<KubernetesVersion, number>> = { '1.34': 3, '1.35': 6, '1.36': 2, '1.37': 0 };

@@ -1,22 +1,25 @@
 /** Parses --emulated-version and --min-compatibility-version, with upstream's syntax and errors. */
 import {
-  defaultKubernetesVersion,
   findKubernetesVersion,
   kubernetesVersions,
   minCompatibilityVersionOf,
   minorOf,
+  unrecordedVersion,
   type KubernetesVersion,
 } from '../../base/kubernetes-version.ts';
 import { OptionError } from '../../base/option-error.ts';
 
 const [oldest] = kubernetesVersions;
 
-/** Each value is `[COMPONENT=]MAJOR.MINOR`. Throws OptionError. */
+/**
+ * Each value is `[COMPONENT=]MAJOR.MINOR`. Without one, the version does not follow the default: manifests and service
+ * files outlive the release that they were written for. Throws OptionError.
+ */
 export function readEmulatedVersion(
   emulated: readonly string[],
   minCompatibility: readonly string[] = [],
 ): KubernetesVersion {
-  const requested = versionOfKube(emulated) ?? defaultKubernetesVersion;
+  const requested = versionOfKube(emulated) ?? unrecordedVersion;
   const version = findKubernetesVersion(requested);
   if (version === undefined)
     throw new OptionError(`emulation version ${requested} is not between [${oldest}, ${kubernetesVersions.at(-1)}]`);

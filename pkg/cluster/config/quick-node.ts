@@ -1,8 +1,4 @@
-import {
-  defaultKubernetesVersion,
-  findKubernetesVersion,
-  type KubernetesVersion,
-} from '../../base/kubernetes-version.ts';
+import { findKubernetesVersion, unrecordedVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { balancerPool, isControlPlane, type NodeService } from '../contracts/topology.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 
@@ -18,13 +14,12 @@ const versionFlag = '--kubernetes-version=';
 
 export function versionOfQuickFlags(flags: readonly string[]): KubernetesVersion {
   const value = flags.find((flag) => flag.startsWith(versionFlag))?.slice(versionFlag.length);
-  return findKubernetesVersion(value ?? '') ?? defaultKubernetesVersion;
+  return findKubernetesVersion(value ?? '') ?? unrecordedVersion;
 }
 
-/** The default version has no flag, so that release 2.0.0 can run the cluster. */
 export function withQuickVersion(flags: readonly string[], version: KubernetesVersion): readonly string[] {
   const others = flags.filter((flag) => !flag.startsWith(versionFlag));
-  return version === defaultKubernetesVersion ? others : [...others, `${versionFlag}${version}`];
+  return [...others, `${versionFlag}${version}`];
 }
 
 /** The kubeconfig that a worker waits for. It is not kubelet.conf, where release 1.36.0 left an admin certificate. */
@@ -41,8 +36,9 @@ export function singleNodeService(
     `--load-balancer-addresses=${balancerPool(node)}`,
   ];
   const own = isControlPlane(node) ? controls : [`--join=${joinFile}`];
+  const completeFlags = withQuickVersion(flags, versionOfQuickFlags(flags));
   return {
     name: 'single-node',
-    command: ['coxswain', 'single-node', `--node-name=${node.name}`, ...own, ...flags],
+    command: ['coxswain', 'single-node', `--node-name=${node.name}`, ...own, ...completeFlags],
   };
 }

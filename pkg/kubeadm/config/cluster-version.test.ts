@@ -8,13 +8,17 @@ const file = (version: string, rest = '', api = 'v1beta4'): string =>
   `apiVersion: kubeadm.k8s.io/${api}\nkind: ClusterConfiguration\nkubernetesVersion: ${version}\n${rest}`;
 
 test.each([
-  ['v1.36.2', []],
-  ['v1.37.0', ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler']],
-])('with %s, the static pods %j emulate a version', (version, expected) => {
-  const node = nodeOf(settingsOf(file(version)));
+  ['v1.36.2', '1.36'],
+  ['v1.37.0', '1.37'],
+])('with %s, the static pods emulate %s', (release, version) => {
+  const node = nodeOf(settingsOf(file(release)));
   const commandOf = (name: (typeof components)[number]) =>
     componentPod(name, node, newEtcdPlan(node))?.spec.containers[0]?.command;
-  expect(components.filter((name) => commandOf(name)?.includes('--emulated-version=1.37'))).toEqual(expected);
+  expect(components.filter((name) => commandOf(name)?.includes(`--emulated-version=${version}`))).toEqual([
+    'kube-apiserver',
+    'kube-controller-manager',
+    'kube-scheduler',
+  ]);
 });
 
 test("an upgrade and a downgrade change only the version among the kubelet's flags", () => {

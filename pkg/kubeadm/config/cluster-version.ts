@@ -1,7 +1,9 @@
+import { emulatedVersionFlags } from '../../base/flags/emulated-version-flag.ts';
 import {
   defaultKubernetesVersion,
   findKubernetesVersion,
   gitVersionOf,
+  unrecordedVersion,
   versionRangeText,
   type KubernetesVersion,
 } from '../../base/kubernetes-version.ts';
@@ -30,7 +32,16 @@ export function resolveVersion(requested: string): string {
   );
 }
 
-/** Returns the version that a cluster's components run as. For a cluster of Coxswain 1.36.0, that is the default. */
+/** Returns the version that a cluster's components run as. */
 export function versionOf({ kubernetesVersion }: Pick<ClusterConfiguration, 'kubernetesVersion'>): KubernetesVersion {
-  return findKubernetesVersion(kubernetesVersion) ?? defaultKubernetesVersion;
+  return findKubernetesVersion(kubernetesVersion) ?? unrecordedVersion;
+}
+
+/**
+ * Omits the version that kube-proxy runs without the flag. During an upgrade, the DaemonSet also runs on nodes with
+ * Coxswain 1.36.0, which rejects the flag.
+ */
+export function kubeProxyVersionFlags(cluster: Pick<ClusterConfiguration, 'kubernetesVersion'>): readonly string[] {
+  const version = versionOf(cluster);
+  return version === unrecordedVersion ? [] : emulatedVersionFlags(version);
 }

@@ -1,5 +1,5 @@
 import { checkFeatureGateFlags } from '../../api/features/check-gate-flags.ts';
-import { findKubernetesVersion, gitVersionOf, newestKubernetesVersion } from '../../base/kubernetes-version.ts';
+import { gitVersionOf, newestKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { parseSemanticVersion, type SemanticVersion } from '../../base/semantic-version.ts';
 import { isVersionLabel, resolveVersion, versionOf } from '../config/cluster-version.ts';
 import { kubernetesVersion } from '../config/constants.ts';
@@ -33,8 +33,9 @@ export function upgradeTarget(clusterVersion: string, requested: string): string
       'bad-input',
       `Specified version to upgrade to "${requested}" is higher than the kubeadm version "${newestVersion}". Upgrade kubeadm first using the tool you used to install kubeadm`,
     );
-  const keepsVersion = isVersionLabel(requested) && findKubernetesVersion(clusterVersion) !== undefined;
-  const target = resolveVersion(keepsVersion ? clusterVersion : requested);
+  const target = resolveVersion(
+    isVersionLabel(requested) ? versionOf({ kubernetesVersion: clusterVersion }) : requested,
+  );
   if (minorsBetween(newestVersion, clusterVersion) > 0)
     throw new KubeadmError(
       'bad-input',

@@ -1,3 +1,4 @@
+import { dataVersionResource } from '../../apiserver/storage/data-version.ts';
 import { storeKey } from '../../apiserver/storage/keys.ts';
 import type { ObjectKey, StorageResource } from '../../apiserver/storage/storage.ts';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
@@ -35,7 +36,8 @@ function stableJson(object: unknown): string {
 export function toSavedState(snapshot: Snapshot, nowMs: number, baseline?: Snapshot): BrowserState {
   const resources = [...snapshot].map(([prefix, { resource, items }]) => {
     const { translator: _, ...described } = resource;
-    const others = baseline?.get(prefix)?.items;
+    // The version is always saved, because a new cluster of a later release may have another.
+    const others = prefix === dataVersionResource.prefix ? undefined : baseline?.get(prefix)?.items;
     const objects = [...items].flatMap(([text, { key, object }]) => {
       const other = others?.get(text)?.object;
       return other !== undefined && stableJson(other) === stableJson(object) ? [] : [{ key, object }];

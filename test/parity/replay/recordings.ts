@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { defaultKubernetesVersion, isAtLeast, type KubernetesVersion } from '../../../pkg/base/kubernetes-version.ts';
+import { isAtLeast, type KubernetesVersion } from '../../../pkg/base/kubernetes-version.ts';
 import { escapeRegExp } from './placeholders.ts';
 import type { Answer, Command, Output, Scenario, Step, Transcript, Verdicts } from './recording.ts';
 
@@ -28,6 +28,9 @@ export function readRecordings(folders: readonly string[]): Recordings {
   };
 }
 
+/** The version of the control plane that gave the recorded responses. */
+export const recordedVersion: KubernetesVersion = '1.36';
+
 /** They need a kind that is served from 1.36 on. */
 const laterScenarios = ['crud-mutatingadmissionpolicybindings'];
 
@@ -37,7 +40,7 @@ const laterScenarios = ['crud-mutatingadmissionpolicybindings'];
  */
 export function recordingsOf(folder: string, version: KubernetesVersion): Recordings {
   const usual = readRecordings([folder]);
-  if (isAtLeast(version, defaultKubernetesVersion)) return usual;
+  if (isAtLeast(version, recordedVersion)) return usual;
   const own = new Map(readRecordings([path.join(folder, version)]).scenarios.map((each) => [each.name, each]));
   const scenarios = usual.scenarios.filter(({ name }) => !laterScenarios.includes(name));
   return { scenarios: scenarios.map((each) => own.get(each.name) ?? each), transcripts: [], verdicts: {} };

@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { SystemClock } from '../../../pkg/base/clock.ts';
 import { errorMessage } from '../../../pkg/base/errors.ts';
-import { defaultKubernetesVersion } from '../../../pkg/base/kubernetes-version.ts';
 import { parseKubernetesVersion } from '../../../pkg/base/parse-kubernetes-version.ts';
 import { SystemRandom } from '../../../pkg/base/random.ts';
 import { freePorts } from '../../../pkg/base/testing/free-ports.ts';
@@ -13,7 +12,7 @@ import { writeCredentials } from '../../support/control-plane/credentials.ts';
 import { failureLines } from './failures.ts';
 import { differenceClasses, figureLines } from './figures.ts';
 import { gate, knownDifferencesIn } from './known-differences.ts';
-import { readRecordings, recordingsOf, writeRecordings, type Recordings } from './recordings.ts';
+import { readRecordings, recordedVersion, recordingsOf, writeRecordings, type Recordings } from './recordings.ts';
 import { runReplays, type Replayed } from './replays.ts';
 import type { ReplayResult } from './results.ts';
 
@@ -28,8 +27,7 @@ const say = (line: string): void => {
   process.stdout.write(`${line}\n`);
 };
 
-const version =
-  parseKubernetesVersion('KUBERNETES_VERSION', variable('KUBERNETES_VERSION')) ?? defaultKubernetesVersion;
+const version = parseKubernetesVersion('KUBERNETES_VERSION', variable('KUBERNETES_VERSION')) ?? recordedVersion;
 /** A directory with upstream's control plane binaries, which then run in place of Coxswain's. */
 const upstream = variable('REPLAY_UPSTREAM');
 

@@ -1,0 +1,22 @@
+import { existsSync } from 'node:fs';
+import {
+  defaultKubernetesVersion,
+  unrecordedVersion,
+  type KubernetesVersion,
+} from '../../pkg/base/kubernetes-version.ts';
+import type { Options } from '../../pkg/base/options.ts';
+import { parseKubernetesVersion } from '../../pkg/base/parse-kubernetes-version.ts';
+import { openNodeFile } from '../../pkg/snapshot/node/open-node.ts';
+
+/** Returns the requested version, or else that of the node's saved file. Only a new cluster gets the default. */
+export async function nodeVersion(options: Options): Promise<KubernetesVersion> {
+  const requested = parseKubernetesVersion('--kubernetes-version', options.optional('kubernetes-version'));
+  if (requested !== undefined) return requested;
+  if (options.optional('join') !== undefined) return unrecordedVersion;
+  const stateFile = options.optional('state');
+  const hasState = stateFile !== undefined && existsSync(stateFile);
+  const savedFile = options.optional('from') ?? (hasState ? stateFile : undefined);
+  if (savedFile === undefined) return defaultKubernetesVersion;
+  const { manifest } = await openNodeFile(savedFile);
+  return manifest.kubernetesVersion ?? unrecordedVersion;
+}

@@ -1,0 +1,82 @@
+/** A later release has another default version. Everything that releases up to 2.2.0 stored must stay at 1.36. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { nodeVersion } from '../../cmd/single-node/node-version.ts';
+import { singleNodeOptions } from '../../cmd/single-node/options.ts';
+import { readEmulatedVersion } from '../../pkg/api/features/emulated-version.ts';
+import { emulatedVersionFlags, emulatedVersionIn } from '../../pkg/base/flags/emulated-version-flag.ts';
+import { kubernetesVersions } from '../../pkg/base/kubernetes-version.ts';
+import { parseOptions } from '../../pkg/base/options.ts';
+import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
+import { singleNodeService, versionOfQuickFlags, withQuickVersion } from '../../pkg/cluster/config/quick-node.ts';
+import { startControlPlane } from '../../pkg/embedded/control-plane.ts';
+import { selectedFeatures } from '../../pkg/embedded/core.ts';
+import { assetScripts } from '../../pkg/embedded/envtest/asset-scripts.ts';
+import { versionOf } from '../../pkg/kubeadm/config/cluster-version.ts';
+import { storedCluster } from '../../pkg/kubeadm/config/load.ts';
+import { readDocuments } from '../../pkg/kubeadm/config/read-documents.ts';
+import { upgradeTarget } from '../../pkg/kubeadm/upgrade/version-policy.ts';
+import { fromSavedState, toSavedState } from '../../pkg/playground/browser/saved-state.ts';
+import { stateOfObjects } from '../../pkg/snapshot/state/state-of-objects.ts';
+
+jest.mock('../../pkg/base/kubernetes-version.ts', () => ({
+  ...jest.requireActual<object>('../../pkg/base/kubernetes-version.ts'),
+  defaultKubernetesVersion: '1.37',
+  defaultGitVersion: 'v1.37.0',
+}));
+
+const directory = temporaryDirectory('another-default-');
+
+const versionOfNode = (...flags: string[]): Promise<string> => nodeVersion(parseOptions(singleNodeOptions, flags));
+
+test('a new control plane and a new node get the default', async () => {
+  expect(selectedFeatures({}).version).toBe('1.37');
+  expect(await versionOfNode(`--state=${path.join(directory, 'missing.tar')}`)).toBe('1.37');
+});
+
+test.each(kubernetesVersions)('stored flags name %s', (version) => {
+  expect(emulatedVersionFlags(version)).toEqual([`--emulated-version=${version}`]);
+  expect(withQuickVersion([], version)).toEqual([`--kubernetes-version=${version}`]);
+});
+
+test('envtest assets keep the default of the release that wrote them', () => {
+  const scripts = assetScripts({ node: 'node', start: 'start.cjs', controllers: '' }, 'linux');
+  expect(scripts['kube-apiserver']).toContain('--emulated-version=1.37');
+});
+
+test('a component whose manifest names no version runs 1.36', () => {
+  expect(readEmulatedVersion([])).toBe('1.36');
+  expect(emulatedVersionIn('kube-apiserver --secure-port=6443')).toBe('1.36');
+});
+
+test('a quick cluster whose flags name no version runs 1.36', async () => {
+  expect(versionOfQuickFlags([])).toBe('1.36');
+  expect(singleNodeService([], { name: 'm-k8s', ip: '192.0.2.10' }).command).toContain('--kubernetes-version=1.36');
+  expect(await versionOfNode('--join=node.conf')).toBe('1.36');
+});
+
+test.each(['--from', '--state'])('a node that starts with %s has the version of the file', async (flag) => {
+  const savedNode = path.join(directory, 'saved.tar');
+  writeFileSync(savedNode, gunzipSync(readFileSync(path.join(__dirname, '../recorded/stores/saved-node-1.tar.gz'))));
+  expect(await versionOfNode(`${flag}=${savedNode}`)).toBe('1.36');
+});
+
+test('kubeadm keeps a cluster whose configuration names no version at 1.36', () => {
+  const configMap = 'apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration';
+  expect(versionOf(storedCluster(readDocuments(Buffer.from(configMap), 'kubeadm-config')))).toBe('1.36');
+  expect(upgradeTarget('v1.36.0', '')).toBe('v1.36.2');
+});
+
+test('saved objects without a version open as 1.36', () => {
+  const { snapshot } = stateOfObjects([{ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'settings' } }], 0);
+  expect(selectedFeatures({ from: snapshot }).version).toBe('1.36');
+});
+
+test('the playground saves the version, although a new cluster has the same', async () => {
+  const controlPlane = await startControlPlane({ controllers: [] });
+  const snapshot = controlPlane.snapshot();
+  await controlPlane.stop();
+  const saved = fromSavedState(toSavedState(snapshot, 0, snapshot));
+  expect(selectedFeatures({ from: saved }).version).toBe('1.37');
+});
