@@ -1,6 +1,6 @@
 import { acceptedRows, type AcceptedFlags } from '../../pkg/base/flags/accepted-flags.ts';
 import type { JsonObject, JsonValue } from '../../pkg/base/json.ts';
-import { defaultKubernetesVersion, versionRangeText } from '../../pkg/base/kubernetes-version.ts';
+import { emulatedVersionsText } from '../../pkg/base/flags/emulated-version-flag.ts';
 import { loggingRows } from '../../pkg/base/flags/logging-flags.ts';
 import type { OptionRow, Options } from '../../pkg/base/options.ts';
 
@@ -166,7 +166,7 @@ export const optionRows: readonly OptionRow[] = [
   {
     name: 'emulated-version',
     type: 'list',
-    description: `Coxswain only: Kubernetes version to run as, ${versionRangeText}. Defaults to ${defaultKubernetesVersion}.`,
+    description: `Coxswain only: Kubernetes version to run as, ${emulatedVersionsText}`,
   },
   {
     name: 'iptables-backend',

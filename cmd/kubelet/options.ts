@@ -1,4 +1,5 @@
-import { defaultGitVersion, defaultKubernetesVersion, versionRangeText } from '../../pkg/base/kubernetes-version.ts';
+import { emulatedVersionsText } from '../../pkg/base/flags/emulated-version-flag.ts';
+import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
 import { acceptedRows } from '../../pkg/base/flags/accepted-flags.ts';
 import { loggingRows } from '../../pkg/base/flags/logging-flags.ts';
 import type { OptionRow, OptionTable } from '../../pkg/base/options.ts';
@@ -98,7 +99,7 @@ export const kubeletOptions: OptionTable = {
     {
       name: 'emulated-version',
       type: 'list',
-      description: `Coxswain only: Kubernetes version to run as, ${versionRangeText}. Defaults to ${defaultKubernetesVersion}.`,
+      description: `Coxswain only: Kubernetes version to run as, ${emulatedVersionsText}`,
     },
     {
       name: 'cloud-provider',

@@ -1,6 +1,6 @@
 import { yamlText } from '../../api/yaml/yaml-text.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { defaultKubernetesVersion, gitVersionOf } from '../../base/kubernetes-version.ts';
+import { gitVersionOf } from '../../base/kubernetes-version.ts';
 import { rangesOf } from '../config/address-ranges.ts';
 import { isAtOrBelow, mountsOfNode } from '../config/cluster-settings.ts';
 import { argsOf, type ComponentName } from '../config/component-settings.ts';
@@ -69,7 +69,7 @@ export async function initArguments(
 ): Promise<readonly string[]> {
   const { allInOne, kubernetesVersion: version } = settings;
   const skipPhases = settings.disable.map((name) => `addon/${name}`);
-  const kubernetesVersion = version === defaultKubernetesVersion ? undefined : gitVersionOf(version);
+  const kubernetesVersion = gitVersionOf(version);
   const { pods, services } = rangesOf(settings);
   const controlPlaneEndpoint = sharedAddress === undefined ? undefined : `${sharedAddress}:${apiPort}`;
   const hasOneMember = settings.etcdMembers === 1 && sharedAddress === undefined;

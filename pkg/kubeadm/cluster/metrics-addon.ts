@@ -1,6 +1,5 @@
 import { metricsV1ApiServices } from '../../api/metrics-v1-api-service.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { defaultKubernetesVersion, findKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { metricsApiName, metricsApiService } from '../../client/metrics-api-service.ts';
 import {
   apiServices,
@@ -11,6 +10,7 @@ import {
   serviceAccounts,
   services,
 } from '../../client/resources.ts';
+import { versionOf } from '../config/cluster-version.ts';
 import type { ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { controlPlaneImage } from '../plan/images.ts';
 import { keepChanges } from './preserve-changes.ts';
@@ -68,7 +68,7 @@ const container: JsonObject = {
  */
 export function metricsServerObjects(node: ControlPlaneNode): readonly JsonObject[] {
   const reads = ['get', 'list', 'watch'];
-  const version = findKubernetesVersion(node.cluster.kubernetesVersion) ?? defaultKubernetesVersion;
+  const version = versionOf(node.cluster);
   return [
     { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name, namespace, labels } },
     clusterRole(

@@ -1,9 +1,8 @@
 import { yamlText } from '../../api/yaml/yaml-text.ts';
-import { emulatedVersionFlags } from '../../base/flags/emulated-version-flag.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { isAtLeast } from '../../base/kubernetes-version.ts';
 import type { DaemonSet } from '../../generated/types/apps-v1.ts';
-import { versionOf } from '../config/cluster-version.ts';
+import { kubeProxyVersionFlags } from '../config/cluster-version.ts';
 import { overDefaults } from '../config/defaults.ts';
 import { unsetProxyFields } from '../config/unset-fields.ts';
 import { commonEndpoint, type ControlPlaneNode } from '../plan/control-plane-node.ts';
@@ -150,7 +149,7 @@ export function kubeProxyObjects(
     name: 'kube-proxy',
     image: controlPlaneImage(node.cluster),
     labels: { 'k8s-app': 'kube-proxy' },
-    command: [...kubeProxyCommand, ...emulatedVersionFlags(versionOf(node.cluster)), ...flags],
+    command: [...kubeProxyCommand, ...kubeProxyVersionFlags(node.cluster), ...flags],
     config: {
       'config.conf': yamlText(kubeProxyConfiguration(node, given)).trimEnd(),
       'kubeconfig.conf': podKubeconfig(node),

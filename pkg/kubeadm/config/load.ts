@@ -1,3 +1,4 @@
+import { gitVersionOf, unrecordedVersion } from '../../base/kubernetes-version.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { isAtLeast, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { resolveVersion, versionOf } from './cluster-version.ts';
@@ -99,7 +100,7 @@ export function storedCluster(documents: readonly ConfigDocument[]): ClusterConf
   const fields = fieldsOf(fromV1beta3(documents), 'ClusterConfiguration');
   if (fields === undefined)
     throw new KubeadmError('api', 'the ConfigMap kubeadm-config in kube-system contains no ClusterConfiguration');
-  return completeCluster(fields);
+  return completeCluster({ kubernetesVersion: gitVersionOf(unrecordedVersion), ...fields });
 }
 
 /** Marks the add-ons of skipped phases as disabled, so that an upgrade does not install them. */
