@@ -53,8 +53,20 @@ export function versionSteps(from: KubernetesVersion, to: KubernetesVersion): re
 /** The supported versions, for help text and errors. */
 export const versionRangeText = `${oldestKubernetesVersion} to ${newestKubernetesVersion}`;
 
-/** Accepts `MAJOR.MINOR` with an optional `v` and patch number. Returns undefined for an unsupported version. */
+/** Returns `MAJOR.MINOR` of a text such as 1.35, v1.35.4, 1.35.x, v1.35.0-rc.1 or v1.35.1+k3s1. */
+export function majorMinorOf(text: string): string | undefined {
+  return /^v?(\d+\.\d+)(?:\.(?:[x*]|\d+(?:[-+][\w.+-]+)?))?$/.exec(text)?.[1];
+}
+
+/** Accepts what `majorMinorOf` does. Returns undefined for an unsupported version. */
 export function findKubernetesVersion(text: string): KubernetesVersion | undefined {
-  const majorMinor = /^v?(\d+\.\d+)(?:\.\d+)?$/.exec(text)?.[1];
+  const majorMinor = majorMinorOf(text);
   return kubernetesVersions.find((version) => version === majorMinor);
+}
+
+/** Returns the supported version that is closest to any `MAJOR.MINOR` version. */
+export function nearestKubernetesVersion(majorMinor: string): KubernetesVersion {
+  const major = Number.parseInt(majorMinor, 10);
+  if (major !== 1) return major < 1 ? oldestKubernetesVersion : newestKubernetesVersion;
+  return kubernetesVersions.findLast((version) => minorOf(version) <= minorOf(majorMinor)) ?? oldestKubernetesVersion;
 }

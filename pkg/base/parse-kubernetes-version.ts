@@ -1,7 +1,9 @@
 import {
   defaultKubernetesVersion,
-  gitVersionOf,
-  kubernetesVersions,
+  findKubernetesVersion,
+  majorMinorOf,
+  nearestKubernetesVersion,
+  newestKubernetesVersion,
   versionRangeText,
   type KubernetesVersion,
 } from './kubernetes-version.ts';
@@ -11,18 +13,19 @@ import { OptionError } from './option-error.ts';
 export const supportedVersionsText: string = `${versionRangeText} (default ${defaultKubernetesVersion})`;
 
 /**
- * Parses MAJOR.MINOR or the reported patch release, with an optional "v". YAML reads the first form as a number. Throws
+ * Parses a minor version, any of its patch releases, or "latest". YAML reads the first form as a number. Throws
  * OptionError for any other version.
  */
 export function requireKubernetesVersion(value: unknown, prefix = ''): KubernetesVersion {
   const text = typeof value === 'string' ? value : JSON.stringify(value);
-  const tag = text.replace(/^v?/, 'v');
-  const found = kubernetesVersions.find((version) => tag === `v${version}` || tag === gitVersionOf(version));
-  if (found !== undefined) return found;
-  const supported = kubernetesVersions.map((version) => `${version} (${gitVersionOf(version)})`);
-  throw new OptionError(
-    `${prefix}unsupported Kubernetes version "${text}"; use ${supported.slice(0, -1).join(', ')} or ${supported.at(-1)}`,
-  );
+  const version = text === 'latest' ? newestKubernetesVersion : findKubernetesVersion(text);
+  if (version !== undefined) return version;
+  const majorMinor = majorMinorOf(text);
+  const fix =
+    majorMinor === undefined
+      ? `use a version from ${versionRangeText}, or "latest"`
+      : `use ${nearestKubernetesVersion(majorMinor)}, the nearest of the supported versions ${versionRangeText}`;
+  throw new OptionError(`${prefix}unsupported Kubernetes version "${text}"; ${fix}`);
 }
 
 /** Parses the version that a user has selected with the flag or field `source`, if any. */

@@ -70,8 +70,8 @@ beforeAll(async () => {
   lossy = newer.snapshot();
 });
 
-test.each(['1.33', '1.37.1', 'latest', ''])('version %j is rejected', async (kubernetesVersion) => {
-  await expect(startControlPlane({ kubernetesVersion })).rejects.toThrow(/unsupported .* use 1\.34 .* or 1\.37 /);
+test.each(['1.33', '1.99.1', ''])('version %j is rejected', async (kubernetesVersion) => {
+  await expect(startControlPlane({ kubernetesVersion })).rejects.toThrow(/unsupported .* 1\.34 to /);
 });
 
 test('a downgrade that loses nothing works, and so does the upgrade after it', async () => {

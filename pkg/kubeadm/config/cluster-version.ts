@@ -3,11 +3,13 @@ import {
   defaultKubernetesVersion,
   findKubernetesVersion,
   gitVersionOf,
+  majorMinorOf,
+  nearestKubernetesVersion,
+  newestKubernetesVersion,
   unrecordedVersion,
   versionRangeText,
   type KubernetesVersion,
 } from '../../base/kubernetes-version.ts';
-import { parseSemanticVersion } from '../../base/semantic-version.ts';
 import type { ClusterConfiguration } from './kinds.ts';
 import { KubeadmError } from './kubeadm-error.ts';
 
@@ -19,16 +21,17 @@ export const isVersionLabel = (text: string): boolean => /^((stable|latest)(-1)?
  * resolves to the one that this build follows.
  */
 export function resolveVersion(requested: string): string {
+  if (/^latest(-1)?$/.test(requested)) return gitVersionOf(newestKubernetesVersion);
   if (isVersionLabel(requested)) return gitVersionOf(defaultKubernetesVersion);
-  const isSemantic = parseSemanticVersion(requested.replace(/^v/, '')) !== undefined;
-  const plain = isSemantic ? requested.replace(/[-+].*/, '') : requested.replace(/^(stable|latest)-/, '');
+  const plain = requested.replace(/^(stable|latest)-/, '');
   const version = findKubernetesVersion(plain);
   if (version !== undefined) return gitVersionOf(version);
+  const majorMinor = majorMinorOf(plain);
   throw new KubeadmError(
     'bad-input',
-    isSemantic || /^v?\d+\.\d+$/.test(plain)
-      ? `this kubeadm supports only the minor versions ${versionRangeText}, not ${requested}; omit the version, or use the kubeadm of that release`
-      : `version "${requested}" doesn't match patterns for neither semantic version nor labels (stable, latest, ...)`,
+    majorMinor === undefined
+      ? `version "${requested}" doesn't match patterns for neither semantic version nor labels (stable, latest, ...)`
+      : `this kubeadm supports only the minor versions ${versionRangeText}, not ${requested}; use the nearest, ${nearestKubernetesVersion(majorMinor)}, or the kubeadm of that release`,
   );
 }
 
