@@ -149,7 +149,7 @@ test.each([
 
 test('an unsupported Kubernetes version is rejected with the supported ones', () => {
   expect(() => parseConfig('kubernetesVersion: 1.33', '/', '/')).toThrow(
-    'kubernetesVersion: unsupported Kubernetes version "1.33"; use 1.34 (v1.34.3), 1.35 (v1.35.6), 1.36 (v1.36.2) or 1.37 (v1.37.0)',
+    'kubernetesVersion: unsupported Kubernetes version "1.33"; use 1.34, the nearest',
   );
 });
 
