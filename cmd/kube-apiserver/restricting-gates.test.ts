@@ -73,10 +73,10 @@ const unenforced: Readonly<Record<string, string>> = {
 };
 
 test.each(enforced)('%s is on, and enforced', (gate, file, behavior) => {
-  expect(readFeatures(new Map([[gate, 'true']])).warnings).toEqual([]);
+  expect(readFeatures(new Map([[gate, 'true']]), '1.36').warnings).toEqual([]);
   expect(readFileSync(path.join(__dirname, '../..', file), 'utf8')).toContain(behavior);
 });
 
 test.each(Object.keys(unenforced))('%s is an upstream gate', (gate) => {
-  expect(readFeatures(new Map([[gate, 'true']])).warnings).toEqual([]);
+  expect(readFeatures(new Map([[gate, 'true']]), '1.36').warnings).toEqual([]);
 });

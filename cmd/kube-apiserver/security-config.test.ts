@@ -17,7 +17,7 @@ const tls = ['--tls-cert-file=c', '--tls-private-key-file=k'];
 
 describe('feature gates', () => {
   const check = (text: string): readonly string[] =>
-    readFeatures(given(`--feature-gates=${text}`).map('feature-gates')).warnings;
+    readFeatures(given(`--feature-gates=${text}`).map('feature-gates'), '1.36').warnings;
   test('defaults are accepted; other values of known gates have no effect and cause a warning', () => {
     expect(check('SizeBasedListCostEstimate=true')).toEqual([]);
     expect(check('SizeBasedListCostEstimate=false')).toEqual([
@@ -26,9 +26,9 @@ describe('feature gates', () => {
     expect(check('AllBeta=true')).toHaveLength(1);
   });
   test('a beta feature that is off can be turned on', () => {
-    const gates = readFeatures(new Map([['DRADeviceTaintRules', 'true']]));
+    const gates = readFeatures(new Map([['DRADeviceTaintRules', 'true']]), '1.36');
     expect([gates.features.overrides, gates.warnings]).toEqual([{ DRADeviceTaintRules: true }, []]);
-    expect(readFeatures(new Map([['DRADeviceTaintRules', 'false']])).features.overrides).toEqual({});
+    expect(readFeatures(new Map([['DRADeviceTaintRules', 'false']]), '1.36').features.overrides).toEqual({});
   });
   test('unknown and locked gates are rejected', () => {
     expect(() => check('Nope=true')).toThrow('unrecognized feature gate: Nope');

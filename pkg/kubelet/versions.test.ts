@@ -21,13 +21,14 @@ import { prepareHostPath } from './volumes/host-path.ts';
 const system = new SystemClock();
 
 test('feature gates default by version, and gates of other components cause a warning', () => {
-  const featureGates = { PodCertificateRequest: true, Other: true };
+  const featureGates = { PodCertificateRequest: true, HPAScaleToZero: true };
   const settings = [settingsFrom({}), settingsFrom({ featureGates }), settingsFrom({}, '1.37')];
   expect(settings.map(({ features }) => features.enabled('PodCertificateRequest'))).toEqual([false, true, true]);
   expect(fieldsWithoutEffect({ featureGates })).toEqual([
-    { field: 'featureGates', why: 'this kubelet does not check Other' },
+    { field: 'featureGates', why: 'this kubelet does not check HPAScaleToZero' },
   ]);
   expect(() => settingsFrom({ featureGates: { PodCertificateRequest: false } }, '1.37')).toThrow('locked to true');
+  expect(() => settingsFrom({ featureGates: { MemoryQOS: true } }, '1.37')).toThrow('unrecognized feature gate');
 });
 
 test.each([

@@ -10,7 +10,11 @@ test.each([
 });
 
 test('the configuration can disable IPVS, and gates of other components cause a warning', () => {
-  const { featureGates } = proxySettings({ featureGates: { KubeProxyIPVS: false, Other: true } }).settings;
+  const { featureGates } = proxySettings({ featureGates: { KubeProxyIPVS: false, MemoryQoS: true } }).settings;
   expect(() => proxyFeatures(featureGates, 'ipvs', '1.37')).toThrow('needs the feature gate KubeProxyIPVS');
-  expect(proxyFeatures(featureGates, 'nftables', '1.37').warnings).toEqual([expect.stringContaining('Other')]);
+  expect(proxyFeatures(featureGates, 'nftables', '1.37').warnings).toEqual([expect.stringContaining('MemoryQoS')]);
+});
+
+test('a gate that does not exist is an error', () => {
+  expect(() => proxyFeatures(new Map([['KubeProxyIpvs', 'true']]), '', '1.37')).toThrow('unrecognized feature gate');
 });

@@ -1,10 +1,8 @@
 import type { Features } from '../api/features/features.ts';
 import { readFeatures } from '../api/features/read-features.ts';
+import { isGateOf } from '../api/features/switchable-gates.ts';
 import type { KubernetesVersion } from '../base/kubernetes-version.ts';
 import { OptionError } from '../base/option-error.ts';
-
-/** The gates that kube-proxy checks. */
-const proxyGates: readonly string[] = ['KubeProxyIPVS', 'NativeHistograms'];
 
 /** Reads the feature gates, and checks the proxy mode against them. Gates of other components cause a warning. */
 export function proxyFeatures(
@@ -12,9 +10,9 @@ export function proxyFeatures(
   mode: string,
   version: KubernetesVersion,
 ): { readonly features: Features; readonly warnings: readonly string[] } {
-  const { features } = readFeatures(new Map([...gates].filter(([name]) => proxyGates.includes(name))), version);
+  const { features } = readFeatures(gates, version);
   const warnings = [...gates.keys()]
-    .filter((name) => !proxyGates.includes(name))
+    .filter((name) => !isGateOf('kube-proxy', name))
     .map((name) => `the feature gate ${name} has no effect on kube-proxy`);
   if (!features.atLeast('1.37')) return { features, warnings };
   if (mode === 'ipvs' && !features.enabled('KubeProxyIPVS'))

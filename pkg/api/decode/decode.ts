@@ -8,7 +8,8 @@
  *     -> object {metadata: {}, spec: {}, status: {}}, strict ['unknown field "spec.foo"']
  *   canonicalObject('io.k8s.api.core.v1.Pod', object) -> {metadata: {}, spec: {containers: null}, status: {}}
  */
-import { isSwitchable, type Features } from '../features/features.ts';
+import type { Features } from '../features/features.ts';
+import { isSwitchable } from '../features/switchable-gates.ts';
 import { existsIn } from '../../generated/versioned-schema.ts';
 import { isJsonNumber, isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { keepText } from '../../base/json-text.ts';

@@ -1,14 +1,10 @@
 import { reading, type Instrument, type Reading } from '../../base/metrics/instruments.ts';
 import { gitVersionOf, minorOf } from '../../base/kubernetes-version.ts';
-import {
-  gateStateIn,
-  isOnByDefault,
-  isSwitchable,
-  switchableGates,
-  type Features,
-  type GateState,
-} from './features.ts';
+import type { Features } from './features.ts';
 import { fixedGates } from './fixed-gates.ts';
+import { isOnByDefault, type GateState } from './gate.ts';
+import { knownGateState } from './read-features.ts';
+import { isSwitchable, switchableGateNames } from './switchable-gates.ts';
 
 const stageLabels: Readonly<Partial<Record<GateState, string>>> = {
   alpha: 'ALPHA',
@@ -25,8 +21,8 @@ export function featureMetrics(features: Features): readonly Instrument[] {
   const { version } = features;
   const build = { major: '1', minor: String(minorOf(version)), git_version: gitVersionOf(version) };
   const gates = (): readonly Reading[] =>
-    [...fixedGates, ...Object.entries(switchableGates)].flatMap(([name, history]) => {
-      const state = gateStateIn(history, version);
+    [...fixedGates.keys(), ...switchableGateNames].flatMap((name) => {
+      const state = knownGateState(name, version);
       if (state === undefined) return [];
       const isEnabled = isSwitchable(name) ? features.enabled(name) : isOnByDefault(state);
       return [{ labels: { name, stage: stageLabels[state] ?? '' }, value: Number(isEnabled) }];

@@ -2,9 +2,10 @@ import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { Registry } from '../../base/metrics/registry.ts';
 import { readEmulatedVersion, readMinCompatibilityVersion } from './emulated-version.ts';
 import { featureMetrics } from './feature-metrics.ts';
-import { Features, switchableGates } from './features.ts';
+import { Features } from './features.ts';
 import { fixedGates } from './fixed-gates.ts';
 import { readFeatures } from './read-features.ts';
+import { switchableGates } from './switchable-gates.ts';
 
 describe('--emulated-version', () => {
   test.each([
@@ -50,7 +51,7 @@ describe('--feature-gates', () => {
     ['FALSE', false],
     ['0', false],
   ])('%s means %s, as in Go', (text, value) => {
-    expect(readFeatures(new Map([['HPAScaleToZero', text]])).features.enabled('HPAScaleToZero')).toBe(value);
+    expect(readFeatures(new Map([['HPAScaleToZero', text]]), '1.36').features.enabled('HPAScaleToZero')).toBe(value);
   });
 
   test('AllBeta=false is reported to have no effect', () => {

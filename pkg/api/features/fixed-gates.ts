@@ -1,284 +1,247 @@
-import type { GateHistory } from './features.ts';
+import type { GateHistory } from './gate.ts';
+
+const rows: Readonly<Record<string, GateHistory>> = {
+  APIResponseCompression: { '1.34': 'beta' },
+  APIServerIdentity: { '1.34': 'beta' },
+  APIServerTracing: { '1.34': 'ga', '1.37': 'removed' },
+  APIServerWebhookAuthenticationToken: { '1.37': 'alpha' },
+  APIServingWithRoutine: { '1.34': 'alpha' },
+  AggregatedDiscoveryRemoveBetaType: { '1.34': 'deprecated', '1.35': 'lockedOn' },
+  AllowDNSOnlyNodeCSR: { '1.34': 'deprecatedOff' },
+  AllowInsecureKubeletCertificateSigningRequests: { '1.34': 'deprecatedOff' },
+  AllowOverwriteTerminationGracePeriodSeconds: { '1.34': 'deprecatedOff', '1.35': 'lockedOff' },
+  AllowParsingUserUIDFromCertAuth: { '1.34': 'beta' },
+  AllowServiceExternalIPs: { '1.36': 'gaUnlocked' },
+  AllowServiceLBStatusOnNonLB: { '1.34': 'lockedOff', '1.35': 'removed' },
+  AnonymousAuthConfigurableEndpoints: { '1.34': 'ga', '1.37': 'removed' },
+  AnyVolumeDataSource: { '1.34': 'ga', '1.37': 'removed' },
+  AtomicFIFO: { '1.36': 'beta' },
+  AtomicWriteVolumeUserFields: { '1.37': 'alpha' },
+  AuthorizeNodeWithSelectors: { '1.34': 'ga' },
+  AuthorizeWithSelectors: { '1.34': 'ga', '1.37': 'removed' },
+  BtreeWatchCache: { '1.34': 'ga', '1.37': 'removed' },
+  CBORServingAndStorage: { '1.34': 'alpha' },
+  CPUManagerPolicyAlphaOptions: { '1.34': 'alpha' },
+  CPUManagerPolicyBetaOptions: { '1.34': 'beta' },
+  CPUManagerPolicyOptions: { '1.34': 'ga' },
+  CRDValidationRatcheting: { '1.34': 'ga' },
+  CRIListStreaming: { '1.36': 'alpha' },
+  CSIMigrationPortworx: { '1.34': 'ga', '1.36': 'removed' },
+  CSIVolumeHealth: { '1.34': 'alpha' },
+  ChangeContainerStatusOnKubeletRestart: { '1.35': 'deprecatedOff' },
+  ClientsAllowCARotation: { '1.36': 'beta' },
+  ClientsAllowCBOR: { '1.34': 'alpha' },
+  ClientsAllowTLSCacheGC: { '1.36': 'beta' },
+  ClientsPreferCBOR: { '1.34': 'alpha' },
+  CloudControllerManagerWatchBasedRoutesReconciliation: { '1.35': 'alpha' },
+  CloudControllerManagerWebhook: { '1.34': 'alpha' },
+  ComponentSLIs: { '1.34': 'ga', '1.35': 'removed' },
+  CompositePodGroup: { '1.37': 'alpha' },
+  ConcurrentWatchObjectDecode: { '1.34': 'betaOff', '1.37': 'beta' },
+  ConsistentListFromCache: { '1.34': 'ga', '1.37': 'removed' },
+  ConsistentListFromCacheSkipTimeoutFallback: { '1.37': 'alpha' },
+  ContainerCheckpoint: { '1.34': 'beta' },
+  ContainerStopSignals: { '1.34': 'alpha' },
+  ContextualLogging: { '1.34': 'beta' },
+  ControllerManagerReleaseLeaderElectionLockOnExit: { '1.36': 'alpha' },
+  CoordinatedLeaderElection: { '1.34': 'betaOff' },
+  CronJobsScheduledAnnotation: { '1.34': 'ga', '1.35': 'removed' },
+  CrossNamespaceVolumeDataSource: { '1.34': 'alpha' },
+  CustomCPUCFSQuotaPeriod: { '1.34': 'alpha', '1.36': 'gaUnlocked' },
+  CustomResourceFieldSelectors: { '1.34': 'ga' },
+  DRAAdminAccess: { '1.34': 'beta', '1.36': 'ga' },
+  DRADerivedAttributes: { '1.37': 'alpha' },
+  DRADeviceCompatibilityGroups: { '1.37': 'alpha' },
+  DRAFractionalCapacityRange: { '1.37': 'betaOff' },
+  DRAListTypeAttributes: { '1.36': 'alpha' },
+  DRANodeAllocatableResources: { '1.36': 'alpha' },
+  DRAOptionalNodeOperations: { '1.37': 'alpha' },
+  DRAPartitionableDevicesType: { '1.37': 'alpha' },
+  DRAPrioritizedList: { '1.34': 'beta', '1.36': 'gaUnlocked' },
+  DRAResourceClaimDeviceStatus: { '1.34': 'beta', '1.37': 'ga' },
+  DRAResourcePoolStatus: { '1.36': 'alpha' },
+  DRASchedulerFilterTimeout: { '1.34': 'beta' },
+  DRAWorkloadResourceClaims: { '1.36': 'alpha', '1.37': 'betaOff' },
+  DeclarativeValidation: { '1.34': 'beta', '1.36': 'ga' },
+  DeclarativeValidationBeta: { '1.36': 'beta' },
+  DeclarativeValidationTakeover: { '1.34': 'betaOff', '1.36': 'deprecatedOff', '1.37': 'lockedOff' },
+  DefaultPodSysctls: { '1.37': 'alpha' },
+  DetectCacheInconsistency: { '1.34': 'beta' },
+  DisableAllocatorDualWrite: { '1.34': 'gaUnlocked', '1.35': 'ga' },
+  DisableCPUQuotaWithExclusiveCPUs: { '1.34': 'beta', '1.36': 'deprecated' },
+  DisableNodeKubeProxyVersion: { '1.34': 'deprecated', '1.36': 'lockedOn' },
+  DynamicResourceAllocation: { '1.34': 'gaUnlocked', '1.35': 'ga' },
+  EmptyDirVolumeMode: { '1.37': 'alpha' },
+  EtcdRangeStream: { '1.37': 'beta' },
+  EventedPLEG: { '1.34': 'alpha' },
+  EvictionRequestAPI: { '1.37': 'alpha' },
+  ExecProbeTimeout: { '1.34': 'gaUnlocked', '1.35': 'ga' },
+  ExtendWebSocketsToKubelet: { '1.36': 'beta' },
+  ExternalServiceAccountTokenSigner: { '1.34': 'beta', '1.36': 'ga' },
+  GRPCContainerProbeTLS: { '1.37': 'alpha' },
+  GangScheduling: { '1.35': 'alpha', '1.37': 'removed' },
+  GenericWorkload: { '1.35': 'alpha', '1.37': 'betaOff' },
+  GitRepoVolumeDriver: { '1.34': 'deprecatedOff', '1.36': 'lockedOff' },
+  GracefulNodeShutdown: { '1.34': 'beta' },
+  GracefulNodeShutdownBasedOnPodPriority: { '1.34': 'beta' },
+  H2CContainerProbe: { '1.37': 'alpha' },
+  HPAOptimizedSelectorStore: { '1.37': 'beta' },
+  HonorPVReclaimPolicy: { '1.34': 'ga', '1.36': 'removed' },
+  ImageMaximumGCAge: { '1.34': 'beta', '1.35': 'ga' },
+  ImageVolumeWithDigest: { '1.36': 'alpha' },
+  InOrderInformers: { '1.34': 'beta', '1.36': 'ga' },
+  InOrderInformersBatchProcess: { '1.35': 'beta' },
+  InPlacePodVerticalScaling: { '1.34': 'beta', '1.35': 'ga' },
+  InPlacePodVerticalScalingAllocatedStatus: { '1.34': 'deprecatedOff', '1.36': 'removed' },
+  InPlacePodVerticalScalingExclusiveCPUs: { '1.34': 'alpha' },
+  InPlacePodVerticalScalingExclusiveMemory: { '1.34': 'alpha' },
+  InPlacePodVerticalScalingMemoryBackedVolumes: { '1.37': 'alpha' },
+  InPlacePodVerticalScalingSchedulerPreemption: { '1.37': 'alpha' },
+  InTreePluginPortworxUnregister: { '1.34': 'alpha', '1.36': 'removed' },
+  InformerResourceVersion: { '1.34': 'alpha', '1.35': 'gaUnlocked' },
+  InterPodAffinityHostnameFastPath: { '1.37': 'alpha' },
+  JobBackoffLimitPerIndex: { '1.34': 'ga' },
+  JobManagedBy: { '1.34': 'beta', '1.35': 'ga' },
+  JobPodReplacementPolicy: { '1.34': 'ga' },
+  JobSuccessPolicy: { '1.34': 'ga' },
+  KMSv1: { '1.34': 'deprecatedOff' },
+  KubeProxyNFTablesLocalhostNodePorts: { '1.37': 'alpha' },
+  KubeletAllocatedPodsEndpoint: { '1.37': 'alpha' },
+  KubeletCgroupDriverFromCRI: { '1.34': 'ga' },
+  KubeletCrashLoopBackOffMax: { '1.34': 'alpha', '1.35': 'beta' },
+  KubeletEnsureSecretPulledImages: { '1.34': 'alpha', '1.35': 'beta' },
+  KubeletFineGrainedAuthz: { '1.34': 'beta', '1.36': 'ga' },
+  KubeletPSI: { '1.34': 'beta', '1.36': 'ga' },
+  KubeletPodResourcesDynamicResources: { '1.34': 'beta', '1.36': 'ga' },
+  KubeletPodResourcesGet: { '1.34': 'beta', '1.36': 'ga' },
+  KubeletPodResourcesListUseActivePods: { '1.34': 'deprecated' },
+  KubeletRegistrationGetOnExistsOnly: { '1.34': 'deprecatedOff' },
+  KubeletSeparateDiskGC: { '1.34': 'beta' },
+  KubeletServiceAccountTokenForCredentialProviders: { '1.34': 'beta' },
+  KubeletTracing: { '1.34': 'ga' },
+  ListFromCacheSnapshot: { '1.34': 'beta' },
+  LoadBalancerIPMode: { '1.34': 'ga', '1.35': 'removed' },
+  LocalStorageCapacityIsolationFSQuotaMonitoring: { '1.34': 'betaOff' },
+  LogarithmicScaleDown: { '1.34': 'ga' },
+  LoggingAlphaOptions: { '1.34': 'alpha' },
+  LoggingBetaOptions: { '1.34': 'beta' },
+  MatchLabelKeysInPodAffinity: { '1.34': 'ga' },
+  MatchLabelKeysInPodTopologySpread: { '1.34': 'beta' },
+  MatchLabelKeysInPodTopologySpreadSelectorMerge: { '1.34': 'beta' },
+  MemoryManager: { '1.34': 'ga', '1.36': 'removed' },
+  MultiCIDRServiceAllocator: { '1.34': 'ga' },
+  MutablePVNodeAffinity: { '1.35': 'alpha' },
+  NFTablesNetlink: { '1.37': 'beta' },
+  NFTablesProxyMode: { '1.34': 'ga' },
+  NodeInclusionPolicyInPodTopologySpread: { '1.34': 'ga' },
+  NodeLifecycleConditions: { '1.37': 'alpha' },
+  NodeLogQuery: { '1.34': 'betaOff', '1.36': 'ga' },
+  NodeSwap: { '1.34': 'ga' },
+  NominatedNodeNameForExpectation: { '1.34': 'alpha', '1.35': 'beta' },
+  OpenAPIEnums: { '1.34': 'beta' },
+  OpportunisticBatching: { '1.35': 'beta' },
+  OrderedNamespaceDeletion: { '1.34': 'ga', '1.37': 'removed' },
+  PLEGOnDemandRelist: { '1.36': 'beta', '1.37': 'ga' },
+  PodAndContainerStatsFromCRI: { '1.34': 'alpha', '1.37': 'betaOff' },
+  PodDeletionCost: { '1.34': 'beta' },
+  PodGroupPreemptionPolicy: { '1.37': 'alpha' },
+  PodIndexLabel: { '1.34': 'ga', '1.35': 'removed' },
+  PodLevelResourceManagers: { '1.36': 'alpha', '1.37': 'betaOff' },
+  PodLevelResources: { '1.34': 'beta' },
+  PodLifecycleSleepAction: { '1.34': 'ga' },
+  PodLifecycleSleepActionAllowZero: { '1.34': 'ga' },
+  PodLogsQuerySplitStreams: { '1.34': 'alpha' },
+  PodObservedGenerationTracking: { '1.34': 'beta', '1.35': 'ga' },
+  PodReadyToStartContainersCondition: { '1.34': 'beta', '1.37': 'ga' },
+  PodSchedulingReadiness: { '1.34': 'ga' },
+  PortForwardWebsockets: { '1.34': 'beta' },
+  PreferSameTrafficDistribution: { '1.34': 'beta', '1.35': 'ga' },
+  PreventStaticPodAPIReferences: { '1.34': 'beta', '1.37': 'removed' },
+  ProbeHostPodSecurityStandards: { '1.34': 'ga', '1.35': 'removed' },
+  ProcMountType: { '1.34': 'beta', '1.36': 'ga' },
+  QOSReserved: { '1.34': 'alpha' },
+  RecoverVolumeExpansionFailure: { '1.34': 'ga' },
+  RecursiveReadOnlyMounts: { '1.34': 'ga' },
+  ReduceDefaultCrashLoopBackOffDecay: { '1.34': 'alpha' },
+  RelaxedDNSSearchValidation: { '1.34': 'ga', '1.37': 'removed' },
+  RelaxedEnvironmentVariableValidation: { '1.34': 'ga' },
+  ReloadKubeletClientCAFile: { '1.36': 'beta' },
+  ReloadKubeletServerCertificateFile: { '1.34': 'beta' },
+  RemoteRequestHeaderUID: { '1.34': 'beta' },
+  ResilientWatchCacheInitialization: { '1.34': 'ga', '1.37': 'removed' },
+  ResourceHealthStatusMessage: { '1.36': 'beta' },
+  RetryGenerateName: { '1.34': 'ga', '1.37': 'removed' },
+  RotateKubeletServerCertificate: { '1.34': 'beta' },
+  RuntimeClassInImageCriApi: { '1.34': 'alpha' },
+  SELinuxChangePolicy: { '1.34': 'beta', '1.36': 'ga' },
+  SELinuxMountReadWriteOncePod: { '1.34': 'beta', '1.36': 'ga' },
+  SchedulerAsyncAPICalls: { '1.34': 'betaOff' },
+  SchedulerAsyncPreemption: { '1.34': 'beta' },
+  SchedulerPopFromBackoffQ: { '1.34': 'beta' },
+  SchedulerPreQueueingHints: { '1.37': 'alpha' },
+  SchedulerQueueingHints: { '1.34': 'ga' },
+  SeparateCacheWatchRPC: { '1.34': 'deprecatedOff', '1.36': 'lockedOff' },
+  SeparateTaintEvictionController: { '1.34': 'ga' },
+  ServiceAccountNodeAudienceRestriction: { '1.34': 'beta' },
+  ServiceAccountTokenJTI: { '1.34': 'ga' },
+  ServiceAccountTokenNodeBinding: { '1.34': 'ga' },
+  ServiceAccountTokenNodeBindingValidation: { '1.34': 'ga' },
+  ServiceAccountTokenPodNodeInfo: { '1.34': 'ga' },
+  ServiceCIDRStatusFieldWiping: { '1.36': 'deprecated' },
+  ServiceTrafficDistribution: { '1.34': 'ga', '1.36': 'removed' },
+  ShardedListAndWatch: { '1.36': 'alpha' },
+  SidecarContainers: { '1.34': 'ga', '1.37': 'removed' },
+  SizeBasedListCostEstimate: { '1.34': 'beta' },
+  SizeMemoryBackedVolumes: { '1.34': 'ga', '1.35': 'removed' },
+  StaleControllerConsistencyDaemonSet: { '1.36': 'beta' },
+  StaleControllerConsistencyJob: { '1.36': 'beta' },
+  StaleControllerConsistencyReplicaSet: { '1.36': 'beta' },
+  StaleControllerConsistencyStatefulSet: { '1.36': 'beta' },
+  StatefulSetAutoDeletePVC: { '1.34': 'ga', '1.35': 'removed' },
+  StatefulSetRecreateStrategy: { '1.37': 'alpha' },
+  StatefulSetSemanticRevisionComparison: { '1.34': 'beta' },
+  StorageNamespaceIndex: { '1.34': 'deprecated' },
+  StorageVersionAPI: { '1.34': 'alpha' },
+  StorageVersionHash: { '1.34': 'beta' },
+  StreamingCollectionEncodingToJSON: { '1.34': 'ga', '1.37': 'removed' },
+  StreamingCollectionEncodingToProtobuf: { '1.34': 'ga', '1.37': 'removed' },
+  StrictCostEnforcementForVAP: { '1.34': 'ga', '1.35': 'removed' },
+  StrictCostEnforcementForWebhooks: { '1.34': 'ga', '1.35': 'removed' },
+  StructuredAuthenticationConfiguration: { '1.34': 'ga', '1.37': 'removed' },
+  StructuredAuthenticationConfigurationEgressSelector: { '1.34': 'beta' },
+  StructuredAuthenticationConfigurationJWKSMetrics: { '1.35': 'beta' },
+  StructuredAuthorizationConfiguration: { '1.34': 'ga', '1.36': 'removed' },
+  SupplementalGroupsPolicy: { '1.34': 'beta', '1.35': 'ga' },
+  SystemdWatchdog: { '1.34': 'beta', '1.35': 'ga' },
+  TaintTolerationComparisonOperators: { '1.35': 'alpha' },
+  TokenRequestServiceAccountUIDValidation: { '1.34': 'beta' },
+  TopologyAwareHints: { '1.34': 'ga', '1.36': 'removed' },
+  TopologyAwareWorkloadScheduling: { '1.36': 'alpha' },
+  TopologyManagerPolicyAlphaOptions: { '1.34': 'alpha' },
+  TopologyManagerPolicyBetaOptions: { '1.34': 'beta' },
+  TopologyManagerPolicyOptions: { '1.34': 'gaUnlocked', '1.36': 'ga' },
+  TranslateStreamCloseWebsocketRequests: { '1.34': 'beta' },
+  UnauthenticatedHTTP2DOSMitigation: { '1.34': 'beta' },
+  UnknownVersionInteroperabilityProxy: { '1.34': 'alpha', '1.36': 'beta' },
+  UnlockWhileProcessingFIFO: { '1.36': 'beta' },
+  UserNamespacesHostNetworkSupport: { '1.35': 'alpha' },
+  UserNamespacesPodSecurityStandards: { '1.34': 'alpha', '1.35': 'removed' },
+  UserNamespacesSupport: { '1.34': 'beta', '1.36': 'ga' },
+  VolumeAttributesClass: { '1.34': 'gaUnlocked', '1.36': 'ga' },
+  VolumeBindMountOptions: { '1.37': 'alpha' },
+  WatchCacheInitializationPostStartHook: { '1.34': 'betaOff', '1.36': 'beta', '1.37': 'ga' },
+  WatchFromStorageWithoutResourceVersion: { '1.34': 'lockedOff', '1.36': 'removed' },
+  WatchList: { '1.34': 'beta' },
+  WatchListClient: { '1.34': 'betaOff', '1.35': 'beta' },
+  WebhookRoundTripLoadBalancing: { '1.37': 'beta' },
+  WinDSR: { '1.34': 'ga' },
+  WinOverlay: { '1.34': 'ga' },
+  WindowsCPUAndMemoryAffinity: { '1.34': 'alpha' },
+  WindowsGracefulNodeShutdown: { '1.34': 'beta' },
+  WindowsHostNetwork: { '1.34': 'deprecatedOff' },
+  WorkloadAwarePreemption: { '1.36': 'alpha', '1.37': 'removed' },
+  WorkloadWithJob: { '1.36': 'alpha' },
+};
 
 /** Upstream's gates that no code checks. They are known so that --feature-gates accepts them. */
-const rows: readonly { readonly history: GateHistory; readonly names: string }[] = [
-  {
-    history: { '1.34': 'alpha' },
-    names: `
-      APIServingWithRoutine CBORServingAndStorage CPUManagerPolicyAlphaOptions CSIVolumeHealth ClientsAllowCBOR
-      ClientsPreferCBOR CloudControllerManagerWebhook ContainerStopSignals CrossNamespaceVolumeDataSource EventedPLEG
-      InPlacePodVerticalScalingExclusiveCPUs InPlacePodVerticalScalingExclusiveMemory LoggingAlphaOptions
-      PodLogsQuerySplitStreams QOSReserved ReduceDefaultCrashLoopBackOffDecay RuntimeClassInImageCriApi
-      StorageVersionAPI TopologyManagerPolicyAlphaOptions WindowsCPUAndMemoryAffinity
-    `,
-  },
-  {
-    history: { '1.34': 'alpha', '1.35': 'beta' },
-    names: 'KubeletCrashLoopBackOffMax KubeletEnsureSecretPulledImages NominatedNodeNameForExpectation',
-  },
-  {
-    history: { '1.34': 'alpha', '1.35': 'gaUnlocked' },
-    names: 'InformerResourceVersion',
-  },
-  {
-    history: { '1.34': 'alpha', '1.35': 'removed' },
-    names: 'UserNamespacesPodSecurityStandards',
-  },
-  {
-    history: { '1.34': 'alpha', '1.36': 'beta' },
-    names: 'UnknownVersionInteroperabilityProxy',
-  },
-  {
-    history: { '1.34': 'alpha', '1.36': 'gaUnlocked' },
-    names: 'CustomCPUCFSQuotaPeriod',
-  },
-  {
-    history: { '1.34': 'alpha', '1.36': 'removed' },
-    names: 'InTreePluginPortworxUnregister',
-  },
-  {
-    history: { '1.34': 'alpha', '1.37': 'betaOff' },
-    names: 'PodAndContainerStatsFromCRI',
-  },
-  {
-    history: { '1.34': 'betaOff' },
-    names: 'CoordinatedLeaderElection LocalStorageCapacityIsolationFSQuotaMonitoring SchedulerAsyncAPICalls',
-  },
-  {
-    history: { '1.34': 'betaOff', '1.35': 'beta' },
-    names: 'WatchListClient',
-  },
-  {
-    history: { '1.34': 'betaOff', '1.36': 'beta', '1.37': 'ga' },
-    names: 'WatchCacheInitializationPostStartHook',
-  },
-  {
-    history: { '1.34': 'betaOff', '1.36': 'ga' },
-    names: 'NodeLogQuery',
-  },
-  {
-    history: { '1.34': 'betaOff', '1.36': 'deprecatedOff', '1.37': 'lockedOff' },
-    names: 'DeclarativeValidationTakeover',
-  },
-  {
-    history: { '1.34': 'betaOff', '1.37': 'beta' },
-    names: 'ConcurrentWatchObjectDecode',
-  },
-  {
-    history: { '1.34': 'beta' },
-    names: `
-      APIResponseCompression APIServerIdentity AllowParsingUserUIDFromCertAuth CPUManagerPolicyBetaOptions
-      ContainerCheckpoint ContextualLogging DRASchedulerFilterTimeout DetectCacheInconsistency GracefulNodeShutdown
-      GracefulNodeShutdownBasedOnPodPriority KubeletSeparateDiskGC KubeletServiceAccountTokenForCredentialProviders
-      ListFromCacheSnapshot LoggingBetaOptions MatchLabelKeysInPodTopologySpread
-      MatchLabelKeysInPodTopologySpreadSelectorMerge OpenAPIEnums PodDeletionCost PodLevelResources
-      PortForwardWebsockets ReloadKubeletServerCertificateFile RemoteRequestHeaderUID RotateKubeletServerCertificate
-      SchedulerAsyncPreemption SchedulerPopFromBackoffQ ServiceAccountNodeAudienceRestriction SizeBasedListCostEstimate
-      StatefulSetSemanticRevisionComparison StorageVersionHash StructuredAuthenticationConfigurationEgressSelector
-      TokenRequestServiceAccountUIDValidation TopologyManagerPolicyBetaOptions TranslateStreamCloseWebsocketRequests
-      UnauthenticatedHTTP2DOSMitigation WatchList WindowsGracefulNodeShutdown
-    `,
-  },
-  {
-    history: { '1.34': 'beta', '1.35': 'ga' },
-    names: `
-      ImageMaximumGCAge InPlacePodVerticalScaling JobManagedBy PodObservedGenerationTracking
-      PreferSameTrafficDistribution SupplementalGroupsPolicy SystemdWatchdog
-    `,
-  },
-  {
-    history: { '1.34': 'beta', '1.36': 'gaUnlocked' },
-    names: 'DRAPrioritizedList',
-  },
-  {
-    history: { '1.34': 'beta', '1.36': 'ga' },
-    names: `
-      DRAAdminAccess DeclarativeValidation ExternalServiceAccountTokenSigner InOrderInformers KubeletFineGrainedAuthz
-      KubeletPSI KubeletPodResourcesDynamicResources KubeletPodResourcesGet ProcMountType SELinuxChangePolicy
-      SELinuxMountReadWriteOncePod UserNamespacesSupport
-    `,
-  },
-  {
-    history: { '1.34': 'beta', '1.36': 'deprecated' },
-    names: 'DisableCPUQuotaWithExclusiveCPUs',
-  },
-  {
-    history: { '1.34': 'beta', '1.37': 'ga' },
-    names: 'DRAResourceClaimDeviceStatus PodReadyToStartContainersCondition',
-  },
-  {
-    history: { '1.34': 'beta', '1.37': 'removed' },
-    names: 'PreventStaticPodAPIReferences',
-  },
-  {
-    history: { '1.34': 'gaUnlocked', '1.35': 'ga' },
-    names: 'DisableAllocatorDualWrite DynamicResourceAllocation ExecProbeTimeout',
-  },
-  {
-    history: { '1.34': 'gaUnlocked', '1.36': 'ga' },
-    names: 'TopologyManagerPolicyOptions VolumeAttributesClass',
-  },
-  {
-    history: { '1.34': 'ga' },
-    names: `
-      AuthorizeNodeWithSelectors CPUManagerPolicyOptions CRDValidationRatcheting CustomResourceFieldSelectors
-      JobBackoffLimitPerIndex JobPodReplacementPolicy JobSuccessPolicy KubeletCgroupDriverFromCRI KubeletTracing
-      LogarithmicScaleDown MatchLabelKeysInPodAffinity MultiCIDRServiceAllocator NFTablesProxyMode
-      NodeInclusionPolicyInPodTopologySpread NodeSwap PodLifecycleSleepAction PodLifecycleSleepActionAllowZero
-      PodSchedulingReadiness RecoverVolumeExpansionFailure RecursiveReadOnlyMounts RelaxedEnvironmentVariableValidation
-      SchedulerQueueingHints SeparateTaintEvictionController ServiceAccountTokenJTI ServiceAccountTokenNodeBinding
-      ServiceAccountTokenNodeBindingValidation ServiceAccountTokenPodNodeInfo WinDSR WinOverlay
-    `,
-  },
-  {
-    history: { '1.34': 'ga', '1.35': 'removed' },
-    names: `
-      ComponentSLIs CronJobsScheduledAnnotation LoadBalancerIPMode PodIndexLabel ProbeHostPodSecurityStandards
-      SizeMemoryBackedVolumes StatefulSetAutoDeletePVC StrictCostEnforcementForVAP StrictCostEnforcementForWebhooks
-    `,
-  },
-  {
-    history: { '1.34': 'ga', '1.36': 'removed' },
-    names: `
-      CSIMigrationPortworx HonorPVReclaimPolicy MemoryManager ServiceTrafficDistribution
-      StructuredAuthorizationConfiguration TopologyAwareHints
-    `,
-  },
-  {
-    history: { '1.34': 'ga', '1.37': 'removed' },
-    names: `
-      APIServerTracing AnonymousAuthConfigurableEndpoints AnyVolumeDataSource AuthorizeWithSelectors BtreeWatchCache
-      ConsistentListFromCache OrderedNamespaceDeletion RelaxedDNSSearchValidation ResilientWatchCacheInitialization
-      RetryGenerateName SidecarContainers StreamingCollectionEncodingToJSON StreamingCollectionEncodingToProtobuf
-      StructuredAuthenticationConfiguration
-    `,
-  },
-  {
-    history: { '1.34': 'deprecated' },
-    names: 'KubeletPodResourcesListUseActivePods StorageNamespaceIndex',
-  },
-  {
-    history: { '1.34': 'deprecated', '1.35': 'lockedOn' },
-    names: 'AggregatedDiscoveryRemoveBetaType',
-  },
-  {
-    history: { '1.34': 'deprecated', '1.36': 'lockedOn' },
-    names: 'DisableNodeKubeProxyVersion',
-  },
-  {
-    history: { '1.34': 'deprecatedOff' },
-    names: `
-      AllowDNSOnlyNodeCSR AllowInsecureKubeletCertificateSigningRequests KMSv1 KubeletRegistrationGetOnExistsOnly
-      WindowsHostNetwork
-    `,
-  },
-  {
-    history: { '1.34': 'deprecatedOff', '1.35': 'lockedOff' },
-    names: 'AllowOverwriteTerminationGracePeriodSeconds',
-  },
-  {
-    history: { '1.34': 'deprecatedOff', '1.36': 'lockedOff' },
-    names: 'GitRepoVolumeDriver SeparateCacheWatchRPC',
-  },
-  {
-    history: { '1.34': 'deprecatedOff', '1.36': 'removed' },
-    names: 'InPlacePodVerticalScalingAllocatedStatus',
-  },
-  {
-    history: { '1.34': 'lockedOff', '1.35': 'removed' },
-    names: 'AllowServiceLBStatusOnNonLB',
-  },
-  {
-    history: { '1.34': 'lockedOff', '1.36': 'removed' },
-    names: 'WatchFromStorageWithoutResourceVersion',
-  },
-  {
-    history: { '1.35': 'alpha' },
-    names: `
-      CloudControllerManagerWatchBasedRoutesReconciliation MutablePVNodeAffinity TaintTolerationComparisonOperators
-      UserNamespacesHostNetworkSupport
-    `,
-  },
-  {
-    history: { '1.35': 'alpha', '1.37': 'betaOff' },
-    names: 'GenericWorkload',
-  },
-  {
-    history: { '1.35': 'alpha', '1.37': 'removed' },
-    names: 'GangScheduling',
-  },
-  {
-    history: { '1.35': 'beta' },
-    names: 'InOrderInformersBatchProcess OpportunisticBatching StructuredAuthenticationConfigurationJWKSMetrics',
-  },
-  {
-    history: { '1.35': 'deprecatedOff' },
-    names: 'ChangeContainerStatusOnKubeletRestart',
-  },
-  {
-    history: { '1.36': 'alpha' },
-    names: `
-      CRIListStreaming ControllerManagerReleaseLeaderElectionLockOnExit DRAListTypeAttributes
-      DRANodeAllocatableResources DRAResourcePoolStatus ImageVolumeWithDigest ShardedListAndWatch
-      TopologyAwareWorkloadScheduling WorkloadWithJob
-    `,
-  },
-  {
-    history: { '1.36': 'alpha', '1.37': 'betaOff' },
-    names: 'DRAWorkloadResourceClaims PodLevelResourceManagers',
-  },
-  {
-    history: { '1.36': 'alpha', '1.37': 'removed' },
-    names: 'WorkloadAwarePreemption',
-  },
-  {
-    history: { '1.36': 'beta' },
-    names: `
-      AtomicFIFO ClientsAllowCARotation ClientsAllowTLSCacheGC DeclarativeValidationBeta ExtendWebSocketsToKubelet
-      ReloadKubeletClientCAFile ResourceHealthStatusMessage StaleControllerConsistencyDaemonSet
-      StaleControllerConsistencyJob StaleControllerConsistencyReplicaSet StaleControllerConsistencyStatefulSet
-      UnlockWhileProcessingFIFO
-    `,
-  },
-  {
-    history: { '1.36': 'beta', '1.37': 'ga' },
-    names: 'PLEGOnDemandRelist',
-  },
-  {
-    history: { '1.36': 'gaUnlocked' },
-    names: 'AllowServiceExternalIPs',
-  },
-  {
-    history: { '1.36': 'deprecated' },
-    names: 'ServiceCIDRStatusFieldWiping',
-  },
-  {
-    history: { '1.37': 'alpha' },
-    names: `
-      APIServerWebhookAuthenticationToken AtomicWriteVolumeUserFields CompositePodGroup
-      ConsistentListFromCacheSkipTimeoutFallback DRADerivedAttributes DRADeviceCompatibilityGroups
-      DRAOptionalNodeOperations DRAPartitionableDevicesType DefaultPodSysctls EmptyDirVolumeMode EvictionRequestAPI
-      GRPCContainerProbeTLS H2CContainerProbe InPlacePodVerticalScalingMemoryBackedVolumes
-      InPlacePodVerticalScalingSchedulerPreemption InterPodAffinityHostnameFastPath KubeProxyNFTablesLocalhostNodePorts
-      KubeletAllocatedPodsEndpoint NodeLifecycleConditions PodGroupPreemptionPolicy SchedulerPreQueueingHints
-      StatefulSetRecreateStrategy VolumeBindMountOptions
-    `,
-  },
-  {
-    history: { '1.37': 'betaOff' },
-    names: 'DRAFractionalCapacityRange',
-  },
-  {
-    history: { '1.37': 'beta' },
-    names: 'EtcdRangeStream HPAOptimizedSelectorStore NFTablesNetlink WebhookRoundTripLoadBalancing',
-  },
-];
-
-export const fixedGates: ReadonlyMap<string, GateHistory> = new Map(
-  rows.flatMap(({ history, names }) =>
-    names
-      .trim()
-      .split(/\s+/)
-      .map((name) => [name, history] as const),
-  ),
-);
+export const fixedGates: ReadonlyMap<string, GateHistory> = new Map(Object.entries(rows));

@@ -1,14 +1,19 @@
-import { defaultKubernetesVersion, isAtLeast, type KubernetesVersion } from '../../base/kubernetes-version.ts';
+import { isAtLeast, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { OptionError } from '../../base/option-error.ts';
-import { Features, gateStateIn, isOnByDefault, isSwitchable, switchableGates, type GateName } from './features.ts';
+import { Features } from './features.ts';
 import { fixedGates } from './fixed-gates.ts';
+import { gateStateIn, isLocked, isOnByDefault, type GateState } from './gate.ts';
+import { isSwitchable, switchableGates, type GateName } from './switchable-gates.ts';
 
-/** Before these versions, the gates belong to alpha APIs, which are not served. */
-const servedSince: Readonly<Partial<Record<GateName, KubernetesVersion>>> = {
-  DRADeviceTaintRules: '1.36',
-  PodCertificateRequest: '1.35',
-  StorageVersionMigrator: '1.35',
-};
+/** Returns undefined if the version has no gate with this name. */
+export function knownGateState(name: string, version: KubernetesVersion): GateState | undefined {
+  const history = isSwitchable(name) ? switchableGates[name].history : fixedGates.get(name);
+  return history && gateStateIn(history, version);
+}
+
+function isImplemented(name: string, version: KubernetesVersion): name is GateName {
+  return isSwitchable(name) && isAtLeast(version, switchableGates[name].betaApi?.since ?? version);
+}
 
 export interface FeatureSettings {
   readonly features: Features;
@@ -22,7 +27,7 @@ export interface FeatureSettings {
  */
 export function readFeatures(
   gates: ReadonlyMap<string, string>,
-  version: KubernetesVersion = defaultKubernetesVersion,
+  version: KubernetesVersion,
   minCompatibilityVersion?: KubernetesVersion,
 ): FeatureSettings {
   const overrides: Partial<Record<GateName, boolean>> = {};
@@ -42,12 +47,11 @@ export function readFeatures(
         warnings.push('--feature-gates=AllBeta=false has no effect: turn off each gate by name');
       continue;
     }
-    const state = gateStateIn((isSwitchable(name) ? switchableGates[name] : fixedGates.get(name)) ?? {}, version);
+    const state = knownGateState(name, version);
     if (state === undefined) throw invalid(`unrecognized feature gate: ${name}`);
     if (isOnByDefault(state) === value) continue;
-    if (state === 'ga' || state === 'lockedOn' || state === 'lockedOff')
-      throw invalid(`cannot set feature gate ${name} to ${value}, feature is locked to ${!value}`);
-    if (isSwitchable(name) && isAtLeast(version, servedSince[name] ?? version)) overrides[name] = value;
+    if (isLocked(state)) throw invalid(`cannot set feature gate ${name} to ${value}, feature is locked to ${!value}`);
+    if (isImplemented(name, version)) overrides[name] = value;
     else warnings.push(`--feature-gates=${name}=${text} has no effect: this server is built with ${name}=${!value}`);
   }
   return { features: new Features(version, overrides, minCompatibilityVersion), warnings };
