@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { checkPluginNames } from '../../pkg/apiserver/admission/admission.ts';
 import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
 import { errorMessage } from '../../pkg/base/errors.ts';
-import { defaultKubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
+import { defaultKubernetesVersion, type KubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import { OptionError, type OptionRow, type Options } from '../../pkg/base/options.ts';
 import type { ClusterSpec } from '../../pkg/cluster/settings/cluster-spec.ts';
 import { withSource } from '../../pkg/cluster/settings/spec-values.ts';
@@ -58,6 +58,8 @@ function checkApiserver(options: Options): readonly string[] {
   return securityWarnings(options, featureSettings(options).features.version);
 }
 
+const versionOf = (spec: ClusterSpec): KubernetesVersion => spec.kubernetesVersion ?? defaultKubernetesVersion;
+
 function checkManager(options: Options): void {
   checkServingFlags(options);
   try {
@@ -77,7 +79,9 @@ function checkKubelet(options: Options, spec: ClusterSpec): readonly string[] {
 }
 
 function checkProxy(options: Options, spec: ClusterSpec): readonly string[] {
-  return proxySettings(withFlags(patchedFields(spec, 'KubeProxyConfiguration'), options)).warnings;
+  const { settings, warnings } = proxySettings(withFlags(patchedFields(spec, 'KubeProxyConfiguration'), options));
+  readFeatures(settings.featureGates, versionOf(spec));
+  return warnings;
 }
 
 export const flagTables: Readonly<Record<ComponentName, FlagTable>> = {
@@ -102,14 +106,14 @@ function checkArgs(spec: ClusterSpec, component: ComponentName): readonly string
   const args = (spec.extraArgs ?? []).filter((arg) => arg.component === component);
   if (args.some(({ name }) => name === 'emulated-version'))
     throw new OptionError('--emulated-version: use --kubernetes-version, which sets it for all components');
-  const version = { name: 'emulated-version', value: spec.kubernetesVersion ?? defaultKubernetesVersion };
+  const version = { name: 'emulated-version', value: versionOf(spec) };
   const nodes = new Set(args.length === 0 ? [undefined] : args.map(({ node }) => node));
   return [...nodes].flatMap((name) => {
     const own = [...impliedArgs(component, args), ...args.filter(({ node }) => node === undefined || node === name)];
     const options = optionsOfArgs(rows, component === 'etcd' ? own : [version, ...own]);
     return [
       ...checkFlags(options),
-      ...(component === 'etcd' ? [] : readFeatures(options.map('feature-gates'), spec.kubernetesVersion).warnings),
+      ...(component === 'etcd' ? [] : readFeatures(options.map('feature-gates'), versionOf(spec)).warnings),
       ...(check?.(options, spec) ?? []),
     ];
   });
@@ -122,7 +126,7 @@ function checkArgs(spec: ClusterSpec, component: ComponentName): readonly string
 export function checkComponents(spec: ClusterSpec): readonly string[] {
   const gates = new Map(Object.entries(spec.featureGates ?? {}).map(([name, isOn]) => [name, String(isOn)]));
   const warnings = [
-    ...readFeatures(gates, spec.kubernetesVersion).warnings,
+    ...readFeatures(gates, versionOf(spec)).warnings,
     ...componentNames.flatMap((component) =>
       withSource(component, () => checkArgs(spec, component)).map((warning) => `${component}: ${warning}`),
     ),

@@ -1,13 +1,14 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { switchableGates } from '../../pkg/api/features/features.ts';
+import type { GateComponent } from '../../pkg/api/features/gate.ts';
+import { isGateOf, switchableGateNames } from '../../pkg/api/features/switchable-gates.ts';
 import { kubernetesVersions } from '../../pkg/base/kubernetes-version.ts';
 import { isGenerated, isTest, listFiles, root } from './source-tree.ts';
 
 /** The files that define the versions, or list what each one has. */
 const tables = [
   'pkg/base/kubernetes-version.ts',
-  'pkg/api/features/features.ts',
+  'pkg/api/features/switchable-gates.ts',
   'pkg/api/features/fixed-gates.ts',
   'pkg/apiserver/resources/deprecation.ts',
 ];
@@ -24,8 +25,21 @@ test('code takes the Kubernetes version from pkg/base/kubernetes-version.ts', ()
   expect(sources.filter(({ code }) => literal.test(code)).map(({ file }) => file)).toEqual([]);
 });
 
+const checks = (code: string, gate: string): boolean =>
+  code.includes(`enabled('${gate}')`) || code.includes(`gate: '${gate}'`);
+
 test('code checks every switchable feature gate', () => {
-  const isChecked = (gate: string): boolean =>
-    sources.some(({ code }) => code.includes(`enabled('${gate}')`) || code.includes(`gate: '${gate}'`));
-  expect(Object.keys(switchableGates).filter((gate) => !isChecked(gate))).toEqual([]);
+  expect(switchableGateNames.filter((gate) => !sources.some(({ code }) => checks(code, gate)))).toEqual([]);
+});
+
+test.each<[GateComponent, RegExp]>([
+  ['kube-apiserver', /^(pkg.apiserver|pkg.api.kinds|cmd.kube-apiserver)/],
+  ['kube-controller-manager', /^(pkg.controller|cmd.kube-controller-manager)/],
+  ['kube-scheduler', /^(pkg.scheduler|cmd.kube-scheduler)/],
+  ['kubelet', /^(pkg|cmd).kubelet/],
+  ['kube-proxy', /^(pkg.proxy|cmd.kube-proxy)/],
+])('the row of a gate that %s checks names that component', (component, directories) => {
+  const componentSources = sources.filter(({ file }) => directories.test(file));
+  const checked = switchableGateNames.filter((gate) => componentSources.some(({ code }) => checks(code, gate)));
+  expect(checked.filter((gate) => !isGateOf(component, gate))).toEqual([]);
 });

@@ -1,4 +1,5 @@
-import type { JsonObject } from '../../base/json.ts';
+import { isGateOf, isSwitchable, switchableGates } from '../../api/features/switchable-gates.ts';
+import { isJsonObject, type JsonObject } from '../../base/json.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 
 export const componentNames = [
@@ -60,16 +61,11 @@ export function lastArg(
 /** The components that take all feature gates. etcd has none. */
 const withGates: readonly ComponentName[] = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kubelet'];
 
-/** kube-proxy gets only its own gates, because a flag makes its DaemonSet roll out again. */
-const proxyGates: readonly string[] = ['KubeProxyIPVS', 'NativeHistograms'];
-
-/** API versions that a gate needs. Without them, components would wait forever for a resource that is not served. */
-const versionsOfGates: Readonly<Record<string, string>> = {
-  ClusterTrustBundle: 'certificates.k8s.io/v1beta1',
-  DRADeviceTaintRules: 'resource.k8s.io/v1beta2',
-  PodCertificateRequest: 'certificates.k8s.io/v1beta1',
-  StorageVersionMigrator: 'storagemigration.k8s.io/v1beta1',
-};
+/** Without its API version, a gate would make components wait forever for a resource that is not served. */
+function apiVersionsOfGate(name: string): readonly string[] {
+  const api = isSwitchable(name) ? switchableGates[name].betaApi : undefined;
+  return api === undefined ? [] : [api.groupVersion];
+}
 
 /** All extra flags of a component, including its feature gates. */
 export function argsOf(
@@ -79,9 +75,10 @@ export function argsOf(
 ): readonly Pick<ComponentArg, 'name' | 'value'>[] {
   const { featureGates = {}, extraArgs = [] } = settings;
   const gates = Object.entries(featureGates);
-  const versions = [...new Set(gates.flatMap(([name, isOn]) => (isOn ? (versionsOfGates[name] ?? []) : [])))];
+  const versions = [...new Set(gates.flatMap(([name, isOn]) => (isOn ? apiVersionsOfGate(name) : [])))];
+  // kube-proxy gets only its own gates, because a flag makes its DaemonSet roll out again.
   const own = gates.filter(
-    ([name]) => withGates.includes(component) || (component === 'kube-proxy' && proxyGates.includes(name)),
+    ([name]) => withGates.includes(component) || (component === 'kube-proxy' && isGateOf(component, name)),
   );
   return [
     ...(component === 'kube-apiserver'
@@ -94,4 +91,20 @@ export function argsOf(
       .filter((arg) => arg.component === component && (arg.node === undefined || arg.node === node))
       .map(({ name, value }) => ({ name, value })),
   ];
+}
+
+/** Returns the Kubernetes feature gates that a patch sets. Those of kubeadm's own documents are not among them. */
+export function gatesOfPatch({ kind, fields }: KubeadmPatch): JsonObject | undefined {
+  const gates = fields['featureGates'];
+  const isComponent = kind === 'KubeletConfiguration' || kind === 'KubeProxyConfiguration';
+  return isComponent && isJsonObject(gates) ? gates : undefined;
+}
+
+/** Returns the gates of the patches as flags, so that they can be checked like those. */
+export function gateFlagsOfPatches(
+  patches: readonly KubeadmPatch[] = [],
+): readonly Pick<ComponentArg, 'name' | 'value'>[] {
+  return patches
+    .flatMap((patch) => Object.entries(gatesOfPatch(patch) ?? {}))
+    .map(([name, isOn]) => ({ name: 'feature-gates', value: `${name}=${isOn === true}` }));
 }

@@ -6,7 +6,7 @@ import { gitVersionOf, isAtLeast, versionSteps, type KubernetesVersion } from '.
 import type { ApiClient } from '../../client/api-client.ts';
 import { checkDowngrade } from '../../client/check-downgrade.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
-import { argsOf, componentNames } from '../config/component-settings.ts';
+import { argsOf, componentNames, gateFlagsOfPatches } from '../config/component-settings.ts';
 import { sharedDiskFlags } from '../config/shared-disk.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import { isQuick, QuickBootstrap, type NamespacesOptions } from '../quick/quick-cluster.ts';
@@ -42,7 +42,11 @@ export async function checkVersionChange(
   client: Pick<ApiClient, 'raw'>,
 ): Promise<void> {
   const args = componentNames.flatMap((component) => (component === 'etcd' ? [] : argsOf(options.spec, component)));
-  checkFeatureGateFlags(args, to, 'create a new cluster without it');
+  checkFeatureGateFlags(
+    [...args, ...gateFlagsOfPatches(options.spec.kubeadmPatches)],
+    to,
+    'create a new cluster without it',
+  );
   await checkDowngrade(client, to).catch((cause: unknown) => {
     throw cause instanceof DowngradeError
       ? new ClusterError('command-failed', cause.problem, cause.fix, { cause })

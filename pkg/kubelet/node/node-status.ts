@@ -8,7 +8,8 @@ import type { HostInfo } from '../host/host-info.ts';
 import type { ExternalCloud } from './external-cloud.ts';
 import type { Pressure } from './node-pressure.ts';
 import { type Signal, thresholdAmount } from './thresholds.ts';
-import { defaultFeatures, type Features, type GateName } from '../../api/features/features.ts';
+import { defaultFeatures, type Features } from '../../api/features/features.ts';
+import { switchableGateNames, switchableGates } from '../../api/features/switchable-gates.ts';
 
 export interface NodeStatusInputs {
   readonly settings: NodeSettings;
@@ -98,14 +99,10 @@ export function networkProblem(conditions: readonly RuntimeCondition[]): string 
 }
 
 /**
- * The features of upstream's 1.36 that this kubelet supports, sorted. ExtendWebSocketsToKubelet is missing because
- * streams are forwarded to the runtime, which supports only SPDY and version 4 of the WebSocket protocol.
+ * The features that this kubelet can declare, sorted. ExtendWebSocketsToKubelet is missing because streams are
+ * forwarded to the runtime, which supports only SPDY and version 4 of the WebSocket protocol.
  */
-const declarable: readonly GateName[] = [
-  'InPlacePodLevelResourcesVerticalScaling',
-  'InPlacePodVerticalScalingInitContainers',
-  'RestartAllContainersOnContainerExits',
-];
+const declarable = switchableGateNames.filter((gate) => switchableGates[gate].isDeclared);
 
 function declaredFeatures(features: Features = defaultFeatures): readonly string[] | undefined {
   const names = features.enabled('NodeDeclaredFeatures') ? declarable.filter((gate) => features.enabled(gate)) : [];

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { isSwitchable } from '../../api/features/features.ts';
+import { isSwitchable } from '../../api/features/switchable-gates.ts';
 import { types } from '../../generated/schema.ts';
 import type { Volume } from '../../generated/types/core-v1.ts';
 import { KubeletRig } from '../testing/kubelet-rig.ts';
