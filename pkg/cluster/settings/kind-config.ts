@@ -2,7 +2,12 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { JsonValue } from '../../base/json.ts';
-import { kubernetesVersions, type KubernetesVersion } from '../../base/kubernetes-version.ts';
+import {
+  kubernetesVersions,
+  minorOf,
+  oldestKubernetesVersion,
+  type KubernetesVersion,
+} from '../../base/kubernetes-version.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { isIpv6, parseRangeList, rangesOf } from '../config/address-ranges.ts';
 import type { HostMount } from '../config/cluster-settings.ts';
@@ -12,6 +17,7 @@ import { Fields } from './config-fields.ts';
 import { applyKubeadmPatches } from './kind-patches.ts';
 import { applyContainerdPatches } from './kind-registries.ts';
 import { Translation, type KindNode } from './kind-translation.ts';
+import { withoutObsoleteGates } from './obsolete-gates.ts';
 import { choiceOf, hostMount, hostPathOf, nodePathOf, portMapping, withSource } from './spec-values.ts';
 
 /** Like Docker, Coxswain creates a missing directory. It does not create what looks like a file, or is the system's. */
@@ -151,6 +157,7 @@ function versionOfImage(image: string, source: string, result: Translation): Kub
     result.warnings.push(`${source}: Kubernetes 1.${minor} is not supported, so the cluster runs ${closest}`);
   else if (!/(^|\/)kindest\/node:/.test(image))
     result.warnings.push(`${source} only selects Kubernetes ${closest}: nodes do not run from that image`);
+  result.isForOlderVersion = Number(minor) < minorOf(oldestKubernetesVersion);
   return closest;
 }
 
@@ -198,7 +205,7 @@ export function kindConfig(document: JsonValue | undefined, directory: string, o
   for (const node of nodes) applyNode(node, result);
   applyMounts(nodes, directory, result);
   const workers = nodes.filter(({ name }) => name.startsWith('w')).length;
-  const spec: ClusterSpec = {
+  const requested: ClusterSpec = {
     ...networking,
     ...result.ranges,
     kubernetesVersion,
@@ -213,6 +220,7 @@ export function kindConfig(document: JsonValue | undefined, directory: string, o
     mounts: unlessEmpty(result.mounts),
     mirrors: unlessEmpty(result.mirrors),
   };
+  const spec = result.isForOlderVersion ? withoutObsoleteGates(requested, result.warnings) : requested;
   return {
     name: cluster.string('name'),
     spec: hasSnapshot ? besideSnapshot(spec, result) : spec,

@@ -26,6 +26,8 @@ export class Translation {
   readonly ranges: { podNetworkCidr?: string; serviceCidr?: string } = {};
   /** Mounted directories that do not exist yet. */
   readonly directories: string[] = [];
+  /** Whether the node image names a version before the oldest supported one. */
+  isForOlderVersion = false;
 
   /** Warns about a field unless it is unset, is empty or has one of the `honored` values. */
   ignore(fields: Fields, name: string, reason: string, ...honored: readonly JsonValue[]): void {

@@ -1,0 +1,67 @@
+import { oldestKubernetesVersion } from '../../base/kubernetes-version.ts';
+import { isLocked, isOnByDefault } from './gate.ts';
+import { knownGateState } from './read-features.ts';
+
+/** The gates that Kubernetes had since 1.11, and removed before the oldest supported version. */
+const removedGates = `
+  APIListChunking APIPriorityAndFairness APISelfSubjectReview AdmissionWebhookMatchConditions AdvancedAuditing
+  AggregatedDiscoveryEndpoint AllowInsecureBackendProxy AppArmor AppArmorFields AttachVolumeLimit
+  BalanceAttachedNodeVolumes BlockVolume BoundServiceAccountTokenVolume CPUCFSQuotaPeriod CPUManager
+  CRIContainerLogRotation CSIBlockVolume CSIDriverRegistry CSIInlineVolume CSIMigration CSIMigrationAWS
+  CSIMigrationAWSComplete CSIMigrationAzureDisk CSIMigrationAzureDiskComplete CSIMigrationAzureFile
+  CSIMigrationAzureFileComplete CSIMigrationGCE CSIMigrationGCEComplete CSIMigrationOpenStack
+  CSIMigrationOpenStackComplete CSIMigrationRBD CSIMigrationvSphere CSIMigrationvSphereComplete CSINodeExpandSecret
+  CSINodeInfo CSIPersistentVolume CSIServiceAccountToken CSIStorageCapacity CSIVolumeFSGroupPolicy CSRDuration
+  CloudDualStackNodeIPs ConfigurableFSGroupPolicy ConsistentHTTPGetHandlers ControllerManagerLeaderMigration
+  CronJobControllerV2 CronJobTimeZone CustomPodDNS CustomResourceDefaulting CustomResourcePublishOpenAPI
+  CustomResourceSubresources CustomResourceValidation CustomResourceValidationExpressions
+  CustomResourceWebhookConversion DRAControlPlaneController DaemonSetUpdateSurge DebugContainers
+  DefaultHostNetworkHostPortsInPodTemplates DefaultIngressClass DefaultPodTopologySpread DelegateFSGroupToCSIDriver
+  DevicePluginCDIDevices DevicePlugins DisableAcceleratorUsageMetrics DisableCloudProviders
+  DisableKubeletCloudCredentialProviders DownwardAPIHugePages DryRun DynamicAuditing DynamicKubeletConfig
+  DynamicProvisioningScheduling EfficientWatchResumption ElasticIndexedJob EnableAggregatedDiscoveryTimeout
+  EnableEquivalenceClassCache EndpointSlice EndpointSliceNodeName EndpointSliceProxying
+  EndpointSliceTerminatingCondition EphemeralContainers EvenPodsSpread ExpandCSIVolumes ExpandInUsePersistentVolumes
+  ExpandPersistentVolumes ExpandedDNSConfig ExperimentalCriticalPodAnnotation ExperimentalHostUserNamespaceDefaulting
+  ExternalPolicyForExternalIP GCERegionalPersistentDisk GRPCContainerProbe GenericEphemeralVolume HPAContainerMetrics
+  HugePageStorageMediumSize HugePages HyperVContainer IPTablesOwnershipCleanup IPv6DualStack IdentifyPodOS
+  ImmutableEphemeralVolumes InTreePluginAWSUnregister InTreePluginAzureDiskUnregister InTreePluginAzureFileUnregister
+  InTreePluginGCEUnregister InTreePluginOpenStackUnregister InTreePluginRBDUnregister InTreePluginvSphereUnregister
+  IndexedJob IngressClassNamespacedParams Initializers JobMutableNodeSchedulingDirectives JobPodFailurePolicy
+  JobReadyPods JobTrackingWithFinalizers KMSv2 KMSv2KDF KubeProxyDrainingTerminatingNodes KubeletCredentialProviders
+  KubeletPluginsWatcher KubeletPodResources KubeletPodResourcesGetAllocatable LegacyNodeRoleBehavior
+  LegacyServiceAccountTokenCleanUp LegacyServiceAccountTokenNoAutoGeneration LegacyServiceAccountTokenTracking
+  LegacySidecarContainers LocalStorageCapacityIsolation MinDomainsInPodTopologySpread MinimizeIPTablesRestore
+  MixedProtocolLBService MountContainers MountPropagation MultiCIDRRangeAllocator NamespaceDefaultLabelName
+  NetworkPolicyEndPort NetworkPolicyStatus NewVolumeManagerReconstruction NodeDisruptionExclusion NodeLease
+  NodeOutOfServiceVolumeDetach NonPreemptingPriority OpenAPIV3 PDBUnhealthyPodEvictionPolicy PersistentLocalVolumes
+  PersistentVolumeLastPhaseTransitionTime PodAffinityNamespaceSelector PodDisruptionBudget PodDisruptionConditions
+  PodHasNetworkCondition PodHostIPs PodOverhead PodPriority PodReadinessGates PodSecurity PodShareProcessNamespace
+  PreferNominatedNode ProbeTerminationGracePeriod ProxyTerminatingEndpoints ReadOnlyAPIDataVolumes ReadWriteOncePod
+  RemainingItemCount RemoveSelfLink RequestManagement ResourceLimitsPriorityFunction ResourceQuotaScopeSelectors
+  RetroactiveDefaultStorageClass RootCAConfigMap RotateKubeletClientCertificate RunAsGroup RuntimeClass
+  RuntimeClassInImageCriAPI SCTPSupport ScheduleDaemonSetPods SeccompDefault SecurityContextDeny SelectorIndex
+  ServerSideApply ServerSideFieldValidation ServiceAccountIssuerDiscovery ServiceAppProtocol ServiceIPStaticSubrange
+  ServiceInternalTrafficPolicy ServiceLBNodePortControl ServiceLoadBalancerClass ServiceLoadBalancerFinalizer
+  ServiceNodeExclusion ServiceNodePortStaticSubrange ServiceProxyAllowExternalIPs ServiceTopology SetHostnameAsFQDN
+  SkipReadOnlyValidationGCE StableLoadBalancerNodeSet StartupProbe StatefulSetMinReadySeconds StatefulSetStartOrdinal
+  StorageObjectInUseProtection StreamingProxyRedirects SupportIPVSProxyMode SupportNodePidsLimit SupportPodPidsLimit
+  SuspendJob Sysctls TTLAfterFinished TaintBasedEvictions TaintNodesByCondition TokenRequest TokenRequestProjection
+  TopologyManager UserNamespacesStatelessPodsSupport ValidateProxyRedirects ValidatingAdmissionPolicy
+  VolumeCapacityPriority VolumePVCDataSource VolumeScheduling VolumeSnapshotDataSource VolumeSubpath
+  VolumeSubpathEnvExpansion WarningHeaders WatchBookmark WindowsEndpointSliceProxying WindowsGMSA
+  WindowsHostProcessContainers WindowsRunAsUserName ZeroLimitedNominalConcurrencyShares
+  deprecatedGCERegionalPersistentDisk
+`
+  .trim()
+  .split(/\s+/);
+
+/**
+ * Whether the oldest supported version rejects a setting because it has removed or locked the gate. A name that no
+ * version had is not obsolete, but misspelled.
+ */
+export function isObsoleteGate(name: string, isOn: boolean): boolean {
+  const state = knownGateState(name, oldestKubernetesVersion);
+  if (state === undefined) return removedGates.includes(name);
+  return isLocked(state) && isOnByDefault(state) !== isOn;
+}
