@@ -33,6 +33,7 @@ const warned: readonly AcceptedFlag[] = [
   ['lease-reuse-duration-seconds', 'int', '60', 'leases of events are shared for a fixed time'],
   ['watch-cache', 'bool', 'true', 'the watch cache is always on'],
   ['watch-cache-sizes', 'list', '', 'the size of the cache follows the number of objects'],
+  ['watch-cache-max-events', 'int', '0', 'the size of the cache follows the number of objects'],
   ['debug-socket-path', 'string', '', "Go profiling is not available; use Node.js's --inspect"],
   ['default-watch-cache-size', 'int', '100', 'the size of the cache follows the number of objects'],
   ['endpoint-reconciler-type', 'string', 'lease', leases, { choices: ['lease', 'master-count', 'none'] }],

@@ -12,6 +12,8 @@ export interface FieldError {
     | 'FieldValueNotFound'
     | 'FieldValueTooLong'
     | 'FieldValueTooMany'
+    | 'FieldValueTooShort'
+    | 'FieldValueTooFew'
     | 'FieldValueTypeInvalid'
     | 'InternalError';
   /** For example `spec.containers[0].name`. */

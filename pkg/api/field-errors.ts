@@ -100,6 +100,22 @@ export function tooMany(field: string, actual: number, max: number): FieldError 
   });
 }
 
+export function tooShort(field: string, min: number): FieldError {
+  return countedError({
+    reason: 'FieldValueTooShort',
+    field,
+    message: `Too short: must be at least ${String(min)} character${min === 1 ? '' : 's'}`,
+  });
+}
+
+export function tooFew(field: string, actual: number, min: number): FieldError {
+  return countedError({
+    reason: 'FieldValueTooFew',
+    field,
+    message: `Too few: ${String(actual)}: must have at least ${String(min)} item${min === 1 ? '' : 's'}`,
+  });
+}
+
 export function internalFieldError(field: string, detail: string): FieldError {
   return countedError({ reason: 'InternalError', field, message: `Internal error: ${detail}` });
 }

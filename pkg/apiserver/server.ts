@@ -221,6 +221,7 @@ export async function buildApiServer(config: ApiServerConfig, deps: ApiServerDep
     random,
     logger,
     serving: {
+      features,
       converter: converterOf({ client: webhooks, random }),
       rules: (schema) => compileRules(schema, features),
     },

@@ -1,7 +1,7 @@
 /** The Kubernetes versions that this build can run as. All other code takes its version numbers from here. */
 
 /** Oldest first. */
-export const kubernetesVersions = ['1.34', '1.35', '1.36', '1.37'] as const;
+export const kubernetesVersions = ['1.34', '1.35', '1.36', '1.37', '1.38'] as const;
 
 export type KubernetesVersion = (typeof kubernetesVersions)[number];
 
@@ -18,7 +18,13 @@ export const newestKubernetesVersion: KubernetesVersion = kubernetesVersions.at(
  */
 export const unrecordedVersion: KubernetesVersion = '1.36';
 
-const patchReleases: Readonly<Record<KubernetesVersion, number>> = { '1.34': 3, '1.35': 6, '1.36': 2, '1.37': 0 };
+const patchReleases: Readonly<Record<KubernetesVersion, number>> = {
+  '1.34': 3,
+  '1.35': 6,
+  '1.36': 2,
+  '1.37': 0,
+  '1.38': 0,
+};
 
 /** Returns the upstream release that a version follows, as /version reports it: `vMAJOR.MINOR.PATCH`. */
 export function gitVersionOf(version: KubernetesVersion): string {

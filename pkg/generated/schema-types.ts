@@ -43,6 +43,19 @@ export interface FieldRow extends Versioned {
 export type JsonForm = 'array' | 'any' | 'schema-or-array' | 'schema-or-bool' | 'schema-or-string-array' | 'quantity' | 'duration' | 'object'
   | 'date-time-micro' | 'date-time' | 'int-or-string';
 
+/** Minor versions, which need not be supported ones. */
+export interface Lifecycle {
+  readonly introduced?: string;
+  readonly deprecated?: string;
+  readonly removed?: string;
+  readonly replacement?: readonly [group: string, version: string, kind: string];
+}
+
+/** The end of a resource, as it follows from the lifecycle of its type. It may lie in the future. */
+export interface Deprecation extends Pick<Lifecycle, 'removed' | 'replacement'> {
+  readonly since: string;
+}
+
 export interface TypeRow extends Versioned {
   readonly fields?: readonly FieldRow[];
   readonly gvk?: readonly [group: string, version: string, kind: string] | 'every-group-version';
@@ -52,7 +65,7 @@ export interface TypeRow extends Versioned {
   readonly json?: JsonForm;
   readonly mapType?: 'atomic';
   readonly unions?: readonly object[];
-  readonly lifecycle?: Readonly<Record<string, string | readonly string[]>>;
+  readonly lifecycle?: Lifecycle;
   readonly openapi?: object;
   readonly noProto?: true;
 }
@@ -101,4 +114,5 @@ export interface KindRow extends Versioned {
   /** Absent: metadata.name and metadata.namespace. */
   readonly fieldSelectors?: readonly string[];
   readonly notServedByDefault?: boolean;
+  readonly deprecation?: Deprecation;
 }

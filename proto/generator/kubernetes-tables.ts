@@ -10,6 +10,7 @@ import type {
   TypeRow,
   Versioned,
 } from '../../pkg/generated/schema-types.ts';
+import { deprecationOfLifecycle } from './resource-lifecycle.ts';
 
 /** The contents of proto/kubernetes: the tables of pkg/generated/schema.ts and the doc strings. */
 export interface KubernetesTables {
@@ -213,7 +214,9 @@ function readField(
     row.default = type === 'string' ? fallback : type === 'bool' ? fallback === 'true' : Number(fallback);
   const changes = (options.all('changed') as readonly OptionObject[]).map((change): Change => {
     const cleared = list(change['clear']).map((option) => [rowKeyOf(String(option)), null] as const);
-    return [change['in'], { ...fieldOptions(new Options(change), scope), ...Object.fromEntries(cleared) }];
+    const changedType = 'type' in change && { type: typeName(String(change['type']), scope, openApiNames) };
+    const values = { ...fieldOptions(new Options(change), scope), ...changedType, ...Object.fromEntries(cleared) };
+    return [change['in'], values];
   });
   const versions = versioned(options.text('since'), options.text('removed_in'), changes);
   if (versions.since !== undefined && !pointer && !row.repeated && !row.map)
@@ -253,12 +256,12 @@ function fieldOptions(options: Options, scope: string): Partial<FieldRow> {
 type Change = readonly [version: OptionValue | undefined, values: object];
 
 function versioned(since?: OptionValue, removedIn?: OptionValue, changes: readonly Change[] = []): Versioned {
+  const byVersion: Partial<Record<KubernetesVersion, Record<string, unknown>>> = {};
+  for (const [version, values] of changes) Object.assign((byVersion[laterVersion(version)] ??= {}), values);
   return {
     ...(since !== undefined && { since: laterVersion(since) }),
     ...(removedIn !== undefined && { removedIn: laterVersion(removedIn) }),
-    ...(changes.length > 0 && {
-      changes: Object.fromEntries(changes.map(([version, values]) => [laterVersion(version), values])),
-    }),
+    ...(changes.length > 0 && { changes: byVersion }),
   };
 }
 
@@ -333,6 +336,10 @@ function readKind(options: Options): KindRow | undefined {
     ],
   );
   const changes = [...storageChanges, ...selectorChanges];
+  // Later entries only postpone or complete a deprecation that has not begun, so the last one holds for all versions.
+  const lifecycle = options.all('lifecycle').at(-1) as OptionObject | undefined;
+  const deprecation = deprecationOfLifecycle(lifecycle && readLifecycle(lifecycle), version);
+  const removedIn = kubernetesVersions.find((each) => each === deprecation?.removed);
   return {
     group,
     version,
@@ -352,6 +359,7 @@ function readKind(options: Options): KindRow | undefined {
     ...optional('fieldSelectors', texts('field_selector')),
     ...(resource['not_served_by_default'] === true && { notServedByDefault: true }),
     ...optional('subresources', subresources),
-    ...versioned(options.text('type_since'), resource['removed_in'] ?? options.text('type_removed_in'), changes),
+    ...optional('deprecation', deprecation),
+    ...versioned(options.text('type_since'), removedIn ?? options.text('type_removed_in'), changes),
   };
 }

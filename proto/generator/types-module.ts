@@ -1,4 +1,4 @@
-import { defaultKubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
+import { newestKubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import { rowIn } from '../../pkg/generated/versioned-schema.ts';
 import type { FieldRow, JsonForm, TypeRow } from '../../pkg/generated/schema-types.ts';
 import type { KubernetesTables } from './kubernetes-tables.ts';
@@ -126,7 +126,7 @@ function fieldType(
   imports: Map<string, Set<string>>,
 ): string {
   const alias = field.alias === undefined ? undefined : tables.aliases[field.alias];
-  const values = alias?.enum ? ((rowIn(alias, defaultKubernetesVersion) ?? alias).values ?? []) : [];
+  const values = alias?.enum ? ((rowIn(alias, newestKubernetesVersion) ?? alias).values ?? []) : [];
   const type =
     values.length > 0
       ? values.map((value) => `'${value}'`).join(' | ')

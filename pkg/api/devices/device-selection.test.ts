@@ -8,6 +8,7 @@ const device: Device = {
     index: { int: 3 },
     'driver.other.com/version': { version: '1.10.0' },
     shared: { bool: false },
+    lanes: { ints: [1, 2] },
   },
   capacity: { memory: { value: '40Gi' } },
 };
@@ -16,6 +17,10 @@ const selects = (expression: string): boolean => selectsDevice([{ cel: { express
 
 test.each([
   ['device.driver == "gpu.com"', true],
+  ['device.attributes["gpu.com"].lanes.includes(2)', true],
+  ['device.attributes["gpu.com"].lanes.includes(3)', false],
+  ['cidr("192.0.2.0/24").isMask()', true],
+  ['cidr("192.0.2.1/24").isMask()', false],
   ['device.attributes["gpu.com"].model == "A100"', true],
   ['device.attributes["gpu.com"].index > 3', false],
   ['device.attributes["driver.other.com"].version.isGreaterThan(semver("1.9.0"))', true],

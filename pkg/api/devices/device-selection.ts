@@ -1,4 +1,5 @@
 /** The CEL expressions that select devices, in DeviceClasses and ResourceClaims. */
+import { newestKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { compile } from '../../cel/compile.ts';
 import { declareEnvironment, type Environment } from '../../cel/environment.ts';
 import { quantity } from '../../cel/library/quantity.ts';
@@ -6,8 +7,9 @@ import { semver } from '../../cel/extensions/semver.ts';
 import { CelError } from '../../cel/errors.ts';
 import type { Program } from '../../cel/program.ts';
 import { anyType, boolType, mapOf, objectType, opaqueType, stringOf } from '../../cel/types.ts';
-import { CelMap, type CelValue, Failure, type MapSource, type Outcome } from '../../cel/values.ts';
+import { CelList, CelMap, type CelValue, Failure, type MapSource, type Outcome } from '../../cel/values.ts';
 import type { Device, DeviceAttribute, DeviceSelector } from '../../generated/types/resource-v1.ts';
+import { attributeItems } from './attribute-items.ts';
 
 /** Limit of the estimated cost of one expression, and of its cost for one device. */
 export const selectorCostMax = 1_000_000;
@@ -17,6 +19,8 @@ export const selectorCostMax = 1_000_000;
 const [domainCharsMax, attributeCharsMax, attributesMax] = [63, 32, 32];
 const programsMax = 500;
 
+/** A string has at most 64 bytes, and a list has fewer items. */
+const attributeType = { ...anyType, maxSize: 64 };
 const quantityType = opaqueType('kubernetes.Quantity');
 const deviceType = 'kubernetes.DRADevice';
 
@@ -30,7 +34,7 @@ export function deviceEnvironment(): Environment {
         allowMultipleAllocations: boolType,
         attributes: mapOf(
           stringOf(domainCharsMax),
-          mapOf(stringOf(attributeCharsMax), anyType, attributesMax),
+          mapOf(stringOf(attributeCharsMax), attributeType, attributesMax),
           attributesMax,
         ),
         capacity: mapOf(
@@ -41,6 +45,8 @@ export function deviceEnvironment(): Environment {
       }),
     },
     libraries: ['bindings'],
+    // A stored expression may call any function that a supported version has.
+    libraryVersion: () => newestKubernetesVersion,
   });
   return environment;
 }
@@ -94,7 +100,12 @@ function byDomain<T>(
   );
 }
 
-function attributeValue({ int, bool, string, version }: DeviceAttribute): Outcome {
+function attributeValue(attribute: DeviceAttribute): Outcome {
+  const items = attributeItems(attribute);
+  return items[0] === attribute ? scalarValue(attribute) : new CelList(items.map(scalarValue));
+}
+
+function scalarValue({ int, bool, string, version }: DeviceAttribute): Outcome {
   if (int !== undefined) return BigInt(int);
   if (version !== undefined) return semver(version, false);
   return bool ?? string ?? new Failure('this type of attribute is not supported');

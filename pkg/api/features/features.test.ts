@@ -19,8 +19,8 @@ describe('--emulated-version', () => {
   });
 
   test.each([
-    [['1.33'], 'emulation version 1.33 is not between [1.34, 1.37]'],
-    [['kube=1.38'], 'emulation version 1.38 is not between [1.34, 1.37]'],
+    [['1.33'], 'emulation version 1.33 is not between [1.34, 1.38]'],
+    [['kube=1.99'], 'emulation version 1.99 is not between [1.34, 1.38]'],
     [['1.37.1'], 'patch version not allowed, got: kube=1.37.1'],
     [['wardle=1.2'], 'component not registered: wardle'],
     [['1.36', 'kube=1.37'], 'duplicate version flag, kube=1.36 and kube=1.37'],
@@ -78,13 +78,15 @@ describe('--feature-gates', () => {
     ['1.37', 'ClusterTrustBundle', false, 'feature is locked to true'],
     ['1.37', 'DeclarativeValidationTakeover', true, 'feature is locked to false'],
     ['1.37', 'HostnameOverride', false, 'feature is locked to true'],
+    ['1.38', 'DynamicResourceAllocation', true, 'unrecognized feature gate: DynamicResourceAllocation'],
+    ['1.38', 'EnvFiles', false, 'feature is locked to true'],
   ] as const)('%s rejects %s=%s', (version, name, value, message) => {
     expect(() => read(version, name, value)).toThrow(message);
   });
 
   test('changing a gate that is not implemented causes a warning', () => {
-    expect(read('1.37', 'EmptyDirVolumeMode', true).warnings).toEqual([
-      '--feature-gates=EmptyDirVolumeMode=true has no effect: this server is built with EmptyDirVolumeMode=false',
+    expect(read('1.37', 'VolumeBindMountOptions', true).warnings).toEqual([
+      '--feature-gates=VolumeBindMountOptions=true has no effect: this server is built with VolumeBindMountOptions=false',
     ]);
   });
 

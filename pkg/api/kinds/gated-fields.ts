@@ -85,7 +85,7 @@ const podSpecRows: readonly Row[] = [
   { gate: 'EnvFiles', drop: fields(...inContainers('env.*.valueFrom.fileKeyRef')) },
   { gate: 'HostnameOverride', drop: fields('hostnameOverride') },
   { gate: 'ImageVolume', drop: withoutImageVolumes },
-  { drop: withoutStopSignals },
+  { gate: 'ContainerStopSignals', drop: withoutStopSignals },
   { drop: fields('schedulingGroup') },
 ];
 
@@ -171,7 +171,10 @@ const rowsByKind: Readonly<Record<string, readonly Row[]>> = {
   ResourceClaimTemplate: claimRows('spec.spec'),
   ResourceSlice: [
     { drop: fields(`${devices}.nodeAllocatableResourceMappings`) },
-    { drop: fields(...under(`${devices}.attributes.*`, 'bools', 'ints', 'strings', 'versions')) },
+    {
+      gate: 'DRAListTypeAttributes',
+      drop: fields(...under(`${devices}.attributes.*`, 'bools', 'ints', 'strings', 'versions')),
+    },
     { gate: 'DRADeviceTaints', drop: fields(`${devices}.taints`) },
     {
       gate: 'DRAPartitionableDevices',

@@ -32,6 +32,8 @@ export interface CustomVersion {
   readonly selectable: readonly string[];
   /** Undefined when the schema has no rules. */
   readonly rules: ValidationRules | undefined;
+  /** See `ValueOptions`. */
+  readonly hasSizeReasons?: boolean;
 }
 
 export function customBehavior(version: CustomVersion): KindBehavior {
@@ -106,13 +108,13 @@ function withoutMetadata(object: JsonObject): JsonObject {
 }
 
 function* objectErrors(
-  { schema, scale }: CustomVersion,
+  { schema, scale, hasSizeReasons }: CustomVersion,
   object: JsonObject,
   old: JsonObject | undefined,
 ): Sliced<readonly FieldError[]> {
   const lists = newListErrors(schema, object, old);
   yield;
-  const values = valueErrors(schema.source, object, { old });
+  const values = valueErrors(schema.source, object, { old, hasSizeReasons });
   yield;
   return [...values, ...scaleErrors(object, scale), ...embeddedErrors(object, schema), ...lists];
 }
@@ -126,12 +128,16 @@ function newListErrors(schema: StructuralSchema, object: JsonObject, old?: JsonO
 /**
  * Validates the status as a separate document, as upstream does: its path is part of the field, but not of the message.
  */
-function statusErrors({ schema, scale }: CustomVersion, object: JsonObject, old: JsonObject): readonly FieldError[] {
+function statusErrors(
+  { schema, scale, hasSizeReasons }: CustomVersion,
+  object: JsonObject,
+  old: JsonObject,
+): readonly FieldError[] {
   const { status } = object;
   const own = schema.properties.get('status');
   if (status === undefined || own === undefined) return scaleErrors(object, scale, true);
   return [
-    ...valueErrors(own.source, status, { old: old['status'] ?? null, path: 'status' }),
+    ...valueErrors(own.source, status, { old: old['status'] ?? null, path: 'status', hasSizeReasons }),
     ...scaleErrors(object, scale, true),
     ...newListErrors(schema, object, old),
   ];

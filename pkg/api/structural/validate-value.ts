@@ -15,7 +15,7 @@ import {
 } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import type { FieldError } from '../behavior.ts';
-import { countedError, invalid, notSupported, required, tooLong, tooMany } from '../field-errors.ts';
+import { countedError, invalid, notSupported, required, tooFew, tooLong, tooMany, tooShort } from '../field-errors.ts';
 import { hasFormat, isFormatKnown } from './formats.ts';
 import { numberProblems } from './number-limits.ts';
 import { membersOf } from './schema.ts';
@@ -32,20 +32,24 @@ export interface ValueOptions {
    * does not drop formats that do not fit the type.
    */
   readonly isDefault?: boolean;
+  /** Reports a value below a minimum size as too short or too few, and not as invalid, as Kubernetes 1.38 does. */
+  readonly hasSizeReasons?: boolean | undefined;
 }
 
 /** Returns the errors without duplicates. */
 export function valueErrors(
   schema: JsonObject,
   value: JsonValue,
-  { old, path = '', isDefault = false }: ValueOptions = {},
+  { old, path = '', isDefault = false, hasSizeReasons = false }: ValueOptions = {},
 ): readonly FieldError[] {
   const seen = new Set<string>();
   const correlated = old === undefined ? undefined : { value: old, schema };
-  return new ValueCheck(path, isDefault).node(schema, value, '', correlated).errors.filter(({ field, message }) => {
-    const text = `${field}: ${message}`;
-    return !seen.has(text) && seen.add(text);
-  });
+  return new ValueCheck(path, isDefault, hasSizeReasons)
+    .node(schema, value, '', correlated)
+    .errors.filter(({ field, message }) => {
+      const text = `${field}: ${message}`;
+      return !seen.has(text) && seen.add(text);
+    });
 }
 
 /** Returns the name of a value's type in error messages. */
@@ -118,7 +122,9 @@ function numberOf(value: JsonValue | undefined): number | undefined {
 class ValueCheck {
   readonly #base: string;
   readonly #isDefault: boolean;
-  constructor(base: string, isDefault: boolean) {
+  readonly #hasSizeReasons: boolean;
+  constructor(base: string, isDefault: boolean, hasSizeReasons: boolean) {
+    this.#hasSizeReasons = hasSizeReasons;
     this.#base = base;
     this.#isDefault = isDefault;
   }
@@ -210,8 +216,10 @@ class ValueCheck {
     ];
     const length = max === undefined && min === undefined ? 0 : codePointCount(value);
     if (max !== undefined && length > max) return failed(tooLong(this.#field(name), max));
-    if (min !== undefined && length < min)
+    if (min !== undefined && length < min) {
+      if (this.#hasSizeReasons) return failed(tooShort(this.#field(name), min));
       return failed(invalid(this.#field(name), value, `${name} in body should be at least ${String(min)} chars long`));
+    }
     if (pattern !== '' && !matchesPattern(pattern, value))
       return failed(invalid(this.#field(name), value, `${name} in body should match '${pattern}'`));
     return valid;
@@ -249,12 +257,14 @@ class ValueCheck {
         below.push(this.node(itemSchema, item, `${name}[${String(index)}]`, before(item)));
     }
     const [max, min] = [numberOf(schema['maxItems']), numberOf(schema['minItems'])];
-    if (min !== undefined && items.length < min)
-      errors.push(
-        invalid(this.#field(name), items.length, `${name} in body should have at least ${String(min)} items`),
-      );
+    if (min !== undefined && items.length < min) errors.push(this.#tooFew(name, items.length, min, 'items'));
     if (max !== undefined && items.length > max) errors.push(tooMany(this.#field(name), items.length, max));
     return mergeOutcomes([{ errors, matches: 0 }, ...below]);
+  }
+
+  #tooFew(name: string, count: number, min: number, noun: string): FieldError {
+    if (this.#hasSizeReasons) return tooFew(this.#field(name), count, min);
+    return invalid(this.#field(name), count, `${name} in body should have at least ${String(min)} ${noun}`);
   }
 
   #map(schema: JsonObject, map: JsonObject, name: string, old: Correlated | undefined): Outcome {
@@ -265,10 +275,7 @@ class ValueCheck {
     const undeclared = (key: string): string => `${name}.${key}`;
     const keys = Object.keys(map).filter((key) => map[key] !== undefined);
     const [max, min] = [numberOf(schema['maxProperties']), numberOf(schema['minProperties'])];
-    if (min !== undefined && keys.length < min)
-      errors.push(
-        invalid(this.#field(name), keys.length, `${name} in body should have at least ${String(min)} properties`),
-      );
+    if (min !== undefined && keys.length < min) errors.push(this.#tooFew(name, keys.length, min, 'properties'));
     if (max !== undefined && keys.length > max) errors.push(tooMany(this.#field(name), keys.length, max));
     spend(keys.length);
     const properties = propertiesOf(schema);

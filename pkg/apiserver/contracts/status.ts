@@ -1,3 +1,4 @@
+import type { Features } from '../../api/features/features.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { ApiError, shortMessage } from './api-error.ts';
 import { StorageError } from '../storage/storage.ts';
@@ -73,4 +74,9 @@ function storageApiError(err: StorageError): ApiError {
 /** Returns the Status for a success without an object to return. */
 export function successStatus(details: JsonObject): JsonObject {
   return { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success', details };
+}
+
+/** From 1.38 on, the Status of a deletion, a binding or an eviction has the resource version of the write. */
+export function statusMetadata(resourceVersion: string, features: Features): JsonObject {
+  return resourceVersion !== '' && features.atLeast('1.38') ? { resourceVersion } : {};
 }

@@ -1,3 +1,4 @@
+import { Features } from '../../api/features/features.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { must } from '../../base/assert.ts';
 import { silentLogger } from '../../base/log.ts';
@@ -48,6 +49,7 @@ function start(storage: Storage, signal: AbortSignal): Promise<void> {
     random: new SeededRandom(1),
     logger: silentLogger,
     serving: {
+      features: new Features('1.36'),
       converter: () => unchanged,
       rules: (schema: StructuralSchema) => compileRules(schema, { version: '1.36' }),
     },

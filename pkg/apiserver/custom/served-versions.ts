@@ -1,3 +1,4 @@
+import type { Features } from '../../api/features/features.ts';
 import { sha256 } from '../../base/digest.ts';
 import type { Shape } from '../../api/apply/schema.ts';
 import { customBehavior, type ValidationRules } from '../../api/structural/custom-kind.ts';
@@ -17,6 +18,7 @@ import { createTranslator } from './translator.ts';
 import { compareVersions } from '../../api/compare-versions.ts';
 
 export interface ServingParts {
+  readonly features: Features;
   readonly converter: (definition: Definition) => VersionConverter;
   /** Returns the compiled x-kubernetes-validations of a schema; undefined when it has none. */
   readonly rules: (schema: StructuralSchema) => ValidationRules | undefined;
@@ -78,7 +80,7 @@ export function servedVersions(
         schema,
         { ...raw, storageVersion: apiVersion, translator },
         raw.storageVersion,
-        { ...life, rules: parts.rules(schema) },
+        { ...life, rules: parts.rules(schema), features: parts.features },
       );
     });
 }
@@ -89,7 +91,12 @@ function serve(
   schema: StructuralSchema,
   storage: StorageResource,
   storedVersion: string,
-  { rules, retired, terminating }: ServingLifecycle & { readonly rules: ValidationRules | undefined },
+  {
+    rules,
+    features,
+    retired,
+    terminating,
+  }: ServingLifecycle & Pick<ServingParts, 'features'> & { readonly rules: ValidationRules | undefined },
 ): ServedResource {
   const { group, accepted, namespaced } = definition;
   const row = rowOf(definition, version, storedVersion);
@@ -115,6 +122,7 @@ function serve(
       columns: version.columns,
       selectable: version.selectable,
       rules,
+      hasSizeReasons: features.atLeast('1.38'),
     }),
     storage,
     convertible: false,

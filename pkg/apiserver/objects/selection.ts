@@ -1,14 +1,16 @@
 import { at } from '../../api/behavior.ts';
+import type { Features } from '../../api/features/features.ts';
 import { parseFieldSelector, exactFieldValue, type FieldRequirement } from '../../api/selectors/field-selector.ts';
 import { matchesLabels, SelectorError, type Labels } from '../../api/selectors/label-selector.ts';
 import { parseLabelSelector } from '../../api/selectors/parse-label-selector.ts';
+import { parseShardSelector } from '../../api/selectors/shard-selector.ts';
 import { metadataOf } from '../../api/meta/accessors.ts';
 import type { JsonObject, JsonValue } from '../../base/json.ts';
 import { badRequest } from '../contracts/api-error.ts';
 import type { ServedResource } from '../resources/served-resource.ts';
 import type { Stored, WatchedField } from '../storage/storage.ts';
 
-/** The objects of a collection that labelSelector and fieldSelector select. */
+/** The objects of a collection that labelSelector, fieldSelector and shardSelector select. */
 export interface Selection {
   /** Tests an object in the stored version; undefined: every object matches. */
   readonly matches?: (object: JsonObject) => boolean;
@@ -16,6 +18,8 @@ export interface Selection {
   readonly name?: string;
   /** Set when only objects with this value can match. */
   readonly field?: WatchedField;
+  /** The shard selector that was applied. */
+  readonly shard?: string;
 }
 
 const nameOf = ({ key }: Stored): string => key.name;
@@ -31,7 +35,7 @@ function withinLimit(name: string, text: string): string {
 }
 
 /** Throws 400 for an invalid selector and for fields that the kind cannot select by. */
-export function readSelection(served: ServedResource, query: URLSearchParams): Selection {
+export function readSelection(served: ServedResource, query: URLSearchParams, features: Features): Selection {
   try {
     const labelText = query.get('labelSelector') ?? '';
     const fieldText = query.get('fieldSelector') ?? '';
@@ -41,14 +45,20 @@ export function readSelection(served: ServedResource, query: URLSearchParams): S
       throw badRequest(`selectors may have at most ${selectorRequirementsMax} requirements`);
     checkFields(served, fields);
     const name = exactFieldValue(fields, 'metadata.name');
-    if (labels.length === 0 && fields.length === 0) return {};
+    const shardText = features.enabled('ShardedListAndWatch') ? (query.get('shardSelector') ?? '') : '';
+    const shard = shardText === '' ? undefined : parseShardSelector(withinLimit('shardSelector', shardText));
+    if (labels.length === 0 && fields.length === 0 && shard === undefined) return {};
     const fits = fieldMatcher(served, fields);
     const isPod = served.row.kind === 'Pod' && served.custom === undefined;
     const nodeName = isPod ? exactFieldValue(fields, 'spec.nodeName') : undefined;
     return {
       ...(nodeName === undefined ? {} : { field: { of: nodeNameOf, value: nodeName } }),
       ...(name === undefined ? {} : { name, field: { of: nameOf, value: name } }),
-      matches: (object) => matchesLabels(labels, metadataOf(object)['labels'] as Labels | undefined) && fits(object),
+      ...(shard && { shard: shard.text }),
+      matches: (object) =>
+        matchesLabels(labels, metadataOf(object)['labels'] as Labels | undefined) &&
+        fits(object) &&
+        (shard?.matches(object) ?? true),
     };
   } catch (err) {
     if (err instanceof SelectorError) throw badRequest(err.message);

@@ -49,19 +49,19 @@ const rootless = /^\/(?:\/|apis\/\/)/;
 /** Finds the handler of the request and runs it. Throws 404, 405 and 406. */
 export async function route(exchange: Exchange, server: ServerContext): Promise<ApiResponse> {
   const { info } = exchange;
-  if (!info.resourceRequest) return server.site.handle(exchange);
+  if (!info.resourceRequest) return (await server.site.handle(exchange)) ?? pageNotFound(server);
   const served = server.table.find(info.group, info.version, info.resource);
   if (served === undefined) {
-    if (!server.table.hasGroup(info.group)) return pathNotFound(exchange);
+    if (!server.table.hasGroup(info.group)) return pathNotFound(exchange, server);
     throw unknownResource();
   }
   if (emptySegment.test(info.path)) {
-    if (served.custom !== undefined || rootless.test(info.path)) return pathNotFound(exchange);
+    if (served.custom !== undefined || rootless.test(info.path)) return pathNotFound(exchange, server);
     throw unknownResource();
   }
   if (served.custom !== undefined) {
     const rejection = customPathError(exchange, served);
-    if (rejection === 'absent') return pathNotFound(exchange);
+    if (rejection === 'absent') return pathNotFound(exchange, server);
     if (rejection !== undefined) throw rejection;
   }
   // The request was authorized only for that namespace, but the object is cluster-scoped.
@@ -73,8 +73,14 @@ export async function route(exchange: Exchange, server: ServerContext): Promise<
 }
 
 /** A request for an upgrade gets errors only as a Status. */
-function pathNotFound({ upgrade }: Exchange): ApiResponse {
+function pathNotFound({ upgrade }: Exchange, server: ServerContext): ApiResponse {
   if (upgrade !== undefined) throw unknownResource();
+  return pageNotFound(server);
+}
+
+/** Throws from 1.38 on, so that the response is a Status. */
+function pageNotFound({ table }: ServerContext): ApiResponse {
+  if (table.features.atLeast('1.38')) throw new ApiError(404, 'NotFound', '404 page not found');
   return Routes.notFound;
 }
 

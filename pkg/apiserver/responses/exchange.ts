@@ -99,4 +99,6 @@ export interface ListResponse {
   readonly revision: string;
   readonly continueToken?: string;
   readonly remaining?: number;
+  /** The shard selector that was applied. */
+  readonly shard?: string | undefined;
 }

@@ -18,6 +18,7 @@ export function listMetadata(list: ListResponse, served?: ServedResource): JsonO
     ...(list.revision === '' ? {} : { resourceVersion: list.revision }),
     ...(list.continueToken === undefined ? {} : { continue: list.continueToken }),
     ...(list.remaining === undefined ? {} : { remainingItemCount: list.remaining }),
+    ...(list.shard === undefined ? {} : { shardInfo: { selector: list.shard } }),
   };
 }
 

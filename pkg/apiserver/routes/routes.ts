@@ -39,13 +39,14 @@ export class Routes {
     }
   }
 
-  async handle(exchange: Exchange): Promise<ApiResponse> {
+  /** Returns undefined if the path does not exist. */
+  async handle(exchange: Exchange): Promise<ApiResponse | undefined> {
     const requested = exchange.info.path;
     if (roots.has(requested) && exchange.upgrade === undefined) return this.#root();
     const path = literalPaths.test(requested) ? requested : withoutTrailingSlashes(requested);
     if (exchange.upgrade !== undefined && this.#pages.get(path)?.upgrades !== true) throw methodNotAllowed();
     const page = this.#pages.get(path) ?? this.#below.find((candidate) => path.startsWith(candidate.path.slice(0, -1)));
-    return (await page?.handle(exchange)) ?? notFound;
+    return page?.handle(exchange);
   }
 
   /** Returns the paths for the list at the root, sorted. */

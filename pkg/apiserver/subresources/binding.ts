@@ -11,6 +11,7 @@ import type { ApiResponse } from '../responses/exchange.ts';
 import { creationAttributes } from '../objects/creation.ts';
 import { type Target } from '../objects/target.ts';
 import { checkNamespace, metaText, setMeta } from '../contracts/object-meta.ts';
+import { statusMetadata } from '../contracts/status.ts';
 import { parseWriteOptions } from '../objects/request-options.ts';
 import { builtInSchema } from '../resources/kind-schema.ts';
 import { typeNameOf } from '../../api/codec/find-type.ts';
@@ -124,17 +125,20 @@ async function bind(target: Target): Promise<ApiResponse> {
   const now = formatTime(server.clock.nowMs());
   const resource = must(storageResource('', 'pods'), 'pods are stored');
   const key = { namespace, name };
+  let resourceVersion = '';
   if (options.dryRun) {
     const stored = await server.storage.get(resource, key);
     if (stored === undefined) throw notFound(pods, name);
     assignNode(stored.object, binding, now, server.table.features);
   } else {
-    await server.storage.update(resource, key, (current) => {
+    const bound = await server.storage.update(resource, key, (current) => {
       if (current === undefined) throw notFound(pods, name);
       return assignNode(current.object, binding, now, server.table.features);
     });
+    resourceVersion = String(bound.revision);
   }
-  const object = { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success', code: 201 };
+  const metadata = statusMetadata(resourceVersion, server.table.features);
+  const object = { kind: 'Status', apiVersion: 'v1', metadata, status: 'Success', code: 201 };
   return {
     kind: 'object',
     status: 201,

@@ -85,7 +85,11 @@ function asStored(object: JsonObject): Stored {
 }
 
 export async function listComponentStatuses(target: Target): Promise<ApiResponse> {
-  const { matches = () => true } = readSelection(target.served, target.exchange.info.query);
+  const { matches = () => true } = readSelection(
+    target.served,
+    target.exchange.info.query,
+    target.server.table.features,
+  );
   const items = (await components(target)).filter(matches).map(asStored);
   return { kind: 'list', served: target.served, representation: target.representation, list: { items, revision: '' } };
 }

@@ -13,9 +13,10 @@ import { decodeBody, type ExpectedKind } from '../objects/decode.ts';
 import type { ApiResponse } from '../responses/exchange.ts';
 import { creationAttributes } from '../objects/creation.ts';
 import { keyFor, storageOf, type Target } from '../objects/target.ts';
-import { checkPreconditions, deleteObject } from '../objects/deletion.ts';
+import { checkPreconditions, deleteObject, type Deleted } from '../objects/deletion.ts';
 import { checkedDeleteOptions, ignoreReadErrorField, type DeleteOptions } from '../objects/delete-options.ts';
 import { checkNamespace, metaText } from '../contracts/object-meta.ts';
+import { statusMetadata } from '../contracts/status.ts';
 import {
   ApiError,
   badRequest,
@@ -236,7 +237,7 @@ async function markEvicted(target: Target, options: DeleteOptions): Promise<Stor
  * Deletes the pod that was read. Throws 409 if it was replaced, or if it changed when the decision required that it not
  * change.
  */
-async function removePod(target: Target, pod: Stored, given: DeleteOptions, exactly: boolean): Promise<void> {
+async function removePod(target: Target, pod: Stored, given: DeleteOptions, exactly: boolean): Promise<Deleted> {
   const options = {
     ...given,
     uid: given.uid ?? metaText(pod.object, 'uid'),
@@ -246,7 +247,7 @@ async function removePod(target: Target, pod: Stored, given: DeleteOptions, exac
   const resourceVersion =
     options.resourceVersion === undefined || options.dryRun ? options.resourceVersion : String(marked.revision);
   const deletion = { isAdmitted: true };
-  await deleteObject({ ...target, subresource: '' }, target.name, { ...options, resourceVersion }, deletion);
+  return deleteObject({ ...target, subresource: '' }, target.name, { ...options, resourceVersion }, deletion);
 }
 
 /** Handles POST to pods/eviction: deletes the pod if its disruption budget allows it. */
@@ -275,8 +276,9 @@ async function evictPod(target: Target, options: DeleteOptions): Promise<JsonObj
     const leave = await grantEviction(target, pod, options.dryRun);
     if (leave.kind === 'severalBudgets') return multipleBudgets;
     try {
-      await removePod(target, pod, options, leave.exactly);
-      return { status: 'Success', code: 201 };
+      const { object } = await removePod(target, pod, options, leave.exactly);
+      const metadata = statusMetadata(metaText(object, 'resourceVersion'), target.server.table.features);
+      return { metadata, status: 'Success', code: 201 };
     } catch (err) {
       const hasChanged = err instanceof ApiError && err.reason === 'Conflict' && options.resourceVersion === undefined;
       if (!hasChanged || attempt === attemptsMax) throw err;

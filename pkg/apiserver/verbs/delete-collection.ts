@@ -25,7 +25,7 @@ export async function deleteCollection(target: Target): Promise<ApiResponse> {
       invalid(ignoreReadErrorField, true, 'is not allowed with DELETECOLLECTION, try again after removing the option'),
     ]);
   const query = readListQuery(exchange.info.query, false);
-  const selection = readSelection(target.served, exchange.info.query);
+  const selection = readSelection(target.served, exchange.info.query, target.server.table.features);
   warnOfOrphans(target, options);
   const page = await readPage(target, query, selection);
   const { items } = page.list;

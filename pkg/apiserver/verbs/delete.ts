@@ -6,7 +6,7 @@ import { toResponse } from '../resources/conversion.ts';
 import { readDeleteOptions } from '../objects/delete-options.ts';
 import { deleteObject, warnOfOrphans } from '../objects/deletion.ts';
 import { metaText } from '../contracts/object-meta.ts';
-import { successStatus } from '../contracts/status.ts';
+import { statusMetadata, successStatus } from '../contracts/status.ts';
 import { allowsUnsafeDeletion, deleteUnreadable, objectReadError } from '../objects/unreadable-objects.ts';
 import { hidePlaceholder } from './placeholders.ts';
 
@@ -37,16 +37,21 @@ export async function remove(target: Target): Promise<ApiResponse> {
   const status = !gone && options.orphanDependents === false ? 202 : 200;
   // The OpenAPI document promises a Status for a Namespace, as upstream's does.
   const returnsObject = deletionReturnsObject.has(served.qualified) || served.qualified === 'namespaces';
-  if (gone && !returnsObject) return deletedStatus(target, { uid: metaText(object, 'uid') });
+  if (gone && !returnsObject)
+    return deletedStatus(target, { uid: metaText(object, 'uid') }, metaText(object, 'resourceVersion'));
   return { kind: 'object', status, object: toResponse(served, object), served, representation };
 }
 
-function deletedStatus({ served, name, representation }: Target, more: { readonly uid?: string }): ApiResponse {
+function deletedStatus(
+  { served, server, name, representation }: Target,
+  more: { readonly uid?: string },
+  resourceVersion = '',
+): ApiResponse {
   const details = { name, ...(served.group === '' ? {} : { group: served.group }), kind: served.resource, ...more };
   return {
     kind: 'object',
     status: 200,
-    object: successStatus(details),
+    object: { ...successStatus(details), metadata: statusMetadata(resourceVersion, server.table.features) },
     representation: { format: representation.format, pretty: representation.pretty },
   };
 }

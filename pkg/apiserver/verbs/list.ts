@@ -21,7 +21,11 @@ const staleVersion = 'The resourceVersion for the provided list is too old.';
 /** Handles GET of a collection. */
 export async function list(target: Target): Promise<ApiResponse> {
   const { query } = target.exchange.info;
-  return readPage(target, readListQuery(query, false), readSelection(target.served, query));
+  return readPage(
+    target,
+    readListQuery(query, false),
+    readSelection(target.served, query, target.server.table.features),
+  );
 }
 
 /** Reads one page of a collection; deletecollection uses it as well. */
@@ -45,6 +49,7 @@ export async function readPage(
       revision: String(result.revision),
       ...(token === undefined ? {} : { continueToken: token }),
       ...(token === undefined || result.remaining === undefined ? {} : { remaining: result.remaining }),
+      shard: selection.shard,
     },
   };
 }

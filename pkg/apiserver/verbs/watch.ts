@@ -38,7 +38,11 @@ const lastBookmarkLeadMs = 2000;
 export async function watch(target: Target): Promise<ApiResponse> {
   const { served, server, exchange } = target;
   const query = readListQuery(exchange.info.query, true);
-  const selection = onlyNamed(readSelection(served, exchange.info.query), exchange.info.parts[1], exchange.info.query);
+  const selection = onlyNamed(
+    readSelection(served, exchange.info.query, target.server.table.features),
+    exchange.info.parts[1],
+    exchange.info.query,
+  );
   const isWatchList = query.initialEvents === true && query.bookmarks;
   const writer = new EventWriter(target, selection, query.bookmarks, isWatchList);
   const options = await watchOptions(target, query);

@@ -203,3 +203,14 @@ export const networkLibrary: Library = [
     overload('cidr_to_string', [cidrType], stringType, (network) => show(network as CelValue)),
   ),
 ];
+
+/** `isMask` reports whether a CIDR has no bits set after its prefix. */
+export const cidrMaskLibrary: Library = [
+  declare(
+    'isMask',
+    memberOverload('cidr_is_mask', [cidrType], boolType, (network) => {
+      const { address, length } = networkOf(network).prefix;
+      return maskAddress(address, length).every((byte, index) => byte === address[index]);
+    }),
+  ),
+];

@@ -5,7 +5,7 @@ import { jsonPatchLibrary } from '../extensions/json-patch.ts';
 import { listExtensionLibrary } from '../extensions/list-extension.ts';
 import { includesLibrary, listLibrary } from './lists.ts';
 import { namedFormatLibrary } from '../extensions/named-formats.ts';
-import { networkLibrary } from '../extensions/network.ts';
+import { cidrMaskLibrary, networkLibrary } from '../extensions/network.ts';
 import { operatorLibrary } from './operators.ts';
 import { optionalLibrary } from './optionals.ts';
 import { quantityLibrary } from './quantity.ts';
@@ -39,7 +39,10 @@ export const kubernetesFunctions: ReadonlyMap<string, FunctionDeclaration> = joi
 ]);
 
 /** Functions that the oldest supported version lacks, with the version that introduced them. */
-export const laterFunctions: readonly (readonly [KubernetesVersion, Library])[] = [['1.37', includesLibrary]];
+export const laterFunctions: readonly (readonly [KubernetesVersion, Library])[] = [
+  ['1.37', includesLibrary],
+  ['1.38', cidrMaskLibrary],
+];
 
 /** Returns the functions of Kubernetes 1.33, for the new expressions of 1.34. */
 export function withoutListExtension(

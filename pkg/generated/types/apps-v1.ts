@@ -3,6 +3,7 @@ import type { PersistentVolumeClaim, PodTemplateSpec } from './core-v1.ts';
 import type { IntOrString } from './intstr.ts';
 import type { LabelSelector, ListMeta, ObjectMeta, Time } from './meta-v1.ts';
 import type { RawExtension } from './runtime.ts';
+import type { WorkloadPodGroupDisruptionMode, WorkloadPodGroupResourceClaim, WorkloadPodGroupSchedulingConstraints, WorkloadPodGroupSchedulingPolicy } from './scheduling-v1.ts';
 
 /** One past state of a StatefulSet or DaemonSet, kept for rollback. */
 export type ControllerRevision = {
@@ -127,6 +128,13 @@ export type DeploymentList = {
   readonly items: readonly Deployment[];
 };
 
+export type DeploymentSchedulingConfiguration = {
+  readonly schedulingPolicy?: WorkloadPodGroupSchedulingPolicy | undefined;
+  readonly schedulingConstraints?: WorkloadPodGroupSchedulingConstraints | undefined;
+  readonly disruptionMode?: WorkloadPodGroupDisruptionMode | undefined;
+  readonly resourceClaims?: readonly WorkloadPodGroupResourceClaim[] | undefined;
+};
+
 export type DeploymentSpec = {
   /** Desired number of pods; 1 by default. */
   readonly replicas?: number | undefined;
@@ -144,6 +152,8 @@ export type DeploymentSpec = {
   readonly paused?: boolean | undefined;
   /** A rollout without progress for this long is reported as failed; 600 by default. */
   readonly progressDeadlineSeconds?: number | undefined;
+  /** Schedules the pods as a group. */
+  readonly scheduling?: DeploymentSchedulingConfiguration | undefined;
 };
 
 export type DeploymentStatus = {
@@ -335,6 +345,6 @@ export type StatefulSetStatus = {
 };
 
 export type StatefulSetUpdateStrategy = {
-  readonly type?: 'OnDelete' | 'RollingUpdate' | undefined;
+  readonly type?: 'OnDelete' | 'Recreate' | 'RollingUpdate' | undefined;
   readonly rollingUpdate?: RollingUpdateStatefulSetStrategy | undefined;
 };

@@ -2,6 +2,32 @@
 import type { JsonValue } from '../../base/json.ts';
 import type { FieldSelectorRequirement, LabelSelectorRequirement, ObjectMeta } from './meta-v1.ts';
 
+export type AuthorizationOptions = {
+  readonly handledDecisionTypes: readonly string[];
+};
+
+export type Condition = {
+  readonly id: string;
+  readonly condition?: string | undefined;
+  readonly type?: string | undefined;
+  readonly description?: string | undefined;
+};
+
+export type ConditionsAwareDecision = {
+  readonly type: string;
+  readonly deny?: UnconditionalDecision | undefined;
+  readonly noOpinion?: UnconditionalDecision | undefined;
+  readonly allow?: UnconditionalDecision | undefined;
+  readonly conditionsMap?: ConditionsMap | undefined;
+  readonly union?: readonly NamedConditionsAwareDecision[] | undefined;
+};
+
+export type ConditionsMap = {
+  readonly denyConditions?: readonly Condition[] | undefined;
+  readonly noOpinionConditions?: readonly Condition[] | undefined;
+  readonly allowConditions?: readonly Condition[] | undefined;
+};
+
 export type ExtraValue = JsonValue;
 
 export type FieldSelectorAttributes = {
@@ -24,6 +50,11 @@ export type LocalSubjectAccessReview = {
   readonly spec: SubjectAccessReviewSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: SubjectAccessReviewStatus;
+};
+
+export type NamedConditionsAwareDecision = {
+  readonly authorizerName: string;
+  readonly decision: ConditionsAwareDecision;
 };
 
 export type NonResourceAttributes = {
@@ -70,6 +101,8 @@ export type SelfSubjectAccessReview = {
 export type SelfSubjectAccessReviewSpec = {
   readonly resourceAttributes?: ResourceAttributes | undefined;
   readonly nonResourceAttributes?: NonResourceAttributes | undefined;
+  /** Kinds of decision that the caller can handle. */
+  readonly authorizationOptions?: AuthorizationOptions | undefined;
 };
 
 /** Lists what the caller may do in a namespace. */
@@ -107,6 +140,8 @@ export type SubjectAccessReviewSpec = {
   readonly groups?: readonly string[] | undefined;
   readonly extra?: Readonly<Record<string, ExtraValue>> | undefined;
   readonly uid?: string | undefined;
+  /** Kinds of decision that the caller can handle. */
+  readonly authorizationOptions?: AuthorizationOptions | undefined;
 };
 
 export type SubjectAccessReviewStatus = {
@@ -114,11 +149,18 @@ export type SubjectAccessReviewStatus = {
   readonly denied?: boolean | undefined;
   readonly reason?: string | undefined;
   readonly evaluationError?: string | undefined;
+  /** A decision that depends on the content of the request. */
+  readonly conditionalDecision?: ConditionsAwareDecision | undefined;
 };
 
 export type SubjectRulesReviewStatus = {
   readonly resourceRules: readonly ResourceRule[];
   readonly nonResourceRules: readonly NonResourceRule[];
   readonly incomplete: boolean;
+  readonly evaluationError?: string | undefined;
+};
+
+export type UnconditionalDecision = {
+  readonly reason?: string | undefined;
   readonly evaluationError?: string | undefined;
 };

@@ -170,6 +170,8 @@ export type PodFailurePolicyRule = {
   readonly onExitCodes?: PodFailurePolicyOnExitCodesRequirement | undefined;
   /** Fits by conditions of the pod. */
   readonly onPodConditions?: readonly PodFailurePolicyOnPodConditionsPattern[] | undefined;
+  /** Identifies the rule in the reason of a failed Job. */
+  readonly name?: string | undefined;
 };
 
 export type SuccessPolicy = {

@@ -113,6 +113,10 @@ export type CephFSVolumeSource = {
   readonly readOnly?: boolean | undefined;
 };
 
+export type CgroupOptions = {
+  readonly mountMode?: 'ReadOnly' | 'ReadWrite' | undefined;
+};
+
 export type CinderPersistentVolumeSource = {
   readonly volumeID: string;
   readonly fsType?: string | undefined;
@@ -277,6 +281,8 @@ export type Container = {
   readonly imagePullPolicy?: 'Always' | 'IfNotPresent' | 'Never' | undefined;
   /** User, capabilities and other settings; they override the pod's. */
   readonly securityContext?: SecurityContext | undefined;
+  /** Whether the container shares the node's cgroup namespace. */
+  readonly hostCgroupNamespace?: boolean | undefined;
   /** Keeps standard input open. */
   readonly stdin?: boolean | undefined;
   /** Closes standard input after the first client. */
@@ -514,6 +520,8 @@ export type EphemeralContainerCommon = {
   readonly terminationMessagePolicy?: 'FallbackToLogsOnError' | 'File' | undefined;
   readonly imagePullPolicy?: 'Always' | 'IfNotPresent' | 'Never' | undefined;
   readonly securityContext?: SecurityContext | undefined;
+  /** Whether the container shares the node's cgroup namespace. */
+  readonly hostCgroupNamespace?: boolean | undefined;
   readonly stdin?: boolean | undefined;
   readonly stdinOnce?: boolean | undefined;
   readonly tty?: boolean | undefined;
@@ -579,6 +587,12 @@ export type EvictionResponder = {
 export type ExecAction = {
   /** The command, without a shell. Exit status 0 is success. */
   readonly command?: readonly string[] | undefined;
+};
+
+export type ExtraNodeAllocatableResource = {
+  readonly containerName: string;
+  readonly requests?: Readonly<Record<string, Quantity>> | undefined;
+  readonly limits: Readonly<Record<string, Quantity>>;
 };
 
 export type FCVolumeSource = {
@@ -1003,6 +1017,8 @@ export type NodeRuntimeHandler = {
 export type NodeRuntimeHandlerFeatures = {
   readonly recursiveReadOnlyMounts?: boolean | undefined;
   readonly userNamespaces?: boolean | undefined;
+  /** Whether the handler lets containers choose their cgroup namespace. */
+  readonly cgroupNamespaces?: boolean | undefined;
 };
 
 export type NodeSelector = {
@@ -1602,6 +1618,8 @@ export type PodSpec = {
   readonly schedulingGroup?: PodSchedulingGroup | undefined;
   /** Controllers that handle eviction requests for this pod. */
   readonly evictionResponders?: readonly EvictionResponder[] | undefined;
+  /** Whether the pod joins the cluster network. */
+  readonly podNetwork?: 'Default' | 'Isolated' | undefined;
 };
 
 export type PodStatus = {
@@ -1643,6 +1661,10 @@ export type PodStatus = {
   readonly allocatedResources?: Readonly<Record<string, Quantity>> | undefined;
   /** Requests and limits of the pod that are in force. */
   readonly resources?: ResourceRequirements | undefined;
+  /** Node resources that claims add to those of the containers. */
+  readonly extraNodeAllocatableResources?: readonly ExtraNodeAllocatableResource[] | undefined;
+  /** The state of each volume. */
+  readonly volumeStatuses?: readonly PodVolumeStatus[] | undefined;
   readonly nodeAllocatableResourceClaimStatuses?: readonly NodeAllocatableResourceClaimStatus[] | undefined;
   /** Health of the pod's volumes on its node. */
   readonly volumeHealth?: readonly PodVolumeHealth[] | undefined;
@@ -1687,6 +1709,12 @@ export type PodVolumeHealth = {
   readonly name: string;
   readonly healthConditions?: readonly VolumeHealthCondition[] | undefined;
   readonly lastTransitionTime?: Time | undefined;
+};
+
+export type PodVolumeStatus = {
+  readonly name: string;
+  readonly healthStatus?: VolumeHealthStatus | undefined;
+  readonly hostPhase?: 'HostMounted' | 'Pending' | 'Unmounting' | undefined;
 };
 
 export type PortStatus = {
@@ -1975,9 +2003,11 @@ export type ScopedResourceSelectorRequirement = {
 
 export type SeccompProfile = {
   /** RuntimeDefault, Localhost or Unconfined. */
-  readonly type: 'Localhost' | 'RuntimeDefault' | 'Unconfined';
+  readonly type: 'Localhost' | 'OCI' | 'RuntimeDefault' | 'Unconfined';
   /** For Localhost: a profile file on the node. */
   readonly localhostProfile?: string | undefined;
+  /** A profile from an OCI registry. */
+  readonly oci?: SecurityProfileOCI | undefined;
 };
 
 /** Passwords, keys and tokens. Base64 is not encryption: whoever may read the object can read them. */
@@ -2069,6 +2099,18 @@ export type SecurityContext = {
   readonly seccompProfile?: SeccompProfile | undefined;
   /** The AppArmor profile of the container. */
   readonly appArmorProfile?: AppArmorProfile | undefined;
+  /** How the cgroup file system is mounted. */
+  readonly cgroupOptions?: CgroupOptions | undefined;
+};
+
+export type SecurityProfileOCI = {
+  readonly ref: string;
+  readonly baseProfile?: SecurityProfileOCIBase | undefined;
+};
+
+export type SecurityProfileOCIBase = {
+  readonly type: 'Localhost' | 'RuntimeDefault';
+  readonly localhostProfile?: string | undefined;
 };
 
 export type SerializedReference = {
@@ -2330,7 +2372,7 @@ export type VolumeDevice = {
 };
 
 export type VolumeHealthCondition = {
-  readonly status: 'DataLoss' | 'Degraded' | 'Inaccessible';
+  readonly status: 'DataLoss' | 'Degraded' | 'Healthy' | 'Inaccessible' | 'Unknown';
   readonly reason: string;
   readonly message?: string | undefined;
 };

@@ -60,11 +60,27 @@ export type CapacityRequirements = {
 
 export type Counter = {
   readonly value: Quantity;
+  /** Amounts that an allocation may consume. */
+  readonly consumptionPolicy?: CapacityRequestPolicy | undefined;
+};
+
+export type CounterRequirement = {
+  readonly value?: Quantity | undefined;
+  readonly valueFrom?: CounterValueFrom | undefined;
 };
 
 export type CounterSet = {
   readonly name: string;
   readonly counters: Readonly<Record<string, Counter>>;
+};
+
+export type CounterSetConsumption = {
+  readonly counterSet: string;
+  readonly counters: Readonly<Record<string, Quantity>>;
+};
+
+export type CounterValueFrom = {
+  readonly capacityName: string;
 };
 
 export type Device = {
@@ -135,6 +151,8 @@ export type DeviceClassSpec = {
   readonly selectors?: readonly DeviceSelector[] | undefined;
   readonly config?: readonly DeviceClassConfiguration[] | undefined;
   readonly extendedResourceName?: string | undefined;
+  /** Capacity that one unit of the extended resource requests. */
+  readonly extendedResourceRequest?: ExtendedResourceRequest | undefined;
 };
 
 export type DeviceConfiguration = {
@@ -186,6 +204,8 @@ export type DeviceRequestAllocationResult = {
   readonly consumedCapacity?: Readonly<Record<string, Quantity>> | undefined;
   /** Calls to the driver that the kubelet skips for these devices. */
   readonly skipNodeOperations?: readonly ('*' | 'NodePrepareResources' | 'NodeUnprepareResources')[] | undefined;
+  /** Shared counters that the allocation uses up. */
+  readonly consumedCounters?: readonly CounterSetConsumption[] | undefined;
 };
 
 export type DeviceSelector = {
@@ -217,6 +237,10 @@ export type DeviceToleration = {
   readonly value?: string | undefined;
   readonly effect?: 'NoExecute' | 'NoSchedule' | 'None' | undefined;
   readonly tolerationSeconds?: number | undefined;
+};
+
+export type ExtendedResourceRequest = {
+  readonly capacity?: CapacityRequirements | undefined;
 };
 
 export type NetworkDeviceData = {

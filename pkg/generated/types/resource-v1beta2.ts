@@ -43,11 +43,27 @@ export type CapacityRequirements = {
 
 export type Counter = {
   readonly value: Quantity;
+  /** Amounts that an allocation may consume. */
+  readonly consumptionPolicy?: CapacityRequestPolicy | undefined;
+};
+
+export type CounterRequirement = {
+  readonly value?: Quantity | undefined;
+  readonly valueFrom?: CounterValueFrom | undefined;
 };
 
 export type CounterSet = {
   readonly name: string;
   readonly counters: Readonly<Record<string, Counter>>;
+};
+
+export type CounterSetConsumption = {
+  readonly counterSet: string;
+  readonly counters: Readonly<Record<string, Quantity>>;
+};
+
+export type CounterValueFrom = {
+  readonly capacityName: string;
 };
 
 export type Device = {
@@ -131,6 +147,8 @@ export type DeviceClassSpec = {
   readonly selectors?: readonly DeviceSelector[] | undefined;
   readonly config?: readonly DeviceClassConfiguration[] | undefined;
   readonly extendedResourceName?: string | undefined;
+  /** Capacity that one unit of the extended resource requests. */
+  readonly extendedResourceRequest?: ExtendedResourceRequest | undefined;
 };
 
 export type DeviceConfiguration = {
@@ -174,6 +192,8 @@ export type DeviceRequestAllocationResult = {
   readonly consumedCapacity?: Readonly<Record<string, Quantity>> | undefined;
   /** Calls to the driver that the kubelet skips for these devices. */
   readonly skipNodeOperations?: readonly ('*' | 'NodePrepareResources' | 'NodeUnprepareResources')[] | undefined;
+  /** Shared counters that the allocation uses up. */
+  readonly consumedCounters?: readonly CounterSetConsumption[] | undefined;
 };
 
 export type DeviceSelector = {
@@ -235,6 +255,8 @@ export type DeviceTaintSelector = {
   readonly driver?: string | undefined;
   readonly pool?: string | undefined;
   readonly device?: string | undefined;
+  /** Selects every device. It excludes the other fields. */
+  readonly all?: boolean | undefined;
 };
 
 export type DeviceToleration = {
@@ -255,6 +277,10 @@ export type ExactDeviceRequest = {
   readonly capacity?: CapacityRequirements | undefined;
   /** Attributes that CEL expressions compute for use in constraints. */
   readonly derivedAttributes?: readonly DeviceDerivedAttribute[] | undefined;
+};
+
+export type ExtendedResourceRequest = {
+  readonly capacity?: CapacityRequirements | undefined;
 };
 
 export type NetworkDeviceData = {

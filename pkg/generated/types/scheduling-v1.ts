@@ -26,3 +26,40 @@ export type PriorityClassList = {
   /** The objects of this page of the list. */
   readonly items: readonly PriorityClass[];
 };
+
+export type WorkloadPodGroupAllDisruptionMode = {
+};
+
+export type WorkloadPodGroupBasicSchedulingPolicy = {
+};
+
+export type WorkloadPodGroupDisruptionMode = {
+  readonly single?: WorkloadPodGroupSingleDisruptionMode | undefined;
+  readonly all?: WorkloadPodGroupAllDisruptionMode | undefined;
+};
+
+export type WorkloadPodGroupGangSchedulingPolicy = {
+  readonly minCount?: number | undefined;
+};
+
+export type WorkloadPodGroupResourceClaim = {
+  readonly name: string;
+  readonly resourceClaimName?: string | undefined;
+  readonly resourceClaimTemplateName?: string | undefined;
+};
+
+export type WorkloadPodGroupSchedulingConstraints = {
+  readonly topology?: readonly WorkloadTopologyConstraint[] | undefined;
+};
+
+export type WorkloadPodGroupSchedulingPolicy = {
+  readonly basic?: WorkloadPodGroupBasicSchedulingPolicy | undefined;
+  readonly gang?: WorkloadPodGroupGangSchedulingPolicy | undefined;
+};
+
+export type WorkloadPodGroupSingleDisruptionMode = {
+};
+
+export type WorkloadTopologyConstraint = {
+  readonly key: string;
+};

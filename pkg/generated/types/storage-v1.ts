@@ -61,6 +61,11 @@ export type CSINodeDriver = {
   readonly allocatable?: VolumeNodeResources | undefined;
 };
 
+export type CSINodeDriverRegistration = {
+  readonly name: string;
+  readonly nodeID: string;
+};
+
 /** A list of CSINode objects. */
 export type CSINodeList = {
   readonly apiVersion: 'storage.k8s.io/v1';
@@ -74,6 +79,8 @@ export type CSINodeList = {
 export type CSINodeSpec = {
   /** Drivers on this node. */
   readonly drivers: readonly CSINodeDriver[];
+  /** Drivers that have registered on the node. */
+  readonly driverRegistrations?: readonly CSINodeDriverRegistration[] | undefined;
 };
 
 export type CSINodeStatus = {
@@ -140,7 +147,7 @@ export type StorageHealth = {
 };
 
 export type StorageHealthCondition = {
-  readonly status: 'StorageDegraded' | 'StorageUnreachable';
+  readonly status: 'StorageDegraded' | 'StorageHealthUnknown' | 'StorageHealthy' | 'StorageUnreachable';
   readonly reason: string;
   readonly message?: string | undefined;
   readonly accessMode?: 'ReadOnlyMany' | 'ReadWriteMany' | 'ReadWriteOnce' | 'ReadWriteOncePod' | undefined;

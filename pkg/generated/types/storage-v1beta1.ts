@@ -52,6 +52,11 @@ export type CSINodeDriver = {
   readonly allocatable?: VolumeNodeResources | undefined;
 };
 
+export type CSINodeDriverRegistration = {
+  readonly name: string;
+  readonly nodeID: string;
+};
+
 /** A list of CSINode objects. */
 export type CSINodeList = {
   readonly apiVersion: 'storage.k8s.io/v1beta1';
@@ -64,6 +69,8 @@ export type CSINodeList = {
 
 export type CSINodeSpec = {
   readonly drivers: readonly CSINodeDriver[];
+  /** Drivers that have registered on the node. */
+  readonly driverRegistrations?: readonly CSINodeDriverRegistration[] | undefined;
 };
 
 export type CSIStorageCapacity = {

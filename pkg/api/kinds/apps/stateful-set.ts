@@ -79,7 +79,17 @@ function defaults(object: JsonObject, features: Features): JsonObject {
   });
 }
 
-function strategyErrors(spec: StatefulSetSpec): readonly FieldError[] {
+interface SetOptions extends PodOptions {
+  readonly allowsRecreate: boolean;
+}
+
+/** `old` is the spec before an update. A set keeps its strategy if the gate is turned off later. */
+function setOptions(features: Features, old?: StatefulSetSpec): SetOptions {
+  const allowsRecreate = features.enabled('StatefulSetRecreateStrategy') || old?.updateStrategy?.type === 'Recreate';
+  return { ...podOptions(features, old?.template.spec), allowsRecreate };
+}
+
+function strategyErrors(spec: StatefulSetSpec, allowsRecreate: boolean): readonly FieldError[] {
   const { type = '', rollingUpdate } = spec.updateStrategy ?? {};
   const field = 'spec.updateStrategy';
   if ((type as string) === '') return [required(field)];
@@ -87,12 +97,14 @@ function strategyErrors(spec: StatefulSetSpec): readonly FieldError[] {
     rollingUpdate === undefined
       ? null
       : { Partition: rollingUpdate.partition ?? 0, MaxUnavailable: rollingUpdate.maxUnavailable ?? null };
-  if (type === 'OnDelete')
+  if (type === 'OnDelete' || (type === 'Recreate' && allowsRecreate))
     return shown === null
       ? []
       : [invalid(`${field}.rollingUpdate`, shown, `only allowed for updateStrategy 'RollingUpdate'`)];
-  if (type !== 'RollingUpdate')
-    return [invalid(field, { Type: type, RollingUpdate: shown }, "must be 'RollingUpdate' or 'OnDelete'")];
+  if (type !== 'RollingUpdate') {
+    const choices = allowsRecreate ? "'RollingUpdate', 'OnDelete', or 'Recreate'" : "'RollingUpdate' or 'OnDelete'";
+    return [invalid(field, { Type: type, RollingUpdate: shown }, `must be ${choices}`)];
+  }
   const { partition, maxUnavailable } = rollingUpdate ?? {};
   return [
     ...nonNegative(`${field}.rollingUpdate.partition`, partition),
@@ -108,7 +120,7 @@ function strategyErrors(spec: StatefulSetSpec): readonly FieldError[] {
   ];
 }
 
-function validate(object: StatefulSet, options: PodOptions): readonly FieldError[] {
+function validate(object: StatefulSet, options: SetOptions): readonly FieldError[] {
   const { spec } = object;
   const name = spec.serviceName ?? '';
   return [
@@ -128,7 +140,7 @@ function claimErrors(spec: StatefulSetSpec): readonly FieldError[] {
 function templateErrors(
   { template }: StatefulSetSpec,
   podSpec: PodSpec,
-  options: PodOptions,
+  options: SetOptions,
   checked: boolean,
 ): readonly FieldError[] {
   const field = 'spec.template';
@@ -142,7 +154,7 @@ function templateErrors(
 }
 
 /** Validates the parts that updates check as well. The service name and the claims are checked only on create. */
-function specErrors(spec: StatefulSetSpec, options: PodOptions, templateChecked = true): readonly FieldError[] {
+function specErrors(spec: StatefulSetSpec, options: SetOptions, templateChecked = true): readonly FieldError[] {
   const policy: string = spec.podManagementPolicy ?? '';
   const retention = spec.persistentVolumeClaimRetentionPolicy;
   return [
@@ -151,7 +163,7 @@ function specErrors(spec: StatefulSetSpec, options: PodOptions, templateChecked 
       : policy === 'OrderedReady' || policy === 'Parallel'
         ? []
         : [invalid('spec.podManagementPolicy', policy, "must be 'OrderedReady' or 'Parallel'")]),
-    ...strategyErrors(spec),
+    ...strategyErrors(spec, options.allowsRecreate),
     ...optionalOneOf('spec.persistentVolumeClaimRetentionPolicy.whenDeleted', retention?.whenDeleted, [
       'Retain',
       'Delete',
@@ -230,7 +242,7 @@ function immutableFieldErrors(spec: StatefulSetSpec, old: StatefulSetSpec): read
 }
 
 function validateUpdate({ spec }: StatefulSet, old: StatefulSet, features: Features): readonly FieldError[] {
-  const options = podOptions(features, old.spec.template.spec);
+  const options = setOptions(features, old.spec);
   // Older versions did not validate templates, so an update may keep an invalid one.
   const wasValid = specErrors(old.spec, options).length === 0;
   const changeErrors = features.atLeast('1.37') ? immutableFieldErrors : forbiddenChangeErrors;
@@ -264,7 +276,7 @@ export const statefulSet = perFeatures((features) =>
     allowUnconditionalUpdate: true,
     defaultPropagation: 'Background',
     defaults: (object) => defaults(object, features),
-    validate: (object) => validate(object, podOptions(features)),
+    validate: (object) => validate(object, setOptions(features)),
     validateUpdate: (object, old) => validateUpdate(object, old, features),
     validateStatusUpdate: (object, old) =>
       statusCountErrors(object, old, {

@@ -154,7 +154,9 @@ function validateUpdate(object: Node, old: Node, features: Features): readonly F
     ...validate(object),
     ...commonUpdateErrors(object),
     ...Array.from({ length: changed }, () =>
-      forbidden('spec.podCIDRs', 'node updates may not change podCIDR except from "" to valid'),
+      next.length === 0 && features.atLeast('1.38')
+        ? invalid('spec.podCIDRs', undefined, 'field cannot be cleared once set')
+        : forbidden('spec.podCIDRs', 'node updates may not change podCIDR except from "" to valid'),
     ),
     ...((before.providerID ?? '') !== '' && spec.providerID !== before.providerID
       ? [providerIdError(spec.providerID ?? '', features)]

@@ -32,6 +32,7 @@ import { restartErrors } from './restart-validation.ts';
 import { validatePodLevelResources, validateResources } from './resources-validation.ts';
 import { affinityErrors, spreadErrors, tolerationErrors } from './scheduling-validation.ts';
 import { containerSecurityErrors, hostProcessErrors, podSecurityErrors } from './security-validation.ts';
+import { stopSignalErrors } from './stop-signal-validation.ts';
 import { validateVolumes } from './volume-validation.ts';
 import { isListed, searched } from '../../list-search.ts';
 import type { PodOptions } from './pod-options.ts';
@@ -415,6 +416,7 @@ export function validatePodSpec(
       ? []
       : oneOf(`${field}.preemptionPolicy`, preemption, ['PreemptLowerPriority', 'Never'])),
     ...(spec.overhead === undefined ? [] : validateResources({ limits: spec.overhead }, `${field}.overhead`)),
+    ...stopSignalErrors(spec, field),
     ...osErrors(spec, field),
     ...fileVolumeErrors(spec, field),
   ];

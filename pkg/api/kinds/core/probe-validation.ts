@@ -10,7 +10,15 @@ import type {
 } from '../../../generated/types/core-v1.ts';
 import type { IntOrString } from '../../../generated/types/intstr.ts';
 import type { FieldError } from '../../behavior.ts';
-import { forbidden, invalid, invalidAll, nonNegative, notSupported, required } from '../../field-errors.ts';
+import {
+  forbidden,
+  invalid,
+  invalidAll,
+  nonNegative,
+  notSupported,
+  optionalOneOf,
+  required,
+} from '../../field-errors.ts';
 import { checkHttpHeaderName, checkPortName, checkPortNumber } from '../../names.ts';
 
 /** Validates a port number or name. */
@@ -33,11 +41,23 @@ function httpGetErrors(get: HTTPGetAction, field: string): readonly FieldError[]
     ...(get.httpHeaders ?? []).flatMap((header) =>
       invalidAll(`${field}.httpHeaders`, header.name, checkHttpHeaderName(header.name)),
     ),
+    ...protocolErrors(get, field),
   ];
 }
 
+function protocolErrors({ protocol, scheme, host = '' }: HTTPGetAction, field: string): readonly FieldError[] {
+  const errors = [...optionalOneOf(`${field}.protocol`, protocol, ['HTTP1', 'HTTP2'])];
+  if (protocol !== 'HTTP2') return errors;
+  if (scheme === 'HTTPS') errors.push(invalid(`${field}.protocol`, protocol, 'is only supported with scheme HTTP'));
+  if (host !== '') errors.push(invalid(`${field}.host`, host, 'must be empty when `protocol` is "HTTP2"'));
+  return errors;
+}
+
 function grpcErrors(grpc: GRPCAction, field: string): readonly FieldError[] {
-  return invalidAll(`${field}.port`, grpc.port, checkPortNumber(grpc.port));
+  return [
+    ...invalidAll(`${field}.port`, grpc.port, checkPortNumber(grpc.port)),
+    ...optionalOneOf(`${field}.mode`, grpc.mode, ['Plaintext', 'TLS']),
+  ];
 }
 
 interface Handlers {

@@ -15,6 +15,7 @@ import { fieldRefErrors, localPathErrors, resourceFieldRefErrors } from './conta
 import { podCertificateSourceErrors, trustBundleSourceErrors } from './certificate-projections.ts';
 import { templateMetaErrors, validateClaimSpec } from './claim-validation.ts';
 import { driverErrors } from './driver-name.ts';
+import { idErrors } from './security-validation.ts';
 import {
   freePathErrors,
   requireAll,
@@ -32,11 +33,18 @@ const modeMessage = 'must be a number between 0 and 0777 (octal), both inclusive
 const modeErrors = (mode: unknown, field: string): readonly FieldError[] =>
   typeof mode === 'number' && (mode > 0o777 || mode < 0) ? [invalid(field, mode, modeMessage)] : [];
 
-function keyToPathErrors({ key = '', path = '', mode }: KeyToPath, field: string): readonly FieldError[] {
+/** Validates the permissions and the owner that a volume's files have by default. */
+const fileDefaultErrors: SourceRule = (source, field) => [
+  ...modeErrors(source['defaultMode'], `${field}.defaultMode`),
+  ...idErrors(source['defaultUser'] as number | undefined, `${field}.defaultUser`),
+];
+
+function keyToPathErrors({ key = '', path = '', mode, user }: KeyToPath, field: string): readonly FieldError[] {
   return [
     ...(key === '' ? [required(`${field}.key`)] : []),
     ...(path === '' ? [required(`${field}.path`)] : freePathErrors(path, `${field}.path`)),
     ...modeErrors(mode, `${field}.mode`),
+    ...idErrors(user, `${field}.user`),
   ];
 }
 
@@ -54,7 +62,7 @@ const downwardFields = [
 
 /** The field of these errors is the list and not the item, as in upstream. */
 function downwardItemErrors(
-  { path = '', fieldRef, resourceFieldRef, mode }: DownwardAPIVolumeFile,
+  { path = '', fieldRef, resourceFieldRef, mode, user }: DownwardAPIVolumeFile,
   field: string,
 ): readonly FieldError[] {
   const errors: FieldError[] = [...(path === '' ? [required(`${field}.path`)] : freePathErrors(path, `${field}.path`))];
@@ -65,7 +73,7 @@ function downwardItemErrors(
   } else if (resourceFieldRef !== undefined)
     errors.push(...resourceFieldRefErrors(resourceFieldRef as never, `${field}.resourceFieldRef`, true));
   else errors.push(required(field, 'one of fieldRef and resourceFieldRef is required'));
-  return [...errors, ...modeErrors(mode, `${field}.mode`)];
+  return [...errors, ...modeErrors(mode, `${field}.mode`), ...idErrors(user, `${field}.user`)];
 }
 
 const downwardItemsOf = (source: Json): readonly DownwardAPIVolumeFile[] =>
@@ -80,7 +88,7 @@ function projectedErrors(source: Json, field: string): readonly FieldError[] {
     return again ? [invalid(field, shown, 'conflicting duplicate paths')] : [];
   };
   return [
-    ...modeErrors(source['defaultMode'], `${field}.defaultMode`),
+    ...fileDefaultErrors(source, field),
     ...((source['sources'] ?? []) as readonly Json[]).flatMap((part, index): readonly FieldError[] => {
       const path = `${field}.sources[${String(index)}]`;
       const errors: FieldError[] = [];
@@ -99,11 +107,14 @@ function projectedErrors(source: Json, field: string): readonly FieldError[] {
         errors.push(...downwardItemErrors(item, `${path}.downwardAPI`), ...claim(item.path ?? '', item.path ?? ''));
       if (part['serviceAccountToken'] !== undefined)
         errors.push(...tokenErrors(part['serviceAccountToken'] as Json, `${path}.serviceAccountToken`, field));
-      const { clusterTrustBundle, podCertificate }: VolumeProjection = part;
+      const { clusterTrustBundle, podCertificate, serviceAccountToken }: VolumeProjection = part;
       if (clusterTrustBundle !== undefined)
         errors.push(...trustBundleSourceErrors(clusterTrustBundle, `${path}.clusterTrustBundle`, claim));
       if (podCertificate !== undefined)
         errors.push(...podCertificateSourceErrors(podCertificate, `${path}.podCertificate`, claim));
+      for (const [kind, files] of Object.entries({ serviceAccountToken, clusterTrustBundle, podCertificate })) {
+        errors.push(...idErrors(files?.user, `${path}.${kind}.user`));
+      }
       if (Object.keys(part).length > 1)
         errors.push(forbidden(path, 'may not specify more than 1 volume type per source'));
       return errors;
@@ -127,31 +138,37 @@ function tokenErrors(token: Json, path: string, field: string): readonly FieldEr
   ];
 }
 
+function emptyDirErrors({ sizeLimit, mode }: Json, field: string): readonly FieldError[] {
+  const errors: FieldError[] = [];
+  if (typeof sizeLimit === 'string' && isNegativeQuantity(sizeLimit)) {
+    errors.push(forbidden(`${field}.sizeLimit`, 'SizeLimit field must be a valid resource quantity'));
+  }
+  if (typeof mode === 'number' && (mode < 0 || mode > 0o1777)) {
+    errors.push(invalid(`${field}.mode`, mode, 'must be a number between 0 and 01777 (octal), both inclusive'));
+  }
+  return errors;
+}
+
 /** Rules by source. A source without an entry is validated only by the schema. */
 const sourceRules: Readonly<Record<string, SourceRule>> = {
   ...sharedSourceRules(false),
-  emptyDir: (source, field) => {
-    const limit = source['sizeLimit'];
-    return typeof limit === 'string' && isNegativeQuantity(limit)
-      ? [forbidden(`${field}.sizeLimit`, 'SizeLimit field must be a valid resource quantity')]
-      : [];
-  },
+  emptyDir: emptyDirErrors,
   gitRepo: (source, field) => [
     ...requireAll('repository')(source, field),
     ...localPathErrors(textMember(source, 'directory'), `${field}.directory`),
   ],
   secret: (source, field) => [
     ...requireAll('secretName')(source, field),
-    ...modeErrors(source['defaultMode'], `${field}.defaultMode`),
+    ...fileDefaultErrors(source, field),
     ...itemErrors(source, field),
   ],
   configMap: (source, field) => [
     ...requireAll('name')(source, field),
-    ...modeErrors(source['defaultMode'], `${field}.defaultMode`),
+    ...fileDefaultErrors(source, field),
     ...itemErrors(source, field),
   ],
   downwardAPI: (source, field) => [
-    ...modeErrors(source['defaultMode'], `${field}.defaultMode`),
+    ...fileDefaultErrors(source, field),
     ...downwardItemsOf(source).flatMap((item) => downwardItemErrors(item, field)),
   ],
   projected: projectedErrors,

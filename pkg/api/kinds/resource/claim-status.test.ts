@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { JsonObject } from '../../../base/json.ts';
 import { resourceClaimStatusErrors, withoutReleasedDevices } from './claim-status.ts';
+import { Features } from '../../features/features.ts';
 import { resourceClaimTemplate } from './dynamic-resources.ts';
 import { requestPolicyErrors } from './request-policy.ts';
 
@@ -109,7 +110,7 @@ test('the template of a claim is immutable, and still validated on update', () =
       },
     },
   });
-  const found = texts(resourceClaimTemplate.validateUpdate?.(template(0), template(1)) ?? []);
+  const found = texts(resourceClaimTemplate(new Features('1.36')).validateUpdate?.(template(0), template(1)) ?? []);
   expect(found).toHaveLength(2);
   expect(found[1]).toMatch(/^spec: Invalid value: \{"labels":\{"a":"b"\},"Spec":\{"Devices":.*: field is immutable$/);
 });

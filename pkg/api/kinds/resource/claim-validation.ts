@@ -3,6 +3,7 @@ import type { JsonObject } from '../../../base/json.ts';
 import type { FieldError } from '../../behavior.ts';
 import { numberAt, stringAt } from '../../columns.ts';
 import { invalid, invalidAll, notSupported, oneOf, optionalOneOf, required } from '../../field-errors.ts';
+import type { Features } from '../../features/features.ts';
 import { checkDns1123Subdomain, checkLabelKey, checkLabelValue } from '../../names.ts';
 import {
   configurationErrors,
@@ -36,7 +37,11 @@ function exactOf(request: JsonObject): JsonObject | undefined {
   return exactly !== undefined ? (exactly as JsonObject) : inline['deviceClassName'] === undefined ? undefined : inline;
 }
 
-export function claimSpecErrors(spec: JsonObject | undefined, field: string): readonly FieldError[] {
+export function claimSpecErrors(
+  spec: JsonObject | undefined,
+  field: string,
+  features: Features,
+): readonly FieldError[] {
   const devices = (spec?.['devices'] ?? {}) as JsonObject;
   const path = `${field}.devices`;
   const requests = objectsOf(devices['requests']);
@@ -50,7 +55,13 @@ export function claimSpecErrors(spec: JsonObject | undefined, field: string): re
       (name) => name,
     );
   return [
-    ...listErrors(requests, `${path}.requests`, listMax, requestErrors, (request) => stringAt(request, 'name')),
+    ...listErrors(
+      requests,
+      `${path}.requests`,
+      listMax,
+      (request, at) => requestErrors(request, at, features),
+      (request) => stringAt(request, 'name'),
+    ),
     ...listErrors(objectsOf(devices['constraints']), `${path}.constraints`, listMax, (constraint, at) => [
       ...named(constraint, at),
       ...constraintErrors(constraint, at),
@@ -62,7 +73,7 @@ export function claimSpecErrors(spec: JsonObject | undefined, field: string): re
   ];
 }
 
-function requestErrors(request: JsonObject, field: string): readonly FieldError[] {
+function requestErrors(request: JsonObject, field: string, features: Features): readonly FieldError[] {
   const alternatives = objectsOf(request['firstAvailable']);
   const exact = exactOf(request);
   const name = labelErrors(stringAt(request, 'name'), `${field}.name`);
@@ -71,7 +82,7 @@ function requestErrors(request: JsonObject, field: string): readonly FieldError[
       ...name,
       invalid(field, null, 'exactly one of `exactly` or `firstAvailable` is required, but multiple fields are set'),
     ];
-  if (exact !== undefined) return [...name, ...exactErrors(exact, `${field}.exactly`)];
+  if (exact !== undefined) return [...name, ...exactErrors(exact, `${field}.exactly`, features)];
   if (alternatives.length === 0)
     return [...name, required(field, 'exactly one of `exactly` or `firstAvailable` is required')];
   return [
@@ -80,13 +91,13 @@ function requestErrors(request: JsonObject, field: string): readonly FieldError[
       alternatives,
       `${field}.firstAvailable`,
       alternativesMax,
-      (sub, at) => [...labelErrors(stringAt(sub, 'name'), `${at}.name`), ...exactErrors(sub, at)],
+      (sub, at) => [...labelErrors(stringAt(sub, 'name'), `${at}.name`), ...exactErrors(sub, at, features)],
       (sub) => stringAt(sub, 'name'),
     ),
   ];
 }
 
-function exactErrors(request: JsonObject, field: string): readonly FieldError[] {
+function exactErrors(request: JsonObject, field: string, features: Features): readonly FieldError[] {
   const [className, mode, count] = [
     stringAt(request, 'deviceClassName'),
     stringAt(request, 'allocationMode'),
@@ -96,7 +107,7 @@ function exactErrors(request: JsonObject, field: string): readonly FieldError[] 
     className === ''
       ? [required(`${field}.deviceClassName`)]
       : [...invalidAll(`${field}.deviceClassName`, className, checkDns1123Subdomain(className))];
-  errors.push(...selectorErrors(request['selectors'], `${field}.selectors`));
+  errors.push(...selectorErrors(request['selectors'], `${field}.selectors`, features));
   if (mode === 'All') {
     if (count !== 0)
       errors.push(invalid(`${field}.count`, count, "must not be specified when allocationMode is 'All'"));

@@ -4,7 +4,7 @@ import { type FieldError, type KindBehavior, at } from '../../behavior.ts';
 import { age, columnsOf, nameOf, stringAt, tableOf } from '../../columns.ts';
 import { templateMetaErrors } from '../core/claim-validation.ts';
 import { isExtendedResource } from '../core/resource-names.ts';
-import { perFeatures } from '../../features/features.ts';
+import { perFeatures, type Features } from '../../features/features.ts';
 import { invalid, tooMany } from '../../field-errors.ts';
 import { conditionListErrors } from '../../meta/condition-errors.ts';
 import { ageOf } from '../../meta/time.ts';
@@ -15,6 +15,7 @@ import { resourceClaimStatusErrors, withoutReleasedDevices } from './claim-statu
 import { claimSpecErrors } from './claim-validation.ts';
 import { selectorErrors } from './device-selectors.ts';
 import { deviceTaintErrors, sliceSpecErrors, sliceUpdateErrors } from './slice-validation.ts';
+import { taintSelectorErrors, taintSelectorOf, taintSelectorWarnings } from './taint-selector.ts';
 import { sameMeaning } from '../../same-meaning.ts';
 
 function exactDefaults(request: JsonObject): JsonObject {
@@ -52,11 +53,11 @@ const immutableSpec =
 
 const specAt = (object: JsonObject): JsonObject => (object['spec'] ?? {}) as JsonObject;
 
-function classErrors(object: JsonObject): readonly FieldError[] {
+function classErrors(object: JsonObject, features: Features): readonly FieldError[] {
   const spec = specAt(object);
   const extended = spec['extendedResourceName'];
   return [
-    ...selectorErrors(spec['selectors'], 'spec.selectors'),
+    ...selectorErrors(spec['selectors'], 'spec.selectors', features),
     ...listErrors(objectsOf(spec['config']), 'spec.config', listMax, configurationErrors),
     ...(typeof extended === 'string' && !isExtendedResource(extended)
       ? [invalid('spec.extendedResourceName', extended, 'must be a valid extended resource name')]
@@ -64,13 +65,15 @@ function classErrors(object: JsonObject): readonly FieldError[] {
   ];
 }
 
-export const deviceClass: KindBehavior = {
-  ...strategy({ generation: true }),
-  generation: true,
-  allowUnconditionalUpdate: true,
-  validate: classErrors,
-  ...tableOf([], () => []),
-};
+export const deviceClass = perFeatures(
+  (features): KindBehavior => ({
+    ...strategy({ generation: true }),
+    generation: true,
+    allowUnconditionalUpdate: true,
+    validate: (object) => classErrors(object, features),
+    ...tableOf([], () => []),
+  }),
+);
 
 function claimState(object: JsonObject): string {
   const states: string[] = [];
@@ -85,32 +88,36 @@ function claimState(object: JsonObject): string {
   return states.join(',');
 }
 
-export const resourceClaim: KindBehavior = {
-  ...strategy({ status: true, initialStatus: {} }),
-  prepareForStatusUpdate: (object, old) =>
-    withoutReleasedDevices(withMembers(old, { metadata: keptMetadata(object, old), status: object['status'] }), old),
-  allowUnconditionalUpdate: true,
-  defaults: (object) => mapMember(object, 'spec', claimSpecDefaults),
-  validate: (object) => claimSpecErrors(specAt(object), 'spec'),
-  validateUpdate: immutableSpec('ResourceClaimSpec'),
-  validateStatusUpdate: resourceClaimStatusErrors,
-  ...tableOf(['State'], (object) => [claimState(object)]),
-};
+export const resourceClaim = perFeatures(
+  (features): KindBehavior => ({
+    ...strategy({ status: true, initialStatus: {} }),
+    prepareForStatusUpdate: (object, old) =>
+      withoutReleasedDevices(withMembers(old, { metadata: keptMetadata(object, old), status: object['status'] }), old),
+    allowUnconditionalUpdate: true,
+    defaults: (object) => mapMember(object, 'spec', claimSpecDefaults),
+    validate: (object) => claimSpecErrors(specAt(object), 'spec', features),
+    validateUpdate: immutableSpec('ResourceClaimSpec'),
+    validateStatusUpdate: resourceClaimStatusErrors,
+    ...tableOf(['State'], (object) => [claimState(object)]),
+  }),
+);
 
-const templateErrors = (object: JsonObject): readonly FieldError[] => [
+const templateErrors = (object: JsonObject, features: Features): readonly FieldError[] => [
   ...templateMetaErrors(at(object, 'spec', 'metadata') as JsonObject | undefined, 'spec.metadata'),
-  ...claimSpecErrors(at(object, 'spec', 'spec') as JsonObject | undefined, 'spec.spec'),
+  ...claimSpecErrors(at(object, 'spec', 'spec') as JsonObject | undefined, 'spec.spec', features),
 ];
 
 const immutableTemplate = immutableSpec('ResourceClaimTemplateSpec');
 
-export const resourceClaimTemplate: KindBehavior = {
-  allowUnconditionalUpdate: true,
-  defaults: (object) => mapMember(object, 'spec', (spec) => mapMember(spec, 'spec', claimSpecDefaults)),
-  validate: templateErrors,
-  validateUpdate: (object, old) => [...templateErrors(object), ...immutableTemplate(object, old)],
-  ...tableOf([], () => []),
-};
+export const resourceClaimTemplate = perFeatures(
+  (features): KindBehavior => ({
+    allowUnconditionalUpdate: true,
+    defaults: (object) => mapMember(object, 'spec', (spec) => mapMember(spec, 'spec', claimSpecDefaults)),
+    validate: (object) => templateErrors(object, features),
+    validateUpdate: (object, old) => [...templateErrors(object, features), ...immutableTemplate(object, old)],
+    ...tableOf([], () => []),
+  }),
+);
 
 /** Drivers are looked up by their lower-case names. */
 function driverWarnings(object: JsonObject): readonly string[] {
@@ -156,12 +163,15 @@ function ruleStatusErrors(object: JsonObject): readonly FieldError[] {
   ];
 }
 
-export const deviceTaintRule: KindBehavior = {
+const taintRule: KindBehavior = {
   ...strategy({ generation: true, status: true, initialStatus: {} }),
   generation: true,
   allowUnconditionalUpdate: (version) => version === 'v1beta2',
   validateStatusUpdate: ruleStatusErrors,
-  validate: (object) => deviceTaintErrors((at(object, 'spec', 'taint') ?? {}) as JsonObject, 'spec.taint'),
+  validate: (object) => [
+    ...taintSelectorErrors(taintSelectorOf(object)),
+    ...deviceTaintErrors((at(object, 'spec', 'taint') ?? {}) as JsonObject, 'spec.taint'),
+  ],
   columns: columnsOf('Name', 'Key', 'Value', 'Effect', 'TimeAdded', 'Age'),
   row: (object, nowMs) => {
     const taint = (at(object, 'spec', 'taint') ?? {}) as JsonObject;
@@ -177,3 +187,10 @@ export const deviceTaintRule: KindBehavior = {
     };
   },
 };
+
+export const deviceTaintRule = perFeatures(
+  (features): KindBehavior =>
+    features.atLeast('1.38')
+      ? { ...taintRule, warnings: (object) => taintSelectorWarnings(taintSelectorOf(object)) }
+      : taintRule,
+);

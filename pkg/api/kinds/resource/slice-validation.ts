@@ -1,7 +1,9 @@
 /** Validation of a ResourceSlice's spec: the devices of a driver, and the nodes that can use them. */
 import type { JsonObject } from '../../../base/json.ts';
 import type { NodeSelector } from '../../../generated/types/core-v1.ts';
+import type { DeviceAttribute } from '../../../generated/types/resource-v1.ts';
 import type { FieldError } from '../../behavior.ts';
+import { attributeItems } from '../../devices/attribute-items.ts';
 import { numberAt, stringAt } from '../../columns.ts';
 import { driverErrors } from '../core/driver-name.ts';
 import { nodeSelectorErrors } from '../core/scheduling-validation.ts';
@@ -34,6 +36,9 @@ const consumptionsMax = 2;
 const propertiesMax = 32;
 const taintsMax = 16;
 const attributeBytesMax = 64;
+/** The values of all attributes of a device. Each item of a list counts. */
+const attributeValuesMax = 48;
+const attributeKinds = ['int', 'bool', 'string', 'version', 'ints', 'bools', 'strings', 'versions'] as const;
 const conditionsMax = 4;
 const keyCharsMax = 96;
 const noLimit = 1_000_000;
@@ -179,6 +184,7 @@ function deviceErrors(
           ),
         ]
       : []),
+    ...attributeCountErrors(Object.values(attributes) as DeviceAttribute[], field),
     ...mapErrors(attributes, `${field}.attributes`, noLimit, qualifiedNameErrors, attributeErrors),
     ...mapErrors(capacity, `${field}.capacity`, noLimit, qualifiedNameErrors, (value, at) =>
       capacityErrors(value, at, shared, features),
@@ -215,27 +221,42 @@ function capacityErrors(
     : [forbidden(`${field}.requestPolicy`, 'allowMultipleAllocations must be true')];
 }
 
-function attributeErrors(attribute: JsonObject, field: string): readonly FieldError[] {
-  const given = ['int', 'bool', 'string', 'version'].filter((name) => attribute[name] !== undefined);
-  const errors: FieldError[] = [];
-  const { string, version } = attribute;
-  if (typeof string === 'string' && byteLength(string) > attributeBytesMax)
-    errors.push(tooLong(`${field}.string`, attributeBytesMax));
-  if (typeof version === 'string') {
-    if (parseSemanticVersion(version) === undefined)
-      errors.push(invalid(`${field}.version`, version, 'must be a string compatible with semver.org spec 2.0.0'));
-    if (byteLength(version) > attributeBytesMax) errors.push(tooLong(`${field}.version`, attributeBytesMax));
-  }
+function attributeCountErrors(attributes: readonly DeviceAttribute[], field: string): readonly FieldError[] {
+  const count = attributes.flatMap(attributeItems).length;
+  // Without lists, the lower limit on the number of attributes applies.
+  if (count <= Math.max(attributeValuesMax, attributes.length)) return [];
+  return [invalid(field, count, `the total number of attribute values must not exceed ${attributeValuesMax}`)];
+}
+
+function attributeStringErrors(text: string, field: string): readonly FieldError[] {
+  return byteLength(text) > attributeBytesMax ? [tooLong(field, attributeBytesMax)] : [];
+}
+
+function attributeVersionErrors(text: string, field: string): readonly FieldError[] {
+  const isValid = parseSemanticVersion(text) !== undefined;
+  const format = isValid ? [] : [invalid(field, text, 'must be a string compatible with semver.org spec 2.0.0')];
+  return [...format, ...attributeStringErrors(text, field)];
+}
+
+function attributeErrors(attribute: DeviceAttribute, field: string): readonly FieldError[] {
+  const { string, version, strings = [], versions = [] } = attribute;
+  const given = attributeKinds.filter((name) => attribute[name] !== undefined);
+  const errors = [
+    ...(string === undefined ? [] : attributeStringErrors(string, `${field}.string`)),
+    ...(version === undefined ? [] : attributeVersionErrors(version, `${field}.version`)),
+    ...strings.flatMap((text, index) => attributeStringErrors(text, `${field}.strings[${index}]`)),
+    ...versions.flatMap((text, index) => attributeVersionErrors(text, `${field}.versions[${index}]`)),
+  ];
   if (given.length === 1) return errors;
   const shown = {
-    IntValue: attribute['int'] ?? null,
-    BoolValue: attribute['bool'] ?? null,
+    IntValue: attribute.int ?? null,
+    BoolValue: attribute.bool ?? null,
     StringValue: string ?? null,
     VersionValue: version ?? null,
-    IntValues: null,
-    BoolValues: null,
-    StringValues: null,
-    VersionValues: null,
+    IntValues: attribute.ints ?? null,
+    BoolValues: attribute.bools ?? null,
+    StringValues: attribute.strings ?? null,
+    VersionValues: attribute.versions ?? null,
   };
   return [...errors, invalid(field, given.length === 0 ? '' : shown, 'exactly one value must be specified')];
 }

@@ -125,8 +125,12 @@ export const csiDriver = perFeatures((features) =>
     validate: validateDriver,
     validateUpdate: (object, old) => [
       ...validateDriver(object),
-      // The field name is upstream's.
-      ...immutable('spec.attachedRequired', at(object, 'spec', 'attachRequired'), at(old, 'spec', 'attachRequired')),
+      // Upstream misspelled the field before 1.38.
+      ...immutable(
+        features.atLeast('1.38') ? 'spec.attachRequired' : 'spec.attachedRequired',
+        at(object, 'spec', 'attachRequired'),
+        at(old, 'spec', 'attachRequired'),
+      ),
       ...immutable(
         'spec.volumeLifecycleModes',
         at(object, 'spec', 'volumeLifecycleModes'),
