@@ -1,6 +1,7 @@
-import { createServer, type Http2Server } from 'node:http2';
+import { createSecureServer, createServer, type Http2Server } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { freePort } from '../../base/testing/free-ports.ts';
+import { createCa } from '../../pki/certificates.ts';
 import { grpcProbe } from './grpc-probe.ts';
 
 /** A minimal health service that returns SERVING for every known service except "sick". */
@@ -72,4 +73,15 @@ test('failed probes do not delay the first successful one', async () => {
   await new Promise<void>((resolve) => {
     late.close(() => resolve());
   });
+});
+
+test('the mode TLS accepts any certificate', async () => {
+  const { certPem: cert, keyPem: key } = await createCa('server', 0, 1000);
+  const secure = createSecureServer({ cert, key });
+  secure.on('session', (session) => open.add(session));
+  secure.on('stream', (stream, headers) => server.emit('stream', stream, headers));
+  await new Promise<void>((resolve) => secure.listen(0, '127.0.0.1', resolve));
+  const result = await grpcProbe('127.0.0.1', (secure.address() as AddressInfo).port, '', 5000, '1.38', 'TLS');
+  secure.close();
+  expect(result).toEqual({ outcome: 'success', output: 'service healthy' });
 });

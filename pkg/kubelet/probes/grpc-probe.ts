@@ -1,6 +1,16 @@
-import { Client, connectivityState, credentials, Metadata, status, type ServiceError } from '@grpc/grpc-js';
+import {
+  Client,
+  connectivityState,
+  credentials,
+  Metadata,
+  status,
+  type ChannelCredentials,
+  type ServiceError,
+} from '@grpc/grpc-js';
 import protobuf from 'protobufjs/minimal.js';
+import { insecureTlsOptions } from '../../base/crypto/insecure-tls.ts';
 import { defaultKubernetesVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
+import type { GRPCAction } from '../../generated/types/core-v1.ts';
 import type { ProbeResult } from './http-probe.ts';
 
 /**
@@ -13,13 +23,17 @@ export function grpcProbe(
   service: string,
   timeoutMs: number,
   version: KubernetesVersion = defaultKubernetesVersion,
+  mode?: GRPCAction['mode'],
 ): Promise<ProbeResult> {
   const address = `${host.includes(':') ? `[${host}]` : host}:${port}`;
-  const client = new Client(address, credentials.createInsecure(), {
+  const security = mode === 'TLS' ? unverifiedTls() : credentials.createInsecure();
+  const client = new Client(address, security, {
     // Use a separate connection: a shared one that failed before would wait with increasing back-off before
     // reconnecting.
     'grpc.use_local_subchannel_pool': 1,
     'grpc.primary_user_agent': `kube-probe/${version}`,
+    // The server name of TLS cannot be an IP address.
+    ...(mode === 'TLS' && { 'grpc.ssl_target_name_override': 'localhost', 'grpc.default_authority': address }),
     'grpc.enable_http_proxy': 0,
     'grpc.enable_channelz': 0,
     'grpc.service_config_disable_resolution': 1,
@@ -40,6 +54,10 @@ export function grpcProbe(
       done,
     );
   });
+}
+
+function unverifiedTls(): ChannelCredentials {
+  return credentials.createFromSecureContext(insecureTlsOptions().secureContext, { rejectUnauthorized: false });
 }
 
 function encodeRequest(service: string): Buffer {

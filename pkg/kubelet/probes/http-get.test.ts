@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { createSecureServer } from 'node:http2';
+import { createSecureServer, createServer as createHttp2Server } from 'node:http2';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { VirtualClock } from '../../base/clock.ts';
 import type { HTTPGetAction } from '../../generated/types/core-v1.ts';
@@ -118,4 +118,11 @@ test.each([true, false])('probes an HTTP/2 server (HTTP/1 allowed: %s)', async (
   server = createSecureServer({ cert, key, allowHTTP1 }, (request, response) => response.end(request.httpVersion));
   const result = await probe({ port: await listen(), scheme: 'HTTPS' });
   expect(result).toEqual({ outcome: 'success', output: allowHTTP1 ? '1.1' : '2.0' });
+});
+
+test('probes and hooks with the protocol HTTP2 need no TLS', async () => {
+  server = createHttp2Server((request, response) => response.end(request.httpVersion));
+  const httpGet = { port: await listen(), protocol: 'HTTP2' } as const;
+  expect(await probe(httpGet)).toEqual({ outcome: 'success', output: '2.0' });
+  await expect(hook(httpGet)).resolves.toBeUndefined();
 });

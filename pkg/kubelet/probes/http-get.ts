@@ -5,7 +5,7 @@ import { connect as connectTls, type TLSSocket } from 'node:tls';
 import { insecureTlsOptions } from '../../base/crypto/insecure-tls.ts';
 import type { Clock } from '../../base/clock.ts';
 import { errorCode, errorMessage } from '../../base/errors.ts';
-import type { HTTPHeader } from '../../generated/types/core-v1.ts';
+import type { HTTPGetAction, HTTPHeader } from '../../generated/types/core-v1.ts';
 import { bodyBytesMax, ByteReader, type ProbeResponse, NotHttp1Error, readResponse, utf8Of } from './http-response.ts';
 
 export interface HttpGet {
@@ -17,6 +17,8 @@ export interface HttpGet {
   readonly timeoutMs: number;
   /** Hooks follow redirects to other hosts, and probes do not. */
   readonly followsOtherHosts?: boolean;
+  /** HTTP2 is sent without TLS or negotiation. */
+  readonly protocol?: HTTPGetAction['protocol'];
   readonly signal?: AbortSignal;
 }
 
@@ -72,7 +74,7 @@ export async function httpGet(
   get.signal?.addEventListener('abort', giveUp);
   try {
     for (let count = 1; ; count++) {
-      const { status, location, body } = await send(request, own);
+      const { status, location, body } = await send(request, own, get.protocol === 'HTTP2');
       const url = redirects.has(status) && location !== undefined ? new URL(location, request.url) : undefined;
       const isSameHost = url?.hostname === request.url.hostname;
       if (url === undefined || !(isSameHost || get.followsOtherHosts === true))
@@ -117,8 +119,9 @@ function firstRequest({ url, headers: given, userAgent }: HttpGet): Request {
   };
 }
 
-async function send(request: Request, own: Own): Promise<ProbeResponse> {
+async function send(request: Request, own: Own, isH2c: boolean): Promise<ProbeResponse> {
   const { protocol } = request.url;
+  if (protocol === 'http:' && isH2c) return sendHttp2(await dial(request.url, own), request, own);
   if (protocol === 'http:') return sendHttp1(await dial(request.url, own), request);
   if (protocol !== 'https:') throw new Error(`unsupported protocol scheme "${protocol.slice(0, -1)}"`);
   // Go offers HTTP/1 and HTTP/2 together. HTTP/2 sessions are expensive here, so they are used only if the server
@@ -166,7 +169,7 @@ async function sendHttp1(socket: Socket, { target, host, headers }: Request): Pr
   return readResponse(socket);
 }
 
-async function sendHttp2(socket: TLSSocket, { url, target, host, headers }: Request, own: Own): Promise<ProbeResponse> {
+async function sendHttp2(socket: Socket, { url, target, host, headers }: Request, own: Own): Promise<ProbeResponse> {
   const http2 = await import('node:http2');
   const session = own(http2.connect(url, { createConnection: () => socket }).on('error', ignore));
   const fields = Object.create(null) as Record<string, string[]>;

@@ -63,9 +63,10 @@ export async function httpProbe(
   timeoutMs: number,
   clock: Clock,
   version: KubernetesVersion = defaultKubernetesVersion,
+  protocol?: HTTPGetAction['protocol'],
 ): Promise<ProbeResult> {
   try {
-    const get = { url, headers: headers ?? [], userAgent: `kube-probe/${version}`, timeoutMs };
+    const get = { url, headers: headers ?? [], userAgent: `kube-probe/${version}`, timeoutMs, protocol };
     const { status, body } = await httpGet(get, clock);
     // Upstream discards the result of a probe whose body is truncated.
     if (typeof body !== 'string') return { outcome: 'unknown', output: body.message };

@@ -53,13 +53,14 @@ async function request(
         timeoutSeconds * 1000,
         clock,
         version,
+        probe.httpGet.protocol,
       );
     return tcpProbe(targetHost(action.host, podIp), port, timeoutSeconds * 1000);
   }
   if (probe.grpc !== undefined) {
     // Loaded on demand: the library takes 3 MB, and few pods have gRPC probes.
     const { grpcProbe } = await import('./grpc-probe.ts');
-    return grpcProbe(podIp, probe.grpc.port, probe.grpc.service ?? '', timeoutSeconds * 1000, version);
+    return grpcProbe(podIp, probe.grpc.port, probe.grpc.service ?? '', timeoutSeconds * 1000, version, probe.grpc.mode);
   }
   return { outcome: 'unknown', output: `missing probe handler for ${container.name}` };
 }

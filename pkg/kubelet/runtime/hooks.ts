@@ -80,6 +80,7 @@ export async function runHook(
       userAgent,
       timeoutMs,
       followsOtherHosts: true,
+      protocol: hook.httpGet.protocol,
       signal: deps.stopping,
     };
     await httpGet(get, deps.clock).catch(async (err: unknown) => {

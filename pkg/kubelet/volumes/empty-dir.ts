@@ -34,7 +34,7 @@ export async function setUpEmptyDir(directory: string, inputs: EmptyDirInputs): 
     else if (/^HugePages(-|$)/.test(medium)) await mounter.hugePages(directory, pageBytes(pod, medium));
     else throw new KubeletError('unsupported', `unknown storage medium ${JSON.stringify(medium)}`);
   }
-  await chmod(directory, medium === 'Memory' ? 0o1777 : 0o777);
+  await chmod(directory, source.mode ?? (medium === 'Memory' ? 0o1777 : 0o777));
   await ownVolume(pod, directory);
 }
 

@@ -59,7 +59,7 @@ export class LiveVolumes {
     const { mounter, clock, random } = this.#deps;
     const { pod, volume, facts } = live;
     const group = pod.spec.securityContext?.fsGroup;
-    const payload = await this.#payload(live);
+    const payload = withDefaultUser(await this.#payload(live), volume);
     const files = group === undefined ? payload : readableByGroup(payload);
     const isInMemory = volume.configMap === undefined;
     if (isInMemory && holdsInMemory(directory, files)) return makeMountPoints(pod, volume.name, directory);
@@ -101,8 +101,11 @@ export class LiveVolumes {
     if (source.configMap !== undefined) return this.#objectFiles(live, 'configMap', source.configMap, mode);
     if (source.secret !== undefined) return this.#objectFiles(live, 'secret', source.secret, mode);
     if (source.downwardAPI !== undefined) return downwardFiles(pod, source.downwardAPI.items, mode, facts);
+    const { serviceAccountToken, clusterTrustBundle, podCertificate } = source;
+    const user = (serviceAccountToken ?? clusterTrustBundle ?? podCertificate)?.user ?? volume.projected?.defaultUser;
+    const owner = { ...tokenOwner(pod, mode), ...(user !== undefined && { user }) };
     const credentials = (files: readonly (readonly [name: string, text: string])[]): Payload =>
-      new Map(files.map(([name, text]) => [cleanPath(name), { content: Buffer.from(text), ...tokenOwner(pod, mode) }]));
+      new Map(files.map(([name, text]) => [cleanPath(name), { content: Buffer.from(text), ...owner }]));
     if (source.serviceAccountToken !== undefined) {
       const { audience, expirationSeconds = tokenSecondsDefault, path } = source.serviceAccountToken;
       return credentials([[path, await this.#deps.objects.token(pod, audience, expirationSeconds)]]);
@@ -114,6 +117,12 @@ export class LiveVolumes {
     if (files !== undefined) return credentials(files);
     throw new KubeletError('unsupported', `projected sources of kind ${kind} are not supported by this kubelet`);
   }
+}
+
+function withDefaultUser(payload: Payload, { configMap, secret, downwardAPI, projected }: Volume): Payload {
+  const user = (configMap ?? secret ?? downwardAPI ?? projected)?.defaultUser;
+  if (user === undefined) return payload;
+  return new Map([...payload].map(([name, file]) => [name, { ...file, user: file.user ?? user }]));
 }
 
 function readableByGroup(payload: Payload): Payload {

@@ -32,7 +32,7 @@ export function keyFiles(
           : `references non-existent secret key: ${item.key}`,
       );
     }
-    files.set(cleanPath(item.path), { content, mode: item.mode ?? options.mode });
+    files.set(cleanPath(item.path), { content, mode: item.mode ?? options.mode, user: item.user });
   }
   return files;
 }
@@ -64,7 +64,7 @@ export function downwardFiles(
           : item.resourceFieldRef !== undefined
             ? resourceValue(pod, item.resourceFieldRef, undefined, facts)
             : '';
-      return [cleanPath(item.path), { content: Buffer.from(text, 'utf8'), mode: item.mode ?? mode }];
+      return [cleanPath(item.path), { content: Buffer.from(text, 'utf8'), mode: item.mode ?? mode, user: item.user }];
     }),
   );
 }

@@ -1,4 +1,4 @@
-import { lstatSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { lstatSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
 import { SeededRandom } from '../../base/random.ts';
@@ -215,3 +215,20 @@ describe('a PersistentVolume', () => {
     expect(mounted).toEqual([]);
   });
 });
+
+test('an emptyDir has the requested mode', async () => {
+  expect(modeOf((await setUp(podOf({ v: { emptyDir: { mode: 0o1750 } } })))())).toBe('1750');
+});
+
+(process.getuid?.() === 0 ? test : test.skip)(
+  "a file belongs to its item's user, or else the default user",
+  async () => {
+    const items = [
+      { key: 'old', path: 'default' },
+      { key: 'old', path: 'own', user: 1001 },
+    ];
+    const file = await setUp(podOf({ v: { configMap: { name: 'app', defaultUser: 1000, items } } }));
+    expect(statSync(file('default')).uid).toBe(1000);
+    expect(statSync(file('own')).uid).toBe(1001);
+  },
+);
