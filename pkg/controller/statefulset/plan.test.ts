@@ -172,3 +172,27 @@ describe('in 1.37', () => {
     expect(await values()).toEqual([]);
   });
 });
+
+describe('the strategy Recreate', () => {
+  const recreate = { updateStrategy: { type: 'Recreate' } };
+
+  test.each([
+    ['0 1! 2 3', 'delete ss-0, delete ss-1, delete ss-2, delete ss-3'],
+    ['2~', ''],
+    ['', '+0 new'],
+    ['0+', '+1 new'],
+  ])('with the pods %j, the steps are %j', (pods, expected) => {
+    expect(steps(view(pods, recreate))).toBe(expected);
+  });
+
+  test('the condition Progressing follows the update', () => {
+    const started = statefulStatus(view('0 1 2', recreate), []);
+    const reasonWith = (pods: string): string | undefined => {
+      const next = view(pods, recreate);
+      return statefulStatus({ ...next, set: { ...next.set, status: started } }, []).conditions?.[0]?.reason;
+    };
+    expect(reasonWith('0+')).toBe('RecreateInProgress');
+    expect(reasonWith('0+ 1+ 2+')).toBe('RecreateComplete');
+    expect(statefulStatus(view('0+ 1+ 2+', recreate), []).conditions).toBeUndefined();
+  });
+});

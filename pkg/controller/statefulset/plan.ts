@@ -1,5 +1,7 @@
 import { defaultFeatures, type Features } from '../../api/features/features.ts';
 import { scaledValue } from '../../api/intstr.ts';
+import { findCondition, setCondition } from '../../api/meta/conditions.ts';
+import { formatTime } from '../../api/meta/time.ts';
 import { isPodAvailable, isPodReady, isPodTerminal, isPodTerminating } from '../../api/pod.ts';
 import type { StatefulSet, StatefulSetStatus } from '../../generated/types/apps-v1.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
@@ -75,12 +77,40 @@ function arrange({ set, pods }: StatefulView): Arranged {
   };
 }
 
+/** With the strategy Recreate, no pod is created until all pods of other revisions are gone. */
+function isRecreating({ set, pods, updateRevision }: StatefulView): boolean {
+  return set.spec.updateStrategy?.type === 'Recreate' && pods.some((pod) => revisionOf(pod) !== updateRevision);
+}
+
+/** Only a set with the strategy Recreate has the condition Progressing, from its first update on. */
+function conditionsOf(view: StatefulView, isComplete: boolean): StatefulSetStatus['conditions'] {
+  const { conditions } = view.set.status ?? {};
+  const progressing = findCondition(conditions, 'Progressing');
+  if (view.set.spec.updateStrategy?.type !== 'Recreate') {
+    const isLeftOver = progressing?.reason?.startsWith('Recreate') === true;
+    return isLeftOver ? conditions?.filter((condition) => condition !== progressing) : conditions;
+  }
+  const withReason = (reason: string): StatefulSetStatus['conditions'] =>
+    setCondition(conditions, {
+      type: 'Progressing',
+      status: 'True',
+      reason,
+      lastTransitionTime: formatTime(view.nowMs),
+    });
+  if (isRecreating(view)) return withReason('RecreateInProgress');
+  return progressing !== undefined && isComplete ? withReason('RecreateComplete') : conditions;
+}
+
 /**
  * Plans the next steps. With OrderedReady there is one at a time: a pod is created only when all pods before it are
  * healthy, scaling down starts at the highest ordinal, and updates follow when the set is complete. With Parallel, pods
  * are created and deleted all at once, but updates still respect `maxUnavailable`.
  */
 export function statefulSteps(view: StatefulView): readonly StatefulStep[] {
+  if (isRecreating(view)) {
+    const outdated = view.pods.filter((pod) => revisionOf(pod) !== view.updateRevision && !isPodTerminating(pod));
+    return outdated.map((pod) => ({ kind: 'delete', pod, forUpdate: revisionOf(pod) === view.currentRevision }));
+  }
   const arranged = arrange(view);
   const ordered = view.set.spec.podManagementPolicy !== 'Parallel';
   const members = replicaSteps(view, arranged, ordered);
@@ -225,7 +255,8 @@ export function statefulStatus(view: StatefulView, steps: readonly StatefulStep[
     updated === wanted &&
     ready.length === wanted &&
     pods.length === wanted;
-  const { conditions, collisionCount = 0 } = set.status ?? {};
+  const { collisionCount = 0 } = set.status ?? {};
+  const conditions = conditionsOf(view, complete);
   return {
     ...(conditions === undefined ? {} : { conditions }),
     observedGeneration: set.metadata.generation,

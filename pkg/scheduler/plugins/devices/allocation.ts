@@ -1,3 +1,4 @@
+import { attributeItems } from '../../../api/devices/attribute-items.ts';
 import { splitQualifiedName } from '../../../api/devices/device-selection.ts';
 import { defaultFeatures, type Features } from '../../../api/features/features.ts';
 import { jsonText } from '../../../base/json-text.ts';
@@ -195,16 +196,15 @@ class Search {
   #isAllowed(alternative: Alternative, candidate: CandidateDevice): boolean {
     return (alternative.claim.spec.devices?.constraints ?? []).every((constraint) => {
       if (!covers(constraint.requests, alternative.name)) return true;
-      const value = constrainedValue(constraint, candidate);
-      if (value === undefined) return false;
+      const values = constrainedValues(constraint, candidate);
       const others = this.#picks
         .filter(
           ({ alternative: other }) => other.claim === alternative.claim && covers(constraint.requests, other.name),
         )
-        .map((pick) => constrainedValue(constraint, pick.candidate));
+        .map((pick) => constrainedValues(constraint, pick.candidate));
       return constraint.matchAttribute === undefined
-        ? !others.includes(value)
-        : others.every((other) => other === value);
+        ? values.length > 0 && !values.some((value) => others.some((other) => other.includes(value)))
+        : values.some((value) => others.every((other) => other.includes(value)));
     });
   }
 }
@@ -215,14 +215,15 @@ function covers(requests: readonly string[] | undefined, name: string): boolean 
   return requests.includes(name) || requests.includes(name.split('/')[0] ?? '');
 }
 
-function constrainedValue(
+/** Devices match if they all have one of these values, and are distinct if no two share one. */
+function constrainedValues(
   { matchAttribute, distinctAttribute }: DeviceConstraint,
   { device, driver }: CandidateDevice,
-): string | undefined {
+): readonly string[] {
   const wanted = matchAttribute ?? distinctAttribute ?? '';
   const [domain, name] = splitQualifiedName(wanted, driver);
   const attribute = device.attributes?.[wanted] ?? (domain === driver ? device.attributes?.[name] : undefined);
-  return attribute === undefined ? undefined : jsonText(attribute);
+  return attribute === undefined ? [] : attributeItems(attribute).map((item) => jsonText(item));
 }
 
 function resultOf(

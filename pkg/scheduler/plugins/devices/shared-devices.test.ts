@@ -79,3 +79,19 @@ test('an unshared device is allocated to one claim, regardless of the requested 
   user('q', ['second']);
   await rejected('q', 'cannot allocate all claims');
 });
+
+test.each([
+  ['matchAttribute', ['r=n1/a', 's=n1/c']],
+  ['distinctAttribute', ['r=n1/a', 's=n1/b']],
+])('%s compares the items of list attributes', async (constraint, expected) => {
+  const withLanes = (name: string, ...ints: number[]): Device => ({ name, attributes: { lanes: { ints } } });
+  const unrelated = withLanes('b', 3);
+  const overlapping = withLanes('c', 2, 3);
+  const others = constraint === 'matchAttribute' ? [unrelated, overlapping] : [overlapping, unrelated];
+  slice('n1', [withLanes('a', 1, 2), ...others]);
+  const requests = ['r', 's'].map((name) => ({ name, exactly: { deviceClassName: 'gpu' } }));
+  claim('pair', { requests, constraints: [{ [constraint]: `${driver}/lanes` }] });
+  user('p', ['pair']);
+  await rig.until('the pod is placed', () => isPlaced('p'));
+  expect(allocated('pair')).toEqual(expected);
+});
