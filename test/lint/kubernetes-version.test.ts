@@ -2,7 +2,8 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { GateComponent } from '../../pkg/api/features/gate.ts';
 import { isGateOf, switchableGateNames } from '../../pkg/api/features/switchable-gates.ts';
-import { kubernetesVersions } from '../../pkg/base/kubernetes-version.ts';
+import { isAtLeast, kubernetesVersions } from '../../pkg/base/kubernetes-version.ts';
+import { types } from '../../pkg/generated/schema.ts';
 import { isGenerated, isTest, listFiles, root } from './source-tree.ts';
 
 /** The files that define the versions, or list what each one has. */
@@ -10,7 +11,6 @@ const tables = [
   'pkg/base/kubernetes-version.ts',
   'pkg/api/features/switchable-gates.ts',
   'pkg/api/features/fixed-gates.ts',
-  'pkg/apiserver/resources/deprecation.ts',
 ];
 
 const sources = listFiles(/^(pkg|cmd)\/.*\.tsx?$/)
@@ -29,7 +29,14 @@ const checks = (code: string, gate: string): boolean =>
   code.includes(`enabled('${gate}')`) || code.includes(`gate: '${gate}'`);
 
 test('code checks every switchable feature gate', () => {
-  expect(switchableGateNames.filter((gate) => !sources.some(({ code }) => checks(code, gate)))).toEqual([]);
+  // The decoder checks the gates of fields that are newer than 1.36.
+  const fields = Object.values(types).flatMap((type) => type.fields ?? []);
+  const ofFields = fields.flatMap(({ since, gate = [] }) =>
+    since !== undefined && isAtLeast(since, '1.37') ? gate : [],
+  );
+  const isChecked = (gate: string): boolean =>
+    ofFields.includes(gate) || sources.some(({ code }) => checks(code, gate));
+  expect(switchableGateNames.filter((gate) => !isChecked(gate))).toEqual([]);
 });
 
 test.each<[GateComponent, RegExp]>([

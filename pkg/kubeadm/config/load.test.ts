@@ -146,7 +146,7 @@ test('kubeadm deploys the release that it follows for each supported version', (
   for (const requested of ['', 'stable-1', 'stable-1.36', 'v1.36.0', '1.36.9'])
     expect(resolveVersion(requested)).toBe('v1.36.2');
   for (const requested of ['1.37', 'v1.37.3', 'stable-1.37']) expect(resolveVersion(requested)).toBe('v1.37.0');
-  expect(() => resolveVersion('v1.33.0')).toThrow('supports only the minor versions 1.34 to 1.37, not v1.33.0');
+  expect(() => resolveVersion('v1.33.0')).toThrow('supports only the minor versions 1.34 to 1.38, not v1.33.0');
   expect(() => resolveVersion('newest')).toThrow(`doesn't match patterns`);
 });
 

@@ -30,11 +30,11 @@ describe('the target version of an upgrade', () => {
     expect(upgradeTarget(current, requested)).toBe(target);
   });
   test.each([
-    ['v1.36.2', 'v1.38.0', 'is higher than the kubeadm version "v1.37.0". Upgrade kubeadm first'],
-    ['v1.38.1', '', 'downgrades are not supported'],
+    ['v1.36.2', 'v1.39.0', 'is higher than the kubeadm version "v1.38.0". Upgrade kubeadm first'],
+    ['v1.39.1', '', 'downgrades are not supported'],
     ['v1.35.4', 'v1.37.0', 'kubeadm can upgrade only 1 minor version at a time'],
     ['v1.33.0', '', 'kubeadm can upgrade only 1 minor version at a time'],
-    ['v1.34.3', 'v1.33.0', 'supports only the minor versions 1.34 to 1.37'],
+    ['v1.34.3', 'v1.33.0', 'supports only the minor versions 1.34 to 1.38'],
     ['v1.36.2', 'v1.34.3', 'kubeadm can downgrade only 1 minor version at a time'],
   ])('from %s with target %j: is rejected', (current, requested, message) => {
     expect(() => upgradeTarget(current, requested)).toThrow(message);
