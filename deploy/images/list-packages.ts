@@ -32,10 +32,17 @@ const wanted: Readonly<Record<PackageGroup, string>> = {
   buildah: 'buildah crun busybox-static',
 };
 const fromTesting = new Set(['containerd']);
+/** On arm64, tcc needs GNU's linker to build BusyBox. */
+const arm64Linker = 'binutils-aarch64-linux-gnu';
 
-async function packagesOf(group: PackageGroup, archives: DebianArchives): Promise<Map<string, SuitePackage>> {
+async function packagesOf(
+  group: PackageGroup,
+  archives: DebianArchives,
+  architecture: string,
+): Promise<Map<string, SuitePackage>> {
   const suite = groupSuites[group];
   const required = wanted[group].split(/\s+/);
+  if (group === 'rootfs' && architecture === 'arm64') required.push(arm64Linker);
   const names = new Set(required);
   const packages = new Map<string, SuitePackage>();
   for (const name of names) {
@@ -47,7 +54,8 @@ async function packagesOf(group: PackageGroup, archives: DebianArchives): Promis
     packages.set(name, found);
     if (group !== suite) for (const library of neededLibraries(found)) names.add(library);
   }
-  if (group === 'docker') for (const name of (await packagesOf('rootfs', archives)).keys()) packages.delete(name);
+  if (group === 'docker')
+    for (const name of (await packagesOf('rootfs', archives, architecture)).keys()) packages.delete(name);
   return packages;
 }
 
@@ -63,7 +71,7 @@ async function currentLines(release: string, architecture: string): Promise<read
   }
   for (const group of Object.keys(wanted) as PackageGroup[]) {
     if (groupSuites[group] !== release) continue;
-    for (const [, file] of [...(await packagesOf(group, archives))].sort(([a], [b]) => (a < b ? -1 : 1)))
+    for (const [, file] of [...(await packagesOf(group, archives, architecture))].sort(([a], [b]) => (a < b ? -1 : 1)))
       lines.push(
         `${group} ${architecture} ${file.sha256} ${file.path}${file.suite === release ? '' : ` ${file.suite}`}`,
       );
