@@ -28,8 +28,23 @@ compile() {
   tcc -w -nostdinc -isystem "/usr/include/$platform-musl" -isystem "$tcc/include" -isystem kernel -Iinclude \
     -D_GNU_SOURCE -D__attribute__=__attribute__ -r -o "$@"
 }
+linker=(tcc -nostdlib)
+# On arm64, tcc cannot link musl, whose relocations it does not know, and its library lacks alloca. A function that tcc
+# has compiled restores the stack pointer from its frame pointer, which frees the memory.
+if [ "$platform" = aarch64-linux ]; then
+  "$platform-gnu-as" -o alloca.o << 'END'
+.global alloca
+alloca:
+  add x0, x0, 15
+  and x0, x0, -16
+  sub sp, sp, x0
+  mov x0, sp
+  ret
+END
+  linker=("$platform-gnu-ld" --strip-all -z noexecstack alloca.o)
+fi
 link() {
-  tcc -nostdlib -static -o "$1" "$musl"/crt{1,i}.o "${@:2}" "$tcc/libtcc1.a" "$musl/libc.a" "$tcc/libtcc1.a" \
+  "${linker[@]}" -static -o "$1" "$musl"/crt{1,i}.o "${@:2}" "$tcc/libtcc1.a" "$musl/libc.a" "$tcc/libtcc1.a" \
     "$musl/crtn.o"
 }
 program() { compile "$1.o" "${@:2}"; link "$1" "$1.o"; }
@@ -100,8 +115,9 @@ for job in "${jobs[@]}"; do wait "$job"; done
 # Stubs for unreachable calls, which optimizing compilers remove.
 { echo 'void abort(void);'
   printf 'void %s(void) { abort(); }\n' sun_write_table delete_eth_table run_nofork_applet; } > unused.c
-link busybox part.*.o nslookup.o unused.c
-link busybox-1.28 part.*.o {legacy,current,choose}.o unused.c
+compile unused.o unused.c
+link busybox part.*.o nslookup.o unused.o
+link busybox-1.28 part.*.o {legacy,current,choose}.o unused.o
 # A pipe to "grep -q" could fail with SIGPIPE.
 help=$(./busybox wget --help 2>&1; ./busybox nc --help 2>&1); [[ $help = *'-T SEC'* && $help = *'-z'* ]]
 install -m755 busybox-1.28 "$out-1.28"
