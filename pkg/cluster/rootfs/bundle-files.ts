@@ -70,6 +70,12 @@ async function compileCommands(cache: string, bundle: string, target: string): P
   });
 }
 
+/** Returns the commands among `files` whose code cache could not be written. */
+export function uncompiledCommands(files: readonly string[]): readonly string[] {
+  const bundles = files.filter((file) => file.endsWith('.cjs') && !files.includes(file.replace(/cjs$/, 'cache')));
+  return bundles.map((file) => path.parse(file).name).filter((name) => compiledCommands.has(name));
+}
+
 /** Calls `fill` with a new directory, unless the commands in `directory` are intact. Those of other builds are removed. */
 export async function replaceNodeCommands(directory: string, fill: (target: string) => Promise<void>): Promise<void> {
   if (await isIntact(directory)) return;
