@@ -22,6 +22,16 @@ export interface Busybox {
   readonly applets: readonly string[];
 }
 
+interface BuildFiles {
+  readonly source: string;
+  readonly gccScript: string;
+  readonly tccScript: string;
+  /** The executable that gcc compiles. */
+  readonly optimized: string;
+  /** The executable that tcc compiles. */
+  readonly quick: string;
+}
+
 /** The name of a script's output includes the script's hash, so that a change to the script causes a rebuild. */
 function outputOf(script: string, prefix: string): string {
   return `${prefix}-${createHash('sha256').update(readFileSync(script)).digest('hex').slice(0, 12)}`;
@@ -32,13 +42,27 @@ async function runs(executable: string): Promise<boolean> {
   return existsSync(executable) && (await mustRun(executable, ['--list']).catch(() => '')) !== '';
 }
 
-async function chooseExecutable(cache: string, scripts: string, progress: (detail: string) => void): Promise<string> {
+/** The inputs and outputs of the two builds. */
+function buildFiles(cache: string, deployDirectory: string): BuildFiles {
+  const gccScript = path.join(deployDirectory, 'images/build-busybox.sh');
+  const tccScript = path.join(deployDirectory, 'images/build-busybox-tcc.sh');
+  return {
+    source: path.join(cacheFiles.debs.pathIn(cache), path.basename(busyboxSource.path)),
+    gccScript,
+    tccScript,
+    optimized: outputOf(gccScript, path.join(cache, 'busybox')),
+    quick: outputOf(tccScript, path.join(cache, 'busybox-tcc')),
+  };
+}
+
+function hasCompiler(): boolean {
+  const hasPrograms = ['gcc', 'make', 'bzip2'].every((name) => findExecutable(name) !== undefined);
+  return hasPrograms && existsSync('/usr/include/stdio.h');
+}
+
+async function chooseExecutable(cache: string, files: BuildFiles, progress: (detail: string) => void): Promise<string> {
+  const { source, gccScript, tccScript, optimized, quick } = files;
   const choice = process.env['COXSWAIN_BUSYBOX'];
-  const source = path.join(cacheFiles.debs.pathIn(cache), path.basename(busyboxSource.path));
-  const [gccScript, tccScript] = [path.join(scripts, 'build-busybox.sh'), path.join(scripts, 'build-busybox-tcc.sh')];
-  const optimized = outputOf(gccScript, path.join(cache, 'busybox'));
-  const hasCompiler = (): boolean =>
-    ['gcc', 'make', 'bzip2'].every((name) => findExecutable(name) !== undefined) && existsSync('/usr/include/stdio.h');
   if (!(await runs(optimized))) await rm(optimized, { force: true });
   if (choice === 'source' && !existsSync(optimized) && existsSync(source) && hasCompiler()) {
     progress('compiling busybox');
@@ -48,7 +72,6 @@ async function chooseExecutable(cache: string, scripts: string, progress: (detai
 
   const debian = path.join(currentRootfs(cache), 'usr/bin/busybox');
   if (choice === 'debian' || !existsSync(source)) return debian;
-  const quick = outputOf(tccScript, path.join(cache, 'busybox-tcc'));
   const isBuilt = (await runs(quick)) && (await runs(`${quick}-1.28`));
   if (!isBuilt && !existsSync(`${quick}.failed`)) {
     for (const name of await readdir(cache)) if (name.startsWith('busybox-tcc-')) await rm(path.join(cache, name));
@@ -69,7 +92,7 @@ export async function provideBusybox(
   deployDirectory: string,
   progress: (detail: string) => void,
 ): Promise<Busybox> {
-  const executable = await chooseExecutable(cache, path.join(deployDirectory, 'images'), progress);
+  const executable = await chooseExecutable(cache, buildFiles(cache, deployDirectory), progress);
   const legacy = `${executable}-1.28`;
   const names = (await mustRun(executable, ['--list'])).split('\n');
   return {
@@ -77,4 +100,24 @@ export async function provideBusybox(
     legacyExecutable: existsSync(legacy) ? legacy : undefined,
     applets: names.filter((name) => name !== '' && name !== 'busybox'),
   };
+}
+
+/** Returns a warning if `provideBusybox` has chosen a lesser BusyBox than was requested, although it had the source. */
+export function busyboxFallback(cache: string, deployDirectory: string): string | undefined {
+  const { optimized, quick } = buildFiles(cache, deployDirectory);
+  const choice = process.env['COXSWAIN_BUSYBOX'];
+  if (existsSync(optimized)) {
+    if (existsSync(`${optimized}-1.28`)) return undefined;
+    return `busybox:1.28 has a newer nslookup, because its own failed to compile; delete ${optimized} to try again`;
+  }
+  if (choice === 'debian') return undefined;
+  if (existsSync(`${quick}.failed`)) {
+    return (
+      "the built-in images have Debian's busybox, which has fewer commands, because compiling it failed; " +
+      `${quick}.failed has the output, and deleting that file repeats the build`
+    );
+  }
+  if (choice === 'source' && existsSync(quick))
+    return "the built-in busybox is not optimized; install gcc, make, bzip2 and the C library's headers";
+  return undefined;
 }
