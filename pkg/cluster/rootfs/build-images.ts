@@ -12,6 +12,7 @@ import { buildRootfs } from './build-rootfs.ts';
 import { commandFiles, provideNodeCommands } from './bundle-files.ts';
 import { provideBusybox } from './busybox.ts';
 import { baseLayerFile, buildComponentImages, buildPauseImage, componentVersion } from './component-images.ts';
+import { buildFallbacks } from './fallbacks.ts';
 import { fingerprint } from './fingerprint.ts';
 import { discardBuildPackages, fetchImagePackages, imagePackages } from './image-packages.ts';
 import { finishAll } from '../host/in-parallel.ts';
@@ -112,6 +113,7 @@ export async function buildImages(build: ImageBuild): Promise<string> {
   for (const warning of warnings) progress.note(`Warning: ${warning}`);
   build.signal?.throwIfAborted();
   await progress.phase('images', (detail) => reportFullDisk(cache, updateImages(path.resolve(cache), build, detail)));
+  for (const warning of buildFallbacks(cache, deployDirectory)) progress.note(`Warning: ${warning}`);
   // A clone keeps its packages, because a change to the sources can require another root filesystem.
   const isClone = path.basename(stateDirectory) === defaultStateDirectory;
   if (!keepsPackages && !isClone && earlierRootfs !== (await readlink(currentRootfs(cache))))
