@@ -22,9 +22,10 @@ interface Manifest {
 /** Returns a hash of what the image is built from. It is the same for each architecture. */
 export async function imageInputs({ deployDirectory, bundle }: Installation): Promise<string> {
   const hash = createHash('sha256').update((await bundleRelease(bundle)) ?? readFileSync(bundle));
-  // The npm archive has no tests.
+  // The npm archive has no tests, and no hidden files such as .DS_Store.
   for (const directory of ['images', 'node', 'node/docker'].map((name) => path.join(deployDirectory, name)))
     for (const file of readdirSync(directory)
+      .filter((name) => !name.startsWith('.'))
       .sort()
       .map((name) => path.join(directory, name)))
       if (!file.endsWith('.test.ts') && statSync(file).isFile()) hash.update(readFileSync(file));
