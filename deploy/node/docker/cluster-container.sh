@@ -20,6 +20,9 @@ program=$installation/dist/coxswain/start.cjs
 . "${0%/*}/../cgroups.sh"
 . "${0%/*}/../network.sh"
 
+# Pods inherit the limits of containerd. Docker 29 starts a container with a soft limit of 1024 open files.
+ulimit -S -n hard -u hard
+
 fail() { printf 'failed: %s\nfix: %s\n' "$1" "$2" >&2; exit 78; }
 
 # Gives the container its own /run and writable cgroups.
