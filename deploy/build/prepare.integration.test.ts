@@ -67,15 +67,21 @@ test('a global installation from a Git URL names the flag that it needs, and wor
     'deploy/build/build.mjs': "(await import('node:fs')).writeFileSync('built', 'yes')",
     'deploy/package/pack-programs.mjs': '',
   };
-  const env = { PATH: process.env['PATH'], HOME: work, npm_config_allow_git: 'all' };
+  const env = { PATH: process.env['PATH'], HOME: work, npm_config_allow_git: 'none' };
   const run = (script: string) => spawnSync('/bin/sh', ['-ec', script], { cwd: work, env, encoding: 'utf8' });
   for (const [file, content] of Object.entries(files)) {
     mkdirSync(path.dirname(path.join(work, 'source', file)), { recursive: true });
     writeFileSync(path.join(work, 'source', file), content);
   }
   run('cd source; git init; git add .; git -c user.name=test -c user.email=test@example.com commit -m test');
-  const install = 'npm install --global --offline --no-audit --prefix="$PWD/prefix" "git+file://$PWD/source"';
-  expect(run(install)).toMatchObject({ status: 1, stderr: expect.stringContaining('with --install-links') });
-  expect(run(`${install} --install-links`)).toMatchObject({ status: 0 });
-  expect(readFileSync(path.join(work, 'prefix/lib/node_modules/coxswain/built'), 'utf8')).toBe('yes');
+  // The setting above is the default of npm 12.
+  const manual = readFileSync(path.join(__dirname, '../../docs/installation.md'), 'utf8');
+  const [documented = ''] = /npm install [^`]* git\+URL/.exec(manual) ?? [];
+  const install = documented.replace('git+URL', '--offline --no-audit "git+file://$PWD/source"');
+  expect(run(install.replace(' --install-links', ''))).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining('with --install-links'),
+  });
+  expect(run(install)).toMatchObject({ status: 0 });
+  expect(readFileSync(path.join(work, '.local/lib/node_modules/coxswain/built'), 'utf8')).toBe('yes');
 });
