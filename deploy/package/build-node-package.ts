@@ -9,7 +9,6 @@ import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { parseArgs } from 'node:util';
 import { createGunzip, createGzip } from 'node:zlib';
-import { create } from 'tar';
 import { currentRootfs } from '../../pkg/cluster/host/rootfs.ts';
 import { writeBlob } from '../../pkg/cluster/images/blob-writer.ts';
 import { isComponentImage } from '../../pkg/cluster/images/built-in-images.ts';
@@ -20,6 +19,7 @@ import { layerType, OciLayout } from '../../pkg/cluster/images/oci-layout.ts';
 import { blobFile, type Descriptor } from '../../pkg/cluster/images/oci.ts';
 import { bundleRelease, provideNodeCommands } from '../../pkg/cluster/rootfs/bundle-files.ts';
 import { nodePackageName, type NodePackageManifest } from '../../pkg/cluster/rootfs/node-package.ts';
+import { packFiles } from './npm-archive.ts';
 import { compressionFlags, runZstd, writeArchives } from './write-archives.ts';
 
 const { values, positionals } = parseArgs({ options: { fast: { type: 'boolean' } }, allowPositionals: true });
@@ -91,8 +91,9 @@ async function writeContents(cache: string, bundle: string, work: string): Promi
 }
 
 async function buildPackage(cache: string, bundle: string, out: string): Promise<string> {
-  const { version } = JSON.parse(readFileSync(path.join(__dirname, '../../package.json'), 'utf8')) as {
+  const { version, repository } = JSON.parse(readFileSync(path.join(__dirname, '../../package.json'), 'utf8')) as {
     readonly version: string;
+    readonly repository?: unknown;
   };
   await mkdir(out, { recursive: true });
   const work = await mkdtemp(path.join(out, '.node.'));
@@ -102,13 +103,14 @@ async function buildPackage(cache: string, bundle: string, out: string): Promise
       version,
       description: 'Root filesystem and built-in images for the nodes of Coxswain',
       license: 'SEE LICENSE IN usr/share/doc of the root filesystem',
+      repository,
       os: ['linux'],
       cpu: [process.arch],
       coxswain: await writeContents(cache, bundle, work),
     };
     await writeFile(path.join(work, 'package/package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
     const file = path.join(work, 'package.tgz');
-    await create({ file, cwd: work, gzip: { level: isFast ? 1 : 6 }, portable: true, mtime: new Date(0) }, ['package']);
+    await packFiles(work, file, isFast ? 1 : 6);
     const archive = path.join(out, `${nodePackageName}-${version}.tgz`);
     await rename(file, archive);
     return archive;

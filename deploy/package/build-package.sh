@@ -54,7 +54,10 @@ install "$loader" "$lib/lib/ld.so"
 
 # Ubuntu has no kubectl package. The kubectl of the nodes is included, unless "make deps" has downloaded a newer one.
 kubectl=../../.cache/clients/kubectl
-[ -x $kubectl ] || kubectl=$rootfs/usr/bin/kubectl
+if [ ! -x $kubectl ]; then
+  echo "Warning: the Debian package gets the older kubectl of the nodes; \"make deps\" downloads 1.36 on x86-64" >&2
+  kubectl=$rootfs/usr/bin/kubectl
+fi
 install -m 755 "$kubectl" "$root/usr/bin/kubectl"
 
 node "$bundle" cluster export-images deb "$cache/layout" "$lib/images"

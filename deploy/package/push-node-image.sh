@@ -2,7 +2,8 @@
 # Usage: push-node-image.sh REPOSITORY ARCHIVE...
 #
 # Pushes the archives of build-node-image.sh, one for each architecture, as one image. Its tags are VERSION-INPUTS,
-# which Coxswain pulls, VERSION and "latest". This is shell because it is a release step that only drives Docker.
+# which Coxswain pulls, VERSION and, unless that is a prerelease, "latest". This is shell because it is a release step
+# that only drives Docker.
 set -euo pipefail
 repository=$1 tag='' images=()
 for archive in "${@:2}"; do
@@ -15,7 +16,10 @@ done
 # Only a registry for tests is on localhost, and it has no certificate.
 flags=()
 [[ $repository != localhost:* ]] || flags=(--insecure)
-for name in "$tag" "${tag%-*}" latest; do
+version=${tag%-*}
+names=("$tag" "$version")
+[[ $version = *-* ]] || names+=(latest)
+for name in "${names[@]}"; do
   docker manifest create "${flags[@]}" "$repository:$name" "${images[@]}"
   docker manifest push "${flags[@]}" --purge "$repository:$name"
 done

@@ -1,0 +1,33 @@
+#!/bin/bash
+# Usage: build-all.sh [--release] [--fast]
+#
+# Writes the Debian package, the npm archives and the node image of a built checkout to dist/package. With --release, it
+# fails if the nodes have a lesser component than intended, or if npm's registry would reject an archive. With --fast,
+# the node archive is larger. This is shell because it only runs the other scripts.
+set -euo pipefail
+cd "$(dirname "$(readlink -f "$0")")/../.."
+is_release=false compression=() bundle=dist/coxswain.cjs out=dist/package
+for flag in "$@"; do
+  case $flag in
+    --release) is_release=true ;;
+    --fast) compression=(--fast) ;;
+    *) echo 'usage: build-all.sh [--release] [--fast]' >&2; exit 2 ;;
+  esac
+done
+if $is_release; then export COXSWAIN_BUSYBOX=source; else export COXSWAIN_BUSYBOX=${COXSWAIN_BUSYBOX:-source}; fi
+
+log=$(mktemp); trap 'rm -f "$log"' EXIT
+node dist/coxswain/start.cjs cluster images 2>&1 | tee "$log"
+if $is_release && grep -q '^Warning: ' "$log"; then
+  printf 'failed: a release must have complete nodes\nfix:    remove the causes of the warnings above\n' >&2
+  exit 1
+fi
+
+deploy/package/build-package.sh .coxswain/cache $bundle $out
+npx tsx deploy/package/build-node-package.ts .coxswain/cache $bundle $out "${compression[@]}"
+deploy/package/build-node-image.sh .coxswain $bundle $out
+archive=$(node deploy/package/pack-archive.mjs $out)
+echo "$archive"
+# The name that scripts for 1.36.0 use.
+ln -f "$archive" $out/coxswain-1.36.0.tgz
+if $is_release; then npx tsx deploy/package/publish-npm.ts $out --check; fi
