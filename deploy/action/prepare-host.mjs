@@ -1,8 +1,8 @@
 // Gives an ordinary user of Ubuntu what docs/installation.md lists. Each change is made only if it is needed.
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import path from 'node:path';
-import { isInstalled, optionally, runAsRoot } from './runner.mjs';
+import { isInstalled, optionally, run, runAsRoot, runnerVariable } from './runner.mjs';
 
 const idCount = 65_536;
 
@@ -30,6 +30,26 @@ function installUidmap() {
   }
 }
 
+/**
+ * Before version 252, as in Ubuntu 22.04, systemd does not delegate the CPU controller to users.
+ * @type {(uid: number) => void}
+ */
+export function delegateControllers(uid) {
+  const unit = `user@${uid}.service`;
+  const property = (name) =>
+    run(['systemctl', 'show', unit, `--property=${name}`, '--value'], { stdio: ['ignore', 'pipe', 'inherit'] }).trim();
+  const delegated = property('DelegateControllers').split(' ');
+  if (['cpu', 'memory', 'pids'].every((controller) => delegated.includes(controller))) return;
+  const dropIn = path.join(runnerVariable('RUNNER_TEMP'), 'coxswain-delegate.conf');
+  writeFileSync(dropIn, '[Service]\nDelegate=cpu cpuset io memory pids\n');
+  runAsRoot(['install', '-D', '-m', '644', dropIn, `/run/systemd/system/${unit}.d/coxswain.conf`]);
+  runAsRoot(['systemctl', 'daemon-reload']);
+  if (property('ActiveState') !== 'active') return;
+  // The user's systemd looks for controllers only when it starts. A restart would end its services, and the runner may
+  // be one of them.
+  run(['systemctl', '--user', 'daemon-reexec'], { env: { ...process.env, XDG_RUNTIME_DIR: `/run/user/${uid}` } });
+}
+
 /** @type {(deployDirectory: string) => Promise<void>} */
 export async function prepareHost(deployDirectory) {
   if (process.getuid?.() === 0) return;
@@ -50,6 +70,8 @@ export async function prepareHost(deployDirectory) {
       runAsRoot(['sysctl', '-q', 'net.ipv4.ip_unprivileged_port_start=0']),
     );
   // The user's systemd delegates a cgroup, which CPU and memory limits need.
-  if (existsSync('/run/systemd/system') && !existsSync(`/var/lib/systemd/linger/${user.username}`))
+  if (!existsSync('/run/systemd/system')) return;
+  await optionally('delegate the cgroup controllers', () => delegateControllers(user.uid));
+  if (!existsSync(`/var/lib/systemd/linger/${user.username}`))
     await optionally('start a systemd session', () => runAsRoot(['loginctl', 'enable-linger', user.username]));
 }
