@@ -41,7 +41,7 @@ const scripts = {
     else fs.copyFileSync('kind', file + '/kind');`,
   kind: '#!/bin/sh\necho "kind $*"; mkdir -p cache/coxswain/images; [ "$1" != "$FAILING" ]',
   'bin/sudo': '#!/bin/sh',
-  'bin/curl': '#!/bin/sh\nexit 22',
+  [`tools/kubectl/v1.35.0/${process.arch}/kubectl`]: '',
 };
 
 beforeAll(async () => {
