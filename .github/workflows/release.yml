@@ -8,60 +8,113 @@ permissions:
   contents: read
 
 jobs:
+  tag:
+    name: the tag matches package.json
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    steps:
+      - uses: actions/checkout@v5
+      - run: deploy/package/check-tag.sh "$GITHUB_REF_NAME" "$GITHUB_REPOSITORY"
+
+  test:
+    needs: tag
+    uses: ./.github/workflows/test.yml
+
   package:
-    name: make package, ${{ matrix.os }}
-    runs-on: ${{ matrix.os }}
-    timeout-minutes: 30
+    name: make package, ${{ matrix.arch }}
+    needs: tag
+    runs-on: ${{ matrix.arch == 'arm64' && 'ubuntu-24.04-arm' || 'ubuntu-24.04' }}
+    timeout-minutes: 45
     strategy:
       matrix:
-        os: [ubuntu-24.04, ubuntu-24.04-arm]
+        arch: [x64, arm64]
     container:
       image: node:24-bookworm
       options: --privileged --init --cgroupns=host
     steps:
       - uses: actions/checkout@v5
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - run: make deps package
-      - uses: actions/upload-artifact@v4
+      - run: make deps package RELEASE=1
+      # Both jobs build the archive that does not depend on the architecture. Only one copy is tested and published.
+      - if: matrix.arch == 'arm64'
+        run: rm dist/package/coxswain-[0-9]*.tgz
+      - uses: actions/upload-artifact@v6
         with:
-          name: ${{ matrix.os }}
+          name: packages-${{ matrix.arch }}
           path: |
             dist/package/*.deb
             dist/package/*.tgz
             dist/package/coxswain-image-*.tar.gz
           if-no-files-found: error
 
-  image:
+  cluster:
+    name: a cluster from the ${{ matrix.source }}, ${{ matrix.arch }}
     needs: package
+    runs-on: ${{ matrix.arch == 'arm64' && 'ubuntu-24.04-arm' || 'ubuntu-24.04' }}
+    timeout-minutes: 20
+    strategy:
+      fail-fast: false
+      matrix:
+        arch: [x64, arm64]
+        source: [archive, image]
+    env:
+      ARCH: ${{ matrix.arch }}
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+      - uses: actions/download-artifact@v7
+        with:
+          pattern: packages-*
+          merge-multiple: true
+          path: packages
+      - run: npm install --global "./packages/coxswain-${GITHUB_REF_NAME#v}.tgz"
+      - run: sudo modprobe br_netfilter
+      - if: matrix.source == 'archive'
+        run: |
+          npm install --global ./packages/coxswain-node-linux-"$ARCH"-*.tgz
+          sudo apt-get update && sudo apt-get install -y uidmap
+          sudo install -m 644 deploy/apparmor/coxswain /etc/apparmor.d/
+          sudo apparmor_parser -r /etc/apparmor.d/coxswain
+          sudo loginctl enable-linger "$USER"
+          test/platforms/release/try-packages.sh namespaces
+      - if: matrix.source == 'image'
+        run: |
+          docker load --input packages/coxswain-image-linux-"$ARCH"-*.tar.gz
+          test/platforms/release/try-packages.sh docker
+
+  image:
+    needs: [test, cluster]
     runs-on: ubuntu-24.04
+    timeout-minutes: 20
     permissions:
       contents: read
       packages: write
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v7
         with:
+          pattern: packages-*
+          merge-multiple: true
           path: packages
       - run: docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$TOKEN"
         env:
           TOKEN: ${{ github.token }}
-      - run: deploy/package/push-node-image.sh "ghcr.io/${GITHUB_REPOSITORY,,}" packages/*/coxswain-image-*.tar.gz
+      - run: deploy/package/push-node-image.sh "ghcr.io/${GITHUB_REPOSITORY,,}" packages/coxswain-image-*.tar.gz
 
   attach:
-    needs: package
+    needs: [test, cluster]
     runs-on: ubuntu-24.04
+    timeout-minutes: 20
     permissions:
       contents: write
     steps:
       - uses: actions/checkout@v5
-      # One after the other, because both have the archive that does not depend on the architecture.
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v7
         with:
-          name: ubuntu-24.04-arm
-          path: packages
-      - uses: actions/download-artifact@v5
-        with:
-          name: ubuntu-24.04
+          pattern: packages-*
+          merge-multiple: true
           path: packages
       - run: sha256sum -- * > SHA256SUMS
         working-directory: packages

@@ -7,6 +7,7 @@ on:
   schedule:
     - cron: '17 3 * * *'
   workflow_dispatch:
+  workflow_call:
 
 permissions:
   contents: read
@@ -145,7 +146,7 @@ jobs:
       # The tests of NetworkPolicies need this module, and Coxswain loads none from inside a container.
       - run: apt-get update && apt-get install -y --no-install-recommends kmod && modprobe br_netfilter
       - run: make ${{ matrix.target }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         if: always()
         with:
           name: results
@@ -186,7 +187,7 @@ jobs:
           sudo apparmor_parser -r /etc/apparmor.d/coxswain
           sudo loginctl enable-linger "$USER"
       - run: make ecosystem
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         if: failure()
         with:
           name: ecosystem
