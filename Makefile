@@ -99,25 +99,15 @@ images: dist/coxswain.cjs ## Build the node images, with BusyBox compiled from s
 playground-site: node_modules ## Build the playground as a static site into dist/site
 	@npx tsx deploy/build/build-site.ts
 
-package: build playground-site cached-images ## Build the Debian package, the npm archives and the node image into dist/package
-	@deploy/package/build-package.sh .coxswain/cache dist/coxswain.cjs dist/package
-	@npx tsx deploy/package/build-node-package.ts .coxswain/cache dist/coxswain.cjs dist/package
-	@deploy/package/build-node-image.sh .coxswain dist/coxswain.cjs dist/package
-	@archive=$$(node deploy/package/pack-archive.mjs dist/package); echo "$$archive"; \
-	  ln -f "$$archive" dist/package/coxswain-1.36.0.tgz # the name that scripts for 1.36.0 use
+package: build playground-site ## Build the Debian package, the npm archives and the node image into dist/package (RELEASE=1, FAST=1)
+	@deploy/package/build-all.sh $(call switch_flag,RELEASE,release) $(call switch_flag,FAST,fast)
 
 release: node_modules ## Record the cost baseline and the public interface, commit and tag VERSION, and build its packages
 	@[ -n '$(VERSION)' ] || { echo 'usage: make release VERSION=2.2.0' >&2; exit 2; }
-	@git diff --quiet HEAD || { echo 'error: commit your changes first' >&2; exit 1; }
-	@npx tsx test/releases/main.ts --release '$(VERSION)'
-	@git add test/releases/recorded
-	@git diff --quiet HEAD || git commit --quiet --message 'release: record what $(VERSION) offers'
-	@$(COSTS) --release
-	@git diff --quiet test/bench/cost || git commit --quiet --message 'release: record the cost baseline' test/bench/cost
-	@npm version '$(VERSION)' --message 'release: %s'
-	@rm -rf dist/package
-	@$(MAKE) --no-print-directory package
-	@cd dist/package && sha256sum *.deb *.tgz > SHA256SUMS
+	@deploy/package/release.sh '$(VERSION)' $(COSTS) --release
+
+rehearse-release: node_modules ## Release VERSION in a temporary clone, publish it to local registries, and install it (FAST=1; needs root)
+	@test/platforms/release/rehearse.sh $(VERSION)
 
 generate: node_modules ## Generate types, codecs and descriptors from proto/, and the playground's deferred modules
 	@npx tsx proto/generator/main.ts
