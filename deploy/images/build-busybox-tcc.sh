@@ -26,9 +26,10 @@ mkdir kernel; ln -s /usr/include/{linux,asm-generic,mtd,scsi} "/usr/include/$pla
 # By default, BusyBox drops attributes such as "packed" for compilers other than GCC.
 compile() {
   tcc -w -nostdinc -isystem "/usr/include/$platform-musl" -isystem "$tcc/include" -isystem kernel -Iinclude \
-    -D_GNU_SOURCE -D__attribute__=__attribute__ -r -o "$@"
+    -D_GNU_SOURCE -D__attribute__=__attribute__ "${defines[@]}" -r -o "$@"
 }
 linker=(tcc -nostdlib)
+defines=()
 # On arm64, tcc cannot link musl, whose relocations it does not know, and its library lacks alloca. A function that tcc
 # has compiled restores the stack pointer from its frame pointer, which frees the memory.
 if [ "$platform" = aarch64-linux ]; then
@@ -42,10 +43,14 @@ alloca:
   ret
 END
   linker=("$platform-gnu-ld" --strip-all -z noexecstack alloca.o)
+  defines=(-D__builtin_alloca=alloca)
+  # tcc has no inline assembly there. It never reorders instructions, so it needs no barrier.
+  sed -i 's/^#define barrier() .*/#define barrier() ((void) 0)/' include/libbb.h
 fi
+# Each of the two libraries calls the other.
+libraries=("$tcc/libtcc1.a" "$musl/libc.a")
 link() {
-  "${linker[@]}" -static -o "$1" "$musl"/crt{1,i}.o "${@:2}" "$tcc/libtcc1.a" "$musl/libc.a" "$tcc/libtcc1.a" \
-    "$musl/crtn.o"
+  "${linker[@]}" -static -o "$1" "$musl"/crt{1,i}.o "${@:2}" "${libraries[@]}" "${libraries[@]}" "$musl/crtn.o"
 }
 program() { compile "$1.o" "${@:2}"; link "$1" "$1.o"; }
 
@@ -120,5 +125,7 @@ link busybox part.*.o nslookup.o unused.o
 link busybox-1.28 part.*.o {legacy,current,choose}.o unused.o
 # A pipe to "grep -q" could fail with SIGPIPE.
 help=$(./busybox wget --help 2>&1; ./busybox nc --help 2>&1); [[ $help = *'-T SEC'* && $help = *'-z'* ]]
+# An executable that was compiled wrongly may still print its help.
+[ "$(./busybox sh -c './busybox seq 3 | ./busybox sort -r | ./busybox xargs')" = '3 2 1' ]
 install -m755 busybox-1.28 "$out-1.28"
 install -m755 busybox "$out.new"; mv "$out.new" "$out"
