@@ -12,6 +12,7 @@ import { compileMatchCondition } from '../../pkg/apiserver/authorization/match-c
 import { readEncryptionConfig } from '../../pkg/apiserver/storage/encryption/encryption-config.ts';
 import { withoutSourceExcerpt } from '../../pkg/base/errors.ts';
 import { decodeText } from '../../pkg/base/files/text-file.ts';
+import { defaultKubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { argsOf, type ComponentName } from '../../pkg/cluster/config/component-settings.ts';
 import { flagFiles } from '../../pkg/cluster/host/host-paths.ts';
@@ -42,7 +43,7 @@ function featuresOf(spec: ClusterSpec, component: ComponentName): Features {
   const flags = argsOf(spec, component).filter(({ name }) => name === 'feature-gates');
   const pairs = flags.flatMap(({ value }) => value.split(',')).map((pair) => pair.trim().split('='));
   const gates = new Map(pairs.flatMap(([name, value]) => (name && value ? [[name, value] as const] : [])));
-  return readFeatures(gates, spec.kubernetesVersion).features;
+  return readFeatures(gates, spec.kubernetesVersion ?? defaultKubernetesVersion).features;
 }
 
 /** Throws an OptionError for a file that would keep its component from starting, and returns warnings. */

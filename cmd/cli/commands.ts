@@ -1,7 +1,7 @@
 import { driverNames } from '../../pkg/cluster/contracts/driver-features.ts';
 import type { CommandRow, FlagRow } from './command-line.ts';
 import type { CommandName } from './command-names.ts';
-import { name, output, selection } from './common-flags.ts';
+import { name, output, selection } from './shared-flags.ts';
 import { imageBuildCommand } from './image-build.ts';
 import { settingFlags } from './spec-of-flags.ts';
 

@@ -11,7 +11,7 @@ import { describeLoaded } from '../../pkg/cluster/images/load-images.ts';
 import { LocalCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
 import { choiceOf, withSource } from '../../pkg/cluster/settings/spec-values.ts';
 import type { CommandLine, CommandRow, FlagRow } from './command-line.ts';
-import { selection } from './common-flags.ts';
+import { selection } from './shared-flags.ts';
 import { selectCluster } from './select-cluster.ts';
 import type { Action } from './session.ts';
 

@@ -2,7 +2,7 @@ import { yamlText } from '../../api/yaml/yaml-text.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { isAtLeast } from '../../base/kubernetes-version.ts';
 import type { DaemonSet } from '../../generated/types/apps-v1.ts';
-import { kubeProxyVersionFlags } from '../config/cluster-version.ts';
+import { kubeProxyVersionFlags, versionOf } from '../config/cluster-version.ts';
 import { overDefaults } from '../config/defaults.ts';
 import { unsetProxyFields } from '../config/unset-fields.ts';
 import { commonEndpoint, type ControlPlaneNode } from '../plan/control-plane-node.ts';
