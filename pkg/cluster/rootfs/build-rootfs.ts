@@ -70,7 +70,7 @@ function requireUnpackTools(): void {
 }
 
 /** Downloads a group of packages into the cache, or `only` one of them. */
-async function fetchGroup(
+export async function fetchGroup(
   group: PackageGroup,
   build: RootfsBuild,
   only?: string,
@@ -98,8 +98,6 @@ export async function addPackages(
 ): Promise<void> {
   requireUnpackTools();
   await mkdir(target, { recursive: true });
-  // Buildah's package also has the programs of its test suite.
-  const excluded = group === 'buildah' ? [...excludedFiles, 'libexec/buildah'] : excludedFiles;
   const arrived = new Channel<string>(Infinity);
   const report = (count: number): void => {
     // Until then, the download reports its own progress.
@@ -107,7 +105,7 @@ export async function addPackages(
   };
   await finishAll([
     fetchGroup(group, build, only, (file) => arrived.push(file)).finally(() => arrived.close()),
-    unpackPackages(arrived, target, only === undefined ? excluded : [], report),
+    unpackPackages(arrived, target, only === undefined ? excludedFiles : [], report),
   ]);
 }
 
