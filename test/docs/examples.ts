@@ -41,7 +41,12 @@ export const examples: Readonly<Record<string, string | Readonly<Record<string, 
     'coxswain fork': clusters,
     'vpa.yaml': running,
   },
-  'docs/images.md': { 'coxswain load app:1': images, 'coxswain image list': images, 'docker push': images },
+  'docs/images.md': {
+    'coxswain image build': 'test/e2e/smoke/cluster.smoke.test.ts',
+    'coxswain load app:1': images,
+    'coxswain image list': images,
+    'docker push': images,
+  },
   'docs/networking.md': {
     'kubectl expose': running,
     'kubectl get ingress': running,

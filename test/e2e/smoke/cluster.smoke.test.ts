@@ -1,5 +1,7 @@
 // The README's path for a new user: no root, the packed archive, and an empty cache. The tests build on each other.
 import { readdirSync } from 'node:fs';
+import { blockOf } from '../../docs/code-blocks.ts';
+import { followBuildLoop } from '../../support/build-loop.ts';
 import { eventually } from '../cluster/cluster.ts';
 import { testNodeLayout } from '../cluster/node-layout.ts';
 import { OrdinaryUser } from './ordinary-user.ts';
@@ -45,6 +47,17 @@ test('a volume keeps its data when its pod is replaced', async () => {
 });
 
 testNodeLayout(kubectl, 'w2-k8s');
+
+test(
+  'an edited file reaches a pod, as in docs/images.md',
+  async () => {
+    const path = `PATH=${user.home}/.local/bin:$PATH`;
+    const type = (script: string) => user.run(['sh', '-ec', `${path}; cd; ${script}`]);
+    const responses = await followBuildLoop(blockOf('docs/images.md', 'coxswain image build'), type);
+    expect(responses).toEqual(['first\n', 'second\n']);
+  },
+  startTimeoutMs,
+);
 
 test(
   'a stopped cluster starts with its volumes and Services',

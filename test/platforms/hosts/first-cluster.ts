@@ -5,8 +5,10 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
+import { followBuildLoop } from '../../support/build-loop.ts';
 import { startMockRegistries } from '../../support/registries/mock-registries.ts';
 
 const [host = '', ...flags] = process.argv.slice(2);
@@ -105,6 +107,22 @@ async function checkWorkloads(): Promise<void> {
   say("ok: a fork has the volume's files with their owner, and the original still runs");
 }
 
+/** Follows the start of docs/images.md. Buildah comes from a mock of Debian's mirror. */
+async function checkBuild(): Promise<void> {
+  if (!existsSync('/run/mocks/debian/.complete')) {
+    say("skipped: image build, because Debian's mirror no longer has all pinned packages of Buildah");
+    return;
+  }
+  const mirror = createServer(({ url = '' }, response) => {
+    response.end(readFileSync(`/run/mocks/debian/${decodeURIComponent(url.split('/').at(-1) ?? '')}`));
+  });
+  await once(mirror.listen(80, '203.0.113.10'), 'listening');
+  const [, block = ''] = /```sh\n([^]*?)```/.exec(readFileSync('/run/mocks/images.md', 'utf8')) ?? [];
+  const withMirror = (script: string): Promise<string> => type(`export DEBIAN_MIRROR=http://203.0.113.10; ${script}`);
+  assert.deepEqual(await followBuildLoop(block, withMirror), ['first\n', 'second\n']);
+  say('ok: an edited file reaches a pod through image build');
+}
+
 async function fromArchives(): Promise<readonly string[]> {
   const mocks = { layout: '/run/mocks/layout', directory: '/run/mocks', address: '203.0.113.10', log: () => undefined };
   await startMockRegistries({ ...mocks, realImages: ['docker.io/library/nginx:latest'] });
@@ -119,7 +137,10 @@ async function fromArchives(): Promise<readonly string[]> {
     }),
   ];
   say(times.join('\n'));
-  if (process.env['CHECKS'] !== 'no') await checkWorkloads();
+  if (process.env['CHECKS'] !== 'no') {
+    await checkBuild();
+    await checkWorkloads();
+  }
   assert.ok(existsSync('.cache/coxswain/images/rootfs'), 'the next cluster would unpack everything again');
   await type('coxswain prune --all', { isShown: true });
   assert.deepEqual(

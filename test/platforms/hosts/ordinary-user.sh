@@ -26,6 +26,18 @@ make_bare_root() { # make_bare_root DEBIAN TO: Node.js with npm, a shell, env fo
   echo 'root:x:0:0::/:/bin/sh' > "$2/etc/passwd"; echo 'root:x:0:' > "$2/etc/group"
 }
 
+# Downloads the pinned packages of Buildah for the mock mirror. It writes .complete only if Debian still has them all.
+fetch_buildah() {
+  local file
+  mkdir -p "$cache/debian"; rm -f "$cache/debian/.complete"
+  while read -r _ _ _ file _; do
+    [ -e "$cache/debian/${file##*/}" ] ||
+      curl -fsS --remove-on-error -o "$cache/debian/${file##*/}" "${DEBIAN_MIRROR:-http://deb.debian.org/debian}/$file" ||
+      return 0
+  done < <(grep "^buildah $(dpkg --print-architecture) " deploy/images/packages.list)
+  touch "$cache/debian/.complete"
+}
+
 # The host's network has only a loopback interface, where first-cluster.ts serves the mock registries.
 prepare_mocks() {
   local root=$1 mocks=$1/run/mocks names=(registry-1.docker.io auth.docker.io production.cloudflare.docker.com)
@@ -33,7 +45,8 @@ prepare_mocks() {
   printf '127.0.0.1 localhost\n203.0.113.10 %s\n' "${names[*]}" > "$root/etc/hosts"
   echo 'nameserver 127.0.0.53' > "$root/etc/resolv.conf"
   mkdir -p "$mocks/layout" "$root/etc/ssl/certs"; mount --bind -o ro .coxswain/cache/layout "$mocks/layout"
-  cp docs/installation.md "$mocks/"
+  mkdir "$mocks/debian"; mount --bind -o ro "$cache/debian" "$mocks/debian"
+  cp docs/{installation,images}.md "$mocks/"
   openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=mocks -keyout "$mocks/key.pem" \
     -out "$mocks/cert.pem" -addext "subjectAltName=DNS:${names[0]},DNS:${names[1]},DNS:${names[2]}" 2> /dev/null
   cat "$mocks/cert.pem" >> "$root/etc/ssl/certs/ca-certificates.crt"
@@ -83,7 +96,7 @@ trap 'rm -rf --one-file-system "$work"' EXIT; trap 'exit 143' TERM INT
 test/platforms/hosts/make-root.sh user "$cache/user" > "$cache/user-root.log" 2>&1 || { tail "$cache/user-root.log" >&2; exit 1; }
 for host in "$@"; do
   case $host in
-    debian | bare | single-id) network=(--net) ;;
+    debian | bare | single-id) network=(--net); fetch_buildah ;;
     # This host needs the npm registry and Debian's mirror. Its cluster is offline.
     clone) network=() ;;
     *) echo "ordinary-user.sh: unknown host $host; choose from debian, bare, single-id and clone" >&2; exit 2 ;;
