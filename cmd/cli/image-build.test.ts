@@ -6,7 +6,7 @@ import { readBuildRequest } from '../../pkg/cluster/builder/build-options.ts';
 import type { BuildRequest } from '../../pkg/cluster/builder/build-request.ts';
 import { buildCommand } from '../../pkg/cluster/builder/buildah-arguments.ts';
 import { parseCommandLine } from './command-line.ts';
-import { buildOptionsOf, imageBuildCommand } from './image-build.ts';
+import { buildFlagsOf, imageBuildCommand } from './image-build.ts';
 
 const project = realpathSync(temporaryDirectory('image-build-'));
 const files = {
@@ -32,7 +32,7 @@ async function requestOf(words: string, env = {}, stateDirectory = '/state'): Pr
     throw new Error('the line asks for help');
   }
   const readInput = (): Promise<string> => Promise.resolve('FROM input');
-  return readBuildRequest(buildOptionsOf(line), { env, workingDirectory: project, stateDirectory, readInput });
+  return readBuildRequest(buildFlagsOf(line), { env, workingDirectory: project, stateDirectory, readInput });
 }
 
 test("names follow Docker's rules", async () => {
@@ -89,7 +89,14 @@ test('the flags reach Buildah, and those without an effect do not', async () => 
   const command = buildCommand(await requestOf(`-t app ${flags} .`), []);
   expect(command).toEqual(
     expect.arrayContaining([
-      ...['--target=dev', '--no-cache=true', '--pull=always', '--label=a=', '--platform=linux/arm64', '--network=none'],
+      ...[
+        '--target=dev',
+        '--no-cache=true',
+        '--pull=always',
+        '--label=a=',
+        '--platform=linux/arm64',
+        '--runtime=/opt/bin/crun-isolated',
+      ],
       '--add-host=db:2001:db8::1',
       '--build-context=base=docker-image://docker.io/library/alpine:latest',
       '--build-context=tools=/contexts/1',

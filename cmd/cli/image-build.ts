@@ -5,7 +5,7 @@ import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { errorMessage } from '../../pkg/base/errors.ts';
 import { OptionError } from '../../pkg/base/option-error.ts';
-import { readBuildRequest, type BuildOptions } from '../../pkg/cluster/builder/build-options.ts';
+import { readBuildRequest, type BuildFlags } from '../../pkg/cluster/builder/build-options.ts';
 import { Progress } from '../../pkg/cluster/contracts/progress.ts';
 import { describeLoaded } from '../../pkg/cluster/images/load-images.ts';
 import { LocalCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
@@ -90,7 +90,7 @@ export const imageBuildCommand: CommandRow = {
 };
 
 /** Throws OptionError for a flag of Docker that cannot work. */
-export function buildOptionsOf(line: CommandLine): BuildOptions {
+export function buildFlagsOf(line: CommandLine): BuildFlags {
   // The last is the output that --load stands for.
   const harmlessValues = [undefined, 'false', 'type=docker'];
   const rejected = rejectedFlags.find(({ name }) => !harmlessValues.includes(line.text(name)));
@@ -128,7 +128,7 @@ async function clearIdFile(file: string): Promise<void> {
 const heldCharactersMax = 2 ** 20;
 
 export const buildImage: Action = async (line, session) => {
-  const options = buildOptionsOf(line);
+  const options = buildFlagsOf(line);
   const mode = withSource('--progress', () => choiceOf(line.text('progress') ?? 'auto', progressModes));
   const printsId = line.boolean('quiet') === true;
   const isQuiet = printsId || mode === 'quiet' || mode === 'none';

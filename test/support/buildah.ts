@@ -8,8 +8,8 @@ import { isIntact } from '../../pkg/cluster/state/tree-contents.ts';
 
 const repository = path.resolve(__dirname, '../..');
 
-/** Gives a cluster its Buildah, for tests without a network. It is downloaded once for all tests. */
-export async function provideBuildah(stateDirectory: string): Promise<void> {
+/** Returns the directory with Buildah, which is downloaded once for all tests. */
+export async function fetchBuildah(): Promise<string> {
   const deployDirectory = path.join(repository, 'deploy');
   const shared = path.join(repository, '.cache/buildah');
   const programs = path.join(shared, buildahVersion(deployDirectory));
@@ -22,7 +22,12 @@ export async function provideBuildah(stateDirectory: string): Promise<void> {
     rmSync(cache, { recursive: true });
   };
   await withClusterLock(shared, () => undefined, install);
+  return programs;
+}
+
+/** Gives a cluster its Buildah, for tests without a network. */
+export async function provideBuildah(stateDirectory: string): Promise<void> {
   const target = new BuildCache(stateDirectory).pathOf(cacheParts.programs);
   mkdirSync(target, { recursive: true });
-  await mustRun('cp', ['-a', programs, target]);
+  await mustRun('cp', ['-a', await fetchBuildah(), target]);
 }

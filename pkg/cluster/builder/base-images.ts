@@ -5,7 +5,7 @@ import { normalizeImage, withoutTag } from '../../cri/client/image-name.ts';
 import { imageName, layoutImages } from '../images/layout-index.ts';
 import type { RegistryConfig } from '../state/formats.ts';
 import { sandboxFiles } from '../state/layout.ts';
-import type { StoredImage } from './buildah-storage.ts';
+import type { BuildahImage } from './buildah-storage.ts';
 
 /** An outdated image moves to this repository, so that the next pull can reuse its layers. */
 export const outdatedRepository = 'outdated.invalid/coxswain-base-image';
@@ -34,15 +34,15 @@ export interface CurrentImages {
   readonly clusterImages: readonly string[];
   readonly digestInCluster: (name: string) => Promise<string | undefined>;
   /** Whether an earlier build pulled an image for another platform. Buildah would use it, with only a warning. */
-  readonly isForeign: (image: StoredImage) => boolean;
+  readonly isForeign: (image: BuildahImage) => boolean;
 }
 
 /** Returns the names under which a node would now get another image than Buildah has, or none. */
 export async function findOutdatedNames(
-  images: readonly StoredImage[],
+  images: readonly BuildahImage[],
   { clusterImages, digestInCluster, isForeign }: CurrentImages,
 ): Promise<readonly OutdatedName[]> {
-  const check = async (image: StoredImage, name: string): Promise<readonly OutdatedName[]> => {
+  const check = async (image: BuildahImage, name: string): Promise<readonly OutdatedName[]> => {
     if (name.includes('@') || name.startsWith(outdatedRepository)) {
       return [];
     }

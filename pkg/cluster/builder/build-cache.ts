@@ -89,7 +89,7 @@ export class BuildCache {
     return this.#builds.every((directory) => !isRunning(directory) || finishedMarker.existsIn(directory));
   }
 
-  /** Notes that a build needs nothing more than its own directory. Of concurrent builds, the last finds the cache idle. */
+  /** Notes that a build needs only its own directory now. Of concurrent builds, the last finds the cache idle. */
   markFinished(directory: string): Promise<void> {
     return writeFile(finishedMarker.pathIn(directory), '');
   }

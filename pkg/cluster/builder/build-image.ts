@@ -29,7 +29,7 @@ import { runInBuilder, type BuilderMount, type BuilderRun, type BuilderSandbox }
 import { withUplinkSocket } from './cluster-uplink.ts';
 import { copiedFilesIn, updateContextCopy } from './context-copy.ts';
 import { buildahVersion, installBuildah } from './install-buildah.ts';
-import { linkKnownLayers, nameImage } from './output-layout.ts';
+import { linkKnownLayers, nameBuiltImage } from './output-layout.ts';
 import { RegistryGateway } from './registry-gateway.ts';
 import { recordUsage, trimCache } from './trim-cache.ts';
 
@@ -74,6 +74,10 @@ class Build {
 
   get #programs(): string {
     return this.#setup.cache.pathOf(cacheParts.programs, this.#version);
+  }
+
+  get #hasClusterStopped(): boolean {
+    return nodePids(sandboxOf(this.#setup.stateDirectory), this.#setup.node.name) === undefined;
   }
 
   async run(): Promise<BuiltImage> {
@@ -143,7 +147,7 @@ class Build {
     if (result.code === 0) {
       return;
     }
-    if (nodePids(sandboxOf(this.#setup.stateDirectory), this.#setup.node.name) === undefined) {
+    if (this.#hasClusterStopped) {
       throw new ClusterError('not-up', 'the cluster stopped during the build', 'run "coxswain start"');
     }
     throw buildahError(result);
@@ -238,7 +242,7 @@ class Build {
       const layersById = new Map(layers.map((layer) => [layer.id, layer]));
       const compressed = await linkKnownLayers(layout, config.layout, layersOf(image, layersById));
       await this.#mustRun(sandbox, exportCommand(storedId, `${builderPaths.build}/layout`), { signal });
-      return nameImage(layout, request.tags, compressed);
+      return nameBuiltImage(layout, request.tags, compressed);
     });
     return { id, layout };
   }
@@ -254,6 +258,10 @@ class Build {
 
   /** Never rejects, because the outcome of the build matters more. */
   async #tidyCache(sandbox: BuilderSandbox): Promise<void> {
+    // The cluster may have been deleted, and its directory must not come back.
+    if (this.#hasClusterStopped) {
+      return;
+    }
     const { request, cache, directory, gateway, progress } = this.#setup;
     const usage = {
       usedImage: (id: string): boolean => this.#steps.ids.has(id.slice(0, 12)),
@@ -273,9 +281,7 @@ class Build {
         }
       });
     } catch (err) {
-      if (!(err instanceof ClusterError && err.code === 'not-up')) {
-        progress.note(`Warning: cannot trim the build cache: ${errorMessage(err)}`);
-      }
+      progress.note(`Warning: cannot trim the build cache: ${errorMessage(err)}`);
     }
   }
 }

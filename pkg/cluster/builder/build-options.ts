@@ -9,10 +9,10 @@ import { nanoScale, parseQuantity } from '../../base/quantity.ts';
 import { normalizeImage } from '../../cri/client/image-name.ts';
 import type { Environment } from '../host/host-user.ts';
 import type { BuildRequest, DirectoryContext, NamedContext } from './build-request.ts';
-import { IgnoreRules, literalPattern, parseDockerignore } from './dockerignore.ts';
+import { DockerignoreRules, literalPattern, parseDockerignore } from './dockerignore.ts';
 
 /** The values of the flags, as the user typed them. */
-export interface BuildOptions {
+export interface BuildFlags {
   readonly context: string | undefined;
   readonly file: string | undefined;
   readonly tags: readonly string[];
@@ -161,7 +161,7 @@ async function readContext(
   const hasState = state[0] !== '..' && state[0] !== '' && !path.isAbsolute(state.join(path.sep));
   const ignorePatterns = [...parseDockerignore(text), ...(hasState ? [literalPattern(state.join('/'))] : [])];
   // An invalid pattern fails here, before anything is downloaded.
-  void new IgnoreRules(ignorePatterns);
+  void new DockerignoreRules(ignorePatterns);
   return { directory, ignorePatterns };
 }
 
@@ -190,7 +190,7 @@ function findDockerfile(directory: string): string {
 }
 
 async function readSources(
-  { context, file }: BuildOptions,
+  { context, file }: BuildFlags,
   host: BuildEnvironment,
 ): Promise<Pick<BuildRequest, 'dockerfile' | 'context'>> {
   if (context === undefined) {
@@ -211,7 +211,7 @@ async function readSources(
 }
 
 /** Throws OptionError for an invalid flag or a missing file. */
-export async function readBuildRequest(options: BuildOptions, host: BuildEnvironment): Promise<BuildRequest> {
+export async function readBuildRequest(options: BuildFlags, host: BuildEnvironment): Promise<BuildRequest> {
   if (options.tags.length === 0) {
     throw new OptionError('specify the name that pods will use, for example "coxswain image build -t app:dev ."');
   }

@@ -29,12 +29,8 @@ export function buildCommand(request: BuildRequest, storedNames: readonly string
     ...['buildah', 'build', '--layers', '--force-rm', '--identity-label=false'],
     // The OCI format has no HEALTHCHECK, SHELL or ONBUILD.
     '--format=docker',
-    ...[
-      '--isolation=oci',
-      '--uts=host',
-      '--runtime=/opt/bin/crun-on-node',
-      `--network=${request.hasNetwork ? 'host' : 'none'}`,
-    ],
+    ...['--isolation=oci', '--uts=host', '--network=host'],
+    `--runtime=/opt/bin/${request.hasNetwork ? 'crun-on-node' : 'crun-isolated'}`,
     // The proxy is for base images and ADD. Its password must not reach RUN steps.
     '--http-proxy=false',
     // The contexts are filtered already.

@@ -4,7 +4,7 @@ import { shellQuote } from '../../base/shell/quote.ts';
 import type { RegistryMirror } from '../config/cluster-settings.ts';
 import { mirrorApi } from '../images/hosts-files.ts';
 import type { BuilderFiles } from './builder-sandbox.ts';
-import { registryPath, type GatewayAddress } from './registry-gateway.ts';
+import { registryPath, type GatewayEndpoint } from './registry-gateway.ts';
 
 /** Paths in that root filesystem. */
 export const builderPaths = {
@@ -20,7 +20,7 @@ export const builderPaths = {
 } as const;
 
 export interface BuildahSettings {
-  readonly gateway: GatewayAddress;
+  readonly gateway: GatewayEndpoint;
   /** The registries of which the cluster may have images. */
   readonly clusterRegistries: readonly string[];
   readonly mirrors: readonly RegistryMirror[];
@@ -86,13 +86,13 @@ function containersConf(openFilesMax: number): string {
   });
 }
 
-/** Starts the container of a RUN step. To Buildah, the node's network is then the host's. */
-const runtimeScript = `#!/usr/bin/busybox sh
+/** Starts the container of a RUN step, with a command that enters its network. To Buildah, that is the host's. */
+const runtimeScript = (enterNetwork: string): string => `#!/usr/bin/busybox sh
 for arg in "$@"; do
   [ "$previous" != --bundle ] || sed -i -f /etc/spec-edits.sed "$arg/config.json"
   previous=$arg
 done
-exec nsenter --net=/run/network crun --root=/run/crun --cgroup-manager=disabled "$@"
+exec ${enterNetwork} crun --root=/run/crun --cgroup-manager=disabled "$@"
 `;
 
 /** Asks the gateway, so that the user's own helpers run only for the registries that a build uses. */
@@ -125,7 +125,9 @@ export function buildahFiles(settings: BuildahSettings): BuilderFiles {
     '/etc/containers/policy.json': JSON.stringify({ default: [{ type: 'insecureAcceptAnything' }] }),
     '/etc/containers/registries.conf': registriesConf(settings),
     '/etc/containers/storage.conf': storageConf(settings.inUserNamespace),
-    '/opt/bin/crun-on-node': runtimeScript,
+    '/opt/bin/crun-on-node': runtimeScript('nsenter --net=/run/network'),
+    // Buildah's own --network=none needs netavark.
+    '/opt/bin/crun-isolated': runtimeScript(`unshare --net sh -c 'ip link set lo up && exec "$@"' sh`),
     '/opt/bin/docker-credential-cluster': credentialHelper,
     // Buildah requires this program, but runs it only to create networks.
     '/opt/bin/netavark': '#!/usr/bin/busybox false\n',

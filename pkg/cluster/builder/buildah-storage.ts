@@ -4,7 +4,7 @@ import path from 'node:path';
 import { attempt } from '../../base/errors.ts';
 
 /** The result of a build step, or a base image. */
-export interface StoredImage {
+export interface BuildahImage {
   readonly id: string;
   readonly names?: readonly string[];
   /** The ID of its top layer. */
@@ -13,7 +13,7 @@ export interface StoredImage {
   readonly 'big-data-digests'?: Readonly<Record<string, string>>;
 }
 
-export interface StoredLayer {
+export interface BuildahLayer {
   readonly id: string;
   readonly parent?: string;
   /** The digest and the size of the uncompressed archive. */
@@ -28,8 +28,8 @@ export interface StoredLayer {
 export const gzipCompression = 2;
 
 export interface StorageContents {
-  readonly images: readonly StoredImage[];
-  readonly layers: readonly StoredLayer[];
+  readonly images: readonly BuildahImage[];
+  readonly layers: readonly BuildahLayer[];
 }
 
 function readList<Item>(storage: string, name: string): readonly Item[] {
@@ -44,7 +44,7 @@ export function readStorage(storage: string): StorageContents {
 }
 
 /** Returns an image's architecture, in GOARCH notation. */
-export function storedArchitecture(storage: string, { id }: StoredImage): string | undefined {
+export function storedArchitecture(storage: string, { id }: BuildahImage): string | undefined {
   // The name of the file encodes the digest of the configuration, which is the ID.
   const file = path.join(storage, 'overlay-images', id, `=${btoa(`sha256:${id}`)}`);
   return attempt(() => (JSON.parse(readFileSync(file, 'utf8')) as { readonly architecture?: string }).architecture);
@@ -58,8 +58,8 @@ export function hasContainers(storage: string): boolean {
 }
 
 /** Returns an image's layers, from the top down. */
-export function layersOf(image: StoredImage, layersById: ReadonlyMap<string, StoredLayer>): readonly StoredLayer[] {
-  const layers: StoredLayer[] = [];
+export function layersOf(image: BuildahImage, layersById: ReadonlyMap<string, BuildahLayer>): readonly BuildahLayer[] {
+  const layers: BuildahLayer[] = [];
   for (let layer = layersById.get(image.layer ?? ''); layer !== undefined; layer = layersById.get(layer.parent ?? '')) {
     layers.push(layer);
   }

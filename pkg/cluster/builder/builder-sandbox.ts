@@ -81,7 +81,7 @@ function sandboxCommand({ deployDirectory, pids, mounts }: BuilderSandbox): read
   ];
 }
 
-/** Runs a command of Buildah's root filesystem. When this resolves, or this process dies, all its processes are gone. */
+/** Runs a command of Buildah's root filesystem. When this resolves, or this process dies, its processes are gone. */
 export async function runInBuilder(
   sandbox: BuilderSandbox,
   command: readonly string[],

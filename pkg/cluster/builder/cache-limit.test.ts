@@ -1,15 +1,15 @@
-import type { StoredImage, StoredLayer } from './buildah-storage.ts';
+import type { BuildahImage, BuildahLayer } from './buildah-storage.ts';
 import { imagesMax, planEviction } from './cache-limit.ts';
 
 const megabyte = 1e6;
-const layer = (id: string, megabytes: number, parent?: string): StoredLayer => ({
+const layer = (id: string, megabytes: number, parent?: string): BuildahLayer => ({
   id,
   'diff-size': megabytes * megabyte,
   ...(parent !== undefined && { parent }),
 });
 
 const layers = [layer('base', 100), layer('deps', 50, 'base'), layer('old', 10, 'deps'), layer('new', 10, 'deps')];
-const images: readonly StoredImage[] = [
+const images: readonly BuildahImage[] = [
   { id: 'base', layer: 'base', names: ['docker.io/library/node:22'] },
   ...['deps', 'old', 'new'].map((id) => ({ id, layer: id })),
 ];

@@ -1,5 +1,5 @@
 /** Decides what the build cache drops. It does no I/O. */
-import { layersOf, type StorageContents, type StoredLayer } from './buildah-storage.ts';
+import { layersOf, type StorageContents, type BuildahLayer } from './buildah-storage.ts';
 
 /** A directory that is kept or removed as a whole: the copy of a context, or the cache mounts. */
 export interface CachedTree {
@@ -14,7 +14,7 @@ export interface CacheUsage {
   readonly trees: Readonly<Record<string, CachedTree>>;
 }
 
-export interface Eviction {
+export interface CacheEviction {
   /** The IDs of images, each before the images that it is based on. */
   readonly images: readonly string[];
   readonly trees: readonly string[];
@@ -27,16 +27,16 @@ const imageBytes = 16 * 1024;
 /** Buildah looks at every image in every step, so old ones slow down a build, however small they are. */
 export const imagesMax = 400;
 
-const bytesOf = (layers: readonly StoredLayer[]): number =>
+const bytesOf = (layers: readonly BuildahLayer[]): number =>
   layers.reduce((sum, layer) => sum + (layer['diff-size'] ?? 0), 0);
 
 /** Keeps the most recently used images and trees that fit into `bytesMax`. A shared layer counts once. */
-export function planEviction(storage: StorageContents, usage: CacheUsage, bytesMax: number): Eviction {
+export function planEviction(storage: StorageContents, usage: CacheUsage, bytesMax: number): CacheEviction {
   const layersById = new Map(storage.layers.map((layer) => [layer.id, layer]));
   const images = storage.images.map((image) => ({ id: image.id, layers: layersOf(image, layersById) }));
 
   // A base image is in use whenever an image that is based on it is.
-  const layerUsedMs = new Map<StoredLayer | undefined, number>();
+  const layerUsedMs = new Map<BuildahLayer | undefined, number>();
   for (const { id, layers } of images) {
     for (const layer of layers) {
       layerUsedMs.set(layer, Math.max(layerUsedMs.get(layer) ?? 0, usage.images[id] ?? 0));
@@ -55,7 +55,7 @@ export function planEviction(storage: StorageContents, usage: CacheUsage, bytesM
   const hasTooManyOrphans = orphanBytes > bytesMax / 2;
   let freeBytes = hasTooManyOrphans ? bytesMax : bytesMax - orphanBytes;
   let freeImages = hasTooManyOrphans ? 0 : imagesMax;
-  const keptLayers = new Set<StoredLayer>();
+  const keptLayers = new Set<BuildahLayer>();
   const dropped: typeof candidates = [];
   for (const candidate of candidates) {
     const isImage = candidate.kind === 'image';

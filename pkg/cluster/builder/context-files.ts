@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import { errorMessage } from '../../base/errors.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import type { DirectoryContext } from './build-request.ts';
-import { IgnoreRules } from './dockerignore.ts';
+import { DockerignoreRules } from './dockerignore.ts';
 
 /** A regular file, a directory or a symbolic link. */
 export interface ContextFile {
@@ -23,7 +23,7 @@ export function unreadableContextError(cause: unknown): ClusterError {
 
 /** Lists what .dockerignore leaves of a context. A directory comes before its entries. */
 export async function listContext(context: DirectoryContext, signal?: AbortSignal): Promise<readonly ContextFile[]> {
-  const rules = new IgnoreRules(context.ignorePatterns);
+  const rules = new DockerignoreRules(context.ignorePatterns);
   const files: ContextFile[] = [];
   let visited = 0;
   const visit = async (parent: string): Promise<void> => {

@@ -1,6 +1,6 @@
-import { IgnoreRules, literalPattern, parseDockerignore } from './dockerignore.ts';
+import { DockerignoreRules, literalPattern, parseDockerignore } from './dockerignore.ts';
 
-const rulesOf = (text: string): IgnoreRules => new IgnoreRules(parseDockerignore(text));
+const rulesOf = (text: string): DockerignoreRules => new DockerignoreRules(parseDockerignore(text));
 
 test('a file may have comments, a byte order mark, CRLF, spaces and unclean paths', () => {
   const text = '\uFEFF# comment\r\n\r\n  /build/ \r\n./a//b/../c\r\n! /keep\r\n #name';
@@ -51,7 +51,7 @@ test.each(['[', 'a[]', '[z-a]', 'a\\', '!'])('%s is invalid', (pattern) => {
 });
 
 test('a literal pattern matches only its path', () => {
-  const rules = new IgnoreRules([literalPattern('!a[1]*')]);
+  const rules = new DockerignoreRules([literalPattern('!a[1]*')]);
   expect(rules.excludes('!a[1]*')).toBe(true);
   expect(rules.excludes('!a1b')).toBe(false);
 });

@@ -63,7 +63,7 @@ function ruleOf(line: string): Rule {
 }
 
 /** Decides about paths that are relative to the build context, and separated by slashes. */
-export class IgnoreRules {
+export class DockerignoreRules {
   readonly #rules: readonly Rule[];
   /** Throws OptionError for an invalid pattern. */
   constructor(patterns: readonly string[]) {

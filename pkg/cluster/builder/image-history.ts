@@ -7,9 +7,9 @@ export interface ImageDocuments {
 }
 
 /**
- * Buildah finds a step in its cache only if the history of the base image has an entry for each layer. That is optional,
- * and the built-in images have no history. Returns an image with the same layers and a complete history, or undefined if
- * this one needs no change.
+ * Buildah finds a step in its cache only if the history of the base image has an entry for each layer. That is
+ * optional, and the built-in images have no history. Returns an image with the same layers and a complete history, or
+ * undefined if this one needs no change.
  */
 export function withCompleteHistory(image: ImageDocuments): ImageDocuments | undefined {
   const manifest = parseOciManifest(image.manifest.toString());

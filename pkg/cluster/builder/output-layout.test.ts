@@ -6,7 +6,7 @@ import { OciLayout } from '../images/oci-layout.ts';
 import { blobFile, digestOf } from '../images/oci.ts';
 import { sampleImage, writeSampleLayout } from '../testing/sample-images.ts';
 import { gzipCompression } from './buildah-storage.ts';
-import { linkKnownLayers, nameImage } from './output-layout.ts';
+import { linkKnownLayers, nameBuiltImage } from './output-layout.ts';
 
 test("a built image uses the cluster's own file of a compressed layer", async () => {
   const cluster = new OciLayout(temporaryDirectory('cluster-layout-'));
@@ -26,7 +26,7 @@ test("a built image uses the cluster's own file of a compressed layer", async ()
   await output.writeIndex([await writeBlob(output.blobs, [manifest])]);
 
   const names = ['docker.io/library/app:dev', 'a.test/app:1'];
-  expect(await nameImage(output.directory, names, compressed)).toBe(digestOf('config'));
+  expect(await nameBuiltImage(output.directory, names, compressed)).toBe(digestOf('config'));
   const images = layoutImages(output.directory);
   expect(images.map(imageName)).toEqual(names);
   expect(output.manifest(images[0]?.digest ?? '')?.layers).toEqual([

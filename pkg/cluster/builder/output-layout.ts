@@ -8,7 +8,7 @@ import { writeBlob } from '../images/blob-writer.ts';
 import { layoutImages, nameAnnotation } from '../images/layout-index.ts';
 import { OciLayout } from '../images/oci-layout.ts';
 import { blobFile, type Descriptor, type OciManifest } from '../images/oci.ts';
-import { gzipCompression, type StoredLayer } from './buildah-storage.ts';
+import { gzipCompression, type BuildahLayer } from './buildah-storage.ts';
 
 const gzipLayerType = 'application/vnd.docker.image.rootfs.diff.tar.gzip';
 
@@ -17,12 +17,12 @@ export type CompressedLayers = ReadonlyMap<string, string>;
 
 /**
  * Links the cluster's blobs of these layers into a new layout. Buildah looks for a layer under the digest of its
- * content, so a compressed blob has that name until `nameImage` corrects it.
+ * content, so a compressed blob has that name until `nameBuiltImage` corrects it.
  */
 export async function linkKnownLayers(
   layout: string,
   clusterLayout: string,
-  layers: readonly StoredLayer[],
+  layers: readonly BuildahLayer[],
 ): Promise<CompressedLayers> {
   const source = new OciLayout(clusterLayout).blobs;
   const target = new OciLayout(layout).blobs;
@@ -46,7 +46,7 @@ export async function linkKnownLayers(
 }
 
 /** Gives the image that Buildah has written its names. Returns its ID. */
-export async function nameImage(
+export async function nameBuiltImage(
   layout: string,
   names: readonly string[],
   compressed: CompressedLayers,

@@ -39,7 +39,7 @@ const acceptedTypes = [
 ].join(', ');
 
 /** How Buildah reaches the gateway. */
-export interface GatewayAddress {
+export interface GatewayEndpoint {
   /** HOST:PORT */
   readonly host: string;
   readonly username: string;
@@ -79,7 +79,7 @@ export class RegistryGateway {
     this.#endConnections();
   }
 
-  get address(): GatewayAddress {
+  get address(): GatewayEndpoint {
     return { host: `127.0.0.1:${this.#port}`, ...this.#login };
   }
 

@@ -222,10 +222,17 @@ RUN --mount=target=/mounted echo $(find /copied /mounted -type f | sort)`,
     expect(existsSync(cache.pathOf(cacheParts.mounts))).toBe(false);
   });
 
-  test('prune and delete remove the cache, whoever owns its files', async () => {
+  test('stop ends a build, and prune and delete remove the cache, whoever owns its files', async () => {
     const project = developer.project({ Dockerfile: webDockerfile, 'index.html': 'last' });
     await developer.build('-t', 'web:dev', project);
-    await developer.coxswain('stop', '--force');
+    const endless = developer.project({ Dockerfile: 'FROM busybox\nRUN echo waiting; sleep 1000' });
+    let stopping: Promise<string> | undefined;
+    const onLine = (line: string): void => {
+      stopping ??= line === 'waiting' ? developer.coxswain('stop', '--force') : undefined;
+    };
+    const { stdout } = await developer.run(['sh', '-c', 'coxswain image build -t a "$0" 2>&1', endless], { onLine });
+    await stopping;
+    expect(stdout).toContain('failed: the cluster stopped during the build');
     await expect(developer.build('-t', 'web:dev', project)).rejects.toThrow(/the cluster is not running/);
     if (downloads) {
       expect(await developer.coxswain('prune')).toContain('Removed the build cache');

@@ -8,6 +8,7 @@ cd "$(dirname "$(readlink -f "$0")")/../../.."
 # Without these downloads, only the tests that need them fail.
 test/e2e/containers/fetch-prometheus.sh .cache/containers/prometheus || true
 test/e2e/containers/recipes/fetch.sh .cache/containers/recipes || true
+node --import tsx -e "require('./test/support/buildah.ts').fetchBuildah()" || true
 # Tests have a temporary HOME, so Go needs the paths of its caches.
 if command -v go > /dev/null; then GOMODCACHE=$(go env GOMODCACHE) GOCACHE=$(go env GOCACHE); export GOMODCACHE GOCACHE; fi
 # The sandbox has no network, so the images are built first.

@@ -1,0 +1,84 @@
+// `coxswain image build` with the docker driver. test/e2e/builds covers what happens in the container.
+import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
+import { BuildCache, cacheParts } from '../../../pkg/cluster/builder/build-cache.ts';
+import type { CommandResult } from '../../../pkg/cluster/contracts/node.ts';
+import { clusterDirectory, containerName } from '../../../pkg/cluster/drivers/docker/container-config.ts';
+import { checkResult, mustRun, runCommand } from '../../../pkg/cluster/host/run-command.ts';
+import { fetchBuildah } from '../../support/buildah.ts';
+import { nodeImage } from './node-image.ts';
+
+jest.setTimeout(600_000);
+
+const directory = temporaryDirectory('docker-builds-');
+const project = path.join(directory, 'project');
+const label = path.join(directory, 'coxswain/clusters/default');
+const container = containerName(label);
+const cache = new BuildCache(`${clusterDirectory(label)}/state`);
+
+function run(args: readonly string[]): Promise<CommandResult> {
+  const env = { KUBECONFIG: path.join(directory, 'kubeconfig'), XDG_STATE_HOME: directory, TOKEN: 'the secret' };
+  return runCommand(process.execPath, ['dist/coxswain/start.cjs', ...args], { env });
+}
+
+const coxswain = async (...args: readonly string[]): Promise<string> => checkResult(args, await run(args));
+const inContainer = (...command: readonly string[]): Promise<string> =>
+  mustRun('docker', ['exec', container, ...command]);
+
+function write(files: Readonly<Record<string, string>>): void {
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(path.dirname(path.join(project, name)), { recursive: true });
+    writeFileSync(path.join(project, name), text);
+  }
+}
+
+beforeAll(async () => {
+  await nodeImage();
+  await coxswain('create', '--driver=docker', '--quick');
+  // The engine has no network.
+  await inContainer('mkdir', '-p', cache.pathOf(cacheParts.programs));
+  await mustRun('docker', ['cp', await fetchBuildah(), `${container}:${cache.pathOf(cacheParts.programs)}`]);
+});
+afterAll(() => coxswain('delete', '--force'));
+
+test('a pod runs an image with the files of the host, which are sent only when they have changed', async () => {
+  const Dockerfile = `FROM busybox
+COPY . /app
+COPY --from=extra file /extra
+RUN --mount=type=secret,id=TOKEN cp /run/secrets/TOKEN /token`;
+  write({
+    Dockerfile,
+    '.dockerignore': '.*\nDockerfile\nextra',
+    '@same': '1',
+    edited: '2',
+    'gone/file': '',
+    'extra/file': '3',
+  });
+  symlinkSync('edited', path.join(project, 'link'));
+  const flags = ['-t', 'app:dev', '--secret=id=TOKEN', `--build-context=extra=${project}/extra`];
+  await coxswain('image', 'build', ...flags, project);
+  await inContainer('sh', '-c', 'printf kept > "$(echo "$0"/*/files/@same)"', cache.pathOf(cacheParts.contexts));
+  write({ edited: 'new' });
+  rmSync(path.join(project, 'gone'), { recursive: true });
+  await coxswain('image', 'build', ...flags, project);
+
+  const script = 'cd /app; echo *; stat -c %u edited; cat @same link /extra /token';
+  await coxswain('kubectl', 'run', 'app', '--image=app:dev', '--restart=Never', '--', 'sh', '-c', script);
+  await coxswain('kubectl', 'wait', '--for=jsonpath={.status.phase}=Succeeded', '--timeout=120s', 'pod/app');
+  expect(await coxswain('kubectl', 'logs', 'app')).toMatch(/^@same edited link\n0\nkeptnew3the secret\n?$/);
+});
+
+test('an interrupted build leaves nothing in the container', async () => {
+  write({ Dockerfile: 'FROM busybox\nRUN echo waiting; sleep 4321' });
+  const interruption = new AbortController();
+  const onLine = (line: string): void => (line === 'waiting' ? interruption.abort() : undefined);
+  const command = [process.execPath, 'dist/coxswain/start.cjs', 'image', 'build', '-t', 'interrupted', project];
+  const options = { env: { XDG_STATE_HOME: directory }, onLine, interrupt: interruption.signal };
+  expect((await runCommand('sh', ['-c', 'exec "$@" 2>&1', 'sh', ...command], options)).code).toBe(130);
+  expect(await inContainer('ps', 'ax')).not.toContain('sleep 4321');
+  expect(
+    await inContainer('find', cache.pathOf(cacheParts.builds), cache.pathOf(cacheParts.uploads), '-mindepth', '1'),
+  ).toBe('');
+  expect(await coxswain('image', 'list')).not.toContain('interrupted');
+});
