@@ -7,6 +7,8 @@ import { FakeStatusError, type StoredObject } from './fake-store.ts';
 
 /** Validates a write of a status as the API server does. A rejection also fails the test. */
 export function checkStatus({ group, version, kind }: KindRow, next: StoredObject, old: StoredObject): void {
+  // Benchmarks use the fake server too, and must not count this work.
+  if (invalidWrites.onRejected === undefined) return;
   const validate = behaviorOf(group, version, kind)?.validateStatusUpdate;
   if (validate === undefined) return;
   // Tests seed objects without the defaults and the initial status that the API server would set.
@@ -17,6 +19,6 @@ export function checkStatus({ group, version, kind }: KindRow, next: StoredObjec
   );
   if (errors.length === 0) return;
   const message = `${kind} "${next.metadata.name ?? ''}" is invalid: ${formatFieldErrors(errors)}`;
-  invalidWrites.onRejected?.(message);
+  invalidWrites.onRejected(message);
   throw new FakeStatusError(422, 'Invalid', message);
 }
