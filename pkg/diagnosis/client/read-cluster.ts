@@ -118,8 +118,10 @@ export class ClusterReader {
   async #log(namespace: string, pod: string, query: Record<string, string>): Promise<Log> {
     const path = `${collectionPath(pods, namespace)}/${encodeURIComponent(pod)}/log?${new URLSearchParams(query)}`;
     const log = await this.#get(path, objectTimeoutMs).catch(() => undefined);
-    // The kubelet responds with this text if the container was removed since its status was read.
-    if (log === undefined || log.startsWith('unable to retrieve container logs')) return undefined;
+    // The kubelet responds with these texts if the container or its log file does not exist.
+    if (log === undefined || /^(unable to retrieve container logs|failed to try resolving symlinks)/.test(log)) {
+      return undefined;
+    }
     return stripVTControlCharacters(log)
       .split(/\r?\n/)
       .filter((line) => line !== '');
