@@ -24,7 +24,7 @@ describe('a pod that is stuck', () => {
     ['imageStatus', 5],
   ] as const)('at %s backs off although each error has another message', async (call, attemptsMax) => {
     let attempts = 0;
-    jest.spyOn(rig.runtime, call).mockImplementation(() => Promise.reject(criError(2, `in /tmp/${attempts++}`)));
+    rig.runtime[call] = (): Promise<never> => Promise.reject(criError(2, `in /tmp/${attempts++}`));
     rig.run('web');
     for (let second = 0; second < 20 && attempts <= attemptsMax; second++) await rig.advanceSeconds(1);
     expect(attempts).toBeLessThanOrEqual(attemptsMax);

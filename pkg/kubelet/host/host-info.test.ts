@@ -11,7 +11,7 @@ jest.mock('node:os', () => {
 test("a node's status has no value of the host that built its startup snapshot", () => {
   const { info } = readHostInfo(tmpdir(), { nodeName: 'w1' }, defaultFeatures);
   expect(JSON.stringify(info)).not.toContain('of the build host');
-  const { release, type } = jest.requireActual<typeof import('node:os')>('node:os');
+  const { release, type } = jest.requireActual<{ release(): string; type(): string }>('node:os');
   // Other systems run the tests, but no node.
   expect(info.kernelVersion).toBe(type() === 'Linux' ? release() : '');
 });
