@@ -247,8 +247,8 @@ export function statefulStatus(view: StatefulView, steps: readonly StatefulStep[
   const alive = pods.filter((pod) => !isPodTerminating(pod));
   const ready = pods.filter((pod) => pod.status?.phase === 'Running' && isPodReady(pod));
   const updated = alive.filter((pod) => revisionOf(pod) === view.updateRevision).length;
-  const leaving = steps.filter((step) => step.kind === 'delete' && step.forUpdate === true).length;
-  const current = alive.filter((pod) => revisionOf(pod) === view.currentRevision).length - leaving;
+  const leaving = steps.flatMap((step) => (step.kind === 'delete' && step.forUpdate === true ? [step.pod] : []));
+  const current = alive.filter((pod) => revisionOf(pod) === view.currentRevision && !leaving.includes(pod)).length;
   // Before 1.37, an update with OnDelete is never reported as complete.
   const complete =
     (features.atLeast('1.37') || set.spec.updateStrategy?.type !== 'OnDelete') &&
