@@ -141,7 +141,7 @@ function selectParts(
   if (subresource === '')
     return hasStatus(collection) && old['status'] !== undefined ? { ...next, status: old['status'] } : next;
   if (subresource === 'status' || subresource === 'approval') {
-    checkStatus(collection.row, { ...old, ...status }, old);
+    if (subresource === 'status') checkStatus(collection.row, { ...old, ...status }, old);
     // Like the real server: a status update may also change annotations and finalizers.
     const { annotations, finalizers } = next.metadata;
     return {

@@ -13,7 +13,7 @@ const pod = { metadata: { name: 'p', namespace: 'x', uid: 'p' }, spec: {} } as u
 const holding = (device?: string, allocationTimestamp?: string): ResourceClaim =>
   ({
     metadata: { name: 'c', namespace: 'x', uid: 'c', finalizers: ['resource.kubernetes.io/delete-protection'] },
-    spec: {},
+    spec: { devices: { requests: [{ name: 'r' }] } },
     status:
       device === undefined
         ? {}
