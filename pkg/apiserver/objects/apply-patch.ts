@@ -144,7 +144,7 @@ function resultKind(patched: JsonObject, document: JsonObject, expected: Patched
   if (expected.schema.typeName === undefined) return customResultKind(patched, expected);
   const kind = textOrEmpty(patched['kind']) || expected.kind;
   const apiVersion = textOrEmpty(patched['apiVersion']);
-  if (apiVersion === '') throw badRequest('the patched object has no apiVersion');
+  if (apiVersion === '' && kind === document['kind']) throw badRequest('the patched object has no apiVersion');
   if (kind === document['kind'] && apiVersion === document['apiVersion']) return expected;
   const other = kind === document['kind'] ? expected.inVersion?.(apiVersion) : undefined;
   if (other !== undefined) return other;
