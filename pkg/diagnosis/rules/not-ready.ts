@@ -59,6 +59,15 @@ function unscheduled({ pod }: PodOfWorkload): Blocker {
       ...summary('Pending', 'the pod is not scheduled', '파드가 스케줄링되지 않았습니다'),
       reasoning: text("The scheduler's message has the cause.", '원인은 스케줄러의 메시지에 있습니다.'),
     };
+  if ((pod.spec?.resourceClaims ?? []).length > 0) {
+    return {
+      ...summary('Pending', 'the pod waits for its ResourceClaims', '파드가 ResourceClaim을 기다립니다'),
+      reasoning: text(
+        'The scheduler ignores a pod until all its ResourceClaims exist. Check the names in `resourceClaims`.',
+        'ResourceClaim이 모두 있어야 스케줄링됩니다. `resourceClaims`의 이름을 확인하세요.',
+      ),
+    };
+  }
   const name = pod.spec?.schedulerName ?? 'default-scheduler';
   return {
     ...summary(

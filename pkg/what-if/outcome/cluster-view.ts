@@ -77,7 +77,8 @@ export function newlyWaiting(before: ClusterView, after: ClusterView): readonly 
 function waitingReason(pod: Pod): string {
   const message = podCondition(pod, 'PodScheduled')?.message;
   if (message !== undefined && message !== '') return message;
-  const { schedulerName = 'default-scheduler' } = pod.spec;
+  const { schedulerName = 'default-scheduler', resourceClaims = [] } = pod.spec;
+  if (schedulerName === 'default-scheduler' && resourceClaims.length > 0) return 'waiting for its ResourceClaims';
   return schedulerName === 'default-scheduler'
     ? 'not yet processed by the scheduler'
     : `its scheduler, ${schedulerName}, is not simulated`;
