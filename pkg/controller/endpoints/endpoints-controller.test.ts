@@ -1,4 +1,4 @@
-import { endpoints, pods, services } from '../../client/resources.ts';
+import { endpoints, endpointSlices, pods, services } from '../../client/resources.ts';
 import { change, create, inOrder, remove, type Step } from '../../client/testing/idempotence/steps.ts';
 import { runScript } from '../testing/virtual-cluster.ts';
 
@@ -38,5 +38,17 @@ test('ports that have the same addresses share a subset', async () => {
     { pods: ['x', 'y'], ports: [81, 82] },
     { pods: ['x'], ports: [8080] },
     { pods: ['y'], ports: [9090] },
+  ]);
+});
+
+test('subsets with the same ports are mirrored to one slice, with each address once', async () => {
+  const subsets = [['192.0.2.1'], ['192.0.2.1', '192.0.2.2']].map((ips) => ({
+    addresses: ips.map((ip) => ({ ip })),
+    ports: [{ port: 80 }],
+  }));
+  const edit: Step = ({ server }) => server.change(endpoints, 'default/web', (old) => ({ ...old, subsets }));
+  const { server } = await runScript('endpointslice-mirroring-controller', { steps: { 5: edit } });
+  expect(server.all(endpointSlices)).toMatchObject([
+    { endpoints: [{ addresses: ['192.0.2.1'] }, { addresses: ['192.0.2.2'] }] },
   ]);
 });

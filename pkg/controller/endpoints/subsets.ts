@@ -1,17 +1,11 @@
 import { isPodReady } from '../../api/pod.ts';
 import { isHeadless } from '../../api/service-backends.ts';
-import { groupBy } from '../../base/collections/group-by.ts';
 import type { EndpointAddress, EndpointPort, EndpointSubset, Pod, Service } from '../../generated/types/core-v1.ts';
 import { addressesOfType, familiesOf, isEndpoint, serviceHostname, targetPort } from '../endpointslice/service-pods.ts';
+import { groupByAddresses, type Row } from './repack.ts';
 
 /** Maximum number of addresses in one Endpoints object; an annotation says when some were left out. */
 export const addressesMax = 1000;
-
-interface Row {
-  readonly address: EndpointAddress;
-  readonly ready: boolean;
-  readonly ports: readonly EndpointPort[];
-}
 
 /**
  * Groups the pods and ports of a Service into subsets. Addresses are sorted, with ready and unready ones in separate
@@ -37,40 +31,6 @@ export function endpointSubsets(
       ? rows
       : [...rows.filter((row) => row.ready), ...rows.filter((row) => !row.ready)].slice(0, addressesMax);
   return { subsets: groupByAddresses(kept), truncated: rows.length > addressesMax };
-}
-
-/** Returns one subset for each set of addresses, with all the ports that exactly those addresses serve. */
-function groupByAddresses(rows: readonly Row[]): readonly EndpointSubset[] {
-  const sorted = rows.toSorted((a, b) => compareText(a.address.ip, b.address.ip));
-  const served = sorted.flatMap((row, index) => row.ports.map((port) => ({ port, row, index })));
-  // A headless Service needs no ports.
-  if (served.length === 0) return sorted.length === 0 ? [] : [addressesOf(sorted)];
-  const byPort = [...groupBy(served, ({ port }) => portKey(port))].sort(([a], [b]) => compareText(a, b));
-  const byAddresses = groupBy(
-    byPort.map(([, servers]) => servers),
-    (servers) => servers.map(({ index }) => index).join(),
-  );
-  return [...byAddresses.values()].map((group) => ({
-    ...addressesOf(group[0].map(({ row }) => row)),
-    ports: group.map(([{ port }]) => port),
-  }));
-}
-
-function addressesOf(rows: readonly Row[]): EndpointSubset {
-  const addresses = rows.filter((row) => row.ready).map((row) => row.address);
-  const notReadyAddresses = rows.filter((row) => !row.ready).map((row) => row.address);
-  return {
-    ...(addresses.length === 0 ? {} : { addresses }),
-    ...(notReadyAddresses.length === 0 ? {} : { notReadyAddresses }),
-  };
-}
-
-function compareText(a: string, b: string): number {
-  return Number(a > b) - Number(a < b);
-}
-
-function portKey({ protocol = 'TCP', port, name = '' }: EndpointPort): string {
-  return `${protocol} ${String(port).padStart(5, '0')} ${name}`;
 }
 
 function portsOf(service: Service, pod: Pod): readonly EndpointPort[] {

@@ -5,6 +5,7 @@ import { endpoints, endpointSlices, services } from '../../client/resources.ts';
 import type { EndpointAddress, Endpoints, Service } from '../../generated/types/core-v1.ts';
 import type { Endpoint, EndpointSlice } from '../../generated/types/discovery-v1.ts';
 import type { ControllerFactory } from '../contracts.ts';
+import { repackSubsets } from '../endpoints/repack.ts';
 import { ControllerLoop, enqueueChanges } from '../loop.ts';
 import { OwnWrites } from '../own-writes.ts';
 import { controllerReferenceTo } from '../pod-control.ts';
@@ -20,7 +21,7 @@ const mirrorIndex = 'mirrored';
 const writesCheckMs = 30_000;
 const notMirrored = new Set([triggerAnnotation, 'kubectl.kubernetes.io/last-applied-configuration']);
 
-/** Returns the EndpointSlices for Endpoints that a user created: one for each subset and address family. */
+/** Returns the EndpointSlices for Endpoints that a user created: one for each repacked subset and family. */
 function mirroredSlices(source: Persisted<Endpoints>, addressesMax: number): readonly NewObject<EndpointSlice>[] {
   const annotations = Object.fromEntries(
     Object.entries(source.metadata.annotations ?? {}).filter(([name]) => !notMirrored.has(name)),
@@ -37,7 +38,7 @@ function mirroredSlices(source: Persisted<Endpoints>, addressesMax: number): rea
     ...(Object.keys(annotations).length === 0 ? {} : { annotations }),
     ownerReferences: [controllerReferenceTo({ ...source, apiVersion: 'v1', kind: 'Endpoints' })],
   };
-  return (source.subsets ?? []).flatMap((subset) => {
+  return repackSubsets(source.subsets ?? []).flatMap((subset) => {
     const all = [
       ...(subset.addresses ?? []).map((address) => ({ address, ready: true })),
       ...(subset.notReadyAddresses ?? []).map((address) => ({ address, ready: false })),
@@ -70,7 +71,7 @@ function endpointOf({ ip, hostname = '', nodeName, targetRef }: EndpointAddress,
 }
 
 function leftOut({ subsets = [] }: Persisted<Endpoints>, addressesMax: number): number {
-  return subsets
+  return repackSubsets(subsets)
     .map(({ addresses = [], notReadyAddresses = [] }) => addresses.length + notReadyAddresses.length - addressesMax)
     .reduce((sum, surplus) => sum + Math.max(0, surplus), 0);
 }
