@@ -77,6 +77,16 @@ const knownDifferences: readonly KnownDifference[] = [
     steps: /\/v1\/(namespaces\/plain\/)?things.*\/v2\/|\/v2\/(namespaces\/plain\/)?things.*\/v1\//,
   },
   {
+    reason: 'If a list has both invalid options and a selector that cannot be parsed, upstream reports the selector.',
+    difference: /^responds instead of 400 with 422 .*\nListOptions\.meta/,
+    steps: /Selector=/,
+  },
+  {
+    reason: "Upstream's response to a delayed deletion shows a field of an ExternalName Service that its reads hide.",
+    difference: /^returns Service with no spec\.internalTrafficPolicy/,
+    upstream: /"deletionTimestamp".*"type":"ExternalName"/,
+  },
+  {
     reason: 'A toleration of a device can have the effect None, which 1.35 introduced.',
     difference: /^accepts 422 .*tolerations\.effect: .*\n.*Unsupported value: "None"/,
   },

@@ -18,6 +18,31 @@ const knownCauses: readonly KnownDifference[] = [
     difference: /^DaemonSet \w+ status\.\w*([nN]umber|Scheduled)/,
     steps: /"taints":\[\{"key":"a","effect":"NoSchedule"/,
   },
+  {
+    reason: "Upstream updates a DaemonSet's nodes in random order, which shows once the nodes differ.",
+    difference: /^Pod other spec\.(nodeName|affinity\S+matchFields\.values)\n.*"NS-rank\d", Coxswain "NS-rank\d"$/,
+    steps: /"kind":"DaemonSet".*"do":"patch","kind":"Node"/,
+  },
+  {
+    reason: "Upstream leaves a CronJob's last schedule time unchanged if the Job for that time is already active.",
+    difference: /^CronJob other status\.lastScheduleTime\n.*, Coxswain "\S+:00Z"$/,
+    steps: /lastScheduleTime.*lastScheduleTime/,
+  },
+  {
+    reason: 'Upstream drops the generateName of a mirrored EndpointSlice when it updates the slice.',
+    difference: /^EndpointSlice extra metadata\.generateName\n/,
+    steps: /"kind":"Endpoints"/,
+  },
+  {
+    reason: 'Upstream records an update of a pod when it changes only the owners of its claims.',
+    difference: /^event missing StatefulSet SuccessfulUpdate\n/,
+    steps: /"volumeClaimTemplates"/,
+  },
+  {
+    reason: 'Upstream recreates the revisions of a StatefulSet that is being deleted in the foreground.',
+    difference: /^ControllerRevision missing\n/,
+    steps: /"do":"delete","kind":"StatefulSet","target":"web","options":\{"propagationPolicy":"Foreground"/,
+  },
 ];
 
 /** Returns the reason for a difference that is kept on purpose. `steps` are those that have been played. */

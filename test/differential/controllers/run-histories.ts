@@ -82,7 +82,7 @@ async function repeatableDifference(
   findings: Findings,
   history: History,
 ): Promise<HistoryDifference | undefined> {
-  const signatures = new Set<string>();
+  const seen = new Set<string>();
   for (let run = 1; run <= 3; run++) {
     const { differences, settledStates, statuses } = await playHistory(planes, history.family, history.steps);
     const unknown = differences.filter(({ known }) => known === undefined);
@@ -95,12 +95,17 @@ async function repeatableDifference(
       if (unknown.length === 0) return undefined;
     }
     printRun(history, run, unknown);
-    const repeated = unknown.find(({ signature }) => signatures.has(signature));
+    const repeated = unknown.find((difference) => seen.has(identityOf(difference)));
     if (repeated !== undefined) return repeated;
-    for (const { signature } of unknown) signatures.add(signature);
+    for (const difference of unknown) seen.add(identityOf(difference));
   }
   findings.unrepeatable.push(history.id);
   return undefined;
+}
+
+/** A detail can contain times, so only its choices among equal nodes have to repeat. */
+function identityOf({ step, signature, detail }: HistoryDifference): string {
+  return `${step} ${signature} ${detail.match(/NS-rank\d/g)?.join()}`;
 }
 
 function printRun({ id, steps }: History, run: number, differences: readonly HistoryDifference[]): void {

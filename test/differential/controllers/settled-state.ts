@@ -67,7 +67,8 @@ export async function settledDifferences(
     );
     if (haveAnswered && performance.now() - quietSinceMs > quiet.ms) return differences;
     if (performance.now() - startMs > quiet.ms + restlessMs) {
-      return [...differences, { signature: 'never settles', detail: 'The states kept changing.', isFinal: true }];
+      const detail = `The views have seen ${upstream.view.version} changes upstream, and ${coxswain.view.version} in Coxswain.`;
+      return [...differences, { signature: 'never settles', detail, isFinal: true }];
     }
     await delay(pollIntervalMs);
   }
