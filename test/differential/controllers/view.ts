@@ -88,6 +88,8 @@ export class View {
   plainText(text: string): string {
     let plain = text.replace(/[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/g, 'UID').replaceAll(this.name, 'NS');
     for (const [hash, tag] of this.#templateTags) plain = plain.replaceAll(hash, tag);
+    // Upstream lists the autoscalers of a pod in random order.
+    plain = plain.replace(/(?<=multiple HPAs: \[)[^\]]*/, (names) => names.split(' ').sort().join(' '));
     return plain
       .replace(/-[bcdfghjklmnpqrstvwxz24-9]{5}\b/g, '-*')
       .replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (time) => (Date.parse(time) > this.#startMs - 3000 ? 'TIME' : time))
