@@ -7,7 +7,7 @@ log_bytes_max=$((10 * 1024 * 1024))
 # rotate_log LOG: when LOG is too large, moves its end to LOG.1 and empties it. The standard output must be the
 # descriptor with which the service appends to LOG.
 #
-# The service keeps writing to the file, so a failure here cannot block it. A line that it writes during the copy is lost.
+# The service keeps writing to the file, so a failure here cannot block it. Lines written during the copy are lost.
 rotate_log() {
   local offset output=/proc/$BASHPID/fd/1
   # The offset is the size after the last write. Unlike "stat", reading it starts no process.

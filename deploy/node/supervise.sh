@@ -2,8 +2,8 @@
 # Usage: supervise.sh LOG CONDITION-FILE COMMAND...
 #
 # A minimal service manager. Starts COMMAND once CONDITION-FILE exists ("-" means at once), appends its output to LOG,
-# which it rotates, and restarts it half a second after it exits. SIGTERM stops both. The service is named after its log,
-# and tools/systemctl reads its state from /run/services/NAME.
+# which it rotates, and restarts it half a second after it exits. SIGTERM stops both. The service is named after its
+# log, and tools/systemctl reads its state from /run/services/NAME.
 #
 # This is shell because a node runs one supervisor per service, and a Node.js process would use ten times the memory.
 log=$1 condition=$2

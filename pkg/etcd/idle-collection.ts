@@ -8,7 +8,7 @@ export interface MemberActivity {
   readonly state: { readonly store: { readonly bytes: number } };
 }
 
-/** An idle Kubernetes cluster still renews its Leases, so a member is idle with this many entries between two checks. */
+/** An idle cluster still renews its Leases, so a member is idle with this many entries between two checks. */
 const idleEntriesMax = 20;
 
 /** Collects garbage when the member is idle after a burst of work, or after a compaction that has freed much. */

@@ -1,4 +1,4 @@
-/** A user without root fills three nodes with 110 pods each, under the lowest limits that distributions have by default. */
+/** A user without root fills three nodes with 110 pods each, under the lowest default limits of distributions. */
 import { readFileSync, statSync } from 'node:fs';
 import type { Pod } from '../../pkg/generated/types/core-v1.ts';
 import { UserCluster } from '../support/user-cluster.ts';

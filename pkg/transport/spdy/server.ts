@@ -32,8 +32,8 @@ interface Incoming {
 
 /**
  * The server side of a SPDY/3.1 connection that has already been upgraded. Each stream is a Duplex whose ends close
- * separately. When the connection closes, `closed` resolves, writes fail, and each stream that the peer has not ended is
- * destroyed.
+ * separately. When the connection closes, `closed` resolves, writes fail, and each stream that the peer has not ended
+ * is destroyed.
  */
 export class SpdyServer {
   readonly closed: Promise<void>;

@@ -24,7 +24,7 @@ const roundsMin = 6;
 /** The rest of the time goes to restarts. They come last, because a restart hides a leak of memory. */
 const workShare = 0.75;
 
-/** Uses a cluster as a developer without root does. Returns a line for each measure that does not return to its level. */
+/** Uses a cluster as a developer without root does. Returns a line for each measure that keeps growing. */
 export async function runWeek(options: WeekOptions): Promise<readonly string[]> {
   const cluster = new UserCluster();
   const durationMs = options.minutes * 60_000;
