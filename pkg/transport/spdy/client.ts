@@ -1,5 +1,4 @@
 import type { Duplex, Writable } from 'node:stream';
-import { drained } from '../../base/drained.ts';
 import { readBeforeWriteErrors } from '../../base/splice.ts';
 import {
   encodeData,
@@ -111,10 +110,13 @@ export class SpdyClient {
     if (target.write(payload) || this.#fullTargets.has(target)) return;
     this.#fullTargets.add(target);
     this.pause();
-    void drained(target).then(() => {
+    const release = (): void => {
+      target.off('drain', release).off('finish', release).off('close', release);
       this.#fullTargets.delete(target);
       if (this.#fullTargets.size === 0) this.resume();
-    });
+    };
+    // A stream that has been ended does not emit `drain`.
+    target.on('drain', release).on('finish', release).on('close', release);
   }
 
   /** Discards the frame if the connection is closing. A failed write would lose the data that is still to be read. */
