@@ -7,7 +7,7 @@ import type { OutgoingResponse } from '../contracts/outgoing.ts';
 import { writeHead } from '../responses/write-response.ts';
 import { dialText } from '../streams/kubelet-transport.ts';
 import { copyBody, endToEndHeaders } from '../streams/respond.ts';
-import { readUpgrade, splice, writeErrorResponse, writeSwitchingProtocols } from '../streams/upgrade.ts';
+import { readUpgrade, spliceUpgraded, writeErrorResponse, writeSwitchingProtocols } from '../streams/upgrade.ts';
 import type { Registration } from './api-service.ts';
 import { remoteHeaders, type RemoteServers } from './remote-server.ts';
 import type { ReadyEndpoint } from '../endpoints/ready-endpoints.ts';
@@ -74,7 +74,7 @@ export async function proxyTo(
     if (response.kind === 'refused') writeErrorResponse(upgrade.socket, response);
     else {
       writeSwitchingProtocols(upgrade.socket, response.rawHeaders);
-      await splice(upgrade.socket, upgrade.head, response.socket, response.head);
+      await spliceUpgraded(upgrade.socket, upgrade.head, response.socket, response.head);
     }
     return { kind: 'done' };
   }

@@ -10,7 +10,7 @@ import { forwardResponse } from './forward-response.ts';
 import type { HostCheck } from './host-check.ts';
 import { nodeTarget, podTarget, serviceTarget, splitProxyName, type ProxyTarget } from './proxy-target.ts';
 import { endToEndHeaders } from './respond.ts';
-import { readUpgrade, splice, writeErrorResponse, writeSwitchingProtocols } from './upgrade.ts';
+import { readUpgrade, spliceUpgraded, writeErrorResponse, writeSwitchingProtocols } from './upgrade.ts';
 
 type Headers = Record<string, string | string[]>;
 
@@ -85,7 +85,7 @@ async function proxy(request: ConnectRequest, { where, tls }: Backend, outgoing:
     const reply = await readUpgrade(outgoing.upgrade({ ...forwarded, headers: upgraded }), describe);
     if (reply.kind === 'refused') return writeErrorResponse(socket, reply);
     writeSwitchingProtocols(socket, reply.rawHeaders);
-    return splice(socket, head, reply.socket, reply.head);
+    return spliceUpgraded(socket, head, reply.socket, reply.head);
   }
   if (response === undefined) return undefined;
   // Without the trailing slash, the page's relative links would resolve outside the proxy path.

@@ -8,7 +8,13 @@ import { errorMessage } from '../../base/errors.ts';
 import { failureMessage, spdyProtocol, translateCommand, translatedProtocols } from './command-translator.ts';
 import { dialText, type KubeletEndpoint, type KubeletTransport } from './kubelet-transport.ts';
 import { assignedNode, chooseContainer, commandOptions, commandQuery, type ExecOptions } from './pod-location.ts';
-import { readUpgrade, splice, writeErrorResponse, writeSwitchingProtocols, type UpgradeResponse } from './upgrade.ts';
+import {
+  readUpgrade,
+  spliceUpgraded,
+  writeErrorResponse,
+  writeSwitchingProtocols,
+  type UpgradeResponse,
+} from './upgrade.ts';
 import { acceptWebSocket, isWebSocket, messageBuffer, offeredProtocols } from '../../base/http/web-socket.ts';
 import { abortConnection } from '../../base/splice.ts';
 import { WebSocketSender } from './web-socket-sender.ts';
@@ -133,7 +139,7 @@ async function passThrough(
     return;
   }
   writeSwitchingProtocols(socket, response.rawHeaders);
-  await splice(socket, head, response.socket, response.head);
+  await spliceUpgraded(socket, head, response.socket, response.head);
 }
 
 /** Port forwarding uses SPDY. Newer clients wrap it in WebSocket messages, which are unwrapped here. */

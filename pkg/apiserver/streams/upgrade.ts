@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream';
-import { splice as spliceConnections } from '../../base/splice.ts';
+import { splice } from '../../base/splice.ts';
 import { ApiError } from '../contracts/api-error.ts';
 import type { OutgoingResponse, Upgraded } from '../contracts/outgoing.ts';
 import { bodyText } from './respond.ts';
@@ -55,8 +55,13 @@ export function writeErrorResponse(
 }
 
 /** Copies bytes between two upgraded connections, starting with those that arrived with the headers. */
-export function splice(client: Duplex, clientHead: Buffer, backend: Duplex, backendHead: Buffer): Promise<void> {
+export function spliceUpgraded(
+  client: Duplex,
+  clientHead: Buffer,
+  backend: Duplex,
+  backendHead: Buffer,
+): Promise<void> {
   if (backendHead.length > 0) client.write(backendHead);
   if (clientHead.length > 0) backend.write(clientHead);
-  return spliceConnections(client, backend);
+  return splice(client, backend);
 }
