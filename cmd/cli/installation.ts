@@ -12,9 +12,8 @@ import type { CommandLine } from './command-line.ts';
 import { outputFormat } from './inspection.ts';
 import { driverTitle } from './reports.ts';
 import type { Session } from './session.ts';
-import { type DriverName, parseDriver } from '../../pkg/cluster/contracts/driver-features.ts';
-import { podLimitChecks } from '../../pkg/cluster/host/pod-limits.ts';
-import { automaticDrivers, checkDriver } from '../../pkg/cluster/backends/drivers.ts';
+import { parseDriver } from '../../pkg/cluster/contracts/driver-features.ts';
+import { automaticDrivers, checkDriverAndLimits } from '../../pkg/cluster/backends/drivers.ts';
 
 export function version(line: CommandLine, session: Session): void {
   const platform = `${process.platform}/${process.arch}`;
@@ -30,16 +29,12 @@ function checkLines({ name, status, detail, fix }: HostCheck): string {
   return `  ${status.padEnd(8)}${name}: ${detail}\n${fix === undefined || status === 'ok' ? '' : `          fix: ${fix}\n`}`;
 }
 
-/** `create` does not check the limits, because few clusters reach them. */
-async function doctorChecks(driver: DriverName): Promise<readonly HostCheck[]> {
-  const checks = await checkDriver(driver, clustersDirectory(process.env));
-  return driver === 'namespaces' && isUsable(checks) ? [...checks, ...podLimitChecks()] : checks;
-}
-
 export async function doctor(line: CommandLine, session: Session): Promise<void> {
   const [requested, format] = [line.text('driver'), outputFormat(line, ['json'])];
   const names = requested === undefined ? automaticDrivers : [withSource('--driver', () => parseDriver(requested))];
-  const drivers = await Promise.all(names.map(async (name) => ({ name, checks: await doctorChecks(name) })));
+  const drivers = await Promise.all(
+    names.map(async (name) => ({ name, checks: await checkDriverAndLimits(name, clustersDirectory(process.env)) })),
+  );
   const chosen = drivers.find(({ checks }) => isUsable(checks))?.name;
   if (chosen === undefined) process.exitCode = 1;
   if (format === 'json') return session.print(JSON.stringify({ driver: chosen ?? null, drivers }, undefined, 2));

@@ -1,6 +1,7 @@
 /** Maps the names of drivers to their code. No other module chooses by a driver's name. */
 import { dockerChecks } from '../drivers/docker/host-checks.ts';
 import { isUsable, type HostCheck } from '../host/host-check.ts';
+import { podLimitChecks } from '../host/pod-limits.ts';
 import { namespaceHostChecks } from '../host/namespace-checks.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { vagrantChecks } from '../drivers/vagrant/host-checks.ts';
@@ -30,10 +31,16 @@ export async function openBackend(context: BackendContext): Promise<ClusterBacke
 export const automaticDrivers = ['namespaces', 'docker'] as const;
 
 /** Checks whether this host and this user meet the requirements of a driver, for a cluster in `stateDirectory`. */
-export async function checkDriver(driver: DriverName, stateDirectory: string): Promise<readonly HostCheck[]> {
+async function checkDriver(driver: DriverName, stateDirectory: string): Promise<readonly HostCheck[]> {
   return { namespaces: () => namespaceHostChecks(stateDirectory), docker: dockerChecks, vagrant: vagrantChecks }[
     driver
   ]();
+}
+
+/** Also checks the host's limits for many pods. `create` does not, because few clusters reach them. */
+export async function checkDriverAndLimits(driver: DriverName, stateDirectory: string): Promise<readonly HostCheck[]> {
+  const checks = await checkDriver(driver, stateDirectory);
+  return driver === 'namespaces' && isUsable(checks) ? [...checks, ...podLimitChecks()] : checks;
 }
 
 export interface DriverChoice {
