@@ -6,6 +6,6 @@ const path = require('node:path');
  * skipped.
  */
 module.exports = () => {
-  for (const script of ['fetch-javascript.sh', 'fetch-client-go.sh'])
+  for (const script of ['fetch-javascript.sh', 'fetch-client-go.sh', 'old-versions/fetch.sh'])
     spawnSync(path.join(__dirname, script), { stdio: 'inherit' });
 };

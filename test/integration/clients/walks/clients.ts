@@ -1,15 +1,16 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { runJava } from '../java.ts';
 import { fetched, root, run } from '../server.ts';
 import { browserClients } from './browser.ts';
 import { missing, type Client } from './client.ts';
 import { kubectlWalk } from './kubectl-walk.ts';
-import { okHttpWalk } from './okhttp.ts';
 
 const programs = path.join(root, 'test/integration/clients/walks');
 const python = '/usr/bin/python3';
 const pythonPackages = '/usr/lib/python3/dist-packages';
 const jars = '/usr/share/java';
+const okHttpJars = ['okhttp', 'okio', 'gson'].map((name) => `${jars}/${name}.jar`);
 const streams = { exec: 'hello 3', forward: 'pong' };
 
 const curl = (version: string): Client => ({
@@ -68,7 +69,7 @@ export const clients: readonly Client[] = [
       'libokhttp-java': `${jars}/okhttp.jar`,
       'libgoogle-gson-java': `${jars}/gson.jar`,
     }),
-    walk: (env) => okHttpWalk(path.join(programs, 'OkHttpWalk.java'), jars, env),
+    walk: (env) => runJava(path.join(programs, 'OkHttpWalk.java'), okHttpJars, env),
     expected: { protocol: 'h2', encoding: 'gzip', exec: 'hello 3' },
   },
   {

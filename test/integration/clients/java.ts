@@ -1,16 +1,16 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { run, type Outcome } from '../server.ts';
+import { run, type Outcome } from './server.ts';
 
-/** Compiles and runs the Java client. */
-export async function okHttpWalk(
+/** Compiles and runs a Java program of one file. */
+export async function runJava(
   source: string,
-  jars: string,
+  jars: readonly string[],
   env: Readonly<Record<string, string>>,
 ): Promise<Outcome> {
-  const work = mkdtempSync(path.join(tmpdir(), 'coxswain-okhttp-'));
-  const classes = ['okhttp', 'okio', 'gson'].map((name) => path.join(jars, `${name}.jar`)).join(':');
+  const work = mkdtempSync(path.join(tmpdir(), 'coxswain-java-'));
+  const classes = jars.join(':');
   try {
     const compiled = await run('ecj', [
       '-source',
