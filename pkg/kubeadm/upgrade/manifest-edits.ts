@@ -42,12 +42,18 @@ export async function upgradedManifest(
   const next = readYaml(generated) as JsonObject;
   const written = await readGenerated(files, file);
   const merged =
-    written === undefined
+    written === undefined || isOfOtherRelease(edited, written)
       ? mergePods(withoutFlags(next, extraArgsOf(component, node.cluster)), withoutReleaseFields(edited), next, true)
       : mergePods(written, edited, next, false);
   // The order of flags and volumes is no reason to restart a component.
   const isChanged = jsonText(merged) !== jsonText(mergePods(merged, edited, merged, false));
   return { before, generated, after: yamlText(merged), isChanged };
+}
+
+/** A manifest that was restored from a backup, or written by an earlier release, is no edit of the copy. */
+function isOfOtherRelease(edited: JsonObject, written: JsonObject): boolean {
+  const imageOf = (pod: JsonObject): string => String(containersOf(pod)[0]?.['image']);
+  return imageOf(edited).includes('/coxswain:') && imageOf(edited) !== imageOf(written);
 }
 
 function mergePods(written: JsonObject, edited: JsonObject, next: JsonObject, isEstimate: boolean): JsonObject {

@@ -157,6 +157,14 @@ describe('with the copy of what kubeadm wrote, an upgrade', () => {
     expect(commandOf(await upgraded('kube-scheduler'))).not.toContain('--v=2');
   });
 
+  test('replaces the image and the probes of a manifest of another release', async () => {
+    await install();
+    await installRelease220();
+    await edit(scheduler, /(?<=image: .*coxswain:).*/, '1.36.0-earlier');
+    const { after, generated } = await upgraded('kube-scheduler', node.cluster);
+    expect(after).toBe(generated);
+  });
+
   test('does not restart a component for its edits alone', async () => {
     await install();
     await edit(scheduler, /^ +- kube-scheduler$/m, '$&\n    - --v=2');
