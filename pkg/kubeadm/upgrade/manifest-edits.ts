@@ -50,7 +50,7 @@ export async function upgradedManifest(
   return { before, generated, after: yamlText(merged), isChanged };
 }
 
-/** A manifest that was restored from a backup, or written by an earlier release, is no edit of the copy. */
+/** A manifest that was restored from a backup, or that 2.2.0 wrote after a downgrade, is no edit of the copy. */
 function isOfOtherRelease(edited: JsonObject, written: JsonObject): boolean {
   const imageOf = (pod: JsonObject): string => String(containersOf(pod)[0]?.['image']);
   return imageOf(edited).includes('/coxswain:') && imageOf(edited) !== imageOf(written);

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 
 /** Three versions of a file's content, or of one field. */
-export interface Versions<T = JsonValue | undefined> {
+interface Versions<T = JsonValue | undefined> {
   /** What kubeadm wrote last. */
   readonly written: T;
   /** What is on the node now. */
@@ -11,7 +11,7 @@ export interface Versions<T = JsonValue | undefined> {
   readonly next: T;
 }
 
-export interface MergeOptions {
+interface MergeOptions {
   /** Whether `written` is only an estimate. A field that `edited` lacks may then be new, so it is not removed. */
   readonly isEstimate: boolean;
 }

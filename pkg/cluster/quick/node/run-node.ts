@@ -78,6 +78,12 @@ async function createInitialObjects(client: ApiClient, address: string, options:
   await client.raw('POST', '/api/v1/namespaces/kube-system/configmaps', pool);
 }
 
+/** Keeps a failure from being reported as an unhandled rejection before it is awaited. */
+function awaitedLater<T>(work: Promise<T>): Promise<T> {
+  work.catch(() => undefined);
+  return work;
+}
+
 const pollMs = 20;
 
 /** Resolves when a new pod would get a node, a service account, networking and DNS. */
@@ -127,15 +133,13 @@ export async function runFirstNode(
   const from = options.from ?? (stateFile !== undefined && pathExists(stateFile) ? stateFile : undefined);
   const saved = from === undefined ? undefined : await openNode(from, target);
   if (saved !== undefined) requireServiceRanges(saved.snapshot, ranges.services);
-  const disks = saved === undefined ? undefined : restoreVolumesAndImages(saved, images);
-  // Awaited below.
-  disks?.catch(() => undefined);
+  const disks = saved === undefined ? undefined : awaitedLater(restoreVolumesAndImages(saved, images));
   const serviceAccountKeyPem = saved?.keys.serviceAccountKeyPem ?? tokenKeyOf().privateKey;
   const identity = await createIdentity(
     [address, nthAddress(serviceCidr, 1), nodeName, ...options.tlsSans],
     saved?.keys.authority,
   );
-  const adminKey = adminCertificateOf(identity.ca).prepare();
+  const adminKey = awaitedLater(adminCertificateOf(identity.ca).prepare());
   const after = saved === undefined ? undefined : await reserveRevisions(saved.file, stateFile, target);
   const controlPlane = await startControlPlane(
     {
@@ -195,7 +199,6 @@ export async function runFirstNode(
   const stopKubelet = (): void => kubelet.abort(new Error('the node is shutting down'));
   const keep = writer === undefined ? undefined : () => writer.write();
   const adminConf = adminKey.then(() => files.write(kubeadmPaths.adminConf, controlPlane.kubeconfig));
-  const control = new ControlServer(options.controlAddress, { identity, admitNode, stopKubelet, keep }, ready);
   const running = [
     runServices(
       [
@@ -207,7 +210,12 @@ export async function runFirstNode(
       signal,
     ),
     // The host reads admin.conf as soon as the control server listens.
-    adminConf.then(() => runServices([control], signal)),
+    adminConf.then(() =>
+      runServices(
+        [new ControlServer(options.controlAddress, { identity, admitNode, stopKubelet, keep }, ready)],
+        signal,
+      ),
+    ),
     // The API server accepts writes already, and pods can take a minute to come back.
     ...(writer === undefined ? [] : [runServices([writer], signal)]),
     ...startNode(options, await splitKubeconfig(kubeadmPaths.kubeletConf), mains, kubelet.signal),
