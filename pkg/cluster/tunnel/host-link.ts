@@ -41,7 +41,7 @@ export async function removeLink(link: string): Promise<void> {
   });
 }
 
-/** Keeps pods from using the host as a router, and from announcing routes to it. A container has a read-only /proc/sys. */
+/** Keeps pods from routing through the host, and from announcing routes. A container has a read-only /proc/sys. */
 function restrictLink(link: string, hasIpv6: boolean): void {
   const settings = {
     [`ipv4/conf/${link}/forwarding`]: '0',

@@ -43,7 +43,7 @@ export function planTunnel(
   };
 }
 
-/** Returns a route of the host that overlaps a range. A default route does not count, nor do a VPN's two halves of it. */
+/** Returns a route that overlaps a range. A default route does not count, nor do a VPN's two halves of it. */
 export function conflictingRoute(range: string, routes: readonly string[]): string | undefined {
   return routes.find((route) => (parseCidr(route)?.prefix ?? 0) > 1 && rangesOverlap(route, range));
 }

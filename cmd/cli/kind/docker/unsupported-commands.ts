@@ -1,4 +1,4 @@
-/** Explains the docker commands that cannot act on a node. The engine would only say that there is no such container. */
+/** Explains the docker commands that cannot act on a node. The engine would only report a missing container. */
 import { findContainer, type NodeContainer } from './node-containers.ts';
 
 const copyFiles = 'copy its files with "docker cp", or save the cluster with "coxswain save CLUSTER FILE"';
