@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { realpathSync } from 'node:fs';
 import { shellArgument } from '../../pkg/base/shell/quote.ts';
 import { ClusterError } from '../../pkg/cluster/contracts/cluster-error.ts';
-import { unsupportedError } from '../../pkg/cluster/contracts/driver-features.ts';
+import { driverTraits, unsupportedError } from '../../pkg/cluster/contracts/driver-features.ts';
 import { builtInCommand } from '../../pkg/cluster/host/built-in-kubectl.ts';
 import { findExecutable } from '../../pkg/cluster/host/find-executable.ts';
 import { exitCodeOf } from '../../pkg/cluster/host/run-command.ts';
@@ -46,7 +46,7 @@ async function runWithSudo(stateDirectory: string, { bundle }: { readonly bundle
 export async function tunnel(line: CommandLine, session: Session): Promise<void> {
   const cluster = clusterOfSudoUser(line, session) ?? selectCluster(line, session, line.args[0]).cluster;
   const { spec } = cluster;
-  if (spec.driver !== 'namespaces') throw unsupportedError('tunnel', spec.driver, ['namespaces']);
+  if (!driverTraits[spec.driver].isSelfContained) throw unsupportedError('tunnel', spec.driver, ['namespaces']);
   const [node] = sandboxFiles.nodeList.read(sandboxOf(cluster.stateDirectory)) ?? [];
   if (node === undefined) throw new ClusterError('not-up', 'the cluster has no nodes', 'run "coxswain create"');
   const stateDirectory = realpathSync(cluster.stateDirectory);

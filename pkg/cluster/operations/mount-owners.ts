@@ -1,4 +1,5 @@
 import { statSync } from 'node:fs';
+import { driverTraits } from '../contracts/driver-features.ts';
 import { hasIdMapTools, isRoot, subordinateRanges } from '../host/user-namespace.ts';
 import type { CompleteSpec } from '../settings/cluster-spec.ts';
 
@@ -14,7 +15,7 @@ export function mountOwnersNotice(
     const stats = statSync(hostPath, { throwIfNoEntry: false });
     return stats?.isDirectory() === true && stats.uid === process.getuid?.();
   });
-  if (driver !== 'namespaces' || directories.length === 0 || !hasOtherOwners()) return undefined;
+  if (!driverTraits[driver].isSelfContained || directories.length === 0 || !hasOtherOwners()) return undefined;
   const paths = [...new Set(directories.map(({ nodePath }) => nodePath))].join(', ');
   return [
     `The cluster is rootless, so your files in the mounted ${paths} belong to root in pods.`,

@@ -29,7 +29,7 @@ async function powerOff(nodes: readonly ClusterNode[], { bundle, graceMs }: Node
 }
 
 /** With its last node, the whole cluster stops, which frees its ports on the host. */
-export function stopNodes(cluster: LocalCluster, names: readonly string[], stop: NodeStop): Promise<void> {
+export function powerOffNodes(cluster: LocalCluster, names: readonly string[], stop: NodeStop): Promise<void> {
   return cluster.locked(async () => {
     await powerOff(await findNodes(cluster, names), stop);
     if ((await cluster.status()).state === 'stopped') await cluster.stop({ force: true });
@@ -40,7 +40,7 @@ export function stopNodes(cluster: LocalCluster, names: readonly string[], stop:
  * Boots nodes without waiting until they are Ready. With `stop`, it powers them off first. Returns false if the whole
  * cluster is stopped, because its nodes then cannot start on their own.
  */
-export function startNodes(cluster: LocalCluster, names: readonly string[], stop?: NodeStop): Promise<boolean> {
+export function powerOnNodes(cluster: LocalCluster, names: readonly string[], stop?: NodeStop): Promise<boolean> {
   return cluster.locked(async () => {
     const nodes = await findNodes(cluster, names);
     if (stop !== undefined) await powerOff(nodes, stop);

@@ -33,7 +33,7 @@ export function requireUnusedNetwork({ network }: TunnelPlan): void {
   );
 }
 
-export async function removeLink(link: string): Promise<void> {
+export async function removeHostLink(link: string): Promise<void> {
   if (!hasLink(link)) return;
   await run('ip', 'link', 'del', link).catch((err: unknown) => {
     // The kernel may have been removing it too.
@@ -55,7 +55,7 @@ function restrictLink(link: string, hasIpv6: boolean): void {
 }
 
 /** Connects the host to the sandbox with the PID 1 `sandbox`. It leaves nothing if it fails. */
-export async function addLink(plan: TunnelPlan, sandbox: number): Promise<void> {
+export async function addHostLink(plan: TunnelPlan, sandbox: number): Promise<void> {
   const { addresses, balancerRange } = plan;
   const link = tunnelLinkOf(plan.stateDirectory);
   requireUnusedNetwork(plan);
@@ -70,7 +70,7 @@ export async function addLink(plan: TunnelPlan, sandbox: number): Promise<void> 
     await run('ip', 'link', 'set', link, 'up');
     if (isBalancerRangeFree) await run('ip', 'route', 'replace', balancerRange, 'dev', link);
   } catch (err) {
-    await removeLink(link);
+    await removeHostLink(link);
     throw err;
   }
 }

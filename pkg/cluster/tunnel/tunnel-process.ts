@@ -11,7 +11,7 @@ import { listen } from '../../base/http/listen.ts';
 import { readValue } from '../host/proc.ts';
 import { sandboxPid } from '../host/sandbox-process.ts';
 import { sandboxFiles, sandboxOf } from '../state/layout.ts';
-import { addLink, hasLink, removeLink } from './host-link.ts';
+import { addHostLink, hasLink, removeHostLink } from './host-link.ts';
 import { tunnelLinkOf, tunnelSocketOf, type TunnelPlan } from './tunnel-plan.ts';
 
 /** Commands ask for a look themselves. This interval is for crashes, and for directories that were just removed. */
@@ -52,15 +52,15 @@ class Tunnel {
 
   async #update(): Promise<void> {
     if (this.#isEnding || attempt(() => sandboxFiles.tunnel.existsIn(this.#root)) !== true) {
-      await removeLink(this.#link).finally(() => process.exit());
+      await removeHostLink(this.#link).finally(() => process.exit());
     }
     const pid = sandboxPid(this.#root);
     const sandbox = pid !== undefined && ownerOfProcess(pid) === this.#owner ? pid : undefined;
     if (sandbox !== undefined && sandbox === this.#linkedSandbox && hasLink(this.#link)) return;
     this.#linkedSandbox = undefined;
-    await removeLink(this.#link);
+    await removeHostLink(this.#link);
     if (sandbox === undefined) return;
-    await addLink(this.#plan, sandbox);
+    await addHostLink(this.#plan, sandbox);
     this.#linkedSandbox = sandbox;
   }
 }

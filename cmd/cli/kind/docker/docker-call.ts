@@ -3,7 +3,7 @@ import type { EngineCommand } from './engine-command.ts';
 import type { NodeContainer } from './node-containers.ts';
 
 /** One call of the `docker` command. */
-export interface Call {
+export interface DockerCall {
   readonly argv: readonly string[];
   readonly line: CommandLine;
   readonly engine: EngineCommand;
@@ -13,9 +13,9 @@ export interface Call {
 }
 
 /** Returns the exit code, or undefined if the call is not about a node. */
-export type Handler = (call: Call) => Promise<number | undefined> | undefined;
+export type DockerHandler = (call: DockerCall) => Promise<number | undefined> | undefined;
 
-export function print(lines: readonly string[]): void {
+export function printOutput(lines: readonly string[]): void {
   for (const line of lines) process.stdout.write(`${line}\n`);
 }
 

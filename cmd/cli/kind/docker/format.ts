@@ -31,7 +31,7 @@ export function formatObject(
 }
 
 /** Like `formatObject`. Guides print `.IPAM.Config` whole, and expect the subnet first, as in Docker's structure. */
-export function formatNetwork(format: string, network: JsonObject): string {
+export function formatDockerNetwork(format: string, network: JsonObject): string {
   const ranges = jsonObjects(objectOrEmpty(network['IPAM'])['Config']).map(
     (range) => `{${['Subnet', 'IPRange', 'Gateway'].map((field) => textOrEmpty(range[field])).join(' ')} map[]}`,
   );

@@ -5,9 +5,9 @@ import { setNodeLink } from '../../../../pkg/cluster/operations/running-node.ts'
 import { parseCommandLine, type CommandLine, type FlagRow } from '../../command-line.ts';
 import type { Session } from '../../session.ts';
 import { kindClusters } from '../clusters.ts';
-import { print, refuse, type Call, type Handler } from './docker-call.ts';
+import { printOutput, refuse, type DockerCall, type DockerHandler } from './docker-call.ts';
 import { EngineCommand } from './engine-command.ts';
-import { formatNetwork, formatObject } from './format.ts';
+import { formatDockerNetwork, formatObject } from './format.ts';
 import { containerLines } from './list-containers.ts';
 import { joinKindNetwork } from './network.ts';
 import { copyFiles, execInNodeContainer, printNodeLogs, type CopyEnd } from './node-commands.ts';
@@ -61,18 +61,18 @@ function commandOf(argv: readonly string[]): readonly [command: string, words: r
   return [first, argv.slice(1)];
 }
 
-async function list({ argv, line, engine, containers }: Call): Promise<number> {
+async function list({ argv, line, engine, containers }: DockerCall): Promise<number> {
   const { code, stdout, stderr } = await engine.capture(argv);
   const lines = await containerLines(containers, line, stdout === '');
   process.stdout.write(stdout);
-  print(lines);
+  printOutput(lines);
   // Nodes need no engine.
   if (lines.length > 0) return 0;
   process.stderr.write(stderr);
   return code;
 }
 
-async function inspect({ argv, line, engine, containers }: Call, type?: string): Promise<number | undefined> {
+async function inspect({ argv, line, engine, containers }: DockerCall, type?: string): Promise<number | undefined> {
   const isNetwork = (word: string): boolean => word === kindNetwork && (type ?? 'network') === 'network';
   const nodeOf = (word: string): NodeContainer | undefined =>
     (type ?? 'container') === 'container' ? findContainer(containers, word) : undefined;
@@ -93,27 +93,27 @@ async function inspect({ argv, line, engine, containers }: Call, type?: string):
     }
   }
   const format = line.text('format');
-  if (format === undefined || format === 'json') print([JSON.stringify(objects, undefined, format ? 0 : 4)]);
-  else print(objects.map((object) => ('IPAM' in object ? formatNetwork : formatObject)(format, object)));
+  if (format === undefined || format === 'json') printOutput([JSON.stringify(objects, undefined, format ? 0 : 4)]);
+  else printOutput(objects.map((object) => ('IPAM' in object ? formatDockerNetwork : formatObject)(format, object)));
   return exitCode;
 }
 
-async function listPorts({ line, containers }: Call): Promise<number | undefined> {
+async function listPorts({ line, containers }: DockerCall): Promise<number | undefined> {
   const [name, wanted] = line.args;
   const container = findContainer(containers, name);
   if (container === undefined) return undefined;
   const bindings = await portBindings(container);
   const hostEnd = ({ HostIp, HostPort }: PortBinding): string => `${HostIp.replace(/.*:.*/, '[$&]')}:${HostPort}`;
   if (wanted === undefined) {
-    print(bindings.map((binding) => `${binding.port} -> ${hostEnd(binding)}`));
+    printOutput(bindings.map((binding) => `${binding.port} -> ${hostEnd(binding)}`));
     return 0;
   }
   const matching = bindings.filter(({ port }) => port === wanted || port === `${wanted}/tcp`);
-  print(matching.map(hostEnd));
+  printOutput(matching.map(hostEnd));
   return matching.length > 0 ? 0 : refuse(`no public port '${wanted}' published for ${name}`);
 }
 
-function changeLink(isUp: boolean): Handler {
+function changeLink(isUp: boolean): DockerHandler {
   return async ({ line, containers }) => {
     const [network, name] = line.args;
     const container = findContainer(containers, name);
@@ -123,7 +123,7 @@ function changeLink(isUp: boolean): Handler {
   };
 }
 
-const handlers: Readonly<Record<DockerCommand, Handler>> = {
+const handlers: Readonly<Record<DockerCommand, DockerHandler>> = {
   ...powerHandlers,
   port: listPorts,
   'network connect': changeLink(true),

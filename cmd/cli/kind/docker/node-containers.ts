@@ -51,10 +51,12 @@ export function findContainer(all: readonly NodeContainer[], word = ''): NodeCon
 }
 
 export const containerStates = ['running', 'paused', 'exited'] as const;
-export type ContainerState = (typeof containerStates)[number];
+export type NodeContainerState = (typeof containerStates)[number];
 
 /** Returns a function that gives the current state of each of these containers. */
-export async function readStates(all: readonly NodeContainer[]): Promise<(container: NodeContainer) => ContainerState> {
+export async function readStates(
+  all: readonly NodeContainer[],
+): Promise<(container: NodeContainer) => NodeContainerState> {
   const statuses = await Promise.all([...new Set(all.map(({ cluster }) => cluster))].map((each) => each.status()));
   const nodes = new Map(statuses.flatMap((status) => status.nodes).map((node) => [hostnameOfNode(node), node]));
   return ({ name }) => {

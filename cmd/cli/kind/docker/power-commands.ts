@@ -1,23 +1,32 @@
 /** `docker stop`, `kill`, `start`, `restart`, `pause` and `unpause` for nodes. */
 import { OptionError } from '../../../../pkg/base/option-error.ts';
 import type { LocalCluster } from '../../../../pkg/cluster/lifecycle/local-cluster.ts';
-import { setNodePaused, startNodes, stopNodes, type NodeStop } from '../../../../pkg/cluster/operations/node-power.ts';
+import {
+  setNodePaused,
+  powerOnNodes,
+  powerOffNodes,
+  type NodeStop,
+} from '../../../../pkg/cluster/operations/node-power.ts';
 import { kindReports } from '../../reports.ts';
 import { Session } from '../../session.ts';
 import { kindClusters } from '../clusters.ts';
-import { print, refuse, type Call, type Handler } from './docker-call.ts';
+import { printOutput, refuse, type DockerCall, type DockerHandler } from './docker-call.ts';
 import { joinKindNetwork } from './network.ts';
 import { findContainer, type NodeContainer } from './node-containers.ts';
 
 /** Acts on some nodes of one cluster. Returns Docker's error if their state does not allow that. */
-type PowerAction = (cluster: LocalCluster, targets: readonly NodeContainer[], call: Call) => Promise<string | void>;
+type PowerAction = (
+  cluster: LocalCluster,
+  targets: readonly NodeContainer[],
+  call: DockerCall,
+) => Promise<string | void>;
 
 const defaultStopSeconds = '10';
 
 const namesOf = (targets: readonly NodeContainer[]): readonly string[] => targets.map(({ node }) => node.name);
 
 /** For Docker, -1 means no limit. */
-function nodeStopOf({ line, bundle }: Call): NodeStop {
+function nodeStopOf({ line, bundle }: DockerCall): NodeStop {
   const seconds = line.text('timeout') ?? line.text('time') ?? defaultStopSeconds;
   if (!/^(-1|\d{1,6})$/.test(seconds)) throw new OptionError(`--timeout: "${seconds}" is not a number of seconds`);
   if (isKill(line.text('signal') ?? 'TERM')) return { bundle, graceMs: 0 };
@@ -26,8 +35,8 @@ function nodeStopOf({ line, bundle }: Call): NodeStop {
 
 const isKill = (signal: string): boolean => /^((SIG)?KILL|9)$/i.test(signal);
 
-async function start(cluster: LocalCluster, targets: readonly NodeContainer[], call: Call, stop?: NodeStop) {
-  if (await startNodes(cluster, namesOf(targets), stop)) return;
+async function start(cluster: LocalCluster, targets: readonly NodeContainer[], call: DockerCall, stop?: NodeStop) {
+  if (await powerOnNodes(cluster, namesOf(targets), stop)) return;
   const name = cluster.spec.kindName ?? '';
   // This takes a while, so it shows its progress.
   const session = new Session(kindReports, 'stderr');
@@ -50,7 +59,7 @@ function changePause(isPaused: boolean): PowerAction {
 }
 
 /** Like Docker, the handler prints each name that it has acted on. Other containers are left to the engine. */
-function powerHandler(action: PowerAction): Handler {
+function powerHandler(action: PowerAction): DockerHandler {
   return async (call) => {
     const { argv, line, engine, containers } = call;
     const targets = new Map<string, NodeContainer>();
@@ -64,7 +73,7 @@ function powerHandler(action: PowerAction): Handler {
       const ofCluster = [...targets].filter(([, target]) => target.cluster === cluster);
       const refusal = await action(cluster, [...new Map(ofCluster).values()], call);
       if (typeof refusal === 'string') exitCode = refuse(refusal);
-      else print(ofCluster.map(([word]) => word));
+      else printOutput(ofCluster.map(([word]) => word));
     }
     if (line.args.every((word) => targets.has(word))) return exitCode;
     return (await engine.attach(argv.filter((word) => !targets.has(word)))) || exitCode;
@@ -72,10 +81,10 @@ function powerHandler(action: PowerAction): Handler {
 }
 
 export const powerHandlers = {
-  stop: powerHandler((cluster, targets, call) => stopNodes(cluster, namesOf(targets), nodeStopOf(call))),
+  stop: powerHandler((cluster, targets, call) => powerOffNodes(cluster, namesOf(targets), nodeStopOf(call))),
   kill: powerHandler(async (cluster, targets, { line, bundle }) => {
     if (!isKill(line.text('signal') ?? 'KILL')) return 'Coxswain can send only the signal KILL to a node';
-    return stopNodes(cluster, namesOf(targets), { bundle, graceMs: 0 });
+    return powerOffNodes(cluster, namesOf(targets), { bundle, graceMs: 0 });
   }),
   start: powerHandler(start),
   restart: powerHandler((cluster, targets, call) => start(cluster, targets, call, nodeStopOf(call))),
