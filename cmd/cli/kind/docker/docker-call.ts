@@ -15,7 +15,7 @@ export interface DockerCall {
 /** Returns the exit code, or undefined if the call is not about a node. */
 export type DockerHandler = (call: DockerCall) => Promise<number | undefined> | undefined;
 
-export function printOutput(lines: readonly string[]): void {
+export function printToStdout(lines: readonly string[]): void {
   for (const line of lines) process.stdout.write(`${line}\n`);
 }
 

@@ -5,7 +5,7 @@ import { setNodeLink } from '../../../../pkg/cluster/operations/running-node.ts'
 import { parseCommandLine, type CommandLine, type FlagRow } from '../../command-line.ts';
 import type { Session } from '../../session.ts';
 import { kindClusters } from '../clusters.ts';
-import { printOutput, refuse, type DockerCall, type DockerHandler } from './docker-call.ts';
+import { printToStdout, refuse, type DockerCall, type DockerHandler } from './docker-call.ts';
 import { EngineCommand } from './engine-command.ts';
 import { formatDockerNetwork, formatObject } from './format.ts';
 import { containerLines } from './list-containers.ts';
@@ -65,7 +65,7 @@ async function list({ argv, line, engine, containers }: DockerCall): Promise<num
   const { code, stdout, stderr } = await engine.capture(argv);
   const lines = await containerLines(containers, line, stdout === '');
   process.stdout.write(stdout);
-  printOutput(lines);
+  printToStdout(lines);
   // Nodes need no engine.
   if (lines.length > 0) return 0;
   process.stderr.write(stderr);
@@ -93,8 +93,8 @@ async function inspect({ argv, line, engine, containers }: DockerCall, type?: st
     }
   }
   const format = line.text('format');
-  if (format === undefined || format === 'json') printOutput([JSON.stringify(objects, undefined, format ? 0 : 4)]);
-  else printOutput(objects.map((object) => ('IPAM' in object ? formatDockerNetwork : formatObject)(format, object)));
+  if (format === undefined || format === 'json') printToStdout([JSON.stringify(objects, undefined, format ? 0 : 4)]);
+  else printToStdout(objects.map((object) => ('IPAM' in object ? formatDockerNetwork : formatObject)(format, object)));
   return exitCode;
 }
 
@@ -105,11 +105,11 @@ async function listPorts({ line, containers }: DockerCall): Promise<number | und
   const bindings = await portBindings(container);
   const hostEnd = ({ HostIp, HostPort }: PortBinding): string => `${HostIp.replace(/.*:.*/, '[$&]')}:${HostPort}`;
   if (wanted === undefined) {
-    printOutput(bindings.map((binding) => `${binding.port} -> ${hostEnd(binding)}`));
+    printToStdout(bindings.map((binding) => `${binding.port} -> ${hostEnd(binding)}`));
     return 0;
   }
   const matching = bindings.filter(({ port }) => port === wanted || port === `${wanted}/tcp`);
-  printOutput(matching.map(hostEnd));
+  printToStdout(matching.map(hostEnd));
   return matching.length > 0 ? 0 : refuse(`no public port '${wanted}' published for ${name}`);
 }
 

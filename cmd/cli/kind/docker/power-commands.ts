@@ -10,7 +10,7 @@ import {
 import { kindReports } from '../../reports.ts';
 import { Session } from '../../session.ts';
 import { kindClusters } from '../clusters.ts';
-import { printOutput, refuse, type DockerCall, type DockerHandler } from './docker-call.ts';
+import { printToStdout, refuse, type DockerCall, type DockerHandler } from './docker-call.ts';
 import { joinKindNetwork } from './network.ts';
 import { findContainer, type NodeContainer } from './node-containers.ts';
 
@@ -73,7 +73,7 @@ function powerHandler(action: PowerAction): DockerHandler {
       const ofCluster = [...targets].filter(([, target]) => target.cluster === cluster);
       const refusal = await action(cluster, [...new Map(ofCluster).values()], call);
       if (typeof refusal === 'string') exitCode = refuse(refusal);
-      else printOutput(ofCluster.map(([word]) => word));
+      else printToStdout(ofCluster.map(([word]) => word));
     }
     if (line.args.every((word) => targets.has(word))) return exitCode;
     return (await engine.attach(argv.filter((word) => !targets.has(word)))) || exitCode;
