@@ -1,5 +1,6 @@
 /** Server-side apply and updates on real kinds, and properties that hold for any configuration. */
 import { assert as check, constantFrom, dictionary, property, record, uniqueArray } from 'fast-check';
+import { featuresOfVersion } from '../features/features-of-version.ts';
 import { must } from '../../base/assert.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { canonicalObject, decodeTyped } from '../decode/decode.ts';
@@ -226,7 +227,10 @@ describe('updates', () => {
       canonicalObject(podType, { kind: 'Pod', apiVersion: 'v1', metadata: { uid: 'u' }, spec, status });
     const track = (subresource: string): unknown =>
       trackUpdate(
-        scope(podType, 'x', { subresource, filter: fieldFilterOf('pods', subresource, true) }),
+        scope(podType, 'x', {
+          subresource,
+          filter: fieldFilterOf('pods', subresource, true, featuresOfVersion('1.36')),
+        }),
         { ...emptyOf(podType) },
         pod({ nodeName: 'n' }, { phase: 'Running' }),
         { stored: undefined, sent: undefined },

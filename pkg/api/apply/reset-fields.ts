@@ -1,7 +1,7 @@
 /** Fields that a write of the object, or of one of its subresources, cannot change and therefore does not own. */
 import { fieldSetOf } from './field-set.ts';
 import type { FieldFilter } from './ownership.ts';
-import { defaultFeatures, type Features } from '../features/features.ts';
+import type { Features } from '../features/features.ts';
 
 const status = ['f:status'];
 const spec = ['f:spec'];
@@ -57,7 +57,7 @@ export function fieldFilterOf(
   qualified: string,
   subresource: string,
   hasStatus: boolean,
-  features = defaultFeatures,
+  features: Features,
 ): FieldFilter | undefined {
   if (subresource === '' && qualified === 'certificatesigningrequests.certificates.k8s.io')
     return { without: fieldSetOf(spec, status) };

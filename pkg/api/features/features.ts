@@ -23,11 +23,7 @@ export class Features {
   readonly minCompatibilityVersion: KubernetesVersion | undefined;
   readonly #enabled: ReadonlySet<string>;
   /** Does not validate the overrides. Use `readFeatures` for user input. */
-  constructor(
-    version: KubernetesVersion = defaultKubernetesVersion,
-    overrides: GateOverrides = {},
-    minCompatibilityVersion?: KubernetesVersion,
-  ) {
+  constructor(version: KubernetesVersion, overrides: GateOverrides = {}, minCompatibilityVersion?: KubernetesVersion) {
     this.minCompatibilityVersion =
       minCompatibilityVersion ?? kubernetesVersions[kubernetesVersions.indexOf(version) - 1];
     this.version = version;
@@ -45,7 +41,7 @@ export class Features {
   }
 }
 
-export const defaultFeatures: Features = new Features();
+export const defaultFeatures: Features = new Features(defaultKubernetesVersion);
 
 /** Caches a value that is built from the features, such as a kind's behavior or a CEL environment. */
 export function perFeatures<T extends object>(build: (features: Features) => T): (features?: Features) => T {

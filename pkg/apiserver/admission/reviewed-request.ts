@@ -1,3 +1,4 @@
+import type { Features } from '../../api/features/features.ts';
 import { DecodeError } from '../../api/decode/errors.ts';
 import { parsedValue } from '../../api/decode/json-text.ts';
 import { withEmptyFields } from '../../api/decode/empty-fields.ts';
@@ -58,6 +59,7 @@ export class ReviewedRequest {
   readonly attributes: AdmissionAttributes;
   readonly own: ReviewedResource;
   readonly patch: LastPatch | undefined;
+  readonly features: Features;
   readonly #deps: ReviewedRequestDeps;
   #namespace: Promise<JsonObject> | undefined;
   readonly #views = new Map<ReviewedResource, Promise<View>>();
@@ -65,6 +67,7 @@ export class ReviewedRequest {
     const { group, version, resource } = attributes;
     this.attributes = attributes;
     this.patch = patch;
+    this.features = deps.table.features;
     this.#deps = deps;
     this.own = { group, version, resource, served: deps.table.find(group, version, resource) };
   }

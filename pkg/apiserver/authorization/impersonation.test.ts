@@ -1,3 +1,4 @@
+import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import type { Authorizer } from '../contracts/authorizer.ts';
 import type { RequestAttributes } from '../contracts/request-attributes.ts';
 import type { User } from '../contracts/user.ts';
@@ -18,7 +19,7 @@ function impersonation(...permissions: readonly string[]): Impersonation {
       }),
     rulesFor: () => Promise.resolve({ resourceRules: [], nonResourceRules: [], incomplete: false }),
   };
-  return new Impersonation(authorizer);
+  return new Impersonation(authorizer, featuresOfVersion('1.36'));
 }
 
 const listPods = (as: User): RequestAttributes => ({

@@ -15,7 +15,7 @@ import { ApiError } from '../contracts/api-error.ts';
 import { type Authorizer } from '../contracts/authorizer.ts';
 import { type RequestAttributes } from '../contracts/request-attributes.ts';
 import { forbiddenError } from '../contracts/forbidden-error.ts';
-import { defaultFeatures, type Features } from '../../api/features/features.ts';
+import type { Features } from '../../api/features/features.ts';
 
 export interface Impersonated {
   readonly user: User;
@@ -75,7 +75,7 @@ export class Impersonation {
    */
   readonly #lastMode = new BoundedCache<string, Mode>(rememberedRequestersMax);
   readonly #modes: readonly Mode[];
-  constructor(authorizer: Authorizer, features: Features = defaultFeatures) {
+  constructor(authorizer: Authorizer, features: Features) {
     this.#modes = features.enabled('ConstrainedImpersonation') ? modes : modes.filter(({ name }) => name === 'legacy');
     this.#authorizer = authorizer;
   }

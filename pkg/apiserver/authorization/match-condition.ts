@@ -4,7 +4,7 @@ import { toCel } from '../../cel/schema/to-cel.ts';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
 import { boolType, formatType, listOf, mapOf, objectType, stringType, type CelType } from '../../cel/types.ts';
 import type { RequestCondition } from './webhook.ts';
-import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
+import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 
 function texts(...names: readonly string[]): Record<string, CelType> {
   return Object.fromEntries(names.map((name) => [name, stringType]));
@@ -51,7 +51,7 @@ function whole(spec: JsonObject): JsonObject {
  * Compiles CEL over `request`, the spec of a SubjectAccessReview. Throws when it does not compile or does not return a
  * bool.
  */
-export function compileMatchCondition(expression: string, version = defaultKubernetesVersion): RequestCondition {
+export function compileMatchCondition(expression: string, version: KubernetesVersion): RequestCondition {
   const program = compile(expression, { ...environment, libraryVersion: () => version });
   if (program.resultType.kind !== boolType.kind)
     throw new Error(`must evaluate to bool, not ${formatType(program.resultType)}`);

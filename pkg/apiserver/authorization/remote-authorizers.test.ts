@@ -269,7 +269,8 @@ describe('the webhook', () => {
   });
 
   test('match conditions are expressions over the review', () => {
-    const holds = (expression: string, request: object): boolean => compileMatchCondition(expression)(request as never);
+    const holds = (expression: string, request: object): boolean =>
+      compileMatchCondition(expression, '1.36')(request as never);
     const request = {
       user: 'alice',
       groups: ['dev'],
@@ -299,8 +300,8 @@ describe('the webhook', () => {
     ])
       expect([expression, holds(expression, request)]).toEqual([expression, true]);
     expect(holds('"dev" in request.groups', { user: 'x' })).toBe(false);
-    expect(() => compileMatchCondition('request.user')).toThrow('must evaluate to bool, not string');
-    expect(() => compileMatchCondition('request.nothing == 1')).toThrow("undefined field 'nothing'");
+    expect(() => compileMatchCondition('request.user', '1.36')).toThrow('must evaluate to bool, not string');
+    expect(() => compileMatchCondition('request.nothing == 1', '1.36')).toThrow("undefined field 'nothing'");
   });
 
   const row = (name: string, more: object = {}): object => ({

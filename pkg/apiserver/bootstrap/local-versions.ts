@@ -2,7 +2,7 @@ import { at } from '../../api/behavior.ts';
 import { objectKeyOf } from '../objects/object-writer.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import { StorageError, type Storage } from '../storage/storage.ts';
-import { defaultKubernetesVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
+import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { kinds } from '../../generated/schema.ts';
 import { existsIn } from '../../generated/versioned-schema.ts';
 import type { JsonObject } from '../../base/json.ts';
@@ -57,7 +57,7 @@ const versionsOffByDefault: readonly VersionRow[] = [
 export function localApiServices(
   enabled: ReadonlySet<string>,
   now: string,
-  kubernetesVersion: KubernetesVersion = defaultKubernetesVersion,
+  kubernetesVersion: KubernetesVersion,
 ): readonly JsonObject[] {
   const exists = ([group, version]: VersionRow): boolean => {
     const rows = kinds.filter((row) => row.group === group && row.version === version);

@@ -1,4 +1,4 @@
-import { defaultFeatures, perFeatures, type Features } from '../../api/features/features.ts';
+import { perFeatures, type Features } from '../../api/features/features.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { parseRules, type Rule } from '../authorization/rules.ts';
 import { componentRoles } from './component-roles.ts';
@@ -22,7 +22,7 @@ const bootstrapMetadata = {
  * `+label` for a label with the value "true" and `<label` for an aggregation selector. Indented lines are its rules:
  * `verbs | groups | resources [| names]` or `verbs | URLs`; the core group is written `core`.
  */
-export function bootstrapRoles(features: Features = defaultFeatures): readonly JsonObject[] {
+export function bootstrapRoles(features: Features): readonly JsonObject[] {
   const added = gatedRules.filter((row) => ('gate' in row ? features.enabled(row.gate) : features.atLeast(row.since)));
   const gated = gatedRoles.filter(({ gate }) => features.enabled(gate)).map(({ roles }) => roles);
   return [...baseRoles(features), ...gated].flatMap(parseRoles).map((role) => {
@@ -137,7 +137,7 @@ function parseRule(line: string): JsonObject {
 }
 
 /** Returns the rules of the role system:node, which the Node authorizer grants in addition to those of its graph. */
-export function nodeRules(features: Features = defaultFeatures): readonly Rule[] {
+export function nodeRules(features: Features): readonly Rule[] {
   return parseRules(
     bootstrapRoles(features).find((role) => (role['metadata'] as JsonObject)['name'] === 'system:node'),
   );

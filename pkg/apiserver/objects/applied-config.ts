@@ -6,7 +6,7 @@ import { yamlErrorText } from './decode.ts';
 import { warn, type Exchange } from '../responses/exchange.ts';
 import { parseYaml } from './parse-body.ts';
 import type { Workload } from '../responses/slices.ts';
-import { defaultFeatures, type Features } from '../../api/features/features.ts';
+import type { Features } from '../../api/features/features.ts';
 
 export interface AppliedConfig {
   readonly object: JsonObject;
@@ -20,7 +20,7 @@ const bodyName = (features: Features): string => (features.atLeast('1.37') ? 'pa
 export async function parseAppliedConfig(
   body: Buffer,
   load: Workload = {},
-  features = defaultFeatures,
+  features: Features,
 ): Promise<AppliedConfig> {
   let parsed: Awaited<ReturnType<typeof parseYaml>>;
   try {
@@ -47,7 +47,7 @@ export function checkRepeatedKeys(
   exchange: Exchange,
   strict: readonly string[],
   validation: FieldValidation,
-  features = defaultFeatures,
+  features: Features,
 ): void {
   if (strict.length === 0) return;
   if (validation === 'Strict')

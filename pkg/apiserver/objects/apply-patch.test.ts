@@ -1,3 +1,4 @@
+import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import { builtInSchema } from '../resources/kind-schema.ts';
 import type { FieldValidation } from './request-options.ts';
 import { Patch } from './apply-patch.ts';
@@ -49,13 +50,16 @@ test.each<readonly ['json' | 'merge' | 'strategic', string, FieldValidation, str
 });
 
 test('repeated keys of an applied configuration are reported with the line of the later value', async () => {
-  const { strict } = await parseAppliedConfig(Buffer.from('data:\n  a: "1"\n  a: "2"\ndata:\n  b: "1"\n'));
+  const { strict } = await parseAppliedConfig(
+    Buffer.from('data:\n  a: "1"\n  a: "2"\ndata:\n  b: "1"\n'),
+    featuresOfVersion('1.36'),
+  );
   expect(strict).toEqual(['line 3: key "a" already set in map', 'line 5: key "data" already set in map']);
   const to = exchange();
-  checkRepeatedKeys(to, strict, 'Warn');
+  checkRepeatedKeys(to, strict, 'Warn', featuresOfVersion('1.36'));
   expect(to.warnings).toEqual(strict);
   expect(() => {
-    checkRepeatedKeys(to, strict, 'Strict');
+    checkRepeatedKeys(to, strict, 'Strict', featuresOfVersion('1.36'));
   }).toThrow(
     'error strict decoding YAML: error converting YAML to JSON: yaml: unmarshal errors:\n  line 3: key "a" already set in map\n  line 5: key "data" already set in map',
   );

@@ -41,7 +41,9 @@ function warnings(expression: string, spec: object, more: object = {}): readonly
     metadata: { name: 'p' },
     spec: { matchConstraints: { resourceRules }, validations: [{ expression }], ...more },
   } as unknown as ValidatingAdmissionPolicy;
-  return typeCheck(policy, new Map([['stable.example.com/v1', documentWith(spec)]])).map(({ warning = '' }) => warning);
+  return typeCheck(policy, new Map([['stable.example.com/v1', documentWith(spec)]]), '1.36').map(
+    ({ warning = '' }) => warning,
+  );
 }
 
 const replicas = { type: 'object', properties: { replicas: { type: 'integer' } } };

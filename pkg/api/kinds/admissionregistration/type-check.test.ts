@@ -12,7 +12,7 @@ function warningsOf(
     metadata: { name: 'p' },
     spec: { matchConstraints: { resourceRules: rules }, validations: [{ expression }], ...more },
   } as unknown as ValidatingAdmissionPolicy;
-  return typeCheck(policy).map(({ fieldRef, warning }) => `${fieldRef} ${warning}`);
+  return typeCheck(policy, new Map(), '1.36').map(({ fieldRef, warning }) => `${fieldRef} ${warning}`);
 }
 
 test('an undefined field is reported with the kind', () => {

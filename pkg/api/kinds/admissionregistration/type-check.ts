@@ -1,4 +1,4 @@
-import { defaultKubernetesVersion, type KubernetesVersion } from '../../../base/kubernetes-version.ts';
+import type { KubernetesVersion } from '../../../base/kubernetes-version.ts';
 import { existsIn } from '../../../generated/versioned-schema.ts';
 import type { JsonObject } from '../../../base/json.ts';
 import type { CelType } from '../../../cel/types.ts';
@@ -29,8 +29,8 @@ interface Checked {
  */
 export function typeCheck(
   { spec }: ValidatingAdmissionPolicy,
-  documents: ReadonlyMap<string, JsonObject> = new Map(),
-  kubernetesVersion: KubernetesVersion = defaultKubernetesVersion,
+  documents: ReadonlyMap<string, JsonObject>,
+  kubernetesVersion: KubernetesVersion,
 ): readonly ExpressionWarning[] {
   const published = new Map([...documents].map(([version, document]) => [version, publishedKinds(document)]));
   const checked = kindsOf(spec?.matchConstraints?.resourceRules ?? [], published, kubernetesVersion);

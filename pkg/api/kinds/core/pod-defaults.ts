@@ -1,7 +1,7 @@
 /** Defaults of pods and pod templates that are not in the schema. */
 import type { JsonObject, JsonValue } from '../../../base/json.ts';
 import { at } from '../../behavior.ts';
-import { defaultFeatures, type Features } from '../../features/features.ts';
+import type { Features } from '../../features/features.ts';
 import { metadataOf } from '../../meta/accessors.ts';
 import { mapItems, setAbsent, withMembers, mapMember } from '../../strategy.ts';
 import { defaultPodResources } from './pod-level-defaults.ts';
@@ -172,7 +172,7 @@ function hostPortDefaults(container: JsonObject): JsonObject {
 }
 
 /** Sets the defaults of a pod, including those that templates do not get. */
-export function podDefaults(pod: JsonObject, features = defaultFeatures): JsonObject {
+export function podDefaults(pod: JsonObject, features: Features): JsonObject {
   return mapMember(pod, 'spec', (spec) => {
     let result = setAbsent(podSpecDefaults(spec, features), { enableServiceLinks: true });
     for (const list of ['initContainers', 'containers']) {

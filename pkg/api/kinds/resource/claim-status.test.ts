@@ -88,14 +88,28 @@ test('the status of a device is removed with its allocation', () => {
 
 test('the shares of a device do not exceed its capacity', () => {
   expect(
-    texts(requestPolicyErrors({ default: '1Gi', validRange: { min: '1Gi', step: '1Gi', max: '8Gi' } }, '8Gi', 'f')),
+    texts(
+      requestPolicyErrors(
+        { default: '1Gi', validRange: { min: '1Gi', step: '1Gi', max: '8Gi' } },
+        '8Gi',
+        'f',
+        new Features('1.36'),
+      ),
+    ),
   ).toEqual([]);
-  expect(texts(requestPolicyErrors({ default: '1Gi', validRange: { min: '1Gi', max: '16Gi' } }, '8Gi', 'f'))).toEqual([
-    'f.validRange.max: Invalid value: "16Gi": max is larger than capacity value: 8Gi',
-  ]);
-  expect(texts(requestPolicyErrors({ default: '3', validValues: ['1', '2'] }, '8', 'f'))).toEqual([
-    'f.validValues: Invalid value: "3": default value is not valid according to the requestPolicy',
-  ]);
+  expect(
+    texts(
+      requestPolicyErrors(
+        { default: '1Gi', validRange: { min: '1Gi', max: '16Gi' } },
+        '8Gi',
+        'f',
+        new Features('1.36'),
+      ),
+    ),
+  ).toEqual(['f.validRange.max: Invalid value: "16Gi": max is larger than capacity value: 8Gi']);
+  expect(texts(requestPolicyErrors({ default: '3', validValues: ['1', '2'] }, '8', 'f', new Features('1.36')))).toEqual(
+    ['f.validValues: Invalid value: "3": default value is not valid according to the requestPolicy'],
+  );
 });
 
 test('the template of a claim is immutable, and still validated on update', () => {

@@ -1,7 +1,7 @@
 /** Validation of request policies: how much of a shared device one claim may take. */
 import type { JsonObject } from '../../../base/json.ts';
 import type { FieldError } from '../../behavior.ts';
-import { defaultFeatures, type Features } from '../../features/features.ts';
+import type { Features } from '../../features/features.ts';
 import { forbidden, invalid, required } from '../../field-errors.ts';
 import {
   addQuantities,
@@ -19,7 +19,7 @@ export function requestPolicyErrors(
   policy: JsonObject,
   capacity: string,
   field: string,
-  features: Features = defaultFeatures,
+  features: Features,
 ): readonly FieldError[] {
   const values = stringsOf(policy['validValues']);
   const range = policy['validRange'] as JsonObject | undefined;

@@ -209,7 +209,7 @@ function schemaOf(subject: ReviewedRequest, match: ReviewedResource): KindSchema
   const { group, version, kind } = subject.kindOf(match);
   if (match.served?.kind === kind) return match.served.schema;
   const typeName = typeNameOf(group, version, kind);
-  return typeName === undefined ? undefined : builtInSchema(typeName);
+  return typeName === undefined ? undefined : builtInSchema(typeName, subject.features);
 }
 
 function rejectionText(policy: string, binding: string | undefined, message: string): string {
