@@ -2,6 +2,7 @@ import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import { computeQosClass, qosClass } from '../api/resources.ts';
 import { errorMessage } from '../base/errors.ts';
+import type { JsonObject } from '../base/json.ts';
 import { type Runnable, runServices } from '../base/lifecycle.ts';
 import type { Pod } from '../generated/types/core-v1.ts';
 import { cgroupDriver } from './cgroups/cgroup-driver.ts';
@@ -103,7 +104,8 @@ export class Kubelet implements Runnable {
   }
 
   #staticPods(): readonly Runnable[] {
-    const { settings, identity, podDefaults: defaults, clock, logger } = this.deps;
+    const { settings, identity, podDefaults, clock, logger } = this.deps;
+    const defaults = (pod: JsonObject): JsonObject => podDefaults(pod, settings.features);
     const { staticPodPath: directory, fileCheckMs: checkMs } = settings;
     if (directory === '') return [];
     // No API server sets the QoS class of a static pod, and its rules depend on the version.

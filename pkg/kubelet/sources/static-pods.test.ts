@@ -1,5 +1,6 @@
 import { mkdirSync, renameSync, rmSync, symlinkSync, unlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import { podDefaults } from '../../api/kinds/core/pod-defaults.ts';
 import { VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
@@ -25,7 +26,12 @@ async function reports(...changes: readonly (() => void)[]): Promise<readonly st
   const clock = new VirtualClock(0);
   let last = 'nothing';
   const reader = new StaticPods(
-    { directory: path.join(root, 'manifests'), nodeName: 'w1', checkMs: 1000, defaults: podDefaults },
+    {
+      directory: path.join(root, 'manifests'),
+      nodeName: 'w1',
+      checkMs: 1000,
+      defaults: (pod) => podDefaults(pod, featuresOfVersion('1.36')),
+    },
     {
       clock,
       logger: silentLogger,
@@ -105,7 +111,12 @@ test('a manifest added during a scan is read immediately, not at the next check'
   const clock = new VirtualClock(0);
   const found: string[] = [];
   const reader = new StaticPods(
-    { directory: path.join(root, 'manifests'), nodeName: 'w1', checkMs: 1e9, defaults: podDefaults },
+    {
+      directory: path.join(root, 'manifests'),
+      nodeName: 'w1',
+      checkMs: 1e9,
+      defaults: (pod) => podDefaults(pod, featuresOfVersion('1.36')),
+    },
     {
       clock,
       logger: silentLogger,

@@ -168,7 +168,7 @@ export class ClaimVolumes {
       );
     });
     if (volume.spec.volumeMode === 'Block') {
-      const device = await prepareHostPath({ path: source, type: 'BlockDevice' });
+      const device = await prepareHostPath({ path: source, type: 'BlockDevice' }, this.#deps.features);
       await linkDevice({ rootDir, uid: podUid(pod), plugin: 'local-volume', name }, device);
       return device;
     }

@@ -67,7 +67,7 @@ test("reads the policy's file context, and which file systems have labels", asyn
 
 test("the runtime relabels the kubelet's own volumes and files, and no hostPath", async () => {
   const rig = new KubeletRig();
-  rig.seLinux = new SeLinuxLabels(host, new Features());
+  rig.seLinux = new SeLinuxLabels(host, new Features('1.36'));
   await rig.start();
   try {
     rig.run('web', {

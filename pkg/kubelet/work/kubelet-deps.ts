@@ -1,3 +1,4 @@
+import type { Features } from '../../api/features/features.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { Runnable, ServiceDependencies } from '../../base/lifecycle.ts';
 import type { Random } from '../../base/random.ts';
@@ -70,5 +71,5 @@ export interface KubeletDeps extends ServiceDependencies {
   readonly connect: ((signal: AbortSignal) => Promise<ApiClient>) | undefined;
   readonly alongside?: (client: ApiClient) => readonly Runnable[];
   /** Sets the defaults in static pods that an API server would set. */
-  readonly podDefaults: (pod: JsonObject) => JsonObject;
+  readonly podDefaults: (pod: JsonObject, features: Features) => JsonObject;
 }
