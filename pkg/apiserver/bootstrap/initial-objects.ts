@@ -1,4 +1,4 @@
-import { perFeatures, type Features } from '../../api/features/features.ts';
+import { defaultFeatures, perFeatures, type Features } from '../../api/features/features.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { ClusterRole } from '../../generated/types/rbac-v1.ts';
 import { keepExisting, type ReconcileObject } from '../objects/object-writer.ts';
@@ -44,7 +44,7 @@ const clusterRoles = perFeatures((features): readonly JsonObject[] => {
  * order: within a group, later objects refer to earlier ones.
  */
 export function initialObjects(
-  { features, enabledVersions }: InitialObjectsConfig,
+  { features = defaultFeatures, enabledVersions }: InitialObjectsConfig,
   now: string,
 ): readonly InitialObjects[] {
   const bindings = bootstrapBindings(features);
@@ -81,7 +81,7 @@ export function initialObjects(
       part: 'API services',
       group: 'apiregistration.k8s.io',
       plural: 'apiservices',
-      objects: localApiServices(enabledVersions, now, features?.version),
+      objects: localApiServices(enabledVersions, now, features.version),
       reconcile: keepExisting,
     },
   ];

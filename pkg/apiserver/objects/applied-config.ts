@@ -17,11 +17,7 @@ export interface AppliedConfig {
 const bodyName = (features: Features): string => (features.atLeast('1.37') ? 'patch' : 'YAML');
 
 /** Parses the body of a server-side apply: YAML or JSON of any kind, validated later. Throws 400. */
-export async function parseAppliedConfig(
-  body: Buffer,
-  load: Workload = {},
-  features: Features,
-): Promise<AppliedConfig> {
+export async function parseAppliedConfig(body: Buffer, load: Workload, features: Features): Promise<AppliedConfig> {
   let parsed: Awaited<ReturnType<typeof parseYaml>>;
   try {
     parsed = await parseYaml(body, load);

@@ -52,6 +52,7 @@ test.each<readonly ['json' | 'merge' | 'strategic', string, FieldValidation, str
 test('repeated keys of an applied configuration are reported with the line of the later value', async () => {
   const { strict } = await parseAppliedConfig(
     Buffer.from('data:\n  a: "1"\n  a: "2"\ndata:\n  b: "1"\n'),
+    {},
     featuresOfVersion('1.36'),
   );
   expect(strict).toEqual(['line 3: key "a" already set in map', 'line 5: key "data" already set in map']);

@@ -1,4 +1,4 @@
-import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
+import { defaultKubernetesVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { existsIn } from '../../generated/versioned-schema.ts';
 import { findType } from '../../api/codec/find-type.ts';
 import { isRetired } from './retired-kinds.ts';
@@ -8,7 +8,7 @@ export function isRegistered(
   group: string,
   version: string,
   kind: string,
-  kubernetesVersion: KubernetesVersion,
+  kubernetesVersion: KubernetesVersion = defaultKubernetesVersion,
 ): boolean {
   const found = findType(group, version, kind);
   return (found !== undefined && existsIn(found.row, kubernetesVersion)) || isRetired(group, version, kind);
