@@ -1,11 +1,10 @@
 /** Compares Coxswain with the Go programs in this directory. See README.md. */
-import { spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
+import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { createInterface } from 'node:readline';
 import { parseArgs } from 'node:util';
 import { gzipSync } from 'node:zlib';
+import { goOutput } from './go-output.ts';
 import { differenceOf, reasonOf, recordingOf, type OracleCase } from './oracle.ts';
 import { oracles } from './oracles.ts';
 
@@ -30,16 +29,12 @@ function sample(): (given: OracleCase) => boolean {
 async function compare(name: string, { seed, count, record }: Options): Promise<boolean> {
   const oracle = oracles[name];
   if (oracle === undefined) throw new Error(`${name} is not one of the oracles ${Object.keys(oracles).join(', ')}`);
-  const go = spawn('go', ['run', `./${name}`, `-seed=${seed}`, `-count=${count}`], {
-    cwd: __dirname,
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
-  const exited = once(go, 'close');
+  const { programs = [{ directory: __dirname, args: [`./${name}`] }] } = oracle;
   const isKept = sample();
   const kept: string[] = [];
   const differences: string[] = [];
   const known = new Map<string, number>();
-  for await (const line of createInterface(go.stdout)) {
+  for await (const line of goOutput(programs, [`-seed=${seed}`, `-count=${count}`])) {
     const given = JSON.parse(line) as OracleCase;
     const difference = await differenceOf(given, oracle);
     const reason = difference && reasonOf(difference, oracle);
@@ -47,7 +42,6 @@ async function compare(name: string, { seed, count, record }: Options): Promise<
     else if (difference !== undefined) differences.push(`${JSON.stringify(difference)}\n`);
     else if (isKept(given)) kept.push(`${line}\n`);
   }
-  if ((await exited)[0] !== 0) throw new Error('the Go program failed');
   if (record) writeFileSync(recordingOf(name), gzipSync(kept.join(''), { level: 9 }));
   const report = path.join(__dirname, '../../.cache/oracles', `${name}.jsonl`);
   mkdirSync(path.dirname(report), { recursive: true });

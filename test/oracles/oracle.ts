@@ -25,7 +25,16 @@ export interface Difference extends OracleCase {
 /** The differences that remain on purpose, or that are not worth a fix, by their reason. */
 export type KnownDifferences = Readonly<Record<string, (difference: Difference) => boolean>>;
 
+/** The arguments of `go run`, and where it runs. */
+export interface Program {
+  readonly directory: string;
+  readonly args: readonly string[];
+  readonly env?: Readonly<Record<string, string>>;
+}
+
 export interface Oracle {
+  /** By default, the package with the oracle's name in this directory's module. */
+  readonly programs?: readonly Program[];
   readonly answers: Answers;
   readonly known?: KnownDifferences;
 }
