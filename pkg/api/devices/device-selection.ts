@@ -1,7 +1,7 @@
 /** The CEL expressions that select devices, in DeviceClasses and ResourceClaims. */
-import { newestKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { compile } from '../../cel/compile.ts';
 import { declareEnvironment, type Environment } from '../../cel/environment.ts';
+import { laterFunctions } from '../../cel/library/kubernetes.ts';
 import { quantity } from '../../cel/library/quantity.ts';
 import { semver } from '../../cel/extensions/semver.ts';
 import { CelError } from '../../cel/errors.ts';
@@ -46,7 +46,7 @@ export function deviceEnvironment(): Environment {
     },
     libraries: ['bindings'],
     // A stored expression may call any function that a supported version has.
-    libraryVersion: () => newestKubernetesVersion,
+    libraryVersion: () => laterFunctions.at(-1)?.[0],
   });
   return environment;
 }

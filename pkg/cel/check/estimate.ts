@@ -277,6 +277,8 @@ function typeBelow(type: CelType, step: string): CelType | undefined {
   if (step === '@items') return type.kind === 'list' ? type.element : undefined;
   if (step === '@values') return type.kind === 'map' ? type.value : undefined;
   if (step === '@keys') return type.kind === 'map' ? type.key : undefined;
+  // All attributes of a device have the same limit. In any other map, a value that is selected by name has none.
+  if (type.kind === 'map' && 'isAny' in type.value) return type.value;
   return type.kind === 'object' ? type.fields?.get(step)?.type : undefined;
 }
 
