@@ -23,6 +23,8 @@ if $is_release && grep -q '^Warning: ' "$log"; then
   exit 1
 fi
 
+# Without this download, the Debian package would get an older kubectl.
+if $is_release; then deploy/fetch-clients.sh; fi
 deploy/package/build-package.sh .coxswain/cache $bundle $out
 npx tsx deploy/package/build-node-package.ts .coxswain/cache $bundle $out "${compression[@]}"
 deploy/package/build-node-image.sh .coxswain $bundle $out

@@ -15,7 +15,8 @@ const files = {
   'test/releases/recorded/SHA256SUMS': '',
   Makefile: 'package:\n\t@test -z "$$FAILS" && mkdir -p dist/package && touch dist/package/archive.tgz\n',
   'bin/npx': '#!/bin/sh\n',
-  'dist/coxswain/start.cjs': 'console.log("Warning: a lesser BusyBox")',
+  'dist/coxswain/start.cjs': 'console.log(process.env.OUTPUT ?? "Warning: a lesser BusyBox")',
+  'deploy/fetch-clients.sh': '#!/bin/sh\necho no kubectl; exit 1\n',
   'deploy/package/build-package.sh': '#!/bin/sh\necho building; exit 3\n',
 };
 
@@ -59,6 +60,10 @@ test("a warning of the nodes' build stops a release, but no other build", () => 
   expect(release.status).toBe(1);
   expect(release.stdout).toBe('Warning: a lesser BusyBox\n');
   expect(run('deploy/package/build-all.sh').stdout).toBe('Warning: a lesser BusyBox\nbuilding\n');
+});
+
+test('a release stops if it cannot download kubectl for the Debian package', () => {
+  expect(run('OUTPUT=ok deploy/package/build-all.sh --release').stdout).toBe('ok\nno kubectl\n');
 });
 
 test('the workflow accepts only the tag and the repository of package.json', () => {
