@@ -75,6 +75,14 @@ install_by_name() { # install_by_name HOME PACKAGE...
   offline "$1" coxswain version | grep -F "$version"
 }
 
+# Nodes in namespaces do not boot inside another sandbox, so this cluster gets only a network namespace.
+try_node_archive() {
+  local home=$work/linux-user
+  unshare --net sh -c 'ip link set lo up && exec "$@"' sh \
+    env -i HOME="$home" PATH="$home/.local/bin:$PATH" XDG_CACHE_HOME="$home/.cache" XDG_STATE_HOME="$home/state" \
+    "$here/try-packages.sh" namespaces "${flags[@]}"
+}
+
 # Coxswain would pull this tag from ghcr.io. It uses the image only if it has derived the same name.
 pull_image() {
   local tag
@@ -98,7 +106,7 @@ step 'the image is pushed' push_image
 step 'the archives are published, and a second run changes nothing' publish_archives
 step 'npm installs coxswain and its nodes by name' \
   install_by_name linux-user "coxswain@$version" "coxswain-node-linux-$(node -p process.arch)@$version"
-step 'a cluster starts from the node archive' offline linux-user "$here/try-packages.sh" namespaces "${flags[@]}"
+step 'a cluster starts from the node archive' try_node_archive
 step 'npm installs only coxswain' install_by_name docker-user "coxswain@$version"
 step 'Docker pulls the image' pull_image
 step 'a cluster starts from the image' offline docker-user "$here/try-packages.sh" docker "${flags[@]}"

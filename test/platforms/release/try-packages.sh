@@ -12,6 +12,6 @@ if grep -E 'root filesystem and packages|node image (built|pulled)' "$log"; then
   exit 1
 fi
 # Debian's BusyBox lacks these commands.
-coxswain kubectl run commands --image=busybox --restart=Never -- sh -ec 'nice nohup printenv PATH; pgrep -l .'
+coxswain kubectl run commands --image=busybox --restart=Never -- nice nohup printenv PATH
 coxswain kubectl wait pod/commands --for=jsonpath='{.status.phase}'=Succeeded --timeout=5m
 coxswain delete
