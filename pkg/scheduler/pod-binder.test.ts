@@ -64,5 +64,9 @@ test('a pod that was deleted after the decision is released immediately, without
   start(binder, 'gone', (cause) => causes.push(cause));
   answers[0]?.(new ClientError('notFound', 'pods "gone" not found', { status: 404, reason: 'NotFound' }));
   await binder.idle();
-  expect([causes, told, answers.length]).toEqual([['running Bind plugin "DefaultBinder": pods "gone" not found'], [], 1]);
+  expect([causes, told, answers.length]).toEqual([
+    ['running Bind plugin "DefaultBinder": pods "gone" not found'],
+    [],
+    1,
+  ]);
 });

@@ -85,7 +85,7 @@ const rows = {
   MutablePodResourcesForSuspendedJobs: { history: { '1.35': 'alpha', '1.36': 'beta' }, components: [apiserver] },
   MutableSchedulingDirectivesForSuspendedJobs: {
     history: { '1.35': 'alpha', '1.36': 'beta' },
-    components: [apiserver],
+    components: [apiserver, controllers],
   },
   MutatingAdmissionPolicy: { history: { '1.34': 'betaOff', '1.36': 'gaUnlocked' }, components: [apiserver] },
   NativeHistograms: {

@@ -4,6 +4,7 @@ import { connect } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { responseTo } from '../../base/http/client-response.ts';
+import { serveInOrder } from '../../base/http/http-order.ts';
 import { listen, trackConnections } from '../../base/http/listen.ts';
 import { readBounded } from '../../base/http/read-bounded.ts';
 import { withoutTag } from '../../cri/client/image-name.ts';
@@ -59,7 +60,9 @@ export class RegistryGateway {
   readonly served = new Set<string>();
   readonly #options: GatewayOptions;
   readonly #login = { username: 'build', password: randomBytes(16).toString('hex') };
-  readonly #server = createServer(registryListener((request, response) => this.#handle(request, response)));
+  readonly #server = serveInOrder(
+    createServer(registryListener((request, response) => this.#handle(request, response))),
+  );
   readonly #endConnections = trackConnections(this.#server);
   /** The configurations that have got a history, by digest. */
   readonly #configs = new Map<string, Buffer>();

@@ -11,7 +11,7 @@ import { loadKubeconfig } from '../../../pkg/client/kubeconfig.ts';
 import type { ApiObject, Resource } from '../../../pkg/client/resource.ts';
 import type { Client } from '../client.ts';
 import { mergePatch, post, type Step } from '../step.ts';
-import { selector, template } from './families/common-steps.ts';
+import { selector, template } from './families/shared-steps.ts';
 import { kinds, pathOf } from './kinds.ts';
 import type { View } from './view.ts';
 

@@ -5,7 +5,7 @@ import type { JsonObject } from '../../../pkg/base/json.ts';
 import type { PersistentVolumeClaim, Pod } from '../../../pkg/generated/types/core-v1.ts';
 import type { VolumeAttachment } from '../../../pkg/generated/types/storage-v1.ts';
 import { mergePatch, post, type Step } from '../step.ts';
-import { hostnameLabel } from './families/common-steps.ts';
+import { hostnameLabel } from './families/shared-steps.ts';
 import type { PodReport } from './history.ts';
 import { pathOf } from './kinds.ts';
 import type { View } from './view.ts';

@@ -3,7 +3,7 @@ import { apiVersionOf } from '../../../../pkg/client/resource.ts';
 import type { Dice } from '../../generate/dice.ts';
 import { create, drawSteps, type HistoryStep, hurry, patch, remove, settle, start, stop, wait } from '../history.ts';
 import { type Kind, kinds } from '../kinds.ts';
-import { anyPropagation, claimSpec, hold, labels, podSpec, release, selector, template } from './common-steps.ts';
+import { anyPropagation, claimSpec, hold, labels, podSpec, release, selector, template } from './shared-steps.ts';
 
 type Named = readonly [kind: Kind, name: string];
 

@@ -12,7 +12,7 @@ import {
   start,
   stop,
 } from '../history.ts';
-import { anyNode, anyPod, createNode, labels, podMishaps, podSpec, zoneLabel } from './common-steps.ts';
+import { anyNode, anyPod, createNode, labels, podMishaps, podSpec, zoneLabel } from './shared-steps.ts';
 
 const portLists: readonly (readonly JsonObject[])[] = [
   [{ port: 80 }],

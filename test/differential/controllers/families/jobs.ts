@@ -13,7 +13,7 @@ import {
   start,
   stop,
 } from '../history.ts';
-import { anyPod, labels, template, workloadEnding } from './common-steps.ts';
+import { anyPod, labels, template, workloadEnding } from './shared-steps.ts';
 
 function failureRule(dice: Dice, hasLimitPerIndex: boolean): JsonObject {
   const onExitCodes = {

@@ -32,7 +32,7 @@ import {
   selector,
   setImage,
   template,
-} from './common-steps.ts';
+} from './shared-steps.ts';
 
 function setCondition(node: Target, type: string, status: string): HistoryStep {
   return setStatus('Node', node, { conditions: [{ type, status }] });

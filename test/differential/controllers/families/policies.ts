@@ -26,7 +26,7 @@ import {
   selector,
   setImage,
   template,
-} from './common-steps.ts';
+} from './shared-steps.ts';
 
 function quotaSpec(dice: Dice): JsonObject {
   const hard = {

@@ -25,7 +25,7 @@ import {
   podSpec,
   selector,
   zoneLabel,
-} from './common-steps.ts';
+} from './shared-steps.ts';
 
 const anyApp = (dice: Dice): JsonObject => ({ app: dice.pick(['web', 'db']) });
 

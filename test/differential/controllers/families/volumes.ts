@@ -13,7 +13,7 @@ import {
   start,
   stop,
 } from '../history.ts';
-import { claimSpec, createNode, hostnameLabel, onNode, podSpec } from './common-steps.ts';
+import { claimSpec, createNode, hostnameLabel, onNode, podSpec } from './shared-steps.ts';
 
 const driver = '$ns.example.test';
 const storageClassName = '$ns';

@@ -33,7 +33,7 @@ import {
   setImage,
   template,
   workloadEnding,
-} from './common-steps.ts';
+} from './shared-steps.ts';
 
 export function deployment(dice: Dice): readonly HistoryStep[] {
   const strategy = (): JsonObject =>
