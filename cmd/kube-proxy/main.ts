@@ -5,6 +5,7 @@ import type { IpFamily } from '../../pkg/base/ip-address.ts';
 import { readEmulatedVersion } from '../../pkg/api/features/emulated-version.ts';
 import { featureMetrics } from '../../pkg/api/features/feature-metrics.ts';
 import { loadMetricsFormat } from '../../pkg/api/features/metrics-format.ts';
+import { readStoredGates } from '../../pkg/api/features/stored-gates.ts';
 import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { errorMessage } from '../../pkg/base/errors.ts';
@@ -51,12 +52,14 @@ async function run(options: Options, signal: AbortSignal): Promise<void> {
   const { settings: read, warnings } = readSettings(options);
   const settings = withKernelsOwn(read);
   const logger = createLogger('kube-proxy', settings.verbosity >= 4 ? 'debug' : 'info');
+  const version = readEmulatedVersion(options.list('emulated-version'));
+  const ofFile = readStoredGates(settings.featureGates, 'kube-proxy', version);
   const { features, warnings: gateWarnings } = proxyFeatures(
-    new Map([...settings.featureGates, ...options.map('feature-gates')]),
+    new Map([...ofFile.gates, ...options.map('feature-gates')]),
     settings.mode,
-    readEmulatedVersion(options.list('emulated-version')),
+    version,
   );
-  for (const warning of [...warnings, ...gateWarnings, ...checkFlags(options)])
+  for (const warning of [...warnings, ...ofFile.warnings, ...gateWarnings, ...checkFlags(options)])
     logger.warn({ warning }, 'configuration');
   if (options.bool('cleanup')) {
     await removeAllRules(settings, options.string('iptables-backend'));

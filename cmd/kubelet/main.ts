@@ -67,7 +67,7 @@ import { SystemMounter } from '../../pkg/kubelet/volumes/mounts.ts';
 import type { KubeletDeps } from '../../pkg/kubelet/work/kubelet-deps.ts';
 import { nodeLabels } from './flag-values.ts';
 import { kubeletOptions } from './options.ts';
-import { fieldsOutsideLimits, settingsWithFlags } from './settings.ts';
+import { fieldsOutsideLimits, settingsOfNode } from './settings.ts';
 
 /** The upstream location, regardless of where the logs themselves are stored. */
 const logLinksDir = '/var/log/containers';
@@ -193,7 +193,7 @@ function readSettings(options: Options, logger: Logger): KubeletSettings {
   const ofFlags = checkFlags(options);
   const { fields, skipped } = readConfigFiles(options.string('config'), options.string('config-dir'));
   if (skipped.length > 0) logger.warn({ files: skipped }, 'skipped files in --config-dir without the .conf suffix');
-  const { settings, warnings } = settingsWithFlags(options, fields);
+  const { settings, warnings } = settingsOfNode(options, fields);
   for (const warning of [...ofFlags, ...warnings, ...fieldsOutsideLimits(fields)])
     logger.warn({ warning }, 'configuration');
   return settings;

@@ -7,7 +7,7 @@ import { recordedFlags } from '../../test/support/upstream-flags.ts';
 import { fieldFlags } from './field-flags.ts';
 import { nodeLabels } from './flag-values.ts';
 import { kubeletOptions } from './options.ts';
-import { settingsWithFlags, type CheckedSettings } from './settings.ts';
+import { settingsOfNode, settingsWithFlags, type CheckedSettings } from './settings.ts';
 
 function read(line: string, file: JsonObject = {}): CheckedSettings {
   const options = parseOptions(kubeletOptions, line.split(' '));
@@ -20,6 +20,16 @@ test('a boolean flag needs no value, even before another flag', () => {
   expect([source['rotateCertificates'], failSwapOn]).toEqual([true, true]);
   expect(source['authentication']).toMatchObject({ anonymous: { enabled: false } });
   expect(read('').settings.failSwapOn).toBe(false);
+});
+
+test('a misspelled gate is an error, but only a warning in the file of an existing node', () => {
+  const file = { featureGates: { MemoryQOS: true } };
+  expect(() => read('', file)).toThrow('unrecognized feature gate: MemoryQOS');
+  expect(settingsOfNode(parseOptions(kubeletOptions, []), file).warnings).toEqual([
+    expect.stringContaining('MemoryQOS'),
+  ]);
+  const withFlag = parseOptions(kubeletOptions, ['--feature-gates=MemoryQOS=true']);
+  expect(() => settingsOfNode(withFlag, file)).toThrow('unrecognized feature gate: MemoryQOS');
 });
 
 test('every flag names a field, and has a description if that field has an effect', () => {

@@ -1,5 +1,6 @@
 import { configDefaults } from '../../pkg/api/componentconfig/kubelet-defaults.ts';
 import { readEmulatedVersion } from '../../pkg/api/features/emulated-version.ts';
+import { readStoredGates } from '../../pkg/api/features/stored-gates.ts';
 import { applyMergePatch } from '../../pkg/api/patch/merge-patch.ts';
 import { readDuration } from '../../pkg/base/duration.ts';
 import { limitProblem } from '../../pkg/base/flags/check-flags.ts';
@@ -58,6 +59,16 @@ export function settingsWithFlags(options: Options, ofFile: JsonObject): Checked
     const named = (field: string): string => (nameOf(field) === field ? field : `${field} (${nameOf(field)})`);
     throw new OptionError(cause.message.replace(/(?<=^invalid kubelet configuration: )[\w.]+/, named), { cause });
   }
+}
+
+/** Like `settingsWithFlags`, for the files on a node, which an earlier release may have accepted. */
+export function settingsOfNode(options: Options, ofFile: JsonObject): CheckedSettings {
+  const { featureGates } = ofFile;
+  if (!isJsonObject(featureGates)) return settingsWithFlags(options, ofFile);
+  const version = readEmulatedVersion(options.list('emulated-version'), []);
+  const { gates, warnings: ofGates } = readStoredGates(Object.entries(featureGates), 'kubelet', version);
+  const { settings, warnings } = settingsWithFlags(options, { ...ofFile, featureGates: Object.fromEntries(gates) });
+  return { settings, warnings: [...ofGates, ...warnings] };
 }
 
 /**
