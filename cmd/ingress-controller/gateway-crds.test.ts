@@ -18,10 +18,15 @@ const deps = { clock: new SystemClock(), logger: silentLogger, signal: new Abort
 const name = 'gatewayclasses.gateway.networking.k8s.io';
 let controlPlane: ControlPlane;
 let client: ApiClient;
+
+function clientOf(userAgent: string): ApiClient {
+  const config = { server: 'https://embedded', userAgent };
+  return new ApiClient(config, controlPlane.transport('a', 'system:masters'), { token: () => undefined }, deps);
+}
+
 beforeEach(async () => {
   controlPlane = await startControlPlane({ controllers: [], scheduler: false });
-  const config = { server: 'https://embedded', userAgent: 'ingress-controller' };
-  client = new ApiClient(config, controlPlane.transport('a', 'system:masters'), { token: () => undefined }, deps);
+  client = clientOf('ingress-controller');
 });
 afterEach(() => controlPlane.stop());
 
@@ -88,7 +93,7 @@ test('a release in which TCPRoute is alpha can replace its CRD, and its version 
 test("invalid objects are rejected with upstream's messages", async () => {
   await installGatewayApi(client, deps);
   const create = (kind: string, spec: object): Promise<unknown> =>
-    client.raw('POST', `/apis/gateway.networking.k8s.io/v1/namespaces/default/${kind.toLowerCase()}s`, {
+    clientOf('kubectl').raw('POST', `/apis/gateway.networking.k8s.io/v1/namespaces/default/${kind.toLowerCase()}s`, {
       apiVersion: 'gateway.networking.k8s.io/v1',
       kind,
       metadata: { generateName: 'a-' },

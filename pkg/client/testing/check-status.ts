@@ -9,12 +9,14 @@ import { FakeStatusError, type StoredObject } from './fake-store.ts';
 export function checkStatus({ group, version, kind }: KindRow, next: StoredObject, old: StoredObject): void {
   // Benchmarks use the fake server too, and must not count this work.
   if (invalidWrites.onRejected === undefined) return;
-  const validate = behaviorOf(group, version, kind)?.validateStatusUpdate;
+  const behavior = behaviorOf(group, version, kind);
+  const validate = behavior?.validateStatusUpdate;
   if (validate === undefined) return;
   // Tests seed objects without the defaults and the initial status that the API server would set.
   const seededErrors = new Set(validate(old, old).map(({ field, message }) => `${field} ${message}`));
   const hasQosClass = (old['status'] as JsonObject | undefined)?.['qosClass'] !== undefined;
-  const errors = validate(next, old).filter(
+  const { status } = behavior?.defaults?.(next) ?? next;
+  const errors = validate(status === undefined ? next : { ...next, status }, old).filter(
     ({ field, message }) => !seededErrors.has(`${field} ${message}`) && (hasQosClass || field !== 'status.qosClass'),
   );
   if (errors.length === 0) return;
