@@ -30,6 +30,7 @@ import { withUplinkSocket } from './cluster-uplink.ts';
 import { copiedFilesIn, updateContextCopy } from './context-copy.ts';
 import { buildahVersion, installBuildah } from './install-buildah.ts';
 import { linkKnownLayers, nameBuiltImage } from './output-layout.ts';
+import { withoutPlatformDefaults } from './platform-args.ts';
 import { RegistryGateway } from './registry-gateway.ts';
 import { recordUsage, trimCache } from './trim-cache.ts';
 
@@ -213,7 +214,8 @@ class Build {
     const secrets = request.secrets.map(
       ({ base64 }, index) => [builderPaths.secret(index), Buffer.from(base64, 'base64')] as const,
     );
-    const files = { ...sandbox.files, ...Object.fromEntries(secrets), [builderPaths.dockerfile]: request.dockerfile };
+    const dockerfile = withoutPlatformDefaults(request.dockerfile);
+    const files = { ...sandbox.files, ...Object.fromEntries(secrets), [builderPaths.dockerfile]: dockerfile };
     const onOutput = (text: string): void => {
       this.#steps.read(text);
       progress.write(text);

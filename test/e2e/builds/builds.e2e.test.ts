@@ -12,7 +12,8 @@ import { Developer } from './developer.ts';
 jest.setTimeout(600_000);
 
 const webDockerfile = `# syntax=docker/dockerfile:1
-FROM busybox AS tools
+ARG BUILDPLATFORM=linux/amd64
+FROM --platform=$BUILDPLATFORM busybox AS tools
 RUN --mount=type=cache,target=/cache <<EOF
 echo "the tools are built" | tr a-z A-Z
 mkdir -m 700 /cache/private /private && touch /cache/private/file /private/file
