@@ -221,8 +221,9 @@ class Build {
       progress.write(text);
     };
     return this.#withContexts((directories) => {
+      // Buildah opens a file for writing in order to bind-mount it. What a step writes there goes to an overlay.
       const contexts = directories.map(
-        (source, index): BuilderMount => ({ source, target: builderPaths.context(index), isReadOnly: true }),
+        (source, index): BuilderMount => ({ source, target: builderPaths.context(index) }),
       );
       const storedNames = readStorage(this.#storage).images.flatMap(({ names = [] }) => names);
       const withContexts = { ...sandbox, files, mounts: [...sandbox.mounts, ...contexts] };

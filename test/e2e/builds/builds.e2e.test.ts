@@ -75,6 +75,17 @@ describe.each([
     expect(stat).toBe(`${owner} 640\n`);
   });
 
+  test('a step can mount a file of the context, and cannot change the context', async () => {
+    const Dockerfile = `FROM busybox
+RUN --mount=type=bind,source=lock,target=/lock tr a-z A-Z < /lock; ! echo changed > /lock
+RUN --mount=type=bind,source=lock,target=/lock,rw --mount=target=/all,rw echo changed | tee /lock /all/lock /all/new; true`;
+    const project = developer.project({ Dockerfile, lock: 'unchanged' });
+    await mustRun('chown', ['-R', `--reference=${developer.home}`, project]);
+    expect(await developer.build('-t', 'mounts', project)).toContain('UNCHANGED');
+    expect(readdirSync(project)).toEqual(['Dockerfile', 'lock']);
+    expect(readFileSync(`${project}/lock`, 'utf8')).toBe('unchanged');
+  });
+
   test.each(['SIGINT', 'SIGKILL'] as const)('%s leaves nothing running, and no image', async (signal) => {
     const seconds = String(100_000 + process.pid);
     const sleepers = (): readonly number[] =>
