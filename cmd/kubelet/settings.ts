@@ -61,7 +61,7 @@ export function settingsWithFlags(options: Options, ofFile: JsonObject): Checked
   }
 }
 
-/** Like `settingsWithFlags`, for the files on a node, which an earlier release may have accepted. */
+/** Like `settingsWithFlags`, for the files on a node, which can have gates that 2.2.0 ignored. */
 export function settingsOfNode(options: Options, ofFile: JsonObject): CheckedSettings {
   const { featureGates } = ofFile;
   if (!isJsonObject(featureGates)) return settingsWithFlags(options, ofFile);
