@@ -56,7 +56,7 @@ test('only the entries that were written since the given time are listed, indivi
   const root = temporaryDirectory('written-since-');
   mkdirSync(path.join(root, 'old'));
   writeFileSync(path.join(root, 'old/file'), '');
-  const sinceMs = statSync(path.join(root, 'old/file')).ctimeMs + 1;
+  const sinceMs = Math.max(...['old', 'old/file'].map((name) => statSync(path.join(root, name)).ctimeMs)) + 1;
   while (Date.now() <= sinceMs + 20) await new Promise(setImmediate);
   mkdirSync(path.join(root, 'new'));
   writeFileSync(path.join(root, 'new/file'), '');
