@@ -33,7 +33,7 @@ test.each([
 test('the kubelet reads the unset fields as defaults, without a warning', () => {
   const complete = kubeletConfiguration(cluster);
   const minimal = Object.fromEntries(Object.entries(complete).filter(([name]) => !(name in unsetKubeletFields)));
-  const valuesOf = (fields: JsonObject): object => ({ ...settingsFrom(fields), source: undefined });
+  const valuesOf = (fields: JsonObject): object => ({ ...settingsFrom(fields, '1.36'), source: undefined });
   expect(valuesOf(complete)).toEqual(valuesOf(minimal));
   expect(fieldsWithoutEffect(complete)).toEqual([]);
 });

@@ -7,6 +7,7 @@ import { kinds } from '../generated/schema.ts';
 import type { ServiceSpec } from '../generated/types/core-v1.ts';
 import type { FieldError } from './behavior.ts';
 import { keyPairErrors } from '../base/crypto/key-pair.ts';
+import { featuresOfVersion } from './features/features-of-version.ts';
 import { behaviorsWith } from './kinds/behaviors.ts';
 import { keepAllocatedValues, needsHealthPort } from './kinds/core/service-update.ts';
 import { canonicalObject, decodeTyped } from './decode/decode.ts';
@@ -77,7 +78,7 @@ function allocated(service: JsonObject): JsonObject {
 
 function create(target: Target, text: string): Outcome {
   const typeName = typeNameOf(target.group, target.version, target.kind) ?? '';
-  const behavior = behaviorOf(target.group, target.version, target.kind) ?? {};
+  const behavior = behaviorOf(target.group, target.version, target.kind, featuresOfVersion('1.36')) ?? {};
   let decoded;
   try {
     decoded = decodeTyped(typeName, parseJson(text));

@@ -1,5 +1,6 @@
 /** Per-kind validation errors, as recorded from a real server. */
 import type { JsonObject } from '../base/json.ts';
+import { featuresOfVersion } from './features/features-of-version.ts';
 import { behaviorOf } from './kinds/behaviors.ts';
 
 type Case = readonly [
@@ -17,7 +18,7 @@ function rejections(kind: string, cases: readonly Case[]): void {
   const [group = '', version = ''] = apiVersion.includes('/') ? apiVersion.split('/') : ['', apiVersion];
   describe(kind, () => {
     test.each(cases.map((row) => [row[0], row] as const))('%s', (_, [, object, errors, old]) => {
-      const behavior = behaviorOf(group, version, name);
+      const behavior = behaviorOf(group, version, name, featuresOfVersion('1.36'));
       const found =
         old === undefined
           ? behavior?.validate?.({ metadata: {}, ...object })

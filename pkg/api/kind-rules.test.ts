@@ -1,12 +1,13 @@
 /** Per-kind rules, as recorded from a real server. */
 import type { JsonObject } from '../base/json.ts';
+import { featuresOfVersion } from './features/features-of-version.ts';
 import { behaviorOf } from './kinds/behaviors.ts';
 import { defaultPullPolicy } from './kinds/core/pod-defaults.ts';
 import { validateObjectMeta } from './meta/validate.ts';
 import { validateApproval } from './kinds/certificates/certificate-signing-request.ts';
 
 const rules = (group: string, version: string, kind: string): NonNullable<ReturnType<typeof behaviorOf>> =>
-  behaviorOf(group, version, kind) ?? {};
+  behaviorOf(group, version, kind, featuresOfVersion('1.36')) ?? {};
 const fields = (errors: readonly { readonly field: string }[] | undefined): readonly string[] =>
   (errors ?? []).map(({ field }) => field);
 

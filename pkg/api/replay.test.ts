@@ -4,6 +4,7 @@
 import { type JsonObject, type JsonValue, isJsonObject } from '../base/json.ts';
 import { kinds } from '../generated/schema.ts';
 import type { FieldError } from './behavior.ts';
+import { featuresOfVersion } from './features/features-of-version.ts';
 import { behaviorOf } from './kinds/behaviors.ts';
 import { canonicalObject, decodeTyped } from './decode/decode.ts';
 import { DecodeError } from './decode/errors.ts';
@@ -86,7 +87,7 @@ class Shelf {
 
   private create(scope: Scope, namespace: string, body: JsonValue): Answer {
     const typeName = typeNameOf(scope.group, scope.version, scope.kind) ?? '';
-    const behavior = behaviorOf(scope.group, scope.version, scope.kind) ?? {};
+    const behavior = behaviorOf(scope.group, scope.version, scope.kind, featuresOfVersion('1.36')) ?? {};
     const decoded = decodeTyped(typeName, parsedValue(body)).object;
     let object: JsonObject = {
       ...decoded,
@@ -111,7 +112,7 @@ class Shelf {
 
   private change(scope: Scope, key: string, old: JsonObject, body: JsonValue, subresource: string): Answer {
     const typeName = typeNameOf(scope.group, scope.version, scope.kind) ?? '';
-    const behavior = behaviorOf(scope.group, scope.version, scope.kind) ?? {};
+    const behavior = behaviorOf(scope.group, scope.version, scope.kind, featuresOfVersion('1.36')) ?? {};
     let object = decodeTyped(typeName, parsedValue(body)).object;
     const name = metadataOf(object)['name'];
     if (name === undefined)
@@ -151,7 +152,7 @@ class Shelf {
         const { apiVersion } = object as unknown as { apiVersion?: string };
         const [group = '', version = ''] =
           apiVersion?.includes('/') === true ? apiVersion.split('/') : ['', apiVersion ?? 'v1'];
-        return behaviorOf(group, version, kind)?.row?.(object, nowMs).cells ?? [];
+        return behaviorOf(group, version, kind, featuresOfVersion('1.36'))?.row?.(object, nowMs).cells ?? [];
       });
   }
 }
@@ -344,7 +345,7 @@ describe('recorded columns', () => {
   test.each(tables.map((table) => [`${table.group}/${table.version}/${table.kind}`, table] as const))(
     '%s',
     (_, table) => {
-      const own = behaviorOf(table.group, table.version, table.kind)?.columns ?? [];
+      const own = behaviorOf(table.group, table.version, table.kind, featuresOfVersion('1.36'))?.columns ?? [];
       expect(own.map(({ name, type, format, priority }) => ({ name, type, format, priority }))).toEqual(
         table.columns.map(({ name, type, format, priority }) => ({
           name,

@@ -1,5 +1,4 @@
 import type { Pod } from '../generated/types/core-v1.ts';
-import { featuresOfVersion } from './features/features-of-version.ts';
 import { podLimits, podRequests } from './resources.ts';
 
 const status = (name: string, allocated: string, held: string) => ({
@@ -28,12 +27,12 @@ const resizing: Pod = {
 describe('podRequests and podLimits', () => {
   test('during a resize the largest of desired, allocated and actual requests counts, per container', () => {
     expect(podRequests(resizing)).toEqual({ cpu: '1100m' });
-    expect(podRequests(resizing, { withStatus: true })).toEqual({ cpu: '1300m' });
-    expect(podLimits(resizing, { withStatus: true })).toEqual({ cpu: '1300m' });
+    expect(podRequests(resizing, { withStatusAs: '1.36' })).toEqual({ cpu: '1300m' });
+    expect(podLimits(resizing, { withStatusAs: '1.36' })).toEqual({ cpu: '1300m' });
   });
 
   test('in 1.37 the largest total counts', () => {
-    const options = { withStatus: true, features: featuresOfVersion('1.37') };
+    const options = { withStatusAs: '1.37' } as const;
     expect(podRequests(resizing, options)).toEqual({ cpu: '1100m' });
     expect(podLimits(resizing, options)).toEqual({ cpu: '1100m' });
     const shrinking = {
@@ -51,12 +50,12 @@ describe('podRequests and podLimits', () => {
       ...resizing,
       status: { ...resizing.status, conditions: [{ type: 'PodResizePending', status: 'True', reason: 'Infeasible' }] },
     };
-    expect(podRequests(rejected, { withStatus: true })).toEqual({ cpu: '800m' });
+    expect(podRequests(rejected, { withStatusAs: '1.36' })).toEqual({ cpu: '800m' });
     const deferred: Pod = {
       ...resizing,
       status: { ...resizing.status, conditions: [{ type: 'PodResizePending', status: 'True', reason: 'Deferred' }] },
     };
-    expect(podRequests(deferred, { withStatus: true })).toEqual({ cpu: '1300m' });
+    expect(podRequests(deferred, { withStatusAs: '1.36' })).toEqual({ cpu: '1300m' });
   });
 
   test('pod-level resources follow the same rule, and the overhead is added once', () => {
@@ -67,7 +66,7 @@ describe('podRequests and podLimits', () => {
       spec: { containers: [{ name: 'a' }], resources: { requests: { cpu: '1' } }, overhead: { cpu: '100m' } },
       status: { allocatedResources: { cpu: '2100m' }, resources: { requests: { cpu: '1600m' } } },
     };
-    expect(podRequests(whole, { withStatus: true })).toEqual({ cpu: '2100m' });
+    expect(podRequests(whole, { withStatusAs: '1.36' })).toEqual({ cpu: '2100m' });
     expect(podRequests(whole)).toEqual({ cpu: '1100m' });
   });
 });

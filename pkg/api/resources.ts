@@ -2,10 +2,12 @@
  * Resource requests and limits of a pod (sums over containers, init containers, sidecars, pod-level resources and
  * overhead) and its quality of service class.
  */
+import { isAtLeast, newestKubernetesVersion, type KubernetesVersion } from '../base/kubernetes-version.ts';
 import type { Container, Pod, PodSpec, PodStatus, ResourceRequirements } from '../generated/types/core-v1.ts';
+import { featuresOfVersion } from './features/features-of-version.ts';
 import { parseQuantity, type Quantity, quantityText, subtractQuantities, sumOf } from './quantity.ts';
 import { isSidecar } from './pod.ts';
-import { defaultFeatures, type Features } from './features/features.ts';
+import type { Features } from './features/features.ts';
 
 export type ResourceList = Readonly<Record<string, string>>;
 
@@ -90,10 +92,11 @@ function sumContainers(spec: PodSpec, of: ContainerAmounts): Sum {
 
 export interface PodResourceOptions {
   readonly excludeOverhead?: boolean;
-  /** During a resize, use the largest of the requested, allocated and actual resources. */
-  readonly withStatus?: boolean;
-  /** With `withStatus`: 1.36 compares them for each container, and later versions compare the pod's totals. */
-  readonly features?: Features | undefined;
+  /**
+   * During a resize, use the largest of the requested, allocated and actual resources, as this version does. 1.36
+   * compares them for each container, and later versions compare the pod's totals.
+   */
+  readonly withStatusAs?: KubernetesVersion;
 }
 
 export interface PodRequestOptions extends PodResourceOptions {
@@ -143,11 +146,12 @@ function resizeTotals(pod: CountedPod, part: Part): readonly ContainerAmounts[] 
 
 /** Returns the sum over the containers. `assumed` applies to a container that lacks the resource. */
 function containerTotal(pod: CountedPod, part: Part, options: PodRequestOptions): Sum {
-  const { withStatus = false, features, assumed } = options;
+  const { withStatusAs, assumed } = options;
   const fallback = amountsOf(assumed);
   const sum = (own: ContainerAmounts): Sum =>
     sumContainers(pod.spec, fallback.size === 0 ? own : (container) => new Map([...fallback, ...own(container)]));
-  if (!withStatus || features?.atLeast('1.37') !== true) return sum(containerAmounts(pod, part, withStatus));
+  if (withStatusAs === undefined) return sum(containerAmounts(pod, part, false));
+  if (!isAtLeast(withStatusAs, '1.37')) return sum(containerAmounts(pod, part, true));
   const most: Sum = new Map();
   for (const own of resizeTotals(pod, part)) raise(most, sum(own));
   return most;
@@ -180,7 +184,8 @@ function setPodLevel(total: Sum, level: Amounts): void {
 
 /** Returns the requests that the scheduler and quotas count. */
 export function podRequests(pod: CountedPod, options: PodRequestOptions = {}): ResourceList {
-  const { excludeOverhead = false, excludePodLevel = false, withStatus = false } = options;
+  const { excludeOverhead = false, excludePodLevel = false } = options;
+  const withStatus = options.withStatusAs !== undefined;
   const total = containerTotal(pod, 'requests', options);
   if (!excludePodLevel && pod.spec.resources !== undefined)
     setPodLevel(total, podLevelAmounts(pod, 'requests', withStatus));
@@ -190,7 +195,8 @@ export function podRequests(pod: CountedPod, options: PodRequestOptions = {}): R
 
 /** Returns the limits. Overhead is added only to resources that have a limit. */
 export function podLimits(pod: CountedPod, options: PodResourceOptions = {}): ResourceList {
-  const { excludeOverhead = false, withStatus = false } = options;
+  const { excludeOverhead = false } = options;
+  const withStatus = options.withStatusAs !== undefined;
   const total = containerTotal(pod, 'limits', options);
   if (pod.spec.resources !== undefined) setPodLevel(total, podLevelAmounts(pod, 'limits', withStatus));
   if (!excludeOverhead && pod.spec.overhead !== undefined)
@@ -203,9 +209,12 @@ export function podLimits(pod: CountedPod, options: PodResourceOptions = {}): Re
 
 export type QosClass = 'Guaranteed' | 'Burstable' | 'BestEffort';
 
-/** Returns the quality of service class that the API server has assigned, or else computes it. */
+/**
+ * Returns the quality of service class that the API server has assigned. A pod that has none, such as one in a
+ * manifest, gets the class that the newest version would assign.
+ */
 export function qosClass(pod: Pick<Pod, 'spec'> & Partial<Pick<Pod, 'status'>>): QosClass {
-  return pod.status?.qosClass ?? computeQosClass(pod, defaultFeatures);
+  return pod.status?.qosClass ?? computeQosClass(pod, featuresOfVersion(newestKubernetesVersion));
 }
 
 /** Only CPU and memory count, and zero counts as absent. */

@@ -1,4 +1,5 @@
 import type { JsonObject, JsonValue } from '../base/json.ts';
+import { featuresOfVersion } from './features/features-of-version.ts';
 import { flowSchema } from './kinds/flowcontrol/flow-schema.ts';
 import { endpoints } from './kinds/core/endpoints.ts';
 import { event } from './kinds/core/event.ts';
@@ -43,9 +44,10 @@ it('distinguishes endpoints without subsets from those without ready addresses',
 });
 
 it('shows the architecture of nodes whose kernel is unknown', () => {
-  expect(node().row?.({ metadata, spec: {}, status: { nodeInfo: { architecture: 'arm64' } } }, 0).cells[8]).toBe(
-    '<unknown> (arm64)',
-  );
+  expect(
+    node(featuresOfVersion('1.36')).row?.({ metadata, spec: {}, status: { nodeInfo: { architecture: 'arm64' } } }, 0)
+      .cells[8],
+  ).toBe('<unknown> (arm64)');
 });
 
 it('fills in the missing source of an event from its reporter, and takes the last time only from a series', () => {

@@ -63,7 +63,7 @@ export interface ApiServerConfig {
   /** Enabled versions that are off by default: --runtime-config=resource.k8s.io/v1beta1=true. */
   readonly enabledVersions: ReadonlySet<string>;
   /** The Kubernetes version and the feature gates. */
-  readonly features?: Features;
+  readonly features: Features;
   readonly hostname: string;
   /** Authorization settings other than the modes. */
   readonly authorization?: Omit<AuthorizationConfig, 'modes' | 'nodeRules'>;

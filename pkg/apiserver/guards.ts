@@ -8,7 +8,7 @@ import { dumpEndpoints } from './flow-control/dump.ts';
 import { FlowController } from './flow-control/flow-controller.ts';
 import { flowMetrics } from './flow-control/flow-metrics.ts';
 import { originCheck } from './request/cors.ts';
-import { storageResource } from './contracts/stored-resources.ts';
+import { storageLocation } from './contracts/stored-resources.ts';
 import type { ServerContext } from './request/server-context.ts';
 import type { RouteHandler } from './routes/routes.ts';
 
@@ -75,7 +75,7 @@ async function buildAuditor({ audit }: ApiServerConfig, deps: ServerDeps): Promi
 
 function sizeIn(storage: Storage): ConstructorParameters<typeof FlowController>[2] {
   return (group, resource) => {
-    const stored = storageResource(group, resource);
+    const stored = storageLocation(group, resource);
     return stored === undefined ? undefined : storage.sizeOf?.(stored);
   };
 }

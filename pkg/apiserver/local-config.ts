@@ -4,7 +4,7 @@ import type { ApiServerConfig } from './config.ts';
  * Returns the configuration of a server for local clients, with in-process storage, a free port and the default limits.
  * `ca.crt` is the client CA.
  */
-export function localConfig(tls: ApiServerConfig['tls']): ApiServerConfig {
+export function localConfig(tls: ApiServerConfig['tls']): Omit<ApiServerConfig, 'features'> {
   return {
     bindAddress: '127.0.0.1',
     port: 0,

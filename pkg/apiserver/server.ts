@@ -1,5 +1,4 @@
 import path from 'node:path';
-import { defaultFeatures } from '../api/features/features.ts';
 import { sleep, type Clock } from '../base/clock.ts';
 import type { Runnable } from '../base/lifecycle.ts';
 import type { Logger } from '../base/log.ts';
@@ -123,7 +122,7 @@ export interface ApiServer {
 /** Builds the server. Nothing runs until its services do. Throws for an invalid configuration. */
 export async function buildApiServer(config: ApiServerConfig, deps: ApiServerDeps): Promise<ApiServer> {
   const { clock, random, logger, outgoing } = deps;
-  const { features = defaultFeatures } = config;
+  const { features } = config;
   const journal = new Journal(clock);
   const versioned = new VersionedStorage(deps.storage);
   // Records the server's own writes. Writes of a request are attributed to its user.
@@ -148,10 +147,8 @@ export async function buildApiServer(config: ApiServerConfig, deps: ApiServerDep
     { modes: config.authorizationModes, nodeRules: nodeRules(features), ...config.authorization },
     parts,
   );
-  const table = new ResourceTable(
-    withCertificateRules(deps.behaviors, clock, config),
-    (version) => config.enabledVersions.has(version),
-    features,
+  const table = new ResourceTable(withCertificateRules(deps.behaviors, clock, config), features, (version) =>
+    config.enabledVersions.has(version),
   );
   const aggregation = await buildAggregation(
     {
@@ -393,7 +390,7 @@ async function bootstrapConfig(config: ApiServerConfig, { readText }: ApiServerD
     serviceRanges: config.serviceRanges,
     hostname: config.hostname,
     enabledVersions: config.enabledVersions,
-    features: config.features ?? defaultFeatures,
+    features: config.features,
     ...(clientCaFile === undefined ? {} : { clientCa: await readText(clientCaFile) }),
     ...(requestHeader === undefined
       ? {}

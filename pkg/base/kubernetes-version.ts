@@ -5,12 +5,15 @@ export const kubernetesVersions = ['1.34', '1.35', '1.36', '1.37', '1.38'] as co
 
 export type KubernetesVersion = (typeof kubernetesVersions)[number];
 
-/** The version of a new cluster or control plane for which none is requested. Never use it for one that exists. */
+/**
+ * The version of a new cluster or control plane for which none is requested. Only programs and the libraries' entry
+ * points use it, and never for a cluster that exists.
+ */
 export const defaultKubernetesVersion: KubernetesVersion = '1.36';
 
 export const oldestKubernetesVersion: KubernetesVersion = kubernetesVersions[0];
 
-export const newestKubernetesVersion: KubernetesVersion = kubernetesVersions.at(-1) ?? defaultKubernetesVersion;
+export const newestKubernetesVersion: KubernetesVersion = kubernetesVersions.at(-1) ?? oldestKubernetesVersion;
 
 /**
  * The version of saved files, stored data and components' command lines that name none. Releases up to 2.2.0 omitted

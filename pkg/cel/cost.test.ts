@@ -41,7 +41,7 @@ const allEqual = (literal: string): string =>
   `self.val1 == self.val2 && self.val1 == ${literal} && self.val2 == ${literal}`;
 
 function typeOf(schema: CelSchema, isRoot = false): CelType {
-  const type = celTypeOfSchema(schema, isRoot);
+  const type = celTypeOfSchema(schema, '1.36', isRoot);
   if (type === undefined) throw new Error('schema has no type');
   return type;
 }

@@ -1,4 +1,4 @@
-import { defaultKubernetesVersion, isAtLeast, type KubernetesVersion } from '../base/kubernetes-version.ts';
+import { isAtLeast, oldestKubernetesVersion, type KubernetesVersion } from '../base/kubernetes-version.ts';
 import type { FunctionDeclaration } from './functions.ts';
 import {
   type OptInLibrary,
@@ -32,7 +32,7 @@ export interface EnvironmentOptions {
   readonly resolveObject?: (name: string) => ObjectType | undefined;
   /** Libraries that are not part of every expression: `jsonpatch` (mutation) and `bindings`. */
   readonly libraries?: readonly OptInLibrary[];
-  /** When absent, the default version. */
+  /** When absent, only the functions that all supported versions have. */
   readonly libraryVersion?: LibraryVersion;
 }
 
@@ -43,7 +43,7 @@ export function declareEnvironment(options: EnvironmentOptions): Environment {
     variables: new Map(Object.entries(options.variables)),
     functions:
       libraries.length === 0 ? kubernetesFunctions : new Map([...kubernetesFunctions, ...optInFunctions(libraries)]),
-    libraryVersion: options.libraryVersion ?? (() => defaultKubernetesVersion),
+    libraryVersion: options.libraryVersion ?? (() => oldestKubernetesVersion),
     macros: { bindings: libraries.includes('bindings') },
     typeNames: namedTypes,
     resolveObject: options.resolveObject ?? (() => undefined),

@@ -1,4 +1,3 @@
-import { defaultFeatures } from '../api/features/features.ts';
 import type { ControllerOptions } from './registry.ts';
 import { defaultTuning } from './tuning.ts';
 
@@ -6,7 +5,7 @@ const secondMs = 1_000;
 const yearMs = 365 * 24 * 3600 * secondMs;
 
 /** The default settings of all controllers. The flags of kube-controller-manager show and override them. */
-export const defaultOptions: ControllerOptions = {
+export const defaultOptions: Omit<ControllerOptions, 'features'> = {
   ...defaultTuning,
   clusterCidrs: [],
   serviceCidrs: [],
@@ -28,5 +27,4 @@ export const defaultOptions: ControllerOptions = {
   terminatedPodsMax: 12_500,
   legacyTokenPeriodMs: yearMs,
   workers: {},
-  features: defaultFeatures,
 };

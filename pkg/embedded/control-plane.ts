@@ -101,9 +101,13 @@ export async function startControlPlane(
     return extensions.readText?.(name) ?? Promise.reject(new Error(`file ${name} not found`));
   };
   const own = serverConfig(identity.serving, access);
-  const defaults = { ...own, serviceRanges: access?.serviceCidr?.split(',') ?? own.serviceRanges };
+  const defaults = {
+    ...own,
+    features: selectedFeatures(options),
+    serviceRanges: access?.serviceCidr?.split(',') ?? own.serviceRanges,
+  };
   const local = extensions.apiserver?.(defaults) ?? defaults;
-  const features = local.features ?? selectedFeatures(options);
+  const { features } = local;
   const metricsFormat = await loadMetricsFormat(features);
   const sources =
     features.atLeast('1.37') && options.containers !== undefined
@@ -175,7 +179,7 @@ const signers = ['kube-apiserver-client', 'kube-apiserver-client-kubelet', 'kube
 /** The client name that this server presents to aggregated API servers. */
 const proxyName = 'front-proxy-client';
 
-function serverConfig(serving: KeyPair, access: NodeAccess | undefined): ApiServerConfig {
+function serverConfig(serving: KeyPair, access: NodeAccess | undefined): Omit<ApiServerConfig, 'features'> {
   const local = localConfig({ cert: serving.certPem, key: serving.keyPem });
   return {
     ...local,

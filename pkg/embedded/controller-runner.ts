@@ -28,7 +28,7 @@ export interface ControllerRunnerOptions {
   /** In the syntax of kube-controller-manager's --controllers. */
   readonly controllers: readonly string[];
   readonly scheduler: boolean;
-  readonly schedulerOptions?: BuildOptions | undefined;
+  readonly schedulerOptions: BuildOptions;
   /** The number of nodes to register. */
   readonly nodes: number;
   /** Runs the nodes. Without it, the fake kubelet does. */
@@ -105,7 +105,9 @@ export class ControllerRunner {
     const kubelet = client.named('kubelet');
     // Numbered nodes may exist too, so pods on labelled nodes use the upper half of the address range.
     if (this.#options.labelledNodes)
-      services.push(new FakeKubelet(kubelet, { adopt: hasFakeNodeLabel, firstPodAddress: 0x8000 }, this.#deps));
+      services.push(
+        new FakeKubelet(kubelet, { adopt: hasFakeNodeLabel, firstPodAddress: 0x8000, version }, this.#deps),
+      );
     if (scheduler) {
       const parts = buildScheduler(client.named('kube-scheduler'), 'embedded', this.#deps, schedulerOptions);
       services.push(...parts.informers, { name: 'scheduler', run: (signal) => parts.scheduler.run(signal) });

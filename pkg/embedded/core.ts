@@ -31,16 +31,17 @@ import { advanceTime } from './virtual-time.ts';
 export interface ControlPlaneSettings {
   readonly apiserver?: (config: ApiServerConfig) => ApiServerConfig;
   readonly controllerOptions?: Partial<ControllerOptions>;
-  readonly schedulerOptions?: BuildOptions | undefined;
+  readonly schedulerOptions?: Partial<BuildOptions> | undefined;
 }
 
 /** The platform dependencies of a control plane: files, randomness and, outside a browser, sockets. */
 export interface CoreDependencies
   extends Omit<ApiServerDeps, 'storage' | 'clock' | 'logger' | 'plugins' | 'authenticators' | 'intercept'> {
-  readonly config: ApiServerConfig;
+  /** Without `features`, the options select the version. */
+  readonly config: Omit<ApiServerConfig, 'features'> & Partial<Pick<ApiServerConfig, 'features'>>;
   /** Overrides the controllers' defaults. */
   readonly controllerOptions: Partial<ControllerOptions>;
-  readonly schedulerOptions?: BuildOptions | undefined;
+  readonly schedulerOptions?: Partial<BuildOptions> | undefined;
   /** Wraps the transport of the controllers and the scheduler. */
   readonly wrapControllerTransport?: (server: Transport) => Transport;
   /** Implements the `containers` option, which is rejected without it. */

@@ -12,7 +12,6 @@ import { SystemClock, VirtualClock } from '../base/clock.ts';
 import { runServices } from '../base/lifecycle.ts';
 import { silentLogger } from '../base/log.ts';
 import { SeededRandom } from '../base/random.ts';
-import { defaultKubernetesVersion } from '../base/kubernetes-version.ts';
 import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
 import { ApiClient } from '../client/api-client.ts';
 import { EventRecorder } from '../client/event-recorder.ts';
@@ -265,15 +264,17 @@ beforeAll(async () => {
     clientOf: accountOf,
     // The announcer would probe the node, and the garbage collector only adds load.
     selected: all.filter(({ name }) => !/^(load-balancer-address|garbage-collector)/.test(name)),
-    options: { ...defaultOptions, features: featuresOfVersion(defaultKubernetesVersion), nodeMonitorGraceMs: 1e9 },
+    options: { ...defaultOptions, features: featuresOfVersion('1.36'), nodeMonitorGraceMs: 1e9 },
   };
-  const { informers, scheduler } = buildScheduler(connect('system:kube-scheduler'), nodeName, deps);
+  const { informers, scheduler } = buildScheduler(connect('system:kube-scheduler'), nodeName, deps, {
+    features: featuresOfVersion('1.36'),
+  });
   const controllerManager = {
     name: 'controllers',
     run: (signal: AbortSignal) => runControllers(manager, deps, signal),
   };
   running = runServices([controllerManager, ...informers, scheduler, state, ingress], stop.signal);
-  const node = fakeNode(nodeName, 1, clock.nowMs());
+  const node = fakeNode(nodeName, 1, clock.nowMs(), '1.36');
   const labels = { ...node.metadata.labels, 'kubernetes.io/hostname': label('node'), 'coxswain.io/fake': '' };
   await create(kinds.nodes, { labels }, node);
   const namers = Object.values(fillers).map(namerOf);

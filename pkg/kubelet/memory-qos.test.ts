@@ -19,8 +19,8 @@ const sized = (request: string, limit?: string): Container => ({
 });
 
 test('the factor has a default only in 1.36, where the feature gate is disabled by default', () => {
-  expect(settingsFrom({}).memoryQos).toBeUndefined();
-  expect(settingsFrom({ featureGates: { MemoryQoS: true } }).memoryQos).toEqual({
+  expect(settingsFrom({}, '1.36').memoryQos).toBeUndefined();
+  expect(settingsFrom({ featureGates: { MemoryQoS: true } }, '1.36').memoryQos).toEqual({
     throttlingFactor: 0.9,
     isTiered: false,
   });

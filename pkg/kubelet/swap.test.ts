@@ -45,7 +45,8 @@ test('with failSwapOn, the kubelet does not start on a host with swap', () => {
 });
 
 test('LimitedSwap needs cgroup v2', () => {
-  const assert = (version: 1 | 2) => () => assertUsableCgroups({ present: true, version }, settingsFrom(limited));
+  const assert = (version: 1 | 2) => () =>
+    assertUsableCgroups({ present: true, version }, settingsFrom(limited, '1.36'));
   expect(assert(2)).not.toThrow();
   expect(assert(1)).toThrow('swap feature is enabled and LimitedSwap but it is only supported with cgroupv2');
 });

@@ -22,7 +22,7 @@ const system = new SystemClock();
 
 test('feature gates default by version, and gates of other components cause a warning', () => {
   const featureGates = { PodCertificateRequest: true, HPAScaleToZero: true };
-  const settings = [settingsFrom({}), settingsFrom({ featureGates }), settingsFrom({}, '1.37')];
+  const settings = [settingsFrom({}, '1.36'), settingsFrom({ featureGates }, '1.36'), settingsFrom({}, '1.37')];
   expect(settings.map(({ features }) => features.enabled('PodCertificateRequest'))).toEqual([false, true, true]);
   expect(fieldsWithoutEffect({ featureGates })).toEqual([
     { field: 'featureGates', why: 'this kubelet does not check HPAScaleToZero' },

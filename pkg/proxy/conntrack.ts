@@ -1,11 +1,11 @@
-import { defaultFeatures, type Features } from '../api/features/features.ts';
+import type { Features } from '../api/features/features.ts';
 import type { ServicePortModel } from './service-model.ts';
 
 /** Matches the original destination and the reply source in a line of `conntrack -L`. */
 const tuple = /\bdst=(\S+) sport=\d+ dport=(\d+).*? src=(\S+) dst=\S+ sport=(\d+)/;
 
 /** Before 1.37, a Service without backends keeps its flows. */
-export const canHaveStaleFlows = ({ protocol, serving }: ServicePortModel, features = defaultFeatures): boolean =>
+export const canHaveStaleFlows = ({ protocol, serving }: ServicePortModel, features: Features): boolean =>
   protocol === 'UDP' && (serving.length > 0 || features.atLeast('1.37'));
 
 /**
@@ -16,7 +16,7 @@ export const canHaveStaleFlows = ({ protocol, serving }: ServicePortModel, featu
 export function staleFlows(
   listing: string,
   ports: readonly ServicePortModel[],
-  features: Features = defaultFeatures,
+  features: Features,
 ): readonly (readonly string[])[] {
   const serving = new Map<string, ReadonlySet<string>>();
   for (const port of ports) {

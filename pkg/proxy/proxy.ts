@@ -40,7 +40,7 @@ export interface ProxyOptions {
   /** One proxy handles one address family. */
   readonly family: IpFamily;
   readonly settings: ProxySettings;
-  readonly features?: Features;
+  readonly features: Features;
 }
 
 const triggerAnnotation = 'endpoints.kubernetes.io/last-change-trigger-time';

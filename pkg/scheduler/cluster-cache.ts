@@ -1,4 +1,4 @@
-import { defaultFeatures, type Features } from '../api/features/features.ts';
+import type { Features } from '../api/features/features.ts';
 import { groupBy } from '../base/collections/group-by.ts';
 import { sameJson } from '../base/same-json.ts';
 import { isPodTerminal } from '../api/pod.ts';
@@ -46,7 +46,7 @@ export class ClusterCache {
   readonly #imageCounts = new Map<string, number>();
   readonly #features: Features;
   /** `others` are included unchanged in every snapshot. */
-  constructor(others: Pick<Snapshot, 'namespaceLabels' | 'serviceSelectors' | 'volumes'>, features = defaultFeatures) {
+  constructor(others: Pick<Snapshot, 'namespaceLabels' | 'serviceSelectors' | 'volumes'>, features: Features) {
     this.#others = others;
     this.#features = features;
   }

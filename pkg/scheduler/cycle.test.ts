@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { featuresOfVersion } from '../api/features/features-of-version.ts';
 import { SeededRandom } from '../base/random.ts';
 import type { Node, NodeSpec, Pod, PodSpec } from '../generated/types/core-v1.ts';
 import type { PodDisruptionBudget } from '../generated/types/policy-v1.ts';
@@ -35,7 +36,10 @@ function pod(name: string, spec: Partial<PodSpec> = {}, requests?: Readonly<Reco
 }
 
 function cacheOf(nodes: readonly Node[], placed: readonly (readonly [Pod, string])[] = []): ClusterCache {
-  const cache = new ClusterCache({ namespaceLabels: () => ({}), serviceSelectors: () => [], volumes: volumesOf() });
+  const cache = new ClusterCache(
+    { namespaceLabels: () => ({}), serviceSelectors: () => [], volumes: volumesOf() },
+    featuresOfVersion('1.36'),
+  );
   for (const one of nodes) cache.setNode(one);
   for (const [one, nodeName] of placed) cache.setPod({ ...one, spec: { ...one.spec, nodeName } });
   return cache;

@@ -1,3 +1,4 @@
+import { featuresOfVersion } from '../api/features/features-of-version.ts';
 import { runServices } from '../base/lifecycle.ts';
 import { keyOf } from '../client/resource.ts';
 import { namespaces, nodes, pods } from '../client/resources.ts';
@@ -7,7 +8,7 @@ import { create, inOrder, mark, type Step } from '../client/testing/idempotence/
 import { buildScheduler } from './scheduler-parts.ts';
 
 const scheduler: Component = (client, deps, signal) => {
-  const parts = buildScheduler(client, 'host', deps);
+  const parts = buildScheduler(client, 'host', deps, { features: featuresOfVersion('1.36') });
   return runServices([...parts.informers, parts.scheduler], signal);
 };
 

@@ -1,4 +1,4 @@
-import { defaultFeatures, type Features } from '../api/features/features.ts';
+import type { Features } from '../api/features/features.ts';
 import type { Runnable } from '../base/lifecycle.ts';
 import type { ApiClient, ClientDependencies } from '../client/api-client.ts';
 import { Informer } from '../client/informer.ts';
@@ -28,7 +28,7 @@ function selectorOf({ apiVersion, kind, metadata, spec }: Service): Service {
 export function schedulerInformers(
   client: ApiClient,
   deps: ClientDependencies,
-  features: Features = defaultFeatures,
+  features: Features,
 ): SchedulerInformers & DeviceInformers {
   const trimmed = new TrimmedObjects();
   const unfinished = { fieldSelector: 'status.phase!=Succeeded,status.phase!=Failed' };
@@ -49,7 +49,7 @@ export type ProfileSettings = Omit<Profile, 'plugins'> & PluginSettings;
 export interface BuildOptions extends Pick<SchedulerOptions, 'backoffMs' | 'unschedulableMaxMs'> {
   readonly profiles?: readonly ProfileSettings[];
   /** The Kubernetes version and the feature gates. */
-  readonly features?: Features;
+  readonly features: Features;
 }
 
 /** Builds the plugins of each profile. `claims` provides the DynamicResources plugin. */
@@ -75,7 +75,7 @@ export function buildScheduler(
   client: ApiClient,
   host: string,
   deps: ClientDependencies,
-  { profiles, features = defaultFeatures, backoffMs, unschedulableMaxMs }: BuildOptions = {},
+  { profiles, features, backoffMs, unschedulableMaxMs }: BuildOptions,
 ): SchedulerParts {
   const informers = schedulerInformers(client, deps, features);
   const events = new PodEvents(client, host, deps);

@@ -1,4 +1,4 @@
-import { defaultFeatures, type Features } from '../api/features/features.ts';
+import type { Features } from '../api/features/features.ts';
 import { jsonText } from '../base/json-text.ts';
 import { isPodTerminal } from '../api/pod.ts';
 import { errorMessage } from '../base/errors.ts';
@@ -13,7 +13,7 @@ import { priorityOf, unschedulableMessage, scheduleOne, type CycleResult } from 
 import { Explanations, type PodExplanation } from './explanations.ts';
 import type { DeviceClaims } from './framework/device-claims.ts';
 import type { Snapshot } from './framework/framework.ts';
-import { podAmounts } from './framework/node-state.ts';
+import { boundPodAmounts } from './framework/node-state.ts';
 import { PodBinder } from './pod-binder.ts';
 import { PodStatusWriter } from './pod-status-writer.ts';
 import type { PodEvents } from './framework/pod-events.ts';
@@ -54,7 +54,7 @@ export interface SchedulerOptions {
   readonly backoffMs?: { readonly initial: number; readonly max: number };
   /** The time after which an unschedulable pod is retried without an event. */
   readonly unschedulableMaxMs?: number | undefined;
-  readonly features?: Features;
+  readonly features: Features;
 }
 
 export interface SchedulerDependencies extends ClientDependencies {
@@ -87,12 +87,7 @@ export class Scheduler implements Runnable {
   /** Index of the node where the next search starts. */
   #from = 0;
   constructor(
-    {
-      profiles,
-      backoffMs = { initial: 1000, max: 10_000 },
-      unschedulableMaxMs = 300_000,
-      features = defaultFeatures,
-    }: SchedulerOptions,
+    { profiles, backoffMs = { initial: 1000, max: 10_000 }, unschedulableMaxMs = 300_000, features }: SchedulerOptions,
     deps: SchedulerDependencies,
   ) {
     this.#features = features;
@@ -471,7 +466,7 @@ function counts(before: Pod, after: Pod, features: Features): boolean {
     before.metadata.deletionTimestamp !== after.metadata.deletionTimestamp ||
     !sameJson(before.metadata.labels, after.metadata.labels) ||
     // A resize frees capacity once the kubelet has applied it.
-    !sameJson(podAmounts(before, features).requested, podAmounts(after, features).requested)
+    !sameJson(boundPodAmounts(before, features).requested, boundPodAmounts(after, features).requested)
   )
     return true;
   return specChanged(before, after);

@@ -55,7 +55,7 @@ const pod = {
 describe('trimmed objects', () => {
   test('a trimmed pod has the same requests, usage and claims', () => {
     const trimmed = new TrimmedObjects().pod(pod);
-    expect(podRequests(trimmed, { withStatus: true })).toEqual(podRequests(pod, { withStatus: true }));
+    expect(podRequests(trimmed, { withStatusAs: '1.36' })).toEqual(podRequests(pod, { withStatusAs: '1.36' }));
     expect(hostPorts(trimmed)).toEqual(hostPorts(pod));
     expect(claimNames(trimmed)).toEqual(claimNames(pod));
     expect(trimmed.metadata).toEqual({

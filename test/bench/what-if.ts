@@ -67,7 +67,7 @@ async function main(): Promise<void> {
   const items = [
     ...['default', 'kube-system'].map((name) => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } })),
     { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'default', namespace: 'default' } },
-    ...Array.from({ length: nodes }, (_, at) => fakeNode(`node-${at + 1}`, at, createdMs)),
+    ...Array.from({ length: nodes }, (_, at) => fakeNode(`node-${at + 1}`, at, createdMs, '1.36')),
     ...Array.from({ length: pods / replicas }, (_, at) => appObjects(`app-${at}`, at * replicas)).flat(),
   ];
   writeFileSync(state, JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));

@@ -25,6 +25,28 @@ test('code takes the Kubernetes version from pkg/base/kubernetes-version.ts', ()
   expect(sources.filter(({ code }) => literal.test(code)).map(({ file }) => file)).toEqual([]);
 });
 
+test('only programs and the entry points of libraries know the default version', () => {
+  const users = sources.filter(
+    ({ file, code }) => !file.startsWith('cmd/') && /default(Kubernetes|Git)Version/.test(code),
+  );
+  expect(users.map(({ file }) => file).sort()).toEqual([
+    // --version and --help.
+    'pkg/base/options.ts',
+    'pkg/base/parse-kubernetes-version.ts',
+    // startCluster(), and the commands that create clusters.
+    'pkg/cluster/settings/resolve.ts',
+    'pkg/cluster/settings/settings.ts',
+    'pkg/crictl/crictl.ts',
+    // startControlPlane(), and envtest's programs.
+    'pkg/embedded/core.ts',
+    'pkg/embedded/envtest/asset-scripts.ts',
+    // Programs that report their own version.
+    'pkg/kubeadm/config/cluster-version.ts',
+    'pkg/kubeadm/config/constants.ts',
+    'pkg/kubectl/verbs/version.ts',
+  ]);
+});
+
 const checks = (code: string, gate: string): boolean =>
   code.includes(`enabled('${gate}')`) || code.includes(`gate: '${gate}'`);
 

@@ -25,7 +25,7 @@ const podType = 'io.k8s.api.core.v1.Pod';
 const configMapType = 'io.k8s.api.core.v1.ConfigMap';
 
 function scope(typeName: string, manager: string, more: Partial<WriteScope> = {}): WriteScope {
-  const shape = shapeOfType(typeName);
+  const shape = shapeOfType(typeName, '1.36');
   return {
     kind: typeName.slice(typeName.lastIndexOf('.') + 1),
     apiVersion: 'v1',

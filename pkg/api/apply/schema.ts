@@ -4,7 +4,7 @@
  * Built lazily from the schema tables, one shape per type. A type without a schema (raw JSON) may be any of the three,
  * each owned as a whole.
  */
-import { defaultKubernetesVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
+import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { rowIn } from '../../generated/versioned-schema.ts';
 import { type JsonValue, isJsonObject } from '../../base/json.ts';
 import { types } from '../../generated/schema.ts';
@@ -75,7 +75,7 @@ const scalarShapes: Readonly<Record<Scalar, Shape>> = {
 const shapes = new Map<string, Shape>();
 
 /** Returns the shape of a built-in type. Throws on a type that the tables do not have, which is a bug of the caller. */
-export function shapeOfType(typeName: string, version: KubernetesVersion = defaultKubernetesVersion): Shape {
+export function shapeOfType(typeName: string, version: KubernetesVersion): Shape {
   const key = `${version} ${typeName}`;
   const known = shapes.get(key);
   if (known !== undefined) return known;

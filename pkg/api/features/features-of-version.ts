@@ -1,7 +1,7 @@
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
-import { defaultFeatures, Features } from './features.ts';
+import { Features } from './features.ts';
 
-const shared = new Map([[defaultFeatures.version, defaultFeatures]]);
+const shared = new Map<KubernetesVersion, Features>();
 
 /** Returns the default features of a version. The value is shared, so that `perFeatures` builds its results once. */
 export function featuresOfVersion(version: KubernetesVersion): Features {

@@ -1,10 +1,5 @@
 /** The Kubernetes version of a component and its feature gates. */
-import {
-  defaultKubernetesVersion,
-  isAtLeast,
-  kubernetesVersions,
-  type KubernetesVersion,
-} from '../../base/kubernetes-version.ts';
+import { isAtLeast, kubernetesVersions, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { gateStateIn, isOnByDefault } from './gate.ts';
 import { switchableGateNames, switchableGates, type GateName } from './switchable-gates.ts';
 
@@ -41,12 +36,10 @@ export class Features {
   }
 }
 
-export const defaultFeatures: Features = new Features(defaultKubernetesVersion);
-
 /** Caches a value that is built from the features, such as a kind's behavior or a CEL environment. */
-export function perFeatures<T extends object>(build: (features: Features) => T): (features?: Features) => T {
+export function perFeatures<T extends object>(build: (features: Features) => T): (features: Features) => T {
   const built = new WeakMap<Features, T>();
-  return (features = defaultFeatures) => {
+  return (features) => {
     const value = built.get(features) ?? build(features);
     built.set(features, value);
     return value;

@@ -1,5 +1,5 @@
 import { getOrCompute } from '../../base/collections/get-or-compute.ts';
-import { defaultFeatures, perFeatures, type Features } from '../features/features.ts';
+import { perFeatures, type Features } from '../features/features.ts';
 import type { KindBehavior } from '../behavior.ts';
 import {
   mutatingAdmissionPolicy,
@@ -157,12 +157,7 @@ const withCidrFields: ReadonlySet<string> = new Set(['NetworkPolicy', 'Node', 'S
 const builtBehaviors = perFeatures(() => new Map<Entry, KindBehavior>());
 
 /** Returns the behavior of a built-in kind; undefined for any other. */
-export function behaviorOf(
-  group: string,
-  version: string,
-  kind: string,
-  features: Features = defaultFeatures,
-): KindBehavior | undefined {
+export function behaviorOf(group: string, version: string, kind: string, features: Features): KindBehavior | undefined {
   const entry = byVersion[`${group}/${version}/${kind}`] ?? byKind[`${group}/${kind}`];
   if (entry === undefined) return undefined;
   const built = builtBehaviors(features);

@@ -1,11 +1,11 @@
 /** Fields of features that are off by default: dropped from new objects, kept in objects that already use them. */
 import type { JsonObject } from '../../base/json.ts';
-import { defaultFeatures } from '../features/features.ts';
+import { featuresOfVersion } from '../features/features-of-version.ts';
 import { behaviorOf } from './behaviors.ts';
 import { gatedFieldDropper } from './gated-fields.ts';
 
 const withoutDisabled = (kind: string, object: JsonObject, old?: JsonObject): JsonObject =>
-  gatedFieldDropper(kind, defaultFeatures)(object, old);
+  gatedFieldDropper(kind, featuresOfVersion('1.36'))(object, old);
 const slice = (device: JsonObject): JsonObject => ({ spec: { devices: [{ name: 'a' }, { name: 'b', ...device }] } });
 
 test.each([
@@ -34,7 +34,7 @@ test('each feature is kept on its own', () => {
 });
 
 test('an attribute is empty without its disabled list of values', () => {
-  const rules = behaviorOf('resource.k8s.io', 'v1', 'ResourceSlice');
+  const rules = behaviorOf('resource.k8s.io', 'v1', 'ResourceSlice', featuresOfVersion('1.36'));
   const spec = {
     driver: 'd.example.com',
     nodeName: 'n',

@@ -1,5 +1,7 @@
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
 import type { KindRow } from '../../generated/schema-types.ts';
+import { groups } from '../../generated/schema.ts';
+import { rowsIn } from '../../generated/versioned-schema.ts';
 import { customDefinitions } from './custom-kinds.ts';
 import { buildOpenApiV3Document } from './documents.ts';
 import type { Dialect } from './definitions.ts';
@@ -51,7 +53,7 @@ test('descriptions begin as in upstream', () => {
     expect(text(thing, 'properties', 'apiVersion', 'description')).toMatch(/^APIVersion defines /);
     expect(text(thing, 'properties', 'metadata', 'description')).toMatch(/^Standard object's metadata/);
   }
-  const { components } = buildOpenApiV3Document('api/v1') ?? {};
+  const { components } = buildOpenApiV3Document('api/v1', { version: '1.36', groups: rowsIn(groups, '1.36') }) ?? {};
   expect(
     text(
       components,

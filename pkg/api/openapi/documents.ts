@@ -1,13 +1,8 @@
-import {
-  defaultKubernetesVersion,
-  gitVersionOf,
-  minorOf,
-  type KubernetesVersion,
-} from '../../base/kubernetes-version.ts';
+import { gitVersionOf, minorOf, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { rowsIn } from '../../generated/versioned-schema.ts';
 import type { JsonObject, JsonValue } from '../../base/json.ts';
 import { schemaDocs } from '../../generated/schema-docs.ts';
-import { groups, kinds, schemaHash } from '../../generated/schema.ts';
+import { kinds, schemaHash } from '../../generated/schema.ts';
 import type { GroupRow } from '../../generated/schema-types.ts';
 import { type Dialect, schemaOfType, withKindInGroups } from './definitions.ts';
 import { type Operation, operationsOfKind } from './operations.ts';
@@ -24,8 +19,6 @@ export interface ServedApis {
   readonly version: KubernetesVersion;
   readonly groups: readonly GroupRow[];
 }
-
-const defaultApis: ServedApis = { version: defaultKubernetesVersion, groups: rowsIn(groups, defaultKubernetesVersion) };
 
 function operationsOfVersion(group: string, version: string, served: ServedApis): readonly Operation[] {
   const own = rowsIn(kinds, served.version).filter((kind) => kind.group === group && kind.version === version);
@@ -51,7 +44,7 @@ function operationsOfDocument(path: string, served: ServedApis): readonly Operat
 }
 
 /** Returns the paths of the documents in the v3 index, sorted: `api/v1`, `apis/apps`, `apis/apps/v1`, `version`, ... */
-export function openApiV3DocumentPaths(served: ServedApis = defaultApis): readonly string[] {
+export function openApiV3DocumentPaths(served: ServedApis): readonly string[] {
   const paths = [...rootOperations().keys()];
   for (const { group, versions } of served.groups) {
     if (group !== '') paths.push(`apis/${group}`);
@@ -64,10 +57,7 @@ export function openApiV3DocumentPaths(served: ServedApis = defaultApis): readon
  * Returns the response to GET /openapi/v3. `custom` has the hashes of additional documents by path. The hash changes
  * with the tables and the Kubernetes version, so a URL with the current hash may be cached indefinitely.
  */
-export function openApiV3Paths(
-  custom: ReadonlyMap<string, string> = new Map(),
-  served: ServedApis = defaultApis,
-): JsonObject {
+export function openApiV3Paths(custom: ReadonlyMap<string, string>, served: ServedApis): JsonObject {
   const ownHash = `${minorOf(served.version)}${schemaHash}`.slice(0, schemaHash.length);
   const hashes = new Map([...openApiV3DocumentPaths(served).map((path) => [path, ownHash] as const), ...custom]);
   return {
@@ -80,7 +70,7 @@ export function openApiV3Paths(
 }
 
 /** Returns the document at a path of the index; undefined when there is none. */
-export function buildOpenApiV3Document(path: string, served: ServedApis = defaultApis): JsonObject | undefined {
+export function buildOpenApiV3Document(path: string, served: ServedApis): JsonObject | undefined {
   const operations = operationsOfDocument(path, served);
   return operations && documentV3(operations, served.version);
 }
@@ -90,7 +80,7 @@ export function buildOpenApiV3Document(path: string, served: ServedApis = defaul
  * object. Each path and each definition is built when it is read and not kept, so only one of them is in memory at a
  * time.
  */
-export function buildOpenApiV2(custom: CustomDocument = noCustom, served: ServedApis = defaultApis): JsonObject {
+export function buildOpenApiV2(custom: CustomDocument, served: ServedApis): JsonObject {
   const operations = [
     ...openApiV3DocumentPaths(served).flatMap((path) => operationsOfDocument(path, served) ?? []),
     ...custom.operations,
@@ -111,13 +101,8 @@ export interface CustomDocument {
   readonly definitions: CustomDefinitions;
 }
 
-const noCustom: CustomDocument = { operations: [], definitions: new Map() };
-
 /** Returns the document of one group and version of custom kinds. */
-export function buildCustomOpenApiV3(
-  custom: CustomDocument,
-  version: KubernetesVersion = defaultKubernetesVersion,
-): JsonObject {
+export function buildCustomOpenApiV3(custom: CustomDocument, version: KubernetesVersion): JsonObject {
   return documentV3(custom.operations, version, custom.definitions);
 }
 

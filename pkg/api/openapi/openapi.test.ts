@@ -3,7 +3,7 @@ import { rowsIn } from '../../generated/versioned-schema.ts';
 import { must } from '../../base/assert.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { runSliced } from '../../base/work.ts';
-import { kinds as allKinds, types } from '../../generated/schema.ts';
+import { groups, kinds as allKinds, types } from '../../generated/schema.ts';
 import { buildOpenApiV2, buildOpenApiV3Document, openApiV3DocumentPaths, openApiV3Paths } from './documents.ts';
 import { type Operation, operationsOfKind } from './operations.ts';
 import { groupOperation, resourcesOperation, rootOperations } from './root-operations.ts';
@@ -12,6 +12,8 @@ import { encodeOpenApiV2 } from './swagger-protobuf.ts';
 import { recordedFacts } from '../../base/testing/recorded.ts';
 
 const kinds = rowsIn(allKinds, '1.36');
+const servedApis = { version: '1.36', groups: rowsIn(groups, '1.36') } as const;
+const noCustom = { operations: [], definitions: new Map() };
 
 interface PathFacts {
   readonly querySets: readonly (readonly string[])[];
@@ -129,10 +131,10 @@ function references(value: unknown, into: Set<string> = new Set()): ReadonlySet<
 
 describe('v3', () => {
   test('every document of the index can be built, and defines all types that it references', () => {
-    const paths = openApiV3DocumentPaths();
-    expect(Object.keys(openApiV3Paths()['paths'] as object)).toEqual(paths);
+    const paths = openApiV3DocumentPaths(servedApis);
+    expect(Object.keys(openApiV3Paths(new Map(), servedApis)['paths'] as object)).toEqual(paths);
     for (const at of paths) {
-      const document = buildOpenApiV3Document(at) as JsonObject;
+      const document = buildOpenApiV3Document(at, servedApis) as JsonObject;
       const schemas = (document['components'] as JsonObject)['schemas'] as JsonObject | undefined;
       const missing = [...references(document)].filter(
         (reference) => !schemas || !(reference.slice('#/components/schemas/'.length) in schemas),
@@ -141,22 +143,22 @@ describe('v3', () => {
     }
     expect(paths).toContain('apis/apps/v1');
     for (const absent of ['', 'api/v2', 'apis/apps/v9', 'apis/nope', 'apis/apps/v1/deployments', 'nope'])
-      expect(buildOpenApiV3Document(absent)).toBeUndefined();
+      expect(buildOpenApiV3Document(absent, servedApis)).toBeUndefined();
   });
 
   test('a version that --runtime-config turns on has its document, and its kinds are in that of v2', () => {
     const served = { version: '1.36', groups: [{ group: 'resource.k8s.io', versions: ['v1', 'v1beta2'] }] } as const;
     const path = 'apis/resource.k8s.io/v1beta2';
-    expect(buildOpenApiV3Document(path)).toBeUndefined();
+    expect(buildOpenApiV3Document(path, servedApis)).toBeUndefined();
     expect(openApiV3DocumentPaths(served)).toContain(path);
     const document = must(buildOpenApiV3Document(path, served), 'v1beta2 is served');
     expect(Object.keys(document['paths'] as object)).toContain(`/${path}/devicetaintrules`);
-    const definitions = Object.keys(buildOpenApiV2(undefined, served)['definitions'] as object);
+    const definitions = Object.keys(buildOpenApiV2(noCustom, served)['definitions'] as object);
     expect(definitions).toContain('io.k8s.api.resource.v1beta2.DeviceTaintRule');
   });
 
   test('fields carry types, defaults, enums and extensions', () => {
-    const schemas = (buildOpenApiV3Document('api/v1')?.['components'] as JsonObject)['schemas'] as Readonly<
+    const schemas = (buildOpenApiV3Document('api/v1', servedApis)?.['components'] as JsonObject)['schemas'] as Readonly<
       Record<string, { readonly properties: JsonObject; readonly required: unknown } & JsonObject>
     >;
     const container = schemas['io.k8s.api.core.v1.Container'];
@@ -195,8 +197,8 @@ describe('v3', () => {
   });
 
   test('every kind has a description', () => {
-    for (const at of openApiV3DocumentPaths()) {
-      const schemas = ((buildOpenApiV3Document(at) as JsonObject)['components'] as JsonObject)['schemas'] as
+    for (const at of openApiV3DocumentPaths(servedApis)) {
+      const schemas = ((buildOpenApiV3Document(at, servedApis) as JsonObject)['components'] as JsonObject)['schemas'] as
         | Readonly<Record<string, JsonObject>>
         | undefined;
       for (const [name, schema] of Object.entries(schemas ?? {})) {
@@ -240,7 +242,7 @@ const gnostic = protobuf
   .root.lookupType('Document');
 
 describe('v2', () => {
-  const document = buildOpenApiV2();
+  const document = buildOpenApiV2(noCustom, servedApis);
 
   test('defines all types that it references, and has no defaults', () => {
     const definitions = document['definitions'] as JsonObject;
@@ -335,7 +337,7 @@ const gnosticV3 = protobuf
   .root.lookupType('Document');
 
 test('v3 has the same content in protobuf and JSON', () => {
-  const document = must(buildOpenApiV3Document('apis/apps/v1'), 'apps/v1 is served');
+  const document = must(buildOpenApiV3Document('apis/apps/v1', servedApis), 'apps/v1 is served');
   const decoded = gnosticV3.toObject(gnosticV3.decode(runSliced(encodeOpenApiV3(document)))) as {
     readonly paths: { readonly path: readonly { readonly name: string; readonly value: object }[] };
     readonly components: {

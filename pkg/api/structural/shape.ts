@@ -1,11 +1,13 @@
 /** Shapes of custom kinds for server-side apply: see ../apply/schema.ts. */
 import type { JsonValue } from '../../base/json.ts';
+import { oldestKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { anyShape, dynamicShape, shapeOfType } from '../apply/schema.ts';
 import type { ListShape, MapShape, ScalarShape, Shape } from '../apply/schema.ts';
 import { elementSchema, type StructuralSchema } from './schema.ts';
 
 const stringShape: Shape = { scalar: 'string' };
-const metaShape = (): Shape => shapeOfType('io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta');
+/** ObjectMeta is the same in all supported versions. */
+const metaShape = (): Shape => shapeOfType('io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta', oldestKubernetesVersion);
 const scalars: Readonly<Record<string, ScalarShape>> = {
   integer: 'number',
   number: 'number',

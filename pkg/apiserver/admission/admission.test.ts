@@ -439,7 +439,7 @@ describe('PodSecurity, compared with responses of a real server', () => {
 
   test('requirements depend on the version of the policy', () => {
     const reasons = (spec: JsonObject, level: 'baseline' | 'restricted', version: string) =>
-      evaluatePod(pod('a', spec) as never, { level, version }).map(({ reason }) => reason);
+      evaluatePod(pod('a', spec) as never, { level, version }, '1.36').map(({ reason }) => reason);
     const sysctl = (name: string): JsonObject => ({ securityContext: { sysctls: [{ name, value: '1' }] } });
     expect([
       reasons(sysctl('net.ipv4.tcp_rmem'), 'baseline', 'v1.31'),

@@ -1,3 +1,4 @@
+import type { Features } from '../../api/features/features.ts';
 import { inScope, quotaUsageOf } from '../../api/kinds/core/quota-usage.ts';
 import { isZeroQuantity } from '../../api/quantity.ts';
 import type { JsonObject } from '../../base/json.ts';
@@ -34,12 +35,13 @@ export function checkLimited(
   object: JsonObject,
   limited: readonly LimitedResource[],
   quotas: readonly { readonly quota: ResourceQuota; readonly hard: readonly string[] }[],
+  features: Features,
 ): void {
   const { group, resource } = attributes;
   const own = limited.filter((one) => one.apiGroup === group && one.resource === resource);
   if (own.length === 0) return;
   const applying = quotas.filter(({ quota }) => inScope(quota, group, resource, object));
-  const used = Object.entries(quotaUsageOf(group, resource, object))
+  const used = Object.entries(quotaUsageOf(group, resource, object, { features }))
     .filter(([, value]) => !isZeroQuantity(value))
     .map(([name]) => name);
   const names = [

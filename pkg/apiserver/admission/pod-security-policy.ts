@@ -2,7 +2,7 @@ import type { FieldError } from '../../api/behavior.ts';
 import { invalid } from '../../api/field-errors.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { podSecurityChecks, type Violation } from './pod-security-checks.ts';
-import { defaultKubernetesVersion, minorOf } from '../../base/kubernetes-version.ts';
+import { minorOf, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 
 export type PodSecurityLevel = 'privileged' | 'baseline' | 'restricted';
 /**
@@ -69,7 +69,7 @@ export function levelsOfLabels(
 export function evaluatePod(
   pod: Pod,
   { level, version }: LevelVersion,
-  latest = defaultKubernetesVersion,
+  latest: KubernetesVersion,
 ): readonly Violation[] {
   if (level === 'privileged') return [];
   const minor = Math.min(

@@ -1,6 +1,6 @@
 import { at } from '../../api/behavior.ts';
 import { isExtendedResource } from '../../api/kinds/core/resource-names.ts';
-import { qosClass } from '../../api/resources.ts';
+import { computeQosClass } from '../../api/resources.ts';
 import { parseJson } from '../../api/decode/json-text.ts';
 import { withSpec } from '../../api/strategy.ts';
 import { isJsonObject, type JsonValue } from '../../base/json.ts';
@@ -8,7 +8,7 @@ import { errorMessage } from '../../base/errors.ts';
 import type { Toleration } from '../../generated/types/core-v1.ts';
 import type { ServerDeps } from '../contracts/server-deps.ts';
 import { ApiError } from '../contracts/api-error.ts';
-import { type AdmissionPlugin } from '../contracts/admission-plugin.ts';
+import type { AdmissionPlugin } from '../contracts/admission-plugin.ts';
 import { namespaceOf } from '../objects/namespace-of.ts';
 import { forResource, podOf } from './plugin.ts';
 import { sameJson } from '../../base/same-json.ts';
@@ -65,7 +65,7 @@ const serverError = (message: string): ApiError => new ApiError(500, '', message
  */
 export function podTolerationRestriction(
   config: TolerationRestriction,
-  deps: Pick<ServerDeps, 'storage'>,
+  deps: Pick<ServerDeps, 'storage' | 'features'>,
 ): AdmissionPlugin {
   const annotated = async (namespace: string, annotation: string): Promise<readonly Toleration[] | undefined> => {
     const text = at(await namespaceOf(deps, namespace), 'metadata', 'annotations', annotation);
@@ -79,7 +79,7 @@ export function podTolerationRestriction(
       const pod = podOf(object);
       const extra =
         operation === 'CREATE' ? [...((await annotated(namespace, defaultsAnnotation)) ?? config.default)] : [];
-      const quality = at(object, 'status', 'qosClass') ?? qosClass(pod);
+      const quality = at(object, 'status', 'qosClass') ?? computeQosClass(pod, deps.features);
       if (quality !== 'BestEffort')
         extra.push({ key: 'node.kubernetes.io/memory-pressure', operator: 'Exists', effect: 'NoSchedule' });
       return extra.length === 0

@@ -13,8 +13,8 @@ import { isJsonObject, type JsonObject } from '../../base/json.ts';
 import type { ResourceQuota } from '../../generated/types/core-v1.ts';
 import type { DeviceClass } from '../../generated/types/resource-v1.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../contracts/admission-plugin.ts';
-import { type ServerDeps } from '../contracts/server-deps.ts';
-import { storageResource, storedAt } from '../contracts/stored-resources.ts';
+import type { ServerDeps } from '../contracts/server-deps.ts';
+import { storageLocation, storedAt } from '../contracts/stored-resources.ts';
 import type { ObjectKey } from '../storage/storage.ts';
 import { checkLimited, type LimitedResource } from './limited-resources.ts';
 import { podOf, forbid } from './plugin.ts';
@@ -60,6 +60,7 @@ export class ResourceQuotaPlugin implements AdmissionPlugin {
           quota: item.object as ResourceQuota,
           hard: Object.keys(hardOf(item.object)),
         })),
+        this.#deps.features,
       );
     if (items.length === 0) return;
     const context = { ...(await this.#claims(attributes)), features: this.#deps.features };
@@ -115,7 +116,11 @@ export class ResourceQuotaPlugin implements AdmissionPlugin {
     }
   }
 
-  async #claims({ namespace, group, resource }: AdmissionAttributes): Promise<UsageContext | undefined> {
+  async #claims({
+    namespace,
+    group,
+    resource,
+  }: AdmissionAttributes): Promise<Omit<UsageContext, 'features'> | undefined> {
     if (group !== 'resource.k8s.io' || resource !== 'resourceclaims') return undefined;
     const { storage } = this.#deps;
     const [classes, pods] = await Promise.all([
@@ -136,11 +141,11 @@ export class ResourceQuotaPlugin implements AdmissionPlugin {
     { group, resource, namespace }: AdmissionAttributes,
     quota: JsonObject,
     names: readonly string[],
-    context: UsageContext | undefined,
+    context: UsageContext,
   ): Promise<(quota: JsonObject) => JsonObject> {
     const unknown = names.filter((name) => usedOf(quota)[name] === undefined);
     if (unknown.length === 0) return (current) => current;
-    const stored = storageResource(group, resource);
+    const stored = storageLocation(group, resource);
     const items =
       stored === undefined ? [] : (await this.#deps.storage.list(stored, { namespace, match: 'latest' })).items;
     const then = { ...context, nowMs: this.#deps.clock.nowMs() };

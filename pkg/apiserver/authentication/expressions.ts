@@ -5,7 +5,7 @@ import { toCel } from '../../cel/schema/to-cel.ts';
 import { toJson } from '../../cel/schema/to-json.ts';
 import { dynType, formatType, listOf, mapOf, objectType, stringType, type CelType } from '../../cel/types.ts';
 import type { CompileExpression } from './authentication-file.ts';
-import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
+import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 
 const claimsType = mapOf(stringType, dynType);
 const userType = objectType('kubernetes.UserInfo', {
@@ -37,7 +37,7 @@ export const compileClaimExpression = (
   text: string,
   over: 'claims' | 'user',
   use: 'string' | 'strings' | 'bool',
-  version = defaultKubernetesVersion,
+  version: KubernetesVersion,
 ): ReturnType<CompileExpression> => {
   const program = compile(text, { ...environmentOf(over), libraryVersion: () => version });
   if (!fits(program.resultType, use))

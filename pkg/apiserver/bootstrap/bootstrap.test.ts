@@ -1,3 +1,4 @@
+import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import { Features, type GateOverrides } from '../../api/features/features.ts';
 import { flowSchema } from '../../api/kinds/flowcontrol/flow-schema.ts';
 import { priorityLevelConfiguration } from '../../api/kinds/flowcontrol/priority-level.ts';
@@ -14,6 +15,7 @@ import { bootstrapRoles } from './roles.ts';
 import { recordedFacts } from '../../base/testing/recorded.ts';
 
 const config: BootstrapConfig = {
+  features: featuresOfVersion('1.36'),
   advertiseAddress: '192.0.2.10',
   port: 6443,
   serviceRanges: ['10.96.0.0/16'],

@@ -1,4 +1,4 @@
-import { defaultFeatures, perFeatures, type Features } from '../../api/features/features.ts';
+import { perFeatures, type Features } from '../../api/features/features.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { ClusterRole } from '../../generated/types/rbac-v1.ts';
 import { keepExisting, type ReconcileObject } from '../objects/object-writer.ts';
@@ -11,7 +11,7 @@ import { aggregateRules } from '../../api/aggregate-rules.ts';
 
 export interface InitialObjectsConfig {
   /** The Kubernetes version and the feature gates. */
-  readonly features?: Features;
+  readonly features: Features;
   /** Versions that are off by default and have been enabled, such as "networking.k8s.io/v1beta1". */
   readonly enabledVersions: ReadonlySet<string>;
 }
@@ -44,7 +44,7 @@ const clusterRoles = perFeatures((features): readonly JsonObject[] => {
  * order: within a group, later objects refer to earlier ones.
  */
 export function initialObjects(
-  { features = defaultFeatures, enabledVersions }: InitialObjectsConfig,
+  { features, enabledVersions }: InitialObjectsConfig,
   now: string,
 ): readonly InitialObjects[] {
   const bindings = bootstrapBindings(features);

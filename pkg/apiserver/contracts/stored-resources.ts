@@ -1,4 +1,4 @@
-import { defaultKubernetesVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
+import { oldestKubernetesVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { rowsIn } from '../../generated/versioned-schema.ts';
 import { kinds } from '../../generated/schema.ts';
 import type { KindRow } from '../../generated/schema-types.ts';
@@ -34,7 +34,7 @@ function storedVersion(row: KindRow): string {
 export function storageResource(
   group: string,
   resource: string,
-  version: KubernetesVersion = defaultKubernetesVersion,
+  version: KubernetesVersion,
 ): StorageResource | undefined {
   const key = `${version} ${group}/${resource}`;
   const known = storageResources.get(key);
@@ -54,7 +54,12 @@ export function storageResource(
   return made;
 }
 
-/** Like `storageResource`, for a resource that is known to be stored. */
+/** Like `storageResource`, for readers, and for resources whose storage version is the same in all supported versions. */
+export function storageLocation(group: string, plural: string): StorageResource | undefined {
+  return storageResource(group, plural, oldestKubernetesVersion);
+}
+
+/** Like `storageLocation`, for a resource that is known to be stored. */
 export function storedAt(group: string, plural: string): StorageResource {
-  return must(storageResource(group, plural), `${qualifiedResource(group, plural)} is not a stored resource`);
+  return must(storageLocation(group, plural), `${qualifiedResource(group, plural)} is not a stored resource`);
 }

@@ -6,12 +6,12 @@ import type { Logger } from '../../base/log.ts';
 import type { Random } from '../../base/random.ts';
 import { WorkQueue } from '../../base/workqueue.ts';
 import type { ServedGroup } from '../resources/served-resource.ts';
-import { storageResource } from '../contracts/stored-resources.ts';
+import { storageLocation } from '../contracts/stored-resources.ts';
 import { localApiService, managedLabel } from '../objects/local-api-service.ts';
 import { newObject } from '../objects/object-writer.ts';
 import { StorageError, type Storage } from '../storage/storage.ts';
 
-const apiServices = must(storageResource('apiregistration.k8s.io', 'apiservices'), 'API services are stored');
+const apiServices = must(storageLocation('apiregistration.k8s.io', 'apiservices'), 'API services are stored');
 
 /** Priorities of custom groups and versions in discovery. */
 const groupPriority = 1000;

@@ -12,7 +12,7 @@ import { ObjectMirror } from '../storage/object-mirror.ts';
 import { withOwnedStatus } from '../objects/managed-fields.ts';
 import { finalizersOf, setMeta } from '../contracts/object-meta.ts';
 import type { ResourceTable, ServedGroup, ServedResource } from '../resources/served-resource.ts';
-import { storageResource } from '../contracts/stored-resources.ts';
+import { storageLocation } from '../contracts/stored-resources.ts';
 import { StorageError, type Storage, type Stored } from '../storage/storage.ts';
 import { CustomApiServices } from './api-services.ts';
 import { approvalCondition } from './approval.ts';
@@ -40,7 +40,7 @@ export interface CustomResourcesDeps {
 }
 
 const definitions = must(
-  storageResource('apiextensions.k8s.io', 'customresourcedefinitions'),
+  storageLocation('apiextensions.k8s.io', 'customresourcedefinitions'),
   'CRDs are a stored resource',
 );
 

@@ -1,3 +1,4 @@
+import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import { Features } from '../../api/features/features.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { must } from '../../base/assert.ts';
@@ -15,7 +16,10 @@ import type { Storage, StorageResource } from '../storage/storage.ts';
 import { CustomResources } from './custom-resources.ts';
 import type { StructuralSchema } from '../../api/structural/schema.ts';
 
-const definitions = must(storageResource('apiextensions.k8s.io', 'customresourcedefinitions'), 'they are stored');
+const definitions = must(
+  storageResource('apiextensions.k8s.io', 'customresourcedefinitions', '1.36'),
+  'they are stored',
+);
 const key = { namespace: '', name: 'foos.example.com' };
 const foos: StorageResource = {
   name: key.name,
@@ -44,7 +48,7 @@ function start(storage: Storage, signal: AbortSignal): Promise<void> {
   const unchanged = { convert: async (object: JsonObject) => object, immediate: (object: JsonObject) => object };
   return new CustomResources({
     storage,
-    table: new ResourceTable(behaviorOf, () => true),
+    table: new ResourceTable(behaviorOf, featuresOfVersion('1.36'), () => true),
     clock: new SystemClock(),
     random: new SeededRandom(1),
     logger: silentLogger,

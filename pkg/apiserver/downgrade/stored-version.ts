@@ -29,7 +29,7 @@ interface Deps {
 /** Plans the downgrade of stored objects from a later version to that of `server`. */
 export function planStoredDowngrade(storage: Storage, from: Features, server: ServerVersion): Promise<DowngradePlan> {
   const tableOf = (features: Features): ResourceTable =>
-    new ResourceTable(server.behaviors, (version) => server.enabledVersions.has(version), features);
+    new ResourceTable(server.behaviors, features, (version) => server.enabledVersions.has(version));
   // Stored CEL expressions may use every library of their version.
   const newer = new Features(from.version, from.overrides, from.version);
   return planDowngrade(

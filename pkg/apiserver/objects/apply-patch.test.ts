@@ -6,7 +6,12 @@ import { checkRepeatedKeys, parseAppliedConfig } from './applied-config.ts';
 import type { Exchange } from '../responses/exchange.ts';
 import { runSliced } from '../../base/work.ts';
 
-const expected = { group: '', version: 'v1', kind: 'ConfigMap', schema: builtInSchema('io.k8s.api.core.v1.ConfigMap') };
+const expected = {
+  group: '',
+  version: 'v1',
+  kind: 'ConfigMap',
+  schema: builtInSchema('io.k8s.api.core.v1.ConfigMap', featuresOfVersion('1.36')),
+};
 const document = { kind: 'ConfigMap', apiVersion: 'v1', metadata: { name: 'a', uid: 'u' }, data: { k: '1' } };
 const exchange = (): Exchange => ({ warnings: [] as string[] }) as unknown as Exchange;
 const apply = (

@@ -60,7 +60,7 @@ function checkKind(value: unknown): void {
   const { kind, apiVersion } = isJsonObject(value) ? value : {};
   if (typeof kind !== 'string' || kind === '' || kind === 'DeleteOptions') return;
   const { group, version } = splitApiVersion(typeof apiVersion === 'string' ? apiVersion : 'v1');
-  if (kind.endsWith('DeleteOptions') && isRegistered(group, version, kind)) return;
+  if (kind.endsWith('DeleteOptions') && isRegistered(group, version, kind, undefined)) return;
   throw badRequest(
     `no kind "${kind}" is registered for version "${typeof apiVersion === 'string' ? apiVersion : 'v1'}" in scheme "k136/pkg/api/legacyscheme/scheme.go:30"`,
   );

@@ -1,3 +1,4 @@
+import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import { behaviorOf } from '../../api/kinds/behaviors.ts';
 import { must } from '../../base/assert.ts';
 import type { JsonObject } from '../../base/json.ts';
@@ -6,7 +7,10 @@ import { setChangedTimes, setStatusTimes, setTaintTimes } from './timestamps.ts'
 
 const now = '2026-01-02T03:04:05Z';
 const served = (group: string, resource: string, version = 'v1'): ServedResource =>
-  must(new ResourceTable(behaviorOf, () => true).find(group, version, resource), 'the resource is served');
+  must(
+    new ResourceTable(behaviorOf, featuresOfVersion('1.36'), () => true).find(group, version, resource),
+    'the resource is served',
+  );
 
 test('device taints get the time at which they were added', () => {
   const slice = (...taints: readonly JsonObject[]): JsonObject => ({

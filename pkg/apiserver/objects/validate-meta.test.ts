@@ -1,3 +1,4 @@
+import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import { behaviorOf } from '../../api/kinds/behaviors.ts';
 import { must } from '../../base/assert.ts';
 import type { JsonObject } from '../../base/json.ts';
@@ -5,7 +6,10 @@ import { ResourceTable } from '../resources/served-resource.ts';
 import { newMetaErrors, repeatedMetaErrors } from './validate-meta.ts';
 
 test('manager names in managedFields are validated like those of requests', () => {
-  const configMaps = must(new ResourceTable(behaviorOf).find('', 'v1', 'configmaps'), 'config maps are served');
+  const configMaps = must(
+    new ResourceTable(behaviorOf, featuresOfVersion('1.36')).find('', 'v1', 'configmaps'),
+    'config maps are served',
+  );
   const named = (...managers: readonly string[]): readonly string[] =>
     newMetaErrors(configMaps, {
       metadata: { name: 'a', namespace: 'n', managedFields: managers.map((manager) => ({ manager })) },
@@ -25,7 +29,10 @@ test.each([
   ['policy', 'poddisruptionbudgets', 2],
   ['rbac.authorization.k8s.io', 'roles', 4],
 ])('an invalid label in an update of %s/%s is listed %i times', (group, resource, times) => {
-  const served = must(new ResourceTable(behaviorOf).find(group, 'v1', resource), 'the resource is served');
+  const served = must(
+    new ResourceTable(behaviorOf, featuresOfVersion('1.36')).find(group, 'v1', resource),
+    'the resource is served',
+  );
   const object = (labels: Record<string, string>): JsonObject => ({
     metadata: { name: 'a', ...(served.namespaced ? { namespace: 'n' } : {}), resourceVersion: '1', labels },
   });
@@ -41,7 +48,10 @@ test.each([
   ['events.k8s.io', 'events', 1],
   ['', 'configmaps', 1],
 ])('a name with a space in %s/%s has %i errors', (group, resource, problems) => {
-  const served = must(new ResourceTable(behaviorOf).find(group, 'v1', resource), 'the resource is served');
+  const served = must(
+    new ResourceTable(behaviorOf, featuresOfVersion('1.36')).find(group, 'v1', resource),
+    'the resource is served',
+  );
   expect(newMetaErrors(served, { metadata: { name: 'A b', namespace: 'n' } })).toHaveLength(problems);
 });
 
@@ -51,7 +61,10 @@ test.each([
   ['node.k8s.io', 'runtimeclasses', 0],
   ['storage.k8s.io', 'storageclasses', 1],
 ])('a finalizer without a domain on %s/%s has %i errors', (group, resource, problems) => {
-  const served = must(new ResourceTable(behaviorOf).find(group, 'v1', resource), 'the resource is served');
+  const served = must(
+    new ResourceTable(behaviorOf, featuresOfVersion('1.36')).find(group, 'v1', resource),
+    'the resource is served',
+  );
   const object = {
     metadata: {
       name: 'a',

@@ -1,8 +1,10 @@
+import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import { must } from '../../base/assert.ts';
 import { ResourceTable } from './served-resource.ts';
 
 const table = new ResourceTable(
   () => undefined,
+  featuresOfVersion('1.36'),
   () => true,
 );
 

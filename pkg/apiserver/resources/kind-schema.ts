@@ -1,6 +1,6 @@
 import { orderFields } from '../../api/codec/canonical.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
-import { defaultFeatures, perFeatures, type Features } from '../../api/features/features.ts';
+import { perFeatures, type Features } from '../../api/features/features.ts';
 import { shapeOfType, type Shape } from '../../api/apply/schema.ts';
 import { canonicalObject, decodeTyped, type Decoded, type DecodeOptions } from '../../api/decode/decode.ts';
 import { checkTemplateGeneration } from '../../api/kinds/apps/daemon-set.ts';
@@ -27,7 +27,7 @@ export interface KindSchema {
 const schemasOf = perFeatures(() => new Map<string, KindSchema>());
 
 /** Returns the schema of a type in the generated tables. */
-export function builtInSchema(typeName: string, features: Features = defaultFeatures): KindSchema {
+export function builtInSchema(typeName: string, features: Features): KindSchema {
   const schemas = schemasOf(features);
   const known = schemas.get(typeName);
   if (known !== undefined) return known;

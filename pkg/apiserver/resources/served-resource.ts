@@ -1,5 +1,5 @@
 import { rowsIn } from '../../generated/versioned-schema.ts';
-import { defaultFeatures, type Features } from '../../api/features/features.ts';
+import type { Features } from '../../api/features/features.ts';
 import { compareVersions } from '../../api/compare-versions.ts';
 import { groups, kinds } from '../../generated/schema.ts';
 import type { KindRow, SubresourceRow } from '../../generated/schema-types.ts';
@@ -62,8 +62,11 @@ export type BehaviorLookup = (
   group: string,
   version: string,
   kind: string,
-  features?: Features,
+  features: Features,
 ) => KindBehavior | undefined;
+
+/** A `BehaviorLookup` for the features of one server. */
+type VersionBehaviors = (group: string, version: string, kind: string) => KindBehavior | undefined;
 
 const noBehavior: KindBehavior = {};
 
@@ -91,7 +94,7 @@ function storedType(storage: StorageResource | undefined): string | undefined {
 function storedBehavior(
   row: KindRow,
   storage: StorageResource | undefined,
-  behaviors: BehaviorLookup,
+  behaviors: VersionBehaviors,
 ): KindBehavior | undefined {
   if (storage === undefined) return behaviors(row.group, row.version, row.kind);
   const { group, version } = splitApiVersion(storage.storageVersion);
@@ -99,7 +102,7 @@ function storedBehavior(
 }
 
 function serve(row: KindRow, lookup: BehaviorLookup, features: Features): ServedResource {
-  const behaviors: BehaviorLookup = (group, version, kind) => lookup(group, version, kind, features);
+  const behaviors: VersionBehaviors = (group, version, kind) => lookup(group, version, kind, features);
   const storage = row.etcdPrefix === undefined ? undefined : storageOf(row, features);
   const rowName = `${row.group}/${row.version}/${row.plural}`;
   const deprecation = deprecationOf(row, features.version);
@@ -144,11 +147,7 @@ export class ResourceTable {
   readonly builtInGroups: readonly ServedGroup[];
   #revision = 0;
   /** `enabled`: whether a version that is off by default is served. */
-  constructor(
-    behaviors: BehaviorLookup,
-    enabled: (groupVersion: string) => boolean = () => false,
-    features: Features = defaultFeatures,
-  ) {
+  constructor(behaviors: BehaviorLookup, features: Features, enabled: (groupVersion: string) => boolean = () => false) {
     this.features = features;
     for (const row of rowsIn(kinds, features.version)) {
       if (row.notServedByDefault === true && !enabled(groupVersion(row.group, row.version))) continue;

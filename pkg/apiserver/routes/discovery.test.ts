@@ -1,11 +1,12 @@
 import { at } from '../../api/behavior.ts';
+import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import { behaviorOf } from '../../api/kinds/behaviors.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { ResourceTable } from '../resources/served-resource.ts';
 import { aggregated } from './discovery.ts';
 
 const tableWith = (...enabled: readonly string[]): ResourceTable =>
-  new ResourceTable(behaviorOf, (version) => enabled.includes(version));
+  new ResourceTable(behaviorOf, featuresOfVersion('1.36'), (version) => enabled.includes(version));
 
 const versions = (...enabled: readonly string[]): readonly unknown[] => {
   const table = tableWith(...enabled);

@@ -8,7 +8,7 @@ import type { IpFamily } from '../../base/ip-address.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { Random } from '../../base/random.ts';
 import { metaText } from '../contracts/object-meta.ts';
-import { storageResource } from '../contracts/stored-resources.ts';
+import { storageLocation } from '../contracts/stored-resources.ts';
 import { StorageError, type Storage, type StorageResource } from '../storage/storage.ts';
 import type { ServiceRange } from './service-range.ts';
 import { AllocationMetrics } from './allocation-metrics.ts';
@@ -155,7 +155,7 @@ export class AddressAllocator {
 
   async #serviceExists({ namespace, name }: ServiceName): Promise<boolean> {
     return (
-      (await this.#storage.get(must(storageResource('', 'services'), 'services are stored'), { namespace, name })) !==
+      (await this.#storage.get(must(storageLocation('', 'services'), 'services are stored'), { namespace, name })) !==
       undefined
     );
   }
@@ -180,7 +180,7 @@ export function addressLabels(family: IpFamily): { readonly [key: string]: strin
 }
 
 export function addresses(): StorageResource {
-  return must(storageResource('networking.k8s.io', 'ipaddresses'), 'addresses are stored');
+  return must(storageLocation('networking.k8s.io', 'ipaddresses'), 'addresses are stored');
 }
 
 export function isFor(object: JsonObject, { namespace, name }: ServiceName): boolean {

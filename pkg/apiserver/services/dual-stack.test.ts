@@ -13,7 +13,7 @@ import { AllocationRepair } from './repair.ts';
 import { ServiceHooks } from './service-hooks.ts';
 
 const real = { dryRun: false };
-const stored = (group: string, resource: string) => must(storageResource(group, resource), 'it is stored');
+const stored = (group: string, resource: string) => must(storageResource(group, resource, '1.36'), 'it is stored');
 
 function setUp(...ranges: readonly string[]) {
   const storage = new MemoryStorage();

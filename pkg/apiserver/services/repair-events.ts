@@ -6,7 +6,7 @@ import { errorMessage } from '../../base/errors.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { Logger } from '../../base/log.ts';
 import type { Random } from '../../base/random.ts';
-import { storageResource } from '../contracts/stored-resources.ts';
+import { storageLocation } from '../contracts/stored-resources.ts';
 import type { Storage } from '../storage/storage.ts';
 
 /** Limit of the remembered events. An event is written once, until the limit is reached and all are forgotten. */
@@ -80,7 +80,7 @@ export class RepairEvents {
     };
     try {
       await storage.create(
-        must(storageResource('', 'events'), 'events are stored'),
+        must(storageLocation('', 'events'), 'events are stored'),
         { namespace: namespace ?? '', name: eventName },
         event,
         { ttlSeconds },

@@ -193,7 +193,7 @@ describe('ServiceHooks', () => {
   test('repair records missing allocations and releases leaked ones', async () => {
     const { hooks, ports, repair, storage } = setUp();
     const { object } = await hooks.beforeCreate(service('one', { type: 'NodePort' }), real);
-    const stored = must(storageResource('', 'services'), 'services are stored');
+    const stored = must(storageResource('', 'services', '1.36'), 'services are stored');
     await storage.create(stored, { namespace: 'a', name: 'one' }, object);
     await ports.take([31000], 0, false);
     await repair.pass();

@@ -3,7 +3,7 @@ import { at } from '../../api/behavior.ts';
 import { must } from '../../base/assert.ts';
 import { type IpFamily, ipFamily } from '../../base/ip-address.ts';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
-import { storageResource } from '../contracts/stored-resources.ts';
+import { storageLocation } from '../contracts/stored-resources.ts';
 import type { Storage } from '../storage/storage.ts';
 import { ServiceRange } from './service-range.ts';
 
@@ -50,7 +50,7 @@ export class ServiceNetworks {
 
   async #objects(): Promise<readonly JsonObject[]> {
     const { items } = await this.#storage.list(
-      must(storageResource('networking.k8s.io', 'servicecidrs'), 'service networks are stored'),
+      must(storageLocation('networking.k8s.io', 'servicecidrs'), 'service networks are stored'),
       { match: 'any' },
     );
     return items

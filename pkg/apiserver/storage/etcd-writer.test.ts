@@ -13,7 +13,7 @@ import type { Stored } from './storage.ts';
 import { StoredObject } from './stored-object.ts';
 import type { ValueCodec } from './value-codec.ts';
 
-const resource = must(storageResource('', 'configmaps'), 'config maps are stored');
+const resource = must(storageResource('', 'configmaps', '1.36'), 'config maps are stored');
 const key = { namespace: 'n', name: 'a' };
 
 /** A single-key store that applies the first write and then loses the response. */

@@ -4,7 +4,7 @@ import { must } from '../../base/assert.ts';
 import { createValueCodec } from './value-codec.ts';
 import { decodingWritesOnce } from './written-values.ts';
 
-const pods = must(storageResource('', 'pods'), 'pods are stored');
+const pods = must(storageResource('', 'pods', '1.36'), 'pods are stored');
 const object = (name: string): JsonObject => ({ kind: 'Pod', apiVersion: 'v1', metadata: { name } });
 
 test('a written value is decoded for the first reader, and reused for the second', () => {

@@ -9,13 +9,13 @@ import { admit, mutate } from '../objects/write-steps.ts';
 import { decodeBody, type ExpectedKind } from '../objects/decode.ts';
 import type { ApiResponse } from '../responses/exchange.ts';
 import { creationAttributes } from '../objects/creation.ts';
-import { type Target } from '../objects/target.ts';
+import type { Target } from '../objects/target.ts';
 import { checkNamespace, metaText, setMeta } from '../contracts/object-meta.ts';
 import { statusMetadata } from '../contracts/status.ts';
 import { parseWriteOptions } from '../objects/request-options.ts';
 import { builtInSchema } from '../resources/kind-schema.ts';
 import { typeNameOf } from '../../api/codec/find-type.ts';
-import { storageResource } from '../contracts/stored-resources.ts';
+import { storageLocation } from '../contracts/stored-resources.ts';
 import type { Subresource } from './subresource.ts';
 import type { Features } from '../../api/features/features.ts';
 import { invalidAll } from '../../api/field-errors.ts';
@@ -23,12 +23,10 @@ import { validateAnnotations, validateLabels } from '../../api/meta/validate.ts'
 import { checkDns1123Subdomain } from '../../api/names.ts';
 import type { ObjectMeta } from '../../generated/types/meta-v1.ts';
 
-const expected: ExpectedKind = {
-  group: '',
-  version: 'v1',
-  kind: 'Binding',
-  schema: builtInSchema(must(typeNameOf('', 'v1', 'Binding'), 'Binding is a built-in kind')),
-};
+function bindingKind(features: Features): ExpectedKind {
+  const schema = builtInSchema(must(typeNameOf('', 'v1', 'Binding'), 'Binding is a built-in kind'), features);
+  return { group: '', version: 'v1', kind: 'Binding', schema };
+}
 
 const pods = { group: '', resource: 'pods', qualified: 'pods' };
 
@@ -113,6 +111,7 @@ function scheduled(conditions: JsonValue | undefined, now: string): readonly Jso
 async function bind(target: Target): Promise<ApiResponse> {
   const { exchange, server, namespace, representation } = target;
   const options = parseWriteOptions(exchange.info.query, 'CreateOptions');
+  const expected = bindingKind(server.table.features);
   const decoded = checkNamespace(await decodeBody(exchange, expected, options.fieldValidation), true, namespace);
   const name = target.name === '' ? metaText(decoded, 'name') : target.name;
   const attributes = creationAttributes(target, name, decoded, options);
@@ -123,7 +122,7 @@ async function bind(target: Target): Promise<ApiResponse> {
   await admit(server, { ...attributes, object: binding });
   if (name === '') throw badRequest('Name parameter required.');
   const now = formatTime(server.clock.nowMs());
-  const resource = must(storageResource('', 'pods'), 'pods are stored');
+  const resource = must(storageLocation('', 'pods'), 'pods are stored');
   const key = { namespace, name };
   let resourceVersion = '';
   if (options.dryRun) {

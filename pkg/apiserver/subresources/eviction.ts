@@ -28,13 +28,16 @@ import {
 import { parseWriteOptions } from '../objects/request-options.ts';
 import { builtInSchema } from '../resources/kind-schema.ts';
 import { typeNameOf } from '../../api/codec/find-type.ts';
-import { storageResource } from '../contracts/stored-resources.ts';
+import { storageLocation } from '../contracts/stored-resources.ts';
 import type { Stored } from '../storage/storage.ts';
 import type { Subresource } from './subresource.ts';
 import type { Features } from '../../api/features/features.ts';
 
-const schema = builtInSchema(must(typeNameOf('policy', 'v1', 'Eviction'), 'Eviction is a built-in kind'));
-const expected: ExpectedKind = { group: 'policy', version: 'v1', olderVersion: 'v1beta1', kind: 'Eviction', schema };
+function evictionKind(features: Features): ExpectedKind {
+  const schema = builtInSchema(must(typeNameOf('policy', 'v1', 'Eviction'), 'Eviction is a built-in kind'), features);
+  return { group: 'policy', version: 'v1', olderVersion: 'v1beta1', kind: 'Eviction', schema };
+}
+
 const budgets = { group: 'policy', resource: 'poddisruptionbudgets', qualified: 'poddisruptionbudgets.policy' };
 /** Error messages name the kind, not the resource. */
 const budgetKind = { group: 'policy', resource: 'poddisruptionbudget', qualified: 'poddisruptionbudget.policy' };
@@ -59,7 +62,7 @@ const isLeaving = (pod: JsonObject): boolean => typeof metadataOf(pod)['deletion
 const isReady = (pod: JsonObject): boolean => isConditionTrue(conditionsOf(pod, 'status', 'conditions'), 'Ready');
 
 async function budgetsOf(target: Target, pod: JsonObject): Promise<readonly Stored[]> {
-  const resource = must(storageResource(budgets.group, budgets.resource), 'budgets are stored');
+  const resource = must(storageLocation(budgets.group, budgets.resource), 'budgets are stored');
   const labels = metadataOf(pod)['labels'] as Labels | undefined;
   const { items } = await target.server.storage.list(resource, { namespace: target.namespace, match: 'latest' });
   return items.filter(({ object }) => protects(at(object, 'spec', 'selector'), labels));
@@ -191,7 +194,7 @@ async function grantEviction(target: Target, { object: pod }: Stored, dryRun: bo
   const now = formatTime(target.server.clock.nowMs());
   if (dryRun) takeDisruption(budget.object, target.name, now, target.server.table.features);
   else {
-    const resource = must(storageResource(budgets.group, budgets.resource), 'budgets are stored');
+    const resource = must(storageLocation(budgets.group, budgets.resource), 'budgets are stored');
     await target.server.storage.update(resource, budget.key, (current) => {
       if (current === undefined) throw notFound(budgets, budget.key.name);
       return takeDisruption(current.object, target.name, now, target.server.table.features);
@@ -254,6 +257,7 @@ async function removePod(target: Target, pod: Stored, given: DeleteOptions, exac
 async function evict(target: Target): Promise<ApiResponse> {
   const { exchange, server, name, representation } = target;
   const write = parseWriteOptions(exchange.info.query, 'CreateOptions');
+  const expected = evictionKind(server.table.features);
   const decoded = checkNamespace(await decodeBody(exchange, expected, write.fieldValidation), true, target.namespace);
   const attributes = creationAttributes(target, name, decoded, write);
   const eviction = await mutate(server, attributes, decoded);

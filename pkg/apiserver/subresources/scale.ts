@@ -22,12 +22,10 @@ import type { Subresource } from './subresource.ts';
 import { scaleOf, scaleTypeName } from '../objects/scale-of.ts';
 import { runSliced, withinWork } from '../../base/work.ts';
 
-const expected: ExpectedKind = {
-  group: 'autoscaling',
-  version: 'v1',
-  kind: 'Scale',
-  schema: builtInSchema(scaleTypeName),
-};
+function scaleKind({ server }: Target): ExpectedKind {
+  const schema = builtInSchema(scaleTypeName, server.table.features);
+  return { group: 'autoscaling', version: 'v1', kind: 'Scale', schema };
+}
 
 const scaleTable = tableOf(['Desired:integer', 'Available:integer'], (object) => [
   numberAt(object, 'spec', 'replicas'),
@@ -130,12 +128,14 @@ export function scaleSubresource(): Subresource {
     },
     update: async (target) => {
       const options = parseWriteOptions(target.exchange.info.query, 'UpdateOptions');
+      const expected = scaleKind(target);
       const scale = await decodeBody(target.exchange, expected, options.fieldValidation);
       checkName(scale, target.name);
       return change(target, options, (live) => updatedScale(target, expected, live, scale, options));
     },
     patch: async (target) => {
       const { exchange, name, served } = target;
+      const expected = scaleKind(target);
       const type = patchTypeOf(exchange.headers['content-type'], served.custom !== undefined);
       const options = parseWriteOptions(exchange.info.query, 'PatchOptions', type === 'apply');
       const body = await readRequestBody(exchange);

@@ -4,6 +4,6 @@ import { schemaTypeOf } from './schema-type.ts';
 test('building the type of a schema counts toward the work limit', () => {
   const properties = Object.fromEntries(Array.from({ length: 1000 }, (_, index) => [`f${index}`, { type: 'string' }]));
   const meter = { steps: 0 };
-  withinWork(() => schemaTypeOf({ type: 'object', properties }, false), meter);
+  withinWork(() => schemaTypeOf({ type: 'object', properties }, false, 'object', '1.36'), meter);
   expect(meter.steps).toBeGreaterThanOrEqual(1000);
 });

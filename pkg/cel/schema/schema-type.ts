@@ -1,4 +1,4 @@
-import { defaultKubernetesVersion, isAtLeast, type KubernetesVersion } from '../../base/kubernetes-version.ts';
+import { isAtLeast, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { spend } from '../../base/work.ts';
 import { type CelType, type ObjectField, boolType, doubleType, intType, objectType } from '../types.ts';
 import { escapeFieldName } from './field-names.ts';
@@ -26,8 +26,8 @@ const nameLengthMax = 253;
 export function schemaTypeOf(
   schema: CelSchema,
   isResourceRoot: boolean,
-  typeName = 'object',
-  version = defaultKubernetesVersion,
+  typeName: string,
+  version: KubernetesVersion,
 ): SchemaType | undefined {
   if (schema['x-kubernetes-int-or-string'] === true) {
     const maxSize = schema.maxLength === undefined ? requestSizeMax - 2 : atLeastZero(schema.maxLength) * 4;
@@ -53,8 +53,13 @@ export function schemaTypeOf(
 }
 
 /** Returns only the type of schemaTypeOf. */
-export function celTypeOfSchema(schema: CelSchema, isResourceRoot = false, typeName?: string): CelType | undefined {
-  return schemaTypeOf(schema, isResourceRoot, typeName)?.type;
+export function celTypeOfSchema(
+  schema: CelSchema,
+  version: KubernetesVersion,
+  isResourceRoot = false,
+  typeName = 'object',
+): CelType | undefined {
+  return schemaTypeOf(schema, isResourceRoot, typeName, version)?.type;
 }
 
 /**

@@ -1,6 +1,8 @@
+import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import { formatFieldErrors } from '../../api/field-errors.ts';
 import { behaviorOf } from '../../api/kinds/behaviors.ts';
 import type { JsonObject } from '../../base/json.ts';
+import { newestKubernetesVersion } from '../../base/kubernetes-version.ts';
 import type { KindRow } from '../../generated/schema-types.ts';
 import { invalidWrites } from '../invalid-writes.ts';
 import { FakeStatusError, type StoredObject } from './fake-store.ts';
@@ -9,7 +11,7 @@ import { FakeStatusError, type StoredObject } from './fake-store.ts';
 export function checkStatus({ group, version, kind }: KindRow, next: StoredObject, old: StoredObject): void {
   // Benchmarks use the fake server too, and must not count this work.
   if (invalidWrites.onRejected === undefined) return;
-  const behavior = behaviorOf(group, version, kind);
+  const behavior = behaviorOf(group, version, kind, featuresOfVersion(newestKubernetesVersion));
   const validate = behavior?.validateStatusUpdate;
   if (validate === undefined) return;
   // Tests seed objects without the defaults and the initial status that the API server would set.

@@ -1,5 +1,4 @@
 import { featuresOfVersion } from '../../api/features/features-of-version.ts';
-import { defaultFeatures } from '../../api/features/features.ts';
 import { deviceTaintRulesIn, pods, resourceClaims, resourceSlices } from '../../client/resources.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { DeviceTaint, DeviceToleration, ResourceClaim, ResourceSlice } from '../../generated/types/resource-v1.ts';
@@ -8,7 +7,7 @@ import { kinds } from '../../generated/schema.ts';
 import { type ControllerRig, withFeatures, withRig } from '../testing/rig.ts';
 import { deviceTaintEvictionController } from './device-taint-eviction-controller.ts';
 
-const deviceTaintRules = deviceTaintRulesIn(defaultFeatures);
+const deviceTaintRules = deviceTaintRulesIn(featuresOfVersion('1.36'));
 const driver = 'gpu.com';
 const out: DeviceTaint = { key: 'out', effect: 'NoExecute' };
 

@@ -1,3 +1,4 @@
+import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import { formatTime } from '../../api/meta/time.ts';
 import { jobs, pods } from '../../client/resources.ts';
 import type { Job } from '../../generated/types/batch-v1.ts';
@@ -195,15 +196,17 @@ test('pod failure policy: a failure is ignored, counted, or fails the job', () =
     podReplacementPolicy: 'Failed',
   });
   const nowMs = Date.UTC(2021, 0, 1);
-  expect(planJob(job, [ended('a', 'Failed', { exitCode: 3 })], nowMs)).toMatchObject({
+  expect(planJob(job, [ended('a', 'Failed', { exitCode: 3 })], nowMs, featuresOfVersion('1.36'))).toMatchObject({
     create: [undefined],
     status: { uncountedTerminatedPods: {} },
   });
-  expect(planJob(job, [ended('a', 'Failed', { exitCode: 4 })], nowMs)).toMatchObject({
+  expect(planJob(job, [ended('a', 'Failed', { exitCode: 4 })], nowMs, featuresOfVersion('1.36'))).toMatchObject({
     create: [undefined],
     status: { uncountedTerminatedPods: { failed: ['a'] } },
   });
-  expect(planJob(job, [ended('a', 'Failed', { exitCode: 7 })], nowMs).status.conditions).toMatchObject([
+  expect(
+    planJob(job, [ended('a', 'Failed', { exitCode: 7 })], nowMs, featuresOfVersion('1.36')).status.conditions,
+  ).toMatchObject([
     {
       type: 'FailureTarget',
       reason: 'PodFailurePolicy',
@@ -215,10 +218,15 @@ test('pod failure policy: a failure is ignored, counted, or fails the job', () =
 test('back-off limit per index: the last failed pod is kept until its replacement exists, which takes over the count', () => {
   const job = work({ completionMode: 'Indexed', completions: 2, parallelism: 2, backoffLimitPerIndex: 1 });
   const nowMs = Date.UTC(2021, 0, 1);
-  const fresh = planJob(job, [], nowMs);
+  const fresh = planJob(job, [], nowMs, featuresOfVersion('1.36'));
   expect(fresh).toMatchObject({ create: [0, 1], status: { failedIndexes: '' } });
   expect(fresh.annotations.get(1)).toEqual({ 'batch.kubernetes.io/job-index-failure-count': '0' });
-  const again = planJob(job, [ended('a', 'Failed', { index: 0 }), ended('b', 'Succeeded', { index: 1 })], nowMs);
+  const again = planJob(
+    job,
+    [ended('a', 'Failed', { index: 0 }), ended('b', 'Succeeded', { index: 1 })],
+    nowMs,
+    featuresOfVersion('1.36'),
+  );
   expect(again).toMatchObject({
     create: [0],
     status: { completedIndexes: '1', failedIndexes: '', uncountedTerminatedPods: {} },
@@ -232,6 +240,7 @@ test('back-off limit per index: the last failed pod is kept until its replacemen
       ended('b', 'Succeeded', { index: 1 }),
     ],
     nowMs,
+    featuresOfVersion('1.36'),
   );
   expect(lost.status).toMatchObject({
     failedIndexes: '0',
@@ -247,7 +256,7 @@ test('a success policy ends the job early; pods that still run count as failed o
     completions: 3,
     successPolicy: { rules: [{ succeededIndexes: '0' }] },
   });
-  const plan = planJob(job, [ended('a', 'Succeeded', { index: 0 }), running], 0);
+  const plan = planJob(job, [ended('a', 'Succeeded', { index: 0 }), running], 0, featuresOfVersion('1.36'));
   expect(plan).toMatchObject({
     end: [{ metadata: { name: 'r' } }],
     remove: [],
@@ -261,6 +270,7 @@ test('a success policy ends the job early; pods that still run count as failed o
     { ...work({ activeDeadlineSeconds: 1 }), status: { startTime: '2019-12-31T23:59:00Z' } },
     [running],
     Date.UTC(2020, 0, 1),
+    featuresOfVersion('1.36'),
   );
   expect(late).toMatchObject({
     end: [{ metadata: { name: 'r' } }],
@@ -280,12 +290,12 @@ test('deadlines and back-off determine the requeue delay', () => {
       ],
     },
   } as unknown as Pod;
-  expect(planJob(work({}), [failed], nowMs)).toMatchObject({
+  expect(planJob(work({}), [failed], nowMs, featuresOfVersion('1.36'))).toMatchObject({
     create: [],
     requeueAfterMs: 5000,
     status: { uncountedTerminatedPods: { failed: ['u'] } },
   });
-  expect(planJob(work({ activeDeadlineSeconds: 60 }), [], nowMs)).toMatchObject({
+  expect(planJob(work({ activeDeadlineSeconds: 60 }), [], nowMs, featuresOfVersion('1.36'))).toMatchObject({
     create: [undefined],
     requeueAfterMs: 60_000,
   });
@@ -294,6 +304,7 @@ test('deadlines and back-off determine the requeue delay', () => {
       { ...work({ activeDeadlineSeconds: 60 }), status: { startTime: '2019-12-31T23:59:00Z' } },
       [],
       nowMs,
+      featuresOfVersion('1.36'),
     ).status.conditions?.map(({ type }) => type),
   ).toEqual(['FailureTarget', 'Failed']);
 });
@@ -325,7 +336,12 @@ test('lowering parallelism deletes the pods with the least progress', () => {
       },
     }) as unknown as Pod;
   const pods = [running('old', '2020-01-01T00:00:01Z'), running('new', '2020-01-01T08:00:00Z'), running('unready')];
-  const { remove } = planJob(work({ completions: 9, parallelism: 1 }), pods, Date.UTC(2020, 0, 2));
+  const { remove } = planJob(
+    work({ completions: 9, parallelism: 1 }),
+    pods,
+    Date.UTC(2020, 0, 2),
+    featuresOfVersion('1.36'),
+  );
   expect(remove.map(({ metadata }) => metadata.name)).toEqual(['unready', 'new']);
 });
 

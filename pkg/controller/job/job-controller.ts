@@ -119,7 +119,7 @@ class JobController {
       return undefined;
     }
     const { clock, features } = this.#context;
-    const plan = planJob(job, owned, clock.nowMs(), this.#streaks.get(key), features);
+    const plan = planJob(job, owned, clock.nowMs(), features, this.#streaks.get(key));
     let succeeded = false;
     try {
       const result = await this.#carryOut(key, job, plan, expectationsMet, signal);

@@ -1,4 +1,4 @@
-import { defaultFeatures, type Features } from '../../api/features/features.ts';
+import type { Features } from '../../api/features/features.ts';
 import { isPodActive, isPodReady, isPodTerminal, isPodTerminating } from '../../api/pod.ts';
 import { isConditionTrue } from '../../api/meta/conditions.ts';
 import { formatTime, parseTime } from '../../api/meta/time.ts';
@@ -150,8 +150,8 @@ export function planJob(
   job: Job,
   pods: readonly Pod[],
   nowMs: number,
+  features: Features,
   before: FailureStreak = noFailures,
-  features: Features = defaultFeatures,
 ): JobPlan {
   const active = pods.filter(isPodActive);
   const terminating = pods.filter((pod) => isPodTerminating(pod) && !isPodTerminal(pod));

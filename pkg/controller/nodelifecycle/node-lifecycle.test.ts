@@ -1,5 +1,4 @@
 import { featuresOfVersion } from '../../api/features/features-of-version.ts';
-import { defaultFeatures } from '../../api/features/features.ts';
 import { SystemClock } from '../../base/clock.ts';
 import { runServices } from '../../base/lifecycle.ts';
 import { FaultyRun } from '../../base/testing/faulty-run.ts';
@@ -264,7 +263,7 @@ test('conflicts neither repeat the NodeNotReady event nor prevent other pods fro
     reader: client,
     informers,
     recorder,
-    features: defaultFeatures,
+    features: featuresOfVersion('1.36'),
     tuning: defaultTuning,
   });
   server.seed(nodes, node('n', 'True'));

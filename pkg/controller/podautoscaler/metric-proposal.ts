@@ -16,7 +16,7 @@ export interface MetricQuery {
   readonly tolerance: Tolerance;
   readonly tuning?: Tuning;
   readonly nowMs: number;
-  readonly features?: Features;
+  readonly features: Features;
 }
 
 export type MetricProposal =

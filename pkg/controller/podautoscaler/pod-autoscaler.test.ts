@@ -73,7 +73,7 @@ test('errors when no replica count can be computed', () => {
 });
 
 test('an autoscaler with a missing or ambiguous selector', () => {
-  const selectors = new PodSelectors();
+  const selectors = new PodSelectors(featuresOfVersion('1.36'));
   const all = [pod('a')];
   expect(selectors.select('shop/one', '', all)).toMatchObject({ event: 'SelectorRequired' });
   expect(selectors.select('shop/one', 'app=web', all)).toEqual(all);
@@ -149,6 +149,7 @@ describe('custom and external metrics', () => {
       },
     }) as unknown as ApiClient;
   const query = {
+    features: featuresOfVersion('1.36'),
     ...usual,
     namespace: 'shop',
     current: 2,

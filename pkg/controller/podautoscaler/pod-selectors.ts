@@ -1,4 +1,4 @@
-import { defaultFeatures, type Features } from '../../api/features/features.ts';
+import type { Features } from '../../api/features/features.ts';
 import { matchesLabels, type Requirement } from '../../api/selectors/label-selector.ts';
 import { parseLabelSelector } from '../../api/selectors/parse-label-selector.ts';
 import { errorMessage } from '../../base/errors.ts';
@@ -20,7 +20,7 @@ interface Selection {
 export class PodSelectors {
   readonly #byAutoscaler = new Map<string, Selection>();
   readonly #features: Features;
-  constructor(features: Features = defaultFeatures) {
+  constructor(features: Features) {
     this.#features = features;
   }
 

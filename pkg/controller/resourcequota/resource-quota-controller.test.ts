@@ -1,3 +1,4 @@
+import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import { inScope } from '../../api/kinds/core/quota-usage.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { configMaps, deployments, pods, replicaSets, resourceQuotas } from '../../client/resources.ts';
@@ -177,7 +178,7 @@ test('devices are counted under their extended resource names, once per requesti
       { group: '', plural: 'pods', objects: [pod] },
       { group: 'resource.k8s.io', plural: 'resourceclaims', objects: claims },
     ],
-    { classes: classes as unknown as readonly DeviceClass[] },
+    { classes: classes as unknown as readonly DeviceClass[], features: featuresOfVersion('1.36') },
   );
   expect(used).toEqual(Object.fromEntries(names.map((name) => [name, '5'])));
 });
@@ -186,7 +187,10 @@ test('a pod past its deletion grace period is not counted', () => {
   const metadata = { name: 'lost', deletionTimestamp: '2030-01-01T00:00:30Z', deletionGracePeriodSeconds: 30 };
   const collections = [{ group: '', plural: 'pods', objects: [{ ...pod('lost', '1'), metadata }] }];
   const used = (time: string): unknown =>
-    quotaStatus(quota('q', { pods: '3', 'count/pods': '3' }), collections, { nowMs: Date.parse(time) }).used;
+    quotaStatus(quota('q', { pods: '3', 'count/pods': '3' }), collections, {
+      nowMs: Date.parse(time),
+      features: featuresOfVersion('1.36'),
+    }).used;
   expect(used('2030-01-01T00:01:00Z')).toEqual({ pods: '1', 'count/pods': '1' });
   expect(used('2030-01-01T00:01:01Z')).toEqual({ pods: '0', 'count/pods': '1' });
 });
@@ -201,7 +205,8 @@ test('a PVC is counted in whole bytes, by its allocated size if that is larger',
       status: { allocatedResources: allocated === undefined ? {} : { storage: allocated } },
     };
     const collections = [{ group: '', plural: 'persistentvolumeclaims', objects: [claim] }];
-    return quotaStatus(quota('q', { 'requests.storage': '1Ti' }), collections).used;
+    return quotaStatus(quota('q', { 'requests.storage': '1Ti' }), collections, { features: featuresOfVersion('1.36') })
+      .used;
   };
   expect(used('107374182400m')).toEqual({ 'requests.storage': '107374183' });
   expect(used('10Gi', '100Gi')).toEqual({ 'requests.storage': '100Gi' });
@@ -215,8 +220,14 @@ test('a scope restricts a quota to matching pods', () => {
       objects: [pod('cpu', '1'), { ...pod('none', '1'), spec: { containers: [{ name: 'c' }] } } as unknown as Pod],
     },
   ];
-  expect(quotaStatus(quota('q', { pods: '3' }, { scopes: ['BestEffort'] }), collections).used).toEqual({ pods: '1' });
-  expect(quotaStatus(quota('q', { pods: '3' }), collections).used).toEqual({ pods: '2' });
+  expect(
+    quotaStatus(quota('q', { pods: '3' }, { scopes: ['BestEffort'] }), collections, {
+      features: featuresOfVersion('1.36'),
+    }).used,
+  ).toEqual({ pods: '1' });
+  expect(quotaStatus(quota('q', { pods: '3' }), collections, { features: featuresOfVersion('1.36') }).used).toEqual({
+    pods: '2',
+  });
 });
 
 test('the VolumeAttributesClass scope matches claims by their current and their target class', () => {

@@ -21,7 +21,7 @@ export interface Counted {
 export function quotaStatus(
   quota: ResourceQuota,
   collections: readonly Counted[],
-  inputs: Omit<UsageContext, 'pods'> = {},
+  inputs: Omit<UsageContext, 'pods'>,
 ): { readonly hard: ResourceList; readonly used: ResourceList } {
   const hard = (quota.spec?.hard ?? {}) as ResourceList;
   const names = Object.keys(hard).sort();

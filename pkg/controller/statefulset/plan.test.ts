@@ -37,7 +37,14 @@ function view(pods: string, spec: object = {}): StatefulView {
         },
       } as unknown as Pod;
     });
-  return { set, pods: parsed, currentRevision: 'old', updateRevision: spec === unchanged ? 'old' : 'new', nowMs: 0 };
+  return {
+    set,
+    pods: parsed,
+    currentRevision: 'old',
+    updateRevision: spec === unchanged ? 'old' : 'new',
+    nowMs: 0,
+    features: featuresOfVersion('1.36'),
+  };
 }
 const unchanged = {};
 

@@ -1,4 +1,4 @@
-import { defaultFeatures, type Features } from '../../api/features/features.ts';
+import type { Features } from '../../api/features/features.ts';
 import { scaledValue } from '../../api/intstr.ts';
 import { findCondition, setCondition } from '../../api/meta/conditions.ts';
 import { formatTime } from '../../api/meta/time.ts';
@@ -15,7 +15,7 @@ export interface StatefulView {
   readonly currentRevision: string;
   readonly updateRevision: string;
   readonly nowMs: number;
-  readonly features?: Features;
+  readonly features: Features;
 }
 
 export type StatefulStep =
@@ -120,7 +120,7 @@ export function statefulSteps(view: StatefulView): readonly StatefulStep[] {
     : { blocked: false, steps: arranged.condemned.filter((pod) => !isPodTerminating(pod)).map(removal) };
   const steps = [...members.steps, ...leaving.steps];
   if (leaving.blocked || view.set.spec.updateStrategy?.type === 'OnDelete') return steps;
-  const { features = defaultFeatures } = view;
+  const { features } = view;
   const outdated = new Set(
     features.enabled('MaxUnavailableStatefulSet') ? outdatedWithinBudget(view, arranged) : nextOutdated(view, arranged),
   );
@@ -242,7 +242,7 @@ function outdatedWithinBudget(view: StatefulView, arranged: Arranged): readonly 
 
 /** Computes the status. Pods that these steps delete for an update no longer count toward the current revision. */
 export function statefulStatus(view: StatefulView, steps: readonly StatefulStep[]): StatefulSetStatus {
-  const { set, pods, features = defaultFeatures } = view;
+  const { set, pods, features } = view;
   const wanted = set.spec.replicas ?? 1;
   const alive = pods.filter((pod) => !isPodTerminating(pod));
   const ready = pods.filter((pod) => pod.status?.phase === 'Running' && isPodReady(pod));

@@ -1,4 +1,5 @@
-import { defaultFeatures, type Features } from '../../api/features/features.ts';
+import { featuresOfVersion } from '../../api/features/features-of-version.ts';
+import type { Features } from '../../api/features/features.ts';
 import { SystemClock } from '../../base/clock.ts';
 import { type Runnable, runServices } from '../../base/lifecycle.ts';
 import { silentLogger } from '../../base/log.ts';
@@ -39,7 +40,7 @@ export class ControllerRig {
       client,
       reader: client,
       informers,
-      features: defaultFeatures,
+      features: featuresOfVersion('1.36'),
       tuning: defaultTuning,
       recorder: recordersOf(client, deps),
     };

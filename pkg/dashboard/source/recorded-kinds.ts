@@ -1,4 +1,5 @@
 import type { KindBehavior } from '../../api/behavior.ts';
+import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import { daemonSet } from '../../api/kinds/apps/daemon-set.ts';
 import { deployment } from '../../api/kinds/apps/deployment.ts';
 import { replicaSet } from '../../api/kinds/apps/replica-set.ts';
@@ -18,31 +19,35 @@ import { ingressClass } from '../../api/kinds/networking/ingress-class.ts';
 import { ingress } from '../../api/kinds/networking/ingress.ts';
 import { networkPolicy } from '../../api/kinds/networking/network-policy.ts';
 import { podDisruptionBudget } from '../../api/kinds/policy/pod-disruption-budget.ts';
+import { newestKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { kinds } from '../../generated/schema.ts';
 import type { KindRow } from '../../generated/schema-types.ts';
 import { watchedResources } from '../../history/watched-resources.ts';
 
 type TableBehavior = Pick<KindBehavior, 'columns' | 'row' | 'compareRows' | 'selectableFields'>;
 
+/** A recording does not name its version. */
+const features = featuresOfVersion(newestKubernetesVersion);
+
 const behaviors: Readonly<Record<string, TableBehavior>> = {
-  nodes: node(),
-  pods: pod(),
-  services: service(),
+  nodes: node(features),
+  pods: pod(features),
+  services: service(features),
   events: event,
   persistentvolumeclaims: persistentVolumeClaim,
   resourcequotas: resourceQuota,
-  deployments: deployment(),
-  replicasets: replicaSet(),
-  statefulsets: statefulSet(),
-  daemonsets: daemonSet(),
-  jobs: job(),
-  cronjobs: cronJob(),
+  deployments: deployment(features),
+  replicasets: replicaSet(features),
+  statefulsets: statefulSet(features),
+  daemonsets: daemonSet(features),
+  jobs: job(features),
+  cronjobs: cronJob(features),
   endpointslices: endpointSlice,
   poddisruptionbudgets: podDisruptionBudget,
-  ingresses: ingress(),
-  ingressclasses: ingressClass(),
+  ingresses: ingress(features),
+  ingressclasses: ingressClass(features),
   networkpolicies: networkPolicy,
-  horizontalpodautoscalers: horizontalPodAutoscaler(),
+  horizontalpodautoscalers: horizontalPodAutoscaler(features),
   namespaces: namespace,
 };
 

@@ -51,7 +51,9 @@ test('a Lease is renewed by an update, and comes back after its deletion', async
   const deps = { clock: new SystemClock(), random: new SeededRandom(1), logger: silentLogger };
   const client = connectClient(parseKubeconfig(controlPlane.kubeconfig, { file: 'embedded' }), deps);
   const [clock, stop] = [new VirtualClock(), new AbortController()];
-  const running = new FakeKubelet(client, { register: numberedNodes(1) }, { ...deps, clock }).run(stop.signal);
+  const running = new FakeKubelet(client, { register: numberedNodes(1), version: '1.36' }, { ...deps, clock }).run(
+    stop.signal,
+  );
   const key = { namespace: 'kube-node-lease', name: 'node-1' };
   const isWrittenBy = (operation: string) => async () => {
     clock.advance(10_000);

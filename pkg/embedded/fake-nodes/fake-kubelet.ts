@@ -20,7 +20,7 @@ export interface FakeKubeletOptions {
   /** Nodes to register, by name, with the index that determines each one's address. */
   readonly register?: ReadonlyMap<string, number>;
   /** The version that registered nodes report. */
-  readonly version?: KubernetesVersion;
+  readonly version: KubernetesVersion;
   /** Selects existing nodes to serve as well. */
   readonly adopt?: (node: Node) => boolean;
   /** The index of the first pod address. Kubelets of one cluster need different ranges. Default: 0. */

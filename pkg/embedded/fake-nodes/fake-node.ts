@@ -1,5 +1,5 @@
 import { formatTime } from '../../api/meta/time.ts';
-import { defaultKubernetesVersion, gitVersionOf, type KubernetesVersion } from '../../base/kubernetes-version.ts';
+import { gitVersionOf, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 
 /** With `labelledNodes`, a node with either label is a fake node. The second is the original name of the first. */
@@ -34,12 +34,7 @@ export const fakePodAddress = (index: number): string => `198.19.${String((index
 export const fakeReadyMessage = 'fake kubelet is posting ready status';
 
 /** Returns a Ready node, as a kubelet would register it. */
-export function fakeNode(
-  name: string,
-  index: number,
-  nowMs: number,
-  version: KubernetesVersion = defaultKubernetesVersion,
-): Node {
+export function fakeNode(name: string, index: number, nowMs: number, version: KubernetesVersion): Node {
   const now = formatTime(nowMs);
   const capacity = { cpu: '32', memory: '256Gi', pods: String(podsPerNodeMax), 'ephemeral-storage': '1Ti' };
   return {

@@ -1,4 +1,4 @@
-import { defaultKubernetesVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
+import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { alignColumns, describeLayout } from '../output/align-columns.ts';
 import { escapeTerminal } from '../output/escape-terminal.ts';
 
@@ -9,7 +9,7 @@ export class Lines {
   #text = '';
   /** The version of kubectl whose output this follows. */
   readonly version: KubernetesVersion;
-  constructor(version: KubernetesVersion = defaultKubernetesVersion) {
+  constructor(version: KubernetesVersion) {
     this.version = version;
   }
 

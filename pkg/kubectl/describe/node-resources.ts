@@ -48,7 +48,8 @@ export async function nodeResourceLines(
   lines.add(1, 'Namespace', 'Name', '', 'CPU Requests', 'CPU Limits', 'Memory Requests', 'Memory Limits', 'Age');
   lines.add(1, '---------', '----', '', '------------', '----------', '---------------', '-------------', '---');
   for (const pod of pods) {
-    const [requests, limits] = [podRequests(pod, { withStatus: true }), podLimits(pod, { withStatus: true })];
+    const requests = podRequests(pod, { withStatusAs: lines.version });
+    const limits = podLimits(pod, { withStatusAs: lines.version });
     const { namespace, name, creationTimestamp } = pod.metadata;
     const shares = ['cpu', 'memory'].flatMap((resource) =>
       [requests, limits].map((amounts) => shareText(resource, amounts[resource], whole[resource])),

@@ -36,7 +36,7 @@ async function register(provider: string, nodeIps: readonly string[]): Promise<N
   const agent = new NodeAgent({
     clock: deps.clock,
     logger: deps.logger,
-    settings: settingsFrom({}),
+    settings: settingsFrom({}, '1.36'),
     hostInfo: { cpuMilli: 1000, memoryBytes: 2 ** 30, diskBytes: 2 ** 30, info },
     identity: { ...identity, externalCloud: externalCloud(provider, nodeIps) },
     addresses: [own.address],

@@ -4,7 +4,7 @@ import type { Threshold } from './thresholds.ts';
 
 /** The settings that affect the Node object. */
 export interface NodeSettings {
-  readonly features?: Features;
+  readonly features: Features;
   readonly port: number;
   /** Defaults to true. */
   readonly cgroupsPerQos?: boolean;

@@ -9,16 +9,19 @@ import { nodeResources } from './node-status.ts';
 const hostInfo = { cpuMilli: 4000, memoryBytes: 2 ** 33, diskBytes: 2 ** 37, info: {} } as HostInfo;
 
 test('allocatable excludes reservations and hard eviction thresholds', () => {
-  const settings = settingsFrom({
-    kubeReserved: { cpu: '500m', memory: '1Gi', 'ephemeral-storage': '8Gi' },
-    evictionHard: { 'memory.available': '12.5%', 'nodefs.available': '25%' },
-  });
+  const settings = settingsFrom(
+    {
+      kubeReserved: { cpu: '500m', memory: '1Gi', 'ephemeral-storage': '8Gi' },
+      evictionHard: { 'memory.available': '12.5%', 'nodefs.available': '25%' },
+    },
+    '1.36',
+  );
   expect(nodeResources(settings, hostInfo).allocatable).toMatchObject({
     cpu: '3500m',
     memory: `${6 * 2 ** 20}Ki`,
     'ephemeral-storage': String(2 ** 37 - 2 ** 35 - 2 ** 33),
   });
-  expect(nodeResources(settingsFrom({}), hostInfo).allocatable['memory']).toBe(`${2 ** 23 - 100 * 1024}Ki`);
+  expect(nodeResources(settingsFrom({}, '1.36'), hostInfo).allocatable['memory']).toBe(`${2 ** 23 - 100 * 1024}Ki`);
 });
 
 test('huge pages are reported as a resource and subtracted from memory', () => {
@@ -29,7 +32,7 @@ test('huge pages are reported as a resource and subtracted from memory', () => {
   }
   const pages = hugePages(directory);
   rmSync(directory, { recursive: true });
-  const settings = settingsFrom({ evictionHard: {} });
+  const settings = settingsFrom({ evictionHard: {} }, '1.36');
   const { capacity, allocatable } = nodeResources(settings, { ...hostInfo, hugePages: pages });
   expect([capacity['hugepages-2Mi'], capacity['hugepages-1Gi']]).toEqual(['1Gi', '0']);
   expect([capacity['memory'], allocatable['memory']]).toEqual([`${8 * 2 ** 20}Ki`, `${7 * 2 ** 20}Ki`]);
@@ -49,5 +52,5 @@ test.each([
   [{ podsPerCore: 10, maxPods: 20 }, '20'],
   [{ podsPerCore: 0 }, '110'],
 ])('%j: pod capacity is %s', (source, pods) =>
-  expect(nodeResources(settingsFrom(source), hostInfo).capacity['pods']).toBe(pods),
+  expect(nodeResources(settingsFrom(source, '1.36'), hostInfo).capacity['pods']).toBe(pods),
 );

@@ -8,7 +8,7 @@ import type { HostInfo } from '../host/host-info.ts';
 import type { ExternalCloud } from './external-cloud.ts';
 import type { Pressure } from './node-pressure.ts';
 import { type Signal, thresholdAmount } from './thresholds.ts';
-import { defaultFeatures, type Features } from '../../api/features/features.ts';
+import type { Features } from '../../api/features/features.ts';
 import { switchableGateNames, switchableGates } from '../../api/features/switchable-gates.ts';
 
 export interface NodeStatusInputs {
@@ -104,7 +104,7 @@ export function networkProblem(conditions: readonly RuntimeCondition[]): string 
  */
 const declarable = switchableGateNames.filter((gate) => switchableGates[gate].isDeclared);
 
-function declaredFeatures(features: Features = defaultFeatures): readonly string[] | undefined {
+function declaredFeatures(features: Features): readonly string[] | undefined {
   const names = features.enabled('NodeDeclaredFeatures') ? declarable.filter((gate) => features.enabled(gate)) : [];
   return names.length === 0 ? undefined : names;
 }

@@ -1,3 +1,4 @@
+import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import type { Container, Pod, Service } from '../../generated/types/core-v1.ts';
 import { shortages } from './admission.ts';
 import { parseResolvConf, podDns, podHostname } from './dns.ts';
@@ -156,7 +157,10 @@ describe('resources', () => {
   });
   test("an init container's storage limit limits the pod", () => {
     expect(
-      hasStorageLimits(pod({ initContainers: [{ name: 'i', resources: { limits: { 'ephemeral-storage': '1Mi' } } }] })),
+      hasStorageLimits(
+        pod({ initContainers: [{ name: 'i', resources: { limits: { 'ephemeral-storage': '1Mi' } } }] }),
+        featuresOfVersion('1.36'),
+      ),
     ).toBe(true);
   });
 });

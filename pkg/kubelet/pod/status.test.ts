@@ -60,6 +60,7 @@ function state(containers: readonly RuntimeContainer[], ready = true): PodRuntim
 function status(over: Partial<StatusInputs>): PodStatus {
   return podStatus({
     pod,
+    version: '1.36',
     state: emptyRuntimeState('u', 'p', 'default'),
     previous: undefined,
     waiting: new Map(),

@@ -22,7 +22,7 @@ export interface StatusInputs extends ContainerStatusInputs {
   readonly nowMs: number;
   /** Set if the kubelet terminated or rejected the pod (deadline, admission, eviction, shutdown). */
   readonly verdict?: PodTermination;
-  readonly version?: KubernetesVersion;
+  readonly version: KubernetesVersion;
 }
 
 type Statuses = Readonly<Record<StatusSubject['kind'], readonly ContainerStatus[]>>;

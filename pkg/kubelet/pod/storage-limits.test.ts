@@ -1,3 +1,4 @@
+import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import { Features } from '../../api/features/features.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { exceededStorage, hasStorageLimits } from './storage-limits.ts';
@@ -24,7 +25,7 @@ test("a sidecar's own limit is enforced from 1.37 on", () => {
   const initContainers = [{ ...limited('sidecar', '1Mi'), restartPolicy: 'Always' }] as const;
   const both = pod({ initContainers, containers: [limited('c', '1Gi')] });
   const used = use({}, { sidecar: 2 ** 21 });
-  expect(exceededStorage(both, used)).toBeUndefined();
+  expect(exceededStorage(both, used, featuresOfVersion('1.36'))).toBeUndefined();
   expect(exceededStorage(both, used, new Features('1.37'))?.message).toContain('Container sidecar exceeded');
   expect(hasStorageLimits(pod({ initContainers }), new Features('1.37'))).toBe(true);
 });
@@ -37,26 +38,28 @@ test('sizeLimit is checked for disk volumes; the kernel enforces it for memory v
       { name: 'free', emptyDir: {} },
     ],
   });
-  expect(exceededStorage(sized, use({ e: 5 * 2 ** 20, free: 2 ** 40 }))).toBeUndefined();
-  expect(exceededStorage(sized, use({ e: 5 * 2 ** 20 + 1 }))?.message).toBe(
+  expect(exceededStorage(sized, use({ e: 5 * 2 ** 20, free: 2 ** 40 }), featuresOfVersion('1.36'))).toBeUndefined();
+  expect(exceededStorage(sized, use({ e: 5 * 2 ** 20 + 1 }), featuresOfVersion('1.36'))?.message).toBe(
     'Usage of EmptyDir volume "e" exceeds the limit "5Mi". ',
   );
-  expect([hasStorageLimits(sized), hasStorageLimits(pod({ volumes: [{ name: 'free', emptyDir: {} }] }))]).toEqual([
-    true,
-    false,
-  ]);
+  expect([
+    hasStorageLimits(sized, featuresOfVersion('1.36')),
+    hasStorageLimits(pod({ volumes: [{ name: 'free', emptyDir: {} }] }), featuresOfVersion('1.36')),
+  ]).toEqual([true, false]);
 });
 
 test('limits are checked for each container, and their sum for the pod', () => {
   const both = pod({ containers: [limited('a', '1Mi'), limited('b', '3Mi')], volumes: [{ name: 'e', emptyDir: {} }] });
-  expect(hasStorageLimits(both)).toBe(true);
-  expect(exceededStorage(both, use({}, { a: 2 ** 20, b: 3 * 2 ** 20 }))).toBeUndefined();
-  expect(exceededStorage(both, use({}, { a: 2 ** 20 + 1, b: 0 }))?.message).toBe(
+  expect(hasStorageLimits(both, featuresOfVersion('1.36'))).toBe(true);
+  expect(exceededStorage(both, use({}, { a: 2 ** 20, b: 3 * 2 ** 20 }), featuresOfVersion('1.36'))).toBeUndefined();
+  expect(exceededStorage(both, use({}, { a: 2 ** 20 + 1, b: 0 }), featuresOfVersion('1.36'))?.message).toBe(
     'Container a exceeded its local ephemeral storage limit "1Mi". ',
   );
   const [written, logged] = [new Map([['a', 2 ** 21]]), new Map([['a', 1]])];
-  expect(exceededStorage(both, { volumes: new Map(), containers: written, ofContainers: logged })).toBeUndefined();
-  expect(exceededStorage(both, use({ e: 2 ** 21 }, { a: 1, b: 2 ** 21 }))?.message).toBe(
+  expect(
+    exceededStorage(both, { volumes: new Map(), containers: written, ofContainers: logged }, featuresOfVersion('1.36')),
+  ).toBeUndefined();
+  expect(exceededStorage(both, use({ e: 2 ** 21 }, { a: 1, b: 2 ** 21 }), featuresOfVersion('1.36'))?.message).toBe(
     'Pod ephemeral local storage usage exceeds the total limit of containers 4Mi. ',
   );
 });

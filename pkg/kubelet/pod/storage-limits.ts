@@ -1,4 +1,4 @@
-import { defaultFeatures, type Features } from '../../api/features/features.ts';
+import type { Features } from '../../api/features/features.ts';
 import { isSidecar } from '../../api/pod.ts';
 import { compareQuantities, isZeroQuantity } from '../../api/quantity.ts';
 import { podLimits } from '../../api/resources.ts';
@@ -35,7 +35,7 @@ function limitedContainers({ spec }: Pod, features: Features): readonly Containe
     : spec.containers;
 }
 
-export function hasStorageLimits(pod: Pod, features: Features = defaultFeatures): boolean {
+export function hasStorageLimits(pod: Pod, features: Features): boolean {
   return (
     diskVolumes(pod).some(({ limit }) => isSet(limit)) ||
     isSet(podLimits(pod)[resource]) ||
@@ -54,7 +54,7 @@ export interface ExceededLimit {
 export function exceededStorage(
   pod: Pod,
   { volumes, containers, ofContainers = containers }: LimitedStorage,
-  features: Features = defaultFeatures,
+  features: Features,
 ): ExceededLimit | undefined {
   const over = (bytes: number, limit: string | undefined): boolean =>
     isSet(limit) && compareQuantities(String(bytes), limit) > 0;

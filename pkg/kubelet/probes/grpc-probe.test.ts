@@ -34,7 +34,7 @@ afterAll(async () => {
 });
 
 const probe = async (service: string): Promise<unknown> =>
-  grpcProbe('127.0.0.1', (server.address() as AddressInfo).port, service, 5000);
+  grpcProbe('127.0.0.1', (server.address() as AddressInfo).port, service, 5000, '1.36');
 
 test('healthy, unhealthy, and no health service', async () => {
   expect(await probe('')).toEqual({ outcome: 'success', output: 'service healthy' });
@@ -52,7 +52,7 @@ test('healthy, unhealthy, and no health service', async () => {
 });
 
 test('without a server the error contains the address and nothing that varies between probes', async () => {
-  expect(await grpcProbe('127.0.0.1', 1, '', 50)).toEqual({
+  expect(await grpcProbe('127.0.0.1', 1, '', 50, '1.36')).toEqual({
     outcome: 'failure',
     output: 'timeout: failed to connect service "127.0.0.1:1" within 0.05s: context deadline exceeded',
   });
@@ -61,14 +61,18 @@ test('without a server the error contains the address and nothing that varies be
 test('failed probes do not delay the first successful one', async () => {
   const late = createServer();
   const port = await freePort();
-  for (let i = 0; i < 3; i++) expect(await grpcProbe('127.0.0.1', port, '', 30)).toMatchObject({ outcome: 'failure' });
+  for (let i = 0; i < 3; i++)
+    expect(await grpcProbe('127.0.0.1', port, '', 30, '1.36')).toMatchObject({ outcome: 'failure' });
   const [response] = server.listeners('stream') as ((...args: readonly unknown[]) => void)[];
   late.on('stream', (...args) => response?.(...args));
   late.on('session', (session) => open.add(session));
   await new Promise<void>((resolve) => {
     late.listen(port, '127.0.0.1', resolve);
   });
-  expect(await grpcProbe('127.0.0.1', port, '', 700)).toEqual({ outcome: 'success', output: 'service healthy' });
+  expect(await grpcProbe('127.0.0.1', port, '', 700, '1.36')).toEqual({
+    outcome: 'success',
+    output: 'service healthy',
+  });
   for (const session of open) session.destroy();
   await new Promise<void>((resolve) => {
     late.close(() => resolve());

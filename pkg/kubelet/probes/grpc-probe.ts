@@ -9,7 +9,7 @@ import {
 } from '@grpc/grpc-js';
 import protobuf from 'protobufjs/minimal.js';
 import { insecureTlsOptions } from '../../base/crypto/insecure-tls.ts';
-import { defaultKubernetesVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
+import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import type { GRPCAction } from '../../generated/types/core-v1.ts';
 import type { ProbeResult } from './http-probe.ts';
 
@@ -22,7 +22,7 @@ export function grpcProbe(
   port: number,
   service: string,
   timeoutMs: number,
-  version: KubernetesVersion = defaultKubernetesVersion,
+  version: KubernetesVersion,
   mode?: GRPCAction['mode'],
 ): Promise<ProbeResult> {
   const address = `${host.includes(':') ? `[${host}]` : host}:${port}`;

@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
-import { defaultKubernetesVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
+import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import type { ContainerPort, HTTPGetAction } from '../../generated/types/core-v1.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 import { httpGet, HttpGetError } from './http-get.ts';
@@ -62,7 +62,7 @@ export async function httpProbe(
   headers: HTTPGetAction['httpHeaders'],
   timeoutMs: number,
   clock: Clock,
-  version: KubernetesVersion = defaultKubernetesVersion,
+  version: KubernetesVersion,
   protocol?: HTTPGetAction['protocol'],
 ): Promise<ProbeResult> {
   try {

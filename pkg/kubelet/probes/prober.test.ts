@@ -34,7 +34,7 @@ class Rig {
       return Promise.resolve({ exitCode, stdout: Buffer.from('no'), stderr: Buffer.alloc(0) });
     };
     this.prober = new Prober({
-      runProbe: (probe, target) => runProbe({ cri: { execSync }, clock: this.clock }, probe, target),
+      runProbe: (probe, target) => runProbe({ cri: { execSync }, clock: this.clock, version: '1.36' }, probe, target),
       clock: this.clock,
       random: new SeededRandom(1),
       events,

@@ -12,6 +12,7 @@ test('a command that cannot be started gives an unknown result; a timeout is a f
   const failing = (error: CriError): ProbeDeps => ({
     clock,
     cri: { execSync: async () => Promise.reject(error) },
+    version: '1.36',
   });
   const probe = { exec: { command: ['no-such-program'] } };
   const target = { containerId: 'c', container: { name: 'c' }, podIp: '' };
@@ -48,9 +49,9 @@ test.each(['http', 'https'])('%s: distinguishes a timeout from a closed connecti
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const url = `${scheme}://127.0.0.1:${(server.address() as AddressInfo).port}/`;
   try {
-    expect((await httpProbe(url, undefined, 100, clock)).output).toContain('context deadline exceeded');
+    expect((await httpProbe(url, undefined, 100, clock, '1.36')).output).toContain('context deadline exceeded');
     hangsUp = true;
-    expect((await httpProbe(url, undefined, 10_000, clock)).output).toContain('connection reset by peer');
+    expect((await httpProbe(url, undefined, 10_000, clock, '1.36')).output).toContain('connection reset by peer');
   } finally {
     for (const socket of sockets) socket.destroy();
     await new Promise((resolve) => server.close(resolve));
@@ -62,7 +63,11 @@ test('an empty host means the pod IP, and an invalid host gives an unknown resul
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.2', resolve));
   const { port } = server.address() as AddressInfo;
   const target = { containerId: 'c', container: { name: 'c' }, podIp: '127.0.0.2' };
-  const deps = { cri: { execSync: async () => Promise.reject(new Error('not used')) }, clock };
+  const deps = {
+    cri: { execSync: async () => Promise.reject(new Error('not used')) },
+    clock,
+    version: '1.36' as const,
+  };
   try {
     expect(await runProbe(deps, { httpGet: { host: '', port }, timeoutSeconds: 60 }, target)).toEqual({
       outcome: 'success',
@@ -86,7 +91,10 @@ test('an endless response is judged by its status and first 10 KiB', async () =>
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   try {
     const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
-    expect(await httpProbe(url, undefined, 10_000, clock)).toEqual({ outcome: 'success', output: 'x'.repeat(10_240) });
+    expect(await httpProbe(url, undefined, 10_000, clock, '1.36')).toEqual({
+      outcome: 'success',
+      output: 'x'.repeat(10_240),
+    });
   } finally {
     server.closeAllConnections();
     await new Promise((resolve) => server.close(resolve));

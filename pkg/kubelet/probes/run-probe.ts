@@ -15,7 +15,7 @@ export interface ProbeDeps {
   readonly cri: Runtime;
   readonly clock: Clock;
   /** Sent in the User-Agent header. */
-  readonly version?: KubernetesVersion | undefined;
+  readonly version: KubernetesVersion;
 }
 
 export interface ProbeTarget {

@@ -45,6 +45,7 @@ function setUp(
     sendSignal: (to, signal) => {
       calls.push(`signal ${signal} to ${to}`);
     },
+    version: '1.36',
   });
   return { calls, killer, clock };
 }
@@ -107,6 +108,7 @@ async function endPod(
     logger: silentLogger,
     stopping: new AbortController().signal,
     sendSignal: () => undefined,
+    version: '1.36',
   });
   const names = ['main', 'first', 'second'];
   const preStop = { [preStopAnnotation]: JSON.stringify({ exec: { command: ['wait'] } }) };

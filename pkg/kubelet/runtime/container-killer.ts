@@ -65,7 +65,7 @@ export class ContainerKiller {
   readonly #sendSignal: (pid: number, signal: number) => void;
   readonly #ending = new Map<string, Set<Ending>>();
   constructor(deps: {
-    readonly version?: HookDeps['version'];
+    readonly version: HookDeps['version'];
     readonly cri: Runtime;
     readonly clock: Clock;
     readonly events: PodEvents;

@@ -23,6 +23,7 @@ afterAll(
 );
 
 const deps = {
+  version: '1.36' as const,
   cri: { execSync: () => Promise.reject(new Error('no command is run')) },
   clock: new VirtualClock(),
   stopping: new AbortController().signal,
@@ -51,9 +52,11 @@ test('an exec hook may run for years, and its failure is described as upstream d
   const result = { exitCode: 3, stdout: Buffer.from('out\n'), stderr: Buffer.from('err') };
   const execSync = jest.fn(async (_id: string, _command: readonly string[], _seconds: number) => result);
   const [hook, container] = [{ exec: { command: ['a', 'b'] } }, { name: 'c' }];
-  const failure = await runHook({ ...deps, cri: { execSync } }, hook, { containerId: 'c', container, podIp: '' }).catch(
-    (err: unknown) => err,
-  );
+  const failure = await runHook({ ...deps, cri: { execSync }, version: '1.36' }, hook, {
+    containerId: 'c',
+    container,
+    podIp: '',
+  }).catch((err: unknown) => err);
   expect(execSync.mock.calls[0]?.[2]).toBeGreaterThan(365 * 86_400);
   expect(hookFailureMessage(hook, { metadata: { name: 'p', uid: 'u' } } as Pod, container, failure)).toBe(
     `Exec lifecycle hook ([a b]) for Container "c" in Pod "p_default(u)" failed - error: command 'a b' exited with 3: err, message: "out\\nerr"`,
@@ -64,7 +67,7 @@ test('an HTTPS hook that falls back to HTTP gets an event', async () => {
   const { port } = server.address() as AddressInfo;
   const [events, pod] = [{ pod: jest.fn() }, { metadata: {} } as Pod];
   const target = { containerId: 'c', container: { name: 'c' }, podIp: '127.0.0.1', pod };
-  await runHook({ ...deps, events }, { httpGet: { port, scheme: 'HTTPS' } }, target);
+  await runHook({ ...deps, events, version: '1.36' }, { httpGet: { port, scheme: 'HTTPS' } }, target);
   expect(events.pod.mock.calls).toEqual([
     [pod, 'Warning', 'LifecycleHTTPFallback', expect.stringContaining(`127.0.0.1:${port}`)],
   ]);

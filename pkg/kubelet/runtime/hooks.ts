@@ -1,5 +1,5 @@
 import { type Clock, sleep } from '../../base/clock.ts';
-import { defaultKubernetesVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
+import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import { quoteAsGo } from '../../api/text.ts';
 import { errorMessage } from '../../base/errors.ts';
@@ -19,7 +19,7 @@ export interface HookDeps {
   readonly events?: Pick<PodEvents, 'pod'>;
   readonly stopping: AbortSignal;
   /** Sent in the User-Agent header. */
-  readonly version?: KubernetesVersion | undefined;
+  readonly version: KubernetesVersion;
 }
 
 export interface HookTarget {
@@ -73,7 +73,7 @@ export async function runHook(
   if (hook.httpGet !== undefined) {
     const port = resolvePort(hook.httpGet.port, target.container.ports);
     const url = httpTarget(hook.httpGet, target.podIp, port);
-    const userAgent = `kube-lifecycle/${deps.version ?? defaultKubernetesVersion}`;
+    const userAgent = `kube-lifecycle/${deps.version}`;
     const get = {
       url,
       headers: hook.httpGet.httpHeaders ?? [],

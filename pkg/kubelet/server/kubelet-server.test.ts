@@ -28,11 +28,14 @@ async function serving(
   view = { pods: () => [], find: () => undefined } as unknown as ServerView,
   cri = {},
 ): Promise<void> {
-  const settings = settingsFrom({
-    authentication: { anonymous: { enabled: true } },
-    authorization: { mode: 'AlwaysAllow' },
-    ...source,
-  });
+  const settings = settingsFrom(
+    {
+      authentication: { anonymous: { enabled: true } },
+      authorization: { mode: 'AlwaysAllow' },
+      ...source,
+    },
+    '1.36',
+  );
   const [from, until] = [clock.nowMs() - 60_000, clock.nowMs() + 3_600_000];
   const names = { commonName: 'w1', dnsNames: ['w1'], ipAddresses: [address], usages: ['server auth' as const] };
   const ca = await createCa('ca', from, until);

@@ -5,15 +5,18 @@ import { settingsFrom } from './config.ts';
 
 test('the defaults are accepted without warnings and have no effect when set explicitly', () => {
   expect(fieldsWithoutEffect(configDefaults)).toEqual([]);
-  expect(settingsFrom(configDefaults)).toEqual(settingsFrom({}));
+  expect(settingsFrom(configDefaults, '1.36')).toEqual(settingsFrom({}, '1.36'));
 });
 
 test('/configz shows effective values, including defaults', () => {
-  const { source } = settingsFrom({
-    fileCheckFrequency: '0s',
-    maxPods: 20,
-    authentication: { x509: { clientCAFile: '/ca' } },
-  });
+  const { source } = settingsFrom(
+    {
+      fileCheckFrequency: '0s',
+      maxPods: 20,
+      authentication: { x509: { clientCAFile: '/ca' } },
+    },
+    '1.36',
+  );
   expect(source).toMatchObject({
     apiVersion: 'kubelet.config.k8s.io/v1beta1',
     kind: 'KubeletConfiguration',
@@ -22,7 +25,7 @@ test('/configz shows effective values, including defaults', () => {
     evictionHard: { 'memory.available': '100Mi' },
     authentication: { x509: { clientCAFile: '/ca' }, webhook: { enabled: true } },
   });
-  expect(settingsFrom(source)).toEqual(settingsFrom(settingsFrom(source).source));
+  expect(settingsFrom(source, '1.36')).toEqual(settingsFrom(settingsFrom(source, '1.36').source, '1.36'));
 });
 
 test.each([

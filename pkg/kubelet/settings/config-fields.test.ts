@@ -18,7 +18,9 @@ test.each(names('only'))('rejects a non-default %s by name', (name) => {
   const rule = fieldRules[name];
   const isTrue = typeof rule === 'object' && 'only' in rule && rule.only.includes(true);
   const value = isTrue ? false : unusual[configFieldTypes[name] as keyof typeof unusual];
-  expect(() => settingsFrom({ [name]: value })).toThrow(new RegExp(`${name}.*(is not supported by|unknown field)`));
+  expect(() => settingsFrom({ [name]: value }, '1.36')).toThrow(
+    new RegExp(`${name}.*(is not supported by|unknown field)`),
+  );
 });
 
 test.each(names('unneeded'))('accepts a non-default %s with a warning', (name) => {
@@ -26,7 +28,7 @@ test.each(names('unneeded'))('accepts a non-default %s with a warning', (name) =
   const byDefault = typeof rule === 'object' && 'unneeded' in rule ? rule.unneeded : undefined;
   const value = byDefault === true ? false : unusual[configFieldTypes[name] as keyof typeof unusual];
   for (const source of [{ [name]: value }, { [name]: byDefault }] as readonly JsonObject[])
-    expect(() => settingsFrom(source)).not.toThrow();
+    expect(() => settingsFrom(source, '1.36')).not.toThrow();
   expect(fieldsWithoutEffect({ [name]: value })).toEqual([{ field: name, why: expect.any(String) as string }]);
   expect(fieldsWithoutEffect({ [name]: byDefault as never })).toEqual([]);
 });
@@ -70,7 +72,7 @@ streamingConnectionIdleTimeout: 0s
 syncFrequency: 0s
 volumeStatsAggPeriod: 0s
 `) as JsonObject;
-  expect(settingsFrom(source)).toMatchObject({ clusterDomain: 'cluster.local', restartDelayMsMax: 300_000 });
+  expect(settingsFrom(source, '1.36')).toMatchObject({ clusterDomain: 'cluster.local', restartDelayMsMax: 300_000 });
   expect(fieldsWithoutEffect(source)).toEqual([]);
 });
 

@@ -11,7 +11,7 @@ import type { PodRuntimeState, RuntimeContainer } from '../pod/runtime-state.ts'
 
 describe('KubeletConfiguration', () => {
   test('defaults and values of a file', () => {
-    expect(settingsFrom({})).toMatchObject({
+    expect(settingsFrom({}, '1.36')).toMatchObject({
       port: 10250,
       authorizationMode: 'Webhook',
       anonymousAuth: false,
@@ -20,11 +20,14 @@ describe('KubeletConfiguration', () => {
       webhookAuthTtlMs: 120_000,
     });
     expect(
-      settingsFrom({
-        maxPods: 20,
-        containerLogMaxSize: '1Mi',
-        authentication: { x509: { clientCAFile: '/ca' }, webhook: { cacheTTL: '0s' } },
-      }),
+      settingsFrom(
+        {
+          maxPods: 20,
+          containerLogMaxSize: '1Mi',
+          authentication: { x509: { clientCAFile: '/ca' }, webhook: { cacheTTL: '0s' } },
+        },
+        '1.36',
+      ),
     ).toMatchObject({
       maxPods: 20,
       containerLogMaxBytes: 1_048_576,
@@ -69,11 +72,11 @@ describe('KubeletConfiguration', () => {
     [{ cpuManagerPolicy: 'dynamic' }, 'not supported by this kubelet'],
     [{ fileCheckFrequency: '5 minutes' }, 'fileCheckFrequency'],
     [{ authorization: { mode: 'Maybe' } }, 'neither AlwaysAllow nor Webhook'],
-  ])('rejects %j', (source, text) => expect(() => settingsFrom(source as never)).toThrow(text));
+  ])('rejects %j', (source, text) => expect(() => settingsFrom(source as never, '1.36')).toThrow(text));
   test('parallel pulls are unlimited when serializeImagePulls is false', () => {
-    expect(settingsFrom({}).parallelImagePulls).toBe(1);
-    expect(settingsFrom({ serializeImagePulls: false }).parallelImagePulls).toBe(Infinity);
-    expect(settingsFrom({ serializeImagePulls: false, maxParallelImagePulls: 3 }).parallelImagePulls).toBe(3);
+    expect(settingsFrom({}, '1.36').parallelImagePulls).toBe(1);
+    expect(settingsFrom({ serializeImagePulls: false }, '1.36').parallelImagePulls).toBe(Infinity);
+    expect(settingsFrom({ serializeImagePulls: false, maxParallelImagePulls: 3 }, '1.36').parallelImagePulls).toBe(3);
   });
 });
 
@@ -186,5 +189,5 @@ test('a status patch contains only differences, and null for removed fields', ()
 });
 
 test('a field that is named like a property of objects is unknown', () => {
-  expect(() => settingsFrom({ constructor: null })).toThrow('constructor: unknown field');
+  expect(() => settingsFrom({ constructor: null }, '1.36')).toThrow('constructor: unknown field');
 });

@@ -5,7 +5,7 @@ import { quantityToInteger } from '../../api/quantity.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { formatGoDurationMs, parseDurationMs } from '../../base/duration.ts';
-import { defaultKubernetesVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
+import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { tlsLimits, type TlsLimits } from '../../base/crypto/tls-limits.ts';
 import type { Taint } from '../../generated/types/core-v1.ts';
 import { configFieldTypes } from '../../api/componentconfig/kubelet-fields.ts';
@@ -126,7 +126,7 @@ export interface KubeletSettings {
  */
 export function settingsFrom(
   source: JsonObject,
-  version: KubernetesVersion = defaultKubernetesVersion,
+  version: KubernetesVersion,
   ofFlags: JsonObject = {},
 ): KubeletSettings {
   const { apiVersion, kind, ...fields } = source;

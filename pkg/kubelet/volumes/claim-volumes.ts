@@ -35,7 +35,7 @@ export interface ClaimVolumesDeps extends OwnershipReporter {
   readonly mounter: Mounter;
   readonly csi: CsiVolumes;
   readonly sizes: LocalSizes;
-  readonly features?: Features;
+  readonly features: Features;
   /** Undefined if the node has no SELinux. */
   readonly seLinux?: SeLinuxLabels | undefined;
   /** This node, with its current labels. */

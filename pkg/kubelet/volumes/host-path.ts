@@ -1,6 +1,6 @@
 import type { Stats } from 'node:fs';
 import { mkdir, open, stat } from 'node:fs/promises';
-import { defaultFeatures, type Features } from '../../api/features/features.ts';
+import type { Features } from '../../api/features/features.ts';
 import { ifMissing, isNotFound } from '../../base/errors.ts';
 import type { HostPathVolumeSource } from '../../generated/types/core-v1.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
@@ -16,10 +16,7 @@ const checks: Readonly<Record<string, { readonly fits: (found: Stats) => boolean
 };
 
 /** Checks that the path has the requested type; creates it if the type allows that. */
-export async function prepareHostPath(
-  source: HostPathVolumeSource,
-  features: Features = defaultFeatures,
-): Promise<string> {
+export async function prepareHostPath(source: HostPathVolumeSource, features: Features): Promise<string> {
   const type = source.type ?? '';
   const check = checks[type];
   if (type === '') return source.path;

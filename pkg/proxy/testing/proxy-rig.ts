@@ -1,3 +1,4 @@
+import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import { VirtualClock } from '../../base/clock.ts';
 import type { IpFamily } from '../../base/ip-address.ts';
 import { runServices } from '../../base/lifecycle.ts';
@@ -86,7 +87,7 @@ export class ProxyRig {
     };
     const { run } = this.kernel;
     const proxy = new Proxy(
-      { nodeName: 'n', family, settings: proxySettings(config).settings },
+      { nodeName: 'n', family, settings: proxySettings(config).settings, features: featuresOfVersion('1.36') },
       { ...informers, ...this.#deps, nodeAddresses: () => this.addresses, rules, run },
     );
     this.#proxy = proxy;

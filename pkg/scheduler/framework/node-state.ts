@@ -1,6 +1,6 @@
 import type { Features } from '../../api/features/features.ts';
 import { BoundedCache } from '../../base/collections/bounded-cache.ts';
-import { hasPodLevelResources, podRequests, type ResourceList } from '../../api/resources.ts';
+import { hasPodLevelResources, podRequests, type PodResourceOptions, type ResourceList } from '../../api/resources.ts';
 import { quantityToInteger, quantityToMilli } from '../../api/quantity.ts';
 import { hostPorts, type HostPort } from '../../api/host-ports.ts';
 import type { Container, Node, Pod, PodSpec } from '../../generated/types/core-v1.ts';
@@ -69,18 +69,28 @@ export interface PodAmounts {
 
 const podAmountsCache = new WeakMap<Pod, PodAmounts>();
 
+/** Returns the amounts of a pod that has no node yet, and so is not being resized. */
+export function podAmounts(pod: Pod): PodAmounts {
+  return cachedAmounts(pod, {});
+}
+
+/** Returns the amounts of a pod on a node. How a resize counts depends on the version. */
+export function boundPodAmounts(pod: Pod, features: Features): PodAmounts {
+  return cachedAmounts(pod, { withStatusAs: features.version });
+}
+
 /**
  * Returns the requests of a pod, the same with assumed values for containers without requests, and its host ports.
- * Cached by object: pods are never modified. `features` matter only for pods that run on a node.
+ * Cached by object: pods are never modified.
  */
-export function podAmounts(pod: Pod, features?: Features): PodAmounts {
+function cachedAmounts(pod: Pod, options: PodResourceOptions): PodAmounts {
   const known = podAmountsCache.get(pod);
   if (known !== undefined) return known;
-  const requests = podRequests(pod, { withStatus: true, features });
+  const requests = podRequests(pod, options);
   const requested = amountsOf(requests);
   const assumed = assumedFor(pod.spec, requests);
   const { cpu = 0, memory = 0 } =
-    assumed === undefined ? requested : amountsOf(podRequests(pod, { withStatus: true, features, assumed }));
+    assumed === undefined ? requested : amountsOf(podRequests(pod, { ...options, assumed }));
   const amounts = { requested, scored: { cpu, memory }, ports: hostPorts(pod) };
   podAmountsCache.set(pod, amounts);
   return amounts;
@@ -137,7 +147,7 @@ export class NodeState {
     const scored = { cpu: 0, memory: 0 };
     const ports: HostPort[] = [];
     for (const pod of pods) {
-      const amounts = podAmounts(pod, features);
+      const amounts = boundPodAmounts(pod, features);
       for (const name in amounts.requested)
         requested[name] = (requested[name] ?? 0) + (amounts.requested[name] as number);
       scored.cpu += amounts.scored.cpu;

@@ -1,4 +1,4 @@
-import { defaultFeatures, type Features } from '../../api/features/features.ts';
+import type { Features } from '../../api/features/features.ts';
 import type { NodeAffinity } from '../../generated/types/core-v1.ts';
 import type { ClusterEvent, Plugin, WeightedPlugin } from '../framework/framework.ts';
 import {
@@ -72,7 +72,7 @@ export interface PluginSettings {
 export function pluginsOf(
   all: readonly WeightedPlugin[],
   settings: PluginSettings,
-  features: Features = defaultFeatures,
+  features: Features,
 ): readonly WeightedPlugin[] {
   const configured = all.map(({ plugin, weight }) =>
     plugin === volumeBinding && features.enabled('StorageCapacityScoring')

@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
+import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import { SeededRandom } from '../../base/random.ts';
 import type { Node, Pod, PodAffinityTerm, PodSpec } from '../../generated/types/core-v1.ts';
 import { ClusterCache } from '../cluster-cache.ts';
@@ -31,11 +32,14 @@ afterEach(() => {
 });
 
 function place(placed: readonly (readonly [Pod, string])[], wanted: Pod, more: readonly Node[] = []): string {
-  const cache = new ClusterCache({
-    namespaceLabels: (namespace) => ({ name: namespace }),
-    serviceSelectors: () => selectors,
-    volumes: volumesOf(),
-  });
+  const cache = new ClusterCache(
+    {
+      namespaceLabels: (namespace) => ({ name: namespace }),
+      serviceSelectors: () => selectors,
+      volumes: volumesOf(),
+    },
+    featuresOfVersion('1.36'),
+  );
   for (const node of [...nodes, ...more]) cache.setNode(node);
   for (const [one, nodeName] of placed) cache.setPod({ ...one, spec: { ...one.spec, nodeName } });
   const result = scheduleOne(wanted, cache.snapshot(), defaultPlugins, new SeededRandom(3));

@@ -49,11 +49,14 @@ function place(
   others: readonly Pod[] = [],
   plugins = defaultPlugins,
 ): string {
-  const cache = new ClusterCache({
-    namespaceLabels: () => ({}),
-    serviceSelectors: () => [],
-    volumes: volumesOf({ classes, ...there }),
-  });
+  const cache = new ClusterCache(
+    {
+      namespaceLabels: () => ({}),
+      serviceSelectors: () => [],
+      volumes: volumesOf({ classes, ...there }),
+    },
+    featuresOfVersion('1.36'),
+  );
   for (const [name, where] of [
     ['w1', 'a'],
     ['w2', 'b'],
@@ -156,7 +159,7 @@ describe('in 1.37', () => {
     for (const name of ['w1', 'w2'])
       expect(place(user('p', 'a'), { ...there, csiNodes: [limit(name, 9)] }, [], plugins)).toBe(name);
     expect(place(user('p', 'a'), { ...there, drivers: reportsCapacity }, [], plugins)).toMatch(/^w/);
-    expect(place(user('p', 'a'), there, [], pluginsOf(defaultPlugins, {}))).toMatch(/^w/);
+    expect(place(user('p', 'a'), there, [], pluginsOf(defaultPlugins, {}, featuresOfVersion('1.36')))).toMatch(/^w/);
   });
 
   test.each([

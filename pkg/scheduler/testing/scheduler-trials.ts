@@ -1,4 +1,5 @@
 import { claimFinalizer } from '../../api/devices/resource-claims.ts';
+import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import { runServices } from '../../base/lifecycle.ts';
 import {
   deviceClasses,
@@ -17,7 +18,7 @@ import { change, create, inOrder, remove, type Step } from '../../client/testing
 import { buildScheduler } from '../scheduler-parts.ts';
 
 export const scheduler: Component = (client, deps, signal) => {
-  const parts = buildScheduler(client, 'host', deps);
+  const parts = buildScheduler(client, 'host', deps, { features: featuresOfVersion('1.36') });
   return runServices([...parts.informers, parts.scheduler], signal);
 };
 

@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { defaultFeatures, type Features } from '../../api/features/features.ts';
+import type { Features } from '../../api/features/features.ts';
 import { dataVersionKey, dataVersionResource, versionOfRecord } from '../../apiserver/storage/data-version.ts';
 import { parseKeyText, storeKey } from '../../apiserver/storage/keys.ts';
 import type { StorageResource } from '../../apiserver/storage/storage.ts';
@@ -59,7 +59,7 @@ export function readEtcdState(name: string, bytes: Buffer, features?: Features):
 }
 
 /** Decodes the API objects in a key-value store. */
-export function stateOfStore(store: Store, features: Features = defaultFeatures): SavedState {
+export function stateOfStore(store: Store, features?: Features): SavedState {
   const all = valuesOf(store.range({ key: '', end: '', revision: 0, limit: 0 }).versions);
   const record = all.find(({ path }) => path === versionPath);
   const version = versionOfRecord(record && codec.decode(dataVersionResource, record.path, record.value));

@@ -1,5 +1,5 @@
 import { featuresOfVersion } from '../../api/features/features-of-version.ts';
-import { defaultFeatures, type Features } from '../../api/features/features.ts';
+import type { Features } from '../../api/features/features.ts';
 import { behaviorsWith } from '../../api/kinds/behaviors.ts';
 import { definitionOf } from '../../api/kinds/apiextensions/definition.ts';
 import { rawResource } from '../../apiserver/custom/served-versions.ts';
@@ -19,13 +19,16 @@ export interface SavedState {
 }
 
 /** Returns the table of built-in resources. */
-export function builtInResources(features: Features = defaultFeatures, withOptionalApis = false): ResourceTable {
-  return new ResourceTable(behaviorsWith(keyPairErrors), () => withOptionalApis, features);
+export function builtInResources(features: Features, withOptionalApis = false): ResourceTable {
+  return new ResourceTable(behaviorsWith(keyPairErrors), features, () => withOptionalApis);
 }
 
-/** Returns the features to read a file with. A file of a later version is read whole, so that a loss can be detected. */
-export function featuresForReading(saved: KubernetesVersion, reader: Features): Features {
-  return reader.atLeast(saved) ? reader : featuresOfVersion(saved);
+/**
+ * Returns the features to read a file with. A file of a later version is read whole, so that a loss can be detected.
+ * Without a reader, the control plane takes the file's version.
+ */
+export function featuresForReading(saved: KubernetesVersion, reader: Features | undefined): Features {
+  return reader?.atLeast(saved) === true ? reader : featuresOfVersion(saved);
 }
 
 /** Returns the storage of a CRD's objects, even if its names have not been accepted yet. */

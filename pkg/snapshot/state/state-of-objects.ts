@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { parsedValue } from '../../api/decode/json-text.ts';
-import { defaultFeatures, type Features } from '../../api/features/features.ts';
+import type { Features } from '../../api/features/features.ts';
 import { definitionOf } from '../../api/kinds/apiextensions/definition.ts';
 import { splitApiVersion } from '../../api/meta/accessors.ts';
 import { formatTime } from '../../api/meta/time.ts';
@@ -102,7 +102,7 @@ export function stateOfObjects(
   items: readonly JsonObject[],
   nowMs: number,
   keepsExtensions = false,
-  features: Features = defaultFeatures,
+  features?: Features,
 ): SavedState {
   const version = versionOfRecord(items.find(isDataVersionRecord));
   const objects = items.filter((item) => !isDataVersionRecord(item));

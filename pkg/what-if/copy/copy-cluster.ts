@@ -5,9 +5,9 @@ import { withDataVersion } from '../../apiserver/storage/data-version.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { JsonObject } from '../../base/json.ts';
 import {
-  defaultKubernetesVersion,
   kubernetesVersions,
   minorOf,
+  newestKubernetesVersion,
   oldestKubernetesVersion,
   type KubernetesVersion,
 } from '../../base/kubernetes-version.ts';
@@ -180,7 +180,7 @@ async function closestVersion(client: ApiClient, signal: AbortSignal): Promise<K
   const minor = Number.parseInt(reported?.minor ?? '', 10);
   return (
     kubernetesVersions.findLast((version) => minorOf(version) <= minor) ??
-    (Number.isNaN(minor) ? defaultKubernetesVersion : oldestKubernetesVersion)
+    (Number.isNaN(minor) ? newestKubernetesVersion : oldestKubernetesVersion)
   );
 }
 

@@ -4,7 +4,7 @@ import type { FakeKubeletOptions } from '../../embedded/fake-nodes/fake-kubelet.
 const startingReasons = new Set([undefined, 'ContainerCreating', 'PodInitializing']);
 
 /** Makes the fake kubelet start and stop pods on Ready nodes. Pods that are already running are left as they are. */
-export const kubeletOptions: FakeKubeletOptions = {
+export const kubeletOptions: Omit<FakeKubeletOptions, 'version'> = {
   adopt: ({ status }) => status?.conditions?.some((one) => one.type === 'Ready' && one.status === 'True') ?? false,
   // A pod that cannot pull its image in the real cluster must not start here.
   canStart: ({ status: { containerStatuses = [], initContainerStatuses = [] } = {} }) =>

@@ -84,7 +84,8 @@ export class Simulation {
     podInformer.onChange(({ kind, object, previous }) => {
       if (kind !== 'updated' || stateOf(previous) !== stateOf(object)) this.#changes++;
     });
-    const kubelets = new FakeKubelet(this.#client, { ...kubeletOptions, informers: observed }, deps);
+    const version = plane.kubernetesVersion;
+    const kubelets = new FakeKubelet(this.#client, { ...kubeletOptions, version, informers: observed }, deps);
     const provisioner = new FakeProvisioner(this.#client, deps);
     this.#running = runServices(
       [observed.nodes, podInformer, this.#refusals, services, kubelets, provisioner],

@@ -32,7 +32,7 @@ export class SmallCluster {
   }
 
   async addNode(name: string): Promise<void> {
-    const { metadata, status, ...node } = fakeNode(name, this.#nodes++, clock.nowMs());
+    const { metadata, status, ...node } = fakeNode(name, this.#nodes++, clock.nowMs(), '1.36');
     const labels = { ...metadata.labels, ...fakeNodeLabels };
     const sized = { ...status, capacity: amounts, allocatable: amounts };
     await this.kubectl('create -f -', JSON.stringify({ ...node, metadata: { ...metadata, labels }, status: sized }));

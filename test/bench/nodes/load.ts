@@ -1,6 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { errorMessage } from '../../../pkg/base/errors.ts';
+import { defaultKubernetesVersion } from '../../../pkg/base/kubernetes-version.ts';
 import type { ApiClient, ClientDependencies } from '../../../pkg/client/api-client.ts';
 import { readOrUndefined } from '../../../pkg/client/client-error.ts';
 import { Reflector } from '../../../pkg/client/reflector.ts';
@@ -54,6 +55,7 @@ export class Load {
         // As upstream's kubelet. Without jitter, all renewals that one pause has delayed would arrive together forever.
         jitter: (intervalMs: number) => intervalMs * (1 + 0.04 * this.#deps.random.next()),
         reportsCreating: true,
+        version: defaultKubernetesVersion,
       };
       const client = await this.#cluster.connectNode(name);
       this.#keep(new FakeKubelet(client, options, this.#deps).run(this.#ending.signal));

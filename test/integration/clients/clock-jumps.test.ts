@@ -78,7 +78,7 @@ const canRun = existsSync(library) && process.env['CLIENTS_SERVER'] !== 'contain
   const deps = { clock: wall.clock, random: new SystemRandom(), logger: silentLogger };
   const nodes = new FakeKubelet(
     connectClient(loadKubeconfig(server.kubeconfig), deps),
-    { register: numberedNodes(2) },
+    { register: numberedNodes(2), version: '1.36' },
     deps,
   );
   void nodes.run(nodesEnd.signal).catch(() => undefined);

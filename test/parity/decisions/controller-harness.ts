@@ -1,4 +1,4 @@
-import { defaultFeatures } from '../../../pkg/api/features/features.ts';
+import { featuresOfVersion } from '../../../pkg/api/features/features-of-version.ts';
 import type { Persisted } from '../../../pkg/client/resource.ts';
 import { VirtualClock, type Timer } from '../../../pkg/base/clock.ts';
 import { silentLogger } from '../../../pkg/base/log.ts';
@@ -140,7 +140,7 @@ export class ControllerHarness {
     return {
       client,
       reader: client,
-      features: defaultFeatures,
+      features: featuresOfVersion('1.36'),
       tuning: defaultTuning,
       informers: { informer: (resource: Resource) => this.#informer(resource) } as unknown as InformerSet,
       clock: this.clock,

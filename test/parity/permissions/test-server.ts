@@ -1,4 +1,5 @@
 import { generateKeyPairSync, X509Certificate } from 'node:crypto';
+import { featuresOfVersion } from '../../../pkg/api/features/features-of-version.ts';
 import { behaviorsWith } from '../../../pkg/api/kinds/behaviors.ts';
 import { keyPairErrors } from '../../../pkg/base/crypto/key-pair.ts';
 import { sleep, SystemClock } from '../../../pkg/base/clock.ts';
@@ -61,6 +62,7 @@ export class TestServer {
           requestHeader,
         },
         serviceAccount: { ...config.serviceAccount, signingKeyFile: 'sa.key' },
+        features: featuresOfVersion('1.36'),
       },
       {
         storage: new MemoryStorage({ clock }),

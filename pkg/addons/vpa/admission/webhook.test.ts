@@ -40,7 +40,7 @@ beforeAll(async () => {
     metadata: key,
     spec: { clusterIP: '127.0.0.1', ports: [{ port }] },
   };
-  await storage.create(storageResource('', 'services') as never, key, service);
+  await storage.create(storageResource('', 'services', '1.36') as never, key, service);
   const target = { service: { ...key, port }, caBundle: Buffer.from(ca).toString('base64') };
   call = (body) => client.call(target, body as never, { timeoutMs: 30_000, signal: stop.signal });
 });

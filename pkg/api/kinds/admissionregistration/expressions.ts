@@ -3,7 +3,7 @@
  * they are written, and for evaluation.
  */
 import { getOrCompute } from '../../../base/collections/get-or-compute.ts';
-import { defaultKubernetesVersion, kubernetesVersions } from '../../../base/kubernetes-version.ts';
+import { newestKubernetesVersion } from '../../../base/kubernetes-version.ts';
 import { compile } from '../../../cel/compile.ts';
 import { declareEnvironment, type Environment, type LibraryVersion } from '../../../cel/environment.ts';
 import { CelError } from '../../../cel/errors.ts';
@@ -119,7 +119,7 @@ export const returnTypes = {
   jsonPatch: [listOf(jsonPatchType)],
 } as const satisfies Readonly<Record<string, readonly CelType[]>>;
 
-const newestVersion: LibraryVersion = () => kubernetesVersions.at(-1) ?? defaultKubernetesVersion;
+const newestVersion: LibraryVersion = () => newestKubernetesVersion;
 
 const environments = new Map<string, Environment>();
 

@@ -1,4 +1,5 @@
 import type { JsonObject } from '../../../base/json.ts';
+import { featuresOfVersion } from '../../features/features-of-version.ts';
 import {
   mutatingAdmissionPolicy,
   mutatingAdmissionPolicyBinding,
@@ -19,12 +20,12 @@ function wrong(kind: KindBehavior, spec: JsonObject, name = 'p'): readonly strin
 
 const validating = (spec: JsonObject, name?: string): readonly string[] =>
   wrong(
-    validatingAdmissionPolicy(),
+    validatingAdmissionPolicy(featuresOfVersion('1.36')),
     { matchConstraints: { resourceRules: [rule] }, validations: [{ expression: 'true' }], ...spec },
     name,
   );
 const mutating = (...mutations: readonly JsonObject[]): readonly string[] =>
-  wrong(mutatingAdmissionPolicy(), {
+  wrong(mutatingAdmissionPolicy(featuresOfVersion('1.36')), {
     matchConstraints: { resourceRules: [rule] },
     reinvocationPolicy: 'Never',
     mutations,
@@ -172,7 +173,9 @@ test('mutations must return the type that their patch type requires', () => {
       applyConfiguration: { expression: 'Object{metadata: variables.y}' },
     })[0],
   ).toContain("undefined field 'y'");
-  expect(wrong(mutatingAdmissionPolicy(), { matchConstraints: { resourceRules: [rule] } })).toEqual([
+  expect(
+    wrong(mutatingAdmissionPolicy(featuresOfVersion('1.36')), { matchConstraints: { resourceRules: [rule] } }),
+  ).toEqual([
     'spec.mutations: Required value: mutations must contain at least one item',
     'spec.reinvocationPolicy: Required value',
   ]);
@@ -181,7 +184,7 @@ test('mutations must return the type that their patch type requires', () => {
 test('mutating policies cannot match DELETE', () => {
   const resourceRules = [{ ...rule, operations: ['CREATE', 'DELETE'] }];
   expect(
-    wrong(mutatingAdmissionPolicy(), {
+    wrong(mutatingAdmissionPolicy(featuresOfVersion('1.36')), {
       matchConstraints: { resourceRules },
       matchConditions: [{ name: '', expression: 'true' }],
       reinvocationPolicy: 'Never',
@@ -195,11 +198,14 @@ test('mutating policies cannot match DELETE', () => {
 });
 
 test('bindings', () => {
-  expect(wrong(validatingAdmissionPolicyBinding(), { policyName: 'p', validationActions: ['Audit', 'Audit'] })).toEqual(
-    ['spec.validationActions[1]: Duplicate value: "Audit"'],
-  );
   expect(
-    wrong(mutatingAdmissionPolicyBinding(), {
+    wrong(validatingAdmissionPolicyBinding(featuresOfVersion('1.36')), {
+      policyName: 'p',
+      validationActions: ['Audit', 'Audit'],
+    }),
+  ).toEqual(['spec.validationActions[1]: Duplicate value: "Audit"']);
+  expect(
+    wrong(mutatingAdmissionPolicyBinding(featuresOfVersion('1.36')), {
       policyName: 'Bad_',
       paramRef: { name: 'a/b', parameterNotFoundAction: 'Maybe' },
     }),
@@ -213,7 +219,7 @@ test('bindings', () => {
 test('rules reject values that a wildcard already covers', () => {
   const errors = (resources: readonly string[]): readonly string[] =>
     (
-      validatingWebhookConfiguration().validate?.({
+      validatingWebhookConfiguration(featuresOfVersion('1.36')).validate?.({
         webhooks: [
           {
             name: 'a.b.c',
@@ -238,7 +244,7 @@ test('rules reject values that a wildcard already covers', () => {
 test('a webhook has either an https URL or a Service', () => {
   const errors = (clientConfig: JsonObject): readonly string[] =>
     (
-      validatingWebhookConfiguration().validate?.({
+      validatingWebhookConfiguration(featuresOfVersion('1.36')).validate?.({
         webhooks: [{ name: 'a.b.c', clientConfig, sideEffects: 'None', admissionReviewVersions: ['v1'] }],
       }) ?? []
     ).map(({ field, message }) => `${field.replace('webhooks[0].clientConfig.', '')}: ${message}`);
@@ -268,7 +274,7 @@ test('a webhook has either an https URL or a Service', () => {
 
 test('errors of match conditions come before those of admissionReviewVersions', () => {
   const errors =
-    validatingWebhookConfiguration().validate?.({
+    validatingWebhookConfiguration(featuresOfVersion('1.36')).validate?.({
       webhooks: [{ name: 'a.b.c', clientConfig: {}, sideEffects: 'None', matchConditions: [{ name: 'm' }] }],
     }) ?? [];
   expect(errors.map(({ field }) => field.replace('webhooks[0].', ''))).toEqual([

@@ -1,4 +1,5 @@
 import { isJsonObject, type JsonObject, type JsonValue, objectOrEmpty } from '../../../base/json.ts';
+import type { KubernetesVersion } from '../../../base/kubernetes-version.ts';
 import type { CelSchema } from '../../../cel/schema/cel-schema.ts';
 import { celTypeOfSchema } from '../../../cel/schema/schema-type.ts';
 import type { CelType } from '../../../cel/types.ts';
@@ -12,7 +13,7 @@ export interface PublishedKind {
 }
 
 /** Returns the kinds of a group version as its OpenAPI v3 document describes them: /openapi/v3/apis/GROUP/VERSION. */
-export function publishedKinds(document: JsonObject): readonly PublishedKind[] {
+export function publishedKinds(document: JsonObject, version: KubernetesVersion): readonly PublishedKind[] {
   const schemas = objectOrEmpty(objectOrEmpty(document['components'])['schemas']);
   const found: PublishedKind[] = [];
   for (const [path, item] of Object.entries(objectOrEmpty(document['paths']))) {
@@ -28,7 +29,7 @@ export function publishedKinds(document: JsonObject): readonly PublishedKind[] {
     );
     if (schema === undefined) continue;
     const whole = resolve(schema, schemas, []) as CelSchema | undefined;
-    found.push({ resource, kind, type: whole === undefined ? undefined : celTypeOfSchema(whole, true, kind) });
+    found.push({ resource, kind, type: whole === undefined ? undefined : celTypeOfSchema(whole, version, true, kind) });
   }
   return found;
 }

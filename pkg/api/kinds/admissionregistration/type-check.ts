@@ -32,7 +32,9 @@ export function typeCheck(
   documents: ReadonlyMap<string, JsonObject>,
   kubernetesVersion: KubernetesVersion,
 ): readonly ExpressionWarning[] {
-  const published = new Map([...documents].map(([version, document]) => [version, publishedKinds(document)]));
+  const published = new Map(
+    [...documents].map(([version, document]) => [version, publishedKinds(document, kubernetesVersion)]),
+  );
   const checked = kindsOf(spec?.matchConstraints?.resourceRules ?? [], published, kubernetesVersion);
   const { apiVersion = '', kind = '' } = spec?.paramKind ?? {};
   const params =

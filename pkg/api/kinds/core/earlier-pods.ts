@@ -22,7 +22,7 @@ const fields = new RegExp(
 /** Lets an update of a pod or workload keep such values, but not introduce them. */
 export function keepingEarlierValues(
   behavior: KindBehavior | ((features: Features) => KindBehavior),
-): (features?: Features) => KindBehavior {
+): (features: Features) => KindBehavior {
   return perFeatures((features) => withTolerance(typeof behavior === 'function' ? behavior(features) : behavior));
 }
 

@@ -27,13 +27,13 @@ import { addressFamilyErrors } from './dual-stack.ts';
 import { podAnnotationUpdateErrors } from './pod-annotations.ts';
 import { idErrors } from './security-validation.ts';
 import { searched } from '../../list-search.ts';
-import { defaultFeatures, type Features } from '../../features/features.ts';
+import type { Features } from '../../features/features.ts';
 import { parseQuantity } from '../../quantity.ts';
 
 const lists = ['containerStatuses', 'initContainerStatuses', 'ephemeralContainerStatuses'] as const;
 type StatusList = (typeof lists)[number];
 
-export function validatePodStatus(pod: Pod, old: Pod, features = defaultFeatures): readonly FieldError[] {
+export function validatePodStatus(pod: Pod, old: Pod, features: Features): readonly FieldError[] {
   const { status = {}, spec } = pod;
   const before = old.status ?? {};
   return [

@@ -4,14 +4,15 @@
  */
 import type { JsonObject } from '../../../base/json.ts';
 import type { Pod, PodTemplateSpec } from '../../../generated/types/core-v1.ts';
-import { defaultFeatures, Features } from '../../features/features.ts';
+import { featuresOfVersion } from '../../features/features-of-version.ts';
+import { Features } from '../../features/features.ts';
 import { behaviorOf } from '../behaviors.ts';
 import { podOptions } from './pod-options.ts';
 import { resizedSpec, validatePodResize } from './pod-resize.ts';
 import { validateTemplate } from './template-validation.ts';
 import { at, type KindBehavior } from '../../behavior.ts';
 
-const pods = behaviorOf('', 'v1', 'Pod') ?? {};
+const pods = behaviorOf('', 'v1', 'Pod', featuresOfVersion('1.36')) ?? {};
 const container: JsonObject = { name: 'c', image: 'i' };
 const podOf = (spec: JsonObject, metadata: JsonObject = {}): JsonObject => {
   const object: JsonObject = {
@@ -222,7 +223,7 @@ test('templates and pods have different required fields', () => {
   const mismatch =
     'spec.containers[0].securityContext.appArmorProfile.type: Forbidden: apparmor type in annotation and field must match';
   const template = podOf(spec, { annotations }) as unknown as PodTemplateSpec;
-  expect(textsOf(validateTemplate(template, 'template', podOptions(defaultFeatures)))).toEqual([
+  expect(textsOf(validateTemplate(template, 'template', podOptions(featuresOfVersion('1.36'))))).toEqual([
     `template.${mismatch}`,
   ]);
   expect(created(spec, { annotations })).toEqual(['spec.volumes[0].image.reference: Required value', mismatch]);
@@ -338,7 +339,7 @@ describe('resize', () => {
   const sized = (cpu: string, more: JsonObject = {}): JsonObject =>
     podOf({ containers: [{ ...container, resources: { requests: { cpu } }, ...more }] });
   const errors = (next: JsonObject, old: JsonObject): readonly string[] =>
-    textsOf(validatePodResize(next as never, old as never, defaultFeatures));
+    textsOf(validatePodResize(next as never, old as never, featuresOfVersion('1.36')));
   test('CPU changes, the policy does not', () => {
     expect(errors(sized('2'), sized('1'))).toEqual([]);
     expect(
@@ -486,7 +487,7 @@ describe('trust bundle and pod certificate sources', () => {
   });
 
   test('without the gates, a template keeps only a source that it already uses', () => {
-    const cronJobs = behaviorOf('batch', 'v1', 'CronJob') ?? {};
+    const cronJobs = behaviorOf('batch', 'v1', 'CronJob', featuresOfVersion('1.36')) ?? {};
     const cronJob = (...sources: readonly JsonObject[]): JsonObject => ({
       metadata: {},
       spec: { jobTemplate: { spec: { template: { spec: projected(...sources) } } } },

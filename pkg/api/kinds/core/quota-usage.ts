@@ -49,16 +49,11 @@ export interface UsageContext {
   /** Needed for pods that are being deleted. */
   readonly nowMs?: number;
   /** For pods that are being resized. */
-  readonly features?: Features;
+  readonly features: Features;
 }
 
 /** Returns the usage of one object, by the resource names of quotas. */
-export function quotaUsageOf(
-  group: string,
-  resource: string,
-  object: JsonObject,
-  context: UsageContext = {},
-): ResourceList {
+export function quotaUsageOf(group: string, resource: string, object: JsonObject, context: UsageContext): ResourceList {
   const qualified = qualifiedResource(group, resource);
   if (uncounted.has(qualified)) return {};
   const counts: ResourceList = { [`count/${qualified}`]: '1' };
@@ -92,7 +87,7 @@ function podUsage(pod: Pod, { nowMs, features }: UsageContext): ResourceList {
     nowMs > Date.parse(deletionTimestamp) + Number(deletionGracePeriodSeconds) * 1000
   )
     return {};
-  const options = { withStatus: true, features };
+  const options = { withStatusAs: features.version };
   return { pods: '1', ...computeUsage(podRequests(pod, options), podLimits(pod, options)) };
 }
 

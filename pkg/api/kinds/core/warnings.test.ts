@@ -1,12 +1,13 @@
 /** Warnings of upstream about objects other than the containers of a pod. */
 import type { JsonObject } from '../../../base/json.ts';
 import { keyPairErrors } from '../../../base/crypto/key-pair.ts';
+import { featuresOfVersion } from '../../features/features-of-version.ts';
 import { behaviorsWith } from '../behaviors.ts';
 
 const behaviorOf = behaviorsWith(keyPairErrors);
 
 const warnings = (group: string, kind: string, object: JsonObject): readonly string[] =>
-  behaviorOf(group, 'v1', kind)?.warnings?.(object) ?? [];
+  behaviorOf(group, 'v1', kind, featuresOfVersion('1.36'))?.warnings?.(object) ?? [];
 const ofPod = (spec: JsonObject): readonly string[] =>
   warnings('', 'Pod', { metadata: { name: 'p' }, spec: { containers: [], ...spec } });
 
@@ -68,7 +69,7 @@ describe('warnings on update', () => {
   const claim = { metadata: { name: 'c' }, spec: { resources: { requests: { storage: '1500m' } } } };
   const of = (generation: number, spec: JsonObject): JsonObject => ({ metadata: { name: 'a.b', generation }, spec });
   const onUpdate = (group: string, kind: string, next: JsonObject, old: JsonObject): readonly string[] =>
-    behaviorOf(group, 'v1', kind)?.warnings?.(next, old) ?? [];
+    behaviorOf(group, 'v1', kind, featuresOfVersion('1.36'))?.warnings?.(next, old) ?? [];
 
   test.each([
     [

@@ -1,4 +1,4 @@
-import { defaultFeatures } from '../../../api/features/features.ts';
+import { featuresOfVersion } from '../../../api/features/features-of-version.ts';
 import { VirtualClock } from '../../../base/clock.ts';
 import type { JsonObject } from '../../../base/json.ts';
 import { silentLogger } from '../../../base/log.ts';
@@ -6,7 +6,7 @@ import { SeededRandom } from '../../../base/random.ts';
 import type { User } from '../../contracts/user.ts';
 import { nodeOutgoing } from '../../outgoing/node-outgoing.ts';
 import { MemoryStorage } from '../../storage/memory-storage.ts';
-import { type ServerDeps } from '../../contracts/server-deps.ts';
+import type { ServerDeps } from '../../contracts/server-deps.ts';
 import { storedAt } from '../../contracts/stored-resources.ts';
 
 export const startMs = Date.parse('2026-03-01T12:00:00Z');
@@ -23,7 +23,7 @@ export function testDeps(): TestDeps {
   const clock = new VirtualClock(startMs);
   const files = new Map<string, string>();
   return {
-    features: defaultFeatures,
+    features: featuresOfVersion('1.36'),
     storage: new MemoryStorage({ clock }),
     clock,
     files,

@@ -14,8 +14,8 @@ import { openEncryption, type ConfiguredEncryption } from './encryption.ts';
 import { decodeKms, encodeKms } from './kms-messages.ts';
 import { secretbox } from './secretbox.ts';
 
-const secrets = storageResource('', 'secrets') as StorageResource;
-const deployments = storageResource('apps', 'deployments') as StorageResource;
+const secrets = storageResource('', 'secrets', '1.36') as StorageResource;
+const deployments = storageResource('apps', 'deployments', '1.36') as StorageResource;
 const place = '/registry/secrets/ns/name';
 const object = { kind: 'Secret', apiVersion: 'v1', metadata: { name: 'name', namespace: 'ns' } };
 const key1 = Buffer.alloc(32, 1);

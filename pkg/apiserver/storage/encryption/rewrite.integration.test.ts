@@ -10,7 +10,7 @@ import type { StorageResource } from '../storage.ts';
 import { openEncryption } from './encryption.ts';
 
 const clock = new SystemClock();
-const secrets = storageResource('', 'secrets') as StorageResource;
+const secrets = storageResource('', 'secrets', '1.36') as StorageResource;
 const key = { namespace: 'a', name: 'x' };
 const secret = (name: string) => ({
   kind: 'Secret',

@@ -2,6 +2,11 @@ import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { SystemClock } from '../../../base/clock.ts';
 import { errorMessage } from '../../../base/errors.ts';
+import {
+  findKubernetesVersion,
+  newestKubernetesVersion,
+  type KubernetesVersion,
+} from '../../../base/kubernetes-version.ts';
 import { silentLogger } from '../../../base/log.ts';
 import { SystemRandom } from '../../../base/random.ts';
 import { connectClient } from '../../../client/connect-client.ts';
@@ -16,16 +21,25 @@ import { formatPodReport } from '../pod-report.ts';
 import { stopKubelet } from './stop-kubelet.ts';
 import { stopPods } from './stop-pods.ts';
 
-const listMs = 5_000;
+const requestMs = 5_000;
 const clock = new SystemClock();
 
-/** Lists this node's pods with the kubelet's credentials. */
-async function listPods(): Promise<readonly Pod[]> {
+/** Sends a GET request to the API server with the kubelet's credentials. */
+async function getAsKubelet<T>(path: string): Promise<T> {
   const kubeconfig = loadKubeconfig(existsSync(joinFile) ? joinFile : kubeadmPaths.kubeletConf);
   const client = connectClient(kubeconfig, { clock, random: new SystemRandom(), logger: silentLogger });
-  const path = `/api/v1/pods?fieldSelector=spec.nodeName=${hostname()}`;
-  const list = client.raw<PodList>('GET', path, undefined, { deadlineMs: listMs });
-  return (await list.finally(() => client.close())).items;
+  return await client.raw<T>('GET', path, undefined, { deadlineMs: requestMs }).finally(() => client.close());
+}
+
+async function listPods(): Promise<readonly Pod[]> {
+  const list = await getAsKubelet<PodList>(`/api/v1/pods?fieldSelector=spec.nodeName=${hostname()}`);
+  return list.items;
+}
+
+/** Returns the newest version if the API server does not respond. */
+async function readVersion(): Promise<KubernetesVersion> {
+  const reply = await getAsKubelet<{ readonly gitVersion: string }>('/version').catch(() => undefined);
+  return findKubernetesVersion(reply?.gitVersion ?? '') ?? newestKubernetesVersion;
 }
 
 /** Runs `coxswain cluster stop-pods [CRI-SOCKET]`. */
@@ -39,6 +53,7 @@ export async function runStopPods(criSocket = defaultCriSocket): Promise<void> {
       clock,
       logger: silentLogger,
       listPods: () => listPods().catch(() => []),
+      readVersion,
       stopKubelet,
       sendSignal: signalProcess,
       report: (report) => process.stdout.write(formatPodReport(report)),

@@ -30,6 +30,7 @@ function stop(knownPods: readonly string[]): { readonly done: Promise<void> } {
     clock: rig.clock,
     logger: silentLogger,
     listPods: () => Promise.resolve(knownPods.flatMap((name) => rig.pod(name) ?? [])),
+    readVersion: () => Promise.resolve('1.36'),
     stopKubelet: () => rig.stopKubelet(),
     sendSignal: () => undefined,
     report: ({ state, pod }: PodReport) => void reports.push(`${state} ${pod}`),

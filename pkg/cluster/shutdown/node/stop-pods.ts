@@ -1,4 +1,5 @@
 import type { Clock } from '../../../base/clock.ts';
+import type { KubernetesVersion } from '../../../base/kubernetes-version.ts';
 import type { Logger } from '../../../base/log.ts';
 import type { Pod } from '../../../generated/types/core-v1.ts';
 import type { ContainerRuntime } from '../../../kubelet/contracts/container-runtime.ts';
@@ -17,6 +18,8 @@ export interface StopPodsDeps {
   readonly logger: Logger;
   /** Returns the node's pods, or none if the API server does not respond. Only their order depends on it. */
   readonly listPods: () => Promise<readonly Pod[]>;
+  /** Returns the cluster's version, which HTTP hooks send in their User-Agent header. */
+  readonly readVersion: () => Promise<KubernetesVersion>;
   /** Stops the kubelet, which would otherwise restart the containers. */
   readonly stopKubelet: () => Promise<void>;
   readonly sendSignal: (pid: number, signal: number) => void;
@@ -48,10 +51,19 @@ export async function stopPods(deps: StopPodsDeps): Promise<void> {
   };
   if ((await listWorkloads()).length === 0) return;
 
-  const specs = new Map((await deps.listPods()).map((pod) => [runtimeUid(pod), pod]));
+  const [pods, version] = await Promise.all([deps.listPods(), deps.readVersion()]);
+  const specs = new Map(pods.map((pod) => [runtimeUid(pod), pod]));
   await deps.stopKubelet();
   const stopping = new AbortController().signal;
-  const killer = new ContainerKiller({ cri, clock, logger, sendSignal, stopping, events: new PodEvents(clock) });
+  const killer = new ContainerKiller({
+    cri,
+    clock,
+    logger,
+    sendSignal,
+    stopping,
+    version,
+    events: new PodEvents(clock),
+  });
   const stop = async (state: PodRuntimeState, secondsMax: number): Promise<void> => {
     const [pod, running] = [specs.get(state.uid), runningContainers(state)];
     const name = `${state.namespace}/${state.name}`;

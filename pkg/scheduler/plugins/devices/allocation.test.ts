@@ -126,7 +126,11 @@ test("a class's configuration appears once for all requests of that class", () =
   const alternatives = alternativesOf(claim, deviceClass);
   if (alternatives instanceof Unschedulable) throw new Error(alternatives.reason);
   const free = devicesFor(node, poolsOf(pool('p', ['a', 'b', 'c'])));
-  const found = allocateDevices([claim], alternatives, free, { usage: deviceUsageOf([]), shareId: () => 's' });
+  const found = allocateDevices([claim], alternatives, free, {
+    usage: deviceUsageOf([]),
+    shareId: () => 's',
+    features: featuresOfVersion('1.36'),
+  });
   const config = found.kind === 'none' ? [] : found.byClaim.get(claim)?.devices?.config;
   const source = 'FromClass';
   expect(config).toEqual([

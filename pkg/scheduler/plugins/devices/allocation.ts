@@ -1,6 +1,6 @@
 import { attributeItems } from '../../../api/devices/attribute-items.ts';
 import { splitQualifiedName } from '../../../api/devices/device-selection.ts';
-import { defaultFeatures, type Features } from '../../../api/features/features.ts';
+import type { Features } from '../../../api/features/features.ts';
 import { jsonText } from '../../../base/json-text.ts';
 import type { NodeSelector } from '../../../generated/types/core-v1.ts';
 import type {
@@ -36,7 +36,7 @@ const isShared = ({ device }: CandidateDevice): boolean => device.allowMultipleA
 interface AllocationOptions {
   readonly usage: TakenDevices;
   readonly shareId: () => string;
-  readonly features?: Features;
+  readonly features: Features;
 }
 
 export type Allocations =
@@ -53,7 +53,7 @@ export function allocateDevices(
   claims: readonly ResourceClaim[],
   requests: readonly (readonly Alternative[])[],
   node: NodeDevices,
-  { usage, shareId, features = defaultFeatures }: AllocationOptions,
+  { usage, shareId, features }: AllocationOptions,
 ): Allocations {
   const search = new Search(requests, node, usage, features);
   const picks = search.run();

@@ -37,10 +37,13 @@ export class ShellNode {
     const port = await freePort();
     const deps = { clock: new SystemClock(), logger: silentLogger };
     const streaming = new StreamingServer(address, 0, deps);
-    const settings = settingsFrom({
-      authentication: { anonymous: { enabled: true } },
-      authorization: { mode: 'AlwaysAllow' },
-    });
+    const settings = settingsFrom(
+      {
+        authentication: { anonymous: { enabled: true } },
+        authorization: { mode: 'AlwaysAllow' },
+      },
+      '1.36',
+    );
     const pair = { cert: readFileSync(credentials.servingCertFile), key: readFileSync(credentials.servingKeyFile) };
     const kubelet = new KubeletServer(
       {

@@ -1,3 +1,4 @@
+import { featuresOfVersion } from '../../../../pkg/api/features/features-of-version.ts';
 import type { JsonObject, JsonValue } from '../../../../pkg/base/json.ts';
 import type { FieldError } from '../../../../pkg/api/behavior.ts';
 import { customResourceDefinition } from '../../../../pkg/api/kinds/apiextensions/custom-resource-definition.ts';
@@ -39,7 +40,7 @@ function exactText(value: JsonValue): string {
 export const comparisons: Bench['comparisons'] = {
   'custom.definition': comparison(
     ({ schema }: { schema: JsonObject }, out: { errors: readonly FieldError[] | null }) => {
-      const { defaults, prepareForCreate, validate } = customResourceDefinition();
+      const { defaults, prepareForCreate, validate } = customResourceDefinition(featuresOfVersion('1.36'));
       const definition = defaults?.(definitionWith(schema)) ?? {};
       return { errors: [texts(validate?.(prepareForCreate?.(definition) ?? definition)), texts(out.errors)] };
     },

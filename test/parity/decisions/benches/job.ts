@@ -1,3 +1,4 @@
+import { featuresOfVersion } from '../../../../pkg/api/features/features-of-version.ts';
 import { formatTime } from '../../../../pkg/api/meta/time.ts';
 import { backoffLeftMs, continueStreak, finishedMs, noFailures } from '../../../../pkg/controller/job/backoff.ts';
 import { indexAnnotation } from '../../../../pkg/controller/job/index-failures.ts';
@@ -73,10 +74,16 @@ function compareLife({ steps }: { readonly steps: readonly LifeStep[] }, out: re
     const deleted = (pod: Pod): number => Number(answer.delete?.includes(nameOf(pod)) ?? false);
     const all = [...(pods ?? [])].sort((a, b) => deleted(b) - deleted(a));
     const nowMs = Date.parse(now);
-    const plan = planJob(job, all, nowMs, streak);
+    const plan = planJob(job, all, nowMs, featuresOfVersion('1.36'), streak);
     streak = plan.streak;
     // Upstream recounts the pods within one sync. Here the changed pods trigger the next sync.
-    const next = planJob({ ...job, status: plan.status }, podsAfter(all, plan, nowMs), nowMs, streak);
+    const next = planJob(
+      { ...job, status: plan.status },
+      podsAfter(all, plan, nowMs),
+      nowMs,
+      featuresOfVersion('1.36'),
+      streak,
+    );
     const annotations = plan.create.map((index) =>
       index === undefined ? {} : { [indexAnnotation]: String(index), ...plan.annotations.get(index) },
     );

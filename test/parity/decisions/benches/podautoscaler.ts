@@ -1,3 +1,4 @@
+import { featuresOfVersion } from '../../../../pkg/api/features/features-of-version.ts';
 import type { ApiClient } from '../../../../pkg/client/api-client.ts';
 import { ClientError } from '../../../../pkg/client/client-error.ts';
 import { proposalOf } from '../../../../pkg/controller/podautoscaler/metrics.ts';
@@ -112,6 +113,7 @@ async function compareMetric(requested: MetricQuestion, out: MetricAnswer): Prom
       pods: inOrderOf(out, requested.pods),
       tolerance: toleranceOf(autoscaler.spec),
       nowMs: Date.parse(now),
+      features: featuresOfVersion('1.36'),
     },
     signal,
   );

@@ -123,8 +123,8 @@ export const comparisons: Bench['comparisons'] = {
     limits: [podLimits(pod), out.limits],
     'requests without overhead': [podRequests(pod, { excludeOverhead: true }), out.requestsWithoutOverhead],
     'limits without overhead': [podLimits(pod, { excludeOverhead: true }), out.limitsWithoutOverhead],
-    'requests with status': [podRequests(pod, { withStatus: true }), out.requestsWithStatus],
-    'limits with status': [podLimits(pod, { withStatus: true }), out.limitsWithStatus],
+    'requests with status': [podRequests(pod, { withStatusAs: '1.36' }), out.requestsWithStatus],
+    'limits with status': [podLimits(pod, { withStatusAs: '1.36' }), out.limitsWithStatus],
     qosClass: [qosClass(pod), out.qosClass],
     oomScoreAdj: [
       Object.fromEntries(

@@ -1,3 +1,4 @@
+import { featuresOfVersion } from '../../../../pkg/api/features/features-of-version.ts';
 import { SeededRandom } from '../../../../pkg/base/random.ts';
 import type {
   Namespace,
@@ -51,19 +52,22 @@ interface Answer {
 }
 
 function snapshotOf({ nodes, pods = [], namespaces, services = [], ...storage }: Question): Snapshot {
-  const cache = new ClusterCache({
-    namespaceLabels: (name) => namespaces.find(({ metadata }) => metadata.name === name)?.metadata.labels ?? {},
-    serviceSelectors: (namespace) =>
-      services.flatMap(({ metadata, spec }) =>
-        metadata.namespace === namespace && spec?.selector !== undefined ? [spec.selector] : [],
-      ),
-    volumes: volumesOf({
-      claims: storage.persistentVolumeClaims ?? [],
-      volumes: storage.persistentVolumes ?? [],
-      classes: storage.storageClasses ?? [],
-      csiNodes: storage.csiNodes ?? [],
-    }),
-  });
+  const cache = new ClusterCache(
+    {
+      namespaceLabels: (name) => namespaces.find(({ metadata }) => metadata.name === name)?.metadata.labels ?? {},
+      serviceSelectors: (namespace) =>
+        services.flatMap(({ metadata, spec }) =>
+          metadata.namespace === namespace && spec?.selector !== undefined ? [spec.selector] : [],
+        ),
+      volumes: volumesOf({
+        claims: storage.persistentVolumeClaims ?? [],
+        volumes: storage.persistentVolumes ?? [],
+        classes: storage.storageClasses ?? [],
+        csiNodes: storage.csiNodes ?? [],
+      }),
+    },
+    featuresOfVersion('1.36'),
+  );
   for (const node of nodes) cache.setNode(node);
   for (const pod of pods) cache.setPod(pod);
   return cache.snapshot();
@@ -72,9 +76,13 @@ function snapshotOf({ nodes, pods = [], namespaces, services = [], ...storage }:
 function pluginsFor({ scoringStrategy: strategy }: Question): readonly WeightedPlugin[] {
   if (strategy === undefined) return defaultPlugins;
   const { type, resources, requestedToCapacityRatio } = strategy;
-  return pluginsOf(defaultPlugins, {
-    scoringStrategy: { type, resources, shape: requestedToCapacityRatio?.shape ?? [] },
-  });
+  return pluginsOf(
+    defaultPlugins,
+    {
+      scoringStrategy: { type, resources, shape: requestedToCapacityRatio?.shape ?? [] },
+    },
+    featuresOfVersion('1.36'),
+  );
 }
 
 const codes = { unschedulable: 'Unschedulable', unresolvable: 'UnschedulableAndUnresolvable' } as const;
