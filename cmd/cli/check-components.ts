@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { chooseVersion, type VersionChoice } from '../../pkg/api/features/fallback-version.ts';
 import { checkPluginNames } from '../../pkg/apiserver/admission/admission.ts';
 import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
 import { errorMessage } from '../../pkg/base/errors.ts';
@@ -131,17 +132,32 @@ export function checkComponents(spec: ClusterSpec): readonly string[] {
       withSource(component, () => checkArgs(spec, component)).map((warning) => `${component}: ${warning}`),
     ),
     ...checkKubeadmPatches(spec),
-    ...checkFlagFileContents(spec),
+    ...checkFlagFileContents(spec, versionOf(spec)),
   ];
   if (spec.quick === true) checkQuickArgs(spec.extraArgs ?? []);
   return [...new Set(warnings)];
 }
 
+export interface CheckedComponents {
+  readonly warnings: readonly string[];
+  /** The version for a new cluster, if the request names none and the default does not accept it. */
+  readonly fallback?: VersionChoice;
+}
+
+/** Like `checkComponents`, for a request that may leave the version open. */
+export function checkRequestedComponents(spec: ClusterSpec): CheckedComponents {
+  if (spec.kubernetesVersion !== undefined) return { warnings: checkComponents(spec) };
+  const check = (kubernetesVersion: KubernetesVersion): readonly string[] =>
+    checkComponents({ ...spec, kubernetesVersion });
+  const choice = chooseVersion(defaultKubernetesVersion, spec.extraArgs ?? [], check);
+  return { warnings: check(choice.version), ...(choice.notice !== undefined && { fallback: choice }) };
+}
+
 /** Checks a spec on the standard input for `startCluster()`, which does not contain the components' option tables. */
 export function checkComponentsOfInput(): void {
-  let result: { readonly warnings: readonly string[] } | { readonly error: string };
+  let result: CheckedComponents | { readonly error: string };
   try {
-    result = { warnings: checkComponents(JSON.parse(readFileSync(0, 'utf8')) as ClusterSpec) };
+    result = checkRequestedComponents(JSON.parse(readFileSync(0, 'utf8')) as ClusterSpec);
   } catch (err) {
     if (!(err instanceof OptionError)) throw err;
     result = { error: err.message };

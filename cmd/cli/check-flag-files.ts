@@ -12,7 +12,7 @@ import { compileMatchCondition } from '../../pkg/apiserver/authorization/match-c
 import { readEncryptionConfig } from '../../pkg/apiserver/storage/encryption/encryption-config.ts';
 import { withoutSourceExcerpt } from '../../pkg/base/errors.ts';
 import { decodeText } from '../../pkg/base/files/text-file.ts';
-import { defaultKubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
+import type { KubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { argsOf, type ComponentName } from '../../pkg/cluster/config/component-settings.ts';
 import { flagFiles } from '../../pkg/cluster/host/host-paths.ts';
@@ -39,15 +39,15 @@ const fileChecks: Readonly<Record<string, FileCheck>> = {
     readAuthorizationFile(strictYamlOf(file), (expression) => compileMatchCondition(expression, version)),
 };
 
-function featuresOf(spec: ClusterSpec, component: ComponentName): Features {
+function featuresOf(spec: ClusterSpec, component: ComponentName, version: KubernetesVersion): Features {
   const flags = argsOf(spec, component).filter(({ name }) => name === 'feature-gates');
   const pairs = flags.flatMap(({ value }) => value.split(',')).map((pair) => pair.trim().split('='));
   const gates = new Map(pairs.flatMap(([name, value]) => (name && value ? [[name, value] as const] : [])));
-  return readFeatures(gates, spec.kubernetesVersion ?? defaultKubernetesVersion).features;
+  return readFeatures(gates, version).features;
 }
 
 /** Throws an OptionError for a file that would keep its component from starting, and returns warnings. */
-export function checkFlagFileContents(spec: ClusterSpec): readonly string[] {
+export function checkFlagFileContents(spec: ClusterSpec, version: KubernetesVersion): readonly string[] {
   const warnings: string[] = [];
   for (const { arg, hostPath } of flagFiles(spec)) {
     const check = fileChecks[`${arg.component} --${arg.name}`];
@@ -55,7 +55,7 @@ export function checkFlagFileContents(spec: ClusterSpec): readonly string[] {
     if (check === undefined || hostPath === undefined || !statSync(hostPath, { throwIfNoEntry: false })) continue;
     const source = `${arg.component}: ${hostPath}`;
     try {
-      check(hostPath, featuresOf(spec, arg.component), (text) => warnings.push(`${source}: ignoring ${text}`));
+      check(hostPath, featuresOf(spec, arg.component, version), (text) => warnings.push(`${source}: ignoring ${text}`));
     } catch (err) {
       // The excerpt could show an encryption key.
       throw new OptionError(`${source}: ${withoutSourceExcerpt(err).message}`);

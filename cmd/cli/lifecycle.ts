@@ -104,9 +104,10 @@ export async function checkRequest(request: ClusterConfig, session: Session): Pr
   checkSpec(spec);
   if ((spec.featureGates ?? spec.extraArgs ?? spec.kubeadmPatches) === undefined) return request;
   // Loaded on demand: it imports the option tables of all components.
-  const { checkComponents } = await import('./check-components.ts');
-  for (const warning of checkComponents(spec)) session.warn(warning);
-  return request;
+  const { checkRequestedComponents } = await import('./check-components.ts');
+  const { warnings, fallback } = checkRequestedComponents(spec);
+  for (const warning of warnings) session.warn(warning);
+  return { ...request, fallback };
 }
 
 export async function create(line: CommandLine, session: Session): Promise<void> {
@@ -133,7 +134,11 @@ export async function createNamed(
   reportDriver(session, choice, spec);
   await creating(line, session, request, (options) =>
     withMountedDirectories(request, async () => {
-      const running = await clusters.create(name, { ...spec, driver: choice.driver }, { ...options, profile });
+      const running = await clusters.create(
+        name,
+        { ...spec, driver: choice.driver },
+        { ...options, profile, fallback: request.fallback },
+      );
       await whenCreated?.();
       return running;
     }),
@@ -149,9 +154,9 @@ export async function createOrStart(
   const { cluster, request } = must(session.directory, 'an alias selects its directory');
   const { spec, from } = request;
   const choice =
-    cluster.record?.isComplete === true ? undefined : await chooseDriver({ ...spec, from }, cluster.stateDirectory);
+    cluster.creation === 'complete' ? undefined : await chooseDriver({ ...spec, from }, cluster.stateDirectory);
   if (choice !== undefined) reportDriver(session, choice, spec);
-  const options = { from, hasImages: line.boolean('has-images'), profile: profiles.make };
+  const options = { from, hasImages: line.boolean('has-images'), profile: profiles.make, fallback: request.fallback };
   await starting(
     session,
     undefined,
@@ -191,7 +196,7 @@ export async function forkToDirectory(line: CommandLine, session: Session): Prom
 export async function start(line: CommandLine, session: Session): Promise<void> {
   const changes = { ...specOfFlags(line, process.cwd()), driver: undefined };
   const { name, cluster, clusters } = selectCluster(line, session, line.args[0]);
-  if (name === undefined && cluster.record === undefined && line.text('driver') === undefined)
+  if (name === undefined && cluster.creation === 'none' && line.text('driver') === undefined)
     throw new ClusterError('not-up', `there is no cluster in ${cluster.stateDirectory}`, 'run "coxswain create"');
   await starting(session, name, () =>
     name === undefined ? cluster.start({}, changes) : clusters.start(name, changes),

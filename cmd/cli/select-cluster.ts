@@ -47,7 +47,7 @@ export function selectCluster(
   const mayGuess =
     !losesData && !needsName && (given ?? environmentName()) === undefined && clusters.names().length === 0;
   const nearest = mayGuess ? nearestStateDirectory() : undefined;
-  const hasCluster = nearest !== undefined && new LocalCluster(nearest, host).record !== undefined;
+  const hasCluster = nearest !== undefined && new LocalCluster(nearest, host).creation !== 'none';
   const directory = line.text('state-dir') ?? (hasCluster ? nearest : undefined);
   if (directory !== undefined) {
     if (given !== undefined) throw new OptionError('--state-dir: select the cluster either by name or by directory');

@@ -19,6 +19,11 @@ export async function main(argv: readonly string[]): Promise<void> {
     await serveWithControllers(argv.slice(1));
     return;
   }
+  if (argv[0] === 'choose-version') {
+    const { printVersionForFlags } = await import('./choose-version.ts');
+    printVersionForFlags(argv.slice(1));
+    return;
+  }
   const options = parseOptions(envtestAssetsOptions, argv);
   const controllers = options.bool('controllers') ? '*' : '';
   const kubernetesVersion = parseKubernetesVersion('--kubernetes-version', options.optional('kubernetes-version'));

@@ -8,7 +8,7 @@ import { startControlPlane } from '../../pkg/embedded/control-plane.ts';
 import { parseComponentArg } from '../../pkg/cluster/settings/spec-values.ts';
 import { controlPlaneSettings } from './component-args.ts';
 
-const settingsOf = (...flags: readonly string[]) => controlPlaneSettings(flags.map(parseComponentArg));
+const settingsOf = (...flags: readonly string[]) => controlPlaneSettings(flags.map(parseComponentArg), '1.36');
 
 test("the API server's flags take effect in a control plane in this process", async () => {
   const settings = settingsOf(

@@ -1,7 +1,7 @@
 /** Applies the extra flags of `coxswain create --quick` to the embedded control plane, which has no command line. */
 import type { Features } from '../../pkg/api/features/features.ts';
 import type { ApiServerConfig } from '../../pkg/apiserver/config.ts';
-import { defaultKubernetesVersion, type KubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
+import type { KubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import { OptionError, type OptionRow, type Options } from '../../pkg/base/options.ts';
 import type { FirstNodeOptions } from '../../pkg/cluster/quick/node/run-node.ts';
 import type { ComponentArg, ComponentName } from '../../pkg/cluster/config/component-settings.ts';
@@ -125,7 +125,7 @@ export function checkQuickArgs(args: readonly ComponentArg[]): void {
 
 export function controlPlaneSettings(
   args: readonly ComponentArg[],
-  version: KubernetesVersion = defaultKubernetesVersion,
+  version: KubernetesVersion,
 ): FirstNodeOptions['settings'] {
   checkQuickArgs(args);
   const of = (component: ComponentName): readonly ComponentArg[] => [

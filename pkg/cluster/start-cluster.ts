@@ -4,7 +4,7 @@ import type { JsonObject } from '../base/json.ts';
 import { OptionError } from '../base/option-error.ts';
 import { builtInCommand } from './host/built-in-kubectl.ts';
 import { mustRun } from './host/run-command.ts';
-import { type ClusterSpec, type SettingFields, ignoredSettings } from './settings/cluster-spec.ts';
+import { ignoredSettings, type ClusterConfig, type ClusterSpec, type SettingFields } from './settings/cluster-spec.ts';
 import { Fields } from './settings/config-fields.ts';
 import { specOfFields } from './settings/config-file.ts';
 import { LocalCluster } from './lifecycle/local-cluster.ts';
@@ -29,14 +29,16 @@ export interface ClusterOptions extends SettingFields {
   readonly onProgress?: (text: string) => void;
 }
 
-/** Validates feature gates and flags in a short-lived process that has the components' tables. Returns warnings. */
-async function checkComponents(spec: ClusterSpec, bundle: string): Promise<readonly string[]> {
-  if (spec.featureGates === undefined && spec.extraArgs === undefined) return [];
+type CheckedComponents = Pick<ClusterConfig, 'warnings' | 'fallback'>;
+
+/** Validates feature gates and flags in a short-lived process that has the components' tables. */
+async function checkComponents(spec: ClusterSpec, bundle: string): Promise<CheckedComponents> {
+  if (spec.featureGates === undefined && spec.extraArgs === undefined) return { warnings: [] };
   const [program, ...args] = builtInCommand(bundle, ['cluster', 'check-components']);
   const output = await mustRun(program, args, { input: JSON.stringify(spec) });
-  const { warnings = [], error } = JSON.parse(output) as { readonly warnings?: string[]; readonly error?: string };
-  if (error !== undefined) throw new OptionError(error);
-  return warnings;
+  const result = JSON.parse(output) as CheckedComponents | { readonly error: string };
+  if ('error' in result) throw new OptionError(result.error);
+  return result;
 }
 
 /**
@@ -58,10 +60,10 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   };
   // The directory may have the cluster of another driver too.
   const requested = { ...spec, driver: completeSpec(spec).driver };
-  for (const warning of [...ignoredSettings(requested), ...(await checkComponents(spec, host.bundle))])
-    host.print(`Warning: ${warning}`);
+  const { warnings, fallback } = await checkComponents(spec, host.bundle);
+  for (const warning of [...ignoredSettings(requested), ...warnings]) host.print(`Warning: ${warning}`);
   const cluster = new LocalCluster(path.resolve(stateDirectory), host, requested);
-  const { nodes } = await cluster.start({ from: from === undefined ? undefined : path.resolve(from) });
+  const { nodes } = await cluster.start({ from: from === undefined ? undefined : path.resolve(from), fallback });
   const stop: Cluster['stop'] = (stopOptions) => cluster.delete(stopOptions);
   const { kubeconfigFile } = cluster;
   const kubeconfig = await readFile(kubeconfigFile, 'utf8');

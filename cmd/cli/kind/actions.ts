@@ -90,7 +90,7 @@ async function createCluster(line: CommandLine, session: Session): Promise<void>
     ...(from !== undefined && { workers: await savedWorkers(from, name) }),
   };
   const { clusters } = kindClusters(session);
-  if (clusters.isKindCluster(name) && clusters.get(name).record?.isComplete === true)
+  if (clusters.isKindCluster(name) && clusters.get(name).creation === 'complete')
     throw new ClusterError(
       'boot-failed',
       `node(s) already exist for a cluster with the name "${name}"`,

@@ -21,7 +21,7 @@ export interface ClusterHost extends Installation, ShutdownHost {
 }
 
 export interface Versions {
-  /** During an unfinished change, this is the previous version. */
+  /** During an unfinished change, this is the previous version, or the one that a quick cluster has reached. */
   readonly kubernetesVersion?: KubernetesVersion | undefined;
   /** The version that an unfinished change leads to. */
   readonly upgradingTo?: KubernetesVersion | undefined;
@@ -39,8 +39,10 @@ export interface ClusterStatus {
   readonly state: 'none' | 'stopped' | 'running';
   /** A stopped cluster may list none. */
   readonly nodes: readonly ClusterNode[];
-  /** The settings that the nodes are known to have. */
-  readonly installed: ClusterSpec;
+  /** Whether the cluster listens on its API server's port, which then cannot change. */
+  readonly holdsApiPort?: boolean;
+  /** What the containers or VMs of release 1.36.0 say about their settings. It counts only for a cluster without a record. */
+  readonly unrecorded?: ClusterSpec | undefined;
   /** The URL includes a token. It is undefined if the current user cannot read that. */
   readonly dashboardUrl?: string | undefined;
   /** The processes that connect a running cluster to the host, and have exited. A start restarts them. */
@@ -53,7 +55,7 @@ export interface StartRequest {
   /** The settings of this command. */
   readonly changes: ClusterSpec;
   /** The settings that the record will have. */
-  readonly recorded: ClusterSpec;
+  readonly recorded: CompleteSpec;
   /** The snapshot to restore. */
   readonly from?: string | undefined;
   /** The running cluster that a fork copies. It has the same back end. */
@@ -65,13 +67,33 @@ export interface StartRequest {
 }
 
 export interface StartedCluster extends Pick<ClusterStatus, 'nodes' | 'dashboardUrl'> {
-  /** The settings to record, because the back end has chosen them or could not change them. */
+  /** The settings to record, because only a snapshot's disks had them, or the back end could not change them. */
   readonly actual: ClusterSpec;
   readonly versions: Versions;
   /** The workloads that were ready before, and did not recover. The cluster is running nonetheless. */
   readonly notReady?: readonly string[] | undefined;
   /** Says why pods have no outbound access. */
   readonly notice?: string | undefined;
+}
+
+/**
+ * A back end's part in each step of one start. `lifecycle/steps.ts` orders the steps. A back end that passes the whole
+ * start on needs only `finish`.
+ */
+export interface ClusterStart {
+  /** Repairs the cluster's files, and gives the nodes the disks of a snapshot if the plan has one. */
+  provideDisks?(): Promise<void>;
+  buildImages?(): Promise<void>;
+  bootNodes?(): Promise<void>;
+  startControlPlane?(): Promise<void>;
+  joinNodes?(): Promise<void>;
+  /** Resolves when every node is Ready. */
+  waitUntilReady?(): Promise<void>;
+  removeWorkers?(): Promise<void>;
+  /** Resolves when the cluster would survive a power cut. */
+  finish(): Promise<StartedCluster>;
+  /** Runs last, whatever the outcome. */
+  close?(): Promise<void>;
 }
 
 export interface SaveResult {
@@ -94,8 +116,8 @@ export interface ClusterBackend {
   check(): Promise<readonly string[]>;
   /** Throws if a snapshot would lose data with this Kubernetes version, before anything is created. */
   checkSnapshot?(file: string, version: KubernetesVersion): Promise<void>;
-  /** Creates, starts or repairs the cluster, and resolves when every node is Ready. */
-  start(request: StartRequest): Promise<StartedCluster>;
+  /** Returns the steps that create, start or repair the cluster. It runs none of them. */
+  prepareStart(request: StartRequest): ClusterStart;
   /** Stops the pods gracefully, unless `force` is set, and powers the nodes off. */
   stop(force: boolean): Promise<ShutdownResult>;
   /** Removes the nodes and their data, without stopping their pods. */

@@ -22,7 +22,6 @@ import type { EngineFacts } from '../drivers/docker/engine.ts';
 import { withServer } from '../host/admin-kubeconfig.ts';
 import {
   settingsWith,
-  withChanges,
   type ClusterSpec,
   type CompleteSpec,
   clusterSettingsOf,
@@ -31,12 +30,13 @@ import {
 import { throwIfInterrupted, type ShutdownResult } from '../shutdown/shut-down.ts';
 import { reportFullDisk } from '../state/disk-full.ts';
 import type {
-  SaveResult,
-  ClusterBackend,
   BackendContext,
+  ClusterBackend,
+  ClusterStart,
   ClusterStatus,
-  StartRequest,
+  SaveResult,
   StartedCluster,
+  StartRequest,
   Versions,
 } from './backend.ts';
 import type { EngineObjects } from '../drivers/docker/engine-objects.ts';
@@ -52,7 +52,6 @@ import { syncDirectory } from '../../base/files/replace-file.ts';
 export interface StartedState extends Versions, Pick<StartedCluster, 'notReady' | 'notice'> {
   readonly nodes: readonly NodeState[];
   readonly kubeconfig: string;
-  readonly isQuick: boolean;
 }
 
 /** What a method that boots nodes must know about the engine. */
@@ -62,9 +61,9 @@ interface AgentStart extends Pick<StartRequest, 'from'>, AgentEngine {
   readonly isReset: boolean;
   /** Whether the host's checks have covered the engine's kernel. */
   readonly sharesKernel: boolean;
-  /** The settings for a new cluster. */
+  /** The settings that a new cluster inherits. */
   readonly spec: ClusterSpec;
-  /** The settings for an existing one. */
+  /** The settings that also apply to an existing one. */
   readonly changes: ClusterSpec;
   readonly force: boolean;
 }
@@ -90,7 +89,7 @@ export function specsInContainer(
 ): Pick<AgentStart, 'spec' | 'changes'> {
   const { workers, controlPlanes, kubernetesVersion } = changes;
   const all: ClusterSpec = {
-    ...withChanges(recorded, { kubernetesVersion }),
+    ...recorded,
     ...ofHost,
     driver: 'namespaces',
     offline,
@@ -131,10 +130,10 @@ export class DockerBackend implements ClusterBackend {
 
   async status(): Promise<ClusterStatus> {
     const nodes = (await (await this.#driver.runningContainer())?.nodes()) ?? [];
-    const { rows, engine, apiPort } = this.#objects;
+    const { rows, engine } = this.#objects;
     const exists = rows.length > 0 || engine.image !== undefined;
     const state = nodes.some(({ isUp }) => isUp) ? 'running' : exists ? 'stopped' : 'none';
-    return { state, nodes, installed: { ...(nodes.length > 0 && specOfNodes(nodes)), apiPort } };
+    return { state, nodes, holdsApiPort: rows[0]?.State === 'running' };
   }
 
   publishedPorts(): readonly ForwardedPort[] {
@@ -149,7 +148,12 @@ export class DockerBackend implements ClusterBackend {
     return checkContainerSettings(this.#context.spec);
   }
 
-  async start(request: StartRequest): Promise<StartedCluster> {
+  /** The agent in the container runs the steps. */
+  prepareStart(request: StartRequest): ClusterStart {
+    return { finish: () => this.#start(request) };
+  }
+
+  async #start(request: StartRequest): Promise<StartedCluster> {
     const { from, source, force = false } = request;
     const { stateDirectory, spec, host } = this.#context;
     const shutDown = async (): Promise<void> => throwIfInterrupted(await this.stop(false));
@@ -176,8 +180,8 @@ export class DockerBackend implements ClusterBackend {
     const apiServer = `https://127.0.0.1:${apiPort}`;
     await writeKubeconfig({ readFile: () => Promise.resolve(kubeconfig) }, { stateDirectory, driver: { apiServer } });
     await this.#objects.forwarder.publish(withServer(kubeconfig, apiServer), nodes);
-    // A snapshot determines these. Later commands check their settings against them.
-    const actual = { ...specOfNodes(nodes), quick: state.isQuick || undefined, apiPort };
+    // A reset returns to the nodes of a snapshot, which only the container has.
+    const actual = { ...specOfNodes(nodes), apiPort };
     return { nodes: container.nodesOf(nodes), actual, versions: { kubernetesVersion, upgradingTo }, notReady, notice };
   }
 

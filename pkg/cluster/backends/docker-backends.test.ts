@@ -41,12 +41,12 @@ const legacyLabels = { 'io.coxswain.machine': 'm-k8s', 'io.coxswain.ip': '172.18
 
 test('a cluster of release 2.0.0 reports the nodes and the API port of its containers', async () => {
   containers = [{ Id: 'a', State: 'running', Labels: legacyLabels }];
-  expect(await (await open()).status()).toMatchObject({ state: 'running', installed: { apiPort: 7443, workers: 0 } });
+  expect(await (await open()).status()).toMatchObject({ state: 'running', unrecorded: { apiPort: 7443, workers: 0 } });
 });
 
 test('a cluster whose container has exited counts as stopped', async () => {
   containers = [{ Id: 'a', State: 'exited', Labels: { 'io.coxswain.port': '7443' } }];
-  expect(await (await open()).status()).toEqual({ state: 'stopped', nodes: [], installed: { apiPort: 7443 } });
+  expect(await (await open()).status()).toEqual({ state: 'stopped', nodes: [], holdsApiPort: false });
 });
 
 test.each<[ClusterSpec, string]>([

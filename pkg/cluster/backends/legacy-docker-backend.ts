@@ -1,11 +1,11 @@
 import { legacyClusterError } from '../contracts/driver-features.ts';
 import type { EngineObjects } from '../drivers/docker/engine-objects.ts';
-import { LegacyDriver } from '../drivers/docker/legacy-driver.ts';
+import { LegacyDriver } from '../migration/docker/legacy-driver.ts';
 import { withoutGoneCas } from '../host/host-paths.ts';
 import { specOfNodes } from '../settings/cluster-spec.ts';
 import type { BackendContext, ClusterBackend } from './backend.ts';
 import { checkContainerSettings } from './docker-backend.ts';
-import { bringUpOptions, fixedNodeOperations, moveToVersion, startNodes } from './start-nodes.ts';
+import { bringUpOptions, fixedNodeOperations, moveToVersion, repairNodes } from './start-nodes.ts';
 
 /** Runs a Docker cluster of release 1.36.0 or 2.0.0, which has a container for each node. */
 export function legacyDockerBackend(context: BackendContext, objects: EngineObjects): ClusterBackend {
@@ -13,8 +13,15 @@ export function legacyDockerBackend(context: BackendContext, objects: EngineObje
   const driver = new LegacyDriver({ ...context.host, stateDirectory: context.stateDirectory, spec }, objects);
   // The containers have their images.
   const options = { ...bringUpOptions(context, driver), hasImages: true };
+  const operations = fixedNodeOperations(options, context);
   return {
-    ...fixedNodeOperations(options, context, (nodes) => ({ ...specOfNodes(nodes), apiPort: driver.hostPort })),
+    ...operations,
+    async status() {
+      const status = await operations.status();
+      const unrecorded = { ...status.unrecorded, ...specOfNodes(status.nodes), apiPort: driver.hostPort };
+      // The port is a part of the control plane's container, so it cannot change even while that is stopped.
+      return { ...status, holdsApiPort: true, unrecorded };
+    },
     publishedPorts: () => objects.forwarder.ports(),
     require(feature) {
       if (feature !== 'load' && feature !== 'upgrade --kubernetes-version') throw legacyClusterError(feature);
@@ -28,7 +35,7 @@ export function legacyDockerBackend(context: BackendContext, objects: EngineObje
     async upgrade(version) {
       // The nodes keep the release in their image, so only the Kubernetes version can change.
       if (version === undefined) throw legacyClusterError('upgrade');
-      await moveToVersion(options, context, await startNodes(options, context), version);
+      await moveToVersion(options, context, await repairNodes(options, context), version);
     },
     load: (sources, progress) => driver.load(sources, progress),
     listImages: () => Promise.reject(legacyClusterError('image')),

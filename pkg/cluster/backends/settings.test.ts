@@ -63,7 +63,7 @@ const namespacesInput: Input = async (spec) => {
 const dockerInput: Input = async (spec, recorded) => {
   const engine = { product: 'Docker' } as EngineFacts;
   const request = { label: '/state', engine, env: {}, cas: spec.caFiles.join(), hostPort: spec.apiPort, aliases: [] };
-  const inside = specsInContainer(spec, { recorded, changes: recorded }).spec;
+  const inside = specsInContainer(spec, { recorded: spec, changes: recorded }).spec;
   const container = containerConfig({ ...request, settings: clusterSettingsOf(spec) });
   return [container, spec.ports, spec.build, rangesOf(spec), await namespacesInput(completeSpec(inside), inside)];
 };

@@ -24,10 +24,11 @@ async function withCopy<T>(cluster: NamespacesOptions, use: (copy: ClusterCopy) 
   const nodes = driver.nodes();
   if (driver.quick !== undefined) await flushState(cluster);
   try {
-    const version = await runningVersion(cluster, nodes);
+    const kubernetesVersion = await runningVersion(cluster, nodes);
+    const settings = { kubernetesVersion, ranges: driver.ranges, quick: driver.quick };
     const hasReplacedBuilds = readReplacedBuilds(imagePlaces(stateDirectory).replaced).length > 0;
     const users = hasReplacedBuilds ? await listClusterImageUsers(stateDirectory).catch(() => undefined) : [];
-    return await use(await copyCluster(stateDirectory, nodes, progress, version, users));
+    return await use(await copyCluster(stateDirectory, nodes, progress, settings, users));
   } finally {
     await removePath(sandboxFiles.saving.pathIn(sandboxOf(stateDirectory)));
   }

@@ -1,15 +1,14 @@
 /** What the back ends share that bootstrap Kubernetes from the host. */
 import { SystemClock } from '../../base/clock.ts';
-import type { BringUpOptions } from '../bootstrap/bring-up.ts';
+import type { Bootstrap, BringUpOptions } from '../bootstrap/bring-up.ts';
 import { KubeadmBootstrap } from '../bootstrap/kubeadm-bootstrap.ts';
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
 import type { ClusterNode, NodeDriver } from '../contracts/node.ts';
 import { isControlPlane } from '../contracts/topology.ts';
 import { isQuick, QuickBootstrap } from '../quick/quick-cluster.ts';
-import type { ClusterSpec } from '../settings/cluster-spec.ts';
 import { isHalfStopped, shutDown, shutDownFirst } from '../shutdown/shut-down.ts';
 import { changeVersion, runningVersion } from '../upgrade/change-version.ts';
-import type { BackendContext, ClusterBackend, StartedCluster } from './backend.ts';
+import type { BackendContext, ClusterBackend, ClusterStart, StartedCluster, Versions } from './backend.ts';
 import { unrecordedVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 
 export function bringUpOptions<Driver extends NodeDriver>(
@@ -25,18 +24,76 @@ export function bringUpOptions<Driver extends NodeDriver>(
   return options;
 }
 
-/** Boots the nodes, and completes whatever Kubernetes lacks on them. */
-export async function startNodes(
+/** The steps that boot the nodes, and complete whatever Kubernetes lacks on them. */
+export class NodeStart implements ClusterStart {
+  protected readonly context: BackendContext;
+  protected options: BringUpOptions;
+  #bootstrap: Bootstrap | undefined;
+  #notReady: readonly string[] | undefined;
+
+  constructor(options: BringUpOptions, context: BackendContext) {
+    this.options = options;
+    this.context = context;
+  }
+
+  /** Created on first use, because providing the disks can change the options. */
+  protected get bootstrap(): Bootstrap {
+    const { options } = this;
+    this.#bootstrap ??= isQuick(options) ? new QuickBootstrap(options) : new KubeadmBootstrap(options);
+    return this.#bootstrap;
+  }
+
+  async buildImages(): Promise<void> {
+    if (isHalfStopped(this.options.stateDirectory)) await this.options.shutDown();
+    await this.bootstrap.buildImages();
+  }
+
+  bootNodes(): Promise<void> {
+    return this.bootstrap.bootNodes();
+  }
+
+  startControlPlane(): Promise<void> {
+    return this.bootstrap.startControlPlane();
+  }
+
+  joinNodes(): Promise<void> {
+    return this.bootstrap.joinNodes();
+  }
+
+  async waitUntilReady(): Promise<void> {
+    this.#notReady = await workloadsNotReady(this.bootstrap.waitUntilReady());
+  }
+
+  async finish(): Promise<StartedCluster> {
+    const { nodes } = this.bootstrap;
+    this.bootstrap.close();
+    const versions = await versionsOfNodes(this.options, this.context, nodes);
+    return { nodes, notReady: this.#notReady, versions, actual: {} };
+  }
+
+  async close(): Promise<void> {
+    this.#bootstrap?.close();
+  }
+}
+
+async function versionsOfNodes(
   options: BringUpOptions,
   { versions }: BackendContext,
-): Promise<Omit<StartedCluster, 'actual'>> {
+  nodes: readonly ClusterNode[],
+): Promise<Versions> {
+  const stored = versions.read();
+  return stored.upgradingTo === undefined ? { kubernetesVersion: await runningVersion(options, nodes) } : stored;
+}
+
+/** Repairs a running cluster before an upgrade. The upgrade may be what repairs the workloads that are not ready. */
+export async function repairNodes(
+  options: BringUpOptions,
+  context: BackendContext,
+): Promise<Pick<StartedCluster, 'nodes' | 'versions'>> {
   if (isHalfStopped(options.stateDirectory)) await options.shutDown();
   const bootstrap = isQuick(options) ? new QuickBootstrap(options) : new KubeadmBootstrap(options);
-  const notReady = await workloadsNotReady(bootstrap.run());
-  const { nodes } = bootstrap;
-  const stored = versions.read();
-  if (stored.upgradingTo !== undefined) return { nodes, notReady, versions: stored };
-  return { nodes, notReady, versions: { kubernetesVersion: await runningVersion(options, nodes) } };
+  await workloadsNotReady(bootstrap.run());
+  return { nodes: bootstrap.nodes, versions: await versionsOfNodes(options, context, bootstrap.nodes) };
 }
 
 /** Changes the Kubernetes version of a cluster that has started, and records the change before and after. */
@@ -46,11 +103,12 @@ export async function moveToVersion(
   started: Pick<StartedCluster, 'nodes' | 'versions'>,
   to: KubernetesVersion,
 ): Promise<void> {
-  const { kubernetesVersion: current = unrecordedVersion, upgradingTo } = started.versions;
+  const { kubernetesVersion: current = options.spec.kubernetesVersion, upgradingTo } = started.versions;
   // Going back from an unfinished change starts at that change's target.
   const from = to === current ? (upgradingTo ?? current) : current;
-  const onBegin = (): Promise<void> => versions.write({ kubernetesVersion: from, upgradingTo: to });
-  if (to !== current || upgradingTo !== undefined) await changeVersion(options, started.nodes, { from, to }, onBegin);
+  const record = (kubernetesVersion: KubernetesVersion): Promise<void> =>
+    versions.write({ kubernetesVersion, upgradingTo: to });
+  if (to !== current || upgradingTo !== undefined) await changeVersion(options, started.nodes, { from, to }, record);
   await versions.write({ kubernetesVersion: to });
 }
 
@@ -65,28 +123,31 @@ export function workloadsNotReady(start: Promise<unknown>): Promise<readonly str
   );
 }
 
-/**
- * Returns the operations for a driver that lists its nodes even while they are off, and cannot remove any.
- * `settingsOf` returns the settings that the nodes are known to have.
- */
+/** The start of a cluster whose driver cannot remove nodes. */
+class FixedNodeStart extends NodeStart {
+  override async finish(): Promise<StartedCluster> {
+    const started = await super.finish();
+    const { spec, host } = this.context;
+    const workers = started.nodes.filter((node) => !isControlPlane(node)).length;
+    if (workers > spec.workers) {
+      host.print(`Keeping all ${workers} workers: the ${spec.driver} driver cannot remove nodes`);
+    }
+    return { ...started, actual: { workers } };
+  }
+}
+
+/** Returns the operations for a driver that lists its nodes even while they are off, and cannot remove any. */
 export function fixedNodeOperations(
   options: BringUpOptions,
   context: BackendContext,
-  settingsOf: (nodes: readonly ClusterNode[]) => ClusterSpec,
-): Pick<ClusterBackend, 'status' | 'start' | 'stop'> {
+): Pick<ClusterBackend, 'status' | 'prepareStart' | 'stop'> {
   return {
     async status() {
       const nodes = await options.driver.nodes();
       const state = nodes.some(({ isUp }) => isUp) ? 'running' : nodes.length > 0 ? 'stopped' : 'none';
-      return { state, nodes, installed: settingsOf(nodes) };
+      return { state, nodes, unrecorded: state === 'none' ? undefined : { kubernetesVersion: unrecordedVersion } };
     },
-    async start({ changes, hasImages = false }) {
-      const started = await startNodes({ hasImages, ...options }, context);
-      const count = started.nodes.filter((node) => !isControlPlane(node)).length;
-      if (count > (changes.workers ?? count))
-        context.host.print(`Keeping all ${count} workers: the ${context.spec.driver} driver cannot remove nodes`);
-      return { ...started, actual: settingsOf(started.nodes) };
-    },
+    prepareStart: ({ hasImages = false }) => new FixedNodeStart({ hasImages, ...options }, context),
     stop: (force) => shutDown(options, context.host, force),
   };
 }

@@ -11,7 +11,7 @@ export function vagrantBackend(context: BackendContext): ClusterBackend {
     throw missingFeatureError(spec.driver, feature);
   };
   return {
-    ...fixedNodeOperations(bringUpOptions(context, driver), context, () => ({})),
+    ...fixedNodeOperations(bringUpOptions(context, driver), context),
     // The host reaches the nodes directly.
     publishedPorts: () => [],
     require: reject,

@@ -7,10 +7,8 @@ import type { SecretList } from '../../generated/types/core-v1.ts';
 import { randomToken, tokenFrom } from '../../kubeadm/cluster/tokens.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import type { ClusterNode } from '../contracts/node.ts';
+import { fixedToken, withoutFixedToken } from '../migration/join-token.ts';
 import { mustExec, readFileIfExists } from './node-commands.ts';
-
-/** Every kubeadm cluster of release 2.0.0 or older has this token, without an expiration. */
-const fixedToken = '123456.1234567890123456';
 
 export const kubeadmConfigFile = '/etc/kubernetes/kubeadm-config.yaml';
 
@@ -86,9 +84,7 @@ export class JoinToken {
 /** With the file of release 2.0.0, `kubeadm init` and `kubeadm token create` would bring the fixed token back. */
 export async function removeFixedTokenFromConfig(node: ClusterNode): Promise<void> {
   const text = await readFileIfExists(node, kubeadmConfigFile);
-  if (text?.includes(fixedToken) !== true) return;
-  const changed = text
-    .replaceAll(fixedToken, randomToken(new SystemRandom()))
-    .replace(/^( +ttl:) "?0s"?$/m, `$1 ${joinTokenFields.ttl}`);
-  await node.writeFile(kubeadmConfigFile, changed, 0o600);
+  if (text === undefined) return;
+  const changed = withoutFixedToken(text, joinTokenFields.ttl);
+  if (changed !== text) await node.writeFile(kubeadmConfigFile, changed, 0o600);
 }

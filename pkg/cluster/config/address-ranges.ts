@@ -66,6 +66,12 @@ export function parseRangeList(text: string, subject = ''): string {
   throw new OptionError(`${subject}"${text}" ${problem}`);
 }
 
+/** Returns the last value of a flag in a command line or a manifest, if it is a list of ranges. */
+export function lastRangeFlag(text: string, name: string): string | undefined {
+  const value = [...text.matchAll(new RegExp(`(?:^|[\\s'"])--${name}=([^\\s'"]+)`, 'g'))].at(-1)?.[1];
+  return value?.split(',').every((cidr) => parseCidr(cidr) !== undefined) === true ? value : undefined;
+}
+
 /** Returns the ranges of a cluster that is created with these settings. A component's flag overrides a setting. */
 export function rangesOf(settings: RangeSettings): ClusterRanges {
   const [pods = [], services = []] = [

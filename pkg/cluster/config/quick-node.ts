@@ -1,4 +1,3 @@
-import { findKubernetesVersion, unrecordedVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { balancerPool, isControlPlane, type NodeService } from '../contracts/topology.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 
@@ -9,18 +8,6 @@ export const adminFile = '/etc/kubernetes/admin.conf';
 export const externalAdminFile = '/etc/kubernetes/lab-admin.conf';
 export const controlSocket = '/run/coxswain.sock';
 export const logFile = '/var/log/single-node.log';
-
-const versionFlag = '--kubernetes-version=';
-
-export function versionOfQuickFlags(flags: readonly string[]): KubernetesVersion {
-  const value = flags.find((flag) => flag.startsWith(versionFlag))?.slice(versionFlag.length);
-  return findKubernetesVersion(value ?? '') ?? unrecordedVersion;
-}
-
-export function withQuickVersion(flags: readonly string[], version: KubernetesVersion): readonly string[] {
-  const others = flags.filter((flag) => !flag.startsWith(versionFlag));
-  return [...others, `${versionFlag}${version}`];
-}
 
 /** The kubeconfig that a worker waits for. It is not kubelet.conf, where release 1.36.0 left an admin certificate. */
 export const joinFile = '/etc/kubernetes/node.conf';
@@ -36,9 +23,8 @@ export function singleNodeService(
     `--load-balancer-addresses=${balancerPool(node)}`,
   ];
   const own = isControlPlane(node) ? controls : [`--join=${joinFile}`];
-  const completeFlags = withQuickVersion(flags, versionOfQuickFlags(flags));
   return {
     name: 'single-node',
-    command: ['coxswain', 'single-node', `--node-name=${node.name}`, ...own, ...completeFlags],
+    command: ['coxswain', 'single-node', `--node-name=${node.name}`, ...own, ...flags],
   };
 }

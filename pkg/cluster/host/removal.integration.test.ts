@@ -99,17 +99,19 @@ async function bringUp({ spec, stateDirectory, host }: BackendContext): Promise<
   write(path.join(stateDirectory, 'kubeconfig'), withContext('', { names, cluster, user: { token: ours } }, true));
 }
 
-/** The clusters have their real back ends, except for `start`. */
+/** The clusters have their real back ends, except for their start. */
 function hostWith(afterStart = (): void => undefined) {
   const backendOf = async (context: BackendContext): Promise<ClusterBackend> => {
     const backend = await openBackend(context);
-    backend.start = async ({ plan }) => {
-      if (plan === 'reset')
-        await resetDisks(path.join(context.stateDirectory, 'lab'), async () => {}, context.host.progress);
-      await bringUp(context);
-      afterStart();
-      return startedCluster(context);
-    };
+    backend.prepareStart = ({ plan }) => ({
+      finish: async () => {
+        if (plan === 'reset')
+          await resetDisks(path.join(context.stateDirectory, 'lab'), async () => {}, context.host.progress);
+        await bringUp(context);
+        afterStart();
+        return startedCluster(context);
+      },
+    });
     return backend;
   };
   const env = { HOME: path.join(root, 'home'), XDG_STATE_HOME: path.join(root, 'state') };

@@ -1,13 +1,14 @@
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { must } from '../../base/assert.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
+import { rangesOf } from '../config/address-ranges.ts';
 import { bootSandbox } from '../drivers/namespaces/boot.ts';
 import { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
+import { migrateRecord, recordOfSandbox } from '../migration/records.ts';
 import { sandboxPid, nodePids, uplinkPid } from './sandbox-process.ts';
-import { profiles } from '../settings/profiles.ts';
-import { completeSpec, plannedNodes, resolveSpec } from '../settings/resolve.ts';
-import { migratedRecord } from '../state/cluster-record.ts';
+import { completeSpec, plannedNodes } from '../settings/resolve.ts';
 
 const deployDirectory = path.resolve(__dirname, '../../../deploy');
 const scripts = path.join(deployDirectory, 'node');
@@ -47,8 +48,7 @@ test('processes that reuse the PIDs in the state files after a reboot are left a
   expect(driver.nodes()).toEqual([]);
   writeFileSync(path.join(root, 'host-port'), '7443');
   writeFileSync(path.join(root, 'machines.json'), JSON.stringify(plannedNodes({})));
-  const sources = { request: {}, profile: profiles.make, host: { isOffline: true } };
-  const { spec } = resolveSpec({ ...sources, record: migratedRecord(stateDirectory), installed: driver.installed });
+  const { spec } = migrateRecord(stateDirectory, must(recordOfSandbox(stateDirectory), 'the directory has nodes'));
   expect(spec.apiPort).toBe(7443); // The previous port is kept.
   await driver.down({ purge: false });
   expect([first, uplink].map(isAlive)).toEqual([true, true]);
@@ -58,7 +58,7 @@ test('processes that reuse the PIDs in the state files after a reboot are left a
 (canBoot ? test : test.skip)(
   '"down" kills a sandbox whose start was interrupted before it wrote its PID file (needs root)',
   async () => {
-    await bootSandbox({ root, scripts });
+    await bootSandbox({ root, scripts }, { gateway: '192.168.1.1', ranges: rangesOf({}) });
     const pid = sandboxPid(root) ?? 0;
     expect(readFileSync(`/proc/${pid}/comm`, 'utf8')).toBe('tini-static\n');
     rmSync(path.join(root, 'pid'));

@@ -37,11 +37,13 @@ function rig(driver: DriverName = 'namespaces') {
     return {
       ...fake,
       check: () => (driver === 'docker' ? checkContainerSettings(spec) : new NamespacesBackend(context).check()),
-      start: async (request) => {
-        await copyFlagFiles(request.recorded, stateDirectory);
-        boots.push(withoutGonePaths(spec, stateDirectory).spec);
-        return fake.start(request);
-      },
+      prepareStart: (request) => ({
+        ...fake.prepareStart(request),
+        provideDisks: async () => {
+          await copyFlagFiles(request.recorded, stateDirectory);
+          boots.push(withoutGonePaths(spec, stateDirectory).spec);
+        },
+      }),
     };
   };
   const cluster = new LocalCluster(at('state'), quietHost(backendOf, { print: (line) => void lines.push(line) }), {

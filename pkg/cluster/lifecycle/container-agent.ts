@@ -45,13 +45,12 @@ const nodeStates = (nodes: readonly ClusterNode[]): readonly NodeState[] =>
 /** Waits for a start, and describes the cluster. A cluster whose workloads do not recover is still running. */
 async function stateAfter(cluster: LocalCluster, start: Promise<unknown>): Promise<StartedState> {
   const notReady = await workloadsNotReady(start);
-  const { nodes, installed } = await cluster.status();
+  const { nodes } = await cluster.status();
   return {
     ...cluster.versions,
     nodes: nodeStates(nodes),
     kubeconfig: await readFile(cluster.kubeconfigFile, 'utf8'),
     notReady,
-    isQuick: installed.quick === true,
     notice: sandboxFiles.networkNotice.read(sandboxOf(cluster.stateDirectory)),
   };
 }
@@ -110,8 +109,8 @@ function methodsOf(
         for (const warning of await kernelWarnings(stateDirectory, sharesKernel)) host.print(warning);
       const engineHost = await findHost(spec, engine);
       // The engine may have lost its volume, in which case the cluster is created again.
-      const given = cluster.record?.isComplete === true ? changes : spec;
-      const start = isReset ? open(engineHost, given).reset({ force }) : open(engineHost).start({ from }, given);
+      const target = open(engineHost, changes);
+      const start = isReset ? target.reset({ force }) : target.start({ from, inherited: spec });
       return stateAfter(cluster, start).finally(() => from !== undefined && rm(from, { force: true }));
     },
     upgrade: async ({ kubernetesVersion, ...engine }) => {

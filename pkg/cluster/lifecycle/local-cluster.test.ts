@@ -33,10 +33,12 @@ test('a creation that failed before kubeadm wrote its manifests resumes with oth
 test('a reset keeps the later version of a snapshot that only the back end can see', async () => {
   const requested: unknown[] = [];
   const host = hostWith((context) => ({
-    start: async ({ changes }) => {
-      requested.push(changes.kubernetesVersion);
-      return { ...startedCluster(context), versions: { kubernetesVersion: '1.37' } };
-    },
+    prepareStart: ({ changes }) => ({
+      finish: async () => {
+        requested.push(changes.kubernetesVersion);
+        return { ...startedCluster(context), versions: { kubernetesVersion: '1.37' } };
+      },
+    }),
   }));
   const spec = { driver: 'docker', kubernetesVersion: '1.36' } as const;
   await stateFiles.record.write(directory, { version: 1, isComplete: true, spec });
@@ -87,7 +89,7 @@ test('a deletion with a time limit stops only the pods that can write to the hos
     const node = new FakeNode('m-k8s', () => ({ code: 1 }));
     const stop = jest.fn();
     const print = jest.fn();
-    const host = hostWith(() => ({ stop, status: async () => ({ state: 'running', nodes: [node], installed: {} }) }));
+    const host = hostWith(() => ({ stop, status: async () => ({ state: 'running', nodes: [node] }) }));
     const spec = { driver: 'namespaces', mounts: [{ hostPath: directory, nodePath: '/src', readOnly }] } as const;
     await stateFiles.record.write(directory, { version: 1, isComplete: true, spec });
     await new LocalCluster(directory, { ...host, print }).delete({ podsMsMax: 5_000 });

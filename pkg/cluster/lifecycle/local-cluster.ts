@@ -2,7 +2,7 @@ import { existsSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { must } from '../../base/assert.ts';
 import { SystemClock } from '../../base/clock.ts';
-import { errorMessage } from '../../base/errors.ts';
+import { attempt, errorMessage } from '../../base/errors.ts';
 import type { BuildRequest, BuiltImage } from '../builder/build-request.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { Progress } from '../contracts/progress.ts';
@@ -11,6 +11,7 @@ import type { DriverFeature } from '../contracts/driver-features.ts';
 import type { DownOptions, StopOptions } from '../contracts/node.ts';
 import { freePort } from '../host/free-port.ts';
 import { checkRemovable, removeClusterFiles, removeEmpty, removeKubeconfig, removeRecord } from '../host/removal.ts';
+import { driverOfFiles, migrateRecord, recordOfSandbox } from '../migration/records.ts';
 import {
   differingSettings,
   settingsWith,
@@ -18,6 +19,7 @@ import {
   type ClusterSpec,
   type CompleteSpec,
 } from '../settings/cluster-spec.ts';
+import { completeSpec } from '../settings/resolve.ts';
 import { type ShutdownResult, throwIfInterrupted } from '../shutdown/shut-down.ts';
 import { stopWorkloads } from '../shutdown/stop-workloads.ts';
 import { observeCluster } from './observe.ts';
@@ -32,12 +34,11 @@ import {
   writesToHost,
 } from '../backends/backend.ts';
 import { withClusterLock } from '../state/cluster-lock.ts';
-import type { ClusterRecord } from '../state/formats.ts';
+import type { ClusterRecord, StoredRecord } from '../state/formats.ts';
 import { withoutGonePaths } from '../host/host-paths.ts';
 import { stateFiles, kubeconfigOf, layoutOf } from '../state/layout.ts';
-import { hasRecord, migratedRecord, driverOfFiles, writeRecord } from '../state/cluster-record.ts';
+import { currentSpec, hasRecord, writeRecord } from '../state/cluster-record.ts';
 import { reportFullDisk } from '../state/disk-full.ts';
-import { resolveSpec } from '../settings/resolve.ts';
 import { profiles } from '../settings/profiles.ts';
 import { isOfflineEnvironment } from '../config/cluster-settings.ts';
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
@@ -47,7 +48,10 @@ import type { LoadedImage } from '../images/load-images.ts';
 import { runPlan } from './steps.ts';
 
 export type StartOptions = Partial<
-  Pick<ClusterRequest, 'profile' | 'from' | 'source' | 'hasImages' | 'reservedPorts' | 'cleansUp'>
+  Pick<
+    ClusterRequest,
+    'profile' | 'from' | 'source' | 'inherited' | 'fallback' | 'hasImages' | 'reservedPorts' | 'cleansUp'
+  >
 >;
 
 export interface DeleteOptions extends StopOptions, Pick<DownOptions, 'keepsSharedImages'> {
@@ -105,13 +109,26 @@ export class LocalCluster {
   }
 
   /** The stored record, unless it belongs to another driver: each driver can have a cluster in the same directory. */
-  get record(): ClusterRecord | undefined {
+  get #storedRecord(): StoredRecord | undefined {
     const { driver } = this.#requested;
-    const isRequested = (record?: ClusterRecord): boolean => driver === undefined || record?.spec.driver === driver;
+    const isRequested = (record?: StoredRecord): boolean => driver === undefined || record?.spec.driver === driver;
     const own = stateFiles.record.read(this.stateDirectory);
     if (own !== undefined && isRequested(own)) return own;
-    const migrated = migratedRecord(this.stateDirectory);
-    return isRequested(migrated) ? migrated : undefined;
+    const recovered = recordOfSandbox(this.stateDirectory);
+    return isRequested(recovered) ? recovered : undefined;
+  }
+
+  /** Whether the directory has a cluster, and whether its creation has finished. It reads no file of the sandbox. */
+  get creation(): 'none' | 'incomplete' | 'complete' {
+    const record = this.#storedRecord;
+    if (record === undefined) return 'none';
+    return record.isComplete ? 'complete' : 'incomplete';
+  }
+
+  /** The record of release 2.2.0 or older is migrated here, and stored by the first command that changes the cluster. */
+  get record(): ClusterRecord | undefined {
+    const stored = this.#storedRecord;
+    return stored && migrateRecord(this.stateDirectory, stored);
   }
 
   get versions(): Versions {
@@ -119,15 +136,12 @@ export class LocalCluster {
     return { kubernetesVersion: spec?.kubernetesVersion, upgradingTo };
   }
 
-  /** The settings of the cluster as it is recorded. */
+  /** The settings of the cluster as it is recorded. Without a record, those of this command. */
   get spec(): CompleteSpec {
-    return this.#resolve(this.record?.spec ?? this.#requested);
-  }
-
-  #resolve(stored: ClusterSpec, installed: ClusterSpec = {}): CompleteSpec {
-    const host = { isOffline: isOfflineEnvironment(this.#host.env) };
-    const record = { spec: stored, isComplete: true };
-    return resolveSpec({ request: {}, profile: profiles.library, record, installed, host }).spec;
+    const isOffline = isOfflineEnvironment(this.#host.env);
+    const { record } = this;
+    if (record !== undefined) return currentSpec(record, isOffline);
+    return completeSpec(withChanges({ offline: isOffline }, this.#requested));
   }
 
   /** Returns the cluster's back end, for an operation that does not start it. */
@@ -190,7 +204,7 @@ export class LocalCluster {
     const host = this.#host;
     const changes = withChanges(this.#requested, given);
     const request = { profile: profiles.library, ...options, action, changes };
-    const present = await this.open(this.#resolve(withChanges(record?.spec ?? {}, { driver: changes.driver })));
+    const present = await this.open(withChanges(record?.spec ?? completeSpec({}), { driver: changes.driver }));
     if (action === 'reset') present.require('reset');
     const observed = await observeCluster(stateDirectory, await present.status(), record, request, host.env);
     const plan = planCluster(record, request, observed);
@@ -206,11 +220,15 @@ export class LocalCluster {
     return this.locked(async () => (await this.open(this.#survivingSpec)).stop(force));
   }
 
-  /** Like `spec`, but if the record is damaged or lost, the files of a driver show which one it was. */
+  /** Like `spec`, but it survives damaged files. If the record is damaged or lost, the files of a driver show which one it was. */
   get #survivingSpec(): CompleteSpec {
-    const stored = stateFiles.record.readUnlessDamaged(this.stateDirectory)?.spec;
-    const driver = this.#requested.driver ?? stored?.driver ?? driverOfFiles(this.stateDirectory);
-    return this.#resolve(stored !== undefined && stored.driver === driver ? stored : { ...this.#requested, driver });
+    const { stateDirectory } = this;
+    const stored = stateFiles.record.readUnlessDamaged(stateDirectory)?.spec;
+    const driver = this.#requested.driver ?? stored?.driver ?? driverOfFiles(stateDirectory);
+    const recorded = attempt(() => this.record?.spec) ?? stored;
+    return completeSpec(
+      recorded !== undefined && recorded.driver === driver ? recorded : { ...this.#requested, driver },
+    );
   }
 
   /** Removes the nodes and their data. With `purge`, it also removes the built images and the kubeconfig file. */
@@ -244,19 +262,18 @@ export class LocalCluster {
     await removeClusterFiles(stateDirectory, 'everything');
   }
 
-  /** Returns the back end of a running cluster that has a feature, with the settings that its nodes have. */
+  /** Returns the back end of a running cluster that has a feature. */
   async #running(feature: DriverFeature): Promise<ClusterStatus & { readonly backend: ClusterBackend }> {
-    const present = await this.open();
-    present.require(feature);
-    const status = await present.status();
+    const backend = await this.open();
+    backend.require(feature);
+    const status = await backend.status();
     // Images can be loaded in advance, for the nodes that the directory will get.
     const needsNodes = (feature !== 'load' && feature !== 'image') || !existsSync(layoutOf(this.stateDirectory));
     if (status.state === 'none' && needsNodes)
       throw new ClusterError('not-up', 'no cluster is up', 'run "coxswain create"');
     if (status.state === 'stopped')
       throw new ClusterError('not-up', 'the cluster is not running', 'run "coxswain start" first');
-    const stored = withChanges(this.record?.spec ?? {}, { driver: this.#requested.driver });
-    return { ...status, backend: await this.open(this.#resolve(stored, status.installed)) };
+    return { ...status, backend };
   }
 
   /** Upgrades a running cluster to this release, and to a Kubernetes version if one is given or a change is unfinished. */
@@ -338,10 +355,15 @@ export class LocalCluster {
   fork<T>(create: (spec: ClusterSpec, options: StartOptions) => Promise<T>): Promise<T> {
     return this.locked(async () => {
       const source = await this.#openForCopy('fork');
-      const usable = withoutGonePaths(this.record?.spec ?? {}, this.stateDirectory);
-      for (const warning of usable.warnings) this.#host.print(`Warning: ${warning}`);
-      const spec = settingsWith(usable.spec, 'isForked');
-      return create({ ...spec, registryPort: spec.registryPort && (await freePort()) }, { source });
+      const record = must(this.record, 'a cluster that can be forked has a record');
+      const { spec, warnings } = withoutGonePaths(record.spec, this.stateDirectory);
+      for (const warning of warnings) this.#host.print(`Warning: ${warning}`);
+      const inherited = {
+        ...settingsWith(spec, 'isForked'),
+        offline: record.followsOfflineVariable === true ? undefined : spec.offline,
+      };
+      const own = { driver: spec.driver, registryPort: spec.registryPort && (await freePort()) };
+      return create(own, { source, inherited });
     });
   }
 }

@@ -1,18 +1,25 @@
-import { settingRows, type ClusterSpec } from '../settings/cluster-spec.ts';
+import { isCompleteSpec, settingRows, type ClusterSpec } from '../settings/cluster-spec.ts';
 import type { ClusterRecord } from '../state/formats.ts';
 import { planCluster, type ClusterRequest, type ObservedState } from './plan.ts';
 import { profiles } from '../settings/profiles.ts';
 import { type HostConditions, completeSpec } from '../settings/resolve.ts';
 
 const stored: ClusterRecord = {
-  version: 1,
+  version: 2,
   isComplete: true,
   hasAnyPort: true,
-  spec: { driver: 'namespaces', kubernetesVersion: '1.36', workers: 1, apiPort: 7000, podNetworkCidr: '10.244.0.0/16' },
+  followsOfflineVariable: true,
+  spec: completeSpec({
+    driver: 'namespaces',
+    kubernetesVersion: '1.36',
+    workers: 1,
+    apiPort: 7000,
+    podNetworkCidr: '10.244.0.0/16',
+  }),
 };
 const incomplete = { ...stored, isComplete: false };
 const ofDocker: ClusterRecord = { ...stored, spec: { ...stored.spec, driver: 'docker' } };
-const ofVagrant: ClusterRecord = { ...stored, spec: { driver: 'vagrant' } };
+const ofVagrant: ClusterRecord = { ...stored, spec: completeSpec({ driver: 'vagrant' }) };
 const saved = { controlPlanes: 3, workers: 0 };
 
 type Observed = Partial<Omit<ObservedState, 'host'> & HostConditions>;
@@ -23,7 +30,6 @@ function plan(record: ClusterRecord | undefined, request: Partial<ClusterRequest
     { action: 'start', changes: {}, profile: profiles.library, ...request },
     {
       state: record === undefined ? 'none' : 'stopped',
-      installed: {},
       host: { isOffline: false, ...observed },
       ...observed,
     },
@@ -53,17 +59,21 @@ test.each([
 });
 
 test.each([
-  ['start', undefined, undefined, undefined],
-  ['start', '1.37', undefined, '1.37'],
-  ['reset', undefined, undefined, '1.36'],
-  ['reset', undefined, '1.37', '1.37'],
-  ['reset', '1.36', '1.37', '1.36'],
-] as const)('%s with the version %s and a snapshot of %s changes to %s', (action, wanted, ofSnapshot, version) => {
-  const observed = { saved: ofSnapshot && { ...saved, kubernetesVersion: ofSnapshot } };
-  const planned = plan(stored, { action, changes: { kubernetesVersion: wanted } }, observed);
-  expect(planned.version).toBe(version);
-  expect(planned.record.spec.kubernetesVersion).toBe('1.36');
-});
+  ['start', undefined, undefined, undefined, '1.36'],
+  ['start', '1.37', undefined, '1.37', '1.36'],
+  ['reset', undefined, undefined, '1.36', '1.36'],
+  ['reset', undefined, '1.35', '1.36', '1.35'],
+  ['reset', undefined, '1.37', '1.37', '1.37'],
+  ['reset', '1.36', '1.37', '1.36', '1.37'],
+] as const)(
+  '%s with the version %s and a snapshot of %s changes to %s',
+  (action, wanted, ofSnapshot, version, booted) => {
+    const observed = { saved: ofSnapshot && { ...saved, kubernetesVersion: ofSnapshot } };
+    const planned = plan(stored, { action, changes: { kubernetesVersion: wanted } }, observed);
+    expect(planned.version).toBe(version);
+    expect(planned.spec.kubernetesVersion).toBe(booted);
+  },
+);
 
 test.each([
   ['the environment', undefined, {}, { isOffline: true }, { spec: { offline: true } }],
@@ -71,6 +81,7 @@ test.each([
   ['the snapshot', undefined, {}, { saved }, { spec: { controlPlanes: 3 } }],
   ['a taken port', stored, {}, { freePort: 7001 }, { spec: { apiPort: 7001 }, hasAnyPort: true }],
   ['--api-port', stored, { apiPort: 8000 }, { freePort: 7001 }, { spec: { apiPort: 8000 }, hasAnyPort: false }],
+  ['the port that is held', stored, { apiPort: 8000 }, { holdsApiPort: true }, { spec: { apiPort: 7000 } }],
   ['an unfinished creation', incomplete, { workers: 3 }, {}, { spec: { workers: 3, apiPort: 7000 } }],
 ] as const)('the record reflects %s', (_, record, changes, observed, expected) => {
   expect(plan(record, { changes }, observed).record).toMatchObject(expected);
@@ -85,18 +96,17 @@ test('a start changes exactly the settings that the table marks as changeable', 
 });
 
 test.each([
-  ['the nodes that exist', {}, { installed: { workers: 4 } }, 4],
-  ['the record, if the nodes cannot be listed', {}, {}, 1],
-  ['the request', { changes: { workers: 2 } }, { installed: { workers: 4 } }, 2],
-  ['the snapshot, for a reset', { action: 'reset' }, { installed: { workers: 4 }, saved }, 0],
+  ['the record', {}, {}, 1],
+  ['the request', { changes: { workers: 2 } }, {}, 2],
+  ['the snapshot, for a reset', { action: 'reset' }, { saved }, 0],
 ] as const)('the number of workers is that of %s', (_, request, observed, workers) => {
   expect(plan(stored, request, observed).spec.workers).toBe(workers);
 });
 
 test.each([
   ['create', {}, {}, { etcdMembers: 1, podNetworkCidr: '172.16.0.0/16' }],
-  ['create', { quick: true }, {}, { etcdMembers: 3, workers: 0 }],
-  ['create', {}, { saved }, { etcdMembers: 3, controlPlanes: 3 }],
+  ['create', { quick: true }, {}, { etcdMembers: 1, workers: 0 }],
+  ['create', {}, { saved }, { etcdMembers: 1, controlPlanes: 3 }],
   ['kind', { serviceCidr: '10.1.0.0/16' }, {}, { podNetworkCidr: '10.244.0.0/16', serviceCidr: '10.1.0.0/16' }],
   ['kind', { disable: ['coredns'] }, {}, { disable: ['coredns', ...profiles.kind.spec.disable] }],
   ['make', {}, {}, { etcdMembers: 3, nodeNetwork: '192.168.1.0/24', apiPort: 6443 }],
@@ -112,12 +122,12 @@ test('a Vagrant cluster starts with the settings that release 2.1.0 recorded for
 
 test.each([
   [undefined, { action: 'reset' }, {}, 'there is no cluster to reset'],
-  [stored, { action: 'reset' }, { isUnrecorded: true }, 'release 1.36.0 created this cluster'],
+  [stored, { action: 'reset' }, { hasUnknownOrigin: true }, 'release 1.36.0 created this cluster'],
   [ofVagrant, { changes: { quick: true } }, {}, '--quick: not supported by the vagrant driver'],
   [ofVagrant, {}, { isOffline: true }, 'unset COXSWAIN_OFFLINE'],
   [stored, { changes: { workers: 21 } }, {}, '--workers: must be 0 to 20'],
-  [stored, { changes: { quick: true } }, { installed: { quick: false } }, 'is not a quick cluster'],
-  [stored, { changes: { controlPlanes: 3 } }, { installed: { controlPlanes: 1 } }, 'has 1 control-plane node, not 3'],
+  [stored, { changes: { quick: true } }, {}, 'is not a quick cluster'],
+  [stored, { changes: { controlPlanes: 3 } }, {}, 'has 1 control-plane node, not 3'],
 ] as const)('case %# has no plan', (record, request, observed, message) => {
   expect(() => plan(record, request, observed)).toThrow(message);
 });
@@ -129,8 +139,7 @@ test.each([
   ['is that of make up', undefined, { profile: profiles.make }, {}, '192.168.1.0/24'],
   ['is that of a snapshot', undefined, {}, { saved: { nodeNetwork: '10.7.7.0/24' } }, '10.7.7.0/24'],
   ['is chosen for Docker too', undefined, { changes: { driver: 'docker' } }, {}, '192.168.213.0/24'],
-  ['is left to a requested driver', undefined, { changes: { driver: 'vagrant' } }, {}, undefined],
-  ['of an existing cluster is not chosen again', stored, {}, {}, undefined],
+  ['of an existing cluster is not chosen again', stored, {}, { routes: ['192.168.1.0/24'] }, '192.168.1.0/24'],
 ] as const)('the node network %s', (_, record, request, observed, network) => {
   expect(plan(record, request, observed).record.spec.nodeNetwork).toBe(network);
 });
@@ -138,12 +147,44 @@ test.each([
 test.each(['docker', 'vagrant'] as const)(
   'a creation with the %s driver that made no node keeps its driver',
   (driver) => {
-    expect(plan({ ...incomplete, spec: { driver } }, {}, { state: 'none' }).record.spec.driver).toBe(driver);
+    expect(plan({ ...incomplete, spec: completeSpec({ driver }) }, {}, { state: 'none' }).record.spec.driver).toBe(
+      driver,
+    );
   },
 );
 
-test('a reset returns to the recorded ranges after the user has run kubeadm with others', () => {
-  const installed = { podNetworkCidr: '10.7.0.0/16', serviceCidr: '10.8.0.0/16' };
-  const { spec } = plan(stored, { action: 'reset' }, { installed });
-  expect(spec).toMatchObject({ podNetworkCidr: '10.244.0.0/16', serviceCidr: '10.96.0.0/12' });
+test.each(Object.entries(profiles))('the record of a new cluster of the profile %s has every setting', (_, profile) => {
+  const { record, spec } = plan(undefined, { profile }, { freePort: 7001 });
+  expect(isCompleteSpec(record.spec)).toBe(true);
+  expect(record.spec).toEqual(spec);
+});
+
+test('COXSWAIN_OFFLINE applies to one start of a cluster whose user has not decided', () => {
+  const { spec, record } = plan(stored, {}, { isOffline: true });
+  expect(spec.offline).toBe(true);
+  expect(plan(record, {}, {}).spec.offline).toBe(false);
+  const decided = plan(stored, { changes: { offline: false } }, {}).record;
+  expect(plan(decided, {}, { isOffline: true }).spec.offline).toBe(false);
+});
+
+test('a restored cluster boots with the version of its snapshot, and then changes to the requested one', () => {
+  const observed = { saved: { ...saved, kubernetesVersion: '1.35' } } as const;
+  const planned = plan(undefined, { from: 'a.tar', changes: { kubernetesVersion: '1.37' } }, observed);
+  expect(planned.spec.kubernetesVersion).toBe('1.35');
+  expect(planned.version).toBe('1.37');
+});
+
+test('a resumed creation keeps what its nodes depend on', () => {
+  const changes = { runtime: 'docker', nodeNetwork: '10.9.9.0/24', podNetworkCidr: '10.1.0.0/16' } as const;
+  expect(plan(incomplete, { changes }, {}).spec).toMatchObject({
+    runtime: 'containerd',
+    nodeNetwork: '192.168.1.0/24',
+    podNetworkCidr: '10.1.0.0/16',
+  });
+});
+
+test('the containers of release 1.36.0 keep their number and their version', () => {
+  const unrecorded = { workers: 1, kubernetesVersion: '1.35' } as const;
+  const { spec } = plan(undefined, { changes: { driver: 'docker' } }, { state: 'stopped', unrecorded });
+  expect(spec).toMatchObject(unrecorded);
 });

@@ -1,34 +1,47 @@
 /** Decides what a command does to a cluster. It is pure: `observe.ts` looks at the host, and `steps.ts` changes it. */
-import { isAtLeast, unrecordedVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
+import type { VersionChoice } from '../../api/features/fallback-version.ts';
+import { isAtLeast, type KubernetesVersion } from '../../base/kubernetes-version.ts';
+import type { ClusterStatus, StartRequest } from '../backends/backend.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { driverTraits } from '../contracts/driver-features.ts';
-import { checkSpec, withChanges, type ClusterSpec, type CompleteSpec, specOf } from '../settings/cluster-spec.ts';
-import type { ClusterRecord } from '../state/formats.ts';
-import { completeSpec, resolveSpec, type HostConditions } from '../settings/resolve.ts';
+import {
+  checkSpec,
+  settingsWith,
+  specOf,
+  withChanges,
+  type ClusterSpec,
+  type CompleteSpec,
+} from '../settings/cluster-spec.ts';
 import type { Profile } from '../settings/profiles.ts';
-import type { ClusterStatus, StartRequest } from '../backends/backend.ts';
+import { completeSpec, resolveSpec, type HostConditions } from '../settings/resolve.ts';
+import { currentSpec } from '../state/cluster-record.ts';
+import type { ClusterRecord } from '../state/formats.ts';
 
 export interface ClusterRequest extends Pick<StartRequest, 'changes' | 'from' | 'source' | 'hasImages' | 'force'> {
   /** `start` creates the cluster unless it exists. */
   readonly action: 'start' | 'fork' | 'reset';
   readonly profile: Profile;
+  /** Settings from the record of another cluster, such as the source of a fork. A new cluster takes them unchecked. */
+  readonly inherited?: ClusterSpec | undefined;
+  /** The version for a new cluster, if `changes` names none and the default does not accept them. */
+  readonly fallback?: VersionChoice | undefined;
   /** The API ports of the user's other clusters, which may be stopped. */
   readonly reservedPorts?: readonly number[] | undefined;
   /** Deletes a new cluster if a step fails. Otherwise the next start resumes its creation. */
   readonly cleansUp?: boolean | undefined;
 }
 
-export interface ObservedState extends Pick<ClusterStatus, 'state' | 'installed'> {
+export interface ObservedState extends Pick<ClusterStatus, 'state' | 'holdsApiPort' | 'unrecorded'> {
   readonly host: HostConditions;
-  /** The settings that the request restores. For a reset, those of the snapshot that the cluster was created from. */
+  /** What the request's snapshot determines. For a reset, that is the snapshot that the cluster was created from. */
   readonly saved?: ClusterSpec | undefined;
   /** Whether release 1.36.0 created the cluster without recording how. */
-  readonly isUnrecorded?: boolean;
+  readonly hasUnknownOrigin?: boolean;
 }
 
 export interface Plan {
   readonly name: StartRequest['plan'];
-  /** The settings that the nodes get. */
+  /** The settings that the nodes boot with. */
   readonly spec: CompleteSpec;
   /** The settings that the nodes' disks were made with, unless they are new. */
   readonly before: CompleteSpec | undefined;
@@ -36,43 +49,35 @@ export interface Plan {
   readonly record: ClusterRecord;
   /** The record of the cluster, if its creation has finished. */
   readonly existing: ClusterRecord | undefined;
-  /** The Kubernetes version to change to, unless the cluster runs it. */
+  /** The Kubernetes version to change to after the boot, unless the cluster runs it. */
   readonly version: KubernetesVersion | undefined;
   readonly onFailure: 'delete' | 'keep';
 }
 
-export function planCluster(stored: ClusterRecord | undefined, request: ClusterRequest, observed: ObservedState): Plan {
-  const { profile } = request;
-  const changes = withChanges({ driver: stored?.spec.driver }, request.changes);
-  const { host, saved } = observed;
-  // A record without nodes is ignored: the start failed early, perhaps because of its settings, or the node files were
-  // removed. Only containers and virtual machines that were removed are recreated with the same settings.
-  const outlivesNodes = stored?.isComplete === true && !driverTraits[completeSpec(stored.spec).driver].isSelfContained;
-  const kept = observed.state !== 'none' || outlivesNodes ? stored : undefined;
+export function planCluster(stored: ClusterRecord | undefined, given: ClusterRequest, observed: ObservedState): Plan {
+  const request = { ...given, changes: withChanges({ driver: stored?.spec.driver }, given.changes) };
+  const kept = stored !== undefined && describesNodes(stored, observed) ? stored : undefined;
   const existing = kept?.isComplete === true ? kept : undefined;
   const name = planName(request, existing);
-  const version = name === 'reset' ? versionAfterReset(kept, request, observed) : changes.kubernetesVersion;
-  const afterReset = { ...observed.installed, podNetworkCidr: undefined, serviceCidr: undefined, ...saved };
-  // A snapshot that has been restored already is not restored again.
-  const installed = name === 'reset' ? afterReset : { ...saved, ...observed.installed };
-  const sources = { profile, record: kept, installed, isRestored: saved !== undefined, host };
-  const { recorded, spec } = resolveSpec({ ...sources, request: { ...changes, kubernetesVersion: version } });
-  const checked = kept === undefined ? recorded : { ...changes, offline: spec.offline };
-  checkSpec(withChanges(recorded, changes), checked);
-  rejectOtherNodes(changes, observed.installed);
-  const { isComplete = false, hasAnyPort = profile.hasAnyPort } = kept ?? {};
-  const record: ClusterRecord = {
-    ...kept,
-    ...{ version: 1, spec: recorded, isComplete },
-    ...(hasAnyPort !== undefined && { hasAnyPort: hasAnyPort && changes.apiPort === undefined }),
-  };
-  // A fork inherits the flags of its source, but every setting of the host is new to it.
-  const inherited = specOf((row) => (row.isChangeable ? undefined : recorded[row.name]));
-  const origin = existing?.spec ?? (saved && inherited);
-  const unchanged = { ...sources, host: { isOffline: host.isOffline }, request: {} };
-  const before = origin && resolveSpec({ ...unchanged, record: { spec: origin, isComplete: true } }).spec;
+  const version = name === 'reset' ? versionAfterReset(kept, request, observed) : request.changes.kubernetesVersion;
+
+  let record = existing === undefined ? newRecord(kept, request, observed) : changedRecord(existing, request, observed);
+  if (name === 'reset') record = recordAfterReset(record, { ...request.changes, kubernetesVersion: version }, observed);
+  const spec = currentSpec(record, observed.host.isOffline);
+  checkSpec(spec, { ...request.changes, offline: spec.offline });
+  if (kept !== undefined && observed.state !== 'none') rejectOtherNodes(request.changes, kept.spec);
+
+  const before = existing === undefined ? specOfCopy(name, spec, request, observed) : existing.spec;
   const onFailure = request.cleansUp === true && existing === undefined ? 'delete' : 'keep';
   return { name, spec, before, record, existing, version, onFailure };
+}
+
+/**
+ * A record without nodes is ignored: the start failed early, perhaps because of its settings, or the node files were
+ * removed. Only containers and virtual machines that were removed are created again with the same settings.
+ */
+function describesNodes(record: ClusterRecord, { state }: ObservedState): boolean {
+  return state !== 'none' || (record.isComplete && !driverTraits[record.spec.driver].isSelfContained);
 }
 
 function planName({ action, from }: ClusterRequest, existing: ClusterRecord | undefined): Plan['name'] {
@@ -81,22 +86,100 @@ function planName({ action, from }: ClusterRequest, existing: ClusterRecord | un
   return existing === undefined ? 'create' : 'start';
 }
 
+/** Returns the settings that the nodes of an unfinished creation already depend on. */
+function settledSettings(spec: CompleteSpec): ClusterSpec {
+  const { controlPlanes, quick, runtime, nodeNetwork, podNetworkCidr, serviceCidr, ipFamily } = spec;
+  // A quick cluster stores objects with addresses from its first second.
+  return { controlPlanes, quick, runtime, nodeNetwork, ...(quick && { podNetworkCidr, serviceCidr, ipFamily }) };
+}
+
+/** `unfinished` is the record of a creation that this command resumes. */
+function newRecord(
+  unfinished: ClusterRecord | undefined,
+  { changes, inherited = {}, fallback, profile, source }: ClusterRequest,
+  { host, saved, unrecorded = {}, holdsApiPort }: ObservedState,
+): ClusterRecord {
+  const earlier: ClusterSpec = {
+    ...(unfinished?.spec ?? unrecorded),
+    ...(unfinished?.followsOfflineVariable === true && { offline: undefined }),
+    ...(host.freePort !== undefined && { apiPort: undefined }),
+  };
+  const layers: readonly ClusterSpec[] = [
+    inherited,
+    earlier,
+    { kubernetesVersion: fallback?.version },
+    changes,
+    // The nodes of a snapshot boot with its version, and are upgraded afterward. Only workers can be added.
+    { ...saved, workers: saved && (changes.workers ?? earlier.workers ?? saved.workers) },
+    unfinished === undefined ? {} : settledSettings(unfinished.spec),
+    { apiPort: holdsApiPort === true ? earlier.apiPort : undefined },
+  ];
+  const given = layers.reduce<ClusterSpec>(withChanges, {});
+  const spec = resolveSpec(given, profile, host, { isRestored: saved !== undefined || source !== undefined });
+  return {
+    ...unfinished,
+    version: 2,
+    spec,
+    isComplete: false,
+    followsOfflineVariable: given.offline === undefined && !spec.offline,
+    hasAnyPort: (unfinished?.hasAnyPort ?? profile.hasAnyPort ?? false) && changes.apiPort === undefined,
+  };
+}
+
+function changedRecord(record: ClusterRecord, { changes }: ClusterRequest, observed: ObservedState): ClusterRecord {
+  const spec = withChanges(record.spec, {
+    ...settingsWith(changes, 'isChangeable'),
+    // The version is recorded only once it has changed.
+    kubernetesVersion: undefined,
+    apiPort: observed.holdsApiPort === true ? undefined : (changes.apiPort ?? observed.host.freePort),
+  });
+  return {
+    ...record,
+    spec,
+    followsOfflineVariable: record.followsOfflineVariable === true && changes.offline === undefined,
+    hasAnyPort: record.hasAnyPort === true && changes.apiPort === undefined,
+  };
+}
+
+/** The nodes return to those of the snapshot. Without one, their disks are empty, and get the wanted version at once. */
+function recordAfterReset(record: ClusterRecord, changes: ClusterSpec, { saved }: ObservedState): ClusterRecord {
+  const spec = withChanges(record.spec, {
+    workers: changes.workers ?? saved?.workers,
+    kubernetesVersion: saved?.kubernetesVersion ?? changes.kubernetesVersion,
+  });
+  return { ...record, spec };
+}
+
+/** A restored or forked cluster has the nodes and the flags of its origin, but every setting of the host is new to it. */
+function specOfCopy(
+  name: Plan['name'],
+  spec: CompleteSpec,
+  { inherited }: ClusterRequest,
+  { saved = inherited }: ObservedState,
+): CompleteSpec | undefined {
+  if (name !== 'restore' && name !== 'fork') return undefined;
+  const fixed = specOf((row) => (row.isChangeable ? undefined : spec[row.name]));
+  return completeSpec({ ...fixed, workers: saved?.workers, kubernetesVersion: spec.kubernetesVersion });
+}
+
 /** Workers can be added and removed, but the control plane is fixed when the cluster is created. */
-function rejectOtherNodes({ quick, controlPlanes }: ClusterSpec, installed: ClusterSpec): void {
+function rejectOtherNodes({ quick, controlPlanes }: ClusterSpec, present: CompleteSpec): void {
   const orDelete = 'or delete it with "coxswain delete"';
-  if (quick === true && installed.quick === false)
+  if (quick === true && !present.quick) {
     throw new ClusterError(
       'boot-failed',
       'the existing cluster is not a quick cluster',
       `omit --quick to keep using it, ${orDelete}`,
     );
-  const present = installed.controlPlanes ?? controlPlanes;
-  if (controlPlanes !== undefined && controlPlanes !== present)
+  }
+  if (controlPlanes !== undefined && controlPlanes !== present.controlPlanes) {
+    const nodes = present.controlPlanes === 1 ? 'node' : 'nodes';
     throw new ClusterError(
       'boot-failed',
-      `the existing cluster has ${present} control-plane ${present === 1 ? 'node' : 'nodes'}, not ${controlPlanes}`,
+      `the existing cluster has ${present.controlPlanes} control-plane ${nodes}, not ${controlPlanes}`,
       `omit --control-planes to keep using it, ${orDelete}`,
     );
+  }
 }
 
 /** The cluster keeps its version, unless the snapshot may have data that needs a later one. */
@@ -105,15 +188,17 @@ function versionAfterReset(
   { changes }: ClusterRequest,
   observed: ObservedState,
 ): KubernetesVersion {
-  if (observed.isUnrecorded === true)
+  if (observed.hasUnknownOrigin === true) {
     throw new ClusterError(
       'command-failed',
       'release 1.36.0 created this cluster, and did not record its settings',
       'run "coxswain delete" and "coxswain create" for a new cluster',
     );
-  if (observed.state === 'none')
+  }
+  if (record === undefined || observed.state === 'none') {
     throw new ClusterError('not-up', 'there is no cluster to reset', 'run "coxswain create"');
-  const own = record?.spec.kubernetesVersion ?? unrecordedVersion;
-  const saved = observed.saved?.kubernetesVersion ?? unrecordedVersion;
+  }
+  const own = record.spec.kubernetesVersion;
+  const saved = observed.saved?.kubernetesVersion ?? own;
   return changes.kubernetesVersion ?? (isAtLeast(own, saved) ? own : saved);
 }

@@ -18,8 +18,8 @@ let afterStep = (_step: StepName): void => undefined;
 const running = new Map<string, 'running' | 'stopped'>();
 
 for (const name of stepNames) {
-  const step = steps[name];
-  steps[name] = (run) => step(run).then(() => afterStep(name));
+  const step: typeof steps.checkSettings = steps[name];
+  steps[name] = (run: Parameters<typeof step>[0]) => step(run).then(() => afterStep(name));
 }
 jest.mock('../snapshot/open-cluster.ts', () => ({
   readManifest: () => Promise.resolve({ machines: [{ name: 'm-k8s' }] }),
@@ -87,6 +87,7 @@ test.each(casesOf('start', 'reset'))('%s keeps the cluster after a %s at "%s"', 
   const { record } = cluster;
   await runWithFault(name, fault, step, 'old', true);
   const isRecorded = name === 'start' && ['completeRecord', 'changeVersion'].includes(step);
-  expect(cluster.record).toEqual(isRecorded ? { ...record, spec: { ...record?.spec, offline: true } } : record);
+  const changed = { ...record, followsOfflineVariable: false, spec: { ...record?.spec, offline: true } };
+  expect(cluster.record).toEqual(isRecorded ? changed : record);
   expect([existsSync(cluster.stateDirectory), running.size]).toEqual([true, 1]);
 });

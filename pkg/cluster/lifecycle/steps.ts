@@ -2,9 +2,9 @@ import { isDeepStrictEqual } from 'node:util';
 import { must } from '../../base/assert.ts';
 import { SystemClock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
-import { isAtLeast, unrecordedVersion } from '../../base/kubernetes-version.ts';
+import { isAtLeast } from '../../base/kubernetes-version.ts';
 import { configMaps } from '../../client/resources.ts';
-import type { ClusterBackend, ClusterHost, StartedCluster } from '../backends/backend.ts';
+import type { ClusterBackend, ClusterHost, ClusterStart, StartedCluster } from '../backends/backend.ts';
 import { connectAdmin } from '../bootstrap/bring-up.ts';
 import { ClusterError, isNodeFailure } from '../contracts/cluster-error.ts';
 import { checkFlagFiles, checkMountPoints } from '../host/host-paths.ts';
@@ -17,14 +17,19 @@ import { reportFullDisk } from '../state/disk-full.ts';
 import { checkHostPorts, publishMappings, writePortMappings } from './host-ports.ts';
 import type { ClusterRequest, ObservedState, Plan } from './plan.ts';
 
-/** One run of a plan. */
-interface PlanRun {
+/** What a run of a plan needs. */
+interface PlanInput {
   readonly stateDirectory: string;
   readonly plan: Plan;
   readonly request: ClusterRequest;
   readonly observed: ObservedState;
   readonly backend: ClusterBackend;
   readonly host: ClusterHost;
+}
+
+interface PlanRun extends PlanInput {
+  /** The back end's part in the steps. */
+  readonly start: ClusterStart;
   /** What the back end reported, for the later steps. */
   started?: StartedCluster;
 }
@@ -49,27 +54,26 @@ async function checkSettings({ plan, request, observed, backend, host }: PlanRun
   if (!isDeepStrictEqual(spec.mounts, before?.mounts)) checkMountPoints(spec.mounts);
   const warnings = await backend.check();
   await checkHostPorts(spec, existing && before, backend.publishedPorts());
-  const unlikeStored = existing === undefined ? [] : differingSettings(request.changes, existing.spec);
-  const ignored = differingSettings(request.changes, before)
-    .filter((row) => unlikeStored.includes(row) && !row.isChangeable && row.name !== 'driver')
+  const ignored = (existing === undefined ? [] : differingSettings(request.changes, existing.spec))
+    .filter((row) => !row.isChangeable && row.name !== 'driver')
     .map(({ label }) => `ignoring the new ${label}, which cannot change after a cluster was created`);
   warn(host, [...warnings, ...ignored]);
+  if (name === 'create' && request.fallback?.notice !== undefined) warn(host, [request.fallback.notice]);
   if (observed.state === 'none' && !spec.offline && hasSetting(spec, 'nodeNetwork'))
     warn(host, hiddenHostNetworks(spec, observed.host.routes ?? []));
 }
 
-/** The record precedes the first node, so that `delete` finds whatever a killed command leaves. */
-async function writeIncompleteRecord({ stateDirectory, plan }: PlanRun): Promise<void> {
-  if (!plan.record.isComplete) await writeRecord(stateDirectory, plan.record);
+/**
+ * The record of a new cluster precedes its first node, so that `delete` finds whatever a killed command leaves. That of
+ * an existing cluster changes here only if it was migrated.
+ */
+async function recordSettings({ stateDirectory, plan }: PlanRun): Promise<void> {
+  await writeRecord(stateDirectory, plan.existing ?? plan.record);
+  await writePortMappings(stateDirectory, plan.spec.ports);
 }
 
-/** The back end gets the plan's name, which says where the nodes' disks come from. */
-async function startBackend(run: PlanRun): Promise<void> {
-  const { stateDirectory, plan, request, backend } = run;
-  await writePortMappings(stateDirectory, plan.spec.ports);
-  const starting = backend.start({ ...request, plan: plan.name, recorded: plan.record.spec });
-  // The disk is no longer full after the cleanup.
-  run.started = await reportFullDisk(stateDirectory, starting);
+async function finishStart(run: PlanRun): Promise<void> {
+  run.started = await run.start.finish();
 }
 
 /** Writes the ConfigMap in which Tilt, Skaffold and ko look for a cluster's local registry (KEP-1755). */
@@ -84,7 +88,8 @@ async function announceRegistry(stateDirectory: string, port: number): Promise<v
 
 async function publishPorts(run: PlanRun): Promise<void> {
   const { ports, registryPort } = run.plan.record.spec;
-  if (ports !== undefined) warn(run.host, await publishMappings(run, ports));
+  const hadPorts = (run.plan.before?.ports.length ?? 0) > 0;
+  if (ports.length > 0 || hadPorts) warn(run.host, await publishMappings(run, ports));
   if (registryPort !== undefined) await announceRegistry(run.stateDirectory, registryPort);
 }
 
@@ -93,51 +98,69 @@ async function completeRecord(run: PlanRun): Promise<void> {
   const { stateDirectory, plan, request, host } = run;
   const { actual, versions } = startedOf(run);
   const { kubernetesVersion, upgradingTo } = versions;
-  const { apiPort } = actual;
-  if (apiPort !== undefined && apiPort !== (request.changes.apiPort ?? apiPort))
+  const spec = withChanges(plan.record.spec, { ...actual, kubernetesVersion });
+  const { apiPort } = spec;
+  if (hasSetting(spec, 'apiPort') && apiPort !== (request.changes.apiPort ?? apiPort))
     host.print(`Keeping API server port ${apiPort}: it can change only while the cluster is stopped`);
   if (plan.version === undefined && upgradingTo !== undefined)
     host.print(`The change to Kubernetes ${upgradingTo} is unfinished. Run "coxswain upgrade" to resume it.`);
-  const spec = withChanges(plan.record.spec, { ...actual, kubernetesVersion });
   await writeRecord(stateDirectory, { ...plan.record, spec, upgradingTo, isComplete: true });
 }
 
 async function changeVersion(run: PlanRun): Promise<void> {
   const { plan, request, backend } = run;
-  const { kubernetesVersion = unrecordedVersion, upgradingTo } = startedOf(run).versions;
+  const { kubernetesVersion = plan.spec.kubernetesVersion, upgradingTo } = startedOf(run).versions;
   if (plan.version === undefined) return;
   // A reset keeps the later version of a snapshot. The plan has not seen one that is in a container.
   if (request.changes.kubernetesVersion === undefined && isAtLeast(kubernetesVersion, plan.version)) return;
   if (plan.version !== kubernetesVersion || upgradingTo !== undefined) await backend.upgrade(plan.version);
 }
 
-/** The steps of every plan, in their order. */
+/** The steps of every plan, in their order. Each is idempotent, so a second run completes whatever is missing. */
 export const steps = {
   checkSettings,
-  writeIncompleteRecord,
-  startBackend,
+  recordSettings,
+  provideDisks: async ({ start }) => start.provideDisks?.(),
+  buildImages: async ({ start }) => start.buildImages?.(),
+  bootNodes: async ({ start }) => start.bootNodes?.(),
+  startControlPlane: async ({ start }) => start.startControlPlane?.(),
+  joinNodes: async ({ start }) => start.joinNodes?.(),
+  waitUntilReady: async ({ start }) => start.waitUntilReady?.(),
+  removeWorkers: async ({ start }) => start.removeWorkers?.(),
+  finishStart,
   publishPorts,
   completeRecord,
   changeVersion,
-};
+} satisfies Record<string, (run: PlanRun) => Promise<void>>;
+
+async function runSteps(run: PlanRun): Promise<StartedCluster> {
+  try {
+    for (const step of Object.values(steps)) {
+      run.host.signal?.throwIfAborted();
+      await step(run);
+    }
+    return startedOf(run);
+  } finally {
+    await run.start.close?.();
+  }
+}
 
 /**
  * Runs the steps in order. A step that can take long watches the signal too, and has ended before the cleanup begins.
  * There is one cleanup rule: after a failure or an interruption, `remove` deletes the cluster if the plan says so.
  */
-export async function runPlan(run: PlanRun, remove: () => Promise<void>): Promise<StartedCluster> {
-  const { signal, print } = run.host;
+export async function runPlan(input: PlanInput, remove: () => Promise<void>): Promise<StartedCluster> {
+  const { stateDirectory, plan, request, backend } = input;
+  const { signal, print } = input.host;
+  const start = backend.prepareStart({ ...request, plan: plan.name, recorded: plan.record.spec });
   try {
-    for (const step of Object.values(steps)) {
-      signal?.throwIfAborted();
-      await step(run);
-    }
-    return startedOf(run);
+    // The disk is no longer full after the cleanup.
+    return await reportFullDisk(stateDirectory, runSteps({ ...input, start }));
   } catch (err) {
     // Ctrl+C also reaches child processes, whose failure is then not the cause.
     const cause: unknown = signal?.aborted === true ? signal.reason : err;
-    if (run.plan.onFailure === 'keep') throw cause;
-    const hadNodes = hasRecord(run.stateDirectory);
+    if (plan.onFailure === 'keep') throw cause;
+    const hadNodes = hasRecord(stateDirectory);
     await remove().catch((failure: unknown) => print(`Cannot remove the incomplete cluster: ${errorMessage(failure)}`));
     if (!isNodeFailure(cause) || !hadNodes) throw cause;
     const advice = cause.fix.replace(`; ${resumeHint}`, '');

@@ -10,8 +10,8 @@ import { NamedClusters } from './named-clusters.ts';
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
 import { MachineError, startCluster } from '../library.ts';
 import { chooseDriver } from '../backends/drivers.ts';
-import { fakeBackend, quietHost } from '../testing/fake-backend.ts';
-import type { ClusterBackend, BackendContext } from '../backends/backend.ts';
+import { fakeBackend, quietHost, startedCluster } from '../testing/fake-backend.ts';
+import type { BackendContext, ClusterBackend, StartedCluster } from '../backends/backend.ts';
 
 let home = '';
 beforeEach(() => void (home = temporaryDirectory('named-clusters-')));
@@ -26,9 +26,9 @@ function rig(env: Readonly<Record<string, string>> = {}) {
   const backendOf = (context: BackendContext): ClusterBackend => {
     const { spec, stateDirectory } = context;
     const fake = fakeBackend(context, isUp);
-    const start: ClusterBackend['start'] = async (request) => {
+    const finish = async (): Promise<StartedCluster> => {
       state.boots.push(spec);
-      const started = await fake.start(request);
+      const started = startedCluster(context);
       const names = { context: 'admin', cluster: 'kubernetes', user: 'kubernetes-admin' };
       const entries = { names, cluster: { server: `https://127.0.0.1:${spec.apiPort}` }, user: { token: 't' } };
       writeFileSync(path.join(stateDirectory, 'kubeconfig'), withContext('', entries, true));
@@ -39,7 +39,7 @@ function rig(env: Readonly<Record<string, string>> = {}) {
     const require = (feature: string): void => {
       if (spec.driver === 'vagrant') throw new Error(`${feature} is missing`);
     };
-    return { ...fake, start, require };
+    return { ...fake, prepareStart: (request) => ({ ...fake.prepareStart(request), finish }), require };
   };
   return { clusters: new NamedClusters(quietHost(backendOf, { env: { HOME: home, ...env } })), isUp, state };
 }
@@ -154,12 +154,12 @@ test('a deletion keeps the record until it has removed the context', async () =>
   expect(readFileSync(userFile(), 'utf8')).not.toContain('coxswain');
 });
 
-test('a new cluster has one etcd member, and a cluster that recorded none keeps three', async () => {
+test('a new cluster has one etcd member, and one of release 2.0.0 keeps three', async () => {
   const { clusters, state } = rig();
   await clusters.create('a', docker);
   await clusters.create('b', { ...docker, etcdMembers: 3 });
   const file = path.join(clusters.directoryOf('a'), 'coxswain-cluster.json');
-  writeFileSync(file, readFileSync(file, 'utf8').replace('"etcdMembers"', '"unused"'));
+  writeFileSync(file, JSON.stringify({ version: 1, spec: docker, isComplete: true }));
   await clusters.start('a');
   expect(state.boots.map(({ etcdMembers }) => etcdMembers)).toEqual([1, 3, 3]);
 });

@@ -34,7 +34,7 @@ import {
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
 import { lockHolder } from '../state/cluster-lock.ts';
 import { hasCluster, hasRecord, writeRecord } from '../state/cluster-record.ts';
-import type { ClusterRecord } from '../state/formats.ts';
+import type { StoredRecord } from '../state/formats.ts';
 import type { ClusterHost } from '../backends/backend.ts';
 import { stateFiles } from '../state/layout.ts';
 import { profiles } from '../settings/profiles.ts';
@@ -67,7 +67,7 @@ export interface ClusterSummary {
   readonly error?: string;
 }
 
-const serverOf = (record?: ClusterRecord): string | undefined =>
+const serverOf = (record?: StoredRecord): string | undefined =>
   record?.spec.apiPort === undefined || !hasSetting(record.spec, 'apiPort')
     ? undefined
     : `https://127.0.0.1:${record.spec.apiPort}`;
@@ -131,7 +131,7 @@ export class NamedClusters {
   }
 
   /** A damaged record must not keep the user from listing, creating or deleting clusters. */
-  #readableRecord(name: string): ClusterRecord | undefined {
+  #readableRecord(name: string): StoredRecord | undefined {
     return stateFiles.record.readUnlessDamaged(this.directoryOf(name));
   }
 
@@ -165,7 +165,7 @@ export class NamedClusters {
 
   /** Throws if a cluster has this name. An incomplete cluster does not count. */
   checkFree(name: string): void {
-    if (new LocalCluster(this.directoryOf(name), this.#host).record?.isComplete === true)
+    if (new LocalCluster(this.directoryOf(name), this.#host).creation === 'complete')
       throw new ClusterError(
         'boot-failed',
         `a cluster named "${name}" already exists`,
@@ -200,7 +200,7 @@ export class NamedClusters {
   /** Starts or repairs a cluster, and updates its context: the port or the credentials may have changed. */
   start(name: string, changes: ClusterSpec = {}): Promise<RunningCluster> {
     return this.#restart(name, async (cluster) => {
-      if (cluster.record?.isComplete === true || (await cluster.status()).nodes.length > 0)
+      if (cluster.creation === 'complete' || (await cluster.status()).nodes.length > 0)
         return cluster.start({}, changes);
       throw new ClusterError(
         'not-up',
@@ -312,7 +312,7 @@ export class NamedClusters {
     return this.#delete(name, [], isIncomplete);
   }
 
-  async #removeContext(name: string, record: ClusterRecord | undefined, extra: readonly string[]): Promise<void> {
+  async #removeContext(name: string, record: StoredRecord | undefined, extra: readonly string[]): Promise<void> {
     const { env, print } = this.#host;
     const files = new Set([...(record?.kubeconfigs ?? []), ...kubeconfigFiles(env), ...extra]);
     const names = entryNames(name, record?.spec.kindName === name);

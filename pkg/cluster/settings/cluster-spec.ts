@@ -1,5 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { VersionChoice } from '../../api/features/fallback-version.ts';
 import { OptionError } from '../../base/option-error.ts';
+import { isDualStack, type ClusterRanges } from '../config/address-ranges.ts';
 import type { ClusterSettings } from '../config/cluster-settings.ts';
 import { unsupportedError, type DriverName } from '../contracts/driver-features.ts';
 import { networkOf, isControlPlane } from '../contracts/topology.ts';
@@ -16,9 +18,10 @@ export type ClusterSpec = {
 };
 
 /** The settings for which no value is a choice too. */
-type OptionalName = 'registryPort' | 'kindName' | 'build';
+const optionalNames = ['registryPort', 'kindName', 'build'] as const;
+type OptionalName = (typeof optionalNames)[number];
 
-/** The settings that a back end gets. Only resolve.ts makes one. */
+/** The settings that a cluster's record has, and that a back end gets. Only resolve.ts makes one. */
 export type CompleteSpec = Pick<ClusterSpec, OptionalName> & {
   readonly [Name in Exclude<SettingName, OptionalName>]: NonNullable<ClusterSpec[Name]>;
 };
@@ -41,6 +44,8 @@ export interface ClusterConfig {
   readonly kubeconfig?: string | undefined;
   /** Directories that `spec` mounts and that do not exist yet. */
   readonly directories?: readonly string[] | undefined;
+  /** The version for a new cluster, if `spec` names none and the default does not accept it. */
+  readonly fallback?: VersionChoice | undefined;
   /** One warning for each field that is ignored or behaves differently than the user may expect. */
   readonly warnings: readonly string[];
 }
@@ -65,7 +70,21 @@ export function specOf(valueOf: (row: SettingRow) => unknown): ClusterSpec {
   return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
 }
 
+/** Adds the defaults that depend on nothing else. */
+export function withConstantDefaults(spec: ClusterSpec): ClusterSpec {
+  const constants = specOf((row) => ('computed' in Object(row.default) ? undefined : row.default));
+  return withChanges(constants, spec);
+}
+
+export function isCompleteSpec(spec: ClusterSpec): spec is CompleteSpec {
+  return settingRows.every(
+    ({ name }) => spec[name] !== undefined || optionalNames.some((optional) => optional === name),
+  );
+}
+
 /** The settings of `base`, replaced by those that `changes` defines. */
+export function withChanges(base: CompleteSpec, changes: ClusterSpec): CompleteSpec;
+export function withChanges(base: ClusterSpec, changes: ClusterSpec): ClusterSpec;
 export function withChanges(base: ClusterSpec, changes: ClusterSpec): ClusterSpec {
   return { ...base, ...specOf(({ name }) => changes[name]) };
 }
@@ -100,6 +119,14 @@ export function specOfNodes(nodes: readonly { readonly name: string; readonly ip
     controlPlanes: nodes.filter(isControlPlane).length,
     workers: nodes.filter((node) => !isControlPlane(node)).length,
     nodeNetwork: address ? networkOf(address) : undefined,
+  };
+}
+
+export function specOfRanges(ranges: ClusterRanges): ClusterSpec {
+  return {
+    podNetworkCidr: ranges.pods.join(),
+    serviceCidr: ranges.services.join(),
+    ipFamily: isDualStack(ranges) ? 'dual' : 'ipv4',
   };
 }
 

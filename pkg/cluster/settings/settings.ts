@@ -18,14 +18,14 @@ const drivers = ['namespaces', 'docker'] as const;
 const ofCluster = { drivers, isSaved: true, isChangeable: false, isForked: true, withQuick: true } as const;
 /** Only a kind file or command sets it. */
 const ofKind = { ...ofCluster, flag: false, field: false } as const;
-/** Fits the cluster to the host that it runs on. */
+/** Can change, for example to fit the cluster to the host that it runs on. */
 const ofHost = { drivers, isSaved: false, isChangeable: true, isForked: true, withQuick: true } as const;
 /** Can change, and a fork gets its own. */
 const ofInstance = { ...ofHost, isForked: false } as const;
 
 export const settings = {
   kubernetesVersion: setting({
-    ...ofInstance,
+    ...ofHost,
     flag: 'kubernetes-version',
     type: types.version,
     default: { computed: `${defaultKubernetesVersion}, or that of the snapshot` },
@@ -34,7 +34,7 @@ export const settings = {
     drivers: driverNames,
   }),
   workers: setting({
-    ...ofInstance,
+    ...ofHost,
     flag: 'workers',
     type: integer('N', 0, 20),
     default: { computed: '2, or 0 with --quick or several control planes' },
@@ -49,7 +49,6 @@ export const settings = {
     default: 1,
     description: 'Run up to 5 control-plane nodes. It takes 3 to tolerate a failure.',
     withQuick: false,
-    isForked: false,
   }),
   etcdMembers: setting({
     ...ofCluster,

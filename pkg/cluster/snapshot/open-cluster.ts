@@ -121,7 +121,6 @@ export async function resetDisks(root: string, halt: () => Promise<void>, progre
   if (pathExists(nodes)) await rename(nodes, former);
   if (manifest !== undefined) {
     await rename(fresh, nodes);
-    if (manifest.quick !== undefined) await sandboxFiles.quickFlags.write(root, manifest.quick);
     await sandboxFiles.nodeList.write(root, manifest.machines);
   }
   // Each node has thousands of image files, so they are deleted in the background.
@@ -152,8 +151,6 @@ async function unpack(file: string, root: string, manifest: ClusterManifest): Pr
     await removePath(saved);
     throw err;
   }
-  await sandboxFiles.runtime.write(root, 'containerd');
-  if (manifest.quick !== undefined) await sandboxFiles.quickFlags.write(root, manifest.quick);
   // Written last, because it marks the cluster as existing.
   await sandboxFiles.nodeList.write(root, manifest.machines);
 }

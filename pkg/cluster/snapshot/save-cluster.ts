@@ -10,8 +10,7 @@ import { toolboxFor } from '../host/toolbox.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import type { Progress } from '../contracts/progress.ts';
 import { currentRootfs } from '../host/rootfs.ts';
-import { rangesOf } from '../config/address-ranges.ts';
-import { installedRanges } from '../drivers/namespaces/installed-ranges.ts';
+import { rangesOf, type ClusterRanges } from '../config/address-ranges.ts';
 import { isControlPlane, networkOf, nodeNetworkCidr, type NodeSpec } from '../contracts/topology.ts';
 import { clusterBlobStores, imagePlaces } from '../images/cluster-images.ts';
 import type { ImageUser } from '../images/image-users.ts';
@@ -33,6 +32,14 @@ export interface ClusterCopy {
   readonly pausedMs: number;
 }
 
+/** The settings of a running cluster that its snapshot depends on. */
+export interface SavedSettings {
+  readonly kubernetesVersion: KubernetesVersion;
+  readonly ranges: ClusterRanges;
+  /** The flags of a quick cluster. */
+  readonly quick: readonly string[] | undefined;
+}
+
 /** Removes a node's copies of `rootfs` files that only the boot has changed, because another release has its own. */
 async function dropHostFiles(nodes: string, rootfs: string): Promise<void> {
   for (const node of await readdir(nodes)) {
@@ -52,7 +59,7 @@ export async function copyCluster(
   stateDirectory: string,
   nodes: readonly ClusterNode[],
   progress: Progress,
-  kubernetesVersion: KubernetesVersion,
+  { kubernetesVersion, ranges, quick }: SavedSettings,
   imageUsers: readonly ImageUser[] | undefined,
 ): Promise<ClusterCopy> {
   const { root, scripts } = sandboxPathsOf(stateDirectory);
@@ -78,14 +85,13 @@ export async function copyCluster(
     for (const name of incomplete)
       progress.note(`Warning: the image ${name} is incomplete on its node, so a restored cluster will pull it again.`);
     await reportFullDisk(root, stores.writeLayout(path.join(folder, 'images'), images));
-    const quick = sandboxFiles.quickFlags.read(root);
     const manifest: ClusterManifest = {
       format: 'coxswain-cluster',
       version: formatVersionFor({
         kubernetesVersion,
         isQuick: quick !== undefined,
         hasKindNames: nodes.some(({ hostname }) => hostname !== undefined),
-        hasOwnAddresses: hasOwnAddresses(root, nodes),
+        hasOwnAddresses: hasOwnAddresses(ranges, nodes),
       }),
       kubernetesVersion,
       id: randomUUID(),
@@ -112,8 +118,7 @@ export async function copyCluster(
   });
 }
 
-function hasOwnAddresses(root: string, nodes: readonly ClusterNode[]): boolean {
-  const { services } = installedRanges(root, nodes.find(isControlPlane)?.name ?? '') ?? rangesOf({});
+function hasOwnAddresses({ services }: ClusterRanges, nodes: readonly ClusterNode[]): boolean {
   return (
     nodes.some(({ ip }) => networkOf(ip) !== nodeNetworkCidr) || !isDeepStrictEqual(services, rangesOf({}).services)
   );

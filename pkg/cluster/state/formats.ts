@@ -1,11 +1,11 @@
 /** The formats of a cluster's files. Each reads what every release since 1.36.0 has written. */
 import { isJsonObject } from '../../base/json.ts';
-import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
+import { kubernetesVersions, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { rangesOf, type ClusterRanges } from '../config/address-ranges.ts';
 import type { EngineHost, NetworkSettings } from '../config/cluster-settings.ts';
 import { findDriver } from '../contracts/driver-features.ts';
 import { gatewayOf, nodeNetworkCidr } from '../contracts/topology.ts';
-import type { ClusterSpec } from '../settings/cluster-spec.ts';
+import { isCompleteSpec, withConstantDefaults, type ClusterSpec, type CompleteSpec } from '../settings/cluster-spec.ts';
 import type { FileFormat } from './stored-file.ts';
 
 /** `convert` gets unchecked JSON, and returns undefined or throws if that is damaged. */
@@ -35,24 +35,39 @@ export const runtimeFormat: FileFormat<'containerd' | 'docker'> = {
   encode: String,
 };
 
+/** The only source of a cluster's settings. */
 export interface ClusterRecord {
-  /** Increment this when release 2.0.0 could no longer use the record. */
-  readonly version: 1;
-  readonly spec: ClusterSpec;
+  /** Increment this when release 2.3.0 could no longer use the record, and extend migration/records.ts. */
+  readonly version: 2;
+  readonly spec: CompleteSpec;
   /** False until the first start has succeeded. */
   readonly isComplete: boolean;
   /** The Kubernetes version that an unfinished upgrade or downgrade leads to. */
   readonly upgradingTo?: KubernetesVersion | undefined;
   /** Whether the API port was chosen automatically, in which case it may change if it is in use. */
   readonly hasAnyPort?: boolean;
+  /** Whether the user has left `offline` open, in which case COXSWAIN_OFFLINE applies to each start. */
+  readonly followsOfflineVariable?: boolean;
   /** The user's kubeconfig files to which the cluster's context was added. */
   readonly kubeconfigs?: readonly string[];
 }
 
-export const recordFormat = json<ClusterRecord>((record) => {
+/** A record of release 2.0.0 to 2.2.0. */
+export interface PartialRecord extends Omit<ClusterRecord, 'version' | 'spec'> {
+  readonly version: 1;
+  readonly spec: ClusterSpec;
+}
+
+export type StoredRecord = ClusterRecord | PartialRecord;
+
+export const recordFormat = json<StoredRecord>((record) => {
   const driver = findDriver(record.spec.driver);
-  const isKnown = (record.version as unknown) === 1 && driver !== undefined;
-  return isKnown ? { ...record, spec: { ...record.spec, driver } } : undefined;
+  if (driver === undefined) return undefined;
+  if (record.version === 1) return { ...record, spec: { ...record.spec, driver } };
+  // A record lacks the settings that were added after it was written.
+  const spec = withConstantDefaults(record.spec);
+  const isKnown = (record.version as unknown) === 2 && isCompleteSpec(spec);
+  return isKnown && kubernetesVersions.includes(spec.kubernetesVersion) ? { ...record, spec } : undefined;
 });
 
 /** The container engine of a Docker cluster. Release 2.0.0 did not record it. */

@@ -62,6 +62,7 @@ export const sandboxFiles = {
   nodes: new StoredPath('nodes'),
   /** Written last, because it marks the cluster as existing. */
   nodeList: new StoredFile('machines.json', listFormat<NodeSpec>('ip'), { fix: restoreOrDelete }),
+  // Each boot derives the next two from the record, for the sandbox's processes and to recover a lost record.
   /** The flags of `coxswain single-node`. Only a quick cluster has them. */
   quickFlags: new StoredFile('quick.json', listFormat<string>(), { fix: restoreOrDelete }),
   runtime: new StoredFile('runtime', formats.runtimeFormat),

@@ -24,15 +24,15 @@ export function fakeBackend(context: BackendContext, states: Map<string, 'runnin
   return {
     status: async () => {
       const state = states.get(stateDirectory) ?? 'none';
-      return { state, nodes: state === 'running' ? [new FakeNode('m-k8s')] : [], installed: {} };
+      return { state, nodes: state === 'running' ? [new FakeNode('m-k8s')] : [] };
     },
     publishedPorts: () => [],
     require: () => undefined,
     check: async () => [],
-    start: async () => {
-      states.set(stateDirectory, 'running');
-      return startedCluster(context);
-    },
+    prepareStart: () => ({
+      bootNodes: async () => void states.set(stateDirectory, 'running'),
+      finish: async () => startedCluster(context),
+    }),
     stop: async (force) => {
       states.set(stateDirectory, 'stopped');
       return { isInterrupted: false, isForced: force };

@@ -10,7 +10,6 @@ import { argsOf, componentNames, gateFlagsOfPatches } from '../config/component-
 import { sharedDiskFlags } from '../config/shared-disk.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import { isQuick, QuickBootstrap, type NamespacesOptions } from '../quick/quick-cluster.ts';
-import { versionOfQuickFlags, withQuickVersion } from '../config/quick-node.ts';
 import { hostnameOfNode, isControlPlane } from '../contracts/topology.ts';
 import { connectAdmin, installsPodNetwork, waitForClusterNodes, type BringUpOptions } from '../bootstrap/bring-up.ts';
 import { mustExec, readFileIfExists } from '../bootstrap/node-commands.ts';
@@ -24,12 +23,15 @@ export interface VersionChange {
   readonly to: KubernetesVersion;
 }
 
+/** Records the version that the cluster has to start with, while a change is unfinished. */
+type RecordVersion = (version: KubernetesVersion) => Promise<void>;
+
 /** Returns the version that the first API server runs. The user may have changed it with kubeadm. */
 export async function runningVersion(
   options: BringUpOptions,
   nodes: readonly ClusterNode[],
 ): Promise<KubernetesVersion> {
-  if (isQuick(options)) return versionOfQuickFlags(options.driver.quick ?? []);
+  if (isQuick(options)) return options.driver.quickVersion;
   const control = nodes.find(isControlPlane);
   const manifest = control && (await readFileIfExists(control, apiServerManifest));
   return manifest === undefined ? options.spec.kubernetesVersion : emulatedVersionIn(manifest);
@@ -91,9 +93,11 @@ async function restartQuickNodes(
   options: NamespacesOptions,
   nodes: readonly ClusterNode[],
   { from, to }: VersionChange,
+  record: RecordVersion,
 ): Promise<void> {
   const { driver, progress } = options;
-  await driver.setQuickFlags(withQuickVersion(driver.quick ?? [], to));
+  await record(to);
+  await driver.setQuickVersion(to);
   for (const node of isAtLeast(to, from) ? nodes : nodes.toReversed())
     await progress.phase(`${hostnameOfNode(node)} (${gitVersionOf(to)})`, () => driver.restartQuickProcess(node));
   await new QuickBootstrap({ ...options, hasImages: true }).run();
@@ -103,13 +107,14 @@ async function changeQuickVersion(
   options: NamespacesOptions,
   nodes: readonly ClusterNode[],
   { from, to }: VersionChange,
+  record: RecordVersion,
 ): Promise<void> {
   try {
-    await restartQuickNodes(options, nodes, { from, to });
+    await restartQuickNodes(options, nodes, { from, to }, record);
   } catch (err) {
     // The process refuses to start if an object that blocks the downgrade was created after the check.
     if (!isAtLeast(to, from) && !(err instanceof WorkloadsNotReadyError))
-      await restartQuickNodes(options, nodes, { from: to, to: from });
+      await restartQuickNodes(options, nodes, { from: to, to: from }, record);
     throw err;
   }
 }
@@ -121,18 +126,19 @@ export function remainingSteps({ from, to }: VersionChange, running: KubernetesV
   return steps.slice(Math.max(0, targets.indexOf(running)));
 }
 
-/** Checks the change, calls `onBegin`, and returns when every kubelet reports the new version. */
+/** Checks the change, records that it has begun, and returns when every kubelet reports the new version. */
 export async function changeVersion(
   options: BringUpOptions,
   nodes: readonly ClusterNode[],
   change: VersionChange,
-  onBegin: () => Promise<void>,
+  record: RecordVersion,
 ): Promise<void> {
   const client = connectAdmin(options);
   await checkVersionChange(options, change.to, client).finally(() => client.close());
-  await onBegin();
+  await record(isQuick(options) ? options.driver.quickVersion : change.from);
   for (const step of remainingSteps(change, await runningVersion(options, nodes))) {
-    await (isQuick(options) ? changeQuickVersion(options, nodes, step) : changeKubeadmVersion(options, nodes, step));
+    if (isQuick(options)) await changeQuickVersion(options, nodes, step, record);
+    else await changeKubeadmVersion(options, nodes, step);
     const wait = { needsReady: installsPodNetwork(options), kubeletVersion: gitVersionOf(step.to) };
     await options.progress.phase('nodes ready', async (detail) => {
       await waitForClusterNodes(options, nodes, { ...wait, detail });

@@ -34,14 +34,9 @@ setInterval(() => {
 }, 200).unref();
 `;
 
-/** Returns the API server's arguments. Those of the test come last, so that they take precedence. */
-function serverArguments({ kubernetesVersion = defaultKubernetesVersion }: AssetParts, given: string): string {
-  return [...emulatedVersionFlags(kubernetesVersion), given].join(' ');
-}
-
 function windowsScripts(parts: AssetParts): Readonly<Record<string, string>> {
-  const { node, start, controllers } = parts;
-  const args = serverArguments(parts, '%*');
+  const { node, start, controllers, kubernetesVersion = defaultKubernetesVersion } = parts;
+  const args = [...emulatedVersionFlags(kubernetesVersion), '%*'].join(' ');
   const program = `${batchQuote(node)} --require "%~dp0end-with-parent.cjs" ${batchQuote(start)}`;
   // The code page makes cmd.exe read paths as UTF-8.
   const script = (...lines: readonly string[]): string => ['@echo off', 'chcp 65001 > nul', ...lines, ''].join('\r\n');
@@ -62,11 +57,21 @@ function windowsScripts(parts: AssetParts): Readonly<Record<string, string>> {
   };
 }
 
+/** Returns the lines that set $version. Only a test that passes gates or APIs pays for another process. */
+function versionLines({ node, start, kubernetesVersion }: AssetParts): readonly string[] {
+  if (kubernetesVersion !== undefined) return [`version=${kubernetesVersion}`];
+  const choose = `${shellQuote(node)} ${shellQuote(start)} envtest-assets choose-version "$version" "$@"`;
+  return [
+    `version=${defaultKubernetesVersion}`,
+    `case "$*" in *--feature-gates* | *--runtime-config*) version=$(${choose}) ;; esac`,
+  ];
+}
+
 /** Returns the three binaries that envtest expects in $KUBEBUILDER_ASSETS, by file name. */
 export function assetScripts(parts: AssetParts, platform = process.platform): Readonly<Record<string, string>> {
   if (platform === 'win32') return windowsScripts(parts);
   const { node, start, controllers } = parts;
-  const args = serverArguments(parts, '"$@"');
+  const args = '--emulated-version="$version" "$@"';
   const program = `exec ${shellQuote(node)} ${shellQuote(start)}`;
   const script = (...lines: readonly string[]): string =>
     ['#!/bin/sh', '# Written by "coxswain envtest-assets".', ...lines, ''].join('\n');
@@ -74,6 +79,7 @@ export function assetScripts(parts: AssetParts, platform = process.platform): Re
     etcd: script(exitWithTest, `${program} etcd "$@"`),
     'kube-apiserver': script(
       exitWithTest,
+      ...versionLines(parts),
       `controllers=\${${controllersVariable}-${shellQuote(controllers)}}`,
       `[ -z "$controllers" ] || [ "$1" = --help ] || ${program} envtest-assets serve "$controllers" ${args}`,
       `${program} kube-apiserver ${args}`,

@@ -16,13 +16,16 @@ import { KubeadmError } from './kubeadm-error.ts';
 /** Whether the text leaves the choice of the version to kubeadm. */
 export const isVersionLabel = (text: string): boolean => /^((stable|latest)(-1)?)?$/.test(text);
 
+/** Whether the text selects the default version. */
+export const isDefaultLabel = (text: string): boolean => /^(stable(-1)?)?$/.test(text);
+
 /**
  * Returns the release that kubeadm deploys for a version or a label. Every patch release of a supported minor version
  * resolves to the one that this build follows.
  */
 export function resolveVersion(requested: string): string {
   if (/^latest(-1)?$/.test(requested)) return gitVersionOf(newestKubernetesVersion);
-  if (isVersionLabel(requested)) return gitVersionOf(defaultKubernetesVersion);
+  if (isDefaultLabel(requested)) return gitVersionOf(defaultKubernetesVersion);
   const plain = requested.replace(/^(stable|latest)-/, '');
   const version = findKubernetesVersion(plain);
   if (version !== undefined) return gitVersionOf(version);

@@ -1,7 +1,8 @@
+import { chooseVersion, type VersionChoice } from '../../api/features/fallback-version.ts';
 import { gitVersionOf, unrecordedVersion } from '../../base/kubernetes-version.ts';
-import type { JsonObject } from '../../base/json.ts';
+import { objectOrEmpty, type JsonObject } from '../../base/json.ts';
 import { isAtLeast, type KubernetesVersion } from '../../base/kubernetes-version.ts';
-import { resolveVersion, versionOf } from './cluster-version.ts';
+import { isDefaultLabel, resolveVersion, versionOf } from './cluster-version.ts';
 import { KubeadmError } from './kubeadm-error.ts';
 import {
   completeCluster,
@@ -30,6 +31,8 @@ export interface InitSettings {
   readonly kubelet: JsonObject;
   /** KubeProxyConfiguration fields that override kubeadm's defaults. */
   readonly proxy: JsonObject;
+  /** Says why a configuration without a version does not get the default. */
+  readonly notice?: string | undefined;
 }
 
 function fieldsOf(documents: readonly ConfigDocument[], kind: string): JsonObject | undefined {
@@ -49,6 +52,21 @@ export function rejectOldApi(
   );
 }
 
+/** Returns the version for a configuration that leaves it to kubeadm. `cluster` has the default version. */
+function versionFor(documents: readonly ConfigDocument[], cluster: ClusterConfiguration): VersionChoice {
+  const componentGates = ['KubeletConfiguration', 'KubeProxyConfiguration'].flatMap((kind) =>
+    Object.entries(objectOrEmpty(fieldsOf(documents, kind)?.['featureGates'])),
+  );
+  const flags = [
+    ...[cluster.apiServer, cluster.controllerManager, cluster.scheduler].flatMap((pod) => pod?.extraArgs ?? []),
+    ...componentGates.map(([name, isOn]) => ({ name: 'feature-gates', value: `${name}=${isOn === true}` })),
+  ];
+  return chooseVersion(versionOf(cluster), flags, (version) => {
+    rejectOldApi(documents, version);
+    throwFieldErrors(checkCluster({ ...cluster, kubernetesVersion: gitVersionOf(version) }));
+  });
+}
+
 export function initSettings(given: readonly ConfigDocument[], hostValues: HostDefaults): InitSettings {
   const documents = fromV1beta3(given);
   const init = fieldsOf(documents, 'InitConfiguration');
@@ -60,7 +78,11 @@ export function initSettings(given: readonly ConfigDocument[], hostValues: HostD
     );
   const completeInitConfiguration = completeInit(init ?? {}, hostValues);
   const defaulted = completeCluster(cluster ?? {}, completeInitConfiguration.localAPIEndpoint.bindPort);
-  const complete = { ...defaulted, kubernetesVersion: resolveVersion(defaulted.kubernetesVersion) };
+  const requested = { ...defaulted, kubernetesVersion: resolveVersion(defaulted.kubernetesVersion) };
+  const choice = isDefaultLabel(String(cluster?.['kubernetesVersion'] ?? ''))
+    ? versionFor(given, requested)
+    : undefined;
+  const complete = choice === undefined ? requested : { ...requested, kubernetesVersion: gitVersionOf(choice.version) };
   rejectOldApi(given, versionOf(complete));
   throwFieldErrors([...checkInit(completeInitConfiguration), ...checkCluster(complete)]);
   return {
@@ -68,6 +90,7 @@ export function initSettings(given: readonly ConfigDocument[], hostValues: HostD
     cluster: complete,
     kubelet: fieldsOf(documents, 'KubeletConfiguration') ?? {},
     proxy: fieldsOf(documents, 'KubeProxyConfiguration') ?? {},
+    notice: choice?.notice,
   };
 }
 

@@ -1,24 +1,28 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { openBackend } from '../../../pkg/cluster/backends/drivers.ts';
 import { NamespaceDriver } from '../../../pkg/cluster/drivers/namespaces/namespace-driver.ts';
 import type { NamespaceNode } from '../../../pkg/cluster/drivers/namespaces/namespace-node.ts';
 import type { CommandResult } from '../../../pkg/cluster/contracts/node.ts';
 import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
+import { LocalCluster } from '../../../pkg/cluster/lifecycle/local-cluster.ts';
+import { quietHost } from '../../../pkg/cluster/testing/fake-backend.ts';
 import { variable } from '../../runner/former-names.cjs';
 import { until } from '../../../pkg/base/testing/until.ts';
-import { completeSpec } from '../../../pkg/cluster/settings/resolve.ts';
 
 export const repository = path.resolve(__dirname, '../../..');
 /** The soak test and the startup benchmark set TEST_CLUSTER_DIR to use this module with another cluster. */
 export const stateDirectory = variable('TEST_CLUSTER_DIR') ?? path.join(repository, '.coxswain');
 export const kubeconfig = path.join(stateDirectory, 'kubeconfig');
 
+const requested = { driver: 'namespaces', apiPort: Number(variable('TEST_CLUSTER_PORT') ?? 6443) } as const;
+
 export const driver = new NamespaceDriver({
   stateDirectory,
   deployDirectory: path.join(repository, 'deploy'),
   bundle: path.join(repository, 'dist/coxswain.cjs'),
-  spec: completeSpec({ apiPort: Number(variable('TEST_CLUSTER_PORT') ?? 6443) }),
+  spec: new LocalCluster(stateDirectory, quietHost(openBackend), requested).spec,
 });
 
 /** Runs `coxswain cluster`. Throws with its full error output if it fails. */

@@ -2,9 +2,10 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { unusableImages } from '../../images/ctr-tables.ts';
+import { legacyDiskPaths } from '../../migration/node-disks.ts';
 import { loadBridgeFilter, unloadBridgeFilter, type BridgeFilterHost } from './bridge-filter.ts';
 import { persistentPaths } from './copy-disks.ts';
-import { encodeFstab, legacyDiskPaths, readCgroupLayout, systemMounts } from './mount-table.ts';
+import { encodeFstab, readCgroupLayout, systemMounts } from './mount-table.ts';
 import { listDirectory, readValue } from '../../host/proc.ts';
 
 let directory = '';

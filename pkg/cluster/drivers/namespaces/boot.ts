@@ -3,10 +3,11 @@ import { chmod, mkdir, rm, writeFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { ClusterError } from '../../contracts/cluster-error.ts';
-import { isDualStack, rangesOf, type ClusterRanges } from '../../config/address-ranges.ts';
-import { gatewayOf, hostAddressOf, ipv6AddressOf, nodeNetworkCidr } from '../../contracts/topology.ts';
+import { isDualStack, type ClusterRanges } from '../../config/address-ranges.ts';
+import { gatewayOf, hostAddressOf, ipv6AddressOf } from '../../contracts/topology.ts';
 import { currentRootfs } from '../../host/rootfs.ts';
 import { atimeSpecEdits } from '../../host/atime-options.ts';
+import { legacyDiskPaths } from '../../migration/node-disks.ts';
 import { bridgeFilterHost, loadBridgeFilter, unloadBridgeFilter } from './bridge-filter.ts';
 import { delegatedScope, delegationProblem } from '../../host/cgroup-support.ts';
 import {
@@ -22,7 +23,6 @@ import {
   diskDirectories,
   encodeFstab,
   hostMountPaths,
-  legacyDiskPaths,
   nodeMounts,
   readCgroupLayout,
   readOnlyPaths,
@@ -115,7 +115,7 @@ function interfaceAddresses(address: string, ranges: ClusterRanges): readonly st
  */
 export async function bootSandbox(
   { root, scripts }: Pick<SandboxPaths, 'root' | 'scripts'>,
-  { gateway, ranges }: SandboxAddresses = { gateway: gatewayOf(nodeNetworkCidr), ranges: rangesOf({}) },
+  { gateway, ranges }: SandboxAddresses,
 ): Promise<void> {
   const toolbox = new Toolbox(path.dirname(root));
   const log = sandboxLog(root, 'lab');

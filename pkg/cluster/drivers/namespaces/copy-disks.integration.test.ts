@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { mkdirSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
+import { rangesOf } from '../../config/address-ranges.ts';
 import { bootSandbox, cleanUpSandbox, killSandbox } from './boot.ts';
 import { addToSandboxCgroup, freezerOf } from '../../host/cgroups.ts';
 import { copyDisks } from './copy-disks.ts';
@@ -25,7 +26,7 @@ const canBoot =
       statSync(path.join(directory, 'w1-k8s/srv', name), { throwIfNoEntry: false })?.size ?? 0;
     const isWriting = (before = size(nodes, 'b')): Promise<unknown> => poll(() => size(nodes, 'b') > before, 60_000);
     await installScripts(paths, path.join(repository, 'deploy'));
-    await bootSandbox(paths);
+    await bootSandbox(paths, { gateway: '192.168.1.1', ranges: rangesOf({}) });
     // It appends a byte to one file and then to the other, forever.
     const writer = spawn('bash', ['-c', 'while :; do echo >> a; echo >> b; done'], { cwd: `${nodes}/w1-k8s/srv` });
     try {

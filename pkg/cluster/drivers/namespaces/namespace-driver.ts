@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
 import path from 'node:path';
-import { isDualStack } from '../../config/address-ranges.ts';
+import type { KubernetesVersion } from '../../../base/kubernetes-version.ts';
+import { isDualStack, type ClusterRanges } from '../../config/address-ranges.ts';
 import type { HostMount, EngineHost } from '../../config/cluster-settings.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import type { Progress } from '../../contracts/progress.ts';
@@ -27,13 +28,14 @@ import {
   sharedAddressOf,
   type NodeSpec,
 } from '../../contracts/topology.ts';
+import type { CompleteSpec } from '../../settings/cluster-spec.ts';
+import { kubeadmRanges } from '../../state/kubeadm-ranges.ts';
 import { bootSandbox, cleanUpSandbox, killSandbox, type SandboxAddresses, writeStateFile } from './boot.ts';
 import { dockerCriSocket, dockerImageStore, dockerServices, installDocker, seedDocker } from './docker-engine.ts';
 import { requireUsableHost } from '../../host/namespace-checks.ts';
 import { checkedMounts, savedMounts } from './host-mounts.ts';
 import { ImageStore } from '../../images/image-store.ts';
 import { runningRuntimes } from './image-host.ts';
-import { installedRanges } from './installed-ranges.ts';
 import { gatewayRegistryPort } from './registry-config.ts';
 import { NamespaceNode } from './namespace-node.ts';
 import { SandboxNetwork } from './sandbox-network.ts';
@@ -48,9 +50,8 @@ import { containerd, prepareBoot, startCommand } from './services.ts';
 import { isRoot } from '../../host/user-namespace.ts';
 import { adminFile, externalAdminFile, singleNodeService } from '../../config/quick-node.ts';
 import { sandboxFiles, cacheFiles, binFiles, cacheOf, nodeDirectory } from '../../state/layout.ts';
-import { type ClusterSpec, specOfNodes } from '../../settings/cluster-spec.ts';
 import { installScripts, installCommands } from './node-programs.ts';
-import { provideCniPlugins, hasExtraCniPlugins } from './cni-plugins.ts';
+import { provideCniPlugins } from './cni-plugins.ts';
 import { type SandboxConfig, sandboxConfigOf } from './sandbox-config.ts';
 import { updateTunnel } from '../../tunnel/tunnel.ts';
 
@@ -65,13 +66,15 @@ export interface NamespaceDriverOptions extends DriverOptions {
 export class NamespaceDriver implements NodeDriver {
   readonly network: SandboxNetwork;
   readonly #options: NamespaceDriverOptions;
-  readonly #config: SandboxConfig;
+  #spec: CompleteSpec;
+  #config: SandboxConfig;
   readonly #paths: SandboxPaths;
   readonly #cache: string;
   #sharing: Promise<void> | undefined;
   constructor(options: NamespaceDriverOptions) {
     const { stateDirectory, listenAddress, engineHost } = options;
     this.#options = options;
+    this.#spec = options.spec;
     this.#config = sandboxConfigOf(options.spec);
     this.#paths = sandboxPathsOf(stateDirectory);
     this.#cache = cacheOf(stateDirectory);
@@ -95,60 +98,62 @@ export class NamespaceDriver implements NodeDriver {
     return sandboxFiles.nodeList.existsIn(this.#paths.root);
   }
 
-  /** The settings that the nodes have. A record lacks those of a snapshot, and release 1.36.0 wrote no record. */
-  get installed(): ClusterSpec {
-    if (!this.exists) return {};
-    const ranges = installedRanges(this.#paths.root, this.#specs.find(isControlPlane)?.name ?? '');
-    return {
-      ...specOfNodes(this.#specs),
-      apiPort: sandboxFiles.hostPort.read(this.#paths.root),
-      podNetworkCidr: ranges?.pods.join(),
-      serviceCidr: ranges?.services.join(),
-      quick: this.quick !== undefined,
-      runtime: this.runtime,
-      extraCniPlugins: hasExtraCniPlugins(this.#paths.bin, this.#cache) || undefined,
-    };
+  /** Whether the sandbox runs, and so listens on the API server's port, even if all nodes are off. */
+  get hasSandbox(): boolean {
+    return this.#sandboxPid !== undefined;
   }
 
-  /** A running cluster keeps the port that it was started with. */
   get hostPort(): number {
-    const own = this.#sandboxPid === undefined ? undefined : sandboxFiles.hostPort.read(this.#paths.root);
-    return own ?? this.#config.hostPort;
+    return this.#config.hostPort;
   }
 
-  /** A cluster keeps the runtime that it was created with. */
   get runtime(): SandboxConfig['runtime'] {
-    return sandboxFiles.runtime.read(this.#paths.root) ?? this.#config.runtime;
+    return this.#config.runtime;
   }
 
   get apiServer(): string {
     return `https://127.0.0.1:${this.hostPort}`;
   }
 
-  /** A cluster keeps the nodes that it was created with. */
+  /** The nodes that have disks, or else those that will be created. */
   get #specs(): readonly NodeSpec[] {
     return sandboxFiles.nodeList.read(this.#paths.root) ?? this.#config.nodes;
   }
 
-  /** A cluster keeps the addresses that it was created with. */
+  /** The nodes' routes and packet rules follow the control plane, which the user can install again with kubeadm. */
+  get ranges(): ClusterRanges {
+    const control = this.quick === undefined && this.exists ? this.#specs.find(isControlPlane) : undefined;
+    return (control && kubeadmRanges(this.#paths.root, control.name)) ?? this.#config.ranges;
+  }
+
   get #addresses(): SandboxAddresses {
-    const { name = '', ip = '' } = this.#specs.find(isControlPlane) ?? {};
-    const installed = this.exists ? installedRanges(this.#paths.root, name) : undefined;
-    return { gateway: gatewayOf(ip), ranges: installed ?? this.#config.ranges };
+    return { gateway: gatewayOf(this.#specs.find(isControlPlane)?.ip ?? ''), ranges: this.ranges };
   }
 
   get sharedAddress(): string | undefined {
     return this.#specs.filter(isControlPlane).length > 1 ? sharedAddressOf(this.#addresses.gateway) : undefined;
   }
 
-  /** The flags of `coxswain single-node` if this is, or will be, a quick cluster. */
+  /** The flags of `coxswain single-node`, if this is a quick cluster. */
   get quick(): readonly string[] | undefined {
-    return this.exists ? sandboxFiles.quickFlags.read(this.#paths.root) : this.#config.quick;
+    return this.#config.quick;
   }
 
-  /** Changes the flags of a quick cluster. They apply to the nodes that boot or restart from now on. */
-  async setQuickFlags(flags: readonly string[]): Promise<void> {
-    await sandboxFiles.quickFlags.write(this.#paths.root, flags);
+  /** The version with which the processes of a quick cluster start. */
+  get quickVersion(): KubernetesVersion {
+    return this.#spec.kubernetesVersion;
+  }
+
+  /** Applies to the nodes that boot or restart from now on. The caller records the version first. */
+  async setQuickVersion(kubernetesVersion: KubernetesVersion): Promise<void> {
+    this.#spec = { ...this.#spec, kubernetesVersion };
+    this.#config = sandboxConfigOf(this.#spec);
+    await this.#writeSettings();
+  }
+
+  async #writeSettings(): Promise<void> {
+    if (this.quick !== undefined) await sandboxFiles.quickFlags.write(this.#paths.root, this.quick);
+    await sandboxFiles.runtime.write(this.#paths.root, this.runtime);
   }
 
   /** Restarts the process of a quick cluster's node with the current flags. Its containers keep running. */
@@ -256,8 +261,9 @@ export class NamespaceDriver implements NodeDriver {
     };
     const seedControlPlanes = (): Promise<void> => finishAll(this.#specs.filter(isControlPlane).map(seed));
     // Mounts and network settings are applied at boot, so a change restarts the nodes. Their disks are kept.
+    const hasOtherPort = (sandboxFiles.hostPort.read(this.#paths.root) ?? this.hostPort) !== this.hostPort;
     const hasOtherMounts = JSON.stringify(mounts) !== JSON.stringify(savedMounts(this.#paths.root));
-    const needsRestart = this.network.needsRestart || hasOtherMounts || this.#needsNewerSandbox;
+    const needsRestart = this.network.needsRestart || hasOtherPort || hasOtherMounts || this.#needsNewerSandbox;
     if (needsRestart && this.#sandboxPid !== undefined) await shutDown();
     if (this.#sandboxPid === undefined)
       await this.#startSandbox(images, () => this.#createNamespaces(mounts, seedControlPlanes), progress);
@@ -333,9 +339,8 @@ export class NamespaceDriver implements NodeDriver {
   /** `meanwhile` may write to the nodes' disks. */
   async #createNamespaces(mounts: readonly HostMount[], meanwhile: () => Promise<void>): Promise<void> {
     const { root } = this.#paths;
-    if (this.quick !== undefined) await sandboxFiles.quickFlags.write(root, this.quick);
     if (!this.exists) await sandboxFiles.creationFlags.write(root, []);
-    await sandboxFiles.runtime.write(root, this.runtime);
+    await this.#writeSettings();
     await sandboxFiles.mounts.write(root, mounts);
     await sandboxFiles.nodeList.write(root, this.#specs);
     await finishAll([bootSandbox(this.#paths, this.#addresses), meanwhile()]);

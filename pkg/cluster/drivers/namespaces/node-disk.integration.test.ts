@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, writeFile
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { shellQuote } from '../../../base/shell/quote.ts';
+import { rangesOf } from '../../config/address-ranges.ts';
 import { linkTestRootfs } from '../../rootfs/rootfs.fixture.ts';
 import { bootSandbox } from './boot.ts';
 import { NamespaceDriver } from './namespace-driver.ts';
@@ -44,7 +45,7 @@ beforeAll(async () => {
     { hostPath: inState('single'), nodePath: '/etc/new/single', readOnly: true },
   ]);
   await installScripts(paths, deployDirectory);
-  await bootSandbox(paths);
+  await bootSandbox(paths, { gateway: '192.168.1.1', ranges: rangesOf({}) });
   await Promise.all([one.powerOn(), two.powerOn()]);
 }, 300_000);
 

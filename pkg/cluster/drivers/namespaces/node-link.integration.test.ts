@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
+import { rangesOf } from '../../config/address-ranges.ts';
 import { bootSandbox } from './boot.ts';
 import { NamespaceDriver } from './namespace-driver.ts';
 import { enter, NamespaceNode } from './namespace-node.ts';
@@ -26,7 +27,7 @@ const canBoot = isRoot && spawnSync('sh', ['-c', 'command -v tini-static && unsh
     try {
       await expect(node.setLink(false)).rejects.toThrow('the cluster is not running');
       await installScripts(paths, deployDirectory);
-      await bootSandbox(paths);
+      await bootSandbox(paths, { gateway: '192.168.1.1', ranges: rangesOf({}) });
       const inSandbox = (command: string): string => {
         const { stdout, stderr } = spawnSync(
           'nsenter',

@@ -1,13 +1,12 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
-import { installedRanges } from './installed-ranges.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
+import { kubeadmRanges } from './kubeadm-ranges.ts';
 
 const manifest = 'nodes/m-k8s/etc/upper/kubernetes/manifests/kube-controller-manager.yaml';
 
 test.each([
   ['hosts', '', undefined],
-  ['quick.json', '["--service-cidr=10.0.0.0/16"]', { pods: ['172.16.0.0/16'], services: ['10.0.0.0/16'] }],
   [
     manifest,
     '- --cluster-cidr=10.1.0.0/16,fd01::/56\n- "--service-cluster-ip-range=10.2.0.0/16,fd02::/112"\n',
@@ -18,5 +17,5 @@ test.each([
   const root = temporaryDirectory('ranges-');
   mkdirSync(path.dirname(path.join(root, name)), { recursive: true });
   writeFileSync(path.join(root, name), content);
-  expect(installedRanges(root, 'm-k8s')).toEqual(ranges);
+  expect(kubeadmRanges(root, 'm-k8s')).toEqual(ranges);
 });

@@ -1,0 +1,96 @@
+/**
+ * Completes the records of releases up to 2.2.0. Those had only the user's choices, and left the other settings to
+ * defaults and to the sandbox's files. Release 1.36.0 wrote no record at all.
+ */
+import { existsSync } from 'node:fs';
+import { unrecordedVersion } from '../../base/kubernetes-version.ts';
+import { isControlPlane } from '../contracts/topology.ts';
+import { specOfNodes, specOfRanges, withChanges, type ClusterSpec } from '../settings/cluster-spec.ts';
+import { specOfQuickFlags } from '../settings/quick-flags.ts';
+import { completeSpec } from '../settings/resolve.ts';
+import { addOnsOfPhases } from '../settings/setting-types.ts';
+import { hasRecord } from '../state/cluster-record.ts';
+import type { ClusterRecord, PartialRecord, StoredRecord } from '../state/formats.ts';
+import { kubeadmRanges } from '../state/kubeadm-ranges.ts';
+import { binFiles, binOf, cacheOf, sandboxFiles, sandboxOf, stateFiles } from '../state/layout.ts';
+import { formerCniPlugins } from './cni-plugins.ts';
+
+/** Returns what the files say about the settings that a record of release 2.2.0 or older has, unless it was restored. */
+function specOfFirstBoot(root: string, controlPlane: string): ClusterSpec {
+  const flags = sandboxFiles.quickFlags.read(root);
+  if (flags !== undefined) return specOfQuickFlags(flags, sandboxFiles.quickFlags.pathIn(root));
+  const ranges = kubeadmRanges(root, controlPlane);
+  return ranges === undefined ? {} : specOfRanges(ranges);
+}
+
+/** Adds the settings that the files of a namespaces cluster have. For the nodes, these outrank the record. */
+function withSandboxSettings(stateDirectory: string, { spec, isComplete }: PartialRecord): ClusterSpec {
+  const root = sandboxOf(stateDirectory);
+  const isRestored = sandboxFiles.saved.existsIn(root);
+  if (isComplete && sandboxFiles.hostPort.existsIn(root)) {
+    sandboxFiles.nodeList.require(root);
+    if (spec.quick === true && !isRestored) sandboxFiles.quickFlags.require(root);
+  }
+  const nodes = sandboxFiles.nodeList.read(root);
+  if (nodes === undefined) return spec;
+  const ofFirstBoot = specOfFirstBoot(root, nodes.find(isControlPlane)?.name ?? '');
+  const hasPlugins =
+    binFiles.cniPlugins.existsIn(binOf(stateDirectory)) || formerCniPlugins(cacheOf(stateDirectory)) !== undefined;
+  const fallbacks = { apiPort: sandboxFiles.hostPort.read(root), extraCniPlugins: hasPlugins };
+  const ofNodes = {
+    ...specOfNodes(nodes),
+    quick: ofFirstBoot.quick === true,
+    runtime: sandboxFiles.runtime.read(root),
+    kubernetesVersion: ofFirstBoot.kubernetesVersion,
+  };
+  const hasOwnOrigin = hasRecord(stateDirectory) && !isRestored;
+  return [fallbacks, spec, hasOwnOrigin ? {} : ofFirstBoot, ofNodes].reduce<ClusterSpec>(withChanges, {});
+}
+
+/** Returns a record in the current format. It writes nothing, because the user may not own the directory. */
+export function migrateRecord(stateDirectory: string, record: StoredRecord): ClusterRecord {
+  if (record.version === 2) return record;
+  const spec = record.spec.driver === 'namespaces' ? withSandboxSettings(stateDirectory, record) : record.spec;
+  return {
+    ...record,
+    version: 2,
+    spec: completeSpec(withChanges({ kubernetesVersion: unrecordedVersion }, spec)),
+    followsOfflineVariable: spec.offline === undefined,
+  };
+}
+
+/**
+ * Describes a namespaces cluster without a record. Release 1.36.0 kept only its flags, and was offline by default. The
+ * cluster of a later release that has lost its record is recovered in the same way.
+ */
+export function recordOfSandbox(stateDirectory: string): PartialRecord | undefined {
+  const root = sandboxOf(stateDirectory);
+  if (!sandboxFiles.nodeList.existsIn(root)) return undefined;
+  const flags = sandboxFiles.creationFlags.read(root) ?? [];
+  const value = (name: string): string | undefined =>
+    flags.find((flag) => flag.startsWith(`--${name}=`))?.split('=')[1];
+  const spec: ClusterSpec = {
+    driver: 'namespaces',
+    allInOne: value('all-in-one') === 'true',
+    disable: addOnsOfPhases(value('skip-phases')?.split(',') ?? []),
+    podNetworkCidr: value('pod-network-cidr'),
+    offline: !sandboxFiles.uplinkPid.existsIn(root),
+  };
+  return { version: 1, spec, isComplete: true };
+}
+
+/** Whether release 1.36.0 created a cluster without noting how, so that it cannot be created again. */
+export function hasUnknownOrigin(stateDirectory: string): boolean {
+  const root = sandboxOf(stateDirectory);
+  const origins = [sandboxFiles.creationFlags, sandboxFiles.saved];
+  return (
+    sandboxFiles.nodeList.existsIn(root) && !hasRecord(stateDirectory) && !origins.some((file) => file.existsIn(root))
+  );
+}
+
+/** Returns the driver whose files are in a state directory. It identifies a cluster without a record. */
+export function driverOfFiles(stateDirectory: string): ClusterSpec['driver'] {
+  if (stateFiles.engine.existsIn(stateDirectory)) return 'docker';
+  if (stateFiles.vms.existsIn(stateDirectory)) return 'vagrant';
+  return existsSync(sandboxOf(stateDirectory)) ? 'namespaces' : undefined;
+}

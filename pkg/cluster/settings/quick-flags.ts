@@ -1,0 +1,60 @@
+/** Converts between the settings of a quick cluster and the flags of `coxswain single-node`, which snapshots store. */
+import { attempt } from '../../base/errors.ts';
+import { isJsonObject } from '../../base/json.ts';
+import { findKubernetesVersion, unrecordedVersion } from '../../base/kubernetes-version.ts';
+import { lastRangeFlag, rangesOf, type ClusterRanges } from '../config/address-ranges.ts';
+import { argsOf, componentNames, type ComponentArg } from '../config/component-settings.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
+import { specOfRanges, type ClusterSpec, type CompleteSpec } from './cluster-spec.ts';
+
+export function quickFlags(spec: CompleteSpec): readonly string[] {
+  const args = [
+    ...componentNames.flatMap((component) => argsOf(spec, component).map((arg) => ({ component, ...arg }))),
+    ...spec.extraArgs.filter(({ node }) => node !== undefined),
+  ];
+  const ranges = rangesOf(spec);
+  // Releases before 2.1.0 can open a snapshot only if it lacks --service-cidr.
+  const rangeFlag = (name: string, use: keyof ClusterRanges): readonly string[] =>
+    ranges[use].join() === rangesOf({})[use].join() ? [] : [`--${name}=${ranges[use].join()}`];
+  return [
+    ...rangeFlag('pod-network-cidr', 'pods'),
+    ...rangeFlag('service-cidr', 'services'),
+    ...(args.length === 0 ? [] : [`--extra-args=${JSON.stringify(args)}`]),
+    `--kubernetes-version=${spec.kubernetesVersion}`,
+  ];
+}
+
+function flagValue(flags: readonly string[], name: string): string | undefined {
+  const prefix = `--${name}=`;
+  return flags.findLast((flag) => flag.startsWith(prefix))?.slice(prefix.length);
+}
+
+function isComponentArg(value: unknown): value is ComponentArg {
+  return (
+    isJsonObject(value) &&
+    componentNames.some((name) => name === value['component']) &&
+    typeof value['name'] === 'string' &&
+    typeof value['value'] === 'string'
+  );
+}
+
+/** Returns settings that give these flags again. `origin` names the file that has them. */
+export function specOfQuickFlags(flags: readonly string[], origin: string): ClusterSpec {
+  const extraArgs = attempt((): unknown => JSON.parse(flagValue(flags, 'extra-args') ?? '[]'));
+  if (!Array.isArray(extraArgs) || !extraArgs.every(isComponentArg)) {
+    throw new ClusterError('bad-file', `${origin} is damaged: its --extra-args are invalid`, 'restore the file');
+  }
+  const rangeFlags = flags.filter((flag) => !flag.startsWith('--extra-args=')).join(' ');
+  const ranges = rangesOf({
+    podNetworkCidr: lastRangeFlag(rangeFlags, 'pod-network-cidr'),
+    serviceCidr: lastRangeFlag(rangeFlags, 'service-cidr'),
+  });
+  return {
+    ...specOfRanges(ranges),
+    quick: true,
+    kubernetesVersion: findKubernetesVersion(flagValue(flags, 'kubernetes-version') ?? '') ?? unrecordedVersion,
+    // The flags of the components include their gates.
+    featureGates: {},
+    extraArgs,
+  };
+}
