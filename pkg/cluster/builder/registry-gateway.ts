@@ -7,10 +7,10 @@ import { responseTo } from '../../base/http/client-response.ts';
 import { serveInOrder } from '../../base/http/http-order.ts';
 import { listen, trackConnections } from '../../base/http/listen.ts';
 import { readBounded } from '../../base/http/read-bounded.ts';
+import { splice } from '../../base/splice.ts';
 import { withoutTag } from '../../cri/client/image-name.ts';
 import type { NetworkSettings } from '../config/cluster-settings.ts';
 import { invokingUser, type Environment } from '../host/host-user.ts';
-import { splice } from '../images/dial.ts';
 import { hostCredentials } from '../images/host-credentials.ts';
 import { mirrorApi } from '../images/hosts-files.ts';
 import { keyHeader } from '../images/layout-registry.ts';
@@ -134,7 +134,7 @@ export class RegistryGateway {
     const uplink = connect(this.#options.uplinkSocket);
     uplink.write(`CONNECT ${url} HTTP/1.1\r\nhost: ${url}\r\nproxy-authorization: ${this.#nodeAuthorization}\r\n\r\n`);
     uplink.write(head);
-    splice(client, uplink);
+    void splice(client, uplink);
   }
 
   async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {

@@ -2,7 +2,6 @@ import { lookup as lookUp, type LookupAddress } from 'node:dns';
 import { once } from 'node:events';
 import type { OutgoingHttpHeaders, RequestOptions } from 'node:http';
 import { BlockList, connect, isIP, type LookupFunction, type Socket } from 'node:net';
-import type { Duplex } from 'node:stream';
 import { connect as connectTls, type ConnectionOptions } from 'node:tls';
 import { CodedError } from '../../base/errors.ts';
 import { openTunnel, proxyHeaders, TunnelError } from '../../base/http/proxy-tunnel.ts';
@@ -122,17 +121,4 @@ export function requestOver(
     path: via === undefined ? url.pathname + url.search : url.href,
     headers: { ...headers, host: url.host, ...(via && proxyHeaders(via)) },
   };
-}
-
-/** Copies data in both directions. When one side closes, the other is closed after its buffered data is sent. */
-export function splice(first: Duplex, second: Duplex): void {
-  for (const [from, to] of [
-    [first, second],
-    [second, first],
-  ] as const) {
-    const close = (): void => void to.end(() => to.destroy());
-    from.on('error', () => undefined).once('close', close);
-    if (from.destroyed) close();
-    else from.pipe(to);
-  }
 }

@@ -60,7 +60,7 @@ for (const [name, program] of programs) {
         expect(await ok(`explain deployment.spec.replicas`)).toMatch(/integer/);
         expect(await ok(`describe deploy web -n ${namespace}`)).toMatch(/Replicas: +2 desired/);
         expect(await ok('api-resources')).toMatch(/deployments +deploy +apps\/v1 +true +Deployment/);
-        expect(await ok('version')).toContain('v1.36');
+        expect(await ok('version')).toContain('Client Version: v1.36');
       });
 
       test('change: apply, patch, label, annotate, scale, set image, rollout history', async () => {

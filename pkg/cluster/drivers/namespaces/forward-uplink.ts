@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { connect, createServer, Socket } from 'node:net';
 import type { Runnable } from '../../../base/lifecycle.ts';
+import { splice } from '../../../base/splice.ts';
 import { poll } from '../../host/poll.ts';
 import { serveUntil } from '../../host/serve-until.ts';
-import { splice } from '../../images/dial.ts';
 import { gatewayRegistryPort, uplinkSocket } from './registry-config.ts';
 
 /** The uplink process starts at the same time as the nodes. */
@@ -18,7 +18,7 @@ async function connectToUplink(): Promise<Socket> {
 async function forward(client: Socket): Promise<void> {
   client.on('error', () => client.destroy());
   const uplink = await poll(async () => client.destroyed || connectToUplink().catch(() => false), startMsMax, 50);
-  if (uplink instanceof Socket) splice(client, uplink);
+  if (uplink instanceof Socket) void splice(client, uplink);
   else client.destroy();
 }
 

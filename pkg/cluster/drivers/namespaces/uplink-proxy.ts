@@ -3,8 +3,9 @@ import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { errorCode, errorMessage } from '../../../base/errors.ts';
+import { splice } from '../../../base/splice.ts';
 import type { NetworkSettings } from '../../config/cluster-settings.ts';
-import { dial, DialError, isHostOnly, requestOver, secure, splice } from '../../images/dial.ts';
+import { dial, DialError, isHostOnly, requestOver, secure } from '../../images/dial.ts';
 import { hostnameOf, portOf } from '../../images/host-proxy.ts';
 import type { Environment } from '../../host/host-user.ts';
 import { mirrorApi } from '../../images/hosts-files.ts';
@@ -62,7 +63,7 @@ export class UplinkProxy {
     }
     client.write('HTTP/1.1 200 OK\r\n\r\n');
     socket.setKeepAlive(true, 30_000).write(head);
-    splice(client, socket);
+    void splice(client, socket);
   }
 
   /**
