@@ -4,6 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import { unrecordedVersion } from '../../base/kubernetes-version.ts';
+import { driverTraits } from '../contracts/driver-features.ts';
 import { isControlPlane } from '../contracts/topology.ts';
 import { specOfNodes, specOfRanges, withChanges, type ClusterSpec } from '../settings/cluster-spec.ts';
 import { specOfQuickFlags } from '../settings/quick-flags.ts';
@@ -50,7 +51,8 @@ function withSandboxSettings(stateDirectory: string, { spec, isComplete }: Parti
 /** Returns a record in the current format. It writes nothing, because the user may not own the directory. */
 export function migrateRecord(stateDirectory: string, record: StoredRecord): ClusterRecord {
   if (record.version === 2) return record;
-  const spec = record.spec.driver === 'namespaces' ? withSandboxSettings(stateDirectory, record) : record.spec;
+  const hasSandbox = driverTraits[completeSpec(record.spec).driver].isSelfContained;
+  const spec = hasSandbox ? withSandboxSettings(stateDirectory, record) : record.spec;
   return {
     ...record,
     version: 2,
