@@ -140,7 +140,8 @@ describe('a request without a version that only 1.36 accepts', () => {
     const stdout = jest.spyOn(process.stdout, 'write').mockReturnValue(true);
     const stderr = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
     printVersionForFlags(['1.37', '--secure-port=1', `--feature-gates=${gate}=true`]);
-    const [output, notice] = [stdout, stderr].map((spy) => spy.mock.calls.join());
+    const output = stdout.mock.calls.join();
+    const notice = stderr.mock.calls.join();
     jest.restoreAllMocks();
     expect(output).toBe('1.36\n');
     expect(notice).toContain(gate);

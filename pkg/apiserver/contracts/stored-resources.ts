@@ -54,7 +54,7 @@ export function storageResource(
   return made;
 }
 
-/** Like `storageResource`, for readers, and for resources whose storage version is the same in all supported versions. */
+/** Like `storageResource`, for readers, and for resources whose storage version is the same in every version. */
 export function storageLocation(group: string, plural: string): StorageResource | undefined {
   return storageResource(group, plural, oldestKubernetesVersion);
 }

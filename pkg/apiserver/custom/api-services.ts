@@ -1,17 +1,16 @@
 import { formatTime } from '../../api/meta/time.ts';
 import { at } from '../../api/behavior.ts';
-import { must } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/log.ts';
 import type { Random } from '../../base/random.ts';
 import { WorkQueue } from '../../base/workqueue.ts';
 import type { ServedGroup } from '../resources/served-resource.ts';
-import { storageLocation } from '../contracts/stored-resources.ts';
+import { storedAt } from '../contracts/stored-resources.ts';
 import { localApiService, managedLabel } from '../objects/local-api-service.ts';
 import { newObject } from '../objects/object-writer.ts';
 import { StorageError, type Storage } from '../storage/storage.ts';
 
-const apiServices = must(storageLocation('apiregistration.k8s.io', 'apiservices'), 'API services are stored');
+const apiServices = storedAt('apiregistration.k8s.io', 'apiservices');
 
 /** Priorities of custom groups and versions in discovery. */
 const groupPriority = 1000;

@@ -12,7 +12,7 @@ import { ObjectMirror } from '../storage/object-mirror.ts';
 import { withOwnedStatus } from '../objects/managed-fields.ts';
 import { finalizersOf, setMeta } from '../contracts/object-meta.ts';
 import type { ResourceTable, ServedGroup, ServedResource } from '../resources/served-resource.ts';
-import { storageLocation } from '../contracts/stored-resources.ts';
+import { storedAt } from '../contracts/stored-resources.ts';
 import { StorageError, type Storage, type Stored } from '../storage/storage.ts';
 import { CustomApiServices } from './api-services.ts';
 import { approvalCondition } from './approval.ts';
@@ -39,10 +39,7 @@ export interface CustomResourcesDeps {
   readonly serving: ServingParts;
 }
 
-const definitions = must(
-  storageLocation('apiextensions.k8s.io', 'customresourcedefinitions'),
-  'CRDs are a stored resource',
-);
+const definitions = storedAt('apiextensions.k8s.io', 'customresourcedefinitions');
 
 interface ServedDefinition {
   definition: Definition;

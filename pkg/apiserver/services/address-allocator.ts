@@ -1,14 +1,13 @@
 import { canonicalIp } from '../../api/addresses.ts';
 import { at } from '../../api/behavior.ts';
 import { formatTime } from '../../api/meta/time.ts';
-import { must } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import { CodedError } from '../../base/errors.ts';
 import type { IpFamily } from '../../base/ip-address.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { Random } from '../../base/random.ts';
 import { metaText } from '../contracts/object-meta.ts';
-import { storageLocation } from '../contracts/stored-resources.ts';
+import { storedAt } from '../contracts/stored-resources.ts';
 import { StorageError, type Storage, type StorageResource } from '../storage/storage.ts';
 import type { ServiceRange } from './service-range.ts';
 import { AllocationMetrics } from './allocation-metrics.ts';
@@ -154,10 +153,7 @@ export class AddressAllocator {
   }
 
   async #serviceExists({ namespace, name }: ServiceName): Promise<boolean> {
-    return (
-      (await this.#storage.get(must(storageLocation('', 'services'), 'services are stored'), { namespace, name })) !==
-      undefined
-    );
+    return (await this.#storage.get(storedAt('', 'services'), { namespace, name })) !== undefined;
   }
 
   #object(family: IpFamily, address: string, { namespace, name }: ServiceName): JsonObject {
@@ -180,7 +176,7 @@ export function addressLabels(family: IpFamily): { readonly [key: string]: strin
 }
 
 export function addresses(): StorageResource {
-  return must(storageLocation('networking.k8s.io', 'ipaddresses'), 'addresses are stored');
+  return storedAt('networking.k8s.io', 'ipaddresses');
 }
 
 export function isFor(object: JsonObject, { namespace, name }: ServiceName): boolean {

@@ -1,12 +1,11 @@
 import { metadataOf } from '../../api/meta/accessors.ts';
 import { formatMicroTime } from '../../api/meta/time.ts';
 import type { Clock } from '../../base/clock.ts';
-import { must } from '../../base/assert.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { Logger } from '../../base/log.ts';
 import type { Random } from '../../base/random.ts';
-import { storageLocation } from '../contracts/stored-resources.ts';
+import { storedAt } from '../contracts/stored-resources.ts';
 import type { Storage } from '../storage/storage.ts';
 
 /** Limit of the remembered events. An event is written once, until the limit is reached and all are forgotten. */
@@ -79,12 +78,9 @@ export class RepairEvents {
       reportingInstance: component,
     };
     try {
-      await storage.create(
-        must(storageLocation('', 'events'), 'events are stored'),
-        { namespace: namespace ?? '', name: eventName },
-        event,
-        { ttlSeconds },
-      );
+      await storage.create(storedAt('', 'events'), { namespace: namespace ?? '', name: eventName }, event, {
+        ttlSeconds,
+      });
     } catch (err) {
       logger.warn({ cause: errorMessage(err) }, 'writing a service event failed');
     }

@@ -1,10 +1,9 @@
-import { must } from '../../base/assert.ts';
 import { sleep, type Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import type { Random } from '../../base/random.ts';
-import { storageLocation } from '../contracts/stored-resources.ts';
+import { storedAt } from '../contracts/stored-resources.ts';
 import type { Storage } from '../storage/storage.ts';
 import type { AddressAllocator } from './address-allocator.ts';
 import { AddressRepair } from './address-repair.ts';
@@ -57,7 +56,7 @@ export class AllocationRepair implements Runnable {
 
   /** Runs one check of all services. */
   async pass(): Promise<void> {
-    const { items } = await this.#parts.storage.list(must(storageLocation('', 'services'), 'services are stored'), {
+    const { items } = await this.#parts.storage.list(storedAt('', 'services'), {
       match: 'latest',
     });
     const services = items.map(({ object }) => object);

@@ -1,9 +1,8 @@
 import { parseCidr } from '../../api/addresses.ts';
 import { at } from '../../api/behavior.ts';
-import { must } from '../../base/assert.ts';
 import { type IpFamily, ipFamily } from '../../base/ip-address.ts';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
-import { storageLocation } from '../contracts/stored-resources.ts';
+import { storedAt } from '../contracts/stored-resources.ts';
 import type { Storage } from '../storage/storage.ts';
 import { ServiceRange } from './service-range.ts';
 
@@ -49,10 +48,7 @@ export class ServiceNetworks {
   }
 
   async #objects(): Promise<readonly JsonObject[]> {
-    const { items } = await this.#storage.list(
-      must(storageLocation('networking.k8s.io', 'servicecidrs'), 'service networks are stored'),
-      { match: 'any' },
-    );
+    const { items } = await this.#storage.list(storedAt('networking.k8s.io', 'servicecidrs'), { match: 'any' });
     return items
       .map(({ object }) => object)
       .sort((a, b) => Number(nameOf(b) === defaultName) - Number(nameOf(a) === defaultName));

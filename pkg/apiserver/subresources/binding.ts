@@ -15,7 +15,7 @@ import { statusMetadata } from '../contracts/status.ts';
 import { parseWriteOptions } from '../objects/request-options.ts';
 import { builtInSchema } from '../resources/kind-schema.ts';
 import { typeNameOf } from '../../api/codec/find-type.ts';
-import { storageLocation } from '../contracts/stored-resources.ts';
+import { storedAt } from '../contracts/stored-resources.ts';
 import type { Subresource } from './subresource.ts';
 import type { Features } from '../../api/features/features.ts';
 import { invalidAll } from '../../api/field-errors.ts';
@@ -122,7 +122,7 @@ async function bind(target: Target): Promise<ApiResponse> {
   await admit(server, { ...attributes, object: binding });
   if (name === '') throw badRequest('Name parameter required.');
   const now = formatTime(server.clock.nowMs());
-  const resource = must(storageLocation('', 'pods'), 'pods are stored');
+  const resource = storedAt('', 'pods');
   const key = { namespace, name };
   let resourceVersion = '';
   if (options.dryRun) {

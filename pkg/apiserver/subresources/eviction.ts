@@ -28,7 +28,7 @@ import {
 import { parseWriteOptions } from '../objects/request-options.ts';
 import { builtInSchema } from '../resources/kind-schema.ts';
 import { typeNameOf } from '../../api/codec/find-type.ts';
-import { storageLocation } from '../contracts/stored-resources.ts';
+import { storedAt } from '../contracts/stored-resources.ts';
 import type { Stored } from '../storage/storage.ts';
 import type { Subresource } from './subresource.ts';
 import type { Features } from '../../api/features/features.ts';
@@ -62,7 +62,7 @@ const isLeaving = (pod: JsonObject): boolean => typeof metadataOf(pod)['deletion
 const isReady = (pod: JsonObject): boolean => isConditionTrue(conditionsOf(pod, 'status', 'conditions'), 'Ready');
 
 async function budgetsOf(target: Target, pod: JsonObject): Promise<readonly Stored[]> {
-  const resource = must(storageLocation(budgets.group, budgets.resource), 'budgets are stored');
+  const resource = storedAt(budgets.group, budgets.resource);
   const labels = metadataOf(pod)['labels'] as Labels | undefined;
   const { items } = await target.server.storage.list(resource, { namespace: target.namespace, match: 'latest' });
   return items.filter(({ object }) => protects(at(object, 'spec', 'selector'), labels));
@@ -194,7 +194,7 @@ async function grantEviction(target: Target, { object: pod }: Stored, dryRun: bo
   const now = formatTime(target.server.clock.nowMs());
   if (dryRun) takeDisruption(budget.object, target.name, now, target.server.table.features);
   else {
-    const resource = must(storageLocation(budgets.group, budgets.resource), 'budgets are stored');
+    const resource = storedAt(budgets.group, budgets.resource);
     await target.server.storage.update(resource, budget.key, (current) => {
       if (current === undefined) throw notFound(budgets, budget.key.name);
       return takeDisruption(current.object, target.name, now, target.server.table.features);

@@ -41,7 +41,7 @@ export interface ClusterStatus {
   readonly nodes: readonly ClusterNode[];
   /** Whether the cluster listens on its API server's port, which then cannot change. */
   readonly holdsApiPort?: boolean;
-  /** What the containers or VMs of release 1.36.0 say about their settings. It counts only for a cluster without a record. */
+  /** The settings of the containers or VMs of release 1.36.0. They count only for a cluster without a record. */
   readonly unrecorded?: ClusterSpec | undefined;
   /** The URL includes a token. It is undefined if the current user cannot read that. */
   readonly dashboardUrl?: string | undefined;

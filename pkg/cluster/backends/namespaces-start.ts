@@ -9,7 +9,7 @@ import { copyFlagFiles } from '../host/host-paths.ts';
 import { missingBridgeFilter } from '../host/namespace-checks.ts';
 import { unreachableHubWarning } from '../images/reachability.ts';
 import { flushState, type NamespacesOptions } from '../quick/quick-cluster.ts';
-import { specOfRanges, withChanges, type ClusterSpec } from '../settings/cluster-spec.ts';
+import { specOfNodes, specOfRanges, withChanges, type ClusterSpec } from '../settings/cluster-spec.ts';
 import { checkConflicts } from '../settings/setting-conflicts.ts';
 import { stopWorkloads } from '../shutdown/stop-workloads.ts';
 import { openedManifest, resetDisks } from '../snapshot/open-cluster.ts';
@@ -80,7 +80,7 @@ export class NamespacesStart extends NodeStart {
     // The snapshot's pod range, which its manifest lacks, may be too small for more workers.
     const { machines } = must(await openedManifest(sandboxOf(stateDirectory)), 'the cluster has been restored');
     const restored = withChanges(spec, this.#restored);
-    checkConflicts(restored, { ...restored, workers: machines.filter((node) => !isControlPlane(node)).length });
+    checkConflicts(restored, { ...restored, workers: specOfNodes(machines).workers });
   }
 
   async #reset(): Promise<boolean> {

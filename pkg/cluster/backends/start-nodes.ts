@@ -24,6 +24,10 @@ export function bringUpOptions<Driver extends NodeDriver>(
   return options;
 }
 
+function createBootstrap(options: BringUpOptions): Bootstrap {
+  return isQuick(options) ? new QuickBootstrap(options) : new KubeadmBootstrap(options);
+}
+
 /** The steps that boot the nodes, and complete whatever Kubernetes lacks on them. */
 export class NodeStart implements ClusterStart {
   protected readonly context: BackendContext;
@@ -38,8 +42,7 @@ export class NodeStart implements ClusterStart {
 
   /** Created on first use, because providing the disks can change the options. */
   protected get bootstrap(): Bootstrap {
-    const { options } = this;
-    this.#bootstrap ??= isQuick(options) ? new QuickBootstrap(options) : new KubeadmBootstrap(options);
+    this.#bootstrap ??= createBootstrap(this.options);
     return this.#bootstrap;
   }
 
@@ -91,7 +94,7 @@ export async function repairNodes(
   context: BackendContext,
 ): Promise<Pick<StartedCluster, 'nodes' | 'versions'>> {
   if (isHalfStopped(options.stateDirectory)) await options.shutDown();
-  const bootstrap = isQuick(options) ? new QuickBootstrap(options) : new KubeadmBootstrap(options);
+  const bootstrap = createBootstrap(options);
   await workloadsNotReady(bootstrap.run());
   return { nodes: bootstrap.nodes, versions: await versionsOfNodes(options, context, bootstrap.nodes) };
 }

@@ -118,14 +118,14 @@ export class LocalCluster {
     return isRequested(recovered) ? recovered : undefined;
   }
 
-  /** Whether the directory has a cluster, and whether its creation has finished. It reads no file of the sandbox. */
+  /** Whether the directory has a cluster, and whether its creation has finished. It migrates nothing. */
   get creation(): 'none' | 'incomplete' | 'complete' {
     const record = this.#storedRecord;
     if (record === undefined) return 'none';
     return record.isComplete ? 'complete' : 'incomplete';
   }
 
-  /** The record of release 2.2.0 or older is migrated here, and stored by the first command that changes the cluster. */
+  /** Migrates the record of release 2.2.0 or older. The first command that changes the cluster stores the result. */
   get record(): ClusterRecord | undefined {
     const stored = this.#storedRecord;
     return stored && migrateRecord(this.stateDirectory, stored);
@@ -220,7 +220,7 @@ export class LocalCluster {
     return this.locked(async () => (await this.open(this.#survivingSpec)).stop(force));
   }
 
-  /** Like `spec`, but it survives damaged files. If the record is damaged or lost, the files of a driver show which one it was. */
+  /** Like `spec`, but it survives damaged files. Without a usable record, the files show which driver it was. */
   get #survivingSpec(): CompleteSpec {
     const { stateDirectory } = this;
     const stored = stateFiles.record.readUnlessDamaged(stateDirectory)?.spec;

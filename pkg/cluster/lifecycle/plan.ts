@@ -141,7 +141,7 @@ function changedRecord(record: ClusterRecord, { changes }: ClusterRequest, obser
   };
 }
 
-/** The nodes return to those of the snapshot. Without one, their disks are empty, and get the wanted version at once. */
+/** The nodes return to those of the snapshot. Without one, their disks are empty, and get the wanted version. */
 function recordAfterReset(record: ClusterRecord, changes: ClusterSpec, { saved }: ObservedState): ClusterRecord {
   const spec = withChanges(record.spec, {
     workers: changes.workers ?? saved?.workers,
@@ -150,7 +150,7 @@ function recordAfterReset(record: ClusterRecord, changes: ClusterSpec, { saved }
   return { ...record, spec };
 }
 
-/** A restored or forked cluster has the nodes and the flags of its origin, but every setting of the host is new to it. */
+/** A restored or forked cluster has the nodes and flags of its origin, but every setting of the host is new to it. */
 function specOfCopy(
   name: Plan['name'],
   spec: CompleteSpec,

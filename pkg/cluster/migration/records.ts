@@ -16,7 +16,7 @@ import { kubeadmRanges } from '../state/kubeadm-ranges.ts';
 import { binFiles, binOf, cacheOf, sandboxFiles, sandboxOf, stateFiles } from '../state/layout.ts';
 import { formerCniPlugins } from './cni-plugins.ts';
 
-/** Returns what the files say about the settings that a record of release 2.2.0 or older has, unless it was restored. */
+/** Returns the settings that the control plane was installed with, from its flags. */
 function specOfFirstBoot(root: string, controlPlane: string): ClusterSpec {
   const flags = sandboxFiles.quickFlags.read(root);
   if (flags !== undefined) return specOfQuickFlags(flags, sandboxFiles.quickFlags.pathIn(root));
