@@ -2,7 +2,7 @@
  * Resource requests and limits of a pod (sums over containers, init containers, sidecars, pod-level resources and
  * overhead) and its quality of service class.
  */
-import { isAtLeast, newestKubernetesVersion, type KubernetesVersion } from '../base/kubernetes-version.ts';
+import { isAtLeast, unrecordedVersion, type KubernetesVersion } from '../base/kubernetes-version.ts';
 import type { Container, Pod, PodSpec, PodStatus, ResourceRequirements } from '../generated/types/core-v1.ts';
 import { featuresOfVersion } from './features/features-of-version.ts';
 import { parseQuantity, type Quantity, quantityText, subtractQuantities, sumOf } from './quantity.ts';
@@ -211,10 +211,10 @@ export type QosClass = 'Guaranteed' | 'Burstable' | 'BestEffort';
 
 /**
  * Returns the quality of service class that the API server has assigned. A pod that has none, such as one in a
- * manifest, gets the class that the newest version would assign.
+ * manifest, names no version, and gets the class that 1.36 would assign.
  */
 export function qosClass(pod: Pick<Pod, 'spec'> & Partial<Pick<Pod, 'status'>>): QosClass {
-  return pod.status?.qosClass ?? computeQosClass(pod, featuresOfVersion(newestKubernetesVersion));
+  return pod.status?.qosClass ?? computeQosClass(pod, featuresOfVersion(unrecordedVersion));
 }
 
 /** Only CPU and memory count, and zero counts as absent. */

@@ -1,3 +1,4 @@
+import { featuresOfVersion } from '../../../../pkg/api/features/features-of-version.ts';
 import { statefulStatus, statefulSteps, type StatefulView } from '../../../../pkg/controller/statefulset/plan.ts';
 import type { StatefulSetStatus } from '../../../../pkg/generated/types/apps-v1.ts';
 import { sorted } from '../compare.ts';
@@ -13,8 +14,8 @@ interface Answer {
 
 export const comparisons: Bench['comparisons'] = {
   'statefulset.turn': comparison(
-    ({ now, ...view }: Omit<StatefulView, 'nowMs'> & { readonly now: string }, out: Answer) => {
-      const full = { ...view, nowMs: Date.parse(now) };
+    ({ now, ...view }: Omit<StatefulView, 'nowMs' | 'features'> & { readonly now: string }, out: Answer) => {
+      const full = { ...view, nowMs: Date.parse(now), features: featuresOfVersion('1.36') };
       const created: string[] = [];
       const deleted: (string | undefined)[] = [];
       const named: (string | undefined)[] = [];
