@@ -94,8 +94,7 @@ async function run(options: Options, signal: AbortSignal): Promise<void> {
         nodeAddresses: interfaceAddresses,
         rules: writerOf(family),
         run: runSystemCommand,
-        clock,
-        logger,
+        ...deps,
         steps,
       },
     );

@@ -1,5 +1,6 @@
 import type { Features } from '../api/features/features.ts';
 import type { ServicePortModel } from './service-model.ts';
+import type { PortChanges } from './service-ports.ts';
 
 /** Matches the original destination and the reply source in a line of `conntrack -L`. */
 const tuple = /\bdst=(\S+) sport=\d+ dport=(\d+).*? src=(\S+) dst=\S+ sport=(\d+)/;
@@ -7,6 +8,12 @@ const tuple = /\bdst=(\S+) sport=\d+ dport=(\d+).*? src=(\S+) dst=\S+ sport=(\d+
 /** Before 1.37, a Service without backends keeps its flows. */
 export const canHaveStaleFlows = ({ protocol, serving }: ServicePortModel, features: Features): boolean =>
   protocol === 'UDP' && (serving.length > 0 || features.atLeast('1.37'));
+
+/** Returns the ports that no longer exist, without their backends. */
+export function deletedPorts({ gone, came }: PortChanges): readonly ServicePortModel[] {
+  const remaining = new Set(came.map(({ id }) => id));
+  return gone.filter(({ id }) => !remaining.has(id)).map((port) => ({ ...port, serving: [] }));
+}
 
 /**
  * Returns the `conntrack` arguments that delete stale UDP flows: those to backends that no longer serve, and those that

@@ -147,3 +147,30 @@ test('a UDP Service does not fail the sync of a node without conntrack', async (
   expect(conntrack).toHaveBeenCalledTimes(1);
   expect(rig.problem).toBeUndefined();
 });
+
+test.each([
+  ['1.37', false],
+  ['1.38', true],
+] as const)('%s deletes the UDP flows of a deleted Service: %s', async (version, isDeleted) => {
+  const flow =
+    'udp 17 29 src=172.16.0.9 dst=10.96.0.1 sport=4000 dport=53 src=172.16.0.2 dst=172.16.0.9 sport=53 dport=4000';
+  const commands: string[] = [];
+  const { run } = rig.kernel;
+  const withFlow: typeof run = (command, args, input) => {
+    if (command !== 'conntrack') return run(command, args, input);
+    commands.push(args.join(' '));
+    return Promise.resolve({ code: 0, stdout: flow, stderr: '' });
+  };
+  Object.assign(rig.kernel, { run: withFlow });
+  const ports = [{ port: 53, protocol: 'UDP' } as const];
+  rig.version = version;
+  rig.serve(0);
+  rig.server.change(services, 'a/s0', (service) => ({ ...service, spec: { ...service.spec, ports } }));
+  rig.server.change(endpointSlices, 'a/s0', (slice) => ({ ...slice, ports }));
+  rig.start('IPv4');
+  await rig.advanceSeconds(10);
+  expect(commands).toEqual(['-L -p udp -f ipv4']);
+  rig.server.remove(services, 'a/s0');
+  await rig.advanceSeconds(10);
+  expect(commands.some((command) => command.startsWith('-D -p udp --orig-dst 10.96.0.1'))).toBe(isDeleted);
+});

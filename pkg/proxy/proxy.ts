@@ -2,6 +2,7 @@ import { errorMessage } from '../base/errors.ts';
 import { type IpFamily, ipFamily } from '../base/ip-address.ts';
 import type { Runnable, ServiceDependencies } from '../base/lifecycle.ts';
 import { Counter, Histogram, published } from '../base/metrics/instruments.ts';
+import type { Random } from '../base/random.ts';
 import type { StepRecorder } from '../base/tracing/step.ts';
 import { WorkQueue } from '../base/workqueue.ts';
 import type { Informer, InformerEvent } from '../client/informer.ts';
@@ -9,9 +10,10 @@ import type { Features } from '../api/features/features.ts';
 import type { Node, Service } from '../generated/types/core-v1.ts';
 import type { EndpointSlice } from '../generated/types/discovery-v1.ts';
 import type { CommandRunner } from '../iptables/iptables.ts';
-import { canHaveStaleFlows, staleFlows } from './conntrack.ts';
+import { canHaveStaleFlows, deletedPorts, staleFlows } from './conntrack.ts';
 import { HealthPorts, type LocalBackends } from './health-ports.ts';
 import type { ProxyHealth } from './health-report.ts';
+import { LocalhostNodePorts, servesLocalhost } from './localhost-node-ports.ts';
 import { traceRules } from './trace-rules.ts';
 import { renderOptions, viewpoint } from './node-view.ts';
 import type { RenderOptions } from './render-options.ts';
@@ -29,6 +31,7 @@ export interface ProxyDependencies extends ServiceDependencies {
   /** Returns the current addresses of the host's interfaces, in both families. */
   readonly nodeAddresses: () => readonly string[];
   readonly rules: RuleWriter;
+  readonly random: Random;
   /** Runs conntrack. */
   readonly run: CommandRunner;
   /** If absent, the dashboard does not show this proxy's steps. */
@@ -95,6 +98,7 @@ export class Proxy implements Runnable {
   readonly #config: ProxyOptions;
   readonly #deps: ProxyDependencies;
   readonly #healthPorts: HealthPorts;
+  readonly #localhostPorts: LocalhostNodePorts | undefined;
   readonly #ports: ServicePorts;
   /** The options of the rules; undefined if the node has changed since they were computed. */
   #options: RenderOptions | undefined;
@@ -117,6 +121,8 @@ export class Proxy implements Runnable {
     this.#deps = deps;
     this.#ports = new ServicePorts(deps.services, deps.slices);
     this.#healthPorts = new HealthPorts(deps.logger, () => this.problem === undefined);
+    const { settings, family, features } = options;
+    if (servesLocalhost(settings, family, features)) this.#localhostPorts = new LocalhostNodePorts(family, deps);
   }
 
   /** The error of the last sync, undefined if it succeeded. */
@@ -188,7 +194,7 @@ export class Proxy implements Runnable {
         }
         return { requeueAfterMs: syncPeriodMs };
       }, signal)
-      .finally(() => this.#healthPorts.close());
+      .finally(() => Promise.all([this.#healthPorts.close(), this.#localhostPorts?.close()]));
   }
 
   /** A deleted slice has no latency to measure. Users can set the annotation too, so it may not be a valid time. */
@@ -233,6 +239,7 @@ export class Proxy implements Runnable {
       localBackends(this.#ports.withHealthPort),
       'allBut' in options.nodePortIps ? [family === 'IPv4' ? '0.0.0.0' : '::'] : options.nodePortIps,
     );
+    await this.#localhostPorts?.update(this.#ports.all);
     for (const [table, count] of Object.entries(this.#deps.rules.ruleCounts)) ruleCounts.set([table, family], count);
     const tookMs = clock.monotonicMs() - startMs;
     syncTimes.observeMs(tookMs, [family]);
@@ -277,10 +284,13 @@ export class Proxy implements Runnable {
   /**
    * Runs after each change to a UDP port, and at startup, because backends may have changed while the proxy was down.
    */
-  async #dropStaleFlows({ came }: PortChanges): Promise<void> {
-    if (!came.some((port) => canHaveStaleFlows(port, this.#config.features))) return;
+  async #dropStaleFlows(changes: PortChanges): Promise<void> {
+    const { features } = this.#config;
+    const deleted = features.atLeast('1.38') ? deletedPorts(changes) : [];
+    if (![...changes.came, ...deleted].some((port) => canHaveStaleFlows(port, features))) return;
     const listing = await this.#conntrack(['-L', '-p', 'udp']);
-    for (const command of staleFlows(listing, this.#ports.all, this.#config.features)) await this.#conntrack(command);
+    for (const command of staleFlows(listing, [...deleted, ...this.#ports.all], features))
+      await this.#conntrack(command);
   }
 
   async #conntrack(command: readonly string[]): Promise<string> {

@@ -113,7 +113,6 @@ const rows: Readonly<Record<string, GateHistory>> = {
   JobPodReplacementPolicy: { '1.34': 'ga' },
   JobSuccessPolicy: { '1.34': 'ga' },
   KMSv1: { '1.34': 'deprecatedOff' },
-  KubeProxyNFTablesLocalhostNodePorts: { '1.37': 'alpha', '1.38': 'beta' },
   KubeletAllocatedPodsEndpoint: { '1.37': 'alpha' },
   KubeletCgroupDriverFromCRI: { '1.34': 'ga' },
   KubeletCrashLoopBackOffMax: { '1.34': 'alpha', '1.35': 'beta' },

@@ -1,6 +1,7 @@
 import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import { VirtualClock } from '../../base/clock.ts';
 import type { IpFamily } from '../../base/ip-address.ts';
+import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { runServices } from '../../base/lifecycle.ts';
 import { silentLogger } from '../../base/log.ts';
 import { SeededRandom } from '../../base/random.ts';
@@ -58,6 +59,8 @@ export class ProxyRig {
   readonly transport = new MemoryTransport(this.server);
   readonly kernel = new Kernel();
   addresses = ['192.168.1.101'];
+  /** Read by `start`. */
+  version: KubernetesVersion = '1.36';
   readonly #stop = new AbortController();
   #running: Promise<void> = Promise.resolve();
   #proxy: Proxy | undefined;
@@ -87,7 +90,7 @@ export class ProxyRig {
     };
     const { run } = this.kernel;
     const proxy = new Proxy(
-      { nodeName: 'n', family, settings: proxySettings(config).settings, features: featuresOfVersion('1.36') },
+      { nodeName: 'n', family, settings: proxySettings(config).settings, features: featuresOfVersion(this.version) },
       { ...informers, ...this.#deps, nodeAddresses: () => this.addresses, rules, run },
     );
     this.#proxy = proxy;
