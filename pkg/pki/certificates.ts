@@ -100,7 +100,7 @@ const yearMs = 365 * 24 * 3_600_000;
 /** Creates a serving certificate and a new CA that signs it. Both are valid from an hour ago. */
 export async function createServingChain(
   caName: string,
-  names: Pick<CertificateRequest, 'commonName' | 'dnsNames' | 'ipAddresses'>,
+  names: Pick<CertificateRequest, 'commonName' | 'dnsNames' | 'ipAddresses' | 'keyAlgorithm'>,
   nowMs: number,
   lifetimeMs = yearMs,
 ): Promise<KeyPair & { readonly caPem: string }> {
