@@ -34,6 +34,8 @@ const warned: readonly AcceptedFlag[] = [
   ['watch-cache', 'bool', 'true', 'the watch cache is always on'],
   ['watch-cache-sizes', 'list', '', 'the size of the cache follows the number of objects'],
   ['watch-cache-max-events', 'int', '0', 'the size of the cache follows the number of objects'],
+  ['storage-compression-config', 'string', '', 'objects are stored uncompressed'],
+  ['enable-endpoint-load-metrics', 'bool', 'false', 'responses do not report the load of the server'],
   ['debug-socket-path', 'string', '', "Go profiling is not available; use Node.js's --inspect"],
   ['default-watch-cache-size', 'int', '100', 'the size of the cache follows the number of objects'],
   ['endpoint-reconciler-type', 'string', 'lease', leases, { choices: ['lease', 'master-count', 'none'] }],

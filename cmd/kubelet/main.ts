@@ -218,12 +218,18 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
     bootstrapKubeconfig: options.string('bootstrap-kubeconfig'),
     certDir: options.string('cert-dir'),
     nodeName: node.name,
+    keyAlgorithm: config.clientKeyAlgorithm,
   };
   const deps = { clock, random, logger };
   const hasSystemd = existsSync('/run/systemd/system');
   const cri = new CriClient(config.containerRuntimeEndpoint, { clock });
   const steps = new StepSender(deps);
-  const servedNames = { certDir: certificates.certDir, nodeName: node.name, addresses };
+  const servedNames = {
+    certDir: certificates.certDir,
+    nodeName: node.name,
+    addresses,
+    keyAlgorithm: config.serverKeyAlgorithm,
+  };
   const isRegistered = (): boolean => kubelet.parts.agent.uid !== '';
   const kubelet: Kubelet = new Kubelet({
     ...thisHost(options, config, node.name, logger),

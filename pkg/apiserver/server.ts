@@ -7,7 +7,7 @@ import type { Random } from '../base/random.ts';
 import type { Registry } from '../base/metrics/registry.ts';
 import { aborted } from '../base/signals.ts';
 import { buildAggregation } from './aggregation/aggregation.ts';
-import { readAdmissionConfig, type AdmissionSettings } from './admission/admission-config.ts';
+import { AdmissionConfigError, readAdmissionConfig, type AdmissionSettings } from './admission/admission-config.ts';
 import type { AdmissionManifests } from './admission/manifests/load-manifests.ts';
 import { buildAdmission } from './admission/admission.ts';
 import { claimStatusAuthorization } from './admission/claim-status-authorization.ts';
@@ -225,7 +225,14 @@ export async function buildApiServer(config: ApiServerConfig, deps: ApiServerDep
   });
   const { settings, manifests } = await readAdmissionFiles(config.admission.configFile, parts, deps.registry);
   const dynamic = buildDynamicAdmission(
-    { table, authorizer: authorization.authorizer, client: webhooks, webhookUsers: settings.webhookUsers, manifests },
+    {
+      table,
+      authorizer: authorization.authorizer,
+      client: webhooks,
+      webhookUsers: settings.webhookUsers,
+      staticOrders: settings.staticOrders,
+      manifests,
+    },
     parts,
   );
   const health = new HealthState(
@@ -377,6 +384,9 @@ async function readAdmissionFiles(
     readText: deps.readText,
     resolve: (directoryOf, name) => path.resolve(path.dirname(directoryOf), name),
   });
+  if (settings.staticOrders !== undefined && !deps.features.atLeast('1.38')) {
+    throw new AdmissionConfigError('invalid', '--admission-control-config-file: staticOrder requires Kubernetes 1.38');
+  }
   if (settings.manifestDirectories === undefined) return { settings, manifests: {} };
   const { loadManifests } = await import('./admission/manifests/load-manifests.ts');
   return { settings, manifests: await loadManifests(settings.manifestDirectories, deps, registry) };

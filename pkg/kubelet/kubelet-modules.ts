@@ -385,6 +385,7 @@ function makeRuntime(deps: KubeletDeps, below: WithFiles, killer: ContainerKille
       missingCapabilities: deps.missingCapabilities,
     },
     restartDelayMsMax: settings.restartDelayMsMax,
+    defaultSysctls: settings.defaultPodSysctls,
     dns: () => ({
       servers: settings.clusterDns,
       domain: settings.clusterDomain,

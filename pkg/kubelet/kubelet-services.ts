@@ -61,7 +61,7 @@ async function servingPair(kubelet: Kubelet, { certDir, clock }: ServerPaths): P
   const own =
     settings.tlsCertFile !== '' && settings.tlsPrivateKeyFile !== ''
       ? undefined
-      : await selfSignedPair(certDir, identity.name, addresses, clock);
+      : await selfSignedPair(certDir, identity.name, addresses, clock, settings.serverKeyAlgorithm);
   const names = { certDir, nodeName: identity.name, addresses };
   return () => {
     // Serve the self-signed certificate until the cluster has signed one.

@@ -74,7 +74,6 @@ const rows: Readonly<Record<string, GateHistory>> = {
   DeclarativeValidation: { '1.34': 'beta', '1.36': 'ga' },
   DeclarativeValidationBeta: { '1.36': 'beta' },
   DeclarativeValidationTakeover: { '1.34': 'betaOff', '1.36': 'deprecatedOff', '1.37': 'lockedOff' },
-  DefaultPodSysctls: { '1.37': 'alpha', '1.38': 'beta' },
   DetectCacheInconsistency: { '1.34': 'beta' },
   DisableAllocatorDualWrite: { '1.34': 'gaUnlocked', '1.35': 'ga' },
   DisableCPUQuotaWithExclusiveCPUs: { '1.34': 'beta', '1.36': 'deprecated' },

@@ -45,6 +45,7 @@ const rows = {
   DRAListTypeAttributes: { history: { '1.36': 'alpha', '1.38': 'beta' }, components: [apiserver] },
   DRAPartitionableDevices: { history: { '1.34': 'alpha', '1.36': 'beta', '1.38': 'ga' }, components: [apiserver] },
   DRAResourceClaimGranularStatusAuthorization: { history: { '1.36': 'beta' }, components: [apiserver] },
+  DefaultPodSysctls: { history: { '1.37': 'alpha', '1.38': 'beta' }, components: [kubelet] },
   DeploymentReplicaSetTerminatingReplicas: {
     history: { '1.34': 'alpha', '1.35': 'beta' },
     components: [apiserver, controllers],

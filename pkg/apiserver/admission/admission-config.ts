@@ -1,3 +1,5 @@
+import type { FieldError } from '../../api/behavior.ts';
+import { formatFieldError, invalid, notSupported } from '../../api/field-errors.ts';
 import { isJsonObject, jsonObjects, type JsonObject, type JsonValue, textsOf } from '../../base/json.ts';
 import { CodedError, errorMessage } from '../../base/errors.ts';
 import { readUsers, type ClientCredentials } from '../outgoing/kubeconfig.ts';
@@ -17,7 +19,13 @@ export interface AdmissionSettings {
   /** The credentials for calling webhooks: by plugin, then by server. */
   readonly webhookUsers?: Readonly<Partial<Record<WebhookPlugin, ReadonlyMap<string, ClientCredentials>>>>;
   readonly manifestDirectories?: ManifestDirectories;
+  readonly staticOrders?: Readonly<Partial<Record<WebhookPlugin, StaticOrder>>>;
 }
+
+const staticOrders = ['ByName', 'StaticFirst', 'StaticLast'] as const;
+
+/** Where the webhooks from manifest files run among those from the API. */
+export type StaticOrder = (typeof staticOrders)[number];
 
 export type WebhookPlugin = 'MutatingAdmissionWebhook' | 'ValidatingAdmissionWebhook';
 
@@ -90,6 +98,8 @@ export async function readAdmissionConfig(file: string, reader: Reader): Promise
     const directory = manifestDirectory(plugin, value);
     if (directory !== undefined)
       settings = { ...settings, manifestDirectories: { ...settings.manifestDirectories, [plugin]: directory } };
+    const order = staticOrder(plugin, value, directory);
+    if (order !== undefined) settings = { ...settings, staticOrders: { ...settings.staticOrders, [plugin]: order } };
   }
   return settings;
 }
@@ -99,6 +109,19 @@ function manifestDirectory(plugin: string, { staticManifestsDir: directory }: Js
   return directory.startsWith('/')
     ? directory
     : fail(plugin, `staticManifestsDir: Invalid value: ${JSON.stringify(directory)}: must be an absolute file path`);
+}
+
+function staticOrder(plugin: string, value: JsonObject, directory: string | undefined): StaticOrder | undefined {
+  const text = value['staticOrder'] ?? '';
+  if (text === '' || !plugin.endsWith('AdmissionWebhook')) return undefined;
+  const reject = (error: FieldError): never => fail(plugin, formatFieldError(error));
+  const order = staticOrders.find((known) => known === text) ?? reject(notSupported('staticOrder', text, staticOrders));
+  if (directory === undefined) reject(invalid('staticOrder', order, 'may only be set when staticManifestsDir is set'));
+  // Validating webhooks run in parallel.
+  if (plugin === 'ValidatingAdmissionWebhook' && order !== 'StaticFirst') {
+    reject(invalid('staticOrder', order, `only "StaticFirst" is supported by ${plugin}`));
+  }
+  return order;
 }
 
 function checkShape(plugin: string, value: JsonObject): void {

@@ -5,7 +5,7 @@ const tolerations: FileShape = [
   { key: 'string', operator: 'string', value: 'string', effect: 'string', tolerationSeconds: 'integer' },
 ];
 const policy = { ...head, staticManifestsDir: 'string' } as const;
-const webhook: FileShape = { ...policy, kubeConfigFile: 'string' };
+const webhook: FileShape = { ...policy, kubeConfigFile: 'string', staticOrder: 'string' };
 const levels = Object.fromEntries(
   ['enforce', 'audit', 'warn'].flatMap((mode) => [mode, `${mode}-version`]).map((name) => [name, 'string'] as const),
 );

@@ -19,10 +19,12 @@ export interface ConfigurationsOptions<T> {
   /** Resources of admissionregistration.k8s.io that only manifests apply to, so that a broken object can be fixed. */
   readonly exempt: readonly string[];
   readonly skipsReviews: boolean;
+  /** Default: first those from manifest files, then those from the API. */
+  readonly merge?: (manifests: readonly T[], stored: readonly T[]) => readonly T[];
   readonly clock: Clock;
 }
 
-/** The webhooks or policies of one plugin: first those from manifest files, then those from the API. */
+/** The webhooks or policies of one plugin, from manifest files and from the API. */
 export class Configurations<T> {
   readonly #options: ConfigurationsOptions<T>;
   constructor(options: ConfigurationsOptions<T>) {
@@ -42,11 +44,12 @@ export class Configurations<T> {
    * webhook or policy.
    */
   async for(attributes: AdmissionAttributes): Promise<readonly T[]> {
-    const { stored, manifests } = this.#options;
+    const { stored, manifests, merge } = this.#options;
     if (this.#isExempt(attributes)) return manifests?.all ?? [];
     if (!stored.synced && !(await endsWithin(this.#options.clock, waitMsMax, this.#options.stored.waitForSync())))
       throw forbid(attributes, 'not yet ready to handle request');
-    return manifests === undefined ? stored.all : [...manifests.all, ...stored.all];
+    if (manifests === undefined) return stored.all;
+    return merge?.(manifests.all, stored.all) ?? [...manifests.all, ...stored.all];
   }
 
   #isExempt({ group, resource }: Target): boolean {

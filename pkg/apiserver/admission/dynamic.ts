@@ -15,6 +15,7 @@ import { ValidatingPolicies } from './policy/validating.ts';
 import type { WebhookCallDeps } from './webhook/call-webhook.ts';
 import { webhooksOf } from './webhook/configured-webhook.ts';
 import { MutatingWebhooks } from './webhook/mutating.ts';
+import { inStaticOrder } from './webhook/static-order.ts';
 import { ValidatingWebhooks } from './webhook/validating.ts';
 
 export interface DynamicAdmission {
@@ -31,6 +32,7 @@ export interface DynamicParts {
   readonly client: Pick<WebhookClient, 'call'>;
   readonly manifests?: AdmissionManifests;
   readonly webhookUsers?: AdmissionSettings['webhookUsers'];
+  readonly staticOrders?: AdmissionSettings['staticOrders'];
 }
 
 const policyResources = ['validating', 'mutating'].flatMap((type) => [
@@ -41,7 +43,7 @@ const webhookResources = ['validatingwebhookconfigurations', 'mutatingwebhookcon
 
 /** Builds the plugins that API objects and manifests configure: webhooks and policies. */
 export function buildDynamicAdmission(
-  { manifests = {}, ...parts }: DynamicParts,
+  { manifests = {}, staticOrders, ...parts }: DynamicParts,
   { storage, clock, random, logger, features }: ServerDeps,
 ): DynamicAdmission {
   const mirror = { storage, clock, logger };
@@ -62,6 +64,7 @@ export function buildDynamicAdmission(
     validatingPolicyOf,
     mirror,
   );
+  const mutatingOrder = staticOrders?.MutatingAdmissionWebhook ?? 'StaticFirst';
   const sources = [mutatingHooks, validatingHooks, mutatingPolicies, validatingPolicies];
   const forPolicies = { clock, exempt: policyResources, skipsReviews: true };
   const forWebhooks = {
@@ -76,7 +79,12 @@ export function buildDynamicAdmission(
         deps,
       ),
       new MutatingWebhooks(
-        new Configurations({ ...forWebhooks, stored: mutatingHooks, manifests: manifests.MutatingAdmissionWebhook }),
+        new Configurations({
+          ...forWebhooks,
+          stored: mutatingHooks,
+          manifests: manifests.MutatingAdmissionWebhook,
+          merge: (ofFiles, stored) => inStaticOrder(mutatingOrder, ofFiles, stored),
+        }),
         calling('MutatingAdmissionWebhook'),
       ),
       new ValidatingPolicies(

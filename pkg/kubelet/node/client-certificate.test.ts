@@ -1,4 +1,4 @@
-import { X509Certificate } from 'node:crypto';
+import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { SystemClock } from '../../base/clock.ts';
@@ -10,7 +10,7 @@ import type { ClientConfig } from '../../client/kubeconfig.ts';
 import { certificateSigningRequests } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
 import { createCa, createCertificate, type KeyPair } from '../../pki/certificates.ts';
-import { certifiedClientConfig } from './client-certificate.ts';
+import { certifiedClientConfig, requestCertificate } from './client-certificate.ts';
 
 const day = 24 * 3600_000;
 const deps = { clock: new SystemClock(), random: new SeededRandom(1), logger: silentLogger };
@@ -95,4 +95,19 @@ test('replaces an expired certificate using a new bootstrap kubeconfig', async (
   await approved;
   // A valid certificate is kept. No further CSR would be signed.
   expect(endOf(await certifiedClientConfig(paths, rotating, deps, AbortSignal.abort()))).toBeGreaterThan(nowMs);
+});
+
+test('requests a certificate for an RSA key with the usage key encipherment', async () => {
+  const client = connectClient({ server: server.url }, deps);
+  for (const { metadata } of server.all(certificateSigningRequests)) {
+    server.remove(certificateSigningRequests, metadata.name ?? '');
+  }
+  const { signal } = new AbortController();
+  const { certPem } = await nodePair(Date.now());
+  const request = { signer: 'kubernetes.io/kubelet-serving', nodeName: 'w1', keyAlgorithm: 'RSA-2048' } as const;
+  const [{ keyPem }] = await Promise.all([requestCertificate(client, request, deps, signal), approve(certPem, signal)]);
+  client.close();
+  expect(createPrivateKey(keyPem).asymmetricKeyDetails?.modulusLength).toBe(2048);
+  const [stored] = server.all(certificateSigningRequests);
+  expect(stored?.spec.usages).toEqual(['digital signature', 'key encipherment', 'server auth']);
 });

@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync } 
 import path from 'node:path';
 import { yamlText } from '../../api/yaml/yaml-text.ts';
 import { firstCertificate } from '../../base/crypto/parse-certificates.ts';
+import type { KeyAlgorithm } from '../../pki/keys.ts';
 import { clientCertificateLeft, clientRenewalErrors } from '../contracts/instruments.ts';
 import { Backoff } from '../../base/backoff.ts';
 import { sleep } from '../../base/clock.ts';
@@ -21,6 +22,7 @@ export interface CertificatePaths {
   readonly bootstrapKubeconfig: string;
   readonly certDir: string;
   readonly nodeName: string;
+  readonly keyAlgorithm?: KeyAlgorithm;
 }
 
 export type SignerName = 'kubernetes.io/kube-apiserver-client-kubelet' | 'kubernetes.io/kubelet-serving';
@@ -35,22 +37,33 @@ const requestMsMax = 15 * 60_000;
 const clientStem = 'kubelet-client';
 const clientLink = `${clientStem}-current.pem`;
 
+interface NodeCertificateRequest {
+  readonly signer: SignerName;
+  readonly nodeName: string;
+  readonly dnsNames?: readonly string[];
+  readonly ipAddresses?: readonly string[];
+  /** Default: ECDSA-P256. */
+  readonly keyAlgorithm?: KeyAlgorithm | undefined;
+}
+
+function clientRequest({ nodeName, keyAlgorithm }: CertificatePaths): NodeCertificateRequest {
+  return { signer: 'kubernetes.io/kube-apiserver-client-kubelet', nodeName, keyAlgorithm };
+}
+
 /** Requests a certificate from the cluster and waits for it. Returns certificate and key as PEM. */
 export async function requestCertificate(
   client: ApiClient,
-  request: {
-    readonly signer: SignerName;
-    readonly nodeName: string;
-    readonly dnsNames?: readonly string[];
-    readonly ipAddresses?: readonly string[];
-  },
+  request: NodeCertificateRequest,
   deps: ClientDependencies,
   signal: AbortSignal,
 ): Promise<{ readonly certPem: string; readonly keyPem: string }> {
   // Loaded on demand, to save memory if the kubelet already has a certificate.
   const { createSigningRequest } = await import('../../pki/signing-requests.ts');
   const serving = request.signer === 'kubernetes.io/kubelet-serving';
+  const { keyAlgorithm = 'ECDSA-P256' } = request;
+  const encipherment = keyAlgorithm.startsWith('RSA-') ? (['key encipherment'] as const) : [];
   const { csrPem, keyPem } = await createSigningRequest({
+    keyAlgorithm,
     commonName: `system:node:${request.nodeName}`,
     organizations: ['system:nodes'],
     dnsNames: request.dnsNames ?? [],
@@ -65,7 +78,7 @@ export async function requestCertificate(
       spec: {
         request: Buffer.from(csrPem).toString('base64'),
         signerName: request.signer,
-        usages: ['digital signature', serving ? 'server auth' : 'client auth'],
+        usages: ['digital signature', ...encipherment, serving ? 'server auth' : 'client auth'],
       },
     },
     { signal },
@@ -153,12 +166,7 @@ async function ensureClientCertificate(
       const config = loadKubeconfig(paths.bootstrapKubeconfig);
       const client = connectClient(config, deps);
       try {
-        const pair = await requestCertificate(
-          client,
-          { signer: 'kubernetes.io/kube-apiserver-client-kubelet', nodeName: paths.nodeName },
-          deps,
-          signal,
-        );
+        const pair = await requestCertificate(client, clientRequest(paths), deps, signal);
         const link = storePair(paths.certDir, clientStem, pair, deps.clock.nowMs());
         writeKubeconfig(paths.kubeconfig, config.server, config.ca, link);
         deps.logger.info({ node: paths.nodeName }, 'received the client certificate');
@@ -241,12 +249,7 @@ export function certificateRotation(client: ApiClient, paths: CertificatePaths, 
         const current = readFileSync(link, 'utf8');
         clientCertificateLeft.until(firstCertificate(current).notAfterMs, clock);
         await sleep(clock, Math.max(0, rotationTimeMs(current, random) - clock.nowMs()), { signal });
-        const pair = await requestCertificate(
-          client,
-          { signer: 'kubernetes.io/kube-apiserver-client-kubelet', nodeName: paths.nodeName },
-          deps,
-          signal,
-        );
+        const pair = await requestCertificate(client, clientRequest(paths), deps, signal);
         storePair(paths.certDir, clientStem, pair, clock.nowMs());
         backoff.reset();
         logger.info({}, 'rotated the client certificate');

@@ -7,6 +7,7 @@ import { errorMessage } from '../../base/errors.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { CertificateDetails } from '../../base/x509/certificate-details.ts';
 import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
+import type { KeyAlgorithm } from '../../pki/keys.ts';
 import { servingRenewalErrors } from '../contracts/instruments.ts';
 import { hostMismatch } from '../../pki/server-checks.ts';
 import { certificateBackoff, requestCertificate, rotationTimeMs, storePair } from './client-certificate.ts';
@@ -49,12 +50,12 @@ export function signedPair(names: ServedNames, nowMs: number): string | undefine
  */
 export function servingRotation(
   client: ApiClient,
-  names: ServedNames,
+  names: ServedNames & { readonly keyAlgorithm?: KeyAlgorithm },
   deps: ClientDependencies & { readonly isRegistered: () => boolean },
 ): Runnable {
   const run = async (signal: AbortSignal): Promise<void> => {
     const { clock, random, logger } = deps;
-    const { certDir, nodeName, addresses } = names;
+    const { certDir, nodeName, addresses, keyAlgorithm } = names;
     const backoff = new Backoff(certificateBackoff, random);
     while (!signal.aborted) {
       try {
@@ -67,6 +68,7 @@ export function servingRotation(
           nodeName,
           dnsNames: [nodeName],
           ipAddresses: addresses,
+          keyAlgorithm,
         } as const;
         logger.info(
           { node: nodeName },

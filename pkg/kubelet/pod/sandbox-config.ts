@@ -9,7 +9,7 @@ import type { Pod } from '../../generated/types/core-v1.ts';
 import type { ContainerConfig, SandboxConfig } from '../../cri/client/messages.ts';
 import { podLabels, podName, podNamespace, podUid } from '../contracts/labels.ts';
 import { type QuotaRules, sandboxResources } from './resources.ts';
-import { dotted } from './sysctls.ts';
+import { sandboxSysctls } from './sysctls.ts';
 
 export interface DnsConfig {
   readonly servers: readonly string[];
@@ -26,6 +26,7 @@ export interface SandboxInputs {
   readonly hostname: string;
   readonly userNamespace: UserNamespace;
   readonly rules: QuotaRules;
+  readonly defaultSysctls?: Readonly<Record<string, string>>;
 }
 
 /** Returns namespace_name_uid, the name of the pod's log directory. */
@@ -76,12 +77,14 @@ export function sandboxConfig({
   hostname,
   userNamespace,
   rules,
+  defaultSysctls = {},
 }: SandboxInputs): SandboxConfig {
   const { spec } = pod;
   const security = spec.securityContext;
   // containerd checks a privileged container against the sandbox configuration that is sent with it.
   const containers = [...(spec.initContainers ?? []), ...spec.containers, ...(spec.ephemeralContainers ?? [])];
   const privileged = containers.some(({ securityContext }) => securityContext?.privileged === true);
+  const sysctls = sandboxSysctls(pod, defaultSysctls);
   const ports = spec.containers
     .flatMap(({ ports: list }) => list ?? [])
     .filter(({ hostPort }) => (hostPort ?? 0) > 0 && spec.hostNetwork !== true);
@@ -101,11 +104,7 @@ export function sandboxConfig({
     linux: {
       cgroup_parent: cgroupParent,
       ...sandboxResources(pod, rules),
-      ...(security?.sysctls === undefined
-        ? {}
-        : {
-            sysctls: Object.fromEntries(security.sysctls.map(({ name, value }) => [dotted(name), value])),
-          }),
+      ...(Object.keys(sysctls).length > 0 && { sysctls }),
       security_context: {
         namespace_options: { ...namespaceOptions(pod), userns_options: userNamespace },
         privileged,

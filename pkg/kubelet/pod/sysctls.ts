@@ -29,7 +29,7 @@ const patternForm = /^([a-z0-9]([-_a-z0-9]*[a-z0-9])?[./])*([a-z0-9][-_a-z0-9]*)
 const lengthMax = 253;
 
 /** Normalizes kernel/shmmax to kernel.shmmax. If the first separator is a slash, dots are part of names. */
-export function dotted(name: string): string {
+function dotted(name: string): string {
   const first = /[./]/.exec(name)?.[0];
   return first === '/' ? name.replace(/[./]/g, (character) => (character === '/' ? '.' : '/')) : name;
 }
@@ -52,6 +52,36 @@ export function sysctlPatterns(patterns: readonly string[]): readonly string[] {
     }
     return name;
   });
+}
+
+type Sysctls = Readonly<Record<string, string>>;
+
+/** Parses the setting `defaultPodSysctls`. Throws KubeletError `badConfig` if it is invalid, or its gate is off. */
+export function defaultSysctlsSetting(sysctls: Sysctls, features: Features): Sysctls {
+  const entries = Object.entries(sysctls);
+  if (entries.length > 0 && !features.enabled('DefaultPodSysctls')) {
+    throw invalidField('defaultPodSysctls', 'it requires the feature gate DefaultPodSysctls, which is on from 1.38');
+  }
+  for (const [name] of entries) {
+    if (name.length > lengthMax || !patternForm.test(name) || name.endsWith('*')) {
+      throw invalidField('defaultPodSysctls', `${JSON.stringify(name)} is not a valid sysctl name`);
+    }
+  }
+  return Object.fromEntries(entries.map(([name, value]) => [dotted(name), value]));
+}
+
+/** Whether the sysctl belongs to a namespace that the pod does not share with the node. */
+function isPrivate(name: string, { hostIPC, hostNetwork, hostUsers }: Pod['spec']): boolean {
+  if (name.startsWith('user.')) return hostUsers === false;
+  if (name === 'kernel.domainname' || namespaceOf(name) === 'network') return hostNetwork !== true;
+  return namespaceOf(name) === 'IPC' && hostIPC !== true;
+}
+
+/** Returns the pod's own sysctls, and the node's defaults that would affect only this pod. */
+export function sandboxSysctls({ spec }: Pod, defaults: Sysctls): Sysctls {
+  const inherited = Object.entries(defaults).filter(([name]) => isPrivate(name, spec));
+  const own = (spec.securityContext?.sysctls ?? []).map(({ name, value }) => [dotted(name), value] as const);
+  return Object.fromEntries([...inherited, ...own]);
 }
 
 /** Returns why the pod must not set one of its sysctls, or undefined. */

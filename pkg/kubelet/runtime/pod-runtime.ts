@@ -56,6 +56,7 @@ export interface PodRuntimeDeps extends CreateContainerDeps {
   readonly logLinksDir: string;
   readonly resizer: PodResizer;
   readonly restartDelayMsMax: number;
+  readonly defaultSysctls: Readonly<Record<string, string>>;
   readonly userNamespaces: Pick<UserNamespaces, 'of'>;
 }
 
@@ -263,6 +264,7 @@ export class PodRuntime {
       hostname: podHostname(inputs.pod, dns.domain).kernelName,
       userNamespace: await userNamespaces.of(inputs.pod, async () => runtimeHandler(inputs.pod, objects)),
       rules: this.#deps.rules,
+      defaultSysctls: this.#deps.defaultSysctls,
     });
   }
 

@@ -4,6 +4,7 @@ import type { Clock } from '../../base/clock.ts';
 import { keyPairErrors } from '../../base/crypto/key-pair.ts';
 import { firstCertificate } from '../../base/crypto/parse-certificates.ts';
 import { replaceFileSync } from '../../base/files/replace-file.ts';
+import type { KeyAlgorithm } from '../../pki/keys.ts';
 import { isValidFor } from '../node/serving-rotation.ts';
 
 export interface ServingPair {
@@ -23,6 +24,7 @@ export async function selfSignedPair(
   nodeName: string,
   addresses: readonly string[],
   clock: Clock,
+  keyAlgorithm: KeyAlgorithm = 'ECDSA-P256',
 ): Promise<ServingPair> {
   const certFile = path.join(certDir, 'kubelet.crt');
   const keyFile = path.join(certDir, 'kubelet.key');
@@ -41,7 +43,7 @@ export async function selfSignedPair(
   const nowMs = clock.nowMs();
   const seconds = Math.floor(nowMs / 1000);
   const names = { commonName: `${nodeName}@${seconds}`, dnsNames: [nodeName], ipAddresses: addresses };
-  const pair = await createServingChain(`${nodeName}-ca@${seconds}`, names, nowMs);
+  const pair = await createServingChain(`${nodeName}-ca@${seconds}`, { ...names, keyAlgorithm }, nowMs);
   mkdirSync(certDir, { recursive: true, mode: 0o755 });
   const cert = `${pair.certPem}${pair.caPem}`;
   replaceFileSync(keyFile, pair.keyPem, { mode: 0o600 });

@@ -15,6 +15,10 @@ export type FieldRule =
 const only = (instead: string, ...values: readonly JsonValue[]): FieldRule => ({ only: values, instead });
 const unneeded = (byDefault: JsonValue, why: string): FieldRule => ({ unneeded: byDefault, why });
 
+/** Node.js 20 has no ML-DSA. */
+const keyAlgorithms = ['ECDSA-P256', 'ECDSA-P384', 'RSA-2048', 'RSA-3072', 'RSA-4096'];
+const keyAlgorithm = only(`use one of ${keyAlgorithms.join(', ')}`, ...keyAlgorithms);
+
 const noRate = 'this kubelet sends few requests and does not rate-limit them';
 const noUrl = 'static pods come from staticPodPath only';
 const noRules = 'kube-proxy uses its own mark bits';
@@ -26,9 +30,8 @@ export const fieldRules: Readonly<Record<string, FieldRule>> = {
   staticPodURL: unneeded('', noUrl),
   staticPodURLHeader: unneeded({}, noUrl),
   tlsCurvePreferences: only('leave it unset: OpenSSL chooses the curve'),
-  clientCertificateKeyAlgorithm: only('use ECDSA-P256', 'ECDSA-P256'),
-  serverCertificateKeyAlgorithm: only('use ECDSA-P256', 'ECDSA-P256'),
-  defaultPodSysctls: only("set sysctls in each pod's securityContext"),
+  clientCertificateKeyAlgorithm: keyAlgorithm,
+  serverCertificateKeyAlgorithm: keyAlgorithm,
   registryPullQPS: unneeded(5, 'maxParallelImagePulls limits the pulls'),
   registryBurst: unneeded(10, 'maxParallelImagePulls limits the pulls'),
   eventRecordQPS: unneeded(50, noRate),

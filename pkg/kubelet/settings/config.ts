@@ -9,6 +9,7 @@ import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { tlsLimits, type TlsLimits } from '../../base/crypto/tls-limits.ts';
 import type { Taint } from '../../generated/types/core-v1.ts';
 import { configFieldTypes } from '../../api/componentconfig/kubelet-fields.ts';
+import type { KeyAlgorithm } from '../../pki/keys.ts';
 import { withDefaults } from './config-defaults.ts';
 import { unsupportedFieldError } from './config-fields.ts';
 import { kubeletFeatures } from './kubelet-features.ts';
@@ -20,7 +21,7 @@ import { parseThresholds, type Threshold } from '../node/thresholds.ts';
 import { crashBackoffMaxMs } from '../pod/crash-backoff.ts';
 import { type PinningSettings, pinningSettings } from '../pinning/pinning-settings.ts';
 import { type ShutdownStep, shutdownSteps } from '../shutdown/grace-periods.ts';
-import { sysctlPatterns } from '../pod/sysctls.ts';
+import { defaultSysctlsSetting, sysctlPatterns } from '../pod/sysctls.ts';
 
 /** The settings of a kubelet: KubeletConfiguration `kubelet.config.k8s.io/v1beta1` with all defaults, in our units. */
 export interface KubeletSettings {
@@ -46,6 +47,8 @@ export interface KubeletSettings {
   readonly rotateCertificates: boolean;
   /** Whether to request the serving certificate from the cluster. */
   readonly serverTlsBootstrap: boolean;
+  readonly clientKeyAlgorithm: KeyAlgorithm;
+  readonly serverKeyAlgorithm: KeyAlgorithm;
   readonly clientCaFile: string;
   readonly anonymousAuth: boolean;
   readonly webhookAuth: boolean;
@@ -116,6 +119,7 @@ export interface KubeletSettings {
   readonly imageVerification: VerificationRules;
   /** Names, or prefixes that end in *. */
   readonly allowedUnsafeSysctls: readonly string[];
+  readonly defaultPodSysctls: Readonly<Record<string, string>>;
   /** The configuration with all defaults, as /configz shows it. */
   readonly source: JsonObject;
 }
@@ -151,6 +155,7 @@ export function settingsFrom(
   return {
     ...build(read),
     memoryQos: memoryQosSettings(factor, read.text('memoryReservationPolicy'), features),
+    defaultPodSysctls: defaultSysctlsSetting(read.map('defaultPodSysctls'), features),
     features,
     source: { apiVersion: 'kubelet.config.k8s.io/v1beta1', kind: 'KubeletConfiguration', ...complete },
   };
@@ -415,6 +420,8 @@ function serverSettings(read: Reader) {
     tlsPrivateKeyFile: read.text('tlsPrivateKeyFile'),
     rotateCertificates: read.flag('rotateCertificates'),
     serverTlsBootstrap: read.flag('serverTLSBootstrap'),
+    clientKeyAlgorithm: (read.text('clientCertificateKeyAlgorithm') || 'ECDSA-P256') as KeyAlgorithm,
+    serverKeyAlgorithm: (read.text('serverCertificateKeyAlgorithm') || 'ECDSA-P256') as KeyAlgorithm,
     clientCaFile: read.text('authentication', 'x509', 'clientCAFile'),
     anonymousAuth: read.flag('authentication', 'anonymous', 'enabled'),
     webhookAuth: read.flag('authentication', 'webhook', 'enabled'),
@@ -425,7 +432,7 @@ function serverSettings(read: Reader) {
   } satisfies Partial<KubeletSettings>;
 }
 
-function build(read: Reader): Omit<KubeletSettings, 'source' | 'features' | 'memoryQos'> {
+function build(read: Reader): Omit<KubeletSettings, 'source' | 'features' | 'memoryQos' | 'defaultPodSysctls'> {
   const taints = read.at('registerWithTaints');
   const runtime = read.text('containerRuntimeEndpoint');
   if (![runtime, ''].includes(read.text('imageServiceEndpoint')))

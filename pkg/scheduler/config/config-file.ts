@@ -71,6 +71,8 @@ export function schedulerConfig(value: JsonValue): SchedulerConfig {
     return found;
   };
   const general = percentage(take('percentageOfNodesToScore'));
+  // It applies only to pod groups, whose gates are off.
+  take('percentageOfPlacementsToScore');
   const kubeconfig = take('clientConnection.kubeconfig');
   const [first, most] = [take('podInitialBackoffSeconds') ?? 1, take('podMaxBackoffSeconds') ?? 10];
   const leaderElection = Object.fromEntries(

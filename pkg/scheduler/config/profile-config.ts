@@ -9,8 +9,8 @@ import { pluginArguments } from './plugin-arguments.ts';
 const preemption = 'DefaultPreemption';
 /** These plugins bind the claims of pods and cannot be disabled. */
 const binding = ['VolumeBinding', 'DynamicResources'];
-/** Queue sorting and binding are built in rather than plugins, and are always enabled. */
-const always = ['PrioritySort', 'DefaultBinder'];
+/** Queue sorting, binding and deferred resizes are built in rather than plugins, and are always enabled. */
+const always = ['PrioritySort', 'DefaultBinder', 'DeferredPodScheduling'];
 const names = new Set([...defaultPlugins.map(({ plugin }) => plugin.name), ...binding, ...always, preemption]);
 
 /** Reads the profiles of a KubeSchedulerConfiguration. Returns the default profile if there are none. */
@@ -28,7 +28,14 @@ export function readProfiles(value: JsonValue | undefined, general: number | und
 }
 
 function readProfile(row: JsonObject, path: string, general: number | undefined, alone: boolean): ProfileSettings {
-  const { schedulerName, percentageOfNodesToScore, plugins, pluginConfig, ...others } = row;
+  const {
+    schedulerName,
+    percentageOfNodesToScore,
+    percentageOfPlacementsToScore: _,
+    plugins,
+    pluginConfig,
+    ...others
+  } = row;
   for (const [key, given] of Object.entries(others)) throw unsupported(`${path}.${key}`, given);
   if (typeof schedulerName !== 'string' && !alone) throw configError(`${path}.schedulerName`, 'Required value');
   // A profile's own percentage takes precedence.
