@@ -30,6 +30,7 @@ import { PluginRegistry } from './plugins/plugin-registry.ts';
 import { exclusiveCount } from './pinning/cpu-pool.ts';
 import { parseResolvConf } from './pod/dns.ts';
 import { containerMemoryQos } from './pod/memory-qos.ts';
+import { fixedVolumesReason } from './pod/resize-verdict.ts';
 import { cpuSharesMin, memoryBytes, milliCpu, type QuotaRules, type ResourceRules } from './pod/resources.ts';
 import { runningContainers } from './pod/runtime-state.ts';
 import { swapShareBytes } from './pod/swap.ts';
@@ -195,7 +196,7 @@ function makeGrants(deps: KubeletDeps, below: Observed): WithGrants {
     events,
     logger,
     allocatable: nodeResources(settings, hostInfo).allocatable,
-    resizeRules: { fixed: fixedResources(settings.pinning), limitedSwap: swapForPodsBytes(deps) > 0 },
+    resizeRules: { fixed: fixedResources(settings.pinning), limitedSwap: swapForPodsBytes(deps) > 0, fixedVolumes: fixedVolumesReason(settings.features, deps.tree.version) },
   });
   const devices = new NodeDevices({
     rootDir,

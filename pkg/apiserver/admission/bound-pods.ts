@@ -1,4 +1,5 @@
 import { at } from '../../api/behavior.ts';
+import { memoryVolumeLimits } from '../../api/memory-volumes.ts';
 import { isSidecar } from '../../api/pod.ts';
 import { compareQuantities, quantityToInteger, quantityToMilli } from '../../api/quantity.ts';
 import { podRequests } from '../../api/resources.ts';
@@ -90,6 +91,10 @@ const updateFeatures: readonly { readonly name: string; readonly needed: (old: P
         (container, index) =>
           !isSidecar(container) && !sameMeaning(container.resources, next.spec.initContainers?.[index]?.resources),
       ),
+  },
+  {
+    name: 'InPlacePodVerticalScalingMemoryBackedVolumes',
+    needed: (old, next) => !sameMeaning(memoryVolumeLimits(old.spec), memoryVolumeLimits(next.spec)),
   },
 ];
 

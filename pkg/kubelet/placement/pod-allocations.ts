@@ -10,6 +10,7 @@ import {
   type PodAmounts,
   podAmountsOf,
   type PodRecord,
+  resizedVolumes,
   sameAmounts,
   sameResources,
   withAmounts,
@@ -89,6 +90,11 @@ export class PodAllocations {
       unsaved: true,
     };
     this.#entries.set(uid, entry);
+    const { volumes } = podAmountsOf(pod);
+    if (volumes !== undefined && entry.record.held.volumes === undefined) {
+      entry.record = { granted: { ...entry.record.granted, volumes }, held: { ...entry.record.held, volumes } };
+      entry.unsaved = true;
+    }
     const { held } = entry.record;
     const { spec } = this.granted(pod);
     const adopted = [...(spec.initContainers ?? []), ...spec.containers]
@@ -219,8 +225,9 @@ export class PodAllocations {
     const { held } = entry.record;
     const { inProgress, ...others } = entry.conditions;
     const running = containerResizes(granted, state, held);
-    if (running.length > 0 || !sameResources(held.pod, granted.spec.resources)) {
-      if (inProgress === undefined && (running.length > 0 || held.pod !== undefined))
+    const isResizing = running.length > 0 || resizedVolumes(held, entry.record.granted).length > 0;
+    if (isResizing || !sameResources(held.pod, granted.spec.resources)) {
+      if (inProgress === undefined && (isResizing || held.pod !== undefined))
         entry.conditions = {
           ...others,
           inProgress: this.#condition('PodResizeInProgress', pod.metadata.generation ?? 0),
@@ -268,10 +275,14 @@ export class PodAllocations {
   /** Records the current resources of the pod's cgroup. */
   async holdPod(uid: string, resources: ResourceRequirements | undefined): Promise<void> {
     if (!sameResources(this.held(uid).pod, resources))
-      await this.#hold(uid, ({ containers }) => ({
-        containers,
+      await this.#hold(uid, ({ pod: _, ...others }) => ({
+        ...others,
         ...(resources === undefined ? {} : { pod: resources }),
       }));
+  }
+  /** Records the current size limit of a volume in memory. */
+  async holdVolume(uid: string, name: string, sizeLimit: string): Promise<void> {
+    await this.#hold(uid, (held) => ({ ...held, volumes: { ...held.volumes, [name]: sizeLimit } }));
   }
 
   async #hold(uid: string, change: (held: PodAmounts) => PodAmounts): Promise<void> {

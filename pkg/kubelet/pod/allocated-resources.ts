@@ -1,5 +1,6 @@
+import { memoryVolumeLimits } from '../../api/memory-volumes.ts';
 import { parseQuantity } from '../../api/quantity.ts';
-import type { Container, Pod, ResourceRequirements } from '../../generated/types/core-v1.ts';
+import type { Container, Pod, ResourceRequirements, Volume } from '../../generated/types/core-v1.ts';
 
 /**
  * The resources that can change while a pod runs: its own and those of its containers by name, including init
@@ -8,6 +9,8 @@ import type { Container, Pod, ResourceRequirements } from '../../generated/types
 export interface PodAmounts {
   readonly pod?: ResourceRequirements;
   readonly containers: Readonly<Record<string, ResourceRequirements>>;
+  /** The size limits of volumes in memory. Absent if the pod has none, and in the records of releases up to 2.2.0. */
+  readonly volumes?: Readonly<Record<string, string>>;
 }
 
 /**
@@ -37,9 +40,11 @@ function readAmounts(spec: Pod['spec']): PodAmounts {
   const containers = [...(spec.initContainers ?? []), ...spec.containers].map(
     ({ name, resources }) => [name, resources ?? {}] as const,
   );
+  const volumes = memoryVolumeLimits(spec);
   return {
     ...(spec.resources === undefined ? {} : { pod: spec.resources }),
     containers: Object.fromEntries(containers),
+    ...(Object.keys(volumes).length > 0 && { volumes }),
   };
 }
 
@@ -72,11 +77,18 @@ export function sameResources(
   return sameList(left?.requests, right?.requests) && sameList(left?.limits, right?.limits);
 }
 
+/** Returns the names of the volumes whose limits differ. Unknown limits do not differ. */
+export function resizedVolumes({ volumes: left }: PodAmounts, { volumes: right }: PodAmounts): readonly string[] {
+  if (left === undefined || right === undefined) return [];
+  return Object.keys(left).filter((name) => amountOf(left, name) !== amountOf(right, name));
+}
+
 export function sameAmounts(left: PodAmounts, right: PodAmounts): boolean {
   if (left === right) return true;
   const names = new Set([...Object.keys(left.containers), ...Object.keys(right.containers)]);
   return (
     sameResources(left.pod, right.pod) &&
+    resizedVolumes(left, right).length === 0 &&
     [...names].every((name) => sameResources(amountsOfContainer(left, name), amountsOfContainer(right, name)))
   );
 }
@@ -88,6 +100,11 @@ export function withAmounts(pod: Pod, amounts: PodAmounts | undefined): Pod {
     ...container,
     resources: amountsOfContainer(amounts, container.name) ?? container.resources,
   });
+  const resized = resizedVolumes(podAmountsOf(pod), amounts);
+  const sized = (volume: Volume): Volume =>
+    resized.includes(volume.name)
+      ? { ...volume, emptyDir: { ...volume.emptyDir, sizeLimit: amounts.volumes?.[volume.name] } }
+      : volume;
   const { resources: _, ...spec } = pod.spec;
   return {
     ...pod,
@@ -96,6 +113,7 @@ export function withAmounts(pod: Pod, amounts: PodAmounts | undefined): Pod {
       ...(amounts.pod === undefined ? {} : { resources: amounts.pod }),
       containers: spec.containers.map(given),
       ...(spec.initContainers === undefined ? {} : { initContainers: spec.initContainers.map(given) }),
+      ...(resized.length > 0 && { volumes: spec.volumes?.map(sized) }),
     },
   };
 }

@@ -1,3 +1,5 @@
+import type { Features } from '../../api/features/features.ts';
+import { podAmountsOf, resizedVolumes } from './allocated-resources.ts';
 import { milliCpu, memoryBytes, podResources } from './resources.ts';
 import { swapRejection } from './swap.ts';
 import { qosClass } from '../../api/resources.ts';
@@ -24,6 +26,15 @@ export interface ResizeRules {
   readonly fixed?: FixedResources;
   /** Whether containers can have swap. */
   readonly limitedSwap?: boolean;
+  /** Why volumes in memory cannot be resized. */
+  readonly fixedVolumes?: string | undefined;
+}
+
+export function fixedVolumesReason(features: Features, cgroupVersion: 1 | 2): string | undefined {
+  if (!features.enabled('InPlacePodVerticalScalingMemoryBackedVolumes')) {
+    return 'Memory-backed emptyDir volume resize is disabled';
+  }
+  return cgroupVersion === 1 ? 'Memory-backed emptyDir volume resize is not supported on cgroups v1' : undefined;
 }
 
 function fixedRefusal({ wanted, granted }: ResizeRequest, fixed: FixedResources): ResizeRejection | undefined {
@@ -44,11 +55,14 @@ export function checkResize(
   request: ResizeRequest,
   others: readonly Pod[],
   allocatable: Readonly<Record<string, string>>,
-  { fixed = {}, limitedSwap = false }: ResizeRules = {},
+  { fixed = {}, limitedSwap = false, fixedVolumes }: ResizeRules = {},
 ): ResizeRejection | undefined {
   const { wanted, granted } = request;
   const swapMessage = limitedSwap ? swapRejection(wanted, granted) : undefined;
   if (swapMessage !== undefined) return { reason: 'Infeasible', message: swapMessage };
+  if (fixedVolumes !== undefined && resizedVolumes(podAmountsOf(wanted), podAmountsOf(granted)).length > 0) {
+    return { reason: 'Infeasible', message: fixedVolumes };
+  }
   const rejection = fixedRefusal(request, fixed);
   if (rejection !== undefined) return rejection;
   const [next, now, used] = [podResources(wanted), podResources(granted), others.map(podResources)];

@@ -37,6 +37,7 @@ import { linkLog } from '../logs/log-links.ts';
 import { assertNoBackoff } from './assert-no-backoff.ts';
 import { containerLogPath } from './container-config.ts';
 import type { PodResizer } from './pod-resizer.ts';
+import { resizeVolumes } from './resize-volumes.ts';
 import { runtimeHandler } from './runtime-handler.ts';
 import { createContainer, runPostStart, type ContainerInputs, type CreateContainerDeps } from './create-container.ts';
 import type { KillRequest } from './container-killer.ts';
@@ -147,7 +148,7 @@ export class PodRuntime {
     const changed = actions.createSandbox || actions.containersToKill.length > 0;
     const current = changed ? await cache.refresh(uid) : state;
     if (changed) onProgress(current);
-    const retries = (await this.#resize(pod, actions)) ? [] : [resizeRetryMs];
+    const retries = (await this.#resize(inputs, actions)) ? [] : [resizeRetryMs];
     const toStart = [...actions.ephemeralToStart, ...actions.initToStart, ...actions.containersToStart];
     for (const container of toStart) {
       const retryMs = await this.#tryStart(inputs, container, { sandboxId, config, state: current }, state);
@@ -176,17 +177,20 @@ export class PodRuntime {
    * Resizes running containers first, because starting containers may need the freed resources. Returns false if it
    * must be retried.
    */
-  async #resize(pod: Pod, { containersToResize, createSandbox, attempt }: PodActions): Promise<boolean> {
+  async #resize(inputs: SyncInputs, { containersToResize, createSandbox, attempt }: PodActions): Promise<boolean> {
+    const { pod } = inputs;
     const { resizer, allocations } = this.#deps;
     const uid = podUid(pod);
     // A new cgroup already has the current limits.
     const isNew = createSandbox && attempt === 0;
     try {
+      await resizeVolumes(this.#deps, inputs, 'shrink');
       if (!isNew)
         await resizer.apply(pod, containersToResize, async ({ container }, amounts) =>
           allocations.holdContainer(uid, container.name, requirementsOf(amounts)),
         );
       await allocations.holdPod(uid, pod.spec.resources);
+      await resizeVolumes(this.#deps, inputs, 'grow');
       return true;
     } catch (err) {
       this.#deps.stopping.throwIfAborted();

@@ -35,6 +35,7 @@ const nothingMounted: Mounter = {
   below: async () => Promise.resolve([]),
   hasOwnFileSystem: async () => Promise.resolve(false),
   tmpfs: async () => Promise.resolve(),
+  resizeTmpfs: async () => Promise.resolve(),
   keepsMemory: async () => Promise.resolve(false),
   hugePages: async () => Promise.resolve(),
   bind: async () => Promise.resolve(),
@@ -61,6 +62,8 @@ export class KubeletRig {
   slices: SliceUnits | undefined;
   /** Set for a node with SELinux. */
   seLinux: SeLinuxLabels | undefined;
+  /** Replaces methods of a mounter that does nothing. Read when a kubelet starts. */
+  mounter: Partial<Mounter> = {};
   /** Additional kubelet configuration; read when a kubelet starts. */
   settings: JsonObject = {};
   /** Read when a kubelet starts. */
@@ -198,7 +201,7 @@ export class KubeletRig {
         remove: async () => Promise.resolve(),
         close: () => undefined,
       },
-      mounter: nothingMounted,
+      mounter: { ...nothingMounted, ...this.mounter },
       appArmor: false,
       seLinux: this.seLinux,
       connect: async () => Promise.resolve(client),

@@ -33,6 +33,8 @@ export interface Mounter {
   hasOwnFileSystem(directory: string): Promise<boolean>;
   /** Mounts a tmpfs, with noswap if `keepsMemory`. */
   tmpfs(target: string, sizeBytes?: number): Promise<void>;
+  /** Changes the size of a mounted tmpfs. 0 removes its limit. Rejects if its files need more. */
+  resizeTmpfs(target: string, sizeBytes: number): Promise<void>;
   /** Whether the kernel supports the noswap option for tmpfs. */
   keepsMemory(): Promise<boolean>;
   /** Mounts a hugetlbfs with this page size. */
@@ -164,6 +166,11 @@ export class SystemMounter implements Mounter {
       ...(sizeBytes === undefined ? [] : [`size=${sizeBytes}`]),
       ...((await this.keepsMemory()) ? ['noswap'] : []),
     ];
+    await this.#shell.run('mount', ['-t', 'tmpfs', ...withOptions(options), 'tmpfs', target]);
+  }
+  async resizeTmpfs(target: string, sizeBytes: number): Promise<void> {
+    // The kernel rejects a remount that would allow swap again.
+    const options = ['remount', `size=${sizeBytes}`, ...((await this.keepsMemory()) ? ['noswap'] : [])];
     await this.#shell.run('mount', ['-t', 'tmpfs', ...withOptions(options), 'tmpfs', target]);
   }
   async keepsMemory(): Promise<boolean> {

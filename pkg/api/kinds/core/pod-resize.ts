@@ -1,8 +1,9 @@
-/** The /resize subresource, which changes only CPU and memory of a pod and its containers. */
+/** The /resize subresource, which changes only CPU and memory of a pod and its containers, and its volumes in memory. */
 import type { JsonObject } from '../../../base/json.ts';
-import type { Container, Pod, ResourceRequirements } from '../../../generated/types/core-v1.ts';
+import type { Container, Pod, ResourceRequirements, Volume } from '../../../generated/types/core-v1.ts';
 import type { FieldError } from '../../behavior.ts';
 import { forbidden, invalid } from '../../field-errors.ts';
+import { isMemoryVolume } from '../../memory-volumes.ts';
 import { isMirrorPod, isSidecar } from '../../pod.ts';
 import { computeQosClass, qosClass, type ResourceList } from '../../resources.ts';
 import { withMembers } from '../../strategy.ts';
@@ -34,10 +35,33 @@ export function resizedSpec(pod: Pod, old: Pod, features: Features): JsonObject 
     .filter((list) => (old.spec[list] ?? []).length > 0)
     .map((list) => [list, merged(spec[list] ?? [], old.spec[list] ?? [])]);
   const { resources } = features.enabled('InPlacePodLevelResourcesVerticalScaling') ? spec : old.spec;
-  const resized = withMembers(old.spec, { ...Object.fromEntries(changed), resources } as JsonObject);
+  const { volumes } = features.enabled('InPlacePodVerticalScalingMemoryBackedVolumes') ? spec : old.spec;
+  const resized = withMembers(old.spec, {
+    ...Object.fromEntries(changed),
+    resources,
+    volumes: withSizeLimits(old.spec.volumes, volumes),
+  } as JsonObject);
   return features.enabled('PodLevelResourcesFixDefaulting')
     ? completePodResources(keepPodResources(resized, old.spec))
     : resized;
+}
+
+/** Takes nothing else from the requested volumes. A volume that the request omits stays as it is. */
+function withSizeLimits(stored: readonly Volume[] | undefined, requested: readonly Volume[] = []): readonly Volume[] | undefined {
+  const sources = new Map(requested.map(({ name, emptyDir }) => [name, emptyDir]));
+  return stored?.map((volume) => {
+    const source = sources.get(volume.name);
+    if (volume.emptyDir === undefined || source === undefined) return volume;
+    return { ...volume, emptyDir: withMembers(volume.emptyDir, { sizeLimit: source.sizeLimit }) };
+  });
+}
+
+function volumeErrors(pod: Pod, old: Pod): readonly FieldError[] {
+  return (old.spec.volumes ?? []).flatMap((volume, index) => {
+    const isResized = !sameMeaning(pod.spec.volumes?.[index]?.emptyDir, volume.emptyDir);
+    if (!isResized || isMemoryVolume(volume)) return [];
+    return [forbidden(`spec.volumes[${index}].emptyDir.sizeLimit`, 'sizeLimit is only mutable for memory-backed emptyDir volumes')];
+  });
 }
 
 const unlessEmpty = <T extends object>(value: T | undefined): T | undefined =>
@@ -168,6 +192,7 @@ export function validatePodResize(pod: Pod, old: Pod, features: Features): reado
     ]);
   return [
     ...errors,
+    ...volumeErrors(pod, old),
     ...lists.flatMap((list) =>
       pairs(list).flatMap(([next, before, field]) =>
         list === 'containers' || isResizable(before, features)
