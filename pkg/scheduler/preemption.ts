@@ -1,3 +1,4 @@
+import type { Features } from '../api/features/features.ts';
 import type { Pod } from '../generated/types/core-v1.ts';
 import type { PodDisruptionBudget } from '../generated/types/policy-v1.ts';
 import { countedReasons, priorityOf, nodeRejectionOf, withMoved, type PreparedPod } from './cycle.ts';
@@ -17,6 +18,7 @@ export interface PreemptionInput {
   readonly prepared: PreparedPod;
   readonly refusals: ReadonlyMap<number, NodeRejection>;
   readonly budgets: readonly PodDisruptionBudget[];
+  readonly features: Features;
   /** Whether this scheduler has already requested the pod's deletion. */
   readonly leaving: (pod: Pod) => boolean;
   /** The first node to try, if there are too many to try all. */
@@ -106,7 +108,7 @@ function isPreempted({ metadata, status }: Pod): boolean {
  */
 function victimsOn(
   node: NodeState,
-  { prepared, budgets }: PreemptionInput,
+  { prepared, budgets, features }: PreemptionInput,
 ): PreemptionCandidate | Pick<NodeRejection, 'reasons'> {
   const lower = node.pods.filter((other) => priorityOf(other) < priorityOf(prepared.pod)).sort(byImportance);
   if (lower.length === 0) return noVictims;
@@ -114,7 +116,7 @@ function victimsOn(
   const rejection = nodeRejectionOf(without.prepared, without.node);
   if (rejection !== undefined) return rejection;
   // Keep as many pods as still fit: first those that would violate a budget, then the most important ones.
-  const violating = podsViolatingBudgets(lower, budgets);
+  const violating = podsViolatingBudgets(lower, budgets, features);
   const victims = new Set<Pod>();
   for (const other of [...lower.filter((pod) => violating.has(pod)), ...lower.filter((pod) => !violating.has(pod))]) {
     const back = withMoved(without.prepared, without.node, [other], 1);

@@ -10,6 +10,7 @@ import type { Namespace, Node, Pod, Service } from '../generated/types/core-v1.t
 import type { PodDisruptionBudget } from '../generated/types/policy-v1.ts';
 import { ClusterCache } from './cluster-cache.ts';
 import { priorityOf, unschedulableMessage, scheduleOne, type CycleResult } from './cycle.ts';
+import { DeferredResizes } from './deferred-resizes.ts';
 import { Explanations, type PodExplanation } from './explanations.ts';
 import type { DeviceClaims } from './framework/device-claims.ts';
 import type { Snapshot } from './framework/framework.ts';
@@ -82,6 +83,7 @@ export class Scheduler implements Runnable {
   readonly #binder: PodBinder;
   readonly #evictions: Evictions;
   readonly #status: PodStatusWriter;
+  readonly #resizes: DeferredResizes | undefined;
   /** The keys of the pods that a PreEnqueue plugin keeps out of the queue. */
   readonly #gated = new Set<string>();
   /** Index of the node where the next search starts. */
@@ -108,6 +110,16 @@ export class Scheduler implements Runnable {
       },
       features,
     );
+    if (features.enabled('InPlacePodVerticalScalingSchedulerPreemption')) {
+      this.#resizes = new DeferredResizes({
+        ...deps,
+        features,
+        profiles: this.#profiles,
+        cache: this.#cache,
+        budgets: deps.informers.budgets,
+        evictions: this.#evictions,
+      });
+    }
     const plugins = profiles.flatMap((profile) => profile.plugins);
     this.#queue = new SchedulingQueue(
       {
@@ -163,6 +175,7 @@ export class Scheduler implements Runnable {
     await Promise.all(
       Object.values(informers).map((informer: Pick<Informer<Pod>, 'waitForSync'>) => informer.waitForSync({ signal })),
     );
+    const resizing = this.#resizes?.run(signal);
     for (;;) {
       await this.#binder.room();
       const entry = await this.#queue.pop(signal);
@@ -178,7 +191,7 @@ export class Scheduler implements Runnable {
         setImmediate(resolve);
       });
     }
-    await Promise.allSettled([this.#binder.idle(), this.#status.idle()]);
+    await Promise.allSettled([this.#binder.idle(), this.#status.idle(), resizing]);
   }
 
   #follow(): void {
@@ -188,10 +201,12 @@ export class Scheduler implements Runnable {
       else this.#cache.setNode(event.object);
       if (event.kind === 'added') this.#queue.event('node-added');
       else if (event.kind === 'updated' && nodeChanged(event.previous, event.object)) this.#queue.event('node-updated');
+      this.#resizes?.nodeChanged(event.object.metadata.name);
     });
     informers.pods.onChange((event) => {
       if (event.kind === 'deleted') this.#podGone(event.object);
       else this.#podSeen(event.object, event.previous);
+      this.#resizes?.podChanged(event.object);
     });
     informers.namespaces.onChange(({ object, previous }) => {
       // Affinity selects namespaces by their labels.
@@ -385,6 +400,7 @@ export class Scheduler implements Runnable {
             leaving: this.#evictions.isLeaving,
             from: this.#from,
             candidates: profile.preemptionCandidates,
+            features: this.#features,
           });
     if (preemption !== undefined) {
       preemptionAttempts.add();

@@ -1,3 +1,4 @@
+import { evaluationCompleted } from '../api/deferred-resize.ts';
 import { BoundedCache } from '../base/collections/bounded-cache.ts';
 import { jsonText } from '../base/json-text.ts';
 import type { Container, ContainerStatus, Node, Pod } from '../generated/types/core-v1.ts';
@@ -5,7 +6,7 @@ import type { Container, ContainerStatus, Node, Pod } from '../generated/types/c
 /** The size of the LRU cache of shared pod fields. */
 const partsMax = 10_000;
 /** The conditions that decisions and their messages depend on. */
-const conditions = ['PodScheduled', 'DisruptionTarget', 'PodResizePending'];
+const conditions = ['PodScheduled', 'DisruptionTarget', 'PodResizePending', evaluationCompleted];
 
 /**
  * Reduces pods and nodes to the fields that the scheduler reads. Pods of one workload have most of them in common and
@@ -65,7 +66,7 @@ export class TrimmedObjects {
       apiVersion,
       kind,
       metadata: identity,
-      spec: present<Node['spec']>({ unschedulable: spec?.unschedulable, taints: spec?.taints }),
+      spec: present<Node['spec']>({ unschedulable: spec?.unschedulable, taints: spec?.taints, podPreemptionPolicy: spec?.podPreemptionPolicy }),
       status: present<Node['status']>({
         allocatable: this.#shared(status?.allocatable),
         images: status?.images,

@@ -102,7 +102,6 @@ const rows: Readonly<Record<string, GateHistory>> = {
   InPlacePodVerticalScalingAllocatedStatus: { '1.34': 'deprecatedOff', '1.36': 'removed' },
   InPlacePodVerticalScalingExclusiveCPUs: { '1.34': 'alpha' },
   InPlacePodVerticalScalingExclusiveMemory: { '1.34': 'alpha' },
-  InPlacePodVerticalScalingSchedulerPreemption: { '1.37': 'alpha', '1.38': 'beta' },
   InTreePluginPortworxUnregister: { '1.34': 'alpha', '1.36': 'removed' },
   InformerResourceVersion: { '1.34': 'alpha', '1.35': 'gaUnlocked' },
   InterPodAffinityHostnameFastPath: { '1.37': 'alpha' },

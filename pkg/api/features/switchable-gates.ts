@@ -72,6 +72,7 @@ const rows = {
     isDeclared: true,
   },
   InPlacePodVerticalScalingMemoryBackedVolumes: { history: { '1.37': 'alpha', '1.38': 'beta' }, components: [apiserver, kubelet], isDeclared: true },
+  InPlacePodVerticalScalingSchedulerPreemption: { history: { '1.37': 'alpha', '1.38': 'beta' }, components: [apiserver, scheduler] },
   KubeProxyIPVS: { history: { '1.37': 'deprecated' }, components: [proxy] },
   KubeProxyNFTablesLocalhostNodePorts: { history: { '1.37': 'alpha', '1.38': 'beta' }, components: [proxy] },
   KubeletInUserNamespace: { history: { '1.34': 'alpha', '1.37': 'beta' }, components: [kubelet] },

@@ -1,3 +1,4 @@
+import { deferredResize, evaluationCompleted } from '../../api/deferred-resize.ts';
 import { formatTime } from '../../api/meta/time.ts';
 import { isSidecar } from '../../api/pod.ts';
 import { mayRestartAll } from '../../api/restart-rules.ts';
@@ -12,12 +13,17 @@ export function withForeignConditions(
   api: readonly PodCondition[] | undefined,
 ): readonly PodCondition[] {
   const ours = (own ?? []).filter(isKubeletCondition);
-  return [
-    ...(api ?? []).filter(
-      (condition) => !isKubeletCondition(condition) && !ours.some(({ type }) => type === condition.type),
-    ),
-    ...ours,
-  ];
+  const foreign = (api ?? []).filter(
+    (condition) => !isKubeletCondition(condition) && !ours.some(({ type }) => type === condition.type),
+  );
+  return [...foreign.filter((condition) => !isOutdatedEvaluation(condition, ours)), ...ours];
+}
+
+/** The scheduler's evaluation applies to one deferred resize. */
+function isOutdatedEvaluation({ type, observedGeneration = 0 }: PodCondition, own: readonly PodCondition[]): boolean {
+  if (type !== evaluationCompleted) return false;
+  const resize = deferredResize(own);
+  return resize === undefined || (resize.observedGeneration ?? 0) > observedGeneration;
 }
 
 export interface ConditionInputs {

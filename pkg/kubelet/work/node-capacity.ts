@@ -16,6 +16,8 @@ export interface PodFit {
   readonly admit: (pod: Pod, others: readonly Pod[]) => PodRejection | undefined;
   /** Returns the resources that the node lacks to run the pod alongside the others. */
   readonly shortages: (pod: Pod, others: readonly Pod[]) => readonly Shortage[];
+  /** Whether a critical pod may preempt others in order to grow. */
+  readonly allowsResizePreemption: () => boolean;
   /** Refreshes the Node object. Rejects if that fails. */
   readonly refreshNode: () => Promise<void>;
 }
@@ -106,6 +108,7 @@ export class NodeCapacity {
       .filter(({ stage, verdict, admitted }) => stage !== 'terminated' && (verdict === undefined || admitted))
       .map((record) => (isEnding(record) ? allocations.granted(record.pod) : record.pod));
     for (const uid of allocations.decideResizes(counting)) this.#wake(uid);
+    if (!this.#deps.node.allowsResizePreemption()) return;
     for (const pod of counting.filter((each) => allocations.isDeferred(each))) {
       const others = counting.filter((other) => other !== pod).map((other) => allocations.granted(other));
       this.#preemption.makeRoomToGrow(pod, others);

@@ -1,3 +1,4 @@
+import { allowsResizePreemption } from '../../api/deferred-resize.ts';
 import type { KubeletSettings } from '../settings/config.ts';
 import type { NodeAgent } from '../node/node-agent.ts';
 import { extendedResources, type NodeIdentity } from '../node/node-registration.ts';
@@ -34,6 +35,7 @@ export function nodeView(deps: NodeViewDeps): NodeView {
     hostIps: () => agent.hostIps,
     facts: (podIps) => ({ nodeName: identity.name, hostIps: agent.hostIps, podIps, allocatable }),
     networkProblem: () => agent.networkProblem,
+    allowsResizePreemption: () => allowsResizePreemption(agent.node),
     refreshNode: async () => agent.refetch(),
     shortages: (pod, others) => shortages(pod, others, available()),
     admit: (pod, others) => {

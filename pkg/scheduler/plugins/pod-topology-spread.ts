@@ -16,6 +16,8 @@ interface Constraint {
   readonly minDomains: number;
   /** Undefined matches nothing. */
   readonly selector: readonly Requirement[] | undefined;
+  /** Before 1.38, upstream counts no pods for an empty selector. */
+  readonly countsNothing?: boolean;
   readonly honorAffinity: boolean;
   readonly honorTaints: boolean;
 }
@@ -34,7 +36,7 @@ interface Weighted extends Counted {
   readonly weight: number;
 }
 
-function constraintOf(pod: Pod, row: TopologySpreadConstraint): Constraint {
+function constraintOf(pod: Pod, row: TopologySpreadConstraint, ignoresEmpty: boolean): Constraint {
   const keys = (row.matchLabelKeys ?? []).flatMap((key) =>
     pod.metadata.labels?.[key] === undefined ? [] : [{ key, operator: 'In', values: [pod.metadata.labels[key]] }],
   );
@@ -42,11 +44,13 @@ function constraintOf(pod: Pod, row: TopologySpreadConstraint): Constraint {
     row.labelSelector === undefined || keys.length === 0
       ? row.labelSelector
       : { ...row.labelSelector, matchExpressions: [...(row.labelSelector.matchExpressions ?? []), ...keys] };
+  const requirements = requirementsOfSelector(selector);
   return {
     topologyKey: row.topologyKey,
     maxSkew: row.maxSkew,
     minDomains: row.minDomains ?? 1,
-    selector: requirementsOfSelector(selector),
+    selector: requirements,
+    countsNothing: ignoresEmpty && requirements?.length === 0,
     honorAffinity: row.nodeAffinityPolicy !== 'Ignore',
     honorTaints: row.nodeTaintsPolicy === 'Honor',
   };
@@ -54,10 +58,10 @@ function constraintOf(pod: Pod, row: TopologySpreadConstraint): Constraint {
 
 const hasConstraints = ({ spec }: Pod): boolean => (spec.topologySpreadConstraints ?? []).length > 0;
 
-function constraintsOf(pod: Pod, hard: boolean): readonly Constraint[] {
+function constraintsOf(pod: Pod, hard: boolean, ignoresEmpty: boolean): readonly Constraint[] {
   return (pod.spec.topologySpreadConstraints ?? [])
     .filter((row) => (row.whenUnsatisfiable === 'DoNotSchedule') === hard)
-    .map((row) => constraintOf(pod, row));
+    .map((row) => constraintOf(pod, row, ignoresEmpty));
 }
 
 /** Labels that differ between the pods of one StatefulSet. */
@@ -122,10 +126,10 @@ function listedDefaults(rows: readonly DefaultConstraint[]): Defaults {
   };
 }
 
-/** Pods that are being deleted do not count, and upstream counts none for an empty selector. */
+/** Pods that are being deleted do not count. */
 function counts(pod: Pod, constraint: Constraint, other: Pod): boolean {
   return (
-    constraint.selector?.length !== 0 &&
+    constraint.countsNothing !== true &&
     other.metadata.deletionTimestamp === undefined &&
     selects(pod, constraint, other)
   );
@@ -196,10 +200,13 @@ const tooMany = rejectNode('unschedulable', name, "node(s) didn't match pod topo
 const withoutDomain = -1;
 
 /** topologySpreadConstraints: hard ones filter, soft ones score. `listed` replaces the system defaults. */
-export const podTopologySpreadWith = (listed?: readonly DefaultConstraint[]): Plugin => {
+export const podTopologySpreadWith = (
+  listed?: readonly DefaultConstraint[],
+  { ignoresEmptySelectors = true } = {},
+): Plugin => {
   const defaults = listed === undefined ? systemDefaults : listedDefaults(listed);
   const wanted: Defaults = (pod, hard, snapshot) =>
-    hasConstraints(pod) ? constraintsOf(pod, hard) : defaults(pod, hard, snapshot);
+    hasConstraints(pod) ? constraintsOf(pod, hard, ignoresEmptySelectors) : defaults(pod, hard, snapshot);
   // The system defaults apply to all nodes, regardless of their labels.
   const needsLabels = (pod: Pod): boolean => listed !== undefined || hasConstraints(pod);
   return {

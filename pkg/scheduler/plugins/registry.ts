@@ -96,7 +96,7 @@ function withArguments(plugin: Plugin, settings: PluginSettings, features: Featu
     case nodeResourcesBalancedAllocation:
       return balancedResources === undefined ? plugin : balancedAllocation(balancedResources);
     case podTopologySpread:
-      return defaultConstraints === undefined ? plugin : podTopologySpreadWith(defaultConstraints);
+      return podTopologySpreadWith(defaultConstraints, { ignoresEmptySelectors: !features.atLeast('1.38') });
     case interPodAffinity:
       return settings.affinityScoring === undefined
         ? plugin

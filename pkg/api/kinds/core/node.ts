@@ -3,7 +3,7 @@ import type { Node, Taint } from '../../../generated/types/core-v1.ts';
 import { checkCidr, cidrWarnings } from '../../addresses.ts';
 import { at, behaviorFor, type FieldError } from '../../behavior.ts';
 import { age, columnsOf, nameOf } from '../../columns.ts';
-import { duplicate, forbidden, invalid, invalidAll, notSupported, required } from '../../field-errors.ts';
+import { duplicate, forbidden, invalid, invalidAll, notSupported, required, tooMany } from '../../field-errors.ts';
 import { checkLabelKey, checkLabelValue } from '../../names.ts';
 import { findCondition } from '../../meta/conditions.ts';
 import { withMembers, mapMember } from '../../strategy.ts';
@@ -104,6 +104,18 @@ function swapErrors({ status }: Node): readonly FieldError[] {
 const annotationErrors = ({ metadata }: Node): readonly FieldError[] =>
   nodeAnnotationErrors(metadata?.annotations, taintErrors);
 
+const preemptionOwnersMax = 20;
+
+function preemptionPolicyErrors({ spec }: Node): readonly FieldError[] {
+  const field = 'spec.podPreemptionPolicy.disableResizePreemption';
+  const owners = spec.podPreemptionPolicy?.disableResizePreemption ?? [];
+  if (owners.length > preemptionOwnersMax) return [tooMany(field, owners.length, preemptionOwnersMax)];
+  return owners.flatMap((owner, index) => [
+    ...invalidAll(`${field}[${index}]`, owner, checkLabelKey(owner)),
+    ...(owners.indexOf(owner) < index ? [duplicate(`${field}[${index}]`, owner)] : []),
+  ]);
+}
+
 function validate(node: Node): readonly FieldError[] {
   return [
     ...annotationErrors(node),
@@ -112,6 +124,7 @@ function validate(node: Node): readonly FieldError[] {
     ...swapErrors(node),
     ...featureErrors(node),
     ...cidrErrors(node),
+    ...preemptionPolicyErrors(node),
   ];
 }
 
