@@ -3,7 +3,14 @@
  * overhead) and its quality of service class.
  */
 import { isAtLeast, unrecordedVersion, type KubernetesVersion } from '../base/kubernetes-version.ts';
-import type { Container, Pod, PodSpec, PodStatus, ResourceRequirements } from '../generated/types/core-v1.ts';
+import type {
+  Container,
+  ExtraNodeAllocatableResource,
+  Pod,
+  PodSpec,
+  PodStatus,
+  ResourceRequirements,
+} from '../generated/types/core-v1.ts';
 import { featuresOfVersion } from './features/features-of-version.ts';
 import { parseQuantity, type Quantity, quantityText, subtractQuantities, sumOf } from './quantity.ts';
 import { isSidecar } from './pod.ts';
@@ -131,7 +138,7 @@ function containerAmounts(pod: CountedPod, part: Part, withStatus: boolean): Con
 }
 
 /** Returns one function for each total that counts: of the spec, of the allocated and of the actual resources. */
-function resizeTotals(pod: CountedPod, part: Part): readonly ContainerAmounts[] {
+function resizeTotals(pod: CountedPod, part: Part): Record<'wanted' | 'actual' | 'allocated', ContainerAmounts> {
   const { containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {};
   const reported = new Map([...containerStatuses, ...initContainerStatuses].map((status) => [status.name, status]));
   const infeasible = isInfeasible(pod.status);
@@ -141,19 +148,44 @@ function resizeTotals(pod: CountedPod, part: Part): readonly ContainerAmounts[] 
     (part === 'requests' ? reported.get(container.name)?.allocatedResources : undefined) ?? wanted(container);
   const actual = (container: Container): ResourceList | undefined =>
     reported.get(container.name)?.resources?.[part] ?? allocated(container);
-  return [wanted, actual, allocated].map((listOf) => (container) => amountsOf(listOf(container)));
+  return {
+    wanted: (container) => amountsOf(wanted(container)),
+    actual: (container) => amountsOf(actual(container)),
+    allocated: (container) => amountsOf(allocated(container)),
+  };
 }
 
-/** Returns the sum over the containers. `assumed` applies to a container that lacks the resource. */
+/** Returns the resources that allocated devices add to a container. The empty name selects those of the whole pod. */
+export function extraResources(
+  pod: Pick<CountedPod, 'status'>,
+  name: string,
+): ExtraNodeAllocatableResource | undefined {
+  return pod.status?.extraNodeAllocatableResources?.find(({ containerName = '' }) => containerName === name);
+}
+
+/** Devices add to a limit only if there is one, except for huge pages, of which no limit means none. */
+function addExtra(total: Sum, pod: CountedPod, part: Part): Sum {
+  const extra = extraResources(pod, '')?.[part];
+  if (extra === undefined) return total;
+  const amounts = [...amountsOf(extra)];
+  const counts = (name: string): boolean => part === 'requests' || name.startsWith('hugepages-') || total.has(name);
+  add(total, new Map(amounts.filter(([name]) => counts(name))));
+  return total;
+}
+
+/** Returns the sum over the containers and their devices. `assumed` applies to a container that lacks the resource. */
 function containerTotal(pod: CountedPod, part: Part, options: PodRequestOptions): Sum {
   const { withStatusAs, assumed } = options;
   const fallback = amountsOf(assumed);
   const sum = (own: ContainerAmounts): Sum =>
     sumContainers(pod.spec, fallback.size === 0 ? own : (container) => new Map([...fallback, ...own(container)]));
-  if (withStatusAs === undefined) return sum(containerAmounts(pod, part, false));
+  if (withStatusAs === undefined) return addExtra(sum(containerAmounts(pod, part, false)), pod, part);
   if (!isAtLeast(withStatusAs, '1.37')) return sum(containerAmounts(pod, part, true));
-  const most: Sum = new Map();
-  for (const own of resizeTotals(pod, part)) raise(most, sum(own));
+  const { wanted, actual, allocated } = resizeTotals(pod, part);
+  const most = addExtra(sum(wanted), pod, part);
+  // The actual resources of the containers include those of their devices.
+  raise(most, sum(actual));
+  raise(most, addExtra(sum(allocated), pod, part));
   return most;
 }
 

@@ -81,7 +81,8 @@ export class PodBinder {
     signal: AbortSignal,
   ): Promise<string | undefined> {
     const steps = new StepTimer(schedulerOf(pod), this.#deps.clock);
-    if (volumes.volumes.length + volumes.claims.length + claims.writes.length + claims.awaited.length > 0) {
+    const waitsFor = volumes.volumes.length + volumes.claims.length + claims.writes.length + claims.awaited.length;
+    if (waitsFor > 0 || claims.extraResources !== undefined) {
       await announce?.();
       let step = 'PreBind plugin "VolumeBinding": binding volumes';
       try {

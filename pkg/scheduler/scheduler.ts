@@ -15,6 +15,7 @@ import { Explanations, type PodExplanation } from './explanations.ts';
 import type { DeviceClaims } from './framework/device-claims.ts';
 import type { Snapshot } from './framework/framework.ts';
 import { boundPodAmounts } from './framework/node-state.ts';
+import { withExtraResources } from './plugins/devices/extra-resources.ts';
 import { PodBinder } from './pod-binder.ts';
 import { PodStatusWriter } from './pod-status-writer.ts';
 import type { PodEvents } from './framework/pod-events.ts';
@@ -319,7 +320,7 @@ export class Scheduler implements Runnable {
       const claims = this.#deps.claims.assume(current, snapshot.get(result.nodeName));
       steps.ended('Reserve', 'Success');
       this.#explain(current, result, `assigned to ${result.nodeName}`, snapshot, startMs);
-      this.#cache.assume(current, result.nodeName);
+      this.#cache.assume(withExtraResources(current, claims.extraResources), result.nodeName);
       if (snapshot.nominations.nodeOf(current) === result.nodeName) this.#cache.nominations.remove(current);
       else this.#removeNomination(current);
       this.#queue.done(key);

@@ -56,6 +56,7 @@ export class TrimmedObjects {
         resources: this.#shared(status?.resources),
         resourceClaimStatuses: status?.resourceClaimStatuses,
         allocatedResources: this.#shared(status?.allocatedResources),
+        extraNodeAllocatableResources: this.#shared(status?.extraNodeAllocatableResources),
       }),
     });
   };
@@ -66,7 +67,11 @@ export class TrimmedObjects {
       apiVersion,
       kind,
       metadata: identity,
-      spec: present<Node['spec']>({ unschedulable: spec?.unschedulable, taints: spec?.taints, podPreemptionPolicy: spec?.podPreemptionPolicy }),
+      spec: present<Node['spec']>({
+        unschedulable: spec?.unschedulable,
+        taints: spec?.taints,
+        podPreemptionPolicy: spec?.podPreemptionPolicy,
+      }),
       status: present<Node['status']>({
         allocatable: this.#shared(status?.allocatable),
         images: status?.images,

@@ -62,8 +62,6 @@ const rows: Readonly<Record<string, GateHistory>> = {
   DRADeviceCompatibilityGroups: { '1.37': 'alpha' },
   DRAExtendedResourceCapacity: { '1.38': 'alpha' },
   DRAFractionalCapacityRange: { '1.37': 'betaOff', '1.38': 'gaUnlocked' },
-  DRANodeAllocatableResources: { '1.36': 'alpha', '1.38': 'beta' },
-  DRAOptionalNodeOperations: { '1.37': 'alpha', '1.38': 'beta' },
   DRAPartitionableDevicesType: { '1.37': 'alpha' },
   DRAPrioritizedList: { '1.34': 'beta', '1.36': 'gaUnlocked' },
   DRAResourceClaimDeviceStatus: { '1.34': 'beta', '1.37': 'ga' },

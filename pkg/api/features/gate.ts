@@ -21,6 +21,8 @@ export type GateComponent = 'kube-apiserver' | 'kube-controller-manager' | 'kube
 /** Everything about a feature gate that code checks. */
 export interface Gate {
   readonly history: GateHistory;
+  /** Earlier versions have the gate with another API, which is not implemented. It cannot be enabled in them. */
+  readonly implementedSince?: KubernetesVersion;
   /** The components whose behavior the gate changes. All others accept it, and ignore it. */
   readonly components: readonly GateComponent[];
   /** The API version that the feature needs, which is not served by default. */
@@ -31,6 +33,8 @@ export interface Gate {
   };
   /** Whether the kubelet lists the feature in its node's `status.declaredFeatures`. */
   readonly isDeclared?: true;
+  /** The name in that list, if it is not the gate's. */
+  readonly declaredAs?: string;
 }
 
 /** Returns undefined if the version does not have the gate. */

@@ -12,7 +12,9 @@ export function knownGateState(name: string, version: KubernetesVersion): GateSt
 }
 
 function isImplemented(name: string, version: KubernetesVersion): name is GateName {
-  return isSwitchable(name) && isAtLeast(version, switchableGates[name].betaApi?.since ?? version);
+  if (!isSwitchable(name)) return false;
+  const { implementedSince, betaApi } = switchableGates[name];
+  return isAtLeast(version, implementedSince ?? betaApi?.since ?? version);
 }
 
 export interface FeatureSettings {

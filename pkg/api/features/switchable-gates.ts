@@ -43,6 +43,8 @@ const rows = {
   },
   DRAExtendedResource: { history: { '1.34': 'alpha', '1.36': 'beta', '1.37': 'ga' }, components: [apiserver] },
   DRAListTypeAttributes: { history: { '1.36': 'alpha', '1.38': 'beta' }, components: [apiserver] },
+  DRANodeAllocatableResources: { history: { '1.36': 'alpha', '1.38': 'beta' }, implementedSince: '1.38', components: [apiserver, scheduler, kubelet], isDeclared: true, declaredAs: 'DRAExtraNodeAllocatableResources' },
+  DRAOptionalNodeOperations: { history: { '1.37': 'alpha', '1.38': 'beta' }, components: [apiserver, scheduler, kubelet], isDeclared: true },
   DRAPartitionableDevices: { history: { '1.34': 'alpha', '1.36': 'beta', '1.38': 'ga' }, components: [apiserver] },
   DRAResourceClaimGranularStatusAuthorization: { history: { '1.36': 'beta' }, components: [apiserver] },
   DefaultPodSysctls: { history: { '1.37': 'alpha', '1.38': 'beta' }, components: [kubelet] },
@@ -147,4 +149,9 @@ export function isSwitchable(name: string): name is GateName {
 /** Whether the gate changes the behavior of the component. */
 export function isGateOf(component: GateComponent, name: string): boolean {
   return isSwitchable(name) && switchableGates[name].components.includes(component);
+}
+
+/** Returns the name under which a node declares the feature. */
+export function declaredName(gate: GateName): string {
+  return switchableGates[gate].declaredAs ?? gate;
 }

@@ -107,6 +107,9 @@ export class NodeRestriction implements AdmissionPlugin {
         !sameJson(emptyAsAbsent(at(oldObject, ...path)), emptyAsAbsent(at(object, ...path)));
       if (changed('metadata', 'labels')) return `node "${node}" cannot update labels through pod status`;
       if (changed('status', 'resourceClaimStatuses')) return `node "${node}" cannot update resource claim statues`;
+      if (changed('status', 'extraNodeAllocatableResources')) {
+        return `node "${node}" cannot update extra node allocatable resources`;
+      }
       return changed('status', 'extendedResourceClaimStatus')
         ? `node "${node}" cannot update extended resource claim status`
         : undefined;

@@ -19,7 +19,13 @@ export interface ClaimState {
   readonly Namespace: string;
   /** The uids are the keys. */
   readonly PodUIDs: Readonly<Record<string, Readonly<Record<string, never>>>>;
-  readonly DriverState: Readonly<Record<string, { readonly Devices: readonly ClaimDevice[] | null }>>;
+  readonly DriverState: Readonly<Record<string, DriverState>>;
+}
+
+export interface DriverState {
+  readonly Devices: readonly ClaimDevice[] | null;
+  /** The calls that none of the claim's devices of this driver need. */
+  readonly SkipNodeOperations?: readonly string[];
 }
 
 const form = { kind: 'DRACheckpoint', apiVersion: 'checkpoint.dra.kubelet.k8s.io/v1' };

@@ -1,13 +1,14 @@
 import { claimEntries, claimNameOf, isReservedFor, isUsableBy } from '../../api/devices/resource-claims.ts';
 import { sleep } from '../../base/clock.ts';
+import { groupBy } from '../../base/collections/group-by.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Runnable, ServiceDependencies } from '../../base/lifecycle.ts';
 import type { ClaimResource, DynamicResource } from '../../generated/grpc/kubelet.ts';
 import type { Container, Pod, PodResourceClaim } from '../../generated/types/core-v1.ts';
-import type { ResourceClaim } from '../../generated/types/resource-v1.ts';
+import type { DeviceRequestAllocationResult, ResourceClaim } from '../../generated/types/resource-v1.ts';
 import { podName, podNamespace, podUid } from '../contracts/labels.ts';
 import { KeyedMutex } from '../contracts/keyed-mutex.ts';
-import { type ClaimDevice, type ClaimState, readClaims, writeClaims } from './claim-checkpoint.ts';
+import { type ClaimDevice, type ClaimState, type DriverState, readClaims, writeClaims } from './claim-checkpoint.ts';
 import type { DraDrivers, PreparedDevice } from './dra-drivers.ts';
 
 const lookMs = 60_000;
@@ -103,21 +104,23 @@ export class ClaimManager implements Runnable {
       throw new Error(
         `old ResourceClaim with same name ${name} and different UID ${former.ClaimUID} still exists (previous pod force-deleted?!)`,
       );
-    const names = new Set((status.allocation?.devices?.results ?? []).map(({ driver }) => driver));
+    const unprepared = driverStates(status.allocation?.devices?.results ?? []);
     const claim: ClaimState = {
       ClaimUID: uid,
       ClaimName: name,
       Namespace: namespace,
       PodUIDs: { ...known?.PodUIDs, [podUid(pod)]: {} },
-      DriverState: known?.DriverState ?? Object.fromEntries([...names].map((driver) => [driver, { Devices: null }])),
+      DriverState: known?.DriverState ?? unprepared,
     };
-    const drivers = [...names].map((driver) => [driver, this.#deps.drivers.need(driver)] as const);
+    const drivers = driversFor('NodePrepareResources', unprepared).map(
+      (driver) => [driver, this.#deps.drivers.need(driver)] as const,
+    );
     if (known?.PodUIDs[podUid(pod)] === undefined) await this.#set(claim);
     if (this.#prepared.has(uid)) return;
-    const responses = new Map<string, { readonly Devices: readonly ClaimDevice[] }>();
+    const responses = new Map(Object.entries(unprepared));
     for (const [driver, plugin] of drivers) {
       const devices = await plugin.prepare({ uid, name, namespace });
-      responses.set(driver, { Devices: devices.map(toDevice) });
+      responses.set(driver, { ...unprepared[driver], Devices: devices.map(toDevice) });
     }
     await this.#set({ ...claim, DriverState: Object.fromEntries(responses) });
     this.#prepared.add(uid);
@@ -133,7 +136,7 @@ export class ClaimManager implements Runnable {
         const { [user]: _, ...others } = claim.PodUIDs;
         if (Object.keys(others).length === 0) {
           this.#prepared.delete(uid);
-          for (const driver of Object.keys(claim.DriverState))
+          for (const driver of driversFor('NodeUnprepareResources', claim.DriverState))
             await this.#deps.drivers.need(driver).unprepare({ uid, name: claim.ClaimName, namespace: claim.Namespace });
         }
         await this.#set({ ...claim, PodUIDs: others });
@@ -181,6 +184,28 @@ export class ClaimManager implements Runnable {
       claim_resources: rows,
     }));
   }
+}
+
+const nodeOperations = ['NodePrepareResources', 'NodeUnprepareResources'] as const;
+
+/** Returns the state of each driver before it is called. */
+function driverStates(results: readonly DeviceRequestAllocationResult[]): ClaimState['DriverState'] {
+  const states = [...groupBy(results, ({ driver }) => driver)].map(([driver, devices]): [string, DriverState] => {
+    const skipped = nodeOperations.filter((operation) =>
+      devices.every(
+        ({ skipNodeOperations = [] }) => skipNodeOperations.includes(operation) || skipNodeOperations.includes('*'),
+      ),
+    );
+    return [driver, { Devices: null, ...(skipped.length > 0 && { SkipNodeOperations: skipped }) }];
+  });
+  return Object.fromEntries(states);
+}
+
+/** Returns the drivers that must get the call. The others need not run on the node. */
+function driversFor(operation: (typeof nodeOperations)[number], states: ClaimState['DriverState']): readonly string[] {
+  return Object.entries(states)
+    .filter(([, { SkipNodeOperations: skipped = [] }]) => !skipped.includes(operation) && !skipped.includes('*'))
+    .map(([driver]) => driver);
 }
 
 /** Returns the claims that the container uses, and the requests in them. */

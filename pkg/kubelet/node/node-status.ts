@@ -9,7 +9,7 @@ import type { ExternalCloud } from './external-cloud.ts';
 import type { Pressure } from './node-pressure.ts';
 import { type Signal, thresholdAmount } from './thresholds.ts';
 import type { Features } from '../../api/features/features.ts';
-import { switchableGateNames, switchableGates } from '../../api/features/switchable-gates.ts';
+import { declaredName, switchableGateNames, switchableGates } from '../../api/features/switchable-gates.ts';
 
 export interface NodeStatusInputs {
   readonly settings: NodeSettings;
@@ -99,14 +99,14 @@ export function networkProblem(conditions: readonly RuntimeCondition[]): string 
 }
 
 /**
- * The features that this kubelet can declare, sorted. ExtendWebSocketsToKubelet is missing because streams are
+ * The features that this kubelet can declare. ExtendWebSocketsToKubelet is missing because streams are
  * forwarded to the runtime, which supports only SPDY and version 4 of the WebSocket protocol.
  */
 const declarable = switchableGateNames.filter((gate) => switchableGates[gate].isDeclared);
 
 function declaredFeatures(features: Features): readonly string[] | undefined {
   const names = features.enabled('NodeDeclaredFeatures') ? declarable.filter((gate) => features.enabled(gate)) : [];
-  return names.length === 0 ? undefined : names;
+  return names.length === 0 ? undefined : names.map(declaredName).sort();
 }
 
 /** The handlers of a runtime that does not report them. */

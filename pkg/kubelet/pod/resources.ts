@@ -6,7 +6,7 @@ import {
   quantityToInteger,
   quantityToMilli,
 } from '../../api/quantity.ts';
-import { podLimits, podRequests, qosClass } from '../../api/resources.ts';
+import { extraResources, podLimits, podRequests, qosClass } from '../../api/resources.ts';
 import type { LinuxResources } from '../../cri/client/messages.ts';
 import type { Container, Pod, ResourceRequirements } from '../../generated/types/core-v1.ts';
 
@@ -177,16 +177,22 @@ export function hugePagesName(pageBytes: number): string {
 /** A container without a limit gets the pod's. Without either, it may use no huge pages. */
 function hugePageLimits(
   pod: Pod,
-  { resources }: Container,
+  { name, resources }: Container,
   sizes: readonly number[],
 ): Pick<LinuxResources, 'hugepage_limits'> {
   if (sizes.length === 0) return {};
-  const limits = { ...pod.spec.resources?.limits, ...(resources?.limits ?? resources?.requests) };
+  const own = resources?.limits ?? resources?.requests;
+  const ofDevices = extraResources(pod, name)?.limits;
+  const limitBytes = (resource: string): number => {
+    const ofPod = pod.spec.resources?.limits?.[resource];
+    if (own?.[resource] === undefined && ofPod !== undefined) return Number(quantityToInteger(ofPod));
+    return Number(quantityToInteger(own?.[resource] ?? '0') + quantityToInteger(ofDevices?.[resource] ?? '0'));
+  };
   return {
     hugepage_limits: sizes.map((bytes) => ({
       page_size:
         bytes >= 2 ** 30 ? `${bytes / 2 ** 30}GB` : bytes >= 2 ** 20 ? `${bytes / 2 ** 20}MB` : `${bytes / 1024}KB`,
-      limit: Number(quantityToInteger(limits[hugePagesName(bytes)] ?? '0')),
+      limit: limitBytes(hugePagesName(bytes)),
     })),
   };
 }
@@ -214,13 +220,26 @@ export function sandboxResources(
   };
 }
 
+/** Adds the resources that come with the container's devices. They raise only a limit that the container sets. */
+function withDeviceAmounts(amounts: ContainerAmounts, pod: Pod, { name, resources }: Container): ContainerAmounts {
+  const extra = extraResources(pod, name);
+  if (extra === undefined) return amounts;
+  return {
+    cpuRequestMilli: amounts.cpuRequestMilli + milliCpu(extra.requests),
+    cpuLimitMilli: amounts.cpuLimitMilli + (hasLimit(resources, 'cpu') ? milliCpu(extra.limits) : 0),
+    memoryRequestBytes: amounts.memoryRequestBytes + memoryBytes(extra.requests),
+    memoryLimitBytes: amounts.memoryLimitBytes + (hasLimit(resources, 'memory') ? memoryBytes(extra.limits) : 0),
+  };
+}
+
 /** Returns the CRI resources of one container. */
 export function containerResources(
   pod: Pod,
   container: Container,
   rules: ResourceRules,
-  amounts = containerAmounts(container.resources, pod.spec.resources),
+  ownAmounts = containerAmounts(container.resources, pod.spec.resources),
 ): LinuxResources {
+  const amounts = withDeviceAmounts(ownAmounts, pod, container);
   const quotaUs = rules.hasExclusiveCpus?.(pod, container) === true ? noQuota : cpuQuotaUs(amounts.cpuLimitMilli);
   const swapBytes = rules.swapBytes?.(pod, container);
   const unified = {

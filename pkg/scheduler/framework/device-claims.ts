@@ -1,5 +1,5 @@
 import type { ExtendedRequests } from '../../api/extended-claims.ts';
-import type { Pod } from '../../generated/types/core-v1.ts';
+import type { ExtraNodeAllocatableResource, Pod } from '../../generated/types/core-v1.ts';
 import type { ResourceClaim } from '../../generated/types/resource-v1.ts';
 import type { ClusterEvent, Plugin } from './framework.ts';
 import type { NodeState } from './node-state.ts';
@@ -18,6 +18,8 @@ export interface ClaimPlan {
   readonly awaited: readonly string[];
   /** The write that creates a claim for the pod's extended resources, if any. */
   readonly made?: OwnClaim;
+  /** The resources of the node that come with the devices. Absent if the pod's status already has them. */
+  readonly extraResources?: readonly ExtraNodeAllocatableResource[];
 }
 
 export const noClaims: ClaimPlan = { writes: [], awaited: [] };

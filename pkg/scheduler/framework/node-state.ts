@@ -1,4 +1,5 @@
 import type { Features } from '../../api/features/features.ts';
+import { declaredName, type GateName } from '../../api/features/switchable-gates.ts';
 import { BoundedCache } from '../../base/collections/bounded-cache.ts';
 import { hasPodLevelResources, podRequests, type PodResourceOptions, type ResourceList } from '../../api/resources.ts';
 import { quantityToInteger, quantityToMilli } from '../../api/quantity.ts';
@@ -162,4 +163,9 @@ export class NodeState {
   withPods(pods: readonly Pod[]): NodeState {
     return new NodeState(this.node, pods, this.nodeIndex, this.#features);
   }
+}
+
+/** Whether the node's kubelet has the feature. */
+export function declares({ node }: NodeState, gate: GateName): boolean {
+  return node.status.declaredFeatures?.includes(declaredName(gate)) === true;
 }

@@ -19,12 +19,14 @@ import {
   notSupported,
   required,
   tooLong,
+  valueNotFound,
 } from '../../field-errors.ts';
 import { checkDns1123Label, checkDns1123Subdomain, checkQualifiedName } from '../../names.ts';
 import { afterExit, mayRestartAll } from '../../restart-rules.ts';
 import { byteLength } from '../../text.ts';
 import { addressFamilyErrors } from './dual-stack.ts';
 import { podAnnotationUpdateErrors } from './pod-annotations.ts';
+import { isStandardContainerResource, resourceValueErrors } from './resource-names.ts';
 import { idErrors } from './security-validation.ts';
 import { searched } from '../../list-search.ts';
 import type { Features } from '../../features/features.ts';
@@ -45,6 +47,7 @@ export function validatePodStatus(pod: Pod, old: Pod, features: Features): reado
     ...lists.flatMap((list) => transitionErrors(status, old, list, features)),
     ...claimErrors(status, spec),
     ...extendedClaimErrors(status, spec),
+    ...extraResourceErrors(status, spec),
     ...addressListErrors(status.podIPs, before.podIPs, 'status.podIPs'),
     ...hostAddressErrors(status, before),
     ...lists.flatMap((list) => userErrors(status, spec, list, features)),
@@ -112,6 +115,33 @@ function claimErrors(
       ? errors
       : [...errors, ...invalidAll(`${path}.name`, resourceClaimName, checkDns1123Subdomain(resourceClaimName))];
   });
+}
+
+/** Validates the resources that the pod's devices add to it, and to its containers. */
+function extraResourceErrors(
+  status: PodStatus,
+  { containers = [], initContainers = [] }: PodSpec,
+): readonly FieldError[] {
+  const errors: FieldError[] = [];
+  const names = new Set(['', ...[...initContainers, ...containers].map(({ name }) => name)]);
+  const seen = new Set<string>();
+  for (const [index, entry] of (status.extraNodeAllocatableResources ?? []).entries()) {
+    const field = `status.extraNodeAllocatableResources[${index}]`;
+    const { containerName = '' } = entry;
+    if (!names.has(containerName)) errors.push(valueNotFound(`${field}.containerName`, containerName));
+    if (seen.has(containerName)) errors.push(duplicate(field, { containerName }));
+    seen.add(containerName);
+    if (Object.keys(entry.limits ?? {}).length === 0) errors.push(required(`${field}.limits`));
+    for (const part of ['requests', 'limits'] as const) {
+      for (const [name, amount] of Object.entries(entry[part] ?? {})) {
+        const path = `${field}.${part}[${name}]`;
+        if (!isStandardContainerResource(name))
+          errors.push(invalid(path, name, 'must be a node allocatable resource name'));
+        errors.push(...resourceValueErrors(name, amount, path));
+      }
+    }
+  }
+  return errors;
 }
 
 /** Validates the claim for devices that were requested as extended resources. */

@@ -110,13 +110,15 @@ function withKeptMembers(status: JsonObject, old: Pod, features: Features): Json
       : { ...condition, observedGeneration: generation };
   });
   const own = stringAt(old, 'status', 'qosClass');
-  const { observedGeneration, resourceClaimStatuses, extendedResourceClaimStatus } = before;
+  const { observedGeneration, resourceClaimStatuses, extendedResourceClaimStatus, extraNodeAllocatableResources } = before;
   const keepsClaims = features.atLeast('1.37');
   return setAbsent(conditions.length === 0 ? status : { ...status, conditions: kept as unknown as JsonValue }, {
     qosClass: own === '' ? computeQosClass(old, features) : own,
     ...(observedGeneration === undefined ? {} : { observedGeneration }),
     ...(keepsClaims && resourceClaimStatuses !== undefined && { resourceClaimStatuses }),
     ...(keepsClaims && extendedResourceClaimStatus !== undefined && { extendedResourceClaimStatus }),
+    // Until the pod is bound, the scheduler can replace or remove them.
+    ...(old.spec.nodeName !== undefined && extraNodeAllocatableResources !== undefined && { extraNodeAllocatableResources }),
   });
 }
 

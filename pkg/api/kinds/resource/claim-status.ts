@@ -23,6 +23,7 @@ import {
   stringsOf,
 } from './checks.ts';
 import { requestNameErrors, requestNamesOf, deviceTolerationErrors, type RequestNames } from './claim-validation.ts';
+import { skippedOperationErrors } from './node-resources.ts';
 import { bindingConditionErrors } from './slice-validation.ts';
 import { searched } from '../../list-search.ts';
 import { sameMeaning } from '../../same-meaning.ts';
@@ -95,6 +96,7 @@ function allocationErrors(allocation: JsonObject, field: string, names: RequestN
       ...placeErrors(result, place),
       ...bindingConditionErrors(result, place),
       ...shareErrors(result, place),
+      ...skippedOperationErrors(result, place),
       ...objectsOf(result['tolerations']).flatMap((toleration, index) =>
         deviceTolerationErrors(toleration, `${place}.tolerations[${String(index)}]`),
       ),

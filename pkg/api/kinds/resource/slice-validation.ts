@@ -1,7 +1,7 @@
 /** Validation of a ResourceSlice's spec: the devices of a driver, and the nodes that can use them. */
 import type { JsonObject } from '../../../base/json.ts';
 import type { NodeSelector } from '../../../generated/types/core-v1.ts';
-import type { DeviceAttribute } from '../../../generated/types/resource-v1.ts';
+import type { Device, DeviceAttribute } from '../../../generated/types/resource-v1.ts';
 import type { FieldError } from '../../behavior.ts';
 import { attributeItems } from '../../devices/attribute-items.ts';
 import { numberAt, stringAt } from '../../columns.ts';
@@ -25,6 +25,7 @@ import { structValue } from '../../struct-text.ts';
 import { byteLength, sortedKeys } from '../../text.ts';
 import { labelErrors, listErrors, objectsOf, poolNameErrors, qualifiedNameErrors, stringsOf } from './checks.ts';
 import { taintEffects } from './claim-validation.ts';
+import { nodeAllocatableErrors, skippedOperationErrors } from './node-resources.ts';
 import { requestPolicyErrors } from './request-policy.ts';
 import { firstIndex, isListed } from '../../list-search.ts';
 
@@ -57,6 +58,7 @@ export function sliceSpecErrors(spec: JsonObject, features: Features): readonly 
     ...(count <= 0 ? [invalid('spec.pool.resourceSliceCount', count, 'must be greater than zero')] : []),
     ...(generation < 0 ? [invalid('spec.pool.generation', generation, 'must be greater than or equal to zero')] : []),
     ...placementErrors(spec),
+    ...skippedOperationErrors(spec, 'spec'),
     ...(spec['sharedCounters'] !== undefined && spec['devices'] !== undefined
       ? [invalid('spec', '', 'only one of `sharedCounters` or `devices` is allowed')]
       : []),
@@ -205,6 +207,7 @@ function deviceErrors(
     ),
     ...devicePlacementErrors(device, field, perDevice),
     ...bindingConditionErrors(device, field),
+    ...nodeAllocatableErrors(device as Device, field),
   ];
 }
 

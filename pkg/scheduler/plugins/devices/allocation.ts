@@ -265,6 +265,7 @@ function resultOf(
 function deviceOf({ alternative, candidate, amounts }: Pick, shareId: () => string): DeviceRequestAllocationResult {
   const { name, bindingConditions, bindingFailureConditions } = candidate.device;
   const { tolerations } = alternative.details;
+  const { skipNodeOperations } = candidate;
   return {
     request: alternative.name,
     driver: candidate.driver,
@@ -274,6 +275,7 @@ function deviceOf({ alternative, candidate, amounts }: Pick, shareId: () => stri
     ...(tolerations === undefined ? {} : { tolerations }),
     ...(bindingConditions === undefined ? {} : { bindingConditions }),
     ...(bindingFailureConditions === undefined ? {} : { bindingFailureConditions }),
+    ...(skipNodeOperations === undefined ? {} : { skipNodeOperations }),
     ...(isShared(candidate) ? { shareID: shareId() } : {}),
     ...(isShared(candidate) && amounts.size > 0 ? { consumedCapacity: capacityQuantities(amounts) } : {}),
   };

@@ -26,8 +26,10 @@ import {
   dynamicResources,
   ownClaimOn,
   podClaimsOf,
+  resourceDevices,
   usesDevices,
 } from './dynamic-resources.ts';
+import { extraResourcesFor } from './extra-resources.ts';
 import { type Pools, poolsOf } from './pools.ts';
 import { devicesToPrepare, preparationOf } from './preparation.ts';
 import { deviceUsageOf, type TakenDevices } from './usage.ts';
@@ -78,7 +80,7 @@ const versionOf = ({ metadata }: ResourceClaim): bigint => BigInt(metadata.resou
  * immediately, so that the next pod does not get the same devices.
  */
 export class ClaimBinder implements DeviceClaims, DeviceView {
-  readonly plugin: Plugin = dynamicResources(this);
+  readonly plugin: Plugin;
   readonly features: Features;
   readonly #informers: DeviceInformers;
   readonly #deps: ClaimBinderDependencies;
@@ -91,6 +93,7 @@ export class ClaimBinder implements DeviceClaims, DeviceView {
   constructor(informers: DeviceInformers, deps: ClaimBinderDependencies) {
     this.#informers = informers;
     this.features = deps.features;
+    this.plugin = dynamicResources(this);
     this.#deps = deps;
     this.#writer = new ClaimWriter(deps.client, deps.clock);
   }
@@ -179,7 +182,9 @@ export class ClaimBinder implements DeviceClaims, DeviceView {
     for (const claim of writes) this.#assumed.set(keyOf(claim), { claim, writtenAt: undefined });
     if (writes.length > 0) this.#usage = undefined;
     const awaited = [...claims.allocated, ...writes].filter((claim) => devicesToPrepare(claim).length > 0).map(keyOf);
-    return { writes, awaited: [...new Set(awaited)], ...(made === undefined ? {} : { made }) };
+    const extraResources = extraResourcesFor(pod, resourceDevices(claims, found.byClaim, own, this));
+    const isRecorded = sameJson(extraResources, pod.status?.extraNodeAllocatableResources ?? []);
+    return { writes, awaited: [...new Set(awaited)], ...(made && { made }), ...(!isRecorded && { extraResources }) };
   }
 
   /** Generates the name locally, like the API server would, because the claim is assumed before it is written. */
@@ -199,6 +204,7 @@ export class ClaimBinder implements DeviceClaims, DeviceView {
         this.#written(await this.#writer.reserve(pod, claim, signal));
       }
       if (plan.made !== undefined) await this.#writer.tell(pod, plan.made, signal);
+      if (plan.extraResources !== undefined) await this.#writer.recordExtraResources(pod, plan.extraResources, signal);
       if (plan.awaited.length > 0) await this.#untilPrepared(pod, nodeName, plan.awaited, signal);
     } catch (err) {
       this.forget(plan);

@@ -6,7 +6,7 @@ import type { ApiClient } from '../../../client/api-client.ts';
 import { hasCode, readOrUndefined } from '../../../client/client-error.ts';
 import { keyOf } from '../../../client/resource.ts';
 import { pods, resourceClaims } from '../../../client/resources.ts';
-import type { Pod } from '../../../generated/types/core-v1.ts';
+import type { ExtraNodeAllocatableResource, Pod } from '../../../generated/types/core-v1.ts';
 import type { ResourceClaim } from '../../../generated/types/resource-v1.ts';
 import type { OwnClaim } from '../../framework/device-claims.ts';
 
@@ -38,6 +38,16 @@ export class ClaimWriter {
     const made = { resourceClaimName: claim.metadata.name, requestMappings: mappings };
     const body = { metadata: { uid }, status: { extendedResourceClaimStatus: made } };
     await this.#client.patch(pods, { namespace, name }, { type: 'merge', body, subresource: 'status' }, { signal });
+  }
+
+  async recordExtraResources(
+    pod: Pod,
+    extra: readonly ExtraNodeAllocatableResource[],
+    signal: AbortSignal,
+  ): Promise<void> {
+    const status = { extraNodeAllocatableResources: extra.length === 0 ? null : extra };
+    const body = { metadata: { uid: pod.metadata.uid }, status };
+    await this.#client.patch(pods, splitKey(keyOf(pod)), { type: 'merge', body, subresource: 'status' }, { signal });
   }
 
   /** Deletes a claim and frees its devices. */

@@ -3,12 +3,13 @@ import { claimNameOf, consumersMax, isReservedFor, isUsableBy } from '../../../a
 import type { Features } from '../../../api/features/features.ts';
 import { CelError } from '../../../cel/errors.ts';
 import type { Pod } from '../../../generated/types/core-v1.ts';
-import type { DeviceClass, ResourceClaim } from '../../../generated/types/resource-v1.ts';
+import type { AllocationResult, DeviceClass, ResourceClaim } from '../../../generated/types/resource-v1.ts';
 import type { OwnClaim } from '../../framework/device-claims.ts';
 import { fits, type Plugin, type NodeRejection, Unschedulable } from '../../framework/framework.ts';
-import { type NodeState, podAmounts } from '../../framework/node-state.ts';
+import { declares, type NodeState, podAmounts } from '../../framework/node-state.ts';
 import { matchesNodeSelector } from '../../../api/selectors/node-affinity.ts';
 import { allocateDevices, type Allocations } from './allocation.ts';
+import { type ClaimedDevice, devicesWithNodeResources, nodeResourceRejection } from './node-resource-fit.ts';
 import { devicesFor, type Pools } from './pools.ts';
 import type { Preparation } from './preparation.ts';
 import type { TakenDevices } from './usage.ts';
@@ -134,6 +135,10 @@ export function allocateOn(
   const isUnusable = allocated.some((claim) => {
     const selector = claim.status.allocation?.nodeSelector;
     const isElsewhere = selector !== undefined && !matchesNodeSelector(selector, node.node);
+    const skipsCalls = claim.status.allocation?.devices?.results?.some(
+      (result) => result.skipNodeOperations !== undefined,
+    );
+    if (skipsCalls === true && !declares(node, 'DRAOptionalNodeOperations')) return true;
     return isElsewhere || view.preparation(claim, pod).kind === 'failed';
   });
   if (isUnusable) return { kind: 'none', reason: claimElsewhere };
@@ -153,6 +158,18 @@ export function allocateOn(
   }
 }
 
+/** Returns the devices that take resources of their node, among the pod's existing and planned allocations. */
+export function resourceDevices(
+  { pod, allocated }: PodClaims,
+  planned: ReadonlyMap<ResourceClaim, AllocationResult>,
+  own: OwnClaim | undefined,
+  view: DeviceView,
+): readonly ClaimedDevice[] {
+  if (!view.features.enabled('DRANodeAllocatableResources')) return [];
+  const existing = allocated.map((claim) => [claim, claim.status.allocation] as const);
+  return devicesWithNodeResources(pod, [...existing, ...planned], own, view.pools());
+}
+
 export function usesDevices(pod: Pod, view: Pick<DeviceView, 'classOf'>): boolean {
   return (pod.spec.resourceClaims ?? []).length > 0 || claimableResources(pod, view).size > 0;
 }
@@ -162,7 +179,14 @@ export function dynamicResources(view: DeviceView): Plugin {
   const reject = (reason: string): NodeRejection => ({ kind: 'unresolvable', plugin: pluginName, reasons: [reason] });
   return {
     name: pluginName,
-    retryOn: ['claim-changed', 'device-class-changed', 'node-added', 'node-updated'],
+    retryOn: [
+      'claim-changed',
+      'device-class-changed',
+      'node-added',
+      'node-updated',
+      // Other pods can free the CPU and memory that come with a device.
+      ...(view.features.enabled('DRANodeAllocatableResources') ? (['pod-deleted', 'pod-updated'] as const) : []),
+    ],
     preEnqueue: (pod) => {
       const claims = existingClaims(pod, view);
       return claims instanceof Unschedulable ? claims.reason : undefined;
@@ -172,9 +196,14 @@ export function dynamicResources(view: DeviceView): Plugin {
       const claims = podClaimsOf(pod, view);
       return claims instanceof Unschedulable ? { verdict: reject(claims.reason) } : { state: claims };
     },
-    filter: (_, node, state) => {
-      const found = allocateOn(node, state as PodClaims, view);
-      if (found.kind === 'found') return fits;
+    filter: (pod, node, state) => {
+      const claims = state as PodClaims;
+      const own = ownClaimOn(node, claims);
+      const found = allocateOn(node, claims, view, own);
+      if (found.kind === 'found') {
+        const rejection = nodeResourceRejection(pod, node, resourceDevices(claims, found.byClaim, own, view));
+        return rejection === undefined ? fits : { ...rejection, plugin: pluginName };
+      }
       const { reason, isForAll } = found;
       return isForAll === true ? { ...reject(reason), isForAll } : reject(reason);
     },

@@ -3,7 +3,7 @@ import { currentSlices } from '../../../api/devices/resource-pools.ts';
 import { matchesNodeSelector } from '../../../api/selectors/node-affinity.ts';
 import type { Device, ResourceSlice } from '../../../generated/types/resource-v1.ts';
 import type { NodeSelector } from '../../../generated/types/core-v1.ts';
-import type { NodeState } from '../../framework/node-state.ts';
+import { declares, type NodeState } from '../../framework/node-state.ts';
 import { SharedCounters } from './shared-counters.ts';
 
 /** A device that a node can use. */
@@ -17,6 +17,7 @@ export interface CandidateDevice {
   readonly availableOn: string | NodeSelector | undefined;
   /** The counters that it shares with other devices of its pool. */
   readonly counters: SharedCounters;
+  readonly skipNodeOperations: ResourceSlice['spec']['skipNodeOperations'];
 }
 
 interface Pool {
@@ -31,6 +32,8 @@ export interface Pools {
   /** Node-local pools, by node name. */
   readonly local: ReadonlyMap<string, readonly Pool[]>;
   readonly common: readonly Pool[];
+  /** The devices that take resources of their node, such as CPUs or memory, by ID. */
+  readonly withNodeResources: ReadonlyMap<string, Device>;
 }
 
 export interface NodeDevices {
@@ -55,7 +58,18 @@ export function poolsOf(slices: readonly ResourceSlice[]): Pools {
     if (names.size > 1 || name === '') common.push(pool);
     else local.set(name, [...(local.get(name) ?? []), pool]);
   }
-  return { local, common };
+  return { local, common, withNodeResources: indexNodeResources(pools) };
+}
+
+function indexNodeResources(pools: readonly Pool[]): ReadonlyMap<string, Device> {
+  const devices = new Map<string, Device>();
+  for (const { spec } of pools.flatMap(({ slices }) => slices)) {
+    for (const device of spec.devices ?? []) {
+      if (device.nodeAllocatableResources === undefined) continue;
+      devices.set(deviceId({ driver: spec.driver, pool: spec.pool.name, device: device.name }), device);
+    }
+  }
+  return devices;
 }
 
 /**
@@ -88,7 +102,8 @@ export function devicesFor(node: NodeState, { local, common }: Pools): NodeDevic
 }
 
 function usable({ spec }: ResourceSlice, node: NodeState, counters: SharedCounters): readonly CandidateDevice[] {
-  const { driver, pool } = spec;
+  const { driver, pool, skipNodeOperations } = spec;
+  if (skipNodeOperations !== undefined && !declares(node, 'DRAOptionalNodeOperations')) return [];
   const devices = spec.devices ?? [];
   return devices.flatMap((device) => {
     const where = spec.perDeviceNodeSelection === true ? device : spec;
@@ -96,7 +111,7 @@ function usable({ spec }: ResourceSlice, node: NodeState, counters: SharedCounte
     const isLocal = (where.nodeName ?? '') !== '' || device.bindsToNode === true;
     const availableOn = isLocal ? node.name : where.nodeSelector;
     const id = deviceId({ driver, pool: pool.name, device: device.name });
-    return [{ driver, pool: pool.name, device, availableOn, id, counters }];
+    return [{ driver, pool: pool.name, device, availableOn, id, counters, skipNodeOperations }];
   });
 }
 
