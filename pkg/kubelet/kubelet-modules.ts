@@ -196,7 +196,11 @@ function makeGrants(deps: KubeletDeps, below: Observed): WithGrants {
     events,
     logger,
     allocatable: nodeResources(settings, hostInfo).allocatable,
-    resizeRules: { fixed: fixedResources(settings.pinning), limitedSwap: swapForPodsBytes(deps) > 0, fixedVolumes: fixedVolumesReason(settings.features, deps.tree.version) },
+    resizeRules: {
+      fixed: fixedResources(settings.pinning),
+      limitedSwap: swapForPodsBytes(deps) > 0,
+      fixedVolumes: fixedVolumesReason(settings.features, deps.cgroups.version),
+    },
   });
   const devices = new NodeDevices({
     rootDir,
@@ -364,6 +368,7 @@ function makeRuntime(deps: KubeletDeps, below: WithFiles, killer: ContainerKille
     memoryCapacityBytes: hostInfo.memoryBytes,
     ...quotaRules(deps),
     oomGroup: tree.version === 2 && !settings.singleProcessOomKill,
+    omitsPartialLimits: settings.features.atLeast('1.38'),
     hugePageSizes: [...(hostInfo.hugePages?.keys() ?? [])],
     swapBytes: (pod, container) => (cgroups.limitsSwap ? swapShareBytes(pod, container, swap) : undefined),
   };
@@ -391,6 +396,7 @@ function makeRuntime(deps: KubeletDeps, below: WithFiles, killer: ContainerKille
       servers: settings.clusterDns,
       domain: settings.clusterDomain,
       hostIps: deps.addresses,
+      dropsScopedServers: settings.features.atLeast('1.38'),
       node: settings.resolvConf === '' ? undefined : parseResolvConf(readOrEmpty(settings.resolvConf)),
     }),
     nodeHosts: () => readOrEmpty('/etc/hosts'),

@@ -182,6 +182,7 @@ describe('preemption', () => {
       refusals: result.explanation.refusals,
       budgets,
       leaving: () => false,
+      features: featuresOfVersion('1.36'),
     });
   };
   const shown = (result: PreemptionResult): string =>
@@ -361,8 +362,14 @@ test('the first victims exhaust a disruption budget', () => {
       spec: { selector: { matchLabels: { app: 'x' } } },
       status,
     }) as unknown as PodDisruptionBudget;
-  expect([...podsViolatingBudgets([a, b], [budget({ disruptionsAllowed: 1 })])]).toEqual([b]);
+  expect([...podsViolatingBudgets([a, b], [budget({ disruptionsAllowed: 1 })], featuresOfVersion('1.36'))]).toEqual([
+    b,
+  ]);
   expect([
-    ...podsViolatingBudgets([a, b], [budget({ disruptionsAllowed: 0, disruptedPods: { a: '2020-01-01T00:00:00Z' } })]),
+    ...podsViolatingBudgets(
+      [a, b],
+      [budget({ disruptionsAllowed: 0, disruptedPods: { a: '2020-01-01T00:00:00Z' } })],
+      featuresOfVersion('1.36'),
+    ),
   ]).toEqual([b]);
 });

@@ -78,7 +78,10 @@ export async function prepareContainer(
   const { hostname, domain: own, kernelName } = podHostname(pod, domain);
   const readFile = (name: string, path: string): Promise<string | undefined> =>
     Promise.resolve(volumes.get(name)?.get(path));
-  const given = await containerVariables(pod, container, node.objects, node.facts([ip]), readFile);
+  const given = await containerVariables(pod, container, node.objects, node.facts([ip]), {
+    readFile,
+    version: node.version,
+  });
   const env = new Map([
     ['PATH', '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'],
     ['HOSTNAME', kernelName],

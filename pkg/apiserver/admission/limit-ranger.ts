@@ -17,8 +17,8 @@ const noResources: ResourceList = {};
  */
 export class LimitRanger implements AdmissionPlugin {
   readonly name = 'LimitRanger';
-  readonly #deps: Pick<ServerDeps, 'storage'>;
-  constructor(deps: Pick<ServerDeps, 'storage'>) {
+  readonly #deps: Pick<ServerDeps, 'storage' | 'features'>;
+  constructor(deps: Pick<ServerDeps, 'storage' | 'features'>) {
     this.#deps = deps;
   }
 
@@ -40,11 +40,14 @@ export class LimitRanger implements AdmissionPlugin {
 
   async validate(attributes: AdmissionAttributes): Promise<void> {
     if (attributes.object === undefined || isBeingDeleted(attributes)) return;
+    const problemsOf = attributes.resource === 'pods' ? podProblems : claimProblems;
+    // From 1.38 on, an update is not rejected for a value that it leaves unchanged.
+    const old = this.#deps.features.atLeast('1.38') ? attributes.oldObject : undefined;
     for (const range of await this.#ranges(attributes.namespace)) {
-      const problems =
-        attributes.resource === 'pods'
-          ? podProblems(attributes.object, range)
-          : claimProblems(attributes.object, range);
+      const problems = withoutEach(
+        problemsOf(attributes.object, range),
+        old === undefined ? [] : problemsOf(old, range),
+      );
       if (problems.length > 0) throw forbid(attributes, aggregateTexts(problems));
     }
   }
@@ -53,6 +56,16 @@ export class LimitRanger implements AdmissionPlugin {
     const { items } = await this.#deps.storage.list(storedAt('', 'limitranges'), { namespace, match: 'any' });
     return items.map((item) => item.object as LimitRange);
   }
+}
+
+/** A message has the value, and appears once for each container. So each old one excuses only one new one. */
+function withoutEach(problems: readonly string[], old: readonly string[]): readonly string[] {
+  const remaining = [...problems];
+  for (const problem of old) {
+    const index = remaining.indexOf(problem);
+    if (index >= 0) remaining.splice(index, 1);
+  }
+  return remaining;
 }
 
 function isBeingDeleted({ oldObject }: AdmissionAttributes): boolean {
@@ -109,7 +122,8 @@ function podProblems(object: JsonObject, range: LimitRange): readonly string[] {
       );
     }
     if (item.type !== 'Pod') return [];
-    return itemProblems(item, podRequests(pod, { excludeOverhead: true }), podLimits(pod, { excludeOverhead: true }));
+    const options = { excludeOverhead: true };
+    return itemProblems(item, podRequests({ spec: pod.spec }, options), podLimits({ spec: pod.spec }, options));
   });
 }
 

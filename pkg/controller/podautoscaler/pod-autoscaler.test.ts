@@ -27,9 +27,15 @@ const half = { type: 'Utilization', averageUtilization: 50 };
 const usual = { tolerance: { down: 0.1, up: 0.1 }, nowMs: Date.parse(now) };
 
 /** `used` is each pod's CPU usage in millicores, by pod name. */
-const count = (target: MetricTarget, pods: readonly Pod[], used: Readonly<Record<string, number>>): number =>
+const count = (
+  target: MetricTarget,
+  pods: readonly Pod[],
+  used: Readonly<Record<string, number>>,
+  features = featuresOfVersion('1.38'),
+): number =>
   replicasFor({
     ...usual,
+    features,
     current: pods.length,
     resource: 'cpu',
     container: undefined,
@@ -60,6 +66,14 @@ test.each<[string, MetricTarget, readonly Pod[], Readonly<Record<string, number>
   ["the whole pod's request counts before its containers'", half, [withOwnRequests], { a: 200 }, 2],
 ])('%s', (_, target, pods, used, expected) => {
   expect(count(target, pods, used)).toBe(expected);
+});
+
+test.each([
+  ['1.37', 1],
+  ['1.38', 2],
+] as const)('in %s, a pod with pod-level requests and overhead needs %d replicas', (version, expected) => {
+  const pods = [withSpec(withOwnRequests, { overhead: { cpu: '200m' } })];
+  expect(count(half, pods, { a: 200 }, featuresOfVersion(version))).toBe(expected);
 });
 
 test('errors when no replica count can be computed', () => {

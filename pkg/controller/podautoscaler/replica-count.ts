@@ -15,7 +15,8 @@ export interface Sample {
   readonly windowMs: number;
 }
 
-export interface UsageQuery extends Pick<MetricQuery, 'current' | 'pods' | 'tolerance' | 'tuning' | 'nowMs'> {
+export interface UsageQuery
+  extends Pick<MetricQuery, 'current' | 'pods' | 'tolerance' | 'tuning' | 'nowMs' | 'features'> {
   /** Undefined unless this is a resource metric. */
   readonly resource: string | undefined;
   /** Restricts a resource to this container; undefined for all containers. */
@@ -139,9 +140,9 @@ function goalOf(query: UsageQuery): Goal {
 }
 
 /** Pod-level requests take precedence over container requests, except for a ContainerResource metric. */
-function requestOf(pod: Pod, { resource = '', container }: UsageQuery): bigint {
+function requestOf(pod: Pod, { resource = '', container, features }: UsageQuery): bigint {
   if (container === undefined && hasOwnRequests(pod)) {
-    const own = podRequests(pod)[resource];
+    const own = podRequests(pod, { excludeOverhead: features.atLeast('1.38') })[resource];
     if (own === undefined)
       throw new MetricUnavailable(`missing pod-level request for ${resource} in Pod ${nameOf(pod)}`);
     return quantityToMilli(own);

@@ -18,6 +18,8 @@ export interface ClusterDns {
   readonly node: DnsConfig | undefined;
   /** The node's addresses. */
   readonly hostIps?: readonly string[];
+  /** From 1.38 on, only pods on the host network get name servers such as `fe80::1%eth0`, which name an interface. */
+  readonly dropsScopedServers?: boolean;
 }
 
 /** Receives the Warning events about a pod's DNS settings. */
@@ -53,7 +55,11 @@ export function podDns(pod: Pod, cluster: ClusterDns, warn: Warn = () => undefin
   };
 }
 
-function policyDns(pod: Pod, { servers, domain, node, hostIps = [] }: ClusterDns, warn: Warn): DnsConfig {
+function policyDns(
+  pod: Pod,
+  { servers, domain, node, hostIps = [], dropsScopedServers }: ClusterDns,
+  warn: Warn,
+): DnsConfig {
   const { dnsPolicy = 'ClusterFirst', hostNetwork } = pod.spec;
   if (dnsPolicy === 'None') return { servers: [], searches: [], options: [] };
   if (dnsPolicy === 'ClusterFirstWithHostNet' || (dnsPolicy === 'ClusterFirst' && hostNetwork !== true)) {
@@ -63,6 +69,9 @@ function policyDns(pod: Pod, { servers, domain, node, hostIps = [] }: ClusterDns
       'MissingClusterDNS',
       `pod: "${formatPod(pod)}". kubelet does not have ClusterDNS IP configured and cannot create Pod using "ClusterFirst" policy. Falling back to "Default" policy.`,
     );
+  }
+  if (node !== undefined && dropsScopedServers === true && hostNetwork !== true) {
+    return { ...node, servers: node.servers.filter((server) => !server.includes('%')) };
   }
   const local = hostIps.map((ip) => (ip.includes(':') ? '::1' : '127.0.0.1'));
   // With empty settings, the runtime would copy the node's file after all.

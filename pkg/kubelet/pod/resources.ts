@@ -151,6 +151,8 @@ export interface ResourceRules {
   readonly hasExclusiveCpus?: (pod: Pod, container: Container) => boolean;
   /** Whether an out-of-memory condition kills all processes of a container instead of one; requires cgroup v2. */
   readonly oomGroup: boolean;
+  /** From 1.38 on, a sandbox has no limit unless all of its containers have one. */
+  readonly omitsPartialLimits?: boolean;
   /** The huge page sizes of the host. */
   readonly hugePageSizes?: readonly number[];
   /**
@@ -162,7 +164,7 @@ export interface ResourceRules {
   readonly memoryQos?: ((pod: Pod, container: Container, amounts: ContainerAmounts) => object) | undefined;
 }
 
-export type QuotaRules = Pick<ResourceRules, 'cpuQuota' | 'hasExclusiveCpus'>;
+export type QuotaRules = Pick<ResourceRules, 'cpuQuota' | 'hasExclusiveCpus' | 'omitsPartialLimits'>;
 
 /** Whether the pod's cgroup gets a CPU quota. It would also throttle a container that has none. */
 export function hasPodQuota(pod: Pod, { cpuQuota, hasExclusiveCpus }: QuotaRules): boolean {
@@ -211,9 +213,12 @@ export function sandboxResources(
     memory_limit_in_bytes: memoryBytes(limits),
   });
   const { overhead } = pod.spec;
+  const limits = Object.entries(podLimits(pod, { excludeOverhead: true })).filter(
+    ([name]) => rules.omitsPartialLimits !== true || ((name === 'cpu' || name === 'memory') && isLimited(pod, name)),
+  );
   return {
     resources: {
-      ...amounts(podRequests(pod, { excludeOverhead: true }), podLimits(pod, { excludeOverhead: true })),
+      ...amounts(podRequests(pod, { excludeOverhead: true }), Object.fromEntries(limits)),
       ...(rules.cpuQuota && !hasPodQuota(pod, rules) && { cpu_quota: noQuota }),
     },
     ...(overhead !== undefined && { overhead: amounts(overhead, overhead) }),

@@ -1,3 +1,4 @@
+import { isAtLeast, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import type { ConfigMap, Container, EnvVar, FileKeySelector, Pod } from '../../generated/types/core-v1.ts';
 import { type ClusterObjects, objectFreshMs } from '../cluster/cluster-objects.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
@@ -13,6 +14,12 @@ type Objects = Pick<ClusterObjects, 'configMap' | 'secret' | 'services'>;
 /** Returns the text of a file in one of the pod's volumes, undefined if there is none. Rejects if no container mounts the volume. */
 type ReadFile = (volumeName: string, path: string) => Promise<string | undefined>;
 
+interface EnvFiles {
+  readonly readFile: ReadFile;
+  /** Selects their syntax. */
+  readonly version: KubernetesVersion;
+}
+
 /**
  * Returns the environment of one container. Later sources override earlier ones: services, then envFrom, then env in
  * order. $(NAME) can refer to earlier variables. Rejects with KubeletError `configError` if a required source is missing.
@@ -22,7 +29,7 @@ export async function containerVariables(
   container: Container,
   objects: Objects,
   facts: NodeFacts,
-  readFile: ReadFile,
+  files: EnvFiles,
 ): Promise<ReadonlyMap<string, string>> {
   const namespace = podNamespace(pod);
   const services = serviceEnvironment(
@@ -33,7 +40,7 @@ export async function containerVariables(
     for (const [name, value] of await fromSource(namespace, source, objects)) values.set(name, value);
   }
   for (const variable of container.env ?? []) {
-    const value = await variableValue(pod, container, variable, { objects, facts, readFile, values, services });
+    const value = await variableValue(pod, container, variable, { objects, facts, files, values, services });
     if (value !== undefined) values.set(variable.name, value);
   }
   const all = new Map(services);
@@ -70,7 +77,7 @@ async function fromSource(
 interface ValueContext {
   readonly objects: Objects;
   readonly facts: NodeFacts;
-  readonly readFile: ReadFile;
+  readonly files: EnvFiles;
   readonly values: ReadonlyMap<string, string>;
   readonly services: ReadonlyMap<string, string>;
 }
@@ -109,7 +116,7 @@ async function variableValue(
       found === undefined ? `secret "${name}" not found` : `couldn't find key ${key} in Secret ${namespace}/${name}`,
     );
   }
-  if (valueFrom.fileKeyRef !== undefined) return fileValue(valueFrom.fileKeyRef, context.readFile);
+  if (valueFrom.fileKeyRef !== undefined) return fileValue(valueFrom.fileKeyRef, context.files);
   throw new KubeletError(
     'unsupported',
     `environment variable ${variable.name}: this valueFrom source is not supported by this kubelet`,
@@ -118,12 +125,12 @@ async function variableValue(
 
 async function fileValue(
   { volumeName, path, key, optional }: FileKeySelector,
-  readFile: ReadFile,
+  { readFile, version }: EnvFiles,
 ): Promise<string | undefined> {
   const text = await readFile(volumeName, path);
-  const value = text === undefined ? undefined : envFileValue(text, key);
-  // An empty value counts as a missing key.
-  if (value !== undefined && value !== '') return value;
+  const value = text === undefined ? undefined : envFileValue(text, key, version);
+  // Before 1.38, an empty value counts as a missing key.
+  if (value !== undefined && (value !== '' || isAtLeast(version, '1.38'))) return value;
   if (optional === true) return undefined;
   throw new KubeletError(
     'configError',

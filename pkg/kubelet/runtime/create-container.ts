@@ -106,7 +106,7 @@ export async function createContainer(
     const given = await deps.devices.forContainer(pod, container);
     const environment = new Map([
       ...given.environment,
-      ...(await containerEnvironment(pod, container, deps.objects, inputs.facts(ips), inputs.volumes)),
+      ...(await containerEnvironment(pod, container, deps, inputs.facts(ips), inputs.volumes)),
     ]);
     const security = shareTargetProcesses(containerSecurity(pod, container, image, deps.security), container, state);
     const mounts = await containerMounts({

@@ -1,5 +1,6 @@
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { EnvVar, Pod } from '../../generated/types/core-v1.ts';
 import type { ClusterObjects } from '../cluster/cluster-objects.ts';
@@ -9,19 +10,25 @@ import { containerEnvironment } from './environment.ts';
 const directory = temporaryDirectory('environment-');
 const volume = path.join(directory, 'volume');
 mkdirSync(volume);
-writeFileSync(path.join(volume, 'app.env'), "PORT='80'\n");
+writeFileSync(path.join(volume, 'app.env'), "PORT='80'\nEMPTY=''\n");
 writeFileSync(path.join(directory, 'node.env'), "PORT='22'\n");
 symlinkSync('app.env', path.join(volume, 'link'));
 symlinkSync('../node.env', path.join(volume, 'out'));
 
 /** Returns the environment of a container with one variable that is read from a file. */
-async function variables(file: string, key: string, optional = false, volumeName = 'config'): Promise<object> {
+async function variables(
+  file: string,
+  key: string,
+  optional = false,
+  volumeName = 'config',
+  version: KubernetesVersion = '1.36',
+): Promise<object> {
   const env: EnvVar[] = [{ name: 'A', valueFrom: { fileKeyRef: { volumeName, path: file, key, optional } } }];
   const container = { name: 'c', env };
   const pod = { metadata: { name: 'p' }, spec: { containers: [container] } } as unknown as Pod;
   const objects = { services: () => [] } as unknown as ClusterObjects;
   return Object.fromEntries(
-    await containerEnvironment(pod, container, objects, {} as NodeFacts, new Map([['config', volume]])),
+    await containerEnvironment(pod, container, { objects, version }, {} as NodeFacts, new Map([['config', volume]])),
   );
 }
 
@@ -38,6 +45,11 @@ test('a missing file or key blocks the container, unless it is optional', async 
   expect(await variables('none', 'PORT', true)).toEqual({});
 });
 
+test('an empty value counts as a missing key before 1.38', async () => {
+  expect(await variables('app.env', 'EMPTY', true, 'config', '1.37')).toEqual({});
+  expect(await variables('app.env', 'EMPTY', false, 'config', '1.38')).toEqual({ A: '' });
+});
+
 test('does not read host files', async () => {
   for (const file of ['out', '../node.env', '.']) await expect(variables(file, 'PORT')).rejects.toThrow('not found');
 });
@@ -47,7 +59,7 @@ test('envFrom leaves out the binaryData of a ConfigMap', async () => {
   const pod = { metadata: { name: 'p' }, spec: { containers: [container] } } as unknown as Pod;
   const map = { data: { A: 'text' }, binaryData: { B: 'AAE=' } };
   const objects = { services: () => [], configMap: async () => map } as unknown as ClusterObjects;
-  expect([...(await containerEnvironment(pod, container, objects, {} as NodeFacts, new Map()))]).toEqual([
-    ['A', 'text'],
-  ]);
+  expect([
+    ...(await containerEnvironment(pod, container, { objects, version: '1.36' }, {} as NodeFacts, new Map())),
+  ]).toEqual([['A', 'text']]);
 });

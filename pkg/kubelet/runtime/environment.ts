@@ -1,3 +1,4 @@
+import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
 import type { ClusterObjects } from '../cluster/cluster-objects.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
@@ -14,7 +15,7 @@ const envFileBytesMax = 1024 * 1024;
 export function containerEnvironment(
   pod: Pod,
   container: Container,
-  objects: ClusterObjects,
+  { objects, version }: { readonly objects: ClusterObjects; readonly version: KubernetesVersion },
   facts: NodeFacts,
   volumes: ReadonlyMap<string, string>,
 ): Promise<ReadonlyMap<string, string>> {
@@ -23,5 +24,5 @@ export function containerEnvironment(
     if (volume === undefined) throw new KubeletError('configError', `no container mounts the volume "${volumeName}"`);
     return readVolumeFile(volume, path, envFileBytesMax);
   };
-  return containerVariables(pod, container, objects, facts, readFile);
+  return containerVariables(pod, container, objects, facts, { readFile, version });
 }

@@ -2,7 +2,8 @@
 import type { JsonObject } from '../../../base/json.ts';
 import { sameJson } from '../../../base/same-json.ts';
 import type { PodSpec } from '../../../generated/types/core-v1.ts';
-import { parseQuantity } from '../../quantity.ts';
+import type { Features } from '../../features/features.ts';
+import { isZeroQuantity, parseQuantity } from '../../quantity.ts';
 import { podLimits, podRequests, type ResourceList } from '../../resources.ts';
 import { withMembers } from '../../strategy.ts';
 import { isHugePages } from './resource-names.ts';
@@ -52,9 +53,9 @@ export function defaultPodResources(spec: JsonObject): JsonObject {
 
 /**
  * The defaults with PodLevelResourcesFixDefaulting: requests are always set. A resource that every container limits
- * gets the sum of those limits, or its request if that is larger.
+ * gets the sum of those limits, or its request if that is larger. From 1.38 on, a limit of 0 counts as none.
  */
-export function completePodResources(spec: JsonObject): JsonObject {
+export function completePodResources(spec: JsonObject, features: Features): JsonObject {
   const own = ownResources(spec);
   if (isEmpty(own.limits) && isEmpty(own.requests)) return spec;
   const pod = containersOf(spec);
@@ -63,9 +64,11 @@ export function completePodResources(spec: JsonObject): JsonObject {
   const { requests } = ownResources(withResources(spec, { ...hugePages, ...own.limits }));
   const { containers = [], initContainers = [], ephemeralContainers = [] } = pod.spec;
   const all = [...containers, ...initContainers, ...ephemeralContainers];
+  const isUnset = (limit: string | undefined): boolean =>
+    limit === undefined || (features.atLeast('1.38') && isZeroQuantity(limit));
   const derived = Object.entries(only(requests, isSupported)).flatMap(([name, request]) => {
     const sum = sums[name];
-    if (sum === undefined || all.some(({ resources }) => resources?.limits?.[name] === undefined)) return [];
+    if (sum === undefined || all.some(({ resources }) => isUnset(resources?.limits?.[name]))) return [];
     return [[name, parseQuantity(request).nano > parseQuantity(sum).nano ? request : sum] as const];
   });
   return withResources(spec, { ...Object.fromEntries(derived), ...hugePages, ...own.limits });

@@ -42,12 +42,15 @@ export function resizedSpec(pod: Pod, old: Pod, features: Features): JsonObject 
     volumes: withSizeLimits(old.spec.volumes, volumes),
   } as JsonObject);
   return features.enabled('PodLevelResourcesFixDefaulting')
-    ? completePodResources(keepPodResources(resized, old.spec))
+    ? completePodResources(keepPodResources(resized, old.spec), features)
     : resized;
 }
 
 /** Takes nothing else from the requested volumes. A volume that the request omits stays as it is. */
-function withSizeLimits(stored: readonly Volume[] | undefined, requested: readonly Volume[] = []): readonly Volume[] | undefined {
+function withSizeLimits(
+  stored: readonly Volume[] | undefined,
+  requested: readonly Volume[] = [],
+): readonly Volume[] | undefined {
   const sources = new Map(requested.map(({ name, emptyDir }) => [name, emptyDir]));
   return stored?.map((volume) => {
     const source = sources.get(volume.name);
@@ -60,7 +63,12 @@ function volumeErrors(pod: Pod, old: Pod): readonly FieldError[] {
   return (old.spec.volumes ?? []).flatMap((volume, index) => {
     const isResized = !sameMeaning(pod.spec.volumes?.[index]?.emptyDir, volume.emptyDir);
     if (!isResized || isMemoryVolume(volume)) return [];
-    return [forbidden(`spec.volumes[${index}].emptyDir.sizeLimit`, 'sizeLimit is only mutable for memory-backed emptyDir volumes')];
+    return [
+      forbidden(
+        `spec.volumes[${index}].emptyDir.sizeLimit`,
+        'sizeLimit is only mutable for memory-backed emptyDir volumes',
+      ),
+    ];
   });
 }
 

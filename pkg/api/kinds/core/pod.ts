@@ -110,7 +110,8 @@ function withKeptMembers(status: JsonObject, old: Pod, features: Features): Json
       : { ...condition, observedGeneration: generation };
   });
   const own = stringAt(old, 'status', 'qosClass');
-  const { observedGeneration, resourceClaimStatuses, extendedResourceClaimStatus, extraNodeAllocatableResources } = before;
+  const { observedGeneration, resourceClaimStatuses, extendedResourceClaimStatus, extraNodeAllocatableResources } =
+    before;
   const keepsClaims = features.atLeast('1.37');
   return setAbsent(conditions.length === 0 ? status : { ...status, conditions: kept as unknown as JsonValue }, {
     qosClass: own === '' ? computeQosClass(old, features) : own,
@@ -118,7 +119,8 @@ function withKeptMembers(status: JsonObject, old: Pod, features: Features): Json
     ...(keepsClaims && resourceClaimStatuses !== undefined && { resourceClaimStatuses }),
     ...(keepsClaims && extendedResourceClaimStatus !== undefined && { extendedResourceClaimStatus }),
     // Until the pod is bound, the scheduler can replace or remove them.
-    ...(old.spec.nodeName !== undefined && extraNodeAllocatableResources !== undefined && { extraNodeAllocatableResources }),
+    ...(old.spec.nodeName !== undefined &&
+      extraNodeAllocatableResources !== undefined && { extraNodeAllocatableResources }),
   });
 }
 
@@ -173,7 +175,7 @@ export const pod = perFeatures((features) =>
     prepareForCreate: (object) => {
       const own = withAppArmorFields(resolveLabelKeys(withMetadata(object, { generation: 1 })));
       const prepared = features.enabled('PodLevelResourcesFixDefaulting')
-        ? mapMember(own, 'spec', completePodResources)
+        ? mapMember(own, 'spec', (spec) => completePodResources(spec, features))
         : own;
       return withMembers(prepared, { status: initialStatus(prepared as Pod, features) });
     },

@@ -56,8 +56,11 @@ export const replicationController = perFeatures((features) =>
         parts: ['fullyLabeledReplicas', 'readyReplicas', 'availableReplicas'],
         readyWord: 'readyReplicas',
       }),
-    // For an update, upstream checks the old template.
-    warnings: (object, old) => workloadWarnings(object, old, ((old ?? object) as ReplicationController).spec?.template),
+    warnings: (object, old) => {
+      // Before 1.38, upstream checks the old template in an update.
+      const checked = features.atLeast('1.38') ? object : (old ?? object);
+      return workloadWarnings(object, old, (checked as ReplicationController).spec?.template);
+    },
     columns: columnsOf(
       'Name',
       'Desired:integer',

@@ -1,5 +1,6 @@
 /** The kinds of dynamic resource allocation, in v1 and the beta versions. */
 import type { JsonObject, JsonValue } from '../../../base/json.ts';
+import type { Device } from '../../../generated/types/resource-v1.ts';
 import { type FieldError, type KindBehavior, at } from '../../behavior.ts';
 import { age, columnsOf, nameOf, stringAt, tableOf } from '../../columns.ts';
 import { templateMetaErrors } from '../core/claim-validation.ts';
@@ -14,6 +15,7 @@ import { configurationErrors, listErrors, listMax, objectsOf } from './checks.ts
 import { resourceClaimStatusErrors, withoutReleasedDevices } from './claim-status.ts';
 import { claimSpecErrors } from './claim-validation.ts';
 import { selectorErrors } from './device-selectors.ts';
+import { laterConstraintErrors, laterDeviceErrors } from './later-rules.ts';
 import { deviceTaintErrors, sliceSpecErrors, sliceUpdateErrors } from './slice-validation.ts';
 import { taintSelectorErrors, taintSelectorOf, taintSelectorWarnings } from './taint-selector.ts';
 import { sameMeaning } from '../../same-meaning.ts';
@@ -52,6 +54,18 @@ const immutableSpec =
   };
 
 const specAt = (object: JsonObject): JsonObject => (object['spec'] ?? {}) as JsonObject;
+
+function newDeviceErrors(slice: JsonObject, features: Features): readonly FieldError[] {
+  if (!features.atLeast('1.38')) return [];
+  const devices = objectsOf(at(slice, 'spec', 'devices'));
+  return devices.flatMap((device, index) => laterDeviceErrors(device as Device, `spec.devices[${index}]`));
+}
+
+function newConstraintErrors(spec: JsonValue | undefined, field: string, features: Features): readonly FieldError[] {
+  if (!features.atLeast('1.38')) return [];
+  const constraints = objectsOf(at(spec, 'devices', 'constraints'));
+  return constraints.flatMap((each, index) => laterConstraintErrors(each, `${field}.devices.constraints[${index}]`));
+}
 
 function classErrors(object: JsonObject, features: Features): readonly FieldError[] {
   const spec = specAt(object);
@@ -95,7 +109,10 @@ export const resourceClaim = perFeatures(
       withoutReleasedDevices(withMembers(old, { metadata: keptMetadata(object, old), status: object['status'] }), old),
     allowUnconditionalUpdate: true,
     defaults: (object) => mapMember(object, 'spec', claimSpecDefaults),
-    validate: (object) => claimSpecErrors(specAt(object), 'spec', features),
+    validate: (object) => [
+      ...claimSpecErrors(specAt(object), 'spec', features),
+      ...newConstraintErrors(object['spec'], 'spec', features),
+    ],
     validateUpdate: immutableSpec('ResourceClaimSpec'),
     validateStatusUpdate: resourceClaimStatusErrors,
     ...tableOf(['State'], (object) => [claimState(object)]),
@@ -113,7 +130,10 @@ export const resourceClaimTemplate = perFeatures(
   (features): KindBehavior => ({
     allowUnconditionalUpdate: true,
     defaults: (object) => mapMember(object, 'spec', (spec) => mapMember(spec, 'spec', claimSpecDefaults)),
-    validate: (object) => templateErrors(object, features),
+    validate: (object) => [
+      ...templateErrors(object, features),
+      ...newConstraintErrors(at(object, 'spec', 'spec'), 'spec.spec', features),
+    ],
     validateUpdate: (object, old) => [...templateErrors(object, features), ...immutableTemplate(object, old)],
     ...tableOf([], () => []),
   }),
@@ -133,9 +153,12 @@ export const resourceSlice = perFeatures(
     warnings: driverWarnings,
     generation: true,
     allowUnconditionalUpdate: true,
-    validate: (object) => sliceSpecErrors(specAt(object), features),
+    validate: (object) => [...sliceSpecErrors(specAt(object), features), ...newDeviceErrors(object, features)],
     validateUpdate: (object, old) => [
       ...sliceSpecErrors(specAt(object), features),
+      ...(sameMeaning(at(object, 'spec', 'devices'), at(old, 'spec', 'devices'))
+        ? []
+        : newDeviceErrors(object, features)),
       ...sliceUpdateErrors(specAt(object), specAt(old)),
     ],
     ...tableOf(['Node', 'Driver', 'Pool'], (object) => [

@@ -10,7 +10,7 @@ import type {
   DeviceRequestAllocationResult,
   ResourceClaim,
 } from '../../../generated/types/resource-v1.ts';
-import { type Capacities, capacityQuantities, consumption, hasRoom } from './capacity.ts';
+import { type Capacities, capacityQuantities, consumption, hasRoom, withDeviceNames } from './capacity.ts';
 import { deviceId } from '../../../api/devices/device-taints.ts';
 import type { CandidateDevice, NodeDevices } from './pools.ts';
 import type { TakenDevices } from './usage.ts';
@@ -129,7 +129,13 @@ class Search {
     if (known !== undefined) return known;
     const found = this.#node.candidates.flatMap((candidate): readonly Option[] => {
       if (!matches(alternative, candidate, this.#features)) return [];
-      const amounts = consumption(candidate.device.capacity, alternative.details.capacity?.requests);
+      const { device, driver } = candidate;
+      const requests = alternative.details.capacity?.requests ?? {};
+      const acceptsBothNames = this.#features.atLeast('1.38');
+      const amounts = consumption(
+        device.capacity,
+        acceptsBothNames ? withDeviceNames(requests, device, driver) : requests,
+      );
       return amounts === undefined ? [] : [{ candidate, amounts }];
     });
     // Before 1.37, allocationMode All skips shared devices that are full, instead of failing.

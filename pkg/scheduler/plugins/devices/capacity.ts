@@ -1,3 +1,4 @@
+import { splitQualifiedName } from '../../../api/devices/device-selection.ts';
 import { formatQuantity, parseQuantity, type Quantity } from '../../../api/quantity.ts';
 import type { CapacityRequestPolicy, Device, DeviceCapacity } from '../../../generated/types/resource-v1.ts';
 
@@ -24,6 +25,19 @@ export function consumption(
     amounts.set(name, amount);
   }
   return amounts;
+}
+
+/** Renames the requested capacities as the device names them. A name without a domain is in that of the driver. */
+export function withDeviceNames<Amount>(
+  requests: Readonly<Record<string, Amount>>,
+  { capacity = {} }: Device,
+  driver: string,
+): Readonly<Record<string, Amount>> {
+  const qualified = (name: string): string => splitQualifiedName(name, driver).join('/');
+  const names = new Map(Object.keys(capacity).map((name) => [qualified(name), name]));
+  return Object.fromEntries(
+    Object.entries(requests).map(([name, amount]) => [names.get(qualified(name)) ?? name, amount]),
+  );
 }
 
 function amountOf(

@@ -124,6 +124,7 @@ function preemptionParts(question: Question, result: CycleResult, out: Answer): 
     refusals: result.explanation.refusals,
     budgets: question.budgets ?? [],
     leaving: () => false,
+    features: featuresOfVersion('1.36'),
   };
   const planned = planPreemption(input);
   const rooms = preemptionCandidates(input).candidates.map(({ nodeName, victims, violations }) => [
