@@ -23,6 +23,17 @@ const field = ({ body }: Reply, ...path: readonly (string | number)[]): JsonValu
   at(body as JsonObject, ...path);
 const container = { name: 'c', image: 'i' };
 
+test.each([
+  ['1.37', older, false],
+  ['1.38', newer, true],
+])('the resource version after removing the last finalizer in %s', async (_, server, isNew) => {
+  const item = `${core}/configmaps/held`;
+  await post(server, `${core}/configmaps`, { metadata: { name: 'held', finalizers: ['example.com/a'] } });
+  const marked = field(await server.send('DELETE', item), 'metadata', 'resourceVersion');
+  const removed = field(await patch(server, item, { metadata: { finalizers: null } }), 'metadata', 'resourceVersion');
+  expect(Math.sign(Number(removed) - Number(marked))).toBe(isNew ? 1 : 0);
+});
+
 describe('the resize of a volume', () => {
   const volumes = [
     { name: 'shm', emptyDir: { medium: 'Memory', sizeLimit: '1Mi' } },

@@ -113,15 +113,19 @@ export async function changeObject(target: Target, change: ObjectChange): Promis
         ? dryRun(target, run)
         : store(target, run, () => attempt?.isRewritten === true).catch(untracked));
       const { created, remove } = attempt as Attempt;
+      let { object } = attempt as Attempt;
       if (remove && !change.options.dryRun && 'stored' in written) {
-        if (!(await removeExactly(target, written.stored))) continue;
+        const removal = await removeExactly(target, written.stored);
+        if (removal === undefined) continue;
+        // From 1.38 on, the response has the resource version of the deletion.
+        if (server.table.features.atLeast('1.38')) object = setMeta(object, removal);
         await server.hooks(resource.group, served.resource)?.afterDelete?.(written.stored.object);
       }
       await (change.options.dryRun ? reservation?.rollback() : reservation?.commit());
       if (!remove) return { written, created };
       // The response has not been through storage, which drops empty lists.
       const shown = target.exchange.emptyFields?.filter(({ isShown }) => isShown && target.subresource === '');
-      return { written: { object: withEmptyFields((attempt as Attempt).object, shown) }, created };
+      return { written: { object: withEmptyFields(object, shown) }, created };
     }
   } catch (err) {
     await reservation?.rollback();
@@ -156,15 +160,19 @@ async function dryRun(target: Target, run: (current: Stored | undefined) => Prom
   return dryRunResult(target, await run(current));
 }
 
-async function removeExactly(target: Target, stored: Stored): Promise<boolean> {
+/** Returns undefined if the object has changed, and no resource version if another request has deleted it. */
+async function removeExactly(
+  target: Target,
+  stored: Stored,
+): Promise<{ resourceVersion: string | undefined } | undefined> {
   try {
-    await target.server.storage.delete(storageOf(target), stored.key, (current) => {
+    const { revision } = await target.server.storage.delete(storageOf(target), stored.key, (current) => {
       if (current.revision !== stored.revision) throw new StorageError('conflict', 'changed meanwhile');
     });
-    return true;
+    return { resourceVersion: String(revision) };
   } catch (err) {
-    if (err instanceof StorageError && err.code === 'conflict') return false;
-    if (err instanceof StorageError && err.code === 'notFound') return true;
+    if (err instanceof StorageError && err.code === 'conflict') return undefined;
+    if (err instanceof StorageError && err.code === 'notFound') return { resourceVersion: undefined };
     throw err;
   }
 }
