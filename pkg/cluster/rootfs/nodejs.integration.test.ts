@@ -1,4 +1,5 @@
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { release, version } from 'node:os';
 import path from 'node:path';
 import { buildSync } from 'esbuild';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
@@ -54,6 +55,12 @@ test.each(['main.blob', 'threads.blob'])(
   },
   60_000,
 );
+
+test.each(['main.blob', 'threads.blob'])('%s has nothing of the host that built it', (snapshot) => {
+  const content = readFileSync(path.join(cache, 'rootfs/usr/lib/coxswain/js', snapshot));
+  const hostValues = [release(), version(), path.join(repository, '.cache'), `PATH=${process.env['PATH']}`];
+  expect(hostValues.filter((value) => content.includes(value))).toEqual([]);
+});
 
 test("the nodes' Node.js accepts the code caches that are prepared for it", async () => {
   const dist = path.join(directory, 'dist/coxswain');

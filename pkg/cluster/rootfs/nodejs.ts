@@ -13,13 +13,16 @@ import { libraryDirectory, resolveInRoot } from './rootfs-files.ts';
 import { asDefaultSnapshot } from './startup-snapshot.ts';
 
 /** Increase this when a change to the code alters what `prepareNodejs` writes. Caches then rebuild the nodes. */
-export const nodejsRecipe = 3;
+export const nodejsRecipe = 4;
 
 /** Holds the startup snapshots, and the built-in modules that Debian keeps outside the library. */
 const dataDirectory = 'usr/lib/coxswain/js';
 
-/** Nearly every component loads these, and Node.js supports them in a snapshot. That saves a tenth of a small start. */
-const preloadedModules = 'assert crypto diagnostics_channel dns fs/promises net os string_decoder v8'.split(' ');
+/**
+ * Nearly every component loads these, and Node.js supports them in a snapshot. That saves a tenth of a small start.
+ * Other hosts use the snapshot too, so it must not have `os`, which reads the kernel's version when it is loaded.
+ */
+const preloadedModules = 'assert crypto diagnostics_channel dns fs/promises net string_decoder v8'.split(' ');
 
 /** No component loads these built-in modules at startup. */
 const unusedModules =
