@@ -84,7 +84,7 @@ export function readHostInfo(rootDir: string, overrides: HostOverrides, features
       machineID: machineId,
       systemUUID: firstLine('/sys/class/dmi/id/product_uuid') || machineId,
       bootID: firstLine('/proc/sys/kernel/random/boot_id'),
-      // `os.release()` comes from the startup snapshot, and so from the host that built the node.
+      // In the root filesystem of release 2.2.0, `os.release()` returns the kernel of the host that built it.
       kernelVersion: firstLine('/proc/sys/kernel/osrelease'),
       osImage: /^PRETTY_NAME="?([^"\n]*)"?$/m.exec(osRelease)?.[1] ?? 'Linux',
       kubeletVersion: gitVersionOf(features.version),
