@@ -3,8 +3,12 @@
 #
 # Runs the tests in this directory and in test/integration/clients against a Docker Engine: the running one, or else
 # Debian's in a sandbox, which needs root. Exits with 77 if neither is available.
+#
+# With ENGINE=newest, the sandbox has the Docker and containerd of Debian's testing suite, and uses containerd's image
+# store, as new installations of Docker 29 and Docker Desktop do.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../../.."
+[[ ${ENGINE:-} =~ ^(newest)?$ ]] || { echo "containers: unknown ENGINE $ENGINE; use newest, or omit it" >&2; exit 2; }
 # Without these downloads, only the tests that need them fail.
 test/e2e/containers/fetch-prometheus.sh .cache/containers/prometheus || true
 test/e2e/containers/recipes/fetch.sh .cache/containers/recipes || true
@@ -17,13 +21,22 @@ jest=(npx jest --selectProjects containers --runInBand "$@")
 # The images of Ryuk and of Java's checks cannot be pulled, so the tests stop their own containers.
 export TESTCONTAINERS_RYUK_DISABLED=true TESTCONTAINERS_CHECKS_DISABLE=true CLIENTS_SERVER=container
 socket=${DOCKER_HOST:-unix:///var/run/docker.sock}
-if curl -fsS -m 5 --unix-socket "${socket#unix://}" http://docker/_ping > /dev/null 2>&1; then exec "${jest[@]}"; fi
+if [ -z "${ENGINE:-}" ] && curl -fsS -m 5 --unix-socket "${socket#unix://}" http://docker/_ping > /dev/null 2>&1; then
+  exec "${jest[@]}"
+fi
 [ "$(id -u)" = 0 ] || { echo 'containers: skipped: no Docker Engine is running, and starting one needs root' >&2; exit 77; }
-# Before version 23, --privileged fails on a host that lacks a capability. The nodes' version is later than Debian 12's.
-newer=$PWD/.cache/containers/docker
-node --import tsx test/support/docker/fetch-node-docker.ts "$newer"
-if "$newer/usr/sbin/dockerd" --version &> /dev/null; then export PATH=$newer/usr/sbin:$newer/usr/bin:$PATH; fi
+engine_flags=()
+if [ "${ENGINE:-}" = newest ]; then
+  programs=$PWD/.cache/containers/newest-docker engine_flags=(--feature=containerd-snapshotter=true)
+  test/support/fetch-debian.sh "$programs" testing "$(dpkg --print-architecture)" docker.io docker-cli containerd
+  "$programs/usr/sbin/dockerd" --version
+else
+  # Before version 23, --privileged fails on a host that lacks a capability. The nodes' version is later than Debian 12's.
+  programs=$PWD/.cache/containers/docker
+  node --import tsx test/support/docker/fetch-node-docker.ts "$programs"
+fi
+if "$programs/usr/sbin/dockerd" --version &> /dev/null; then export PATH=$programs/usr/sbin:$programs/usr/bin:$PATH; fi
 work=$(mktemp -d /tmp/coxswain-engine.XXXXXX)
 trap 'test/support/docker/engine.sh stop "$work"; rm -rf "$work"' EXIT
-test/support/docker/engine.sh start "$work" > /dev/null || { echo 'containers: skipped: the Docker Engine failed to start' >&2; exit 77; }
+test/support/docker/engine.sh start "$work" "${engine_flags[@]}" > /dev/null || { echo 'containers: skipped: the Docker Engine failed to start' >&2; exit 77; }
 test/support/docker/engine.sh in "$work" bash -c 'cd "$0" && exec "$@"' "$PWD" "${jest[@]}"
