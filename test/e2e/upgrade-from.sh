@@ -4,7 +4,11 @@
 # RELEASE is a commit, or a checkout that has been built. It creates a cluster of each TYPE: default, quick or docker.
 # While that runs, this checkout's build replaces the package, as npm does. The cluster must keep its objects, volumes,
 # images and CNI plugins through a start, an upgrade, a version change, a new worker and a restart. RELEASE must then
-# restore its snapshot whole, or reject it. Docker needs root.
+# restore its snapshot whole, or reject it.
+#
+# The same rule holds for the other saved files, if RELEASE is 2.1.0 or later. The TYPE "files" checks control-plane
+# state, recordings and the reports of check-operator, and "testcontainers" checks the snapshots of that module. The
+# types docker and testcontainers need root.
 set -euo pipefail
 release=${1:?usage: upgrade-from.sh RELEASE [TYPE...]}
 [ ! -d "$release" ] || release=$(readlink -f "$release")
@@ -103,7 +107,17 @@ check_cluster() {
   echo "ok: $type cluster"
 }
 
-if [ -n "${home:-}" ] && [ "${2:-}" = --in-engine ]; then check_cluster docker; exit; fi
+check_new_files() { node --import tsx test/releases/new-files/main.ts "$release" "$@"; }
+
+check_type() {
+  case $1 in
+    files) check_new_files state recording report ;;
+    testcontainers) TESTCONTAINERS_RYUK_DISABLED=true check_new_files testcontainers ;;
+    *) check_cluster "$1" ;;
+  esac
+}
+
+if [ -n "${home:-}" ] && [ "${2:-}" = --in-engine ]; then check_type "$3"; exit; fi
 
 if [ ! -d "$release" ]; then
   mkdir -p ".cache/releases/$release"
@@ -114,7 +128,11 @@ fi
 home=$(mktemp -d /var/tmp/upgrade-XXXXXX)
 export home XDG_STATE_HOME=$home XDG_CACHE_HOME=$home/cache KUBECONFIG=$home/kubeconfig
 clean_up() {
-  if [ -e "$home/engine" ]; then test/support/docker/engine.sh stop "$home/engine"; else cx delete --all > /dev/null; fi
+  if [ -e "$home/engine" ]; then
+    test/support/docker/engine.sh stop "$home/engine"
+  elif [ -e "$home/package" ]; then
+    cx delete --all > /dev/null
+  fi
   rm -rf "$home"
 }
 trap clean_up EXIT
@@ -124,16 +142,16 @@ for build in . "$release"; do
   XDG_CACHE_HOME=$build/.cache/upgrade node "$build/dist/coxswain/start.cjs" cluster images --state-dir="$build/.coxswain"
 done
 types=("${@:2}")
-[ $# -gt 1 ] || types=(default quick)
+[ $# -gt 1 ] || types=(default quick files)
 for type in "${types[@]}"; do
   rm -rf "$home/cache"
   cp -a --reflink=auto "$release/.cache/upgrade" "$home/cache"
   mkdir -p "$home/cache/coxswain/downloads"
   find .coxswain/cache/debs -name '*.deb' -exec sha256sum {} + |
     while read -r sum file; do cp "$file" "$home/cache/coxswain/downloads/$sum"; done
-  if [ "$type" != docker ]; then check_cluster "$type"; continue; fi
+  if [[ ! $type =~ ^(docker|testcontainers)$ ]]; then check_type "$type"; continue; fi
   test/support/docker/engine.sh start "$home/engine"
-  test/support/docker/engine.sh in "$home/engine" "$self" "$release" --in-engine
+  test/support/docker/engine.sh in "$home/engine" "$self" "$release" --in-engine "$type"
   test/support/docker/engine.sh stop "$home/engine"
   rm -rf "$home/engine"
 done
