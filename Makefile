@@ -172,7 +172,7 @@ clients: node_modules dist/coxswain.cjs ## Test kubectl, Helm and the JavaScript
 examples: build ## Run the README's examples with Jest and Vitest (CONTROL_PLANES)
 	@CONTROL_PLANES=$(or $(CONTROL_PLANES),24) npx jest --selectProjects examples
 
-containers: build ## Test the node image, the Docker driver and Testcontainers in four languages
+containers: build ## Test the node image, the Docker driver and Testcontainers in four languages (ENGINE=newest)
 	@test/e2e/containers/run.sh
 
 runtimes: node_modules dist/coxswain.cjs ## Run the CRI tests against containerd and cri-docker (needs root)
