@@ -4,6 +4,9 @@ passed=0 failed=0
 
 step() { # step TITLE COMMAND...: if it fails, shows its output and skips the remaining steps
   local title=$1 begun=$SECONDS code; shift
+  # virtual-machine.sh describes this variable.
+  [[ $title = *"${RESUME:-}"* ]] || return 0
+  RESUME=
   # This must not be a condition, because bash would then ignore "set -e" in the command.
   set +e; (set -e; "$@") >"${work:?}/step.log" 2>&1; code=$?; set -e
   if [ $code = 0 ]; then printf '  ok %-66s %5d s\n' "$title" $((SECONDS - begun)); passed=$((passed + 1)); return; fi

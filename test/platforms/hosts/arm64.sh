@@ -1,37 +1,75 @@
 #!/bin/bash
 # Usage: arm64.sh
 #
-# Builds the arm64 root filesystem and images on an x86-64 host. The CLI believes that it runs on arm64, and qemu-user
-# runs every program of the root filesystem. Requires root, dist/, qemu-user-static and Linux 6.7 or later.
+# Builds the arm64 node archive and node image on an x86-64 host. As root of an emulated arm64 machine without an
+# external network, it then creates a default cluster from the archive. Requires root, dist/ and Linux 6.7 or later.
+# virtual-machine.sh describes KEEP and RESUME.
 set -euo pipefail
-cd "$(dirname "$(readlink -f "$0")")/../../.."
-if [ $# = 0 ]; then
-  work=$(mktemp -d /var/tmp/coxswain-arm64.XXXXXX)
-  trap 'rm -rf --one-file-system "$work"' EXIT
-  # In a user namespace, the emulator is registered without changing the host. Only the parent can map all IDs.
-  mkfifo "$work"/{unshared,mapped}
-  unshare --user --mount --keep-caps sh -c 'echo > "$1/unshared"; cat "$1/mapped"; exec "$0" "$1"' "$0" "$work" &
-  cat "$work/unshared" > /dev/null
-  for map in uid_map gid_map; do echo '0 0 65536' > "/proc/$!/$map"; done
-  : > "$work/mapped"
-  wait $!
-  exit
-fi
-work=$1 cache=$1/state/cache
-mount -t binfmt_misc binfmt /proc/sys/fs/binfmt_misc
-cat /usr/lib/binfmt.d/qemu-aarch64.conf > /proc/sys/fs/binfmt_misc/register
-echo "Object.defineProperty(process, 'arch', { value: 'arm64' });" > "$work/arm64.cjs"
-# Emulation makes code caches slow to write, so only kubeadm gets one.
-mkdir -p "$work/dist/coxswain"; cp -r deploy package.json "$work/"
-cp --parents dist/coxswain.cjs dist/coxswain/{start.cjs,compile.cjs,kubeadm.cjs} "$work/"
-# The last step, which unpacks the images, cannot run: qemu-user has several threads, so it cannot join a mount namespace.
-XDG_CACHE_HOME=$work/cache node --require="$work/arm64.cjs" "$work/dist/coxswain.cjs" cluster images \
-  --state-dir="$work/state" 2>&1 | tee "$work/log" || grep -q "reassociate to namespace 'ns/mnt' failed" "$work/log"
-grep -q -E '^  ok images +[0-9]' "$work/log"
+script=$(readlink -f "$0"); cd "${script%/*}/../../.."
+here=$PWD/test/platforms/hosts/arm64 cache=$PWD/.cache/arm64
+work=$cache/run key=$cache/system/key packages=$cache/packages files=/opt/files
+PATH=$cache/qemu/usr/bin:$PATH
+source test/platforms/steps.sh
+source test/platforms/virtual-machine.sh
+source test/platforms/kernel/cluster-checks.sh
+source test/platforms/kernel/image-checks.sh
 
-cp -al "$cache"/commands-*/coxswain* "$cache/rootfs/tmp/"
-node=(chroot "$cache/rootfs" /usr/bin/node --snapshot-blob=/usr/lib/coxswain/js/main.blob --max-semi-space-size=1)
-[ "$("${node[@]}" -p process.arch)" = arm64 ]
-[ -e "$cache/rootfs/tmp/coxswain/kubeadm.cache" ]
-"${node[@]}" /tmp/coxswain/start.cjs kubeadm version
-echo 'arm64: ok'
+if [ "${IN_NETWORK:-}" != yes ]; then
+  for program in qemu-system-aarch64 depmod cpio ssh; do
+    command -v $program > /dev/null || { echo "arm64.sh: needs $program; apt-get install qemu-system-arm kmod cpio openssh-client" >&2; exit 1; }
+  done
+  if [ -z "$vm" ]; then
+    test/platforms/vagrant/fetch-qemu.sh "$cache/qemu" qemu-system-arm qemu-user
+    emulator=$(command -v qemu-aarch64) || { echo 'arm64.sh: needs qemu-aarch64; apt-get install qemu-user' >&2; exit 1; }
+    "$here/with-emulator.sh" "$emulator" "$here/build-packages.sh" "$cache"
+    "$here/make-system.sh" "$cache/system" "$cache/state/cache/rootfs"
+  fi
+  enter_network "$script"
+fi
+
+as_user() { as_root "$@"; }
+kubectl() { as_root kubectl "${@@Q}"; }
+
+make_disk() {
+  local root=$work/root modules=$work/root/opt/node_modules
+  mkdir -p "$modules/coxswain-node-linux-arm64" "$root$files"
+  cp -alT "$cache/state/cache/rootfs/" "$root"
+  cp -alT --remove-destination "$cache/system/files" "$root"
+  cp -al "$packages/coxswain" "$modules/"
+  tar -xf "$packages"/coxswain-node-linux-arm64-*.tgz --strip-components=1 -C "$modules/coxswain-node-linux-arm64"
+  cp -al "$packages/buildah" "$root$files/"
+  write_image_archive "$root$files" "$root/usr/bin/busybox" arm64
+  truncate -s 12G "$work/root.img"; mkfs.ext4 -q -F -m 0 -d "$root" "$work/root.img"
+  rm -r "$root"
+}
+
+boot() {
+  start_vm qemu-system-aarch64 -machine virt -cpu cortex-a76 -icount shift=0 \
+    -drive "file=$work/root.img,format=raw,if=none,id=root,cache=unsafe" -device virtio-blk-pci,drive=root,romfile= \
+    -kernel "$cache/system/vmlinuz" -initrd "$cache/system/initrd" -append 'console=ttyAMA0 quiet panic=-1 mitigations=off'
+  step "Debian's arm64 kernel boots" eventually accepts_login
+}
+
+# A cluster that built its nodes would print another first phase.
+create_from_archive() { as_root coxswain create --offline "$@" 2>&1 | tee /dev/stderr | grep 'root filesystem and images'; }
+
+nodes_describe_the_guest() { # nodes_describe_the_guest COUNT
+  local info='{.status.nodeInfo.architecture} {.metadata.labels.kubernetes\.io/arch} {.status.nodeInfo.kernelVersion}'
+  kubectl get nodes -o "jsonpath={range .items[*]}$info{\"\\n\"}{end}" | tee /dev/stderr |
+    grep -cxF "arm64 arm64 $(as_root uname -r)" | grep -x "$1"
+}
+
+# Debian's BusyBox lacks these commands.
+busybox_is_complete() { run_to_end applets 'pgrep sh && nice nohup printenv PATH' | grep -x Completed; }
+
+begin_run
+step "the guest's disk" make_disk
+boot
+step 'coxswain doctor' as_root coxswain doctor
+step 'coxswain create' create_from_archive --driver=namespaces
+step 'three nodes report arm64 and the kernel of the guest' nodes_describe_the_guest 3
+check_cluster
+step 'the built-in busybox has all its commands' busybox_is_complete
+check_images
+step 'coxswain save' as_root coxswain save saved.snapshot
+power_off

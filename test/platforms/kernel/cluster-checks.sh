@@ -5,7 +5,9 @@
 request_nginx() { eventually as_user 'curl -fsS --max-time 60 http://127.0.0.1:8888 | grep "<title>Welcome to nginx"'; }
 
 service_responds_on_localhost() {
+  # Without the first line, the kubectl of Debian 13 expects JSON.
   kubectl apply -f - <<END
+---
 { apiVersion: v1, kind: Pod, metadata: { name: web, labels: { app: web } }, spec: { terminationGracePeriodSeconds: 1,
   containers: [{ name: nginx, image: nginx, ports: [{ containerPort: 80, hostPort: 8081 }],
     resources: { limits: { memory: 64Mi, cpu: 500m }, requests: { cpu: 0 } } }] } }
@@ -17,10 +19,13 @@ END
   request_nginx
 }
 
-# run_to_end NAME SCRIPT [RESOURCES]: prints why the container has ended.
+# run_to_end NAME SCRIPT [RESOURCES]: runs it on the node of nginx, and prints why the container has ended.
 run_to_end() {
   kubectl apply -f - >&2 <<END
+---
 { apiVersion: v1, kind: Pod, metadata: { name: $1 }, spec: { restartPolicy: Never, securityContext: { runAsUser: 1234 },
+  affinity: { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [
+    { labelSelector: { matchLabels: { app: web } }, topologyKey: kubernetes.io/hostname }] } },
   containers: [{ name: main, image: busybox, command: [sh, -c, '$2'], resources: { ${3:-} },
     env: [{ name: NODE, valueFrom: { fieldRef: { fieldPath: status.hostIP } } }] }] } }
 END
