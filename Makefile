@@ -209,9 +209,9 @@ fuzz: node_modules ## Fuzz the parsers (MINUTES, SEED, ONLY, REPLAY)
 	@npx tsx test/fuzz/main.ts --minutes=$(or $(MINUTES),10) --seed=$(or $(SEED),$(shell date +%s)) \
 	  $(if $(ONLY),--only=$(ONLY)) $(if $(REPLAY),--replay=$(REPLAY))
 
-differential: node_modules ## Compare generated requests with upstream's API server (SEED, REQUESTS, HISTORIES, MINUTES, ONLY, MANIFESTS, REPLAY)
+differential: node_modules ## Compare generated requests with upstream's API server (KUBERNETES_VERSION, SEED, REQUESTS, HISTORIES, MINUTES, ONLY, MANIFESTS, REPLAY)
 	@$(if $(KUBE_APISERVER_BIN),,test/integration/clients/fetch-client-go.sh)
-	@exec node --import tsx test/differential/main.ts --seed=$(or $(SEED),$(shell date +%s)) \
+	@exec node --import tsx test/differential/main.ts --seed=$(or $(SEED),$(shell date +%s)) $(VERSION_FLAG) \
 	  $(call value_flag,REQUESTS,requests) $(call value_flag,ONLY,only) $(call value_flag,MANIFESTS,manifests) \
 	  $(call value_flag,MINUTES,minutes) $(call value_flag,REPLAY,replay) $(call value_flag,HISTORIES,histories)
 
