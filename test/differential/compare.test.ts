@@ -5,6 +5,8 @@ import { knownDifference } from './known-differences.ts';
 import { minimize } from './minimize.ts';
 import { post, type Answer, type Step } from './step.ts';
 
+const version = '1.34';
+
 const step = post('/api/v1/namespaces/plain/pods', { metadata: { name: 'a' } });
 const answer = (status: number, body: object = {}): Answer => ({ status, text: JSON.stringify(body) });
 const invalid = answer(422, { details: { causes: [{ field: 'spec.initContainers[1].name', message: 'Bad: "x"' }] } });
@@ -25,21 +27,27 @@ test.each([
 
 test('a known difference needs its steps', () => {
   const difference = { signature: 'returns Lease with no spec.renewTime', detail: '' };
-  expect(knownDifference(difference, [step])).toBeUndefined();
-  expect(knownDifference(difference, [post('/', { renewTime: '0001-01-01T00:00:00Z' })])).toBeDefined();
+  expect(knownDifference(difference, { version, steps: [step] })).toBeUndefined();
+  expect(
+    knownDifference(difference, { version, steps: [post('/', { renewTime: '0001-01-01T00:00:00Z' })] }),
+  ).toBeDefined();
 });
 
 test('a zero time explains no other field', () => {
   const steps = [post('/', { renewTime: '0001-01-01T00:00:00Z' }), step];
   for (const field of ['metadata.generation', 'spec.taints', 'metadata.deletionTimestamp']) {
-    expect(knownDifference({ signature: `returns Node with other ${field}`, detail: '' }, steps)).toBeUndefined();
+    expect(
+      knownDifference({ signature: `returns Node with other ${field}`, detail: '' }, { version, steps }),
+    ).toBeUndefined();
   }
 });
 
 test.each([true, false])('a missing write is known only if it changes nothing: %s', (isUnchanged) => {
   const upstream = { ...pod('a'), isWritten: true, isUnchanged };
   const differences = compare(step, { upstream, coxswain: { ...pod('a'), isWritten: false } });
-  expect(differences.map((each) => knownDifference(each, [step]) !== undefined)).toEqual([isUnchanged]);
+  expect(differences.map((each) => knownDifference(each, { version, steps: [step] }) !== undefined)).toEqual([
+    isUnchanged,
+  ]);
 });
 
 test("a time in the future must be as far away as upstream's", () => {
@@ -70,11 +78,17 @@ test.each([
   [{ requests: 100, accepted: 60, failed: 0, histories: 0 }, 1],
   [{ requests: 100, accepted: 60, failed: 0, histories: 10, unrepeatable: ['a', 'b', 'c'] }, 1],
 ])('a run with %j has %i blind spots', (counts, spots) => {
-  expect(Object.assign(new Findings(() => undefined), counts).blindSpots(true)).toHaveLength(spots);
+  expect(Object.assign(new Findings(version, () => undefined), counts).blindSpots(true)).toHaveLength(spots);
 });
 
 test('minimizing keeps only the steps and fields that cause the difference', async () => {
   const steps = [post('/a', { spec: { other: 1 } }), post('/b', { spec: { list: [1, 2, { cause: 1, other: 2 }] } })];
   const differs = (some: readonly Step[]): Promise<boolean> => Promise.resolve(JSON.stringify(some).includes('cause'));
   expect(await minimize(steps, 20, differs)).toEqual([post('/b', { spec: { list: [{ cause: 1 }] } })]);
+});
+
+test('a difference that only 1.34 has is new in a later version', () => {
+  const difference = { signature: 'rejects 422 spec.property: Invalid value', detail: 'must be with format int32' };
+  expect(knownDifference(difference, { version: '1.34', steps: [] })).toBeDefined();
+  expect(knownDifference(difference, { version: '1.38', steps: [] })).toBeUndefined();
 });

@@ -1,3 +1,4 @@
+import type { KubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import type { Difference } from './compare.ts';
 import { knownDifference, type KnownDifference } from './known-differences.ts';
 import type { Answer, Step } from './step.ts';
@@ -34,15 +35,17 @@ export class Findings {
   readonly knownCounts = new Map<KnownDifference, number>();
   readonly #samples = new Map<string, Finding[]>();
   readonly #taken = new Set<string>();
+  readonly #version: KubernetesVersion;
   readonly #onNew: (finding: Finding) => void;
   /** `onNew` gets the first case of each signature, before it is repeated or minimized. */
-  constructor(onNew: (finding: Finding) => void) {
+  constructor(version: KubernetesVersion, onNew: (finding: Finding) => void) {
+    this.#version = version;
     this.#onNew = onNew;
   }
 
   add(differences: readonly Difference[], origin: string, steps: readonly Step[], upstream?: Answer): void {
     const unknown = differences.filter((difference) => {
-      const known = knownDifference(difference, steps, upstream?.text);
+      const known = knownDifference(difference, { version: this.#version, steps, upstream: upstream?.text });
       if (known !== undefined) this.countKnown(known);
       return known === undefined;
     });

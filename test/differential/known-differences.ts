@@ -1,4 +1,5 @@
 import { jsonText } from '../../pkg/base/json-text.ts';
+import type { KubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import type { Difference } from './compare.ts';
 import type { Step } from './step.ts';
 import { withReadablePatches } from './webhook.ts';
@@ -26,7 +27,7 @@ function followsFromZeroTime(difference: string, steps: readonly string[], upstr
   return isInvolved && /^.*(metadata\.(generation|managedFields)|isWritten|event\.namespace)\b/.test(difference);
 }
 
-const knownDifferences: readonly KnownDifference[] = [
+const inEveryVersion: readonly KnownDifference[] = [
   {
     reason: 'Upstream also writes an object if only the times of its managers, or the defaults in its bytes, change.',
     difference: /^returns \w+ without a write that changes nothing/,
@@ -40,6 +41,45 @@ const knownDifferences: readonly KnownDifference[] = [
     difference: /^(returns|accepts|rejects) /,
     applies: followsFromZeroTime,
   },
+  {
+    reason: "An integer column shows a number beyond 64 bits unchanged. In Go, the result depends on the CPU's type.",
+    difference: /^returns Table with other rows\.cells\n.*\d, but upstream has -?922337203685477580[78]$/,
+  },
+  {
+    reason: "Upstream drops all managed fields if a custom resource has a field that another manager's version lacks.",
+    difference: /^returns Thing with extra metadata\.managedFields\n/,
+    steps: /\/v1\/(namespaces\/plain\/)?things.*\/v2\/|\/v2\/(namespaces\/plain\/)?things.*\/v1\//,
+  },
+  {
+    reason: 'If a list has both invalid options and a selector that cannot be parsed, upstream reports the selector.',
+    difference: /^responds instead of 400 with 422 .*\nListOptions\.meta/,
+    steps: /Selector=/,
+  },
+  {
+    reason: "Upstream's response to a delayed deletion shows a field of an ExternalName Service that its reads hide.",
+    difference: /^returns Service with no spec\.internalTrafficPolicy/,
+    upstream: /"deletionTimestamp".*"type":"ExternalName"/,
+  },
+  {
+    reason:
+      'If upstream takes the old object from its cache, any write modifies a list with a quantity such as 64Mi, ' +
+      'because only the old quantity has been formatted.',
+    difference: /^(returns HorizontalPodAutoscaler .*(owner of|managedFields|isWritten)|\w+ 409 .*\n.*\.metrics)/,
+    steps: /"(value|averageValue)":"(?!(1|2|100m|1Gi|2Mi)")/,
+  },
+  {
+    reason: 'Upstream rounds an integer above 2^53 in a managed set when it reads the managed fields back.',
+    difference: /^returns Thing .*\n.*\.v:9223372036854\d+:/,
+  },
+  {
+    reason: 'The review of a token that starts with a space fails. Upstream authenticates it as the anonymous user.',
+    difference: /^returns TokenReview with \w+ status/,
+    upstream: /"system:anonymous"/,
+  },
+];
+
+/** Coxswain's emulation of 1.34 has these changes of later versions. */
+const in134: readonly KnownDifference[] = [
   {
     reason: "Upstream 1.34 checks `generateName` in a NetworkPolicy's update. The recorded decisions of 1.36 do not.",
     difference: /^accepts 422 metadata\.generateName.*\nNetworkPolicy\.networking/,
@@ -68,25 +108,6 @@ const knownDifferences: readonly KnownDifference[] = [
     difference: /^rejects 422 .*\n.*must be of type k8s-(short|long)-name/,
   },
   {
-    reason: "An integer column shows a number beyond 64 bits unchanged. In Go, the result depends on the CPU's type.",
-    difference: /^returns Table with other rows\.cells\n.*\d, but upstream has -?922337203685477580[78]$/,
-  },
-  {
-    reason: "Upstream drops all managed fields if a custom resource has a field that another manager's version lacks.",
-    difference: /^returns Thing with extra metadata\.managedFields\n/,
-    steps: /\/v1\/(namespaces\/plain\/)?things.*\/v2\/|\/v2\/(namespaces\/plain\/)?things.*\/v1\//,
-  },
-  {
-    reason: 'If a list has both invalid options and a selector that cannot be parsed, upstream reports the selector.',
-    difference: /^responds instead of 400 with 422 .*\nListOptions\.meta/,
-    steps: /Selector=/,
-  },
-  {
-    reason: "Upstream's response to a delayed deletion shows a field of an ExternalName Service that its reads hide.",
-    difference: /^returns Service with no spec\.internalTrafficPolicy/,
-    upstream: /"deletionTimestamp".*"type":"ExternalName"/,
-  },
-  {
     reason: 'A toleration of a device can have the effect None, which 1.35 introduced.',
     difference: /^accepts 422 .*tolerations\.effect: .*\n.*Unsupported value: "None"/,
   },
@@ -101,17 +122,6 @@ const knownDifferences: readonly KnownDifference[] = [
     steps: /\/resize.*"(limits|requests)":\{([^}]*,)?"(?!cpu"|memory")/,
   },
   {
-    reason:
-      'If upstream takes the old object from its cache, any write modifies a list with a quantity such as 64Mi, ' +
-      'because only the old quantity has been formatted.',
-    difference: /^(returns HorizontalPodAutoscaler .*(owner of|managedFields|isWritten)|\w+ 409 .*\n.*\.metrics)/,
-    steps: /"(value|averageValue)":"(?!(1|2|100m|1Gi|2Mi)")/,
-  },
-  {
-    reason: 'Upstream rounds an integer above 2^53 in a managed set when it reads the managed fields back.',
-    difference: /^returns Thing .*\n.*\.v:9223372036854\d+:/,
-  },
-  {
     reason: 'An init container that is not a sidecar cannot have the resize policy RestartContainer, as in 1.36.',
     difference: /^rejects 422 .*for non-sidecar initContainers/,
   },
@@ -121,25 +131,27 @@ const knownDifferences: readonly KnownDifference[] = [
     steps: /"metadata":\{[^{}]*"(example|externalDocs)":/,
   },
   {
-    reason: 'The review of a token that starts with a space fails. Upstream authenticates it as the anonymous user.',
-    difference: /^returns TokenReview with \w+ status/,
-    upstream: /"system:anonymous"/,
-  },
-  {
     reason: "The kernel version in a node's row includes the architecture, as in 1.36.",
     difference: /^returns (Table|watch) with other .*\n.*cells\[8\]: ".* \(.*\)", but/s,
     upstream: /"Kernel-Version"/,
   },
 ];
 
+interface Case {
+  readonly version: KubernetesVersion;
+  readonly steps: readonly Step[];
+  /** Upstream's answer to the last step. */
+  readonly upstream?: string | undefined;
+}
+
 export function knownDifference(
   { signature, detail }: Difference,
-  steps: readonly Step[],
-  upstream = '',
+  { version, steps, upstream = '' }: Case,
 ): KnownDifference | undefined {
   const text = `${signature}\n${detail}`;
   const stepTexts = steps.map((step) => withReadablePatches(jsonText(step)));
-  return knownDifferences.find(
+  const candidates = version === '1.34' ? [...inEveryVersion, ...in134] : inEveryVersion;
+  return candidates.find(
     (known) =>
       known.difference.test(text) &&
       (known.steps?.test(stepTexts.join()) ?? true) &&

@@ -1,10 +1,13 @@
-/** Sends generated requests to Coxswain and to upstream's binaries, and compares the outcomes. See test/README.md. */
+/** Sends generated requests to Coxswain and to upstream's servers, and compares the outcomes. See test/README.md. */
 import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
 import { errorMessage } from '../../pkg/base/errors.ts';
 import { jsonText } from '../../pkg/base/json-text.ts';
+import type { KubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import { OptionError } from '../../pkg/base/option-error.ts';
+import { requireKubernetesVersion } from '../../pkg/base/parse-kubernetes-version.ts';
+import { commandVersions, isGoInstalled } from '../oracles/api/programs.ts';
 import { generateHistories, type History, historyOf, runHistories } from './controllers/run-histories.ts';
 import { Findings, type Finding } from './findings.ts';
 import { readCatalog } from './generate/catalog.ts';
@@ -16,11 +19,10 @@ import { reads } from './parts/reads.ts';
 import { sequences } from './parts/sequences.ts';
 import { users } from './parts/users.ts';
 import { play } from './play.ts';
-import { readCases, recordCases, type RecordedCase } from './recorded-cases.ts';
+import { binariesVersion, readCases, recordCases, type RecordedCase } from './recorded-cases.ts';
 import { runPart } from './run-part.ts';
 import { Servers } from './servers.ts';
 
-const findingsFile = path.resolve('.cache/differential/findings.jsonl');
 /** The default run has three histories of each family. */
 const requestsPerHistory = 375;
 
@@ -44,15 +46,19 @@ async function explore(
   const all = [objects, sequences, reads, users, admission, customResources, manifestsIn(manifests)];
   const names = [...all.map(({ name }) => name), 'controllers'];
   if (only?.some((name) => !names.includes(name))) throw new OptionError(`ONLY takes some of ${names.join()}`);
-  const parts = all.filter(({ name }) => only?.includes(name) ?? true);
-  const shares = parts.reduce((sum, { share }) => sum + share, 0);
+  const { version } = servers;
+  const selected = all.filter(({ name }) => only?.includes(name) ?? true);
+  const shares = selected.reduce((sum, { share }) => sum + share, 0);
+  const parts = version === binariesVersion ? selected : [customResources];
+  if (version !== binariesVersion) print(`Building the server of ${version}. The first build takes minutes.`);
   await servers.start();
-  print(`Comparing with SEED=${seed} REQUESTS=${requests}`);
+  print(`Comparing with KUBERNETES_VERSION=${version} SEED=${seed} REQUESTS=${requests}`);
+  const findingsFile = path.resolve(`.cache/differential/findings-${version}.jsonl`);
   mkdirSync(path.dirname(findingsFile), { recursive: true });
   writeFileSync(findingsFile, '');
   // An interrupted run leaves the cases that it has not confirmed yet.
-  const findings = new Findings((finding) => appendFileSync(findingsFile, `${jsonText(finding)}\n`));
-  const run = { servers, findings, seed, catalog: await readCatalog(servers.upstream) };
+  const findings = new Findings(version, (finding) => appendFileSync(findingsFile, `${jsonText(finding)}\n`));
+  const run = { servers, findings, seed, catalog: await readCatalog(servers.catalogSource) };
   const confirmed: Finding[] = [];
   const report = (name: string, found: readonly Finding[]): void => {
     print(
@@ -66,7 +72,7 @@ async function explore(
     const fraction = part.share / shares;
     report(part.name, await runPart(run, part, requests * fraction, minutes * 60_000 * fraction));
   }
-  const playsHistories = only?.includes('controllers') ?? true;
+  const playsHistories = version === binariesVersion && (only?.includes('controllers') ?? true);
   if (playsHistories) {
     report('controllers', await runHistories(servers, findings, histories, (minutes * 60_000) / (parts.length + 1)));
   }
@@ -95,7 +101,7 @@ async function replay(servers: Servers, file: string): Promise<number> {
       print([signature, ...played.differences.map(({ detail }) => `  ${detail}`)].join('\n'));
     } else if (played.isEqual) agreeing.push({ signature, steps, upstream: played.upstream });
   }
-  if (process.env['UPDATE'] === '1') recordCases(agreeing);
+  if (process.env['UPDATE'] === '1') recordCases(agreeing, servers.version);
   print(`Of ${cases.length} cases, ${agreeing.length} agree, and ${count} have differences that are not known.`);
   return count;
 }
@@ -105,10 +111,41 @@ function historiesOf(option: string, seed: number): readonly History[] {
   return /^\d+$/.test(option) ? generateHistories(seed, Number(option)) : option.split(',').map(historyOf);
 }
 
+/** Every version that has a server for one of the parts, unless the option names one. */
+function selectedVersions(
+  option: string | undefined,
+  only: readonly string[] | undefined,
+): readonly KubernetesVersion[] {
+  const hasCustomResources = only?.includes(customResources.name) ?? true;
+  if (option === undefined) {
+    if (!hasCustomResources) return [binariesVersion];
+    if (isGoInstalled()) return [binariesVersion, ...commandVersions];
+    print(`Only ${binariesVersion} is compared, because Go is not installed.`);
+    return [binariesVersion];
+  }
+  const version = requireKubernetesVersion(option, 'KUBERNETES_VERSION: ');
+  if (version === binariesVersion) return [version];
+  if (!commandVersions.includes(version)) {
+    throw new OptionError(`KUBERNETES_VERSION takes one of ${[binariesVersion, ...commandVersions].join(', ')}`);
+  }
+  if (!hasCustomResources) throw new OptionError(`${version} has only the part ${customResources.name}`);
+  if (!isGoInstalled()) throw new OptionError(`the server of ${version} is built with Go, which is not installed`);
+  return [version];
+}
+
 async function main(): Promise<number> {
   const text = { type: 'string' } as const;
   const { values } = parseArgs({
-    options: { seed: text, requests: text, histories: text, minutes: text, only: text, manifests: text, replay: text },
+    options: {
+      seed: text,
+      requests: text,
+      histories: text,
+      minutes: text,
+      only: text,
+      manifests: text,
+      replay: text,
+      'kubernetes-version': text,
+    },
   });
   const seed = Number(values.seed ?? 1);
   const requests = Number(values.requests ?? 20_000);
@@ -124,15 +161,17 @@ async function main(): Promise<number> {
     only: values.only?.split(','),
     manifests: values.manifests ?? 'test/integration',
   };
-  const servers = new Servers();
-  try {
-    const differences = await (values.replay === undefined
-      ? explore(servers, options)
-      : replay(servers, values.replay));
-    return differences === 0 ? 0 : 1;
-  } finally {
-    await servers.stop();
+  const versionOfFile = values.replay && (/-(\d+\.\d+)\.jsonl/.exec(values.replay)?.[1] ?? binariesVersion);
+  let differences = 0;
+  for (const version of selectedVersions(values['kubernetes-version'] ?? versionOfFile, options.only)) {
+    const servers = new Servers(version);
+    try {
+      differences += await (values.replay === undefined ? explore(servers, options) : replay(servers, values.replay));
+    } finally {
+      await servers.stop();
+    }
   }
+  return differences === 0 ? 0 : 1;
 }
 
 main().then(

@@ -25,7 +25,8 @@ export function play(servers: Servers, steps: readonly Step[]): Promise<Played |
     const last = steps.at(-1) as Step;
     const answers = await sendToBoth(sessions, last);
     const all = compare(last, answers);
-    const differences = all.filter((each) => knownDifference(each, steps, answers.upstream.text) === undefined);
+    const context = { version: servers.version, steps, upstream: answers.upstream.text };
+    const differences = all.filter((each) => knownDifference(each, context) === undefined);
     return { ...answers, differences, isEqual: all.length === 0 };
   });
 }

@@ -3,6 +3,7 @@ import path from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { readJson } from '../../pkg/api/decode/json-text.ts';
 import { jsonText } from '../../pkg/base/json-text.ts';
+import type { KubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import type { Answer, Step } from './step.ts';
 
 /** A minimized case that once differed, with upstream's answer to its last step. */
@@ -12,10 +13,12 @@ export interface RecordedCase {
   readonly upstream: Answer;
 }
 
-/** The version of upstream's binaries, which Coxswain emulates. The known differences and recordings depend on it. */
-export const upstreamVersion = '1.34';
+/** The version of upstream's binaries. For later versions, there is only a server for custom resources. */
+export const binariesVersion = '1.34';
 
-export const recordedFile = path.resolve(__dirname, '../recorded/differential/cases.jsonl.gz');
+export function recordedFile(version: KubernetesVersion): string {
+  return path.resolve(__dirname, `../recorded/differential/cases-${version}.jsonl.gz`);
+}
 
 /** Reads recorded cases, or the findings of a run. */
 export function readCases(file: string): readonly RecordedCase[] {
@@ -25,10 +28,11 @@ export function readCases(file: string): readonly RecordedCase[] {
 }
 
 /** Adds cases to the recording. A case replaces one with the same steps. */
-export function recordCases(cases: readonly RecordedCase[]): void {
+export function recordCases(cases: readonly RecordedCase[], version: KubernetesVersion): void {
+  const file = recordedFile(version);
   // A replay has a stopped clock.
   const timeless = cases.map((each) => ({ ...each, upstream: { ...each.upstream, offsetsSeconds: undefined } }));
-  const all = [...(existsSync(recordedFile) ? readCases(recordedFile) : []), ...timeless];
+  const all = [...(existsSync(file) ? readCases(file) : []), ...timeless];
   const lines = new Map(all.map((each) => [jsonText(each.steps), `${jsonText(each)}\n`]));
-  writeFileSync(recordedFile, gzipSync([...lines.values()].join(''), { level: 9 }));
+  writeFileSync(file, gzipSync([...lines.values()].join(''), { level: 9 }));
 }

@@ -53,7 +53,8 @@ async function runCase({ catalog, findings }: Run, part: Part, origin: string, s
     const answers = await sendToBoth(sessions, step);
     const { upstream, coxswain } = answers;
     const differences = compare(step, answers);
-    findings.countRequest(upstream.status);
+    // Upstream rejects an apply that does not fit the schema with 500. That is no sign of a broken server.
+    findings.countRequest(upstream.text.includes('failed to create typed patch object') ? 400 : upstream.status);
     if (differences.length > 0) findings.add(differences, origin, [...history, step], upstream);
     const isAccepted = upstream.status < 300 && differences.length === 0;
     const isAnyAccepted = upstream.status < 300 || coxswain.status < 300;

@@ -4,8 +4,10 @@ import path from 'node:path';
 import { at } from '../../pkg/api/behavior.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import type { JsonObject } from '../../pkg/base/json.ts';
+import type { KubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { freePorts } from '../../pkg/base/testing/free-ports.ts';
+import { buildCommand } from '../oracles/api/programs.ts';
 import { ControlPlane, type ControlPlaneOptions } from '../support/control-plane/control-plane.ts';
 import { type Credentials, writeCredentials } from '../support/control-plane/credentials.ts';
 import { Client } from './client.ts';
@@ -13,7 +15,7 @@ import { createFixtures } from './fixtures.ts';
 import { newCaseName, Session } from './session.ts';
 import { Webhook } from './webhook.ts';
 import { bundledBinary } from '../../pkg/base/testing/bundled-binary.ts';
-import { upstreamVersion } from './recorded-cases.ts';
+import { binariesVersion } from './recorded-cases.ts';
 
 const repository = path.resolve(__dirname, '../..');
 
@@ -29,6 +31,18 @@ function upstreamProgram(name: string): string {
   return path.resolve(file);
 }
 
+async function upstreamPrograms(version: KubernetesVersion): Promise<Partial<ControlPlaneOptions>> {
+  if (version !== binariesVersion) return { apiserverProgram: await buildCommand('crd-server', version) };
+  return {
+    apiserverProgram: upstreamProgram('kube-apiserver'),
+    programs: {
+      'kube-controller-manager': upstreamProgram('kube-controller-manager'),
+      'kube-scheduler': upstreamProgram('kube-scheduler'),
+    },
+    programFlags: ['--kube-api-qps=200'],
+  };
+}
+
 export interface Server {
   readonly plane: ControlPlane;
   readonly client: Client;
@@ -37,6 +51,7 @@ export interface Server {
 
 /** Upstream's control plane, Coxswain's, and the webhook that both call. */
 export class Servers {
+  readonly version: KubernetesVersion;
   /** In memory if possible, where etcd's writes cost least. */
   readonly #dir = mkdtempSync(path.join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'differential-'));
   readonly #planes: ControlPlane[] = [];
@@ -44,31 +59,34 @@ export class Servers {
   #coxswain!: Server;
   #webhook: Webhook | undefined;
 
-  get upstream(): Client {
-    return this.#upstream.client;
+  constructor(version: KubernetesVersion) {
+    this.version = version;
+  }
+
+  /** A server that describes the built-in kinds. */
+  get catalogSource(): Client {
+    return this.version === binariesVersion ? this.#upstream.client : this.#coxswain.client;
   }
 
   async start(): Promise<void> {
     // The processes end with this one, but their files would keep using memory.
     for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => this.#removeFiles());
-    const programs = {
-      'kube-controller-manager': upstreamProgram('kube-controller-manager'),
-      'kube-scheduler': upstreamProgram('kube-scheduler'),
-    };
+    const programs = await upstreamPrograms(this.version);
     // This trades upstream's memory for CPU time.
     process.env['GOGC'] ??= '800';
     this.#webhook = await Webhook.start();
     this.#upstream = await this.#startServer('upstream', {
       etcdProgram: process.env['ETCD_BIN'] ?? 'etcd',
-      apiserverProgram: upstreamProgram('kube-apiserver'),
-      programs,
-      programFlags: ['--kube-api-qps=200'],
+      ...programs,
     });
-    const { text } = await this.upstream.send({ method: 'GET', path: '/version' });
+    const { text } = await this.#upstream.client.send({ method: 'GET', path: '/version' });
     const version = String(at(JSON.parse(text) as JsonObject, 'gitVersion'));
-    if (!version.startsWith(`v${upstreamVersion}.`))
-      throw new OptionError(`kube-apiserver is ${version}, but this test needs ${upstreamVersion}`);
-    this.#coxswain = await this.#startServer('coxswain', { sharedFlags: [`--emulated-version=${upstreamVersion}`] });
+    if (!version.startsWith(`v${this.version}.`)) {
+      throw new OptionError(`kube-apiserver is ${version}, but this test needs ${this.version}`);
+    }
+    this.#coxswain = await this.#startServer('coxswain', { sharedFlags: [`--emulated-version=${this.version}`] });
+    await createFixtures(this.#coxswain.client);
+    if (this.version === binariesVersion) await createFixtures(this.#upstream.client);
   }
 
   /** Controllers change objects at any time, so only the last part starts them. */
@@ -126,7 +144,6 @@ export class Servers {
       readFileSync(credentials.caFile, 'utf8'),
       String(at(users, 'users', 'admin', 'token')),
     );
-    await createFixtures(client);
     return { plane, client, credentials };
   }
 }

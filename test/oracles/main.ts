@@ -1,9 +1,9 @@
 /** Compares Coxswain with the Go programs in this directory. See README.md. */
-import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
 import { gzipSync } from 'node:zlib';
+import { isGoInstalled } from './api/programs.ts';
 import { goOutput } from './go-output.ts';
 import { differenceOf, reasonOf, recordingOf, type OracleCase } from './oracle.ts';
 import { oracles } from './oracles.ts';
@@ -62,7 +62,7 @@ async function main(): Promise<void> {
       'if-go': { type: 'boolean', default: false },
     },
   });
-  if (spawnSync('go', ['version']).error !== undefined) {
+  if (!isGoInstalled()) {
     process.stderr.write('The oracles did not run, because Go is not installed.\n');
     process.exitCode = values['if-go'] ? 0 : 2;
     return;

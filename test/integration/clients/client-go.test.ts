@@ -46,7 +46,7 @@ async function until<T>(what: string, read: () => Promise<T>, isSo: (value: T) =
 // leader election, events and patches.
 (areThere ? test : test.skip)("Kubernetes' own controller manager and scheduler work here", async () => {
   const directory = mkdtempSync(path.join(tmpdir(), 'coxswain-client-go-'));
-  server = await startProcesses(directory, programs as Readonly<Record<keyof typeof programs, string>>);
+  server = await startProcesses(directory, '1.36', programs as Readonly<Record<keyof typeof programs, string>>);
   const capacity = { cpu: '4', memory: '8Gi', pods: '110' };
   await send('create -f -', { apiVersion: 'v1', kind: 'Node', metadata: { name: 'w1' } });
   await report('node', 'w1', { capacity, allocatable: capacity });

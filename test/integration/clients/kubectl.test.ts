@@ -1,18 +1,14 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { defaultKubernetesVersion } from '../../../pkg/base/kubernetes-version.ts';
+import { currentClients } from './current-clients.ts';
 import { fetched, run, startServer, type Outcome, type Server } from './server.ts';
 
-/** The oldest supported kubectl, which is Debian's, and the newest. Their output may differ, their effects must not. */
-const programs = [
-  ['kubectl-debian', fetched('kubectl-debian')],
-  ['kubectl', fetched('kubectl')],
-] as const;
-
-let server: Server;
-beforeAll(async () => {
-  server = await startServer();
-});
-afterAll(async () => {
-  await server.stop();
-});
+/** Debian's kubectl is the oldest supported one. The output of the programs may differ, their effects must not. */
+const clients = [
+  { name: 'kubectl-debian', program: fetched('kubectl-debian'), version: defaultKubernetesVersion },
+  { name: 'kubectl', program: fetched('kubectl'), version: defaultKubernetesVersion },
+  ...currentClients('kubectl').map((client) => ({ name: `kubectl-${client.version}`, ...client })),
+];
 
 const deployment = (image: string): string => `
 apiVersion: apps/v1
@@ -26,11 +22,17 @@ spec:
     spec: {containers: [{name: web, image: "${image}", ports: [{containerPort: 80}]}]}
 `;
 
-for (const [name, program] of programs) {
+for (const { name, program, version } of clients) {
   (program === undefined ? describe.skip : describe)(
     `${name}${program === undefined ? ' (not fetched: make deps)' : ''}`,
     () => {
-      const namespace = name;
+      const namespace = 'shop';
+      let server: Server;
+      beforeAll(async () => {
+        server = await startServer(version);
+      });
+      afterAll(() => server.stop());
+
       const kubectl = (args: string, input?: string): Promise<Outcome> =>
         run(
           program ?? '',
@@ -60,7 +62,7 @@ for (const [name, program] of programs) {
         expect(await ok(`explain deployment.spec.replicas`)).toMatch(/integer/);
         expect(await ok(`describe deploy web -n ${namespace}`)).toMatch(/Replicas: +2 desired/);
         expect(await ok('api-resources')).toMatch(/deployments +deploy +apps\/v1 +true +Deployment/);
-        expect(await ok('version')).toContain('Client Version: v1.36');
+        expect(await ok('version')).toMatch(new RegExp(`Server Version: .*v${version}`));
       });
 
       test('change: apply, patch, label, annotate, scale, set image, rollout history', async () => {
@@ -131,22 +133,22 @@ for (const [name, program] of programs) {
         await ok(`delete namespace ${namespace} --timeout=90s`);
         expect((await kubectl(`get namespace ${namespace}`)).stderr).toContain('NotFound');
       });
+
+      // The kustomize of Debian's kubectl has no `labels`.
+      if (name === 'kubectl-debian') return;
+
+      test('a kustomization is built and applied', async () => {
+        const directory = `${server.directory}/kustomize`;
+        mkdirSync(directory);
+        writeFileSync(`${directory}/deployment.yaml`, deployment('nginx:1.22.1'));
+        writeFileSync(
+          `${directory}/kustomization.yaml`,
+          'namespace: default\nnamePrefix: kz-\nlabels: [{pairs: {made: here}, includeSelectors: true}]\nresources: [deployment.yaml]\nconfigMapGenerator: [{name: settings, literals: [a=b]}]\n',
+        );
+        const { code, stdout, stderr } = await kubectl(`apply -k ${directory}`);
+        expect([code, stderr]).toEqual([0, '']);
+        expect(stdout).toMatch(/configmap\/kz-settings-\w+ created\ndeployment.apps\/kz-web created\n/);
+      });
     },
   );
 }
-
-test('a kustomization is built and applied', async () => {
-  const program = programs[1][1];
-  if (program === undefined) return;
-  const { mkdirSync, writeFileSync } = await import('node:fs');
-  const directory = `${server.directory}/kustomize`;
-  mkdirSync(directory);
-  writeFileSync(`${directory}/deployment.yaml`, deployment('nginx:1.22.1'));
-  writeFileSync(
-    `${directory}/kustomization.yaml`,
-    'namespace: default\nnamePrefix: kz-\nlabels: [{pairs: {made: here}, includeSelectors: true}]\nresources: [deployment.yaml]\nconfigMapGenerator: [{name: settings, literals: [a=b]}]\n',
-  );
-  const { code, stdout, stderr } = await run(program, ['--kubeconfig', server.kubeconfig, 'apply', '-k', directory]);
-  expect([code, stderr]).toEqual([0, '']);
-  expect(stdout).toMatch(/configmap\/kz-settings-\w+ created\ndeployment.apps\/kz-web created\n/);
-});

@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { SystemClock } from '../../../pkg/base/clock.ts';
+import { type KubernetesVersion, newestKubernetesVersion } from '../../../pkg/base/kubernetes-version.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { CredentialFiles } from '../../../pkg/client/credentials.ts';
 import { TlsTransport } from '../../../pkg/client/http2-transport.ts';
@@ -129,21 +130,20 @@ let plane: ControlPlane;
 let directory: string;
 let transport: TlsTransport;
 
-beforeAll(async () => {
-  if (program === undefined) return;
-  plane = await startControlPlane({ nodes: 1 });
+async function start(kubernetesVersion: KubernetesVersion): Promise<void> {
+  plane = await startControlPlane({ nodes: 1, kubernetesVersion });
   directory = temporaryDirectory('coxswain-kubectl-');
   const config = parseKubeconfig(plane.kubeconfig, { file: 'test' });
   transport = new TlsTransport(config, new CredentialFiles(config, clock), clock);
   writeFileSync(path.join(directory, 'config'), plane.kubeconfig);
   await upstream(`config set-context --current --namespace=${namespaces.upstream}`);
   for (const name of Object.values(namespaces)) await upstream(`create namespace ${name}`);
-});
-afterAll(async () => {
-  if (program === undefined) return;
+}
+
+async function stop(): Promise<void> {
   transport.close();
   await plane.stop();
-});
+}
 
 function upstream(line: string): Promise<Outcome> {
   const env = { KUBECONFIG: path.join(directory, 'config'), HOME: directory, TERM: 'dumb' };
@@ -180,9 +180,15 @@ function comparable({ code, stdout, stderr }: Outcome): Outcome {
 }
 
 const title = program === undefined ? 'not fetched: make deps' : 'the same words and exit codes';
-(program === undefined ? describe.skip : describe)(`kubectl (${title})`, () => {
-  test.each(commands)('%s', async (line) => {
-    const wanted = comparable(await upstream(line));
-    expect(comparable(await own(line))).toEqual(wanted);
-  });
-});
+(program === undefined ? describe.skip : describe).each(['1.36', newestKubernetesVersion] as const)(
+  `kubectl with %s (${title})`,
+  (version) => {
+    beforeAll(() => start(version));
+    afterAll(stop);
+
+    test.each(commands)('%s', async (line) => {
+      const wanted = comparable(await upstream(line));
+      expect(comparable(await own(line))).toEqual(wanted);
+    });
+  },
+);

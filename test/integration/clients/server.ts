@@ -3,6 +3,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { SystemClock } from '../../../pkg/base/clock.ts';
+import { defaultKubernetesVersion, type KubernetesVersion } from '../../../pkg/base/kubernetes-version.ts';
 import { ControlPlane, type ControlPlaneOptions } from '../../support/control-plane/control-plane.ts';
 import { writeCredentials } from '../../support/control-plane/credentials.ts';
 import { freePorts } from '../../../pkg/base/testing/free-ports.ts';
@@ -19,14 +20,16 @@ export interface Server {
 /**
  * Starts the server under test: a cluster in a container with CLIENTS_SERVER=container, or else processes on loopback.
  */
-export async function startServer(): Promise<Server> {
+export async function startServer(version: KubernetesVersion = defaultKubernetesVersion): Promise<Server> {
   const directory = mkdtempSync(path.join(tmpdir(), 'coxswain-clients-'));
-  return process.env['CLIENTS_SERVER'] === 'container' ? startContainer(directory) : startProcesses(directory);
+  return process.env['CLIENTS_SERVER'] === 'container'
+    ? startContainer(directory, version)
+    : startProcesses(directory, version);
 }
 
-async function startContainer(directory: string): Promise<Server> {
+async function startContainer(directory: string, version: KubernetesVersion): Promise<Server> {
   const { CoxswainContainer } = await import('../../../pkg/cluster/testcontainers/library.ts');
-  const cluster = await new CoxswainContainer().start();
+  const cluster = await new CoxswainContainer().withKubernetesVersion(version).start();
   const kubeconfig = path.join(directory, 'kubeconfig');
   writeFileSync(kubeconfig, cluster.kubeConfig);
   return {
@@ -42,6 +45,7 @@ async function startContainer(directory: string): Promise<Server> {
 /** Starts a control plane without nodes. `programs` replace our components. */
 export async function startProcesses(
   directory: string,
+  version: KubernetesVersion,
   programs: ControlPlaneOptions['programs'] = {},
 ): Promise<Server> {
   const bundle = path.join(root, 'dist/coxswain.cjs');
@@ -49,6 +53,8 @@ export async function startProcesses(
   const clock = new SystemClock();
   const [api = 0, etcdClient = 0, etcdPeer = 0, controllerManager = 0, scheduler = 0] = await freePorts(5);
   const credentials = await writeCredentials(path.join(directory, 'pki'), `https://127.0.0.1:${api}`, clock.nowMs());
+  const hasOtherPrograms = Object.keys(programs).length > 0;
+  const versionFlag = `--emulated-version=${version}`;
   const controlPlane = new ControlPlane({
     dir: directory,
     credentials,
@@ -56,7 +62,9 @@ export async function startProcesses(
     clock,
     ports: { api, etcdClient, etcdPeer, controllerManager, scheduler },
     etcdProgram: undefined,
-    apiserverFlags: [],
+    // Upstream's programs cannot emulate a later version than their own.
+    apiserverFlags: hasOtherPrograms ? [versionFlag] : [],
+    sharedFlags: hasOtherPrograms ? [] : [versionFlag],
     programs,
   });
   await controlPlane.start();
