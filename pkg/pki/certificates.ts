@@ -1,13 +1,14 @@
 import { createHash, randomBytes, type KeyObject } from 'node:crypto';
 import { firstCertificate } from '../base/crypto/parse-certificates.ts';
 import { parsePrivateKey } from '../base/crypto/parse-keys.ts';
+import type { KeyAlgorithm } from '../base/x509/algorithms.ts';
 import type { AlternativeNames } from '../base/x509/alternative-names.ts';
 import { bitsOf, derPartsOf, readDer } from '../base/x509/der-reader.ts';
 import { derInteger, numbered, numberedList, octets, sequence, time, yes } from '../base/x509/der.ts';
 import { oids, writeExtensions, type Extension } from '../base/x509/extensions.ts';
 import { pemText } from '../base/x509/pem.ts';
 import { writeSubject } from '../base/x509/subject.ts';
-import { generateKeys, privateKeyPem, type KeyAlgorithm, type KeyObjects } from './keys.ts';
+import { generateKeys, privateKeyPem, type KeyObjects } from './keys.ts';
 import { verifiedRequest, type CertificateIdentity } from './signing-requests.ts';
 import { hostNames, nameExtensions, publicKeyInfo, signed, writeAlgorithm } from './syntax.ts';
 import type { KeyPair } from './pem-pair.ts';

@@ -2,11 +2,8 @@ import { constants, generateKeyPair, generateKeyPairSync, sign, verify, type Key
 import { promisify } from 'node:util';
 import { parsePublicKey } from '../base/crypto/parse-keys.ts';
 import { attempt } from '../base/errors.ts';
-import { signatureAlgorithms, type Signature, type SignatureAlgorithm } from '../base/x509/algorithms.ts';
+import { signatureAlgorithms, type KeyAlgorithm, type Signature, type SignatureAlgorithm } from '../base/x509/algorithms.ts';
 import type { RequestDetails } from '../base/x509/request-details.ts';
-
-export type KeyAlgorithm =
-  'ECDSA-P256' | 'ECDSA-P384' | 'ECDSA-P521' | 'Ed25519' | 'RSA-2048' | 'RSA-3072' | 'RSA-4096';
 
 export interface KeyObjects {
   readonly publicKey: KeyObject;

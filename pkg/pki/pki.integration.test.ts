@@ -7,8 +7,8 @@ import { expect, test } from '@jest/globals';
 import * as x509 from '@peculiar/x509';
 import { certificateUser } from '../base/crypto/certificate-user.ts';
 import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
+import type { KeyAlgorithm } from '../base/x509/algorithms.ts';
 import { createCa, createCertificate, createSelfSigned, signRequest } from './certificates.ts';
-import type { KeyAlgorithm } from './keys.ts';
 import { createSigningRequest, parseSigningRequest } from './signing-requests.ts';
 import type { KeyUsage } from './usages.ts';
 

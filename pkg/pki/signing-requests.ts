@@ -1,11 +1,12 @@
 import { formatIp } from '../base/ip-address.ts';
+import type { KeyAlgorithm } from '../base/x509/algorithms.ts';
 import { unmapped } from '../base/x509/alternative-names.ts';
 import { derInteger, numberedList, oid, sequence, setOf } from '../base/x509/der.ts';
 import { oids, writeExtensions } from '../base/x509/extensions.ts';
 import { pemText } from '../base/x509/pem.ts';
 import { parseRequestPem, type RequestDetails } from '../base/x509/request-details.ts';
 import { writeSubject } from '../base/x509/subject.ts';
-import { generateKeys, privateKeyPem, requestSignatureError, type KeyAlgorithm } from './keys.ts';
+import { generateKeys, privateKeyPem, requestSignatureError } from './keys.ts';
 import { hostNames, nameExtensions, publicKeyInfo, signed } from './syntax.ts';
 
 /** PKCS #10 certificate requests. */

@@ -2,6 +2,9 @@
 import { bitsOf, integerOf, isPositive, oidOf, derPartsOf, readDer, sequenceOf, type DerValue } from './der-reader.ts';
 import { nothing, tags } from './der.ts';
 
+export type KeyAlgorithm =
+  'ECDSA-P256' | 'ECDSA-P384' | 'ECDSA-P521' | 'Ed25519' | 'RSA-2048' | 'RSA-3072' | 'RSA-4096';
+
 export interface SignatureAlgorithm {
   readonly oid: string;
   readonly keyType: 'ec' | 'rsa' | 'ed25519';

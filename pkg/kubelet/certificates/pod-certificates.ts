@@ -2,6 +2,7 @@ import type { Features } from '../../api/features/features.ts';
 import { quoteAsGo } from '../../api/text.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { WorkQueue, type ReconcileResult } from '../../base/workqueue.ts';
+import type { KeyAlgorithm } from '../../base/x509/algorithms.ts';
 import { decodePem, pemText } from '../../base/x509/pem.ts';
 import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
 import {
@@ -12,7 +13,6 @@ import {
 import { keyOf } from '../../client/resource.ts';
 import { serviceAccounts } from '../../client/resources.ts';
 import type { Pod, PodCertificateProjection } from '../../generated/types/core-v1.ts';
-import type { KeyAlgorithm } from '../../pki/keys.ts';
 import { createStubRequest } from '../../pki/signing-requests.ts';
 import type { PodEvents } from '../contracts/events.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync } 
 import path from 'node:path';
 import { yamlText } from '../../api/yaml/yaml-text.ts';
 import { firstCertificate } from '../../base/crypto/parse-certificates.ts';
-import type { KeyAlgorithm } from '../../pki/keys.ts';
+import type { KeyAlgorithm } from '../../base/x509/algorithms.ts';
 import { clientCertificateLeft, clientRenewalErrors } from '../contracts/instruments.ts';
 import { Backoff } from '../../base/backoff.ts';
 import { sleep } from '../../base/clock.ts';

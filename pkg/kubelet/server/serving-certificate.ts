@@ -4,7 +4,7 @@ import type { Clock } from '../../base/clock.ts';
 import { keyPairErrors } from '../../base/crypto/key-pair.ts';
 import { firstCertificate } from '../../base/crypto/parse-certificates.ts';
 import { replaceFileSync } from '../../base/files/replace-file.ts';
-import type { KeyAlgorithm } from '../../pki/keys.ts';
+import type { KeyAlgorithm } from '../../base/x509/algorithms.ts';
 import { isValidFor } from '../node/serving-rotation.ts';
 
 export interface ServingPair {

@@ -7,9 +7,9 @@ import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.t
 import { formatGoDurationMs, parseDurationMs } from '../../base/duration.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { tlsLimits, type TlsLimits } from '../../base/crypto/tls-limits.ts';
+import type { KeyAlgorithm } from '../../base/x509/algorithms.ts';
 import type { Taint } from '../../generated/types/core-v1.ts';
 import { configFieldTypes } from '../../api/componentconfig/kubelet-fields.ts';
-import type { KeyAlgorithm } from '../../pki/keys.ts';
 import { withDefaults } from './config-defaults.ts';
 import { unsupportedFieldError } from './config-fields.ts';
 import { kubeletFeatures } from './kubelet-features.ts';

@@ -24,6 +24,10 @@ export interface ClaimPlan {
 
 export const noClaims: ClaimPlan = { writes: [], awaited: [] };
 
+export function withExtraResources(pod: Pod, extra: readonly ExtraNodeAllocatableResource[] | undefined): Pod {
+  return extra === undefined ? pod : { ...pod, status: { ...pod.status, extraNodeAllocatableResources: extra } };
+}
+
 /** Allocates devices for the ResourceClaims of pods. Allocations are assumed immediately, so the next pod sees them. */
 export interface DeviceClaims {
   /** Filters out nodes that lack the pod's devices. */

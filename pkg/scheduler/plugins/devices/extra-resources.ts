@@ -80,7 +80,3 @@ export function extraResourcesFor(pod: Pod, devices: readonly UsedDevice[]): rea
     })),
   ];
 }
-
-export function withExtraResources(pod: Pod, extra: readonly ExtraNodeAllocatableResource[] | undefined): Pod {
-  return extra === undefined ? pod : { ...pod, status: { ...pod.status, extraNodeAllocatableResources: extra } };
-}

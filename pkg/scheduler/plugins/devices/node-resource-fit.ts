@@ -8,7 +8,8 @@ import type { AllocationResult, ResourceClaim } from '../../../generated/types/r
 import type { OwnClaim } from '../../framework/device-claims.ts';
 import type { NodeRejection } from '../../framework/framework.ts';
 import { declares, type NodeState, podAmounts } from '../../framework/node-state.ts';
-import { extraResourcesFor, type UsedDevice, withExtraResources } from './extra-resources.ts';
+import { withExtraResources } from '../../framework/device-claims.ts';
+import { extraResourcesFor, type UsedDevice } from './extra-resources.ts';
 import type { Pools } from './pools.ts';
 
 export interface ClaimedDevice extends UsedDevice {
