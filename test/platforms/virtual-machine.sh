@@ -43,7 +43,7 @@ accepts_login() { kill -0 "$vm" || { tail "$work"/{qemu,console}.log; exit 1; };
 stop_vm() { kill "$vm"; tail --pid="$vm" --follow /dev/null; vm=; }
 
 power_off() {
-  [ -z "${RESUME:-}" ] || { echo "No step has \"$RESUME\" in its title." >&2; exit 2; }
+  [ -z "${RESUME:-}" ] || { echo "No step of the first part has \"$RESUME\" in its title." >&2; exit 2; }
   as_root sync
   stop_vm
 }

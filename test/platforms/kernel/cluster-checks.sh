@@ -42,6 +42,13 @@ limits_are_in_the_kernel() {
 }
 is_oom_killed() { run_to_end greedy 'exec dd if=/dev/zero of=/dev/null bs=100M count=1' 'limits: { memory: 32Mi }' | grep -x OOMKilled; }
 
+restarts() { as_user 'coxswain stop && coxswain start'; request_nginx; }
+no_container_is_left() { # no_container_is_left ENGINE
+  local containers
+  containers=$(as_user "$1" ps --all --quiet)
+  [ -z "$containers" ]
+}
+
 check_cluster() {
   step 'nginx responds through a Service, on localhost' service_responds_on_localhost
   step "a pod reaches it by the Service's name and at its host port" pod_reaches_nginx

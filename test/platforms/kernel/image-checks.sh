@@ -27,21 +27,29 @@ pod_prints() { # pod_prints NAME IMAGE TEXT
   kubectl delete pod "$1" --wait=false
 }
 
-loads_image() {
-  as_user coxswain load "${files:?}/loaded.tar"
+loads_image() { # loads_image [ENGINE]
+  if [ $# = 0 ]; then
+    as_user coxswain load "${files:?}/loaded.tar"
+  else
+    as_user "$1 load --input $files/loaded.tar && coxswain load $loaded_image"
+  fi
   pod_prints loaded $loaded_image loaded
 }
 
 # The guest cannot download Buildah, so the cluster gets a copy in its cache.
-provide_buildah() {
+provide_buildah() { # provide_buildah [ENGINE]
   local unpack='cd "$0"/clusters/*/"$1" && mkdir -p builder/programs && tar -x --no-same-owner -C builder/programs'
-  as_user "tar -c -C $files/buildah . | sh -c '$unpack' ~/.local/state/coxswain cache"
+  if [ $# = 0 ]; then
+    as_user "tar -c -C $files/buildah . | sh -c '$unpack' ~/.local/state/coxswain cache"
+  else
+    as_user "tar -c -C $files/buildah . | $1 exec --interactive \$($1 ps --quiet) sh -c '$unpack' /coxswain state/cache"
+  fi
 }
 
 built_image_runs() { pod_prints built built:1 "built on $(as_user uname -m)"; }
 
-builds_image() {
-  provide_buildah
+builds_image() { # builds_image [ENGINE]
+  provide_buildah "$@"
   as_user 'mkdir -p context && printf "built on " > context/message && coxswain image build --tag built:1 --file - context' << 'END'
 FROM busybox
 COPY message /
@@ -51,7 +59,7 @@ END
   built_image_runs
 }
 
-check_images() {
-  step 'coxswain load, from an archive' loads_image
-  step 'coxswain image build' builds_image
+check_images() { # check_images [ENGINE]
+  step "coxswain load, from ${1:-an archive}" loads_image "$@"
+  step 'coxswain image build' builds_image "$@"
 }

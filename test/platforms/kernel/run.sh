@@ -6,23 +6,30 @@
 #
 #   namespaces, docker   An ordinary user logs in and creates a cluster with that driver. Each has its own boot, so that
 #                        it finds no modules loaded. CREATE_FLAGS replaces --quick.
+#   rootless-podman      The same with the docker driver on that user's Podman, and with a load and a build.
+#   podman               The same as root.
 #   nfs                  Root creates two nodes, whose pods share NFS volumes.
 #   ecosystem            Root runs "make ecosystem" for PROJECTS, with the substitutes in IMAGES and MANIFESTS.
 #
-# The default is "ecosystem" if PROJECTS is set, and otherwise all others. KEEP=1 keeps the VM after a failure, and
-# prints the command to log in.
+# The default is "ecosystem" if PROJECTS is set, and otherwise all others. virtual-machine.sh describes KEEP and RESUME.
 set -euo pipefail
 script=$(readlink -f "$0"); cd "${script%/*}/../../.."
-here=$PWD/test/platforms/kernel cache=$PWD/.cache/kernel work=$PWD/.cache/kernel/run flags=${CREATE_FLAGS---quick} vm=
+here=$PWD/test/platforms/kernel cache=$PWD/.cache/kernel work=$PWD/.cache/kernel/run flags=${CREATE_FLAGS---quick}
+key=$cache/system/key files=/home/files login=dev
 [ $# -gt 0 ] || [ -z "${PROJECTS:-}" ] || set -- ecosystem
-[ $# -gt 0 ] || set -- namespaces docker nfs
+[ $# -gt 0 ] || set -- namespaces docker rootless-podman podman nfs
 for part in "$@"; do
-  [[ $part =~ ^(namespaces|docker|nfs|ecosystem)$ ]] || { echo "run.sh: unknown part $part; use namespaces, docker, nfs or ecosystem" >&2; exit 2; }
+  [[ $part =~ ^(namespaces|docker|rootless-podman|podman|nfs|ecosystem)$ ]] ||
+    { echo "run.sh: unknown part $part; use namespaces, docker, rootless-podman, podman, nfs or ecosystem" >&2; exit 2; }
 done
 [[ $* != *ecosystem* || -n ${PROJECTS:-} ]] || { echo 'run.sh: set PROJECTS to the projects to run' >&2; exit 2; }
 for directory in ${IMAGES:-} ${MANIFESTS:-}; do
   [[ $* != *ecosystem* || -d $directory ]] || { echo "run.sh: $directory does not exist" >&2; exit 2; }
 done
+source test/platforms/steps.sh
+source test/platforms/virtual-machine.sh
+for checks in cluster image podman root; do source "$here/$checks-checks.sh"; done
+
 if [ "${IN_NETWORK:-}" != yes ]; then
   for program in qemu-system-x86_64 debootstrap ssh; do
     command -v $program >/dev/null || { echo "run.sh: needs $program; apt-get install qemu-system-x86 debootstrap openssh-client" >&2; exit 1; }
@@ -31,18 +38,11 @@ if [ "${IN_NETWORK:-}" != yes ]; then
   "$here/make-system.sh" "$cache/system" >"$cache/system.log" 2>&1 || { tail "$cache/system.log" >&2; exit 1; }
   test/platforms/vagrant/fetch-qemu.sh "$cache/qemu"
   [[ $* != *docker* ]] || test/support/docker/fetch-docker.sh "${COXSWAIN_CACHE:-.cache}" >/dev/null
-  IN_NETWORK=yes exec unshare --net -- "$script" "$@"
+  [[ $* != *podman* ]] || BUILDAH=$(node --import tsx -e 'require("./test/support/buildah.ts").fetchBuildah().then(console.log)')
+  BUILDAH=${BUILDAH:-} enter_network "$script" "$@"
 fi
-ip link set lo up
-source test/platforms/steps.sh
-source "$here/cluster-checks.sh"
-source "$here/root-checks.sh"
 
-# Each user keeps one connection, and with it one login session.
-ssh_options=(-F /dev/null -i "$cache/system/key" -p 2222 -o LogLevel=ERROR -o StrictHostKeyChecking=no
-  -o UserKnownHostsFile=/dev/null -o BatchMode=yes -o ControlMaster=auto -o ControlPersist=yes -o "ControlPath=$work/%r")
-as_root() { ssh "${ssh_options[@]}" root@127.0.0.1 "$@"; }
-as_user() { ssh "${ssh_options[@]}" dev@127.0.0.1 "PATH=\$HOME/bin:\$PATH; $*"; }
+as_user() { log_in "$login" "PATH=/home/dev/bin:\$PATH; $*"; }
 # Root's clusters are on the larger disk.
 in_root_home() { as_root "export HOME=/home/root XDG_CACHE_HOME=/home/root/.cache TMPDIR=/home/root/tmp PATH=/home/dev/bin:\$PATH; cd; $*"; }
 kubectl() { as_user kubectl "${@@Q}"; }
@@ -52,7 +52,7 @@ make_home() { # make_home PART...
   local home=$work/home/dev modules=$work/home/dev/node_modules archive
   mkdir -p "$home/bin" "$modules/coxswain/dist"
   cp -a deploy package.json "$modules/coxswain/"; cp -a dist/{coxswain,coxswain.cjs,package.json} "$modules/coxswain/dist/"
-  if [ "$*" != docker ]; then
+  if [[ $* =~ namespaces|nfs|ecosystem ]]; then
     archive=$(npx tsx deploy/package/build-node-package.ts .coxswain/cache dist/coxswain.cjs "$work" --fast)
     mkdir "$modules/coxswain-node-linux-x64"; tar -xf "$archive" --strip-components=1 -C "$modules/coxswain-node-linux-x64"
   fi
@@ -60,9 +60,21 @@ make_home() { # make_home PART...
   printf '#!/bin/sh\nexec node /home/dev/node_modules/coxswain/dist/coxswain/start.cjs "$@"\n' | install /dev/stdin "$home/bin/coxswain"
   if [[ $* = *nfs* || $* = *ecosystem* ]]; then make_root_home "$work/home/root" "$modules/coxswain"; fi
   if [[ $* = *ecosystem* ]]; then install_ecosystem "$modules/coxswain" "$work/home/root"; fi
+  if [[ $* =~ docker|podman ]]; then make_engine_files "$work$files"; fi
   chown -R 1000:1000 "$home"
+  [[ $* != *docker* ]] || "$here/make-docker-disk.sh" "$work/docker.img" "$work$files/node.tar"
   truncate -s 12G "$work/home.img"; mkfs.ext4 -q -F -m 0 -d "$work/home" "$work/home.img"
   rm -r "${work:?}/home"
+}
+
+# The guest has no registry and no Debian mirror.
+make_engine_files() { # make_engine_files DIR
+  mkdir -p "$1/buildah"
+  node dist/coxswain.cjs cluster node-image
+  install -m 644 .coxswain/cache/node.tar "$1/"; rm .coxswain/cache/node.tar
+  write_image_archive "$1" .coxswain/cache/rootfs/usr/bin/busybox amd64
+  [ -z "$BUILDAH" ] || cp -a "$BUILDAH" "$1/buildah/"
+  chmod -R a+rX "$1"
 }
 
 # Root has created a cluster before, so the images in its cache are unpacked.
@@ -76,28 +88,18 @@ boot() { # boot [QEMU-OPTION...]
   local qemu=(qemu-system-x86_64) usr=$cache/qemu/usr
   [ ! -e "$usr" ] ||
     qemu=(env "QEMU_MODULE_DIR=$usr/lib/x86_64-linux-gnu/qemu" "$usr/bin/${qemu[0]}" -L "$usr/share/seabios" -L "$usr/share/qemu")
-  # With -icount, the guest's clock advances two nanoseconds per instruction, so a busy host causes no timeouts in it.
-  "${qemu[@]}" -accel tcg -icount shift=1 -cpu Westmere -smp 1 -m 4096 -display none -vga none -no-reboot \
-    -serial "file:$work/console.log" -device virtio-rng-pci -device virtio-net-pci,netdev=net,romfile= \
-    -netdev user,id=net,restrict=on,hostfwd=tcp:127.0.0.1:2222-:22 \
+  start_vm "${qemu[@]}" -cpu Westmere -icount shift=1 \
     -drive "file=$cache/system/system.img,format=raw,if=virtio,snapshot=on" \
     -drive "file=$work/home.img,format=raw,if=virtio,cache=unsafe" \
     -kernel "$cache/system/vmlinuz" -initrd "$cache/system/initrd" \
-    -append 'root=/dev/vda rw console=ttyS0 quiet panic=-1 mitigations=off' "$@" </dev/null 2>"$work/qemu.log" &
-  vm=$!
+    -append 'root=/dev/vda rw console=ttyS0 quiet panic=-1 mitigations=off' "$@"
+  step 'Debian boots with cgroup v2, and without the modules of a cluster' is_stock
 }
-accepts_login() { kill -0 "$vm" || { tail "$work"/{qemu,console}.log; exit 1; }; as_root true; }
 is_stock() {
   eventually accepts_login
   as_root 'systemctl is-system-running --wait; uname -r; lsmod'
   as_user 'stat -fc %T /sys/fs/cgroup' | grep -x cgroup2fs
   as_root '! grep -E "^(overlay|bridge|br_netfilter|veth|tun|nf_tables|nf_conntrack) " /proc/modules'
-}
-power_off() { as_root 'sync; systemctl poweroff -ff' 2>/dev/null || true; wait "$vm"; vm=; }
-finish() {
-  if [ -n "$vm" ] && [ -n "${KEEP:-}" ]; then echo "QEMU has PID $vm. Log in with: nsenter -t $vm -n ssh ${ssh_options[*]} dev@127.0.0.1"
-  else [ -z "$vm" ] || kill "$vm"; rm -rf "$work"; fi
-  summarize
 }
 
 # Debian's kernel lacks Ubuntu's restriction of user namespaces, so a profile of the test imposes it on the command.
@@ -119,7 +121,6 @@ restarts_under_the_profile() {
 no_cgroup_is_left() { eventually as_root '! find /sys/fs/cgroup -name "coxswain-lab.*" | grep .'; }
 test_namespaces() {
   boot
-  step 'Debian boots with cgroup v2, and without the modules of a cluster' is_stock
   step 'coxswain doctor' as_user coxswain doctor
   step "coxswain create $flags" as_user coxswain create --offline --driver=namespaces "$flags"
   check_cluster
@@ -134,27 +135,25 @@ start_docker() {
   as_root 'mkdir -p /var/lib/docker && mount /dev/vdc /var/lib/docker && systemctl start docker'
   as_user docker info | tee /dev/stderr | grep 'Cgroup Version: 2'
 }
-restarts() { as_user 'coxswain stop && coxswain start'; request_nginx; }
-no_container_is_left() { [ -z "$(as_user docker ps --all --quiet)" ]; }
 test_docker() {
-  step "Docker's images and volume" "$here/make-docker-disk.sh" "$work/docker.img"
   boot -drive "file=$work/docker.img,format=raw,if=virtio,cache=unsafe"
-  step 'Debian boots with cgroup v2, and without the modules of a cluster' is_stock
   step 'Docker starts' start_docker
   step "coxswain create --driver=docker $flags" as_user coxswain create --offline --driver=docker "$flags"
   check_cluster
   step 'the cluster restarts, and nginx responds' restarts
   step 'coxswain delete' as_user coxswain delete
-  step 'no container is left' no_container_is_left
+  step 'no container is left' no_container_is_left docker
 }
 
+test_rootless-podman() { boot; check_podman "$flags"; }
+test_podman() { local login=root; boot; check_podman "$flags"; }
+
 # These two share a boot.
-boot_for_root() { [ -n "$vm" ] || { boot; step 'Debian boots with cgroup v2, and without the modules of a cluster' is_stock; }; }
+boot_for_root() { [ -n "$vm" ] || boot; }
 test_nfs() { boot_for_root; check_nfs; }
 test_ecosystem() { boot_for_root; step "make ecosystem PROJECTS=$PROJECTS" run_ecosystem; }
 
-trap finish EXIT; trap 'exit 143' TERM INT
-rm -rf "$work"; mkdir -p "$work"
+begin_run
 step "the user's home directory" make_home "$@"
 while [ $# -gt 0 ]; do
   echo "== $1"; "test_$1"

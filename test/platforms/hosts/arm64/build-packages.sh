@@ -22,6 +22,7 @@ node --import tsx deploy/package/build-node-package.ts "$state/cache" "$bundle" 
 node "$bundle" cluster node-image --state-dir="$state"
 mv "$state/cache/node.tar" "$out/"
 
+node --import tsx test/support/docker/fetch-node-docker.ts "$out/docker"
 mkdir "$out/buildah"
 cp -a "$(node --import tsx -e 'require("./test/support/buildah.ts").fetchBuildah().then(console.log)')" "$out/buildah/"
 touch "$out/complete"
