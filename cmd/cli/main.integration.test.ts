@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { chownSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { version } from '../../package.json';
+import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { withContext } from '../../pkg/cluster/named/kubeconfig-text.ts';
 
@@ -33,7 +34,7 @@ beforeAll(() => {
 });
 
 test('the version names Coxswain and Kubernetes', () => {
-  expect(bash('coxswain --version').stdout).toContain(`coxswain ${version} (Kubernetes v1.36`);
+  expect(bash('coxswain --version').stdout).toContain(`coxswain ${version} (Kubernetes ${defaultGitVersion},`);
 });
 
 test.each([

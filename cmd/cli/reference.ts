@@ -1,3 +1,4 @@
+import { defaultKubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import type { OptionTable } from '../../pkg/base/options.ts';
 import { settingRows } from '../../pkg/cluster/settings/cluster-spec.ts';
 import { checkOperatorOptions } from '../check-operator/options.ts';
@@ -17,9 +18,18 @@ const markdown = (description: string): string => description.replace(/"([^"]+)"
 const paragraph = (description: string): string => wrapped(markdown(description), 0, 120);
 const codeList = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(', ');
 
+/** Only the page about versions names the default one, so that the references stay correct when it changes. */
+const withDefaultVersionLink = (cell: string): string =>
+  cell
+    .replace(`(default ${defaultKubernetesVersion})`, '([default](../versions.md))')
+    .replace(`Default: ${defaultKubernetesVersion},`, 'Default: [the default version](../versions.md),');
+
 function table(headings: readonly string[], rows: readonly (readonly string[])[]): string {
   const line = (cells: readonly string[]): string =>
-    `| ${cells.map((cell) => markdown(cell).replaceAll('|', '\\|')).join(' | ')} |`.replaceAll('|  |', '| |');
+    `| ${cells.map((cell) => withDefaultVersionLink(markdown(cell)).replaceAll('|', '\\|')).join(' | ')} |`.replaceAll(
+      '|  |',
+      '| |',
+    );
   return [line(headings), `|${'---|'.repeat(headings.length)}`, ...rows.map(line)].join('\n');
 }
 

@@ -9,7 +9,7 @@ import { fieldsWithoutEffect } from '../../pkg/kubelet/settings/config-fields.ts
 import { settingsFrom } from '../../pkg/kubelet/settings/config.ts';
 import { parseConfiguration, proxySettings } from '../../pkg/proxy/settings.ts';
 
-const cluster = completeCluster({});
+const cluster = completeCluster({ kubernetesVersion: 'v1.36.2' });
 const proxyFile = yamlText(kubeProxyConfiguration({ cluster }));
 
 test('kube-proxy reads the unset fields as defaults, without a warning', () => {

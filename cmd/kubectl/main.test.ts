@@ -34,7 +34,7 @@ const configMap = (name: string, data = '{}'): string =>
   `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata: ${data}\n`;
 
 beforeAll(async () => {
-  plane = await startControlPlane({ controllers: [], scheduler: false });
+  plane = await startControlPlane({ controllers: [], scheduler: false, kubernetesVersion: '1.36' });
   file('admin', plane.kubeconfig);
 });
 afterAll(async () => {

@@ -9,7 +9,7 @@ export type KubernetesVersion = (typeof kubernetesVersions)[number];
  * The version of a new cluster or control plane for which none is requested. Only programs and the libraries' entry
  * points use it, and never for a cluster that exists.
  */
-export const defaultKubernetesVersion: KubernetesVersion = '1.36';
+export const defaultKubernetesVersion: KubernetesVersion = '1.38';
 
 export const oldestKubernetesVersion: KubernetesVersion = kubernetesVersions[0];
 

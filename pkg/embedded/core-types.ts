@@ -8,7 +8,7 @@ import type { Faults } from './faults/faults.ts';
 
 export interface CoreOptions {
   /**
-   * The Kubernetes version: `1.34` to `1.37`. Default: the version of `from`, or else 1.36. The objects of `from` are
+   * The Kubernetes version: `1.34` to `1.38`. Default: the version of `from`, or else 1.38. The objects of `from` are
    * upgraded or downgraded, and a downgrade that would lose data is rejected.
    */
   readonly kubernetesVersion?: string | undefined;

@@ -1,13 +1,14 @@
 import { VirtualClock } from '../base/clock.ts';
 import type { JsonObject } from '../base/json.ts';
+import { kubernetesVersions, type KubernetesVersion } from '../base/kubernetes-version.ts';
 import { startControlPlane, type ControlPlane, type Snapshot } from './control-plane.ts';
 
 const startMs = Date.parse('2026-03-01T12:00:00Z');
 const started: ControlPlane[] = [];
 
 /** Without `from`, storage is preloaded with the initial objects. With an empty snapshot, the server creates them. */
-async function start(from?: Snapshot): Promise<ControlPlane> {
-  const options = { controllers: [], scheduler: false, clock: new VirtualClock(startMs) };
+async function start(kubernetesVersion: KubernetesVersion, from?: Snapshot): Promise<ControlPlane> {
+  const options = { kubernetesVersion, controllers: [], scheduler: false, clock: new VirtualClock(startMs) };
   const controlPlane = await startControlPlane({ ...options, ...(from !== undefined && { from }) });
   started.push(controlPlane);
   // The API server creates its Lease after it becomes ready.
@@ -41,13 +42,17 @@ function texts(controlPlane: ControlPlane): Readonly<Record<string, string>> {
   return Object.fromEntries([...objectsOf(controlPlane)].sort().map(([key, object]) => [key, text(object)]));
 }
 
-test('the preloaded objects match those that the API server creates in empty storage', async () => {
-  const [ready, written] = [await start(), await start(new Map())];
-  expect(Object.keys(texts(written)).length).toBeGreaterThan(150);
-  expect(texts(ready)).toEqual(texts(written));
-});
+test.each(kubernetesVersions)(
+  'the preloaded objects of %s match those that the API server creates',
+  async (version) => {
+    const ready = await start(version);
+    const written = await start(version, new Map());
+    expect(Object.keys(texts(written)).length).toBeGreaterThan(150);
+    expect(texts(ready)).toEqual(texts(written));
+  },
+);
 
 test('each control plane generates its own UIDs', async () => {
-  const uids = [await start(), await start()].flatMap(uidsOf);
+  const uids = [await start('1.36'), await start('1.36')].flatMap(uidsOf);
   expect(uids.filter((uid, index) => uids.indexOf(uid) !== index)).toEqual([]);
 });

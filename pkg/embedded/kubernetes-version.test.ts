@@ -160,7 +160,7 @@ test('/metrics is served as protobuf on request from 1.37 on', async () => {
     ];
     return reply.resume().headers['content-type']?.split(';')[0];
   };
-  expect([await typeOf(await start({})), await typeOf(newer)]).toEqual([
+  expect([await typeOf(await start({ kubernetesVersion: '1.36' })), await typeOf(newer)]).toEqual([
     'text/plain',
     'application/vnd.google.protobuf',
   ]);

@@ -2,7 +2,12 @@ import { constants, generateKeyPair, generateKeyPairSync, sign, verify, type Key
 import { promisify } from 'node:util';
 import { parsePublicKey } from '../base/crypto/parse-keys.ts';
 import { attempt } from '../base/errors.ts';
-import { signatureAlgorithms, type KeyAlgorithm, type Signature, type SignatureAlgorithm } from '../base/x509/algorithms.ts';
+import {
+  signatureAlgorithms,
+  type KeyAlgorithm,
+  type Signature,
+  type SignatureAlgorithm,
+} from '../base/x509/algorithms.ts';
 import type { RequestDetails } from '../base/x509/request-details.ts';
 
 export interface KeyObjects {

@@ -24,7 +24,7 @@ export const dataVersionKey: ObjectKey = { namespace: '', name: 'kubernetes' };
 export function dataVersionRecord(version: KubernetesVersion): JsonObject | undefined {
   if (version === unrecordedVersion) return undefined;
   const { storageVersion: apiVersion, kind } = dataVersionResource;
-  return { apiVersion, kind, metadata: { name: dataVersionKey.name }, version };
+  return { kind, apiVersion, metadata: { name: dataVersionKey.name }, version };
 }
 
 export function isDataVersionRecord({ apiVersion, kind }: JsonObject): boolean {

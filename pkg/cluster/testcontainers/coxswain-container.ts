@@ -66,7 +66,7 @@ export class CoxswainContainer extends GenericContainer {
   }
 
   /**
-   * Selects the Kubernetes version: `1.34` to `1.38`. Default: the version of the saved cluster, or else 1.36. `start`
+   * Selects the Kubernetes version: `1.34` to `1.38`. Default: the version of the saved cluster, or else 1.38. `start`
    * rejects if the saved cluster has a later version and would lose data.
    */
   withKubernetesVersion(version: string): this {

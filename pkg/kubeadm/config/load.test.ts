@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
+import { defaultGitVersion } from '../../base/kubernetes-version.ts';
 import { kubeProxyConfiguration } from '../cluster/node-daemons.ts';
 import { componentPod } from '../control-plane/static-pods.ts';
 import { kubeletConfiguration } from '../kubelet/kubelet-files.ts';
@@ -21,7 +22,7 @@ test('unset fields get defaults', () => {
   });
   expect(cluster).toMatchObject({
     controlPlaneEndpoint: 'api.example:6443',
-    kubernetesVersion: 'v1.36.2',
+    kubernetesVersion: defaultGitVersion,
     etcd: { local: { dataDir: '/var/lib/etcd' } },
     networking: { podSubnet: '172.16.0.0/16', serviceSubnet: '10.96.0.0/12', dnsDomain: 'cluster.local' },
   });
@@ -143,8 +144,8 @@ test('join requires a discovery method', () => {
 });
 
 test('kubeadm deploys the release that it follows for each supported version', () => {
-  for (const requested of ['', 'stable-1', 'stable-1.36', 'v1.36.0', '1.36.9'])
-    expect(resolveVersion(requested)).toBe('v1.36.2');
+  for (const requested of ['', 'stable-1']) expect(resolveVersion(requested)).toBe(defaultGitVersion);
+  for (const requested of ['stable-1.36', 'v1.36.0', '1.36.9']) expect(resolveVersion(requested)).toBe('v1.36.2');
   for (const requested of ['1.37', 'v1.37.3', 'stable-1.37']) expect(resolveVersion(requested)).toBe('v1.37.0');
   expect(() => resolveVersion('v1.33.0')).toThrow('supports only the minor versions 1.34 to 1.38, not v1.33.0');
   expect(() => resolveVersion('newest')).toThrow(`doesn't match patterns`);

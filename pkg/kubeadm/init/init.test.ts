@@ -53,6 +53,10 @@ test('control plane files are written where the components expect them', async (
 kind: InitConfiguration
 nodeRegistration: {taints: [], criSocket: /run/x.sock, kubeletExtraArgs: [{name: v, value: "4"}]}
 ---
+apiVersion: kubeadm.k8s.io/v1beta4
+kind: ClusterConfiguration
+kubernetesVersion: v1.36.2
+---
 apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
 maxPods: 50

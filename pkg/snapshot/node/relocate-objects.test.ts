@@ -71,7 +71,7 @@ test('a restored control plane has all objects of the snapshot, and its own addr
     );
   // Clients treat an absent list and `null` alike.
   const text = (snapshot: Snapshot): string =>
-    jsonText([...objects(snapshot)]).replaceAll(/,"\w+":null|"\w+":null,?/g, '');
+    jsonText(Object.fromEntries(objects(snapshot))).replaceAll(/,"\w+":null|"\w+":null,?/g, '');
   expect(JSON.parse(text(read))).toEqual(JSON.parse(text(first)));
   const [[slice, service]] = await begin(
     (client) =>
