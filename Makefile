@@ -1,4 +1,4 @@
-# Run `make help` to list the targets, and `make deps` to install what they need.
+# Run `make help` to list the main targets, `make help-all` to list all, and `make deps` to install what they need.
 SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
@@ -37,7 +37,20 @@ OWN_CLUSTER := --state-dir=.coxswain $(call value_flag,NODE_DRIVER,driver)
 # Every target outside dist is phony. Targets that have the same recipe get it under "Shared recipes".
 .PHONY: $(shell sed -n 's/^\([a-z][a-z0-9_-]*\):.*/\1/p' $(MAKEFILE_LIST))
 
+# "make help" shows these targets, in this order.
+CLUSTER_TARGETS := demo up status shell load dashboard stop down
+CONTRIBUTOR_TARGETS := deps build static unit test test-all package
+describe_targets = for target in $(1); do \
+  awk -F':.*\#\# ' -v name=$$target '$$1 == name && NF > 1 {printf "  %-11s%s\n", $$1, $$2}' $(MAKEFILE_LIST); done
+
 help:
+	@printf 'Usage: make TARGET [VARIABLE=value ...]\n\nClusters (in .coxswain):\n'
+	@$(call describe_targets,$(CLUSTER_TARGETS))
+	@printf '\nContributors:\n'
+	@$(call describe_targets,$(CONTRIBUTOR_TARGETS))
+	@printf '\nRun "make help-all" to list every target.\n'
+
+help-all:
 	@echo 'Usage: make TARGET [VARIABLE=value ...]'
 	@awk -F':.*## ' '/^##@ / {printf "\n%s:\n", substr($$0, 5)} /^[a-z0-9-]+:.*## / {printf "  %-19s%s\n", $$1, $$2}' \
 	  $(MAKEFILE_LIST)
