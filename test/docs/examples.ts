@@ -14,6 +14,7 @@ const controlPlane = 'cmd/control-plane/examples.integration.test.ts';
 const images = 'test/e2e/registries/own-images.e2e.test.ts';
 const kind = 'test/docs/kind.e2e.test.ts';
 const recipes = 'test/e2e/containers/recipes.test.ts';
+const smoke = 'test/e2e/smoke/cluster.smoke.test.ts';
 const operators = 'test/docs/check-operator.slow.test.ts';
 
 /**
@@ -26,6 +27,7 @@ export const examples: Readonly<Record<string, string | Readonly<Record<string, 
     'make demo': 'test/platforms/hosts/new-user.sh',
     'make test': { reason: 'runs these tests' },
     'coxswain create dev': clusters,
+    'coxswain image build': smoke,
     '--install-links': installed,
     "from 'coxswain/testing'": installed,
   },
@@ -42,7 +44,7 @@ export const examples: Readonly<Record<string, string | Readonly<Record<string, 
     'vpa.yaml': running,
   },
   'docs/images.md': {
-    'coxswain image build': 'test/e2e/smoke/cluster.smoke.test.ts',
+    'coxswain image build': smoke,
     'coxswain load app:1': images,
     'coxswain image list': images,
     'docker push': images,

@@ -13,6 +13,7 @@ let command = '';
 
 const coxswain = (...args: readonly string[]): Promise<string> => user.run([command, ...args]);
 const kubectl = (args: readonly string[], input?: string) => user.run([command, 'kubectl', ...args], input);
+const type = (script: string) => user.run(['sh', '-ec', `PATH=${user.home}/.local/bin:$PATH; cd; ${script}`]);
 const app = new SampleApp(kubectl);
 
 beforeAll(async () => {
@@ -51,10 +52,19 @@ testNodeLayout(kubectl, 'w2-k8s');
 test(
   'an edited file reaches a pod, as in docs/images.md',
   async () => {
-    const path = `PATH=${user.home}/.local/bin:$PATH`;
-    const type = (script: string) => user.run(['sh', '-ec', `${path}; cd; ${script}`]);
     const responses = await followBuildLoop(blockOf('docs/images.md', 'coxswain image build'), type);
     expect(responses).toEqual(['first\n', 'second\n']);
+  },
+  startTimeoutMs,
+);
+
+test(
+  "the README's commands build and run that project",
+  async () => {
+    expect(await type(`cd project; ${blockOf('README.md', 'coxswain image build')}`)).toContain(
+      'successfully rolled out',
+    );
+    await kubectl(['delete', 'deployment', 'app']);
   },
   startTimeoutMs,
 );
