@@ -20,7 +20,7 @@ export const profiles = {
     },
     hasAnyPort: true,
   },
-  // The course's exercises name the nodes' addresses.
+  // Tutorials for the Vagrant cluster name the nodes' addresses.
   make: { spec: { nodeNetwork: nodeNetworkCidr } },
   library: { spec: {} },
 } as const satisfies Readonly<Record<string, Profile>>;
