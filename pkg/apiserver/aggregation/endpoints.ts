@@ -2,6 +2,7 @@ import { withoutTrailingSlashes } from '../../api/text.ts';
 import { sha512Hex } from '../../base/digest.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
+import { ApiError } from '../contracts/api-error.ts';
 import { documentBytes, encodeJson } from '../responses/document-bytes.ts';
 import { heavyLoad } from '../responses/slices.ts';
 import { negotiate } from '../responses/negotiate.ts';
@@ -93,14 +94,24 @@ export async function remoteGroup(
   if (prefix !== 'apis' || group === undefined || more.length > 0) return undefined;
   const remote = aggregator.remoteVersions.filter((one) => one.group === group);
   if (remote.length === 0) return undefined;
-  const known = await own();
-  const object = mergedGroup(known.kind === 'object' ? known.object : undefined, group, remote);
+  const object = mergedGroup(await localGroup(own), group, remote);
   return {
     kind: 'object',
     status: 200,
     object: { kind: 'APIGroup', apiVersion: 'v1', ...object },
     representation: negotiate(exchange.headers.accept, exchange.headers['user-agent'] ?? '', exchange.info.query),
   };
+}
+
+/** Returns this server's own APIGroup, if it has one. From 1.38 on, a missing path is an error. */
+async function localGroup(own: () => Promise<ApiResponse>): Promise<JsonObject | undefined> {
+  try {
+    const response = await own();
+    return response.kind === 'object' ? response.object : undefined;
+  } catch (err) {
+    if (err instanceof ApiError && err.status === 404) return undefined;
+    throw err;
+  }
 }
 
 const protobufType = 'application/com.github.proto-openapi.spec.v2.v1.0+protobuf';
