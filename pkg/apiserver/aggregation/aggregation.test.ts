@@ -1,6 +1,8 @@
 import { connect as connectTls } from 'node:tls';
+import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import { metricsV1ApiServices } from '../../api/metrics-v1-api-service.ts';
 import { onDemandAnnotation } from '../../api/on-demand.ts';
+import { kubernetesVersions } from '../../base/kubernetes-version.ts';
 import { metricsApiService } from '../../client/metrics-api-service.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { freePort } from '../../base/testing/free-ports.ts';
@@ -435,6 +437,18 @@ test('versions of this server are always available; those of custom resources ar
   });
   await server.send('DELETE', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions/widgets.shop.example.com');
   await server.until(async () => (await server.send('GET', `${services}/v1.shop.example.com`)).status === 404);
+});
+
+test.each(kubernetesVersions)('in %s, a group that only another server has is described', async (version) => {
+  const versioned = new TestServer();
+  await versioned.start({ features: featuresOfVersion(version) });
+  try {
+    const body = registration('other.example.com', { namespace: 'kube-system', name: 'missing', port: 443 });
+    expect((await versioned.send('POST', services, { body })).status).toBe(201);
+    await versioned.until(async () => (await versioned.send('GET', '/apis/other.example.com/')).status === 200);
+  } finally {
+    await versioned.end();
+  }
 });
 
 describe('merging', () => {
