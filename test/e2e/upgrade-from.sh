@@ -3,8 +3,8 @@
 #
 # RELEASE is a commit, or a checkout that has been built. It creates a cluster of each TYPE: default, quick or docker.
 # While that runs, this checkout's build replaces the package, as npm does. The cluster must keep its objects, volumes,
-# images and CNI plugins through a start, an upgrade, a version change, a new worker and a restart. RELEASE must then
-# restore its snapshot whole, or reject it.
+# images and CNI plugins through a start, an upgrade, a new worker, a restart and the changes to Kubernetes 1.37 and
+# 1.38. RELEASE must then restore its snapshot whole, or reject it.
 #
 # The same rule holds for the other saved files, if RELEASE is 2.1.0 or later. The TYPE "files" checks control-plane
 # state, recordings and the reports of check-operator, and "testcontainers" checks the snapshots of that module. The
@@ -54,8 +54,11 @@ check_images() {
   done
 }
 
+check_version() {
+  [[ $(cx kubectl get node m-k8s -o 'jsonpath={..kubeletVersion}') = v$1.* ]] || fail "the version is not $1 $2"
+}
+
 check_snapshot_in_release() {
-  cx save "$home/saved.tar"
   cx delete
   install_package "$release"
   if cx create --from "$home/saved.tar" 2> "$home/errors"; then
@@ -86,15 +89,17 @@ check_cluster() {
   load_image after:1
   cx start
   check_data 'after the start'
+  check_version 1.36 'after the start'
   # A restart is the upgrade of a quick cluster, and a Docker cluster of 2.0.0 has none.
   if [ "$type" = default ]; then
     cx upgrade
     check_data 'after the upgrade'
+    check_version 1.36 'after the upgrade'
   fi
   # The nodes of a Docker cluster of 2.0.0 restart once, to get the settings that were added since.
   [ "$type" = docker ] || [ "$(containers)" = "$before" ] || fail 'the containers have restarted'
   cx upgrade --kubernetes-version=1.37
-  [[ $(cx kubectl get node m-k8s -o 'jsonpath={..kubeletVersion}') = v1.37.* ]] || fail 'the version has not changed'
+  check_version 1.37 'after the change'
   cx start --workers=1
   check_images w1-k8s
   cx stop
@@ -103,6 +108,11 @@ check_cluster() {
   for node in m-k8s w1-k8s; do
     if grep -vxF "$(plugins $node)" <<< "$had"; then fail "$node lacks these CNI plugins"; fi
   done
+  # The earlier release would reject a snapshot of 1.38 for its version alone.
+  cx save "$home/saved.tar"
+  cx upgrade --kubernetes-version=1.38
+  check_version 1.38 'after the second change'
+  check_data 'in 1.38'
   check_snapshot_in_release
   echo "ok: $type cluster"
 }
