@@ -1,4 +1,6 @@
+import { at } from '../../pkg/api/behavior.ts';
 import { jsonText } from '../../pkg/base/json-text.ts';
+import type { JsonObject } from '../../pkg/base/json.ts';
 import type { KubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import type { Difference } from './compare.ts';
 import type { Step } from './step.ts';
@@ -27,6 +29,20 @@ function followsFromZeroTime(difference: string, steps: readonly string[], upstr
   return isInvolved && /^.*(metadata\.(generation|managedFields)|isWritten|event\.namespace)\b/.test(difference);
 }
 
+interface VersionedCrd {
+  readonly body?: { readonly spec?: { readonly versions?: readonly JsonObject[] } };
+}
+
+/** Whether a step names a field of the spec that only some versions of the case's CRD have. */
+function namesFieldOfSomeVersions(_difference: string, [crd = '{}', ...writes]: readonly string[]): boolean {
+  const versions = (JSON.parse(crd) as VersionedCrd).body?.spec?.versions ?? [];
+  const fieldLists = versions.map((version) =>
+    Object.keys(at(version, 'schema', 'openAPIV3Schema', 'properties', 'spec', 'properties') ?? {}),
+  );
+  const partialFields = fieldLists.flat().filter((field) => fieldLists.some((fields) => !fields.includes(field)));
+  return partialFields.some((field) => writes.some((step) => new RegExp(`["/]${field}"`).test(step)));
+}
+
 const inEveryVersion: readonly KnownDifference[] = [
   {
     reason: 'Upstream also writes an object if only the times of its managers, or the defaults in its bytes, change.',
@@ -49,6 +65,12 @@ const inEveryVersion: readonly KnownDifference[] = [
     reason: "Upstream drops all managed fields if a custom resource has a field that another manager's version lacks.",
     difference: /^returns Thing with extra metadata\.managedFields\n/,
     steps: /\/v1\/(namespaces\/plain\/)?things.*\/v2\/|\/v2\/(namespaces\/plain\/)?things.*\/v1\//,
+  },
+  {
+    reason: "Upstream does not record a write's fields if another manager's version of the resource lacks one of them.",
+    difference: /^returns Thing with (other metadata\.managedFields|extra owner of )/,
+    steps: /\/v1\/(namespaces\/plain\/)?things\/.*\/v2\/|\/v2\/(namespaces\/plain\/)?things\/.*\/v1\//,
+    applies: namesFieldOfSomeVersions,
   },
   {
     reason: 'If a list has both invalid options and a selector that cannot be parsed, upstream reports the selector.',

@@ -22,6 +22,8 @@ import (
 )
 
 func main() {
+	// The name of the program becomes the field manager of its own writes.
+	os.Args[0] = "kube-apiserver"
 	settings := options.NewCustomResourceDefinitionsServerOptions(os.Stdout, os.Stderr)
 	recommended := settings.RecommendedOptions
 	recommended.Authentication = nil
