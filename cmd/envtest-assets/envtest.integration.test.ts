@@ -148,6 +148,15 @@ test('--help lists the flags that envtest uses to detect versions', () => {
   expect(has('kube-apiserver', 'insecure-port')).toBe(false);
 });
 
+test("the batch file's command runs 1.36 for an API that only that version has", () => {
+  const flags = ['--runtime-config=networking.k8s.io/v1beta1=true', '--help'];
+  const command = [coxswain(), 'envtest-assets', 'choose-and-serve', '1.38', '', ...flags];
+  const { status, stdout, stderr } = spawnSync(process.execPath, command, { encoding: 'utf8' });
+  expect(status).toBe(0);
+  expect(stderr).toContain('1.36');
+  expect(stdout).toContain('--secure-port');
+});
+
 test('envtest starts and stops the assets, and no controller runs by default', async () => {
   const { etcd, server, config } = await startLikeLibrary({});
   const api = config.makeApiClient(CoreV1Api);

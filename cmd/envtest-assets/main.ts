@@ -19,6 +19,11 @@ export async function main(argv: readonly string[]): Promise<void> {
     await serveWithControllers(argv.slice(1));
     return;
   }
+  if (argv[0] === 'choose-and-serve') {
+    const { serveChosenVersion } = await import('./serve.ts');
+    await serveChosenVersion(argv.slice(1));
+    return;
+  }
   if (argv[0] === 'choose-version') {
     const { printVersionForFlags } = await import('./choose-version.ts');
     printVersionForFlags(argv.slice(1));

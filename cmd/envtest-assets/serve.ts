@@ -2,10 +2,12 @@ import { randomBytes } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { stringify } from 'yaml';
+import { emulatedVersionFlags } from '../../pkg/base/flags/emulated-version-flag.ts';
 import { parseOptions } from '../../pkg/base/options.ts';
 import { main as runApiServer } from '../kube-apiserver/main.ts';
 import { optionRows } from '../kube-apiserver/options.ts';
 import { main as runControllers } from '../kube-controller-manager/main.ts';
+import { versionForFlags } from './choose-version.ts';
 
 /**
  * Runs the API server with envtest's flags, and the controllers in the same process. The controllers authenticate with
@@ -35,6 +37,15 @@ export async function serveWithControllers([controllers = '', ...argv]: readonly
       ...(key === undefined ? [] : [`--service-account-private-key-file=${key}`]),
     ]),
   ]);
+}
+
+/**
+ * Runs `envtest-assets choose-and-serve DEFAULT CONTROLLERS FLAG...`. A batch file cannot capture the output of
+ * `choose-version`, because cmd.exe would split the flags at their commas and equals signs.
+ */
+export function serveChosenVersion([defaultVersion = '', controllers = '', ...args]: readonly string[]): Promise<void> {
+  const flags = [...emulatedVersionFlags(versionForFlags(defaultVersion, args)), ...args];
+  return controllers === '' ? runApiServer(flags) : serveWithControllers([controllers, ...flags]);
 }
 
 /** Skips TLS verification: only envtest has the serving CA, and the server is this process. */

@@ -52,6 +52,8 @@ test.each(kubernetesVersions)('stored flags name %s', (version) => {
 test('envtest assets keep the default of the release that wrote them', () => {
   const scripts = assetScripts({ node: 'node', start: 'start.cjs', controllers: '' }, 'linux');
   expect(scripts['kube-apiserver']).toContain('version=1.37\n');
+  const batchFiles = assetScripts({ node: 'node', start: 'start.cjs', controllers: '' }, 'win32');
+  expect(batchFiles['kube-apiserver.cmd']).toContain('choose-and-serve 1.37 ');
 });
 
 test('a component whose manifest names no version runs 1.36', () => {

@@ -34,9 +34,22 @@ setInterval(() => {
 }, 200).unref();
 `;
 
-function windowsScripts(parts: AssetParts): Readonly<Record<string, string>> {
-  const { node, start, controllers, kubernetesVersion = defaultKubernetesVersion } = parts;
+/** Returns the lines of a batch file that start the API server, with the controllers in %controllers%. */
+function windowsServerLines(program: string, kubernetesVersion: KubernetesVersion | undefined): readonly string[] {
+  if (kubernetesVersion === undefined) {
+    return [`${program} envtest-assets choose-and-serve ${defaultKubernetesVersion} "%controllers%" %*`];
+  }
   const args = [...emulatedVersionFlags(kubernetesVersion), '%*'].join(' ');
+  return [
+    'if not defined controllers goto alone',
+    `${program} envtest-assets serve "%controllers%" ${args}`,
+    'exit /b',
+    ':alone',
+    `${program} kube-apiserver ${args}`,
+  ];
+}
+
+function windowsScripts({ node, start, controllers, kubernetesVersion }: AssetParts): Readonly<Record<string, string>> {
   const program = `${batchQuote(node)} --require "%~dp0end-with-parent.cjs" ${batchQuote(start)}`;
   // The code page makes cmd.exe read paths as UTF-8.
   const script = (...lines: readonly string[]): string => ['@echo off', 'chcp 65001 > nul', ...lines, ''].join('\r\n');
@@ -47,11 +60,7 @@ function windowsScripts(parts: AssetParts): Readonly<Record<string, string>> {
       `set "controllers=${controllers}"`,
       `if defined ${controllersVariable} set "controllers=%${controllersVariable}%"`,
       'if "%~1"=="--help" set controllers=',
-      'if not defined controllers goto alone',
-      `${program} envtest-assets serve "%controllers%" ${args}`,
-      'exit /b',
-      ':alone',
-      `${program} kube-apiserver ${args}`,
+      ...windowsServerLines(program, kubernetesVersion),
     ),
     'kubectl.cmd': script(`${program} kubectl %*`),
   };
