@@ -20,6 +20,10 @@ function isolate() {
   // Tests that install packages still need the user's registry settings.
   env.npm_config_userconfig ??= path.join(homedir(), '.npmrc');
   env.npm_config_cache ??= path.join(homedir(), '.npm');
+  // Otherwise Go would download and compile Kubernetes' libraries again in each run.
+  env.GOPATH ??= path.join(homedir(), 'go');
+  env.GOCACHE ??= path.join(env.XDG_CACHE_HOME ?? path.join(homedir(), '.cache'), 'go-build');
+  env.GOENV ??= path.join(env.XDG_CONFIG_HOME ?? path.join(homedir(), '.config'), 'go', 'env');
   for (const name of userSettings) delete env[name];
   const home = mkdtempSync(path.join(tmpdir(), 'coxswain-test-home-'));
   env.HOME = env.USERPROFILE = env.COXSWAIN_TEST_HOME = home;
