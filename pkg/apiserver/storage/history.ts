@@ -55,9 +55,12 @@ export class History {
     this.forget(revision);
     this.#floor = Math.max(this.#floor, revision);
   }
-  /** Drops changes up to `revision` to free memory. A watch from the last dropped change can still start. */
-  forget(revision: number): void {
-    this.#drop(this.#indexAfter(revision));
+  /**
+   * Drops changes up to `revision` to free memory, but not the `keptCount` latest ones. A watch from the last dropped
+   * change can still start.
+   */
+  forget(revision: number, keptCount = 0): void {
+    this.#drop(Math.min(this.#indexAfter(revision), Math.max(0, this.size - keptCount)));
   }
   #entry(index: number): Entry {
     return this.#entries[this.#start + index] as Entry;

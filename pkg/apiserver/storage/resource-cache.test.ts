@@ -130,7 +130,7 @@ describe('ResourceCache', () => {
     });
   });
 
-  test('the history has a limit of bytes, does not keep JSON texts, and expires while nothing changes', () => {
+  test('the history has a limit of bytes, and does not keep JSON texts', () => {
     const cache = new ResourceCache({ historyEventsMax: 1000, historyBytesMax: 100_000, watcherEventsMax: 100 });
     cache.reset([], 1);
     const large = (i: number): JsonObject => ({ ...object(i), data: 'x'.repeat(10_000) });
@@ -144,15 +144,19 @@ describe('ResourceCache', () => {
     expect(JSON.parse(past?.json.toString() ?? '')).toMatchObject({ data: 'x'.repeat(10_000) });
     expect([past?.jsonBytes, past?.life]).toEqual([0, undefined]);
     expect(cache.get(keyOf('a/1'))?.life).toBe(cache.get(keyOf('a/1'))?.life);
+  });
 
-    cache.age();
-    cache.apply([{ key: keyOf('a/2'), object: object(1), revision: 200 }]);
+  test('changes expire while nothing changes, except for the latest 100, which stay until a compaction', () => {
+    const cache = new ResourceCache({ historyEventsMax: 1000, historyBytesMax: 10_000_000, watcherEventsMax: 100 });
+    cache.reset([], 1);
+    for (let i = 0; i < 150; i++) cache.apply([{ key: keyOf('a/1'), object: object(i), revision: 2 + i }]);
     for (let i = 0; i < 3; i++) cache.age();
-    expect([cache.floor, cache.list({}, 101)?.items.length]).toEqual([101, 1]);
-    cache.age();
-    cache.progress(300);
+    expect(cache.floor).toBe(1);
     for (let i = 0; i < 9; i++) cache.age();
-    expect([cache.historyBytes, cache.floor]).toEqual([0, 200]);
+    expect(cache.floor).toBe(51);
+    expect(cache.list({}, 51)?.items).toHaveLength(1);
+    cache.trim(151);
+    expect(cache.historyBytes).toBe(0);
   });
 
   test.each([

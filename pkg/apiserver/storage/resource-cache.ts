@@ -53,6 +53,8 @@ export interface StoredChange {
 const eventBytes = 300;
 /** A change is dropped after this many calls of `age`. */
 const agesKept = 3;
+/** As upstream, the history keeps this many changes of any age, so that a slow client of a quiet resource can resume. */
+const changesKept = 100;
 
 export interface CacheWatch {
   readonly namespace: string;
@@ -303,7 +305,7 @@ export class ResourceCache {
    */
   age(): void {
     this.#marks.push(this.#revision);
-    if (this.#marks.length > agesKept) this.#history.forget(this.#marks.shift() as number);
+    if (this.#marks.length > agesKept) this.#history.forget(this.#marks.shift() as number, changesKept);
   }
 
   /** Ends every watch. With an error, watchers throw it after their queued events. */
