@@ -218,7 +218,11 @@ describe('global flags', () => {
   });
 
   test('--match-server-version rejects only a different version', async () => {
-    expect((await kubectl('get namespaces --match-server-version')).code).toBe(0);
+    const matching = await startControlPlane({ controllers: [], scheduler: false });
+    const kubeconfig = file('matching', matching.kubeconfig);
+    const { code } = await kubectl(`get namespaces --match-server-version --kubeconfig=${kubeconfig}`);
+    await matching.stop();
+    expect(code).toBe(0);
     const server = createServer((_, response) => response.end('{"gitVersion":"v1.2.3"}'));
     await once(server.listen(0, '127.0.0.1'), 'listening');
     const flags = `--match-server-version --server=http://127.0.0.1:${String((server.address() as AddressInfo).port)}`;

@@ -5,9 +5,19 @@ import { runTrial, testConflicts } from '../client/testing/idempotence/conflicts
 import { MemoryCluster } from '../client/testing/idempotence/memory-cluster.ts';
 import { inOrder, type Step } from '../client/testing/idempotence/steps.ts';
 import { uncoveredWrites } from '../client/testing/idempotence/uncovered-writes.ts';
-import { gpu, node, others, pod, scheduler, trials } from './testing/scheduler-trials.ts';
+import {
+  gpu,
+  node,
+  others,
+  pod,
+  scheduler,
+  schedulerOfVersion,
+  trials,
+  trialsOf138,
+} from './testing/scheduler-trials.ts';
 
 for (const [name, trial] of trials) testConflicts(name, scheduler, trial);
+for (const [name, trial] of trialsOf138) testConflicts(name, schedulerOfVersion('1.38'), trial);
 
 const extended = (name: string): Trial => ({
   start: inOrder(node, gpu, pod(name, { 'example.com/gpu': '1' })),
@@ -20,6 +30,7 @@ test('every write is covered', async () => {
   const conflict: Step = ({ server }) => server.failNext(6, 409, 'Conflict', (_, url) => url.endsWith('/user/status'));
   const undone = { others, start: inOrder(extended('user').start as Step, conflict) };
   const cases = [...trials.map(([, trial]) => trial), undone].map((trial) => [scheduler, trial] as const);
+  for (const [, trial] of trialsOf138) cases.push([schedulerOfVersion('1.38'), trial]);
   // The count of a repeated Event is not part of the state that the trials compare.
   expect(await uncoveredWrites(__dirname, cases)).toEqual([expect.stringMatching(/^framework.pod-events/)]);
 });

@@ -1,5 +1,6 @@
 import { claimFinalizer } from '../../api/devices/resource-claims.ts';
 import { featuresOfVersion } from '../../api/features/features-of-version.ts';
+import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { runServices } from '../../base/lifecycle.ts';
 import {
   deviceClasses,
@@ -17,10 +18,14 @@ import type { Component } from '../../client/testing/idempotence/memory-cluster.
 import { change, create, inOrder, remove, type Step } from '../../client/testing/idempotence/steps.ts';
 import { buildScheduler } from '../scheduler-parts.ts';
 
-export const scheduler: Component = (client, deps, signal) => {
-  const parts = buildScheduler(client, 'host', deps, { features: featuresOfVersion('1.36') });
-  return runServices([...parts.informers, parts.scheduler], signal);
-};
+export function schedulerOfVersion(version: KubernetesVersion): Component {
+  return (client, deps, signal) => {
+    const parts = buildScheduler(client, 'host', deps, { features: featuresOfVersion(version) });
+    return runServices([...parts.informers, parts.scheduler], signal);
+  };
+}
+
+export const scheduler: Component = schedulerOfVersion('1.36');
 
 export const node = inOrder(
   create(namespaces, 'default'),
@@ -92,7 +97,32 @@ export const starts: Readonly<Record<string, Step>> = {
     claimUser,
   ),
 };
-/** Scenarios that together reach every write of the scheduler. */
+
+const startsOf138: Readonly<Record<string, Step>> = {
+  'a deferred resize that fits': inOrder(
+    pod('growing', { cpu: '1' }, { nodeName: 'one' }),
+    change(pods, 'growing', {
+      status: { phase: 'Running', conditions: [{ type: 'PodResizePending', status: 'True', reason: 'Deferred' }] },
+    }),
+  ),
+  'a device that adds memory': inOrder(
+    change(nodes, 'one', { status: { declaredFeatures: ['DRAExtraNodeAllocatableResources'] } }),
+    gpu,
+    change(resourceSlices, 'one', {
+      spec: { devices: [{ name: 'a', nodeAllocatableResources: { memory: { overhead: { perPod: '1Mi' } } } }] },
+    }),
+    create(resourceClaims, 'gpu', { spec: claimSpec, status: {} }),
+    claimUser,
+  ),
+};
+
+/** Scenarios that reach the writes that 1.38 has added. */
+export const trialsOf138 = Object.entries(startsOf138).map(([name, step]): readonly [string, Trial] => [
+  name,
+  { start: inOrder(node, step), others },
+]);
+
+/** Scenarios that together reach every write of the scheduler of 1.36. */
 export const trials = Object.entries(starts).map(([name, step]): readonly [string, Trial] => [
   name,
   { start: inOrder(node, step), others },

@@ -188,7 +188,10 @@ const title = program === undefined ? 'not fetched: make deps' : 'the same words
 
     test.each(commands)('%s', async (line) => {
       const wanted = comparable(await upstream(line));
-      expect(comparable(await own(line))).toEqual(wanted);
+      // Upstream's kubectl is 1.36. On a later server, the built-in one describes probes as 1.37 does.
+      const probeFormat = version === '1.36' ? '$&' : 'successThreshold=$1 failureThreshold=$2';
+      const stdout = wanted.stdout.replaceAll(/#success=(\d+) #failure=(\d+)/g, probeFormat);
+      expect(comparable(await own(line))).toEqual({ ...wanted, stdout });
     });
   },
 );

@@ -117,7 +117,8 @@ func listInPages(ctx context.Context, client clients) error {
 	return err
 }
 
-// electLeader lets two candidates lead in turn. The Lease outlasts the step, so the first one must have released it.
+// electLeader lets two candidates lead in turn. The Lease is short, because client-go fails to release it if
+// the cancellation interrupts a renewal.
 func electLeader(ctx context.Context, client clients) error {
 	for _, identity := range []string{"first", "second"} {
 		term, resign := context.WithCancel(ctx)
@@ -127,8 +128,8 @@ func electLeader(ctx context.Context, client clients) error {
 				Client:     client.CoordinationV1(),
 				LockConfig: resourcelock.ResourceLockConfig{Identity: identity},
 			},
-			LeaseDuration:   time.Hour,
-			RenewDeadline:   time.Minute,
+			LeaseDuration:   10 * time.Second,
+			RenewDeadline:   8 * time.Second,
 			RetryPeriod:     time.Second,
 			ReleaseOnCancel: true,
 			Callbacks: leaderelection.LeaderCallbacks{
