@@ -108,7 +108,7 @@ check_cluster() {
   for node in m-k8s w1-k8s; do
     if grep -vxF "$(plugins $node)" <<< "$had"; then fail "$node lacks these CNI plugins"; fi
   done
-  # The earlier release would reject a snapshot of 1.38 for its version alone.
+  # Releases up to 2.2.0 would reject a snapshot of 1.38 for its version alone.
   cx save "$home/saved.tar"
   cx upgrade --kubernetes-version=1.38
   check_version 1.38 'after the second change'

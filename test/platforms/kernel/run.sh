@@ -28,7 +28,10 @@ for directory in ${IMAGES:-} ${MANIFESTS:-}; do
 done
 source test/platforms/steps.sh
 source test/platforms/virtual-machine.sh
-for checks in cluster image podman root; do source "$here/$checks-checks.sh"; done
+source "$here/cluster-checks.sh"
+source "$here/image-checks.sh"
+source "$here/podman-checks.sh"
+source "$here/root-checks.sh"
 
 if [ "${IN_NETWORK:-}" != yes ]; then
   for program in qemu-system-x86_64 debootstrap ssh; do
