@@ -37,7 +37,7 @@ test('former Make targets and variables run the same commands as the current one
   const make = (words: string): string =>
     execFileSync('make', words.split(' '), { cwd: path.join(__dirname, '../..'), encoding: 'utf8' });
   const plan = (words: string): string => make(`--dry-run --no-print-directory ${words}`);
-  const help = make('help');
+  const help = make('help-all');
   for (const [former, current] of Object.entries({
     cut: 'disconnect',
     page: 'dashboard',
