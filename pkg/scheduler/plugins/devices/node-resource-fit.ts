@@ -5,10 +5,9 @@ import { compareQuantities } from '../../../api/quantity.ts';
 import { podRequests } from '../../../api/resources.ts';
 import type { Pod } from '../../../generated/types/core-v1.ts';
 import type { AllocationResult, ResourceClaim } from '../../../generated/types/resource-v1.ts';
-import type { OwnClaim } from '../../framework/device-claims.ts';
+import { type OwnClaim, withExtraResources } from '../../framework/device-claims.ts';
 import type { NodeRejection } from '../../framework/framework.ts';
 import { declares, type NodeState, podAmounts } from '../../framework/node-state.ts';
-import { withExtraResources } from '../../framework/device-claims.ts';
 import { extraResourcesFor, type UsedDevice } from './extra-resources.ts';
 import type { Pools } from './pools.ts';
 
