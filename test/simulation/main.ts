@@ -55,9 +55,9 @@ async function runHere(first: number, count: number, done: (result: RunResult) =
 
 /**
  * Errors are frequent results here, and their stack traces cost a fifth of the time. A failed seed is run again with
- * stack traces for its report.
+ * stack traces for its report. Nearly all objects are short-lived, so a large young generation saves time too.
  */
-const workerFlags = ['--stack-trace-limit=0'];
+const workerFlags = ['--stack-trace-limit=0', '--min-semi-space-size=64', '--max-semi-space-size=64'];
 
 /** Runs the seeds in one process per CPU. Each process requests more seeds when it is done. */
 async function runInProcesses(first: number, count: number, totals: Totals): Promise<void> {
