@@ -74,7 +74,7 @@ export interface SyncOutcome {
   readonly isFinished?: true;
 }
 
-const resizeRetryMs = 10_000;
+const resizeBackoff = { baseMs: 10_000, factor: 1, maxMs: 10_000, jitter: 0.5 };
 /** Upstream waits 10 to 15 seconds after every failure. The first retries come sooner, because many failures pass. */
 const startBackoff = { baseMs: 1000, factor: 2, maxMs: 10_000, jitter: 0.5 };
 
@@ -85,6 +85,8 @@ export class PodRuntime {
   readonly #waiting = new Map<string, Map<string, WaitingReason>>();
   /** By pod UID and container name. */
   readonly #startRetries = new Map<string, Map<string, RetrySchedule>>();
+  /** By pod UID. */
+  readonly #resizeRetries = new Map<string, RetrySchedule>();
   constructor(deps: PodRuntimeDeps) {
     this.#deps = deps;
     const { restartDelayMsMax: maxMs } = deps;
@@ -96,14 +98,15 @@ export class PodRuntime {
     return this.#waiting.get(uid) ?? new Map();
   }
 
-  /** Lets the next sync retry the containers that failed to start. Crashes and failed pulls keep their back-off. */
+  /** Lets the next sync retry a failed start or resize. Crashes and failed pulls keep their back-off. */
   retryNow(uid: string): void {
     this.#startRetries.delete(uid);
+    this.#resizeRetries.delete(uid);
   }
 
   forgetPod(uid: string): void {
     this.#waiting.delete(uid);
-    this.#startRetries.delete(uid);
+    this.retryNow(uid);
     this.#backoff.forget(`${uid}/`);
   }
 
@@ -148,7 +151,8 @@ export class PodRuntime {
     const changed = actions.createSandbox || actions.containersToKill.length > 0;
     const current = changed ? await cache.refresh(uid) : state;
     if (changed) onProgress(current);
-    const retries = (await this.#resize(inputs, actions)) ? [] : [resizeRetryMs];
+    const resizeRetryMs = await this.#resize(inputs, actions);
+    const retries = resizeRetryMs === undefined ? [] : [resizeRetryMs];
     const toStart = [...actions.ephemeralToStart, ...actions.initToStart, ...actions.containersToStart];
     for (const container of toStart) {
       const retryMs = await this.#tryStart(inputs, container, { sandboxId, config, state: current }, state);
@@ -174,13 +178,16 @@ export class PodRuntime {
   }
 
   /**
-   * Resizes running containers first, because starting containers may need the freed resources. Returns false if it
-   * must be retried.
+   * Resizes running containers first, because starting containers may need the freed resources. After a failure,
+   * it returns the time until the next attempt.
    */
-  async #resize(inputs: SyncInputs, { containersToResize, createSandbox, attempt }: PodActions): Promise<boolean> {
+  async #resize(inputs: SyncInputs, actions: PodActions): Promise<number | undefined> {
+    const { containersToResize, createSandbox, attempt } = actions;
     const { pod } = inputs;
     const { resizer, allocations } = this.#deps;
     const uid = podUid(pod);
+    const remainingMs = this.#resizeRetries.get(uid)?.remainingMs ?? 0;
+    if (remainingMs > 0) return remainingMs;
     // A new cgroup already has the current limits.
     const isNew = createSandbox && attempt === 0;
     try {
@@ -191,11 +198,12 @@ export class PodRuntime {
         );
       await allocations.holdPod(uid, pod.spec.resources);
       await resizeVolumes(this.#deps, inputs, 'grow');
-      return true;
+      this.#resizeRetries.delete(uid);
+      return undefined;
     } catch (err) {
       this.#deps.stopping.throwIfAborted();
       allocations.failed(pod, errorText(err));
-      return false;
+      return getOrCompute(this.#resizeRetries, uid, () => new RetrySchedule(this.#deps)).fail(resizeBackoff);
     }
   }
 
