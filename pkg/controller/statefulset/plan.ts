@@ -178,6 +178,25 @@ export function podsWithManagedClaims(view: StatefulView): readonly Pod[] {
   return replicaSteps(view, arranged, ordered).blocked ? [...arranged.byOrdinal.values()] : view.pods;
 }
 
+/** Returns the pending replicas whose claims must exist now. With OrderedReady, only the lowest unhealthy one counts. */
+export function pendingReplicas(view: StatefulView): readonly Pod[] {
+  const { first, wanted, byOrdinal } = arrange(view);
+  const pending: Pod[] = [];
+  for (let ordinal = first; ordinal < first + wanted; ordinal++) {
+    const pod = byOrdinal.get(ordinal);
+    if (pod !== undefined && isHealthy(view, pod)) continue;
+    if (pod?.status?.phase === 'Pending' && !isPodTerminating(pod)) pending.push(pod);
+    if (view.set.spec.podManagementPolicy !== 'Parallel') break;
+  }
+  return pending;
+}
+
+/** Plans only the steps that restore the replicas, without scaling down or updating. */
+export function repairSteps(view: StatefulView): readonly StatefulStep[] {
+  if (isRecreating(view)) return statefulSteps(view);
+  return replicaSteps(view, arrange(view), view.set.spec.podManagementPolicy !== 'Parallel').steps;
+}
+
 /**
  * Plans the next deletion when scaling down. It stops at an unhealthy pod, unless that pod is the lowest unhealthy one
  * to delete: an administrator should look at the others before the set loses more pods.

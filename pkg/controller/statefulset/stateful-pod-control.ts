@@ -89,19 +89,22 @@ export class StatefulPodControl {
 
   /**
    * Updates the owners of the claims before pods are deleted, because a claim that should be deleted with its pod must
-   * be owned by it by then. Also recreates a deleted claim that a pending pod needs.
+   * be owned by it by then.
    */
   async updateClaims(set: StatefulSet, owned: readonly Pod[], signal: AbortSignal): Promise<void> {
     await tryEach(owned, async (pod) => {
       const ordinal = ordinalOf(set, pod) ?? 0;
-      if (pod.status?.phase === 'Pending' && pod.metadata.deletionTimestamp === undefined)
-        await this.#createClaims(set, ordinal, pod.metadata.name ?? '', signal);
       for (const { metadata } of volumeClaimsOf(set, ordinal)) {
         const claim = this.#claims.get(keyOf({ metadata }));
         const next = claim === undefined ? undefined : withRetentionOwner(claim, set, pod, ordinal);
         if (next !== undefined) await this.#client.update(persistentVolumeClaims, next, { signal });
       }
     });
+  }
+
+  /** Recreates the deleted claims that these pods need. */
+  async recreateClaims(set: StatefulSet, pending: readonly Pod[], signal: AbortSignal): Promise<void> {
+    await tryEach(pending, (pod) => this.#createClaims(set, ordinalOf(set, pod) ?? 0, pod.metadata.name ?? '', signal));
   }
 
   #hasStaleClaim(set: StatefulSet, ordinal: number, podName: string): boolean {

@@ -149,6 +149,38 @@ test('a deleted claim is recreated for a pending pod; a matching pod without an 
   });
 });
 
+describe('a pending pod whose claim is being deleted', () => {
+  async function holdSecondPod(rig: ControllerRig, podManagementPolicy: string): Promise<void> {
+    rig.server.seed(statefulSets, db('v1', { replicas: 2, podManagementPolicy }));
+    await rig.until('the first pod', () => rig.server.get(pods, 'x/db-0') !== undefined);
+    rig.server.change(pods, 'x/db-0', (old) => {
+      return { ...old, status: { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] } } as Pod;
+    });
+    await rig.until('the second pod', () => rig.server.get(pods, 'x/db-1') !== undefined);
+    rig.server.change(pods, 'x/db-1', (old) => ({ ...old, status: { phase: 'Pending' } }) as Pod);
+    rig.server.change(persistentVolumeClaims, 'x/data-db-1', (old) => {
+      return { ...old, metadata: { ...old.metadata, deletionTimestamp: '2020-01-01T00:00:00Z', finalizers: ['a/b'] } };
+    });
+    await rig.until('the claim is seen', () => rig.server.get(statefulSets, 'x/db')?.status.replicas === 2);
+  }
+
+  test.each(['OrderedReady', 'Parallel'])('is removed by a scale-down, with %s', async (policy) => {
+    await withRig([statefulSetController], async (rig) => {
+      await holdSecondPod(rig, policy);
+      rig.server.change(statefulSets, 'x/db', (old) => ({ ...old, spec: { ...old.spec, replicas: 1 } }));
+      await rig.until('scaled down', () => shown(rig) === 'db-0:v1');
+    });
+  });
+
+  test.each(['OrderedReady', 'Parallel'])('does not keep a lower replica from returning, with %s', async (policy) => {
+    await withRig([statefulSetController], async (rig) => {
+      await holdSecondPod(rig, policy);
+      rig.server.remove(pods, 'x/db-0');
+      await rig.until('recreated', () => shown(rig) === 'db-0:v1 db-1:v1');
+    });
+  });
+});
+
 test('a pod that is adopted gets the labels with its name and its ordinal', async () => {
   await withRig([statefulSetController], async (rig) => {
     rig.server.seed(pods, {

@@ -18,7 +18,9 @@ import { slowStart } from '../slow-start.ts';
 import { forgetAvailability, recordAvailability } from './availability-metrics.ts';
 import {
   ordinalOf,
+  pendingReplicas,
   podsWithManagedClaims,
+  repairSteps,
   rollsByStatus,
   statefulStatus,
   statefulSteps,
@@ -144,10 +146,17 @@ class StatefulSetController {
     const steps = expectationsMet ? statefulSteps(view) : [];
     if (expectationsMet) {
       const made = new Map([current, update].map((revision) => [revision.metadata.name ?? '', revision]));
-      failure = await this.#control.updateClaims(set, podsWithManagedClaims(view), signal).then(
-        () => this.#execute(key, view, steps, made, signal),
+      const claimFailure = await this.#control.recreateClaims(set, pendingReplicas(view), signal).then(
+        () => undefined,
         (err: unknown) => err,
       );
+      // A replica that waits for its claim holds back a scale-down and an update, but not the other replicas.
+      const allowedSteps = claimFailure === undefined ? steps : repairSteps(view);
+      failure = await this.#control.updateClaims(set, podsWithManagedClaims(view), signal).then(
+        () => this.#execute(key, view, allowedSteps, made, signal),
+        (err: unknown) => err,
+      );
+      failure ??= claimFailure;
       const live = new Set([
         view.currentRevision,
         view.updateRevision,
