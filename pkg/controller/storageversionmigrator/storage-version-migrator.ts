@@ -2,7 +2,7 @@ import type { Features } from '../../api/features/features.ts';
 import { parseTime } from '../../api/meta/time.ts';
 import { sameTyped } from '../../base/same-json.ts';
 import type { ReconcileResult } from '../../base/workqueue.ts';
-import { readOrUndefined } from '../../client/client-error.ts';
+import { hasCode, readOrUndefined } from '../../client/client-error.ts';
 import { discoverResources } from '../../client/discovery.ts';
 import type { Informer } from '../../client/informer.ts';
 import type { Persisted, Resource } from '../../client/resource.ts';
@@ -53,6 +53,8 @@ class StorageVersionMigrator {
   readonly #context: ControllerContext;
   readonly #migrations: Informer<StorageVersionMigration>;
   readonly #ownWrites: OwnWrites;
+  /** The discovered resource of each running migration, by its UID. A retry then needs no discovery. */
+  readonly #resources = new Map<string, Resource>();
   readonly loop: ControllerLoop;
   constructor(context: ControllerContext) {
     this.#context = context;
@@ -66,6 +68,7 @@ class StorageVersionMigrator {
       reconcile: (target, signal) => this.#reconcile(target, signal),
     });
     this.#migrations.onChange(({ kind, object, previous }) => {
+      if (kind === 'deleted' || !isRunning(object)) this.#resources.delete(object.metadata.uid);
       // The report of a transient error must not end the back-off.
       if (kind === 'updated' && sameTyped(withoutMessages(object), withoutMessages(previous))) return;
       this.loop.queue.add(targetOf(object));
@@ -85,6 +88,21 @@ class StorageVersionMigrator {
   }
 
   async #migrate(migration: Migration, signal: AbortSignal): Promise<ReconcileResult | void> {
+    const resource = this.#resources.get(migration.metadata.uid);
+    if (resource === undefined) return this.#discover(migration, signal);
+    const checkpoint = migration.status.resourceVersion ?? '';
+    try {
+      if (checkpoint === '') await this.#recordCheckpoint(migration, resource, signal);
+      else await this.#rewrite(migration, resource, BigInt(checkpoint), signal);
+    } catch (err) {
+      // The version may no longer be served.
+      if (hasCode(err, 'notFound')) this.#resources.delete(migration.metadata.uid);
+      throw err;
+    }
+  }
+
+  /** Finds the migration's resource, and then takes the next step. */
+  async #discover(migration: Migration, signal: AbortSignal): Promise<ReconcileResult | void> {
     const { client, clock } = this.#context;
     const fail = (message: string): Promise<void> => this.#end(migration, { kind: 'Failed', message }, signal);
     const { group = '', resource: plural } = migration.spec.resource;
@@ -97,16 +115,24 @@ class StorageVersionMigrator {
       // Waiting as long as the migration is old doubles the delay each time.
       return { requeueAfterMs: Math.min(Math.max(recheckMs, ageMs), retryBackoff.maxMs) };
     }
-    const shown = `${group}/${resource.version}, Resource=${plural}`;
-    if (!requiredVerbs.every((verb) => resource.verbs.includes(verb)))
-      return fail(`resource "${shown}" does not support discovery operations: [${requiredVerbs.join(' ')}]`);
-    const checkpoint = migration.status.resourceVersion ?? '';
-    if (checkpoint !== '') return this.#rewrite(migration, resource, BigInt(checkpoint), signal);
+    if (!requiredVerbs.every((verb) => resource.verbs.includes(verb))) {
+      const verbs = requiredVerbs.join(' ');
+      return fail(`resource "${resourceText(resource)}" does not support discovery operations: [${verbs}]`);
+    }
+    // The migration may have been deleted during discovery.
+    if (this.#migrations.get(migration.metadata.name)?.metadata.uid !== migration.metadata.uid) return undefined;
+    this.#resources.set(migration.metadata.uid, resource);
+    return this.#migrate(migration, signal);
+  }
+
+  async #recordCheckpoint(migration: Migration, resource: Resource, signal: AbortSignal): Promise<void> {
+    const { client } = this.#context;
     const { resourceVersion } = await client.list({ ...resource, metadataOnly: true }, { limit: 1 }, { signal });
-    if (!/^[1-9]\d*$/.test(resourceVersion))
-      return fail(
-        `latest resourceVersion for ${shown} is not valid: resource version is not well formed: ${resourceVersion}`,
-      );
+    if (!/^[1-9]\d*$/.test(resourceVersion)) {
+      const cause = `resource version is not well formed: ${resourceVersion}`;
+      const message = `latest resourceVersion for ${resourceText(resource)} is not valid: ${cause}`;
+      return this.#end(migration, { kind: 'Failed', message }, signal);
+    }
     return this.#write(migration, { ...migration, status: { ...migration.status, resourceVersion } }, signal);
   }
 
@@ -161,6 +187,10 @@ class StorageVersionMigrator {
 }
 
 export const storageVersionMigrator: ControllerFactory = (context) => new StorageVersionMigrator(context).loop;
+
+function resourceText({ group, version, plural }: Resource): string {
+  return `${group}/${version}, Resource=${plural}`;
+}
 
 function withoutMessages({ metadata, status }: Migration): object {
   const conditions = status.conditions?.map((condition) => `${condition.type} ${condition.status}`);
