@@ -14,26 +14,32 @@ import type { ControllerContext, ControllerFactory } from '../contracts.ts';
 import { creationSkew } from '../instruments.ts';
 import { equalStatus, withoutEmptyFields } from '../equal-status.ts';
 import { ControllerLoop, enqueueChanges } from '../loop.ts';
+import { OwnWrites } from '../own-writes.ts';
 import { controllerReferenceTo } from '../pod-control.ts';
 import { type MissedTimes, missedTimes, nextSyncMs } from './missed-times.ts';
 import { parseSchedule, type Schedule } from './schedule.ts';
 import { ZoneClock } from './zone-clock.ts';
 
 const cleanupRetryMs = 300_000;
+const staleCacheRetryMs = 1000;
 
 /** Creates a Job at each time of a schedule and removes finished Jobs beyond the history limits. */
 export const cronJobController: ControllerFactory = (context) => {
   const cronInformer = context.informers.informer(cronJobs);
   const jobInformer = context.informers.informer(jobs, { indexes: { [controllerIndex]: controllerIndexValues } });
   const events = context.recorder('cronjob-controller');
+  const writes = new OwnWrites(context.clock);
   const loop = new ControllerLoop(context, {
     name: 'cronjob-controller',
     waitFor: [cronInformer, jobInformer],
     reconcile: async (key, signal) => {
       const cron = cronInformer.get(key);
-      if (cron === undefined) return undefined;
+      if (cron === undefined) return writes.forget(key);
+      // An outdated status would list the jobs that the last sync has deleted.
+      if (!writes.areSeen(key)) return { requeueAfterMs: staleCacheRetryMs };
       const owned = jobInformer.byIndex(controllerIndex, cron.metadata.uid);
-      return new CronJobSync(context, events, cron, owned).run(signal);
+      const sync = new CronJobSync(context, events, cron, owned);
+      return sync.run(signal).finally(() => writes.note(key, cronInformer, sync.cronJob));
     },
   });
   cronInformer.onChange(({ object, previous }) => {
@@ -82,6 +88,11 @@ class CronJobSync {
     this.#jobs = owned;
     this.#cron = cron;
     this.#status = cron.status ?? {};
+  }
+
+  /** The latest version that this sync has read or written. */
+  get cronJob(): Persisted<CronJob> {
+    return this.#cron;
   }
 
   async run(signal: AbortSignal): Promise<ReconcileResult | void> {

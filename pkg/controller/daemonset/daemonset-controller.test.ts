@@ -207,3 +207,20 @@ describe('daemonset controller', () => {
     });
   });
 });
+
+test('an old revision that still has pods counts toward the history limit', async () => {
+  await withRig([daemonSetController], async (rig) => {
+    const revisions = (): readonly unknown[] => rig.server.all(controllerRevisions).map(({ revision }) => revision);
+    const onDelete = (image: string): DaemonSet['spec'] => ({
+      ...agent(image).spec,
+      updateStrategy: { type: 'OnDelete' },
+    });
+    rig.server.seed(nodes, node('a'));
+    rig.server.seed(daemonSets, { ...agent('v1'), spec: onDelete('v1') });
+    await rig.until('the pod', () => rig.server.all(pods).length === 1);
+    rig.server.change(daemonSets, 'x/agent', (old) => ({ ...old, spec: onDelete('v2') }));
+    await rig.until('the second revision', () => revisions().join() === '1,2');
+    rig.server.change(daemonSets, 'x/agent', (old) => ({ ...old, spec: onDelete('v3') }));
+    await rig.until('only the revision with the pod is kept', () => revisions().join() === '1,3');
+  });
+});

@@ -257,11 +257,12 @@ class DaemonSetController {
     signal: AbortSignal,
   ): Promise<void> {
     const live = new Set([hashLabelOf(current), ...owned.map((pod) => pod.metadata.labels?.[revisionHashLabel] ?? '')]);
-    await removeRevisions(
-      this.#context.client,
-      expiredRevisions(revisions, live, set.spec.revisionHistoryLimit ?? defaultHistoryLimit),
-      signal,
-    );
+    // Unlike those of a StatefulSet, old revisions count toward the limit while they still have pods.
+    const oldInUse = revisions.filter((revision) => {
+      return revision.metadata.name !== current.metadata.name && live.has(hashLabelOf(revision));
+    });
+    const unusedMax = Math.max(0, (set.spec.revisionHistoryLimit ?? defaultHistoryLimit) - oldInUse.length);
+    await removeRevisions(this.#context.client, expiredRevisions(revisions, live, unusedMax), signal);
   }
 
   #forget(key: string): void {

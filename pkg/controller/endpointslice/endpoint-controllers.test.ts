@@ -90,6 +90,21 @@ test('Endpoints that a user created for a service without selector are mirrored,
   });
 });
 
+test('the Endpoints of an ExternalName service are mirrored only if it has no selector', async () => {
+  await withRig([endpointSliceMirroringController], async (rig) => {
+    rig.server.seed(services, service({ type: 'ExternalName', selector: undefined }));
+    rig.server.seed(endpoints, {
+      apiVersion: 'v1',
+      kind: 'Endpoints',
+      metadata: { namespace: 'x', name: 's' },
+      subsets: [{ addresses: [{ ip: '10.9.9.9' }], ports: [{ port: 80, protocol: 'TCP' }] }],
+    });
+    await rig.until('mirrored', () => addresses(rig) === '10.9.9.9');
+    rig.server.change(services, 'x/s', (old) => ({ ...old, spec: { ...old.spec, selector: { app: 'a' } } }));
+    await rig.until('gone', () => rig.server.all(endpointSlices).length === 0);
+  });
+});
+
 test('an event reports addresses that exceed the mirroring limit; slices of terminating Endpoints are kept', async () => {
   await withRig([endpointSliceMirroringController], async (rig) => {
     rig.server.seed(services, service({ selector: undefined, ports: [{ port: 80 }] }));

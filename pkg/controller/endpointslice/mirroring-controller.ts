@@ -10,7 +10,7 @@ import { ControllerLoop, enqueueChanges } from '../loop.ts';
 import { OwnWrites } from '../own-writes.ts';
 import { controllerReferenceTo } from '../pod-control.ts';
 import { portsKey } from './desired-slices.ts';
-import { selectsPods } from './service-pods.ts';
+import { hasSelector } from './service-pods.ts';
 import { managedByLabel, serviceNameLabel } from './slice-changes.ts';
 import { triggerAnnotation } from './trigger-times.ts';
 import { sameTyped } from '../../base/same-json.ts';
@@ -80,7 +80,7 @@ function isMirrored(
   service: Service | undefined,
   source: Persisted<Endpoints> | undefined,
 ): source is Persisted<Endpoints> {
-  if (service === undefined || source === undefined || selectsPods(service)) return false;
+  if (service === undefined || source === undefined || hasSelector(service)) return false;
   return (
     source.metadata.labels?.['endpointslice.kubernetes.io/skip-mirror'] !== 'true' &&
     source.metadata.annotations?.['control-plane.alpha.kubernetes.io/leader'] === undefined

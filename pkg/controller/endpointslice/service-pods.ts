@@ -8,11 +8,11 @@ export type AddressType = 'IPv4' | 'IPv6';
  * services.
  */
 export function selectsPods(service: Service): boolean {
-  return (
-    service.spec.selector !== undefined &&
-    Object.keys(service.spec.selector).length > 0 &&
-    service.spec.type !== 'ExternalName'
-  );
+  return hasSelector(service) && service.spec.type !== 'ExternalName';
+}
+
+export function hasSelector({ spec }: Service): boolean {
+  return Object.keys(spec.selector ?? {}).length > 0;
 }
 
 /** Runs for each pod change and each service in the namespace, so it does not allocate a selector. */

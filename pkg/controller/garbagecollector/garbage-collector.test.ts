@@ -234,6 +234,15 @@ describe('owner graph', () => {
     expect(decision(unblocked)).toEqual({ kind: 'delete', policy: 'Foreground', unblock: false });
   });
 
+  test('a dependent that a finalizer keeps after its foreground deletion still unblocks its owner', () => {
+    const graph = new OwnerGraph();
+    for (const finalizers of [['foregroundDeletion', 'hold'], ['hold']]) {
+      graph.observe(object('dependent', ['middle'], { deletionTimestamp: 't', finalizers }));
+    }
+    const decision = decide(object('middle', ['owner']), new Map([['owner', 'waiting']]), graph.dependentsOf('middle'));
+    expect(decision).toEqual({ kind: 'delete', policy: 'Foreground', unblock: true });
+  });
+
   test('foreground deletion checks the dependents, and the owner again when a dependent is gone', () => {
     const graph = new OwnerGraph();
     graph.observe(object('owner'));

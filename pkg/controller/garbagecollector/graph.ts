@@ -15,6 +15,8 @@ export interface GraphNode {
   readonly beingDeleted: boolean;
   /** In foreground deletion: the object is deleted after the dependents that block it. */
   readonly awaitsDependents: boolean;
+  /** Stays true if another finalizer keeps the object after its foreground deletion has finished. */
+  readonly hasAwaitedDependents: boolean;
   /** Its dependents are orphaned before it is deleted. */
   readonly orphansDependents: boolean;
 }
@@ -89,6 +91,7 @@ export class OwnerGraph {
     } = object.metadata;
     const previous = this.#nodes.get(uid);
     const beingDeleted = deletionTimestamp !== undefined;
+    const awaitsDependents = beingDeleted && finalizers.includes(foregroundFinalizer);
     const node: GraphNode = {
       uid,
       apiVersion: object.apiVersion,
@@ -98,7 +101,8 @@ export class OwnerGraph {
       virtual: false,
       owners,
       beingDeleted,
-      awaitsDependents: beingDeleted && finalizers.includes(foregroundFinalizer),
+      awaitsDependents,
+      hasAwaitedDependents: awaitsDependents || previous?.hasAwaitedDependents === true,
       orphansDependents: beingDeleted && finalizers.includes(orphanFinalizer),
     };
     this.#nodes.set(uid, node);
@@ -168,6 +172,7 @@ export class OwnerGraph {
       owners: [],
       beingDeleted: false,
       awaitsDependents: false,
+      hasAwaitedDependents: false,
       orphansDependents: false,
     });
   }
@@ -227,9 +232,10 @@ export function decide(
   const lost = [...of('dangling'), ...of('waiting')];
   if (of('solid').length > 0) return lost.length === 0 ? { kind: 'keep' } : { kind: 'dropReferences', uids: lost };
   if (of('waiting').length > 0 && dependents.length > 0) {
-    // Owners that form a cycle would wait for each other forever, so blocking is removed.
+    // Owners that form a cycle would wait for each other forever, so blocking is removed. As upstream does, this
+    // assumes a cycle if any dependent has been deleted in the foreground.
     const unblock =
-      dependents.some((dependent) => dependent.awaitsDependents) &&
+      dependents.some((dependent) => dependent.hasAwaitedDependents) &&
       owners.some(({ blockOwnerDeletion }) => blockOwnerDeletion === true);
     return { kind: 'delete', policy: 'Foreground', unblock };
   }

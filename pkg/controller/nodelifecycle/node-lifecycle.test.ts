@@ -249,6 +249,13 @@ test('pods that only the pod garbage collector removes', () => {
   expect(names(0)).toEqual(['stranded', 'unbound']);
 });
 
+test('a pod on a node that is out of service keeps the reason of its disruption', () => {
+  const taints = [{ key: 'node.kubernetes.io/out-of-service', effect: 'NoExecute' }];
+  const evicted = { ...pod('evicted', 'n'), metadata: { name: 'evicted', deletionTimestamp: 't' } } as Pod;
+  const outOfService = (): Node => node('n', 'False', { spec: { taints } });
+  expect(podsToRemove([evicted], outOfService, () => false, 0)).toEqual([{ pod: evicted }]);
+});
+
 test('conflicts neither repeat the NodeNotReady event nor prevent other pods from being marked', async () => {
   const deps = { clock: new SystemClock(), random: new SeededRandom(3), logger: silentLogger };
   const server = new FakeApiServer(deps);

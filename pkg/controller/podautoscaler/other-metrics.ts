@@ -14,6 +14,7 @@ import { replicasFor } from './replica-count.ts';
 import { replicasForTotal } from './replica-ratio.ts';
 import { targetKind } from './target-kind.ts';
 
+const customFetchFailure = 'unable to fetch metrics from custom metrics API';
 const customGroup = 'custom.metrics.k8s.io';
 const externalGroup = 'external.metrics.k8s.io';
 
@@ -47,7 +48,7 @@ async function customMetric(
     response = await client.raw<MetricValueList>('GET', path + text, undefined, { signal });
   } catch (err) {
     if (signal.aborted) throw err;
-    throw new Error('unable to fetch metrics from custom metrics API', { cause: err });
+    throw new Error(customFetchFailure, { cause: err });
   }
   return response;
 }
@@ -55,7 +56,10 @@ async function customMetric(
 function onlyItem({ items }: MetricValueList): MetricValueList['items'][number] {
   const [item] = items;
   if (item === undefined || items.length > 1) {
-    throw new Error(`the custom metrics API server returned ${items.length} results when we asked for exactly one`);
+    const cause = new Error(
+      `the custom metrics API server returned ${items.length} results when we asked for exactly one`,
+    );
+    throw new Error(customFetchFailure, { cause });
   }
   return item;
 }

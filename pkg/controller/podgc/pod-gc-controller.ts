@@ -17,7 +17,7 @@ const quarantineMs = 40_000;
 
 export interface PodRemoval {
   readonly pod: Pod;
-  /** Set when the pod did not finish by itself: the message of its DisruptionTarget condition. */
+  /** Set when the pod's node is gone: the message of its DisruptionTarget condition. */
   readonly disruptionMessage?: string;
 }
 
@@ -36,9 +36,7 @@ export function podsToRemove(
     const { nodeName = '' } = pod.spec;
     const deleted = pod.metadata.deletionTimestamp !== undefined;
     if (nodeName !== '' && lost(nodeName)) removals.push({ pod, disruptionMessage: 'PodGC: node no longer exists' });
-    else if (deleted && nodeName === '') removals.push({ pod });
-    else if (deleted && isOutOfService(node(nodeName)))
-      removals.push({ pod, disruptionMessage: 'PodGC: node is out of service' });
+    else if (deleted && (nodeName === '' || isOutOfService(node(nodeName)))) removals.push({ pod });
   }
   if (terminatedMax <= 0) return removals;
   const removed = new Set(removals.map(({ pod }) => pod));

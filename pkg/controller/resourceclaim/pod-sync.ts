@@ -81,9 +81,13 @@ export class PodSync {
       throw new Error(
         `resource claim template "${entry.resourceClaimTemplateName}": resourceclaimtemplate.resource.k8s.io "${entry.resourceClaimTemplateName}" not found`,
       );
-    const claim = await this.#context.client.create(resourceClaims, claimFromTemplate(template, pod, entry), {
-      signal,
-    });
+    const claim = await this.#context.client
+      .create(resourceClaims, claimFromTemplate(template, pod, entry), { signal })
+      .catch((cause: unknown) => {
+        if (isNamespaceTerminating(cause)) throw cause;
+        // Upstream's message has a place for the claim's name, which is not generated yet.
+        throw new Error('create ResourceClaim ', { cause });
+      });
     made.set(entry.name, claim.metadata.name);
     return claim.metadata.name;
   }

@@ -1,7 +1,7 @@
 import { linkSignal, type LinkedSignal } from '../../base/signals.ts';
 import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
 import { discoverResources } from '../../client/discovery.ts';
-import { Informer, type InformerEvent } from '../../client/informer.ts';
+import { Informer } from '../../client/informer.ts';
 import type { ApiObject } from '../../client/resource.ts';
 
 const collectionsMax = 200;
@@ -16,15 +16,16 @@ const whole = new Set(['resource.k8s.io/resourceclaims', 'resource.k8s.io/device
 export class CountedCollections {
   readonly #client: ApiClient;
   readonly #deps: ClientDependencies;
-  readonly #onEvent: (event: InformerEvent<ApiObject>) => void;
+  readonly #follow: (informer: Informer<ApiObject>) => void;
   readonly #open = new Map<
     string,
     { readonly informer: Informer<ApiObject>; readonly link: LinkedSignal; readonly done: Promise<void> }
   >();
-  constructor(client: ApiClient, deps: ClientDependencies, onEvent: (event: InformerEvent<ApiObject>) => void) {
+  /** `follow` is called for each new informer, before it runs. */
+  constructor(client: ApiClient, deps: ClientDependencies, follow: (informer: Informer<ApiObject>) => void) {
     this.#client = client;
     this.#deps = deps;
-    this.#onEvent = onEvent;
+    this.#follow = follow;
   }
 
   /**
@@ -68,7 +69,7 @@ export class CountedCollections {
   }
 
   #start(id: string, informer: Informer<ApiObject>, signal: AbortSignal): void {
-    informer.onChange(this.#onEvent);
+    this.#follow(informer);
     const link = linkSignal(signal);
     this.#open.set(id, { informer, link, done: informer.run(link.signal).finally(() => link.unlink()) });
   }

@@ -72,6 +72,22 @@ test('a replacement that is stored only after the recount is counted, too', asyn
   });
 });
 
+test('a deletion recounts only the quotas that limit its resource', async () => {
+  await withRig([resourceQuotaController], async (rig) => {
+    const metadata = { namespace: 'a', name: 'm' };
+    rig.server.seed(configMaps, { apiVersion: 'v1', kind: 'ConfigMap', metadata } as ConfigMap);
+    rig.server.seed(resourceQuotas, quota('pods', { pods: '5' }));
+    rig.server.seed(resourceQuotas, quota('maps', { configmaps: '5' }));
+    await settles(rig, 'pods', { pods: '0' });
+    await settles(rig, 'maps', { configmaps: '1' });
+    // The API server has charged a pod that it has not stored yet.
+    rig.server.change(resourceQuotas, 'a/pods', (old) => ({ ...old, status: { ...old.status, used: { pods: '1' } } }));
+    rig.server.remove(configMaps, 'a/m');
+    await settles(rig, 'maps', { configmaps: '0' });
+    expect(usedOf(rig, 'pods')).toEqual({ pods: '1' });
+  });
+});
+
 test('a pod that gets a deadline leaves the quota for pods without one', async () => {
   await withRig([resourceQuotaController], async (rig) => {
     rig.server.seed(pods, pod('x', '500m'));

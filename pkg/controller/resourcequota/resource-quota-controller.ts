@@ -1,3 +1,4 @@
+import { canUse } from '../../api/kinds/core/quota-usage.ts';
 import { jsonText } from '../../base/json-text.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import { linkSignal } from '../../base/signals.ts';
@@ -103,11 +104,11 @@ class ResourceQuotaController implements Runnable {
       waitFor: [this.#quotas, ...this.#informers],
       reconcile: (key, signal) => this.#reconcile(key, signal),
     });
-    this.#extraCollections = new CountedCollections(context.reader, { clock, random, logger }, this.#onEvent);
-    for (const informer of this.#informers) informer.onChange(this.#onEvent);
+    this.#extraCollections = new CountedCollections(context.reader, { clock, random, logger }, this.#follow);
+    for (const informer of this.#informers) this.#follow(informer);
     this.#quotas.onChange(({ kind, object, previous }) => {
       // Quotas can limit the number of quotas, too.
-      if (kind === 'deleted') this.#recountNamespace(object.metadata.namespace ?? '');
+      if (kind === 'deleted') this.#recount(resourceQuotas, object);
       else if (previous === undefined || jsonText(previous.spec) !== jsonText(object.spec))
         this.#loop.queue.add(keyOf(object));
     });
@@ -121,8 +122,10 @@ class ResourceQuotaController implements Runnable {
     });
   }
 
-  readonly #onEvent = (event: InformerEvent<ApiObject>): void => {
-    if (releasesUsage(event)) this.#recountNamespace(event.object.metadata.namespace ?? '');
+  readonly #follow = (informer: Informer<ApiObject>): void => {
+    informer.onChange((event) => {
+      if (releasesUsage(event)) this.#recount(informer.resource, event.object);
+    });
   };
 
   async run(signal: AbortSignal): Promise<void> {
@@ -133,8 +136,12 @@ class ResourceQuotaController implements Runnable {
     }
   }
 
-  #recountNamespace(namespace: string): void {
-    for (const quota of this.#quotas.list(namespace)) this.#loop.queue.add(keyOf(quota));
+  /** Queues the quotas of the object's namespace that limit its resource. */
+  #recount({ group, plural }: Omit<Counted, 'objects'>, object: ApiObject): void {
+    for (const quota of this.#quotas.list(object.metadata.namespace ?? '')) {
+      const names = Object.keys(quota.spec?.hard ?? {});
+      if (names.some((name) => canUse(group, plural, name))) this.#loop.queue.add(keyOf(quota));
+    }
   }
 
   async #reconcile(key: string, signal: AbortSignal): Promise<ReconcileResult | undefined> {
@@ -175,7 +182,7 @@ class ResourceQuotaController implements Runnable {
     const informer = this.#context.informers.find({ ...counted, version: 'v1', kind: '', namespaced: true });
     if (informer !== undefined && !this.#followed.has(informer)) {
       this.#followed.add(informer);
-      informer.onChange(this.#onEvent);
+      this.#follow(informer);
     }
     return informer;
   }
