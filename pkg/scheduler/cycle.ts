@@ -277,10 +277,15 @@ export function unschedulableMessage(
   everywhere?: NodeRejection,
 ): string {
   if (nodeCount === 0) return 'no nodes available to schedule pods';
-  // Rejected before any node was checked: upstream then also tries to deallocate device claims and appends that result.
-  if (everywhere !== undefined)
-    return `0/${nodeCount} nodes are available: ${everywhere.reasons.join(', ')}. not found`;
-  return `0/${nodeCount} nodes are available: ${countedReasons(refusals.values())}.`;
+  const start = `0/${nodeCount} nodes are available:`;
+  if (everywhere === undefined) return `${start} ${countedReasons(refusals.values())}.`;
+  // The pod was rejected before any node was checked. Upstream appends the results of its PostFilter plugins. That for
+  // devices fails with "not found" if an earlier plugin has rejected the pod.
+  const postFilters =
+    everywhere.plugin === 'DynamicResources'
+      ? `no new claims to deallocate, preemption: ${start} ${nodeCount} Preemption is not helpful for scheduling.`
+      : 'not found';
+  return `${start} ${everywhere.reasons.join(', ')}. ${postFilters}`;
 }
 
 /** Counts the nodes for each reason: "1 node(s) ..., 2 Insufficient cpu". */

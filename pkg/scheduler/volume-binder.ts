@@ -181,7 +181,10 @@ export class VolumeBinder implements VolumeView {
     for (;;) {
       const claims = keys.map((key) => this.#informers.claims.get(key));
       const gone = keys.find((_, i) => claims[i] === undefined);
-      if (gone !== undefined) throw new VolumesNotBound(`persistentvolumeclaim ${gone} is gone`);
+      if (gone !== undefined) {
+        const checked = plan.claims.some((claim) => keyOf(claim) === gone) ? 'provisioning pvc' : 'binding';
+        throw new VolumesNotBound(`failed to check ${checked}: could not find v1.PersistentVolumeClaim "${gone}"`);
+      }
       if (claims.every((claim) => claim?.status.phase === 'Bound' && this.#isKnown(claim.spec.volumeName))) {
         this.#checkPlaces(claims, plan);
         return;

@@ -237,7 +237,7 @@ test('waits for a missing claim, and reports a missing class', async () => {
   user('p', ['absent']);
   await expectGated('p');
   claim('absent', one({ deviceClassName: 'nothing' }));
-  await rejected('p', 'request r: device class nothing does not exist');
+  await rejected('p', 'request r: device class nothing does not exist. no new claims to deallocate, preemption: 0/');
 });
 
 test('a pod waits for the claim of its template', async () => {
