@@ -2,7 +2,12 @@ import type { Difference } from '../compare.ts';
 import type { KnownDifference } from '../known-differences.ts';
 import type { HistoryStep } from './history.ts';
 
-const knownCauses: readonly KnownDifference[] = [
+export interface KnownCause extends KnownDifference {
+  /** The control planes part here. The other differences of the step are consequences, and the history ends. */
+  readonly isFinal?: true;
+}
+
+const knownCauses: readonly KnownCause[] = [
   {
     reason: "Upstream leaves an endpoint's zone stale when its node is relabelled.",
     difference: /^EndpointSlice \w+ endpoints\.(zone|hints)/,
@@ -24,9 +29,27 @@ const knownCauses: readonly KnownDifference[] = [
     steps: /"kind":"DaemonSet".*"do":"patch","kind":"Node"/,
   },
   {
-    reason: "Upstream leaves a CronJob's last schedule time unchanged if the Job for that time is already active.",
+    reason: "Upstream leaves a CronJob's last schedule time unchanged if the Job for that time already exists.",
     difference: /^CronJob other status\.lastScheduleTime\n.*, Coxswain "\S+:00Z"$/,
     steps: /lastScheduleTime.*lastScheduleTime/,
+    isFinal: true,
+  },
+  {
+    reason: "Upstream's watches show the internalTrafficPolicy of an ExternalName Service, which its reads hide.",
+    difference: /^Service missing spec\.internalTrafficPolicy\n/,
+    steps: /"type":"ExternalName"/,
+  },
+  {
+    reason: 'Upstream fails the scheduling of a pod if a request for all devices violates a constraint.',
+    difference: /^Pod \w+ status\.conditions\.PodScheduled.*\n.*a claim constraint would not be satisfied/,
+    steps: /"allocationMode":"All"/,
+    isFinal: true,
+  },
+  {
+    reason: "Upstream can try to schedule a pod before its second cache of claims has the pod's ephemeral claim.",
+    difference: /(FailedScheduling|PodScheduled\.message)\n.*PreFilter plugin \S+VolumeBinding\S+ error getting PVC/,
+    steps: /"ephemeral"/,
+    isFinal: true,
   },
   {
     reason: 'Upstream drops the generateName of a mirrored EndpointSlice when it updates the slice.',
@@ -46,10 +69,7 @@ const knownCauses: readonly KnownDifference[] = [
 ];
 
 /** Returns the reason for a difference that is kept on purpose. `steps` are those that have been played. */
-export function knownCause(
-  { signature, detail }: Difference,
-  steps: readonly HistoryStep[],
-): KnownDifference | undefined {
+export function knownCause({ signature, detail }: Difference, steps: readonly HistoryStep[]): KnownCause | undefined {
   return knownCauses.find(
     (known) => known.difference.test(`${signature}\n${detail}`) && (known.steps?.test(JSON.stringify(steps)) ?? true),
   );

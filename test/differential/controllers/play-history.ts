@@ -7,7 +7,7 @@ import { mergePatch } from '../step.ts';
 import type { StateDifference } from './compare-states.ts';
 import type { Family, HistoryStep } from './history.ts';
 import { type Kind, kinds, pathOf } from './kinds.ts';
-import { knownCause } from './known-causes.ts';
+import { type KnownCause, knownCause } from './known-causes.ts';
 import { namePrefix, type Plane } from './plane.ts';
 import { settledDifferences, type Side, type Sides } from './settled-state.ts';
 import { filledStep, requestsOf } from './step-requests.ts';
@@ -35,7 +35,7 @@ export async function playHistory(planes: Planes, family: Family, steps: readonl
   const found = new Map<string, HistoryDifference>();
   let settledStates = 0;
   for (const [index, step] of steps.entries()) {
-    const causeOf = (difference: StateDifference): KnownDifference | undefined =>
+    const causeOf = (difference: StateDifference): KnownCause | undefined =>
       knownCause(difference, steps.slice(0, index + 1));
     const keyOf = (difference: StateDifference): string => `${difference.signature} ${causeOf(difference)?.reason}`;
     const current = [...(await performOnBoth(sides, step))];
@@ -49,11 +49,12 @@ export async function playHistory(planes: Planes, family: Family, steps: readonl
         if (signature.startsWith('event') && !current.some((each) => each.signature === signature)) found.delete(key);
       }
     }
-    for (const difference of current) {
+    const parting = current.find((difference) => causeOf(difference)?.isFinal === true);
+    for (const difference of parting === undefined ? current : [parting]) {
       if (!found.has(keyOf(difference)))
         found.set(keyOf(difference), { ...difference, step: index, known: causeOf(difference) });
     }
-    if (current.some(({ isFinal }) => isFinal)) break;
+    if (parting !== undefined || current.some(({ isFinal }) => isFinal)) break;
   }
   await Promise.all(sides.map(closeSide));
   return { differences: [...found.values()], settledStates, statuses: sides[0].statuses };

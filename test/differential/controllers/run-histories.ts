@@ -76,14 +76,17 @@ export function runHistories(
   });
 }
 
-/** Upstream breaks ties at random, so a difference counts if it shows in two of three runs. Every run is reported. */
+/**
+ * Both control planes have races, so a difference counts if it shows in two of three runs. Both also break ties between
+ * nodes at random, so another choice among equal nodes counts if it shows in five runs in a row. Every run is reported.
+ */
 async function repeatableDifference(
   planes: Planes,
   findings: Findings,
   history: History,
 ): Promise<HistoryDifference | undefined> {
-  const seen = new Set<string>();
-  for (let run = 1; run <= 3; run++) {
+  const counts = new Map<string, number>();
+  for (let run = 1; run <= 3 || [...counts.values()].includes(run - 1); run++) {
     const { differences, settledStates, statuses } = await playHistory(planes, history.family, history.steps);
     const unknown = differences.filter(({ known }) => known === undefined);
     if (run === 1) {
@@ -95,12 +98,19 @@ async function repeatableDifference(
       if (unknown.length === 0) return undefined;
     }
     printRun(history, run, unknown);
-    const repeated = unknown.find((difference) => seen.has(identityOf(difference)));
-    if (repeated !== undefined) return repeated;
-    for (const difference of unknown) seen.add(identityOf(difference));
+    const choiceStep = unknown.find(isChoiceAmongEqualNodes)?.step;
+    for (const difference of unknown) {
+      const count = (counts.get(identityOf(difference)) ?? 0) + 1;
+      counts.set(identityOf(difference), count);
+      if (count >= (difference.step === choiceStep ? 5 : 2)) return difference;
+    }
   }
   findings.unrepeatable.push(history.id);
   return undefined;
+}
+
+function isChoiceAmongEqualNodes({ signature, detail }: HistoryDifference): boolean {
+  return signature === 'Pod other spec.nodeName' && /"NS-rank\d", Coxswain "NS-rank\d"$/.test(detail);
 }
 
 /** A detail can contain times, so only its choices among equal nodes have to repeat. */

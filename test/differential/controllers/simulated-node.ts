@@ -28,6 +28,12 @@ function addressesOf({ metadata, status }: Pod): readonly string[] {
   return [`10.244.${Math.floor(addressCount / 250) % 250}.${(addressCount % 250) + 1}`];
 }
 
+/** Pods that a history has numbered start in their order, because upstream preempts at random among equal ones. */
+function startTimeOf({ metadata }: Pod): string {
+  const number = Number(/^p(\d+)$/.exec(metadata.name ?? '')?.[1] ?? 0);
+  return formatTime(Date.parse(longAgo) + number * 1000);
+}
+
 export function statusRequest(pod: Pod, report: PodReport): Step {
   const { phase = 'Running', isReady = false, exitCode = 0, reason } = report;
   const { namespace = '', name = '', uid } = pod.metadata;
@@ -44,7 +50,7 @@ export function statusRequest(pod: Pod, report: PodReport): Step {
     phase,
     reason,
     conditions,
-    startTime: longAgo,
+    startTime: startTimeOf(pod),
     podIP: addresses[0],
     podIPs: addresses.map((ip) => ({ ip })),
     containerStatuses: [{ name: 'c', image: imageOf(pod), imageID: '', ready: isReady, state, restartCount }],

@@ -97,7 +97,8 @@ export function scheduler(dice: Dice): readonly HistoryStep[] {
     ),
     settle,
     ...drawSteps(dice, 14, [
-      [14, () => createPendingPod(dice, podCount++)],
+      // Victims without a start time would tie.
+      [14, () => [...hurry(start), createPendingPod(dice, podCount++)]],
       [2, () => start],
       [3, () => stop],
       [1, () => remove('Pod', anyPod(dice))],
