@@ -249,3 +249,19 @@ describe('deployment and replicaset controllers', () => {
     });
   });
 });
+
+test('with Recreate, a rollback gets its revision while the old pods are still there', async () => {
+  await withRig([deploymentController], async (rig) => {
+    const recreated = (name: string): Deployment['spec'] => ({ ...web(1, name).spec, strategy: { type: 'Recreate' } });
+    const revisions = (): string => setsByRevision(rig).map(revision).join();
+    rig.server.seed(deployments, { ...web(1, 'v1'), spec: recreated('v1') });
+    await rig.until('the first revision', () => revisions() === '1');
+    rig.server.change(deployments, 'x/web', (old) => ({ ...old, spec: recreated('v2') }));
+    await rig.until('the second revision', () => revisions() === '1,2');
+    const second = `x/${setsByRevision(rig)[1]?.metadata.name}`;
+    rig.server.change(replicaSets, second, (old) => ({ ...old, status: { replicas: 1 } }));
+    rig.server.change(deployments, 'x/web', (old) => ({ ...old, spec: recreated('v1') }));
+    await rig.until('the rollback', () => revisions() === '2,3');
+    expect(setsByRevision(rig)[1]?.spec.replicas).toBe(0);
+  });
+});

@@ -163,12 +163,14 @@ class DeploymentController {
 
   async #recreate(deployment: Deployment, sets: Sets, signal: AbortSignal): Promise<Rolled> {
     const activeOld = active(sets.old);
-    if (activeOld.length > 0) {
+    if (activeOld.length > 0 || this.#oldPodsRun(sets)) {
+      // After a rollback, the existing ReplicaSet gets its new revision at once. A new one is not created yet.
+      const waiting =
+        sets.newSet === undefined ? { deployment, ...sets } : await this.#ensureNew(deployment, sets, signal);
       const steps = activeOld.map((set) => ({ set, to: 0 }));
       const sized = await this.#writer.resizeAll(deployment, steps, signal);
-      return { deployment, newSet: sets.newSet, old: sets.old.map((set) => sized.get(set) ?? set) };
+      return { ...waiting, old: sets.old.map((set) => sized.get(set) ?? set) };
     }
-    if (this.#oldPodsRun(sets)) return { deployment, ...sets };
     const ensured = await this.#ensureNew(deployment, sets, signal);
     if (ensured.newSet === undefined) return ensured;
     const newSet = await this.#writer.resize(deployment, ensured.newSet, desiredReplicas(deployment), signal);

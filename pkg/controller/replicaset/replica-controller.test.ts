@@ -1,9 +1,10 @@
 import { controllerOf } from '../../api/meta/accessors.ts';
 import type { ApiObject, Resource } from '../../client/resource.ts';
 import { pods, replicaSets, replicationControllers } from '../../client/resources.ts';
+import type { ReplicaSet } from '../../generated/types/apps-v1.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { controllerReferenceTo } from '../pod-control.ts';
-import { ControllerRig } from '../testing/rig.ts';
+import { ControllerRig, withRig } from '../testing/rig.ts';
 import { replicaSetController } from './replicaset-controller.ts';
 import { replicationController } from './replication-controller.ts';
 
@@ -58,4 +59,18 @@ test.each([
   } finally {
     await rig.end();
   }
+});
+
+test('a ReplicaSet that is being deleted no longer reports that it cannot create pods', async () => {
+  await withRig([replicaSetController], async (rig) => {
+    rig.server.seed(replicaSets, {
+      apiVersion: 'apps/v1',
+      kind: 'ReplicaSet',
+      metadata: { namespace: 'x', name: 'web', deletionTimestamp: '2020-01-01T00:00:00Z', finalizers: ['a/b'] },
+      spec: { replicas: 1, selector: { matchLabels: labels }, template },
+      status: { replicas: 0, conditions: [{ type: 'ReplicaFailure', status: 'True', reason: 'FailedCreate' }] },
+    } as unknown as ReplicaSet);
+    const conditions = (): readonly unknown[] => rig.server.get(replicaSets, 'x/web')?.status.conditions ?? [];
+    await rig.until('the condition is removed', () => conditions().length === 0);
+  });
 });

@@ -82,13 +82,14 @@ export class ReplicaController<T extends ApiObject> {
     const claimed = await this.#claim(object, owner, signal);
     let failure: ReplicaFailure | undefined;
     let thrown: unknown;
-    if (expectationsMet && object.metadata.deletionTimestamp === undefined) {
+    const isDeleted = object.metadata.deletionTimestamp !== undefined;
+    if (expectationsMet && !isDeleted) {
       try {
         failure = await this.#scale(key, owner, claimed.filter(isPodActive), signal);
       } catch (err) {
         thrown = err;
       }
-    } else {
+    } else if (!isDeleted) {
       failure = keptFailure(owner);
     }
     await this.#status.write(object, replicaStatus(owner, claimed, failure, this.#context.clock.nowMs()), signal);

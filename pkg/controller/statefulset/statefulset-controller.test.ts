@@ -241,3 +241,12 @@ test('a pod whose update waits for a failed creation still counts as current', a
     expect(status()?.currentReplicas).toBe(1);
   });
 });
+
+test('a set that is being deleted does not report a revision that is gone', async () => {
+  await withRig([statefulSetController], async (rig) => {
+    const metadata = { namespace: 'x', name: 'db', deletionTimestamp: '2020-01-01T00:00:00Z', finalizers: ['a/b'] };
+    const status = { replicas: 0, currentRevision: 'db-old', updateRevision: 'db-new' };
+    rig.server.seed(statefulSets, { ...db('v2'), metadata, status });
+    await rig.until('the status', () => rig.server.get(statefulSets, 'x/db')?.status.currentRevision === 'db-new');
+  });
+});

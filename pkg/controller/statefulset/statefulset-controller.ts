@@ -181,7 +181,10 @@ class StatefulSetController {
 
   /** Writes the status of a StatefulSet that is being deleted; no other work is done for it. */
   #writeDeletingStatus(set: StatefulSet, owned: readonly Pod[], signal: AbortSignal): Promise<void> {
-    const { currentRevision = '', updateRevision = '' } = set.status ?? {};
+    const { currentRevision: recorded = '', updateRevision = '' } = set.status ?? {};
+    // The garbage collector may have deleted the current revision.
+    const isKept = this.#revisions.get(`${set.metadata.namespace}/${recorded}`) !== undefined;
+    const currentRevision = isKept ? recorded : updateRevision;
     const { clock, features } = this.#context;
     const view = { set, pods: owned, currentRevision, updateRevision, nowMs: clock.nowMs(), features };
     return this.#status.write(set, statefulStatus(view, []), signal);

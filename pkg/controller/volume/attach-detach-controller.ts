@@ -1,4 +1,3 @@
-import { isPodTerminal } from '../../api/pod.ts';
 import { volumeClaimKeys } from '../../api/volumes.ts';
 import { sameJson } from '../../base/same-json.ts';
 import { hasCode } from '../../client/client-error.ts';
@@ -19,6 +18,7 @@ import {
   uniqueVolumeName,
   unmountWaitMs,
 } from './attachments.ts';
+import { isTerminated } from './is-terminated.ts';
 
 const claimIndex = 'attach-detach: claims';
 const handleIndex = 'attach-detach: driver and handle';
@@ -58,8 +58,8 @@ class AttachDetach {
   }
 
   #users(volume: Persisted<PersistentVolume>): readonly Pod[] {
-    // The volume's PVC is gone. Pods may be using a newer PVC of the same name.
-    if (volume.status.phase === 'Released' || volume.status.phase === 'Failed') return [];
+    // The volume may only be reserved for its PVC, or that PVC is gone. Pods then use another volume under that name.
+    if ((volume.status.phase ?? 'Bound') !== 'Bound') return [];
     const { namespace = '', name = '' } = volume.spec.claimRef ?? {};
     return this.#pods.byIndex(claimIndex, `${namespace}/${name}`);
   }
@@ -84,7 +84,7 @@ class AttachDetach {
    */
   async syncVolume(name: string, signal: AbortSignal): Promise<number | undefined> {
     const volumes = this.#volumes.byIndex(handleIndex, name);
-    const used = volumes.filter((each) => this.#users(each).some((pod) => !isPodTerminal(pod)));
+    const used = volumes.filter((each) => this.#users(each).some((pod) => !isTerminated(pod)));
     const volume = used.find((each) => !allowsManyNodes(each)) ?? volumes[0];
     if (volume?.spec.csi === undefined) return undefined;
     const { driver, volumeHandle } = volume.spec.csi;
@@ -262,7 +262,7 @@ function multiAttachError(
   node: string,
   users: readonly Pod[],
 ): string {
-  const others = users.filter((pod) => ![node, ''].includes(pod.spec.nodeName ?? '') && !isPodTerminal(pod));
+  const others = users.filter((pod) => ![node, ''].includes(pod.spec.nodeName ?? '') && !isTerminated(pod));
   const names = others
     .filter((pod) => pod.metadata.namespace === spec.claimRef?.namespace)
     .map((pod) => pod.metadata.name);

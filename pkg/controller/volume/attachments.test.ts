@@ -27,6 +27,11 @@ function user(name: string, nodeName: string, phase = 'Running'): Pod {
   } as unknown as Pod;
 }
 
+const deleted = (pod: Pod): Pod => ({
+  ...pod,
+  metadata: { ...pod.metadata, deletionTimestamp: '2020-01-01T00:00:00Z' },
+});
+
 function node(name: string, status: object = {}, spec: object = {}): Node {
   return { apiVersion: 'v1', kind: 'Node', metadata: { name }, spec, status } as unknown as Node;
 }
@@ -40,6 +45,7 @@ const ready = { ...inUse, conditions: [{ type: 'Ready', status: 'True' }] };
 test.each([
   ['a pod needs it', [user('p', 'w1')], [], node('w1'), 0, ['w1'], 0, 0],
   ['the pod has ended', [user('p', 'w1', 'Succeeded')], ['w1'], node('w1'), 0, [], 1, 0],
+  ['the pod was deleted before it started', [deleted(user('p', 'w1', 'Pending'))], ['w1'], node('w1'), 0, [], 1, 0],
   ['another node still has it', [user('p', 'w2')], ['w1'], node('w1', ready), 0, [], 0, 1],
   ['the kubelet has unmounted it', [], ['w1'], node('w1'), 0, [], 1, 0],
   ['the node is gone', [], ['w1'], undefined, 0, [], 1, 0],
@@ -88,25 +94,28 @@ test('a volume is attached for its pod, reported on the node, and detached after
   });
 });
 
-test('a released volume is not attached for a pod with a later claim of the same name', async () => {
-  await withRig([attachDetachController], async (rig) => {
-    rig.server.seed(nodes, node('w1'));
-    rig.server.seed(persistentVolumes, { ...volume, status: { phase: 'Released' } });
-    rig.server.seed(pods, user('p', 'w1'));
-    rig.server.seed(persistentVolumes, {
-      ...volume,
-      metadata: { name: 'later' },
-      spec: { ...volume.spec, csi: { driver: 'd', volumeHandle: 'i' } },
-      status: { phase: 'Bound' },
+test.each(['Released', 'Available'] as const)(
+  'a volume that is %s is not attached for a claim that it names',
+  async (phase) => {
+    await withRig([attachDetachController], async (rig) => {
+      rig.server.seed(nodes, node('w1'));
+      rig.server.seed(persistentVolumes, { ...volume, status: { phase } });
+      rig.server.seed(pods, user('p', 'w1'));
+      rig.server.seed(persistentVolumes, {
+        ...volume,
+        metadata: { name: 'later' },
+        spec: { ...volume.spec, csi: { driver: 'd', volumeHandle: 'i' } },
+        status: { phase: 'Bound' },
+      });
+      const later = attachmentName('i', 'd', 'w1');
+      await rig.until('the later one', () => rig.server.get(volumeAttachments, later) !== undefined);
+      // Once the attachment is recreated, the controller has processed all earlier events.
+      rig.server.remove(volumeAttachments, later);
+      await rig.until('it again', () => rig.server.get(volumeAttachments, later) !== undefined);
+      expect(rig.server.all(volumeAttachments).map(({ spec }) => spec.source.persistentVolumeName)).toEqual(['later']);
     });
-    const later = attachmentName('i', 'd', 'w1');
-    await rig.until('the later one', () => rig.server.get(volumeAttachments, later) !== undefined);
-    // Once the attachment is recreated, the controller has processed all earlier events.
-    rig.server.remove(volumeAttachments, later);
-    await rig.until('it again', () => rig.server.get(volumeAttachments, later) !== undefined);
-    expect(rig.server.all(volumeAttachments).map(({ spec }) => spec.source.persistentVolumeName)).toEqual(['later']);
-  });
-});
+  },
+);
 
 test('creates no attachments for a driver that does not require them', async () => {
   await withRig([attachDetachController], async (rig) => {

@@ -1,7 +1,7 @@
 import { sha256 } from '../../base/digest.ts';
-import { isPodTerminal } from '../../api/pod.ts';
 import type { Node, PersistentVolume, Pod } from '../../generated/types/core-v1.ts';
 import type { VolumeAttachment } from '../../generated/types/storage-v1.ts';
+import { isTerminated } from './is-terminated.ts';
 
 /** How long the volume of a deleted pod stays attached to an unresponsive node. */
 export const unmountWaitMs = 360_000;
@@ -48,7 +48,7 @@ export interface AttachmentPlan {
  */
 export function planAttachments(inputs: AttachmentInputs): AttachmentPlan {
   const { volume, pods, attachments, node, unusedMs } = inputs;
-  const users = pods.filter((pod) => (pod.spec.nodeName ?? '') !== '' && !isPodTerminal(pod));
+  const users = pods.filter((pod) => (pod.spec.nodeName ?? '') !== '' && !isTerminated(pod));
   const wanted = [...new Set(users.map(({ spec }) => spec.nodeName ?? ''))];
   const unneeded = attachments.filter(({ spec }) => !wanted.includes(spec.nodeName));
   const isFree = ({ spec }: VolumeAttachment): boolean => {

@@ -1,6 +1,5 @@
 import { directoryProvisioner, provisionedBy } from '../../api/claim-directories.ts';
 import { defaultClass, storageClassMarkers } from '../../api/default-class.ts';
-import { isPodTerminal } from '../../api/pod.ts';
 import {
   bestVolume,
   bindCompleted,
@@ -23,6 +22,7 @@ import type { ControllerContext, ControllerFactory } from '../contracts.ts';
 import { kindsLoop } from '../kinds-loop.ts';
 import type { ControllerLoop } from '../loop.ts';
 import { VolumeWriter } from './volume-writer.ts';
+import { isTerminated } from './is-terminated.ts';
 
 const noProvisioner = 'kubernetes.io/no-provisioner';
 const provisionerAnnotations = [
@@ -129,7 +129,7 @@ class Binder {
 
   #waitReason(claim: PersistentVolumeClaim): { readonly reason: string; readonly message: string } {
     const uses = (pod: Pod): boolean =>
-      (pod.spec.nodeName ?? '') === '' && !isPodTerminal(pod) && claimNames(pod).includes(claim.metadata.name ?? '');
+      (pod.spec.nodeName ?? '') === '' && !isTerminated(pod) && claimNames(pod).includes(claim.metadata.name ?? '');
     const names = this.#pods
       .list(claim.metadata.namespace)
       .filter(uses)

@@ -7,7 +7,8 @@ import { persistentVolumeClaims, persistentVolumes, pods, volumeAttributesClasse
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../../generated/types/core-v1.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
 import { ControllerLoop, enqueueChanges } from '../loop.ts';
-import { isTerminated, references, unusedCondition } from './unused-condition.ts';
+import { isTerminated } from './is-terminated.ts';
+import { references, unusedCondition } from './unused-condition.ts';
 
 const claimFinalizer = 'kubernetes.io/pvc-protection';
 const volumeFinalizer = 'kubernetes.io/pv-protection';

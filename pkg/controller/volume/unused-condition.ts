@@ -1,19 +1,9 @@
 import { isControlledBy } from '../../api/meta/accessors.ts';
 import { formatTime } from '../../api/meta/time.ts';
-import { isPodTerminal } from '../../api/pod.ts';
 import { volumeClaimKeys } from '../../api/volumes.ts';
 import { keyOf } from '../../client/resource.ts';
 import type { PersistentVolumeClaim, PersistentVolumeClaimCondition, Pod } from '../../generated/types/core-v1.ts';
-
-/** Whether the pod has finished, or is being deleted and has no running container. */
-export function isTerminated(pod: Pod): boolean {
-  if (isPodTerminal(pod)) return true;
-  if (pod.metadata.deletionTimestamp === undefined) return false;
-  const { initContainerStatuses = [], containerStatuses = [], ephemeralContainerStatuses = [] } = pod.status ?? {};
-  return [...initContainerStatuses, ...containerStatuses, ...ephemeralContainerStatuses].every(
-    ({ state }) => state?.terminated !== undefined || state?.waiting !== undefined,
-  );
-}
+import { isTerminated } from './is-terminated.ts';
 
 /** Unlike for deletion protection, an unscheduled pod counts and a terminated pod does not. */
 export function references(pod: Pod, claim: PersistentVolumeClaim): boolean {
