@@ -12,11 +12,11 @@ export HOME := $(or $(HOME),$(shell getent passwd "$$(id -u)" | cut -d: -f6))
 SOURCES := $(shell find cmd pkg \( -name '*.ts' -o -name '*.tsx' -o -name '*.css' -o -name '*.html' \) \
   ! -name '*.test.ts' 2>/dev/null) package.json $(wildcard deploy/build/*.mjs)
 COXSWAIN := node dist/coxswain/start.cjs
-RUN_TESTS := npx tsx test/runner/main.ts
+RUN_TESTS := npx tsx test/support/runner/main.ts
 # After a build, tests start its commands instead of bundling the sources again.
 TEST_BUILD := COXSWAIN_TEST_BUILD=1 $(RUN_TESTS)
 COSTS := node --no-opt --no-sparkplug --min-semi-space-size=512 --max-semi-space-size=512 --expose-gc \
-  --import tsx test/bench/cost/run.ts
+  --import tsx test/bench/costs/run.ts
 
 # The cluster targets call "coxswain cluster". docs/clusters.md lists their variables.
 # MACHINES is 1.36.0's name of DRIVER.
@@ -124,7 +124,7 @@ rehearse-release: node_modules ## Release VERSION in a temporary clone, publish 
 
 generate: node_modules ## Generate types, codecs and descriptors from proto/, and the playground's deferred modules
 	@npx tsx proto/generator/main.ts
-	@npx tsx test/playground/record-startup.ts
+	@npx tsx test/integration/playground/record-startup.ts
 
 screenshots: node_modules dist/coxswain.cjs ## Regenerate the screenshots in the documentation
 	@npx tsx test/integration/dashboard/screenshots.ts
@@ -152,7 +152,7 @@ verify-generate: node_modules ## Check that generated files are up to date
 	@npx tsx proto/generator/main.ts --check
 
 size: node_modules ## Print the lines of code of each component
-	@npx tsx test/lint/print-sizes.ts
+	@npx tsx test/repository/structure/print-sizes.ts
 
 ##@ Contributors: test
 
@@ -166,19 +166,19 @@ test-all: build ## Run all stages, including the slow ones (needs root)
 test-rest: build ## Run only the stages that "make test" skips (needs root)
 
 test-replay: node_modules dist/coxswain.cjs ## Replay recorded requests to an upstream API server (REPLAY_DIRS, ONLY)
-	@npx tsx test/parity/replay/run.ts
+	@npx tsx test/upstream/replay/run.ts
 
-test-parity: node_modules ## Compare decisions with recorded upstream results (RECORDED, ONLY, SHOW)
-	@npx tsx test/parity/decisions/main.ts
+test-decisions: node_modules ## Compare decisions with recorded upstream results (RECORDED, ONLY, SHOW)
+	@npx tsx test/upstream/decisions/main.ts
 
 test-oracles: node_modules ## Compare CEL, server-side apply, YAML and X.509 with Go's libraries (needs Go; ONLY, SEED, COUNT)
-	@npx tsx test/oracles/main.ts $(ONLY) $(call value_flag,SEED,seed) $(call value_flag,COUNT,count)
+	@npx tsx test/upstream/oracles/main.ts $(ONLY) $(call value_flag,SEED,seed) $(call value_flag,COUNT,count)
 
 test-cluster: node_modules dist/coxswain.cjs ## Run the end-to-end tests on a three-node cluster (needs root)
 test-dashboard: node_modules dist/coxswain.cjs ## Test the dashboard in Chromium (CHROMIUM)
 
 contract: node_modules dist/coxswain.cjs ## Test the requests and stored data of upstream components
-	@npx jest test/integration/contract/
+	@npx jest test/upstream/contract/
 
 clients: node_modules dist/coxswain.cjs ## Test kubectl, Helm and the JavaScript, Python and Java clients
 
@@ -188,7 +188,7 @@ examples: build ## Run the README's examples with Jest and Vitest (CONTROL_PLANE
 containers: build ## Test the node image, the Docker driver and Testcontainers in four languages (ENGINE=newest)
 	@test/e2e/containers/run.sh
 
-runtimes: node_modules dist/coxswain.cjs ## Run the CRI tests against containerd and cri-docker (needs root)
+test-cri: node_modules dist/coxswain.cjs ## Run the CRI tests against containerd and cri-docker (needs root)
 	@test/e2e/cri/run.sh
 
 hosts: ## Run the quick start on Debian and Ubuntu root filesystems (HOSTS; needs root)
@@ -213,35 +213,35 @@ vagrant-test: dist/coxswain.cjs ## Test the Vagrantfile in emulated virtual mach
 	@for test in vagrant/lib/*_test.rb; do env -u WORKERS ruby "$$test" || exit; done
 	@nice -n 15 test/platforms/vagrant/run.sh
 
-sim: node_modules ## Simulate etcd clusters in virtual time (SEED, SEEDS)
-	@npx esbuild test/simulation/main.ts --bundle --platform=node --target=node20 --sourcemap=inline \
+simulation: node_modules ## Simulate etcd clusters in virtual time (SEED, SEEDS)
+	@npx esbuild test/robustness/simulation/main.ts --bundle --platform=node --target=node20 --sourcemap=inline \
 	  --log-level=warning --outfile=.cache/sim/main.cjs
 	@node --enable-source-maps .cache/sim/main.cjs $(or $(SEED),1) $(or $(SEEDS),1)
 
 fuzz: node_modules ## Fuzz the parsers (MINUTES, SEED, ONLY, REPLAY)
-	@npx tsx test/fuzz/main.ts --minutes=$(or $(MINUTES),10) --seed=$(or $(SEED),$(shell date +%s)) \
+	@npx tsx test/robustness/fuzz/main.ts --minutes=$(or $(MINUTES),10) --seed=$(or $(SEED),$(shell date +%s)) \
 	  $(if $(ONLY),--only=$(ONLY)) $(if $(REPLAY),--replay=$(REPLAY))
 
 differential: node_modules ## Compare generated requests with upstream's API server (KUBERNETES_VERSION, SEED, REQUESTS, HISTORIES, MINUTES, ONLY, MANIFESTS, REPLAY)
 	@$(if $(KUBE_APISERVER_BIN),,test/integration/clients/fetch-client-go.sh)
-	@exec node --import tsx test/differential/main.ts --seed=$(or $(SEED),$(shell date +%s)) $(VERSION_FLAG) \
+	@exec node --import tsx test/upstream/differential/main.ts --seed=$(or $(SEED),$(shell date +%s)) $(VERSION_FLAG) \
 	  $(call value_flag,REQUESTS,requests) $(call value_flag,ONLY,only) $(call value_flag,MANIFESTS,manifests) \
 	  $(call value_flag,MINUTES,minutes) $(call value_flag,REPLAY,replay) $(call value_flag,HISTORIES,histories)
 
 soak: node_modules cached-images ## Run clusters under faults and daily use, and check for lost writes and leaks (MINUTES, SEED, ONLY)
-	@npx tsx test/soak/main.ts --minutes=$(or $(MINUTES),20) --seed=$(or $(SEED),$(shell date +%s)) \
+	@npx tsx test/robustness/soak/main.ts --minutes=$(or $(MINUTES),20) --seed=$(or $(SEED),$(shell date +%s)) \
 	  $(call value_flag,PORT,port) $(call value_flag,ONLY,only)
 
 conformance: node_modules dist/coxswain.cjs ## Run upstream's E2E_TEST on a new cluster (FOCUS, SKIP, IMAGES, KUBERNETES_VERSION)
 	@# The tsx command kills a process that does not acknowledge a signal within milliseconds, which loses the results.
-	@KUBERNETES_VERSION=$(if $(VERSION_FLAG),$(KUBERNETES_VERSION)) exec node --import tsx test/conformance/main.ts
+	@KUBERNETES_VERSION=$(if $(VERSION_FLAG),$(KUBERNETES_VERSION)) exec node --import tsx test/upstream/conformance/main.ts
 
 ecosystem: node_modules dist/coxswain.cjs ## Install and use third-party projects, each on a new cluster (PROJECTS, IMAGES, MANIFESTS, CREATE_FLAGS)
 	@deploy/fetch-clients.sh
-	@exec node --import tsx test/ecosystem/main.ts
+	@exec node --import tsx test/upstream/ecosystem/main.ts
 
 api-coverage: node_modules dist/coxswain.cjs ## Report which API paths and verbs are served
-	@npx tsx test/parity/coverage/run.ts
+	@npx tsx test/upstream/api-coverage/run.ts
 
 line-coverage: node_modules ## Print the line coverage of the unit tests by package
 
@@ -250,10 +250,10 @@ line-coverage: node_modules ## Print the line coverage of the unit tests by pack
 bench: bench-startup bench-etcd bench-apiserver bench-dns bench-scheduler bench-controllers bench-proxy bench-nodes ## Run the main benchmarks
 
 costs: node_modules ## Compare the cost of hot paths with the last release (COST, FUNCTIONS)
-	@$(if $(WRITE),echo 'Only "make release" writes the baseline. Accept an increase in test/bench/cost/accepted.json.' >&2; exit 2)
+	@$(if $(WRITE),echo 'Only "make release" writes the baseline. Accept an increase in test/bench/costs/accepted.json.' >&2; exit 2)
 	@$(COSTS)
 
-bench-startup: node_modules dist/coxswain.cjs ## Measure cluster startup (CHECKOUT, BENCH_ROUNDS, COMMAND=up|kind, FLAGS, QUICK=1, EMPTY_CACHE=1, ARCHIVES=1, PORT, IDLE=0; needs root)
+bench-startup: node_modules dist/coxswain.cjs ## Measure cluster startup (BASELINE=upstream, WORKERS, CHECKOUT, BENCH_ROUNDS, COMMAND=up|kind, FLAGS, QUICK=1, EMPTY_CACHE=1, ARCHIVES=1, PORT, IDLE=0; needs root)
 
 bench-images: node_modules cached-images ## Measure loading and building images (CHECKOUT, ONLY, WORKERS, IMAGE_MB, REBUILDS, BENCH_ROUNDS; needs root)
 
@@ -265,8 +265,8 @@ bench-apiserver: node_modules dist/coxswain.cjs ## Measure kube-apiserver (KUBE_
 bench-leases: node_modules dist/coxswain.cjs ## Measure the API server's CPU time for a Lease renewal (BENCH_NODES, BENCH_RATE, BENCH_OTHER)
 
 bench-stalls: node_modules dist/coxswain.cjs ## Measure the longest event-loop stalls for the worst inputs (ONLY, ETCD=1, BENCH_PODS)
-	@npx tsx test/integration/limits/stalls.ts
-	@STALLS=1 npx jest -i test/integration/limits/{etcd,dns,kubelet}.integration
+	@npx tsx test/robustness/limits/stalls.ts
+	@STALLS=1 npx jest -i test/robustness/limits/{etcd,dns,kubelet}.integration
 	@npx tsx test/bench/apiserver/stalls.ts
 
 bench-memory: node_modules dist/coxswain.cjs ## Measure the API server's retained memory (BENCH_SHARE, BENCH_SNAPSHOTS)
@@ -341,7 +341,10 @@ page: dashboard
 play: playground
 site: playground-site
 oracle: test-replay
-judge: test-parity
+judge: test-decisions
+test-parity: test-decisions
+sim: simulation
+runtimes: test-cri
 lab: test-cluster
 page-test: test-dashboard
 page-shots: screenshots

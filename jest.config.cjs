@@ -1,6 +1,6 @@
 // The Jest projects. A test file's name or directory selects its project: see test/README.md.
-require('./test/runner/isolate.cjs').isolate();
-const { formerStages } = require('./test/runner/former-names.cjs');
+require('./test/support/runner/isolate.cjs').isolate();
+const { formerStages } = require('./test/support/runner/former-names.cjs');
 // Otherwise each test file that bundles something leaves an esbuild process behind until the last test has run.
 process.env.ESBUILD_WORKER_THREADS = '0';
 
@@ -15,7 +15,7 @@ function project(displayName, testMatch, { timeoutMs = 120_000, exclude = [], ..
     roots: ['<rootDir>/pkg', '<rootDir>/cmd', '<rootDir>/test', '<rootDir>/deploy', '<rootDir>/proto'],
     testMatch: testMatch.map((pattern) => `<rootDir>/${pattern}`),
     testPathIgnorePatterns: ['/node_modules/', ...exclude],
-    testEnvironment: '<rootDir>/test/runner/environment.cjs',
+    testEnvironment: '<rootDir>/test/support/runner/environment.cjs',
     globals: { testTimeoutMs: timeoutMs },
     transform: { '^.+\\.(ts|js|mjs)$': ['@swc/jest', swc] },
     transformIgnorePatterns: [`/node_modules/(?!(${esmPackages}|pvtsutils|pvutils|asn1js|tsyringe)/)`],
@@ -23,10 +23,10 @@ function project(displayName, testMatch, { timeoutMs = 120_000, exclude = [], ..
     cacheDirectory: '<rootDir>/.cache/jest',
     ...settings,
     setupFilesAfterEnv: [
-      '<rootDir>/test/runner/set-timeout.cjs',
-      '<rootDir>/test/runner/seed-properties.cjs',
-      '<rootDir>/test/runner/fail-on-rejected-events.ts',
-      '<rootDir>/test/runner/fail-on-invalid-writes.ts',
+      '<rootDir>/test/support/runner/set-timeout.cjs',
+      '<rootDir>/test/support/runner/seed-properties.cjs',
+      '<rootDir>/test/support/runner/fail-on-rejected-events.ts',
+      '<rootDir>/test/support/runner/fail-on-invalid-writes.ts',
       ...(settings.setupFilesAfterEnv ?? []),
     ],
   };
@@ -34,9 +34,9 @@ function project(displayName, testMatch, { timeoutMs = 120_000, exclude = [], ..
 
 /** The directories under test/ that belong to a project other than `unit`. */
 const directories = {
-  structure: 'lint',
-  contract: 'integration/contract',
-  hostile: 'integration/hostile',
+  structure: 'repository/structure',
+  contract: 'upstream/contract',
+  hostile: 'robustness/hostile',
   clients: 'integration/clients',
   examples: 'integration/examples',
   dashboard: 'integration/dashboard',
@@ -48,7 +48,7 @@ const directory = (name) => `test/${directories[name]}/**/*.test.ts`;
 const suffix = (name) => `**/*.${name}.test.ts`;
 const hasSuffix = '\\.(integration|smoke|slow|e2e)\\.test\\.ts$';
 const ownProject = `<rootDir>/test/(bench|${Object.values(directories).join('|')})/`;
-const documentation = 'test/docs/lint.test.ts';
+const documentation = 'test/repository/docs/lint.test.ts';
 
 const parallel = [
   project('unit', ['**/*.test.ts'], { exclude: [hasSuffix, ownProject, documentation] }),
@@ -107,7 +107,7 @@ module.exports = {
   maxWorkers: named.length > 0 ? 1 : Math.min(require('node:os').availableParallelism(), 8),
   // Jest retains part of what each file loads. A worker with gigabytes of that mostly collects garbage.
   ...(named.length === 0 && { workerIdleMemoryLimit: '500MB' }),
-  ...(process.env.SHUFFLE !== undefined && { testSequencer: '<rootDir>/test/runner/shuffled.cjs' }),
+  ...(process.env.SHUFFLE !== undefined && { testSequencer: '<rootDir>/test/support/runner/shuffled.cjs' }),
   ...(named.some(({ displayName }) => displayName === 'cluster') && {
     testSequencer: '<rootDir>/test/e2e/cluster/sequencer.cjs',
   }),

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { chmodSync, copyFileSync, existsSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
-import { blockOf, repository } from '../../test/docs/code-blocks.ts';
+import { blockOf, repository } from '../../test/repository/docs/code-blocks.ts';
 import { coxswain } from '../../test/support/control-plane/test-process.ts';
 import { shellQuote } from '../../pkg/base/shell/quote.ts';
 

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { SmallCluster } from '../../pkg/what-if/testing/small-cluster.ts';
-import { blockOf } from '../../test/docs/code-blocks.ts';
+import { blockOf } from '../../test/repository/docs/code-blocks.ts';
 import { coxswain } from '../../test/support/control-plane/test-process.ts';
 
 const directory = temporaryDirectory('what-if-');

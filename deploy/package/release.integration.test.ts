@@ -12,7 +12,7 @@ const files = {
   }),
   '.gitignore': 'dist\n',
   'docs/CHANGELOG.md': '## 2.2.0 (2026-12-30)\n',
-  'test/releases/recorded/SHA256SUMS': '',
+  'test/repository/releases/recorded/SHA256SUMS': '',
   Makefile: 'package:\n\t@test -z "$$FAILS" && mkdir -p dist/package && touch dist/package/archive.tgz\n',
   'bin/npx': '#!/bin/sh\n',
   'dist/coxswain/start.cjs': 'console.log(process.env.OUTPUT ?? "Warning: a lesser BusyBox")',

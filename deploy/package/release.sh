@@ -23,8 +23,8 @@ git var GIT_COMMITTER_IDENT > /dev/null 2>&1 || fail 'Git has no committer' 'set
 [[ "$(grep -m1 '^## ' docs/CHANGELOG.md) " = "## $version "* ]] ||
   echo "Warning: the first section of docs/CHANGELOG.md, which becomes the release notes, is not that of $version" >&2
 
-npx tsx test/releases/main.ts --release "$version"
-git add test/releases/recorded
+npx tsx test/repository/releases/main.ts --release "$version"
+git add test/repository/releases/recorded
 commit "record what $version offers"
 "${@:2}"
 commit 'record the cost baseline'

@@ -1,11 +1,11 @@
-import { OptionError } from '../../pkg/base/options.ts';
-import { Iptables, runSystemCommand, type IptablesBackend } from '../../pkg/iptables/iptables.ts';
-import { IptablesWriter } from '../../pkg/proxy/iptables/iptables-writer.ts';
-import { IpvsWriter } from '../../pkg/proxy/ipvs/ipvs-writer.ts';
-import { missingParts, setConnectionTimeouts } from '../../pkg/proxy/ipvs/kernel-support.ts';
-import { NftablesWriter } from '../../pkg/proxy/nftables/nftables-writer.ts';
-import type { RuleWriter } from '../../pkg/proxy/rule-writer.ts';
-import type { ProxySettings } from '../../pkg/proxy/settings.ts';
+import { OptionError } from '../base/options.ts';
+import { Iptables, runSystemCommand, type IptablesBackend } from '../iptables/iptables.ts';
+import { IptablesWriter } from './iptables/iptables-writer.ts';
+import { IpvsWriter } from './ipvs/ipvs-writer.ts';
+import { missingParts, setConnectionTimeouts } from './ipvs/kernel-support.ts';
+import { NftablesWriter } from './nftables/nftables-writer.ts';
+import type { RuleWriter } from './rule-writer.ts';
+import type { ProxySettings } from './settings.ts';
 import type { IpFamily } from '../base/ip-address.ts';
 
 export interface RuleWriters {

@@ -8,7 +8,7 @@ import { Steps } from '../history/steps.ts';
 import { decompressRecording } from './compression.ts';
 
 test('opens a recording from release 29933703 without loss', async () => {
-  const file = path.resolve(__dirname, '../../test/recorded/stores/29933703/recording.json.gz');
+  const file = path.resolve(__dirname, '../../test/repository/releases/stores/29933703/recording.json.gz');
   const history = new History();
   readRecording(await decompressRecording(new Uint8Array(readFileSync(file))), history, new Steps());
   const readyAfter = (changes: number): number =>
@@ -20,7 +20,7 @@ test('opens a recording from release 29933703 without loss', async () => {
 
 test.each(['b1412221', 'e91122d6', 'dfcad222'])("opens check-operator's recording from release %s", async (release) => {
   const name = `${release}/check-operator/crash-01-create-create-configmaps-first.json.gz`;
-  const bytes = readFileSync(path.resolve(__dirname, '../../test/recorded/stores', name));
+  const bytes = readFileSync(path.resolve(__dirname, '../../test/repository/releases/stores', name));
   const history = new History();
   readRecording(await decompressRecording(new Uint8Array(bytes)), history, new Steps());
   const state = history.stateAfter(0);

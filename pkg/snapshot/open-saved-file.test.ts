@@ -12,7 +12,7 @@ import { describeFailure } from './saved-file-error.ts';
 
 const directory = temporaryDirectory('saved-file-');
 
-const stores = path.resolve(__dirname, '../../test/recorded/stores');
+const stores = path.resolve(__dirname, '../../test/repository/releases/stores');
 const released = (name: string): string => path.join(stores, '29933703', name);
 
 const common = { version: 1, savedAt: '2026-12-24T05:00:00.000Z', processor: process.arch, builtImages: [] };

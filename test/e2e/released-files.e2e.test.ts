@@ -3,11 +3,11 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { runCommand } from '../../pkg/cluster/host/run-command.ts';
-import { repository } from '../docs/code-blocks.ts';
+import { repository } from '../repository/docs/code-blocks.ts';
 
 jest.setTimeout(600_000);
 
-const samples = path.join(repository, 'test/recorded/stores/b1412221');
+const samples = path.join(repository, 'test/repository/releases/stores/b1412221');
 const root = temporaryDirectory('released-');
 const env = { XDG_STATE_HOME: root, KUBECONFIG: path.join(root, 'kubeconfig'), SAMPLES: samples };
 

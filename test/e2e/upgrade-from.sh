@@ -79,7 +79,7 @@ check_cluster() {
   [ "$type" != docker ] || flags+=(--driver=docker)
   install_package "$release"
   cx create "${flags[@]}"
-  cx kubectl apply -f test/recorded/stores/29933703/sample.yaml
+  cx kubectl apply -f test/repository/releases/stores/29933703/sample.yaml
   cx kubectl -n sample rollout status deployment web --timeout=3m
   cx kubectl -n sample exec deploy/web -- sh -c 'echo kept > /data/note.txt'
   before=$(containers) had=$(plugins m-k8s)
@@ -117,7 +117,7 @@ check_cluster() {
   echo "ok: $type cluster"
 }
 
-check_new_files() { node --import tsx test/releases/new-files/main.ts "$release" "$@"; }
+check_new_files() { node --import tsx test/repository/releases/new-files/main.ts "$release" "$@"; }
 
 check_type() {
   case $1 in

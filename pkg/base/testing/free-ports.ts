@@ -2,7 +2,7 @@ import { randomInt } from 'node:crypto';
 import { createServer, type Server } from 'node:net';
 import { isFreePort } from '../http/free-port.ts';
 
-/** Provided by test/runner/environment.cjs. Outside of Jest, a reservation lasts until the process exits. */
+/** Provided by test/support/runner/environment.cjs. Outside of Jest, a reservation lasts until the process exits. */
 declare const serversToClose: Server[] | undefined;
 
 /** Both ranges end below 20000, where the ports of clusters begin. */

@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 
-const directory = path.resolve(__dirname, '../../../test/recorded');
+const directory = path.resolve(__dirname, '../../../test/upstream/recorded');
 
-/** Name of a table in test/recorded/facts, such as "flags". */
+/** Name of a table in test/upstream/recorded/facts, such as "flags". */
 export function recordedFacts<T>(name: string): T {
   return JSON.parse(unpacked(`facts/${name}.json.gz`)) as T;
 }

@@ -2,7 +2,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 
-/** Provided by test/runner/environment.cjs. */
+/** Provided by test/support/runner/environment.cjs. */
 declare const directoriesToRemove: string[];
 
 /** Creates a directory in a Jest test or hook. It is removed after the last hook of the test file. */

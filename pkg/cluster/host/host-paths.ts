@@ -9,7 +9,7 @@ import { isAtOrBelow, mountsOfNode, shareNode, type HostMount } from '../config/
 import type { ComponentArg } from '../config/component-settings.ts';
 import type { ClusterConfig, ClusterSpec } from '../settings/cluster-spec.ts';
 import { errorMessage } from '../../base/errors.ts';
-import { removeEmpty } from '../host/removal.ts';
+import { removeEmpty } from './removal.ts';
 import { stateFiles } from '../state/layout.ts';
 
 /** A file that a component reads when it starts, such as an audit policy. */

@@ -7,19 +7,22 @@ const specOf = (text: string): ClusterSpec => {
   return { ...spec, driver: spec.driver ?? 'namespaces' };
 };
 const pods = (cidr: string, more = ''): string => `{podNetworkCidr: ${cidr}, ${more}}`;
-const course = 'nodeNetwork: 192.168.1.0/24';
+const fixedNetwork = 'nodeNetwork: 192.168.1.0/24';
 const args = (component: string, flag: string): string => `extraArgs: {kube-${component}: ["${flag}"]}`;
 
 test.each([
-  [pods('192.168.0.0/16', course), 'the node network 192.168.1.0/24 overlaps the pod range 192.168.0.0/16; create'],
-  [pods('192.168.1.77/24', `${course}, quick: true`), 'overlaps the pod range'],
+  [
+    pods('192.168.0.0/16', fixedNetwork),
+    'the node network 192.168.1.0/24 overlaps the pod range 192.168.0.0/16; create',
+  ],
+  [pods('192.168.1.77/24', `${fixedNetwork}, quick: true`), 'overlaps the pod range'],
   [pods('10.100.0.0/16'), 'overlaps the Service range 10.96.0.0/12'],
   [pods('10.64.0.0/10', 'driver: docker'), 'overlaps the Service range'],
   ['nodeNetwork: 127.0.1.0/24', 'loopback'],
   ['serviceCidr: 172.16.0.0/20', 'overlaps the Service range 172.16.0.0/20'],
   ['serviceCidr: "10.1.0.0/16,fd01::/64"', 'not a range of /108 to /124'],
   [pods('"10.1.0.0/16,fd00:10:96::/56"'), 'overlaps the Service range fd00:10:96::/112'],
-  [pods('"10.1.0.0/16,fd63:192:168::/48"', course), 'the node network fd63:192:168:1::/64 overlaps'],
+  [pods('"10.1.0.0/16,fd63:192:168::/48"', fixedNetwork), 'the node network fd63:192:168:1::/64 overlaps'],
   [pods('"10.1.0.0/16,fe80::/56"'), 'link-local'],
   [pods('"10.1.0.0/16,fd01::/63"'), 'too small for 3 nodes: each node needs a /64'],
   [pods('"10.1.0.0/16,fd01::/32"'), '--node-cidr-mask-size-ipv6'],
@@ -35,13 +38,13 @@ test.each([
   [pods('12.0.0.0/7'), 'cannot be divided'],
   [args('controller-manager', 'node-cidr-mask-size=17'), 'each node needs a /17'],
   [args('controller-manager', 'node-cidr-mask-size-ipv4=12'), 'cannot be divided'],
-  [`{${course}, ${args('controller-manager', 'cluster-cidr=192.168.0.0/16')}}`, 'overlaps the pod range'],
+  [`{${fixedNetwork}, ${args('controller-manager', 'cluster-cidr=192.168.0.0/16')}}`, 'overlaps the pod range'],
   [args('controller-manager', 'allocate-node-cidrs=false'), '--disable=node-network'],
   [args('controller-manager', 'controllers=*'), 'no node can join'],
   [args('controller-manager', 'controllers=*,bootstrapsigner,-csrsigning'), 'no node can join'],
   [args('apiserver', 'anonymous-auth=false'), 'no node can join'],
   [args('apiserver', 'service-cluster-ip-range=172.16.0.0/20'), 'overlaps the Service range 172.16.0.0/20'],
-  [`{${course}, ${args('apiserver', 'service-cluster-ip-range=192.168.0.0/16')}}`, 'overlaps the Service range'],
+  [`{${fixedNetwork}, ${args('apiserver', 'service-cluster-ip-range=192.168.0.0/16')}}`, 'overlaps the Service range'],
   [args('apiserver', 'service-cluster-ip-range=11.0.0.0/8'), 'not a range of /12 to /28'],
   [args('apiserver', 'secure-port=443'), '--api-port'],
   ['extraArgs: {kubelet: [hostname-override=a]}', 'node names are fixed'],
@@ -87,8 +90,8 @@ test.each([
 });
 
 test.each([
-  [pods('192.168.0.0/16', `${course}, workers: 0`), {}, undefined],
-  [pods('192.168.0.0/16', `${course}, workers: 0`), { workers: 1 }, 'overlaps the pod range'],
+  [pods('192.168.0.0/16', `${fixedNetwork}, workers: 0`), {}, undefined],
+  [pods('192.168.0.0/16', `${fixedNetwork}, workers: 0`), { workers: 1 }, 'overlaps the pod range'],
   [pods('10.244.0.0/23', 'workers: 1'), { workers: 2 }, 'too small for 3 nodes'],
   [pods('10.244.0.0/23', 'workers: 3'), { workers: 2 }, undefined],
   ['ports: ["80:80@w2-k8s"]', { workers: 1 }, 'mapped to w2-k8s'],

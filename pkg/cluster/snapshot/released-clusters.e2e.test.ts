@@ -15,7 +15,7 @@ import { openCluster } from './open-cluster.ts';
 jest.setTimeout(600_000);
 
 const project = path.resolve(__dirname, '../../..');
-const samples = path.join(project, 'test/recorded/stores/29933703');
+const samples = path.join(project, 'test/repository/releases/stores/29933703');
 const dayMs = 86_400_000;
 
 let stateDirectory: string;

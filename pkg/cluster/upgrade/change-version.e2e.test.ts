@@ -76,7 +76,7 @@ test.each(['cluster.tar', 'quick-cluster.tar'])(
   '%s changes its Kubernetes version without restarting containers',
   async (name) => {
     const [port = 0] = await freePorts(1);
-    const from = path.join(project, 'test/recorded/stores/29933703', name);
+    const from = path.join(project, 'test/repository/releases/stores/29933703', name);
     await coxswain('cluster', 'up', `--from=${from}`, `--api-port=${port}`, '--offline');
     expect(await versions()).toEqual(['v1.36.2']);
     const containers = await runningContainers();

@@ -21,7 +21,7 @@ export interface MemberCall {
   readonly signal: AbortSignal | undefined;
 }
 
-export interface StreamListener {
+export interface CallStreamListener {
   readonly message: (message: Buffer) => void;
   /** Called once, also after `cancel`. */
   readonly ended: (reason: string) => void;
@@ -86,7 +86,7 @@ export class MemberCalls {
   /**
    * Starts a bidirectional call, which ends if the member stops responding. Throws EtcdError if there is no connection.
    */
-  async stream(path: string, listener: StreamListener): Promise<CallStream> {
+  async stream(path: string, listener: CallStreamListener): Promise<CallStream> {
     const connection = this.#connection ?? (await this.#open());
     if (connection !== this.#connection) throw this.#unreachable();
     let isSilent = false;

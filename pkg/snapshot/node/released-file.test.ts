@@ -12,7 +12,7 @@ import { readNodeFile } from '../node-file.ts';
 import { readState } from './open-node.ts';
 import { relocateObjects } from './relocate-objects.ts';
 
-const recorded = path.resolve(__dirname, '../../../test/recorded/stores/saved-node-1.tar.gz');
+const recorded = path.resolve(__dirname, '../../../test/repository/releases/stores/saved-node-1.tar.gz');
 
 test('a version 1 file is restored with its CA, and its tokens stay valid', async () => {
   const folder = temporaryDirectory('recorded-file-');

@@ -8,7 +8,7 @@ import { extractDiskFiles } from '../disk-files.ts';
 import { openSavedFile } from '../open-saved-file.ts';
 import { openState } from './read-state.ts';
 
-const released = (name: string): string => path.resolve(__dirname, '../../../test/recorded/stores', name);
+const released = (name: string): string => path.resolve(__dirname, '../../../test/repository/releases/stores', name);
 
 test.each([
   ['29933703/cluster.tar', 3],

@@ -4,7 +4,7 @@ import { startControlPlane } from '../../embedded/control-plane.ts';
 import { readSavedState } from './read-state.ts';
 
 test('a state file written by release 29933703 opens completely', async () => {
-  const file = path.resolve(__dirname, '../../../test/recorded/stores/29933703/control-plane.db');
+  const file = path.resolve(__dirname, '../../../test/repository/releases/stores/29933703/control-plane.db');
   const { snapshot, leftOut } = readSavedState(file, Date.now());
   expect(leftOut).toEqual([]);
   const controlPlane = await startControlPlane({ from: snapshot, controllers: [], scheduler: false });

@@ -78,7 +78,7 @@ test('a saved state is a valid etcd snapshot, and restores built-in and custom r
 
 test('opens the etcd snapshot of another cluster', async () => {
   const file = path.join(folder, 'old.db');
-  const stored = path.resolve(__dirname, '../../../test/recorded/stores/a06d570/snapshot.db.gz');
+  const stored = path.resolve(__dirname, '../../../test/repository/releases/stores/a06d570/snapshot.db.gz');
   writeFileSync(file, gunzipSync(readFileSync(stored)));
   const state = readSavedState(file, nowMs);
   expect(state.leftOut).toEqual([]);

@@ -8,7 +8,7 @@ import type { CommandResult } from '../../../pkg/cluster/contracts/node.ts';
 import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import { LocalCluster } from '../../../pkg/cluster/lifecycle/local-cluster.ts';
 import { quietHost } from '../../../pkg/cluster/testing/fake-backend.ts';
-import { variable } from '../../runner/former-names.cjs';
+import { variable } from '../../support/runner/former-names.cjs';
 import { until } from '../../../pkg/base/testing/until.ts';
 
 export const repository = path.resolve(__dirname, '../../..');

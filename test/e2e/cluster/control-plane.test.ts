@@ -1,5 +1,5 @@
 import { afterAll, expect, test } from '@jest/globals';
-import { blockOf } from '../../docs/code-blocks.ts';
+import { blockOf } from '../../repository/docs/code-blocks.ts';
 import { eventually, clusterNode, runCluster } from './cluster.ts';
 import { useCluster } from './use-cluster.ts';
 

@@ -11,7 +11,7 @@ import {
   type Operation,
   type Outcome,
   type Value,
-} from '../../simulation/linearizability.ts';
+} from '../../robustness/simulation/linearizability.ts';
 
 /**
  * A separate program, because clients and members run in other network namespaces. It reads and writes at full speed

@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
-import { checkLinearizable } from '../../simulation/linearizability.ts';
+import { checkLinearizable } from '../../robustness/simulation/linearizability.ts';
 import { eventually } from './cluster.ts';
 import type { ClientResult } from './etcd-client.ts';
 import { EtcdHosts, type EtcdHost, type Load } from './etcd-hosts.ts';

@@ -1,5 +1,5 @@
 const { readFileSync } = require('node:fs');
-const { variable } = require('../../runner/former-names.cjs');
+const { variable } = require('../../support/runner/former-names.cjs');
 const { default: Sequencer } = require('@jest/test-sequencer');
 
 const uses = ['new', 'shared', 'destructive', 'custom', undefined];

@@ -2,7 +2,7 @@ import { buildSync } from 'esbuild';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
-import { blockOf } from '../../docs/code-blocks.ts';
+import { blockOf } from '../../repository/docs/code-blocks.ts';
 import {
   apply,
   eventually,

@@ -6,7 +6,7 @@ import { CoreV1Api, KubeConfig, NetworkingV1Api, Watch } from '@kubernetes/clien
 import { GenericContainer, Network, type StartedNetwork } from 'testcontainers';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { CoxswainContainer, type StartedCoxswainContainer } from '../../../pkg/cluster/testcontainers/library.ts';
-import { blockOf } from '../../docs/code-blocks.ts';
+import { blockOf } from '../../repository/docs/code-blocks.ts';
 import { makeLocalImage } from './local-image.ts';
 import { nodeImage } from './node-image.ts';
 import { until } from './until.ts';

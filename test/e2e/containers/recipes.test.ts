@@ -4,7 +4,7 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { findExecutable } from '../../../pkg/cluster/host/find-executable.ts';
-import { blockOf } from '../../docs/code-blocks.ts';
+import { blockOf } from '../../repository/docs/code-blocks.ts';
 import { nodeImage } from './node-image.ts';
 
 jest.setTimeout(600_000);

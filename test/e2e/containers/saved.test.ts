@@ -7,7 +7,7 @@ import { AdmissionregistrationV1Api, AppsV1Api, CoreV1Api, KubeConfig, StorageV1
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { createCa, createCertificate } from '../../../pkg/pki/certificates.ts';
 import { CoxswainContainer, type StartedCoxswainContainer } from '../../../pkg/cluster/testcontainers/library.ts';
-import { blockOf } from '../../docs/code-blocks.ts';
+import { blockOf } from '../../repository/docs/code-blocks.ts';
 import { makeLocalImage } from './local-image.ts';
 import { until } from './until.ts';
 
@@ -198,7 +198,7 @@ test('a new container starts from a saved cluster, with its pods, volumes, image
 
 test('a file of release 1.36.0 is restored, and its token stays valid', async () => {
   const released = path.join(folder, 'released.tar');
-  writeFileSync(released, gunzipSync(readFileSync('test/recorded/stores/saved-node-1.tar.gz')));
+  writeFileSync(released, gunzipSync(readFileSync('test/repository/releases/stores/saved-node-1.tar.gz')));
   await cluster?.stop();
   // The recording omits the image of one pod, so the start waits a minute for it.
   cluster = await new CoxswainContainer().withSavedCluster(released).start();

@@ -5,7 +5,7 @@ import { installDocker } from '../../../pkg/cluster/drivers/namespaces/docker-en
 import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
 import type { ListedImage } from '../../../pkg/cluster/images/list-images.ts';
 import { sampleImage, sampleLayoutFiles, tarOf } from '../../../pkg/cluster/testing/sample-images.ts';
-import { blockOf, repository } from '../../docs/code-blocks.ts';
+import { blockOf, repository } from '../../repository/docs/code-blocks.ts';
 import { MockHost } from '../../support/registries/mock-host.ts';
 import { busyboxLayers } from '../../support/registries/mock-registries.ts';
 

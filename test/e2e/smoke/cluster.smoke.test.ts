@@ -1,6 +1,6 @@
 // The README's path for a new user: no root, the packed archive, and an empty cache. The tests build on each other.
 import { readdirSync } from 'node:fs';
-import { blockOf } from '../../docs/code-blocks.ts';
+import { blockOf } from '../../repository/docs/code-blocks.ts';
 import { followBuildLoop } from '../../support/build-loop.ts';
 import { eventually } from '../cluster/cluster.ts';
 import { testNodeLayout } from '../cluster/node-layout.ts';

@@ -1,5 +1,5 @@
 /** Builds kubectl and a program that uses client-go, from the libraries of each version. Does nothing without Go. */
-import { buildCommand, commandVersions, isGoInstalled } from '../../oracles/api/programs.ts';
+import { buildCommand, commandVersions, isGoInstalled } from '../../upstream/oracles/api/programs.ts';
 
 async function main(): Promise<void> {
   if (!isGoInstalled()) {

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { type KubernetesVersion, kubernetesVersions } from '../../../pkg/base/kubernetes-version.ts';
-import { commandFile } from '../../oracles/api/programs.ts';
+import { commandFile } from '../../upstream/oracles/api/programs.ts';
 
 /** Returns the program that was built from each version's library. There is none if Go is not installed. */
 export function currentClients(

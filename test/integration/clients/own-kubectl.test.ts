@@ -8,8 +8,8 @@ import { TlsTransport } from '../../../pkg/client/http2-transport.ts';
 import { parseKubeconfig } from '../../../pkg/client/kubeconfig.ts';
 import { type ControlPlane, startControlPlane } from '../../../pkg/embedded/control-plane.ts';
 import { runKubectl } from '../../../pkg/kubectl/run.ts';
-import { normalizeOutput } from '../../parity/replay/command-output.ts';
-import { Placeholders } from '../../parity/replay/placeholders.ts';
+import { normalizeOutput } from '../../upstream/replay/command-output.ts';
+import { Placeholders } from '../../upstream/replay/placeholders.ts';
 import { fetched, run, type Outcome } from './server.ts';
 
 /**

@@ -5,7 +5,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { blockOf, repository } from '../../docs/code-blocks.ts';
+import { blockOf, repository } from '../../repository/docs/code-blocks.ts';
 
 let home = '';
 let cluster: Server;

@@ -6,7 +6,7 @@ import { browserErrorsOf, openBrowser } from './browser.ts';
 import { serveSite, type ServedSite } from './site-server.ts';
 import { enterLine, runCommand, waitForOutput } from './terminal.ts';
 
-// test/playground runs the complete public tutorials. These tests cover what each of them needs from a browser.
+// test/integration/playground runs the complete public tutorials. These tests cover what each of them needs from a browser.
 
 let directory = '';
 let served: ServedSite;

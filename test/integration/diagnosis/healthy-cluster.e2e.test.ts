@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import { diagnose } from '../../../pkg/recording/diagnose-on-failure.ts';
-import { blockOf, repository } from '../../docs/code-blocks.ts';
+import { blockOf, repository } from '../../repository/docs/code-blocks.ts';
 
 jest.setTimeout(600_000);
 

@@ -5,10 +5,10 @@ import { Readable } from 'node:stream';
 import { freePort } from '../../../pkg/base/testing/free-ports.ts';
 import { runEtcdctlCommand } from '../../../pkg/etcd/ctl/etcdctl.ts';
 import { verifySnapshot } from '../../../pkg/etcd/ctl/snapshot-commands.ts';
-import { normalize, runEtcdctl, type Output } from '../etcd/etcdctl-run.ts';
-import { clusterSteps, compactionSteps, keyValueSteps, type ScenarioStep } from '../etcd/etcdctl-scenario.ts';
-import { TestServer } from '../etcd/test-servers.ts';
-import { tools35 } from '../etcd/test-tools.ts';
+import { normalize, runEtcdctl, type Output } from './etcdctl-run.ts';
+import { clusterSteps, compactionSteps, keyValueSteps, type ScenarioStep } from './etcdctl-scenario.ts';
+import { TestServer } from './test-servers.ts';
+import { tools35 } from './test-tools.ts';
 
 jest.setTimeout(120_000);
 

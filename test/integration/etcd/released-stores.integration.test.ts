@@ -12,7 +12,7 @@ import { eventually, TestClient, TestCluster, type TestMember } from './test-clu
  * power loss.
  */
 const testMaxMs = 120_000;
-const stores = path.resolve(__dirname, '../../recorded/stores');
+const stores = path.resolve(__dirname, '../../repository/releases/stores');
 let cluster: TestCluster;
 let member: TestMember;
 

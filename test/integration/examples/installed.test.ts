@@ -3,8 +3,8 @@ import { copyFileSync, cpSync, existsSync, mkdirSync, readdirSync, rmSync, write
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { blockOf } from '../../docs/code-blocks.ts';
-import { listFiles } from '../../lint/source-tree.ts';
+import { blockOf } from '../../repository/docs/code-blocks.ts';
+import { listFiles } from '../../repository/structure/source-tree.ts';
 
 const examples = path.join(__dirname, 'project');
 const testTimeoutMs = 120_000;

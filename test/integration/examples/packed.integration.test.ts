@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { blockOf, repository } from '../../docs/code-blocks.ts';
+import { blockOf, repository } from '../../repository/docs/code-blocks.ts';
 
 const project = temporaryDirectory('coxswain-packed-');
 const inProject = (file: string): string => path.join(project, file);

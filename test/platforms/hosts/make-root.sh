@@ -1,7 +1,7 @@
 #!/bin/bash
 # Usage: make-root.sh HOST ROOT
 #
-# Creates the root filesystem of a test host (see test/README.md), unless this script has created it. Hosts of the same
+# Creates the root filesystem of a test host (see ../README.md), unless this script has created it. Hosts of the same
 # release share the output of debootstrap.
 set -euo pipefail
 umask 022

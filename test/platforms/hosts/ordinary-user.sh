@@ -1,7 +1,7 @@
 #!/bin/bash
 # Usage: ordinary-user.sh [HOST...]
 #
-# Starts a rootless cluster on each test host (see test/README.md), and prints the time until nginx responds on
+# Starts a rootless cluster on each test host (see ../README.md), and prints the time until nginx responds on
 # localhost. Requires root to create the hosts, and "make package" for all hosts but "clone".
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../../.."

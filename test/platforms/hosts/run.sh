@@ -1,7 +1,7 @@
 #!/bin/bash
 # Usage: run.sh HOST...
 #
-# Runs the README's first commands, and then those in $THEN, on each test host (see test/README.md). Prints one line per
+# Runs the README's first commands, and then those in $THEN, on each test host (see ../README.md). Prints one line per
 # host. Exits with 1 if one failed, or with 77 if none can be tested. QUICK=1 reuses this checkout's downloads.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../../.."

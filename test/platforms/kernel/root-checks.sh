@@ -92,7 +92,7 @@ check_nfs() {
 # Copies the runner of "make ecosystem" to an installed package, and the substitutes of PROJECTS to root's home.
 install_ecosystem() { # install_ecosystem PACKAGE HOME
   local project kind directory
-  npx esbuild test/ecosystem/main.ts --bundle --platform=node --log-level=error "--outfile=$1/test/ecosystem/main.cjs"
+  npx esbuild test/upstream/ecosystem/main.ts --bundle --platform=node --log-level=error "--outfile=$1/test/upstream/ecosystem.cjs"
   install -D -t "$1/.cache/clients" .cache/clients/{kubectl,helm}
   for kind in IMAGES MANIFESTS; do
     mkdir "$2/$kind"
@@ -105,5 +105,5 @@ install_ecosystem() { # install_ecosystem PACKAGE HOME
 run_ecosystem() {
   local flags="--offline --disable=$idle_add_ons"
   in_root_home "PROJECTS=${PROJECTS@Q} IMAGES=IMAGES MANIFESTS=MANIFESTS CREATE_FLAGS=${flags@Q}" \
-    node /home/dev/node_modules/coxswain/test/ecosystem/main.cjs 2>&1 | tee "${cache:?}/ecosystem.log"
+    node /home/dev/node_modules/coxswain/test/upstream/ecosystem.cjs 2>&1 | tee "${cache:?}/ecosystem.log"
 }

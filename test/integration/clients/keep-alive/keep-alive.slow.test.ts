@@ -6,7 +6,7 @@ import path from 'node:path';
 import { CoreV1Api, createConfiguration, KubeConfig, ServerConfiguration } from '@kubernetes/client-node';
 import { temporaryDirectory } from '../../../../pkg/base/testing/temporary-directory.ts';
 import { endWithParent } from '../../../support/control-plane/end-with-parent.ts';
-import { bundle } from '../../contract/server.ts';
+import { bundle } from '../../../upstream/contract/server.ts';
 import { fetched, run } from '../server.ts';
 
 const majors = ['20', '22', '24'];

@@ -1,0 +1,117 @@
+/** Marks a code block that no test can run. */
+interface Untested {
+  readonly reason: string;
+}
+
+const clusters = 'test/repository/docs/clusters.e2e.test.ts';
+const etcd = 'test/repository/docs/etcd.integration.test.ts';
+const embedded = 'test/repository/docs/embedded.test.ts';
+const guides = 'test/repository/docs/guide.e2e.test.ts';
+const running = 'test/e2e/cluster/documentation.test.ts';
+const dashboard = 'test/integration/dashboard/command.test.ts';
+const installed = 'test/integration/examples/installed.test.ts';
+const controlPlane = 'cmd/control-plane/examples.integration.test.ts';
+const images = 'test/e2e/registries/own-images.e2e.test.ts';
+const kind = 'test/repository/docs/kind.e2e.test.ts';
+const recipes = 'test/e2e/containers/recipes.test.ts';
+const smoke = 'test/e2e/smoke/cluster.smoke.test.ts';
+const operators = 'test/repository/docs/check-operator.slow.test.ts';
+
+/**
+ * Maps each Markdown file to the test that follows all of its steps, or maps a marker in each of its code blocks to the
+ * test that runs that block.
+ */
+export const examples: Readonly<Record<string, string | Readonly<Record<string, string | Untested>>>> = {
+  'README.md': {
+    'sudo install -m 644 deploy/': { reason: 'changes the host; the workflow runs it on Ubuntu' },
+    'make demo': 'test/platforms/hosts/new-user.sh',
+    'make test': { reason: 'runs these tests' },
+    'coxswain create dev': clusters,
+    'coxswain image build': smoke,
+    '--install-links': installed,
+    "from 'coxswain/testing'": installed,
+  },
+  'docs/installation.md': { 'npm install --global': 'test/platforms/hosts/first-cluster.ts' },
+  'docs/CONTRIBUTING.md': { 'publish-npm.ts': 'test/platforms/release/rehearse.sh' },
+  'docs/docker.md': {
+    'npm run build': { reason: 'needs macOS or Windows; the workflow installs Coxswain there' },
+    'docker run': recipes,
+  },
+  'docs/clusters.md': {
+    'coxswain list': clusters,
+    'name: shop': clusters,
+    'coxswain fork': clusters,
+    'vpa.yaml': running,
+  },
+  'docs/images.md': {
+    'coxswain image build': smoke,
+    'coxswain load app:1': images,
+    'coxswain image list': images,
+    'docker push': images,
+  },
+  'docs/networking.md': {
+    'kubectl expose': running,
+    'kubectl get ingress': running,
+    'set image': { reason: 'needs the CoreDNS image' },
+    'install coredns': { reason: 'needs the CoreDNS image and chart' },
+  },
+  'docs/storage.md': {
+    'kind: VolumeSnapshot': running,
+    'kind: VolumeGroupSnapshot': 'test/e2e/cluster/storage.test.ts',
+  },
+  'docs/testing.md': {
+    'go test': { reason: 'needs Go; envtest.integration.test.ts repeats the steps of the envtest library' },
+    'controlPlane.reset()': installed,
+    "containers: 'simulated'": embedded,
+    VirtualClock: embedded,
+    recordOnFailure: installed,
+    'import pytest': controlPlane,
+    'until [ -s ready ]': controlPlane,
+    "from 'node:child_process'": controlPlane,
+    '--state=etcd.db': controlPlane,
+    'my-app:latest': 'test/e2e/containers/cluster.test.ts',
+    'class Example': recipes,
+    'func TestPod': recipes,
+    DockerContainer: recipes,
+    'coxswain save ci': clusters,
+    withSavedCluster: 'test/e2e/containers/saved.test.ts',
+  },
+  'docs/dashboard.md': { 'make dashboard': dashboard, 'make playground': dashboard },
+  'docs/what-if.md': { 'coxswain what-if drain w1-k8s': 'cmd/what-if/main.integration.test.ts' },
+  'docs/check-operator.md': {
+    '--upgrade-from': operators,
+    'helm template': operators,
+    'kopf run': { reason: 'needs kopf, which Debian does not package' },
+  },
+  'docs/servers.md': {
+    'vagrant halt': { reason: 'needs Vagrant; "make vagrant-test" runs these commands' },
+    'apt install': { reason: 'changes the host; "make vagrant-test" installs the package in VMs' },
+    '--upload-certs': 'test/e2e/cluster/control-plane.test.ts',
+    'coxswain etcd --name': etcd,
+    'snapshot restore': etcd,
+  },
+  'docs/migrating.md': {
+    'coxswain kind --install': kind,
+    'kind create cluster --name dev': kind,
+    '@main\n  with:': { reason: 'needs GitHub Actions; the workflow uses the same inputs' },
+    '@main # instead': { reason: 'needs GitHub Actions; the workflow uses the action' },
+  },
+  'docs/troubleshooting.md': { 'kubectl describe node': clusters, 'crictl ps -a': running },
+  'docs/reference/library.md': { startCluster: running },
+  'docs/development/tour.md': {
+    'node --inspect': 'test/repository/docs/tour.integration.test.ts',
+    'curl -k': 'test/repository/docs/tour.integration.test.ts',
+  },
+  'docs/development/admission-check.md': guides,
+  'docs/development/controller.md': guides,
+  'docs/development/flag.md': guides,
+  'docs/development/setting.md': guides,
+  'docs/development/resource.md': guides,
+  'docs/development/lesson.md': guides,
+  'test/README.md': { 'engine.sh start': running },
+  'test/robustness/linearizability/README.md': { 'go run': { reason: 'needs Go and its modules' } },
+  'test/upstream/README.md': {
+    REPLAY_RECORD: { reason: "needs upstream's kube-apiserver" },
+    'record.ts': { reason: "needs upstream's kube-apiserver" },
+  },
+};

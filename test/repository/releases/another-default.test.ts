@@ -1,0 +1,162 @@
+/** A later release has another default version. Everything that releases up to 2.2.0 stored must stay at 1.36. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { checkRequestedComponents } from '../../../cmd/cli/check-components.ts';
+import { printVersionForFlags } from '../../../cmd/envtest-assets/choose-version.ts';
+import { nodeVersion } from '../../../cmd/single-node/node-version.ts';
+import { singleNodeOptions } from '../../../cmd/single-node/options.ts';
+import { readEmulatedVersion } from '../../../pkg/api/features/emulated-version.ts';
+import { emulatedVersionFlags, emulatedVersionIn } from '../../../pkg/base/flags/emulated-version-flag.ts';
+import { kubernetesVersions } from '../../../pkg/base/kubernetes-version.ts';
+import { parseOptions } from '../../../pkg/base/options.ts';
+import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
+import { LocalCluster } from '../../../pkg/cluster/lifecycle/local-cluster.ts';
+import { migrateRecord } from '../../../pkg/cluster/migration/records.ts';
+import { quickFlags, specOfQuickFlags } from '../../../pkg/cluster/settings/quick-flags.ts';
+import { completeSpec } from '../../../pkg/cluster/settings/resolve.ts';
+import { fakeBackend, quietHost } from '../../../pkg/cluster/testing/fake-backend.ts';
+import { startControlPlane } from '../../../pkg/embedded/control-plane.ts';
+import { selectedFeatures } from '../../../pkg/embedded/core.ts';
+import { assetScripts } from '../../../pkg/embedded/envtest/asset-scripts.ts';
+import { versionOf } from '../../../pkg/kubeadm/config/cluster-version.ts';
+import { initSettings, storedCluster } from '../../../pkg/kubeadm/config/load.ts';
+import { readDocuments } from '../../../pkg/kubeadm/config/read-documents.ts';
+import { upgradeTarget } from '../../../pkg/kubeadm/upgrade/version-policy.ts';
+import { fromSavedState, toSavedState } from '../../../pkg/playground/browser/saved-state.ts';
+import { stateOfObjects } from '../../../pkg/snapshot/state/state-of-objects.ts';
+
+jest.mock('../../../pkg/base/kubernetes-version.ts', () => ({
+  ...jest.requireActual<object>('../../../pkg/base/kubernetes-version.ts'),
+  defaultKubernetesVersion: '1.37',
+  defaultGitVersion: 'v1.37.0',
+}));
+
+const directory = temporaryDirectory('another-default-');
+
+const versionOfNode = (...flags: string[]): Promise<string> =>
+  nodeVersion(parseOptions(singleNodeOptions, flags), () => undefined);
+
+test('a new control plane and a new node get the default', async () => {
+  expect(selectedFeatures({}).version).toBe('1.37');
+  expect(await versionOfNode(`--state=${path.join(directory, 'missing.tar')}`)).toBe('1.37');
+});
+
+test.each(kubernetesVersions)('stored flags name %s', (version) => {
+  expect(emulatedVersionFlags(version)).toEqual([`--emulated-version=${version}`]);
+  expect(quickFlags(completeSpec({ quick: true, kubernetesVersion: version }))).toEqual([
+    `--kubernetes-version=${version}`,
+  ]);
+});
+
+test('envtest assets keep the default of the release that wrote them', () => {
+  const scripts = assetScripts({ node: 'node', start: 'start.cjs', controllers: '' }, 'linux');
+  expect(scripts['kube-apiserver']).toContain('version=1.37\n');
+  const batchFiles = assetScripts({ node: 'node', start: 'start.cjs', controllers: '' }, 'win32');
+  expect(batchFiles['kube-apiserver.cmd']).toContain('choose-and-serve 1.37 ');
+});
+
+test('a component whose manifest names no version runs 1.36', () => {
+  expect(readEmulatedVersion([])).toBe('1.36');
+  expect(emulatedVersionIn('kube-apiserver --secure-port=6443')).toBe('1.36');
+});
+
+test('a quick cluster whose flags name no version runs 1.36', async () => {
+  expect(specOfQuickFlags([], 'quick.json').kubernetesVersion).toBe('1.36');
+  expect(await versionOfNode('--join=node.conf')).toBe('1.36');
+});
+
+test('a cluster whose record names no version runs 1.36', () => {
+  const record = { version: 1, spec: { driver: 'docker' }, isComplete: true } as const;
+  expect(migrateRecord(directory, record).spec.kubernetesVersion).toBe('1.36');
+});
+
+test.each(['--from', '--state'])('a node that starts with %s has the version of the file', async (flag) => {
+  const savedNode = path.join(directory, 'saved.tar');
+  writeFileSync(savedNode, gunzipSync(readFileSync(path.join(__dirname, './stores/saved-node-1.tar.gz'))));
+  expect(await versionOfNode(`${flag}=${savedNode}`)).toBe('1.36');
+});
+
+test('kubeadm keeps a cluster whose configuration names no version at 1.36', () => {
+  const configMap = 'apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration';
+  expect(versionOf(storedCluster(readDocuments(Buffer.from(configMap), 'kubeadm-config')))).toBe('1.36');
+  expect(upgradeTarget('v1.36.0', '')).toBe('v1.36.2');
+});
+
+test('saved objects without a version open as 1.36', () => {
+  const { snapshot } = stateOfObjects([{ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'settings' } }], 0);
+  expect(selectedFeatures({ from: snapshot }).version).toBe('1.36');
+});
+
+test('the playground saves the version, although a new cluster has the same', async () => {
+  const controlPlane = await startControlPlane({ controllers: [] });
+  const snapshot = controlPlane.snapshot();
+  await controlPlane.stop();
+  const saved = fromSavedState(toSavedState(snapshot, 0, snapshot));
+  expect(selectedFeatures({ from: saved }).version).toBe('1.37');
+});
+
+describe('a request without a version that only 1.36 accepts', () => {
+  const gate = 'AnyVolumeDataSource';
+  const gateFlag = { component: 'kube-apiserver', name: 'feature-gates', value: `${gate}=true` } as const;
+  const apiFlag = {
+    component: 'kube-apiserver',
+    name: 'runtime-config',
+    value: 'networking.k8s.io/v1beta1=true',
+  } as const;
+
+  test.each([
+    ['a gate', { featureGates: { [gate]: true } }, gate],
+    ["a component's flag", { extraArgs: [gateFlag] }, gate],
+    ['an API', { extraArgs: [apiFlag] }, 'networking.k8s.io/v1beta1'],
+  ])('with %s gets 1.36, with a notice', (_, spec, cause) => {
+    const { fallback } = checkRequestedComponents(spec);
+    expect(fallback?.version).toBe('1.36');
+    expect(fallback?.notice).toContain(cause);
+  });
+
+  test('applies only to a new cluster', async () => {
+    const states = new Map<string, 'running' | 'stopped'>();
+    const lines: string[] = [];
+    const host = quietHost((context) => fakeBackend(context, states), { print: (line) => void lines.push(line) });
+    const { fallback } = checkRequestedComponents({ featureGates: { [gate]: true } });
+    const existing = new LocalCluster(path.join(directory, 'existing'), host);
+    await existing.start();
+    expect((await existing.start({ fallback })).spec.kubernetesVersion).toBe('1.37');
+    expect(lines).toEqual([]);
+    const created = await new LocalCluster(path.join(directory, 'new'), host).start({ fallback });
+    expect(created.spec.kubernetesVersion).toBe('1.36');
+    expect(lines).toEqual([expect.stringContaining('using Kubernetes 1.36')]);
+  });
+
+  test('is rejected if it names the default, or if 1.36 rejects it too', () => {
+    expect(() => checkRequestedComponents({ featureGates: { [gate]: true }, kubernetesVersion: '1.37' })).toThrow(gate);
+    expect(() => checkRequestedComponents({ featureGates: { [gate]: true, Typo: true } })).toThrow('unrecognized');
+  });
+
+  test('gives a single node 1.36', async () => {
+    expect(await versionOfNode(`--extra-args=${JSON.stringify([gateFlag])}`)).toBe('1.36');
+  });
+
+  test("gives envtest's API server 1.36", () => {
+    const stdout = jest.spyOn(process.stdout, 'write').mockReturnValue(true);
+    const stderr = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
+    printVersionForFlags(['1.37', '--secure-port=1', `--feature-gates=${gate}=true`]);
+    const output = stdout.mock.calls.join();
+    const notice = stderr.mock.calls.join();
+    jest.restoreAllMocks();
+    expect(output).toBe('1.36\n');
+    expect(notice).toContain(gate);
+  });
+
+  test.each([
+    ['v1beta3', '', 'v1.36.2'],
+    ['v1beta4', 'featureGates: {PublicKeysECDSA: true}', 'v1.36.2'],
+    ['v1beta4', `apiServer: {extraArgs: [{name: feature-gates, value: ${gate}=true}]}`, 'v1.36.2'],
+    ['v1beta4', 'kubernetesVersion: stable', 'v1.37.0'],
+  ])('gives kubeadm with %s and "%s" the version %s', (apiVersion, fields, version) => {
+    const text = `apiVersion: kubeadm.k8s.io/${apiVersion}\nkind: ClusterConfiguration\n${fields}`;
+    const host = { hostname: 'node', address: () => '192.0.2.10', randomToken: () => 'abcdef.0123456789abcdef' };
+    expect(initSettings(readDocuments(Buffer.from(text), 'config'), host).cluster.kubernetesVersion).toBe(version);
+  });
+});

@@ -1,0 +1,23 @@
+/** Keeps the knowledge of stored paths and of drivers in the modules of pkg/cluster that own it. */
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+
+const repository = path.resolve(__dirname, '../../..');
+const sources = execFileSync('find', ['pkg/cluster', 'cmd/cli', 'cmd/cluster', '-name', '*.ts'], { cwd: repository })
+  .toString()
+  .split('\n')
+  .filter((file) => file !== '' && !/\.(test|fixture)\.ts$|\/testing\//.test(file));
+
+const filesWith = (pattern: RegExp): string[] =>
+  sources.filter((file) => pattern.test(readFileSync(path.join(repository, file), 'utf8'))).sort();
+
+test('only the state package names an entry of a state directory', () => {
+  const entry = /path\.join\([\w.#]*stateDirectory, ['`]|'(machines|quick|registry|mounts)\.json'/;
+  expect(filesWith(entry)).toEqual(['pkg/cluster/state/layout.ts']);
+});
+
+test("only one module chooses code by a driver's name", () => {
+  const comparison = /(driver|driver\.name) [!=]== '(namespaces|docker|vagrant)'|case '(docker|vagrant)'/;
+  expect(filesWith(comparison)).toEqual(['pkg/cluster/backends/drivers.ts']);
+});

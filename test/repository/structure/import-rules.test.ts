@@ -1,0 +1,15 @@
+import { brokenRule } from './import-rules.ts';
+
+test.each([
+  ['pkg/client/a.ts', 'pkg/kubelet/a.ts', 'layer 2 is below layer 3'],
+  ['pkg/kubelet/a.ts', 'pkg/scheduler/a.ts', 'components do not import each other'],
+  ['pkg/addons/dns/a.ts', 'pkg/addons/ingress/a.ts', 'components do not import each other'],
+  ['pkg/controller/a.ts', 'pkg/etcd/client/a.ts', 'pkg/etcd/client is only for pkg/apiserver/storage'],
+  ['pkg/kubelet/pod/a.ts', 'pkg/kubelet/work/a.ts', 'pkg/kubelet/pod is below pkg/kubelet/work'],
+  ['pkg/kubelet/work/a.ts', 'pkg/kubelet/a.ts', 'pkg/kubelet/work is below pkg/kubelet'],
+  ['pkg/unlisted/a.ts', 'pkg/base/a.ts', 'the file belongs to no package'],
+  ['pkg/kubelet/work/a.ts', 'pkg/kubelet/pod/a.ts', undefined],
+  ['pkg/embedded/a.ts', 'pkg/scheduler/a.ts', undefined],
+])('%s imports %s: %s', (file, target, rule) => {
+  expect(brokenRule(file, target)).toBe(rule);
+});

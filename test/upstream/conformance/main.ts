@@ -1,0 +1,154 @@
+import { execFileSync } from 'node:child_process';
+import {
+  accessSync,
+  constants,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  realpathSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import path from 'node:path';
+import { errorMessage } from '../../../pkg/base/errors.ts';
+import { OptionError } from '../../../pkg/base/option-error.ts';
+import { repository, type TemporaryCluster, withTemporaryCluster } from '../../support/temporary-cluster.ts';
+import { type Results, resultsOf, type SuiteReport } from './results.ts';
+
+const reportFile = 'report.json';
+
+/** Reads a variable of `make conformance`. They come from the environment, because patterns contain shell syntax. */
+function variable(name: string): string | undefined {
+  return process.env[name] === '' ? undefined : process.env[name];
+}
+
+interface Settings {
+  readonly e2eTest: string;
+  readonly focus: string;
+  readonly skip: string | undefined;
+  readonly parallel: number;
+  readonly images: readonly string[];
+  readonly clusterFlags: readonly string[];
+}
+
+function isExecutable(file: string): boolean {
+  try {
+    accessSync(file, constants.X_OK);
+    return statSync(file).isFile();
+  } catch {
+    return false;
+  }
+}
+
+function readSettings(): Settings {
+  const given = variable('E2E_TEST');
+  if (given === undefined) throw new OptionError('usage: make conformance E2E_TEST=path/to/e2e.test');
+  if (!isExecutable(given)) throw new OptionError(`E2E_TEST: ${given} is not an executable file`);
+  const e2eTest = realpathSync(given);
+  const hasGinkgo = isExecutable(path.join(path.dirname(e2eTest), 'ginkgo'));
+  const parallel = Number(variable('PARALLEL') ?? (hasGinkgo ? 4 : 1));
+  if (!Number.isInteger(parallel) || parallel < 1) throw new OptionError('PARALLEL must be a positive integer');
+  if (parallel > 1 && !hasGinkgo)
+    throw new OptionError('PARALLEL needs the ginkgo binary in the directory of e2e.test');
+  const words = (name: string): readonly string[] => variable(name)?.trim().split(/\s+/) ?? [];
+  const missing = words('IMAGES').find((file) => !existsSync(file));
+  if (missing !== undefined) throw new OptionError(`IMAGES: ${missing} does not exist`);
+  const flag = (name: string, option: string): readonly string[] => words(name).map((value) => `--${option}=${value}`);
+  return {
+    e2eTest,
+    focus: variable('FOCUS') ?? String.raw`\[Conformance\]`,
+    skip: variable('SKIP'),
+    parallel,
+    images: words('IMAGES').map((file) => path.resolve(file)),
+    clusterFlags: [
+      ...flag('KUBERNETES_VERSION', 'kubernetes-version'),
+      ...flag('FEATURE_GATES', 'feature-gates'),
+      ...flag('PORT', 'api-port'),
+      ...words('CREATE_FLAGS'),
+    ],
+  };
+}
+
+function currentCommit(): string {
+  const git = (...args: readonly string[]): string =>
+    execFileSync('git', args, { cwd: repository, encoding: 'utf8' }).trim();
+  return git('rev-parse', '--short=12', 'HEAD') + (git('status', '--porcelain') === '' ? '' : '-dirty');
+}
+
+/** Ginkgo runs the serial specs last, in one process, after the other processes have finished. */
+function suiteCommand({ e2eTest, focus, skip, parallel }: Settings): readonly string[] {
+  const ginkgoFlags = [
+    `focus=${focus}`,
+    ...(skip === undefined ? [] : [`skip=${skip}`]),
+    'timeout=24h',
+    'no-color',
+    'silence-skips',
+  ];
+  const binary = `/e2e/${path.basename(e2eTest)}`;
+  const suiteFlags = [
+    '--provider=skeleton',
+    '--kubeconfig=/etc/kubernetes/admin.conf',
+    ...(isExecutable(path.join(path.dirname(e2eTest), 'kubectl')) ? ['--kubectl-path=/e2e/kubectl'] : []),
+    '--report-dir=/results',
+    // The dump needs a script from the Kubernetes repository.
+    '--disable-log-dump',
+  ];
+  if (parallel === 1)
+    return [
+      binary,
+      ...[...ginkgoFlags, `json-report=/results/${reportFile}`].map((flag) => `--ginkgo.${flag}`),
+      ...suiteFlags,
+    ];
+  return [
+    '/e2e/ginkgo',
+    `--procs=${parallel}`,
+    '--output-dir=/results',
+    `--json-report=${reportFile}`,
+    ...ginkgoFlags.map((flag) => `--${flag}`),
+    binary,
+    '--',
+    ...suiteFlags,
+  ];
+}
+
+async function runSuite(cluster: TemporaryCluster, settings: Settings, output: string): Promise<Results> {
+  if (settings.images.length > 0) await cluster.run('load', ...settings.images);
+  // The suite runs on a node, because some specs connect to pods and nodes directly.
+  const exitCode = await cluster.runOnNode('m-k8s', suiteCommand(settings));
+  const file = path.join(output, reportFile);
+  const [report] = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as readonly SuiteReport[]) : [];
+  return resultsOf(exitCode, report);
+}
+
+async function main(): Promise<number> {
+  const settings = readSettings();
+  const { e2eTest, focus, skip, parallel, images, clusterFlags } = settings;
+  const [commit, started] = [currentCommit(), new Date().toISOString()];
+  const suiteVersion = execFileSync(e2eTest, ['--version'], { encoding: 'utf8' }).trim();
+  const run = { commit, started, suiteVersion, focus, skip, parallel, clusterFlags, substituteImages: images };
+  const output = path.join(repository, '.cache/conformance', `${started.replace(/\W|\d+Z$/g, '')}-${commit}`);
+  mkdirSync(output, { recursive: true });
+  const mounts = [`--mount=${path.dirname(e2eTest)}:/e2e:ro`, `--mount=${output}:/results`];
+  const results = await withTemporaryCluster('conformance', [...mounts, ...clusterFlags], async (cluster) => {
+    const found = await runSuite(cluster, settings, output);
+    writeFileSync(path.join(output, 'summary.json'), `${JSON.stringify({ ...run, ...found }, undefined, 2)}\n`);
+    if (!found.succeeded) await cluster.tryRun('logs', 'conformance', path.join(output, 'logs'));
+    return found;
+  });
+  const { selected, passed, failed, skipped, interrupted, notRun, errors } = results;
+  for (const failure of [...failed, ...errors]) process.stdout.write(`FAIL: ${failure}\n`);
+  process.stdout.write(
+    `e2e.test ${suiteVersion} at commit ${commit}: of ${selected} specs, ${passed.length} passed, ` +
+      `${failed.length} failed, ${skipped.length} skipped themselves, ${interrupted.length} were interrupted ` +
+      `and ${notRun} did not run. The results are in ${output}.\n`,
+  );
+  return results.succeeded ? 0 : 1;
+}
+
+main().then(
+  (code) => process.exit(code),
+  (err: unknown) => {
+    process.stderr.write(`error: ${errorMessage(err)}\n`);
+    process.exit(err instanceof OptionError ? 2 : 1);
+  },
+);

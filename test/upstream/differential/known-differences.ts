@@ -1,0 +1,212 @@
+import { at } from '../../../pkg/api/behavior.ts';
+import { jsonText } from '../../../pkg/base/json-text.ts';
+import type { JsonObject } from '../../../pkg/base/json.ts';
+import type { KubernetesVersion } from '../../../pkg/base/kubernetes-version.ts';
+import { findKnown, type KnownDifference } from '../known-difference.ts';
+import type { Difference } from './compare.ts';
+import { matches, type ObservedDifference } from './difference-patterns.ts';
+import type { Step } from './step.ts';
+import { withReadablePatches } from './webhook.ts';
+
+const zeroTimeField = /(\w+)\\*"(?:,"value")?:\\*"0001-01-01T00:00:00/g;
+
+/** The difference must name the field with the zero time, or be a side effect of the request that changes that field. */
+function followsFromZeroTime(difference: string, steps: readonly string[], upstream: string): boolean {
+  const fieldsOf = (text = ''): readonly string[] => [...text.matchAll(zeroTimeField)].map(([, field = '']) => field);
+  const fields = fieldsOf(steps.join());
+  if (fields.some((field) => new RegExp(`\\b${field}\\b`).test(difference))) return true;
+  const isInvolved = fieldsOf(steps.at(-1)).length > 0 || fields.some((field) => upstream.includes(`"${field}":null`));
+  return isInvolved && /^.*(metadata\.(generation|managedFields)|isWritten|event\.namespace)\b/.test(difference);
+}
+
+interface VersionedCrd {
+  readonly body?: { readonly spec?: { readonly versions?: readonly JsonObject[] } };
+}
+
+/** Whether a step names a field of the spec that only some versions of the case's CRD have. */
+function namesFieldOfSomeVersions(_difference: string, [crd = '{}', ...writes]: readonly string[]): boolean {
+  const versions = (JSON.parse(crd) as VersionedCrd).body?.spec?.versions ?? [];
+  const fieldLists = versions.map((version) =>
+    Object.keys(at(version, 'schema', 'openAPIV3Schema', 'properties', 'spec', 'properties') ?? {}),
+  );
+  const partialFields = fieldLists.flat().filter((field) => fieldLists.some((fields) => !fields.includes(field)));
+  return partialFields.some((field) => writes.some((step) => new RegExp(`["/]${field}"`).test(step)));
+}
+
+const inEveryVersion: readonly KnownDifference<ObservedDifference>[] = [
+  {
+    reason: 'Upstream also writes an object if only the times of its managers, or the defaults in its bytes, change.',
+    applies: matches({
+      difference: /^returns \w+ without a write that changes nothing/,
+    }),
+  },
+  {
+    reason: 'An empty table of a kind without columns of its own has `rows: []` instead of null.',
+    applies: matches({
+      difference: /^returns Table with other rows\n.*: \[\], but upstream has null$/,
+    }),
+  },
+  {
+    reason: "Go's zero time is always treated as absent. Upstream stores it as null in an optional field.",
+    applies: matches({
+      difference: /^(returns|accepts|rejects) /,
+      condition: followsFromZeroTime,
+    }),
+  },
+  {
+    reason: "An integer column shows a number beyond 64 bits unchanged. In Go, the result depends on the CPU's type.",
+    applies: matches({
+      difference: /^returns Table with other rows\.cells\n.*\d, but upstream has -?922337203685477580[78]$/,
+    }),
+  },
+  {
+    reason: "Upstream drops all managed fields if a custom resource has a field that another manager's version lacks.",
+    applies: matches({
+      difference: /^returns Thing with extra metadata\.managedFields\n/,
+      steps: /\/v1\/(namespaces\/plain\/)?things.*\/v2\/|\/v2\/(namespaces\/plain\/)?things.*\/v1\//,
+    }),
+  },
+  {
+    reason: "Upstream does not record a write's fields if another manager's version of the resource lacks one of them.",
+    applies: matches({
+      difference: /^returns Thing with (other metadata\.managedFields|extra owner of )/,
+      steps: /\/v1\/(namespaces\/plain\/)?things\/.*\/v2\/|\/v2\/(namespaces\/plain\/)?things\/.*\/v1\//,
+      condition: namesFieldOfSomeVersions,
+    }),
+  },
+  {
+    reason: 'If a list has both invalid options and a selector that cannot be parsed, upstream reports the selector.',
+    applies: matches({
+      difference: /^responds instead of 400 with 422 .*\nListOptions\.meta/,
+      steps: /Selector=/,
+    }),
+  },
+  {
+    reason: "Upstream's response to a delayed deletion shows a field of an ExternalName Service that its reads hide.",
+    applies: matches({
+      difference: /^returns Service with no spec\.internalTrafficPolicy/,
+      upstream: /"deletionTimestamp".*"type":"ExternalName"/,
+    }),
+  },
+  {
+    reason:
+      'If upstream takes the old object from its cache, any write modifies a list with a quantity such as 64Mi, ' +
+      'because only the old quantity has been formatted.',
+    applies: matches({
+      difference: /^(returns HorizontalPodAutoscaler .*(owner of|managedFields|isWritten)|\w+ 409 .*\n.*\.metrics)/,
+      steps: /"(value|averageValue)":"(?!(1|2|100m|1Gi|2Mi)")/,
+    }),
+  },
+  {
+    reason: 'Upstream rounds an integer above 2^53 in a managed set when it reads the managed fields back.',
+    applies: matches({
+      difference: /^returns Thing .*\n.*\.v:9223372036854\d+:/,
+    }),
+  },
+  {
+    reason: 'The review of a token that starts with a space fails. Upstream authenticates it as the anonymous user.',
+    applies: matches({
+      difference: /^returns TokenReview with \w+ status/,
+      upstream: /"system:anonymous"/,
+    }),
+  },
+];
+
+/** Coxswain's emulation of 1.34 has these changes of later versions. */
+const in134: readonly KnownDifference<ObservedDifference>[] = [
+  {
+    reason: "Upstream 1.34 checks `generateName` in a NetworkPolicy's update. The recorded decisions of 1.36 do not.",
+    applies: matches({
+      difference: /^accepts 422 metadata\.generateName.*\nNetworkPolicy\.networking/,
+    }),
+  },
+  {
+    reason: 'Addresses with leading zeros and IPv4-mapped ones are rejected, as in 1.36. Upstream 1.34 accepts them.',
+    applies: matches({
+      difference: /^rejects 422 .*(leading 0s|IPv0-mapped)/,
+    }),
+  },
+  {
+    reason: 'Upstream 1.34 keeps the status of a new ServiceCIDR. Coxswain resets it, as 1.36 does.',
+    applies: matches({
+      difference: /^returns ServiceCIDR with no (owner of status|status|metadata.managedFields)/,
+      steps: /"status"/,
+    }),
+  },
+  {
+    reason: "Upstream 1.34 writes a ResourceSlice's empty `devices` as null. Coxswain omits it, as 1.36 does.",
+    applies: matches({
+      difference: /^returns .*(devices|managedFields|isWritten)/s,
+      upstream: /"ResourceSlice(?!.*"devices":\[)/,
+    }),
+  },
+  {
+    reason:
+      "A custom resource's `int32` field is checked for its range, as in 1.36. Upstream 1.34 accepts any integer.",
+    applies: matches({
+      difference: /^rejects 422 .*\n.*with format int32/,
+    }),
+  },
+  {
+    reason: 'The formats k8s-short-name and k8s-long-name are checked, as in 1.36. Upstream 1.34 ignores them.',
+    applies: matches({
+      difference: /^rejects 422 .*\n.*must be of type k8s-(short|long)-name/,
+    }),
+  },
+  {
+    reason: 'A toleration of a device can have the effect None, which 1.35 introduced.',
+    applies: matches({
+      difference: /^accepts 422 .*tolerations\.effect: .*\n.*Unsupported value: "None"/,
+    }),
+  },
+  {
+    reason: "The tolerations of an allocated device are validated, as in upstream's later versions.",
+    applies: matches({
+      difference: /^rejects 422 status\.allocation\.devices\.results\.tolerations/,
+    }),
+  },
+  {
+    reason:
+      'A resize can add only CPU and memory, as in 1.36. In 1.34, it can add anything to a container without any.',
+    applies: matches({
+      difference: /^rejects 422 spec\S*: Forbidden: only cpu and memory resources/,
+      steps: /\/resize.*"(limits|requests)":\{([^}]*,)?"(?!cpu"|memory")/,
+    }),
+  },
+  {
+    reason: 'An init container that is not a sidecar cannot have the resize policy RestartContainer, as in 1.36.',
+    applies: matches({
+      difference: /^rejects 422 .*for non-sidecar initContainers/,
+    }),
+  },
+  {
+    reason: "The root's `metadata` in a schema cannot have an example or external documentation, as in 1.36.",
+    applies: matches({
+      difference: /^rejects 422 schema: Forbidden: must not specify anything other than name/,
+      steps: /"metadata":\{[^{}]*"(example|externalDocs)":/,
+    }),
+  },
+  {
+    reason: "The kernel version in a node's row includes the architecture, as in 1.36.",
+    applies: matches({
+      difference: /^returns (Table|watch) with other .*\n.*cells\[8\]: ".* \(.*\)", but/s,
+      upstream: /"Kernel-Version"/,
+    }),
+  },
+];
+
+interface Case {
+  readonly version: KubernetesVersion;
+  readonly steps: readonly Step[];
+  /** Upstream's answer to the last step. */
+  readonly upstream?: string | undefined;
+}
+
+export function knownDifference(
+  { signature, detail }: Difference,
+  { version, steps, upstream = '' }: Case,
+): KnownDifference<ObservedDifference> | undefined {
+  const stepTexts = steps.map((step) => withReadablePatches(jsonText(step)));
+  const candidates = version === '1.34' ? [...inEveryVersion, ...in134] : inEveryVersion;
+  return findKnown(candidates, { difference: `${signature}\n${detail}`, steps: stepTexts, upstream });
+}

@@ -1,0 +1,30 @@
+/** The format in which every comparison with upstream lists the differences that remain on purpose. */
+
+/** `Observed` is what a suite knows about one difference that it has found. */
+export interface KnownDifference<Observed> {
+  /** Says what differs, or why. Reports print it. */
+  readonly reason: string;
+  readonly applies: (observed: Observed) => boolean;
+}
+
+/** Returns the first entry that explains the difference, or undefined if the difference is new. */
+export function findKnown<Observed, Entry extends KnownDifference<Observed>>(
+  entries: readonly Entry[],
+  observed: Observed,
+): Entry | undefined {
+  return entries.find((entry) => entry.applies(observed));
+}
+
+/** Counts how often a run has met each known difference. */
+export class KnownCounts {
+  readonly #byReason = new Map<string, number>();
+
+  add(reason: string): void {
+    this.#byReason.set(reason, (this.#byReason.get(reason) ?? 0) + 1);
+  }
+
+  /** Returns one line for each reason. */
+  report(): string {
+    return [...this.#byReason].map(([reason, count]) => `  known (${count}): ${reason}\n`).join('');
+  }
+}

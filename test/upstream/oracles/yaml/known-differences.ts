@@ -1,0 +1,76 @@
+/** Coxswain parses with the `yaml` package, which implements YAML 1.2. go-yaml has the scanner of YAML 1.1. */
+import { readYaml } from '../../../../pkg/api/yaml/read-yaml.ts';
+import { attempt } from '../../../../pkg/base/errors.ts';
+import type { Difference, KnownDifferences } from '../oracle.ts';
+
+const has = (pattern: RegExp) => (difference: Difference) => pattern.test((difference.input as { text: string }).text);
+
+/** Only Coxswain accepts the text, which has this pattern. */
+const accepted = (pattern: RegExp, error: RegExp) => (difference: Difference) =>
+  difference.want === null && has(pattern)(difference) && (error.test(difference.label) || isJsonError(difference));
+
+/** For a stream that begins with a brace, the decoder reports why it is not JSON. */
+const isJsonError = ({ label }: Difference): boolean => label.startsWith('json: offset');
+
+const withoutBlanks = (value: unknown): string => [...JSON.stringify(value).replace(/ |\\n/g, '')].sort().join('');
+
+const isReadToEnd = (text: string): boolean =>
+  attempt(() => Object.hasOwn(Object(readYaml(`${text}\nlast: 1\n`)) as object, 'last')) !== false;
+
+export const knownDifferences: KnownDifferences = [
+  {
+    reason: 'tabs that YAML 1.2 allows',
+    applies: accepted(/\t/, /tab character|cannot start any token/),
+  },
+  {
+    reason: 'the escapes of JSON',
+    applies: accepted(/\\\/|\\ud/, /escape/),
+  },
+  {
+    reason: 'an invalid key in a value that a later one replaces',
+    applies: (difference) => difference.got === null && has(/~|18446744073709551615/)(difference),
+  },
+  {
+    reason: 'a mistyped explicit key, or a block scalar that is not indented',
+    applies: has(/^[ -]*\? [^]*^ *-|^[|>][^]*^[^ ]/m),
+  },
+  {
+    reason: 'directives, and "..." without a document',
+    applies: accepted(/^\ufeff?\s*%|^\.\.\./m, /directive|non-alphabetical|document start|node content/),
+  },
+  {
+    reason: '"?" and a leading ":" between brackets',
+    applies: has(/[[{](:|[^]*(\?|[\s,[{]:\S))/),
+  },
+  {
+    reason: 'punctuation in anchors and tags',
+    applies: has(/(^|[\s,[{])([&*][\w-]*[^\w\s,\]}-]|&\s|![\w!]*[^\w\s!]|!(!|\w+)\w*!)/),
+  },
+  {
+    reason: 'U+0085 and U+2028, which are line breaks only in YAML 1.1',
+    applies: has(/[\u0085\u2028]/),
+  },
+  {
+    reason: 'lines of spaces at the end of a block scalar',
+    applies: (difference) =>
+      has(/[|>][^]*\n +(\r?\n|$)/)(difference) && withoutBlanks(difference.want) === withoutBlanks(difference.got),
+  },
+  {
+    reason: 'a first line of spaces that is longer than the indentation of a block scalar',
+    applies: has(/[|>][^\n]*\n(\s*\n)*( +) \r?\n\s*#/),
+  },
+  {
+    reason: 'YAML after JSON without a separator',
+    applies: (difference) =>
+      difference.kind === 'stream' && difference.want === null && has(/^\W*\{\s*"a":.*\}\s*[^\s{]/)(difference),
+  },
+  {
+    reason: 'a typing mistake that only one side rejects, without a loss of text',
+    applies: ({ kind, want, got, input }) =>
+      kind === 'mistyped' && (got === null || (want === null && isReadToEnd((input as { text: string }).text))),
+  },
+  {
+    reason: 'text after a document, which Go drops',
+    applies: ({ damaged }) => damaged === true,
+  },
+];
