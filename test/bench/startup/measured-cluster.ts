@@ -8,6 +8,7 @@ import { SystemRandom } from '../../../pkg/base/random.ts';
 import type { ApiClient } from '../../../pkg/client/api-client.ts';
 import { connectClient } from '../../../pkg/client/connect-client.ts';
 import { loadKubeconfig } from '../../../pkg/client/kubeconfig.ts';
+import type { Contender } from './contender.ts';
 import { StartupMeter } from './meter.ts';
 
 /** How each kind of cluster is created. `up` is the cluster of `make up`. */
@@ -22,7 +23,7 @@ export type StartCommand = keyof typeof createCommands;
  * A temporary cluster of one built checkout. Each checkout has its own cache, because a cache holds only one build. A
  * host's first cluster gets an empty one.
  */
-export class MeasuredCluster {
+export class MeasuredCluster implements Contender {
   /** /tmp is often another file system than the cache, which would then be copied instead of linked. */
   readonly directory = mkdtempSync('/var/tmp/startup-');
   readonly meter: StartupMeter;
@@ -66,7 +67,6 @@ export class MeasuredCluster {
     await promisify(execFile)('sh', args, { cwd: this.directory, env: { ...this.#env, ...env } });
   }
 
-  /** Resolves with the administrator's client when the command has returned. */
   async create(flags: readonly string[]): Promise<ApiClient> {
     await this.#run([...createCommands[this.#command], ...flags], true);
     const dependencies = { clock: new SystemClock(), random: new SystemRandom(), logger: silentLogger };

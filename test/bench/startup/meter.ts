@@ -17,11 +17,23 @@ const version1 = mounts.find(({ controllers }) => controllers.includes('cpuacct'
 const root = (version1 ?? mounts[0])?.path ?? '/sys/fs/cgroup';
 const ticksPerSecond = 100;
 
+export interface Meter {
+  /** Returns the CPU time since the command was started. */
+  cpuSeconds(): number;
+  /** Returns the running programs. Their CPU time omits the processes that have exited. */
+  programs(): readonly ProgramUsage[];
+}
+
+/** Returns how many processes and threads the whole host has started since its boot. */
+export function startedTasks(): number {
+  return Number(/^processes (\d+)/m.exec(readFileSync('/proc/stat', 'utf8'))?.[1]);
+}
+
 /**
  * Measures every process that a command starts. The nodes are in the cluster's cgroup. The CLI, kubeadm and the port
  * forwarder are not, so the command runs in a second cgroup.
  */
-export class StartupMeter {
+export class StartupMeter implements Meter {
   readonly #own = path.join(root, `coxswain-bench-${process.pid}`);
   readonly #stateDirectory: string;
   #beforeSeconds = 0;
@@ -44,7 +56,6 @@ export class StartupMeter {
     return cpuSecondsOf(this.#cluster) + cpuSecondsOf(this.#own) - this.#beforeSeconds;
   }
 
-  /** Returns the running programs. Their CPU time omits the processes that have exited. */
   programs(): readonly ProgramUsage[] {
     const byName = new Map<string, ProgramUsage>();
     for (const usage of [this.#cluster, this.#own].flatMap(pidsIn).flatMap(usageOf)) {

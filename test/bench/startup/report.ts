@@ -37,18 +37,23 @@ export function printRequests(metrics: string): void {
     if (count >= 3) print(`${String(count).padStart(6)} ${key}`);
 }
 
-/** Prints the median and range of each figure for each checkout, and the first median divided by the second. */
+function medianAndRange(values: readonly number[]): string {
+  if (values.length === 0) return '';
+  const range = values.length > 1 ? ` (${Math.min(...values).toFixed(1)}-${Math.max(...values).toFixed(1)})` : '';
+  return `${median(values).toFixed(2)}${range}`;
+}
+
+/** Prints the median and range of each figure. Each later side is followed by the first side's ratio to it. */
 export function printFigures(results: ReadonlyMap<string, readonly Figures[]>): void {
+  const [firstName = '', ...otherNames] = results.keys();
   print('');
-  printRow('', [...results.keys(), ...(results.size > 1 ? ['ratio'] : [])]);
-  const checkouts = [...results.values()];
-  for (const name of Object.keys(checkouts[0]?.[0] ?? {})) {
-    const columns = checkouts.map((rounds) => rounds.flatMap((figures) => figures[name] ?? []));
-    const [own = NaN, other] = columns.map(median);
-    const cells = columns.map((values) => {
-      const range = values.length > 1 ? ` (${Math.min(...values).toFixed(1)}-${Math.max(...values).toFixed(1)})` : '';
-      return `${median(values).toFixed(2)}${range}`;
+  printRow('', [firstName, ...otherNames.flatMap((name) => [name, 'ratio'])]);
+  const sides = [...results.values()];
+  for (const name of Object.keys(sides[0]?.[0] ?? {})) {
+    const [first = [], ...others] = sides.map((rounds) => rounds.flatMap((figures) => figures[name] ?? []));
+    const otherCells = others.flatMap((values) => {
+      return values.length === 0 ? ['', ''] : [medianAndRange(values), (median(first) / median(values)).toFixed(2)];
     });
-    printRow(name, other === undefined ? cells : [...cells, (own / other).toFixed(2)]);
+    printRow(name, [medianAndRange(first), ...otherCells]);
   }
 }
