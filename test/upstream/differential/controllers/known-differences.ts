@@ -112,6 +112,14 @@ const knownCauses: readonly KnownCause[] = [
     isFinal: true,
   },
   {
+    reason: "If a pod without an owner had the name of a StatefulSet's replica, upstream waits for its back-off.",
+    applies: matches({
+      difference: /^Pod extra\nPod\/web-\d:/,
+      steps: /"kind":"StatefulSet".*"do":"patch","kind":"Pod"[^}]*"app":"other".*"do":"delete","kind":"Pod"/,
+    }),
+    isFinal: true,
+  },
+  {
     reason: 'Upstream drops the generateName of a mirrored EndpointSlice when it updates the slice.',
     applies: matches({
       difference: /^EndpointSlice extra metadata\.generateName\n/,

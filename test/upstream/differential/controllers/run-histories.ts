@@ -86,6 +86,7 @@ async function repeatableDifference(
   history: History,
 ): Promise<HistoryDifference | undefined> {
   const counts = new Map<string, number>();
+  const details = new Set<string>();
   for (let run = 1; run <= 3 || [...counts.values()].includes(run - 1); run++) {
     const { differences, settledStates, statuses } = await playHistory(planes, history.family, history.steps);
     const unknown = differences.filter(({ known }) => known === undefined);
@@ -98,6 +99,11 @@ async function repeatableDifference(
       if (unknown.length === 0) return undefined;
     }
     printRun(history, run, unknown);
+    // If the sides have exchanged their results, both are possible on each side.
+    if (unknown.some(({ detail }) => details.has(withSidesExchanged(detail)))) break;
+    for (const { detail } of unknown) {
+      if (withSidesExchanged(detail) !== detail) details.add(detail);
+    }
     const choiceStep = unknown.find(isChoiceAmongEqualNodes)?.step;
     for (const difference of unknown) {
       const count = (counts.get(identityOf(difference)) ?? 0) + 1;
@@ -107,6 +113,10 @@ async function repeatableDifference(
   }
   findings.unrepeatable.push(history.id);
   return undefined;
+}
+
+function withSidesExchanged(detail: string): string {
+  return detail.replace(/: upstream (.*), Coxswain (.*)$/, ': upstream $2, Coxswain $1');
 }
 
 function isChoiceAmongEqualNodes({ signature, detail }: HistoryDifference): boolean {

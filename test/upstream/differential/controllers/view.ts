@@ -88,6 +88,8 @@ export class View {
   plainText(text: string): string {
     let plain = text.replace(/[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/g, 'UID').replaceAll(this.name, 'NS');
     for (const [hash, tag] of this.#templateTags) plain = plain.replaceAll(hash, tag);
+    // The template of a ReplicaSet that could not be created is unknown.
+    plain = plain.replace(/\bweb-[bcdf4-9]{7,10}\b/g, 'web-HASH');
     // Upstream lists the autoscalers of a pod in random order.
     plain = plain.replace(/(?<=multiple HPAs: \[)[^\]]*/, (names) => names.split(' ').sort().join(' '));
     return plain
