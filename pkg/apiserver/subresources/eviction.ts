@@ -278,7 +278,7 @@ async function evictPod(target: Target, options: DeleteOptions): Promise<JsonObj
     if (pod === undefined) throw notFound(target.served, target.name);
     checkPreconditions(target.served, target.name, pod, options);
     const leave = await grantEviction(target, pod, options.dryRun);
-    if (leave.kind === 'severalBudgets') return multipleBudgets;
+    if (leave.kind === 'severalBudgets') throw severalBudgets();
     try {
       const { object } = await removePod(target, pod, options, leave.exactly);
       const metadata = statusMetadata(metaText(object, 'resourceVersion'), target.server.table.features);
@@ -291,12 +291,11 @@ async function evictPod(target: Target, options: DeleteOptions): Promise<JsonObj
   }
 }
 
-/** Sent with HTTP status 201 although it is a failure, as upstream does: clients read the body. */
-const multipleBudgets = {
-  status: 'Failure',
-  message: 'This pod has more than one PodDisruptionBudget, which the eviction subresource does not support.',
-  code: 500,
-};
+/** Upstream gives this error no reason. */
+function severalBudgets(): ApiError {
+  const message = 'This pod has more than one PodDisruptionBudget, which the eviction subresource does not support.';
+  return new ApiError(500, '', message);
+}
 
 function created({ format, pretty }: Target['representation'], outcome: JsonObject): ApiResponse {
   return {

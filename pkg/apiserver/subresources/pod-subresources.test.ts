@@ -172,7 +172,7 @@ describe('eviction', () => {
     ]);
     await makeBudget('second', 'kept', {});
     expect(await evict('kept')).toMatchObject({
-      status: 201,
+      status: 500,
       body: {
         metadata: {},
         status: 'Failure',
