@@ -31,11 +31,28 @@ const knownCauses: readonly KnownCause[] = [
     }),
   },
   {
-    reason: "Upstream updates a DaemonSet's nodes in random order, which shows once the nodes differ.",
+    reason: "Upstream updates a DaemonSet's nodes in random order, which shows once the nodes or their pods differ.",
     applies: matches({
-      difference: /^Pod other spec\.(nodeName|affinity\S+matchFields\.values)\n.*"NS-rank\d", Coxswain "NS-rank\d"$/,
-      steps: /"kind":"DaemonSet".*"do":"patch","kind":"Node"/,
+      difference: /^Pod other (spec\.nodeName\n.*"NS-rank\d"$|status\.conditions\.Ready\.lastTransitionTime\n)/,
+      steps: /"do":"patch","kind":"DaemonSet","target":"web","body":\{"spec":\{"template"/,
     }),
+    isFinal: true,
+  },
+  {
+    reason: 'If two autoscalers have the same target, either of them may be the first to enforce its limits.',
+    applies: matches({
+      difference: /^HorizontalPodAutoscaler \w+ status\.lastScaleTime\n/,
+      steps: /"name":"twin".*"do":"patch","kind":"Deployment"/,
+    }),
+    isFinal: true,
+  },
+  {
+    reason: "Upstream leaves a budget's status stale when a pod's labels stop matching it.",
+    applies: matches({
+      difference: /^PodDisruptionBudget \w+ status\./,
+      condition: (_, steps) => /"do":"patch","kind":"Pod".*"labels"/.test(steps.at(-1) ?? ''),
+    }),
+    isFinal: true,
   },
   {
     reason: "Upstream leaves a CronJob's last schedule time unchanged if the Job for that time already exists.",
