@@ -43,9 +43,7 @@ export class EvictionResults {
   }
 
   #note(pod: string, status: number, text: string): void {
-    // A pod with two PodDisruptionBudgets gets a Failure with status 201.
-    const isRefused = status >= 300 || (JSON.parse(text) as Status).status === 'Failure';
-    if (isRefused && status !== 404) this.#refused.set(pod, reasonIn(text));
+    if (status >= 300 && status !== 404) this.#refused.set(pod, reasonIn(text));
     else {
       this.#refused.delete(pod);
       this.#evicted.add(pod);
