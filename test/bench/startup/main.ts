@@ -1,25 +1,29 @@
 /**
  * Measures how long a cluster and an application in it take to start, both new and from a saved file, and what the idle
  * cluster uses. Needs root. CHECKOUT names other built checkouts, which are measured in turn with this one. With
- * BASELINE=upstream, the other side is upstream's Kubernetes, with one node and with three.
+ * BASELINE=upstream, the other side is upstream's Kubernetes, with one node and with three. OPERATOR=cert-manager
+ * compares a new installation of that operator with a saved cluster that has it.
  */
 import { errorMessage } from '../../../pkg/base/errors.ts';
 import { measureCreation, measureCreationAndRestore, measureInstallation, type Round } from './measure.ts';
 import { createCommands, MeasuredCluster, type StartCommand } from './measured-cluster.ts';
+import { measureOperator, operatorInputs } from './operator.ts';
 import { type Figures, print, printFigures } from './report.ts';
 import { UpstreamCluster } from './upstream/upstream-cluster.ts';
 
-const { BASELINE, CHECKOUT, COMMAND = 'create', FLAGS = '', PORT, QUICK, ALL_IN_ONE, IDLE } = process.env;
-const { BENCH_ROUNDS = '1', RESTORE, WORKERS = '0 2' } = process.env;
+const { BASELINE, CHECKOUT, COMMAND = 'create', FLAGS, PORT, QUICK, ALL_IN_ONE, IDLE } = process.env;
+const { BENCH_ROUNDS = '1', IMAGES, MANIFESTS, OPERATOR, RESTORE, WORKERS = '0 2' } = process.env;
 const usesArchives = process.env['ARCHIVES'] === '1';
 const hasEmptyCache = usesArchives || process.env['EMPTY_CACHE'] === '1';
+
+const wordsOf = (text: string | undefined): readonly string[] => text?.match(/\S+/g) ?? [];
 
 const portFlags = PORT === undefined ? [] : [`--api-port=${PORT}`];
 /** A saved file determines the cluster's type, so only a new cluster gets these. */
 const typeFlags = [
   ...(ALL_IN_ONE === undefined ? [] : ['--all-in-one']),
   ...(QUICK === undefined ? [] : ['--quick', '--workers=2']),
-  ...(FLAGS.match(/\S+/g) ?? []),
+  ...wordsOf(FLAGS),
 ];
 
 type Side = (round: Round) => Promise<Figures>;
@@ -75,11 +79,21 @@ async function compareWithUpstream(): Promise<void> {
   }
 }
 
+async function compareInstallationWithRestore(): Promise<void> {
+  if (OPERATOR !== 'cert-manager') throw new Error('OPERATOR must be "cert-manager"');
+  if (BASELINE !== undefined || CHECKOUT !== undefined || COMMAND !== 'create' || hasEmptyCache) {
+    throw new Error('OPERATOR cannot be combined with BASELINE, CHECKOUT, COMMAND, ARCHIVES or EMPTY_CACHE');
+  }
+  const inputs = await operatorInputs(wordsOf(MANIFESTS), wordsOf(IMAGES));
+  await compare({ [OPERATOR]: ({ flags }) => measureOperator(inputs, flags) }, typeFlags);
+}
+
 async function main(): Promise<void> {
   if (!(COMMAND in createCommands)) throw new Error('COMMAND must be "create", "kind" or "up"');
+  if (OPERATOR !== undefined) return compareInstallationWithRestore();
   if (BASELINE !== undefined) return compareWithUpstream();
   const sides: Record<string, Side> = {};
-  for (const checkout of ['.', ...(CHECKOUT?.match(/\S+/g) ?? [])]) {
+  for (const checkout of ['.', ...wordsOf(CHECKOUT)]) {
     sides[checkout] = (round) => measureCheckout(checkout, round);
   }
   await compare(sides, [...typeFlags, ...portFlags]);

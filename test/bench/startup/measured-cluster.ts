@@ -44,7 +44,7 @@ export class MeasuredCluster implements Contender {
     this.meter = new StartupMeter(stateDirectory);
   }
 
-  get #env(): NodeJS.ProcessEnv {
+  get env(): NodeJS.ProcessEnv {
     return {
       ...process.env,
       XDG_STATE_HOME: this.directory,
@@ -58,13 +58,13 @@ export class MeasuredCluster implements Contender {
     const [program, args] = isMeasured
       ? ['sh', this.meter.measured([process.execPath, ...command])]
       : [process.execPath, command];
-    await promisify(execFile)(program, args, { cwd: this.directory, env: this.#env });
+    await promisify(execFile)(program, args, { cwd: this.directory, env: this.env });
   }
 
   /** Runs a `coxswain` command for this cluster, with a file as its input. */
   async run(words: readonly string[], env: NodeJS.ProcessEnv = {}, inputFile = '/dev/null'): Promise<void> {
     const args = ['-c', 'exec "$@" < "$0"', inputFile, process.execPath, this.#program, ...words];
-    await promisify(execFile)('sh', args, { cwd: this.directory, env: { ...this.#env, ...env } });
+    await promisify(execFile)('sh', args, { cwd: this.directory, env: { ...this.env, ...env } });
   }
 
   async create(flags: readonly string[]): Promise<ApiClient> {

@@ -62,6 +62,12 @@ async function mounted(cluster: Cluster, file: string): Promise<X509Certificate>
   return new X509Certificate(await cluster.kubectl('exec', 'reader', '--', 'cat', `/tls/${file}`));
 }
 
+/** Resolves when the webhook responds, because a hook of the chart waits for it. */
+export async function installCertManager(cluster: Cluster, chart: string): Promise<void> {
+  const flags = ['--namespace=cert-manager', '--create-namespace', '--set=crds.enabled=true', '--timeout=15m'];
+  await cluster.helm('install', 'cert-manager', chart, ...flags);
+}
+
 export const certManager = defineProject({
   name: 'cert-manager',
   version,
@@ -69,8 +75,7 @@ export const certManager = defineProject({
   createFlags: ['--workers=0'],
   async scenario(cluster, files) {
     step('install the chart, whose hook waits for the webhook');
-    const flags = ['--namespace=cert-manager', '--create-namespace', '--set=crds.enabled=true', '--timeout=15m'];
-    await cluster.helm('install', 'cert-manager', files['cert-manager.tgz'], ...flags);
+    await installCertManager(cluster, files['cert-manager.tgz']);
     await cluster.rolledOut('cert-manager');
 
     step('have the webhook reject a Certificate without names');
