@@ -12,12 +12,13 @@ filter_bridge() {
   fi
 }
 
-# Packets for Service addresses that do not exist must not leave the node.
+# Packets for Service addresses that kube-proxy has no rule for must not leave the node. They are dropped and not
+# rejected, so that a pod that starts before kube-proxy, as after a boot, connects when it sends its packet again.
 add_guard_rules() {
   iptables-restore --noflush -w << END
 *filter
 :COXSWAIN-GUARD - [0:0]
--A COXSWAIN-GUARD -d $1 -j REJECT
+-A COXSWAIN-GUARD -d $1 -j DROP
 -A OUTPUT -o eth0 -j COXSWAIN-GUARD
 -A FORWARD -o eth0 -j COXSWAIN-GUARD
 COMMIT

@@ -45,7 +45,7 @@ test('the image takes flags, and its kubeconfig works at an address that the cer
   const container = docker('run', '--detach', '--privileged', image, ...flags);
   try {
     const script = `kubeconfig 127.0.0.2:6443 > /k && kubectl --kubeconfig=/k get nodes && iptables -S COXSWAIN-GUARD`;
-    expect(docker('exec', container, 'sh', '-c', script)).toMatch(/Ready .* v1\.35\.[^]*10\.200\.0\.0\/20 -j REJECT/);
+    expect(docker('exec', container, 'sh', '-c', script)).toMatch(/Ready .* v1\.35\.[^]*10\.200\.0\.0\/20 -j DROP/);
   } finally {
     docker('rm', '--force', '--volumes', container);
   }

@@ -74,8 +74,19 @@ test('files that a node writes anywhere stay on that node, and survive a power-o
   expect(readFileSync(inState('cache/rootfs/etc/passwd'), 'utf8')).not.toContain('changed');
 }, 60_000);
 
+test('a connection to a Service waits until the node has a rule for it', async () => {
+  const script = `const net = require('net');
+    net.createServer((socket) => socket.end('connected')).listen(7000, () => {
+      const client = net.connect(80, '10.96.0.99').on('data', console.log).setEncoding('utf8');
+      client.on('error', ({ code }) => console.log(code)).on('close', () => process.exit());
+      const rule = '-t nat -A OUTPUT -d 10.96.0.99 -p tcp -j REDIRECT --to-ports 7000';
+      setTimeout(() => require('child_process').execFileSync('iptables', rule.split(' ')), 200);
+    })`;
+  expect((await one.exec(['node', '--eval', script])).stdout).toBe('connected\n');
+}, 60_000);
+
 test('a node uses iptables-nft, and falls back to iptables-legacy when that fails', async () => {
-  const guard = 'iptables --version | grep -o "(.*)"; iptables -S COXSWAIN-GUARD | grep -c REJECT';
+  const guard = 'iptables --version | grep -o "(.*)"; iptables -S COXSWAIN-GUARD | grep -c DROP';
   expect([await on(one, guard), await on(two, guard)]).toEqual(['(nf_tables)\n1', '(nf_tables)\n1']);
   await on(two, 'printf "#!/bin/sh\\nexit 4\\n" > /usr/sbin/xtables-nft-multi');
   await two.powerOff();
