@@ -14,8 +14,6 @@ export interface ArchivePlan {
   readonly parts: readonly Entries[];
   /** Links, which are extracted last. */
   readonly links: Entries;
-  /** The files that have holes, which an archive fills with zeros. */
-  readonly sparseFiles: readonly string[];
 }
 
 interface TreeEntry {
@@ -55,13 +53,11 @@ export async function planArchives(present: Trees, wanted: Trees): Promise<Archi
   const directories: Entries = [];
   const parts: Entries[] = [];
   const links: Entries = [];
-  const sparseFiles: string[] = [];
   let bytes = Infinity;
   for (const entry of entriesOf(wanted)) {
     const { name, source, stats } = entry;
     const mode = stats.mode & 0o7777;
     const firstName = await firstNameOf(entry);
-    if (stats.isFile() && stats.size - 512 * stats.blocks > 2 ** 20) sparseFiles.push(name);
     if (stats.isDirectory()) directories.push([name, { type: 'directory', mode }]);
     else if (stats.isSymbolicLink()) links.push([name, { type: 'symlink', target: readlinkSync(source) }]);
     else if (firstName !== name) links.push([name, { type: 'link', mode, target: firstName }]);
@@ -74,5 +70,5 @@ export async function planArchives(present: Trees, wanted: Trees): Promise<Archi
       bytes += stats.size;
     }
   }
-  return { parts: parts.map((files) => [...directories, ...files]), links, sparseFiles };
+  return { parts: parts.map((files) => [...directories, ...files]), links };
 }

@@ -70,11 +70,11 @@ export async function writeArchives(options: ArchiveOptions): Promise<PackedTree
   const layout = new OciLayout(path.join(target, 'layout'));
   const extracted = await mkdtemp(path.join(target, '.layers-'));
   const layers = await extractLayers(layout, extracted, rootfs);
-  const { parts, links, sparseFiles } = await planArchives({ layout: layout.directory, layers: extracted }, trees);
+  const { parts, links } = await planArchives({ layout: layout.directory, layers: extracted }, trees);
   await rm(extracted, { recursive: true });
   const archives = parts.map((entries, index) => ({ name: `files-${index}.tar.zst`, entries }));
   await inParallel(archives, availableParallelism(), ({ name, entries }) => writeArchive(name, entries, options));
   await writeArchive('links.tar.zst', links, options);
   await copyTools(rootfs, path.join(target, 'tools'));
-  return { layers, parts: archives.map(({ name }) => name), sparseFiles };
+  return { layers, parts: archives.map(({ name }) => name) };
 }

@@ -33,8 +33,6 @@ export interface PackedTrees {
   readonly layers: readonly string[];
   /** The names of the archives with regular files. */
   readonly parts: readonly string[];
-  /** The extracted files whose zeros need no disk space. */
-  readonly sparseFiles: readonly string[];
 }
 
 /** The field `coxswain` of the package's package.json. */
@@ -85,7 +83,7 @@ const fix = `check that the disk has 2 GB free, or install ${nodePackageName} ag
 
 /** Writes the directories `rootfs`, `commands` and `containerd` into `target`, and the blobs of `layout`. */
 export async function extractNodePackage(directory: string, packed: PackedTrees, target: string): Promise<void> {
-  const { layers, parts, sparseFiles } = packed;
+  const { layers, parts } = packed;
   const busybox = path.join(directory, 'tools/usr/bin/busybox');
   const zstd = withOwnLibraries(path.join(directory, 'tools'), 'usr/bin/zstd');
   const extract = async (file: string, into: string): Promise<void> => {
@@ -110,12 +108,7 @@ export async function extractNodePackage(directory: string, packed: PackedTrees,
   await inParallel(archives, availableParallelism(), (run) => run()).finally(() => Promise.all(flushes));
   await new OciLayout(path.join(target, 'layout')).copyBlobs(source, await source.refs());
   await extract(path.join(directory, 'links.tar.zst'), target);
-  const [program, ...args] = withOwnLibraries(path.join(target, 'rootfs'), 'usr/bin/fallocate');
-  await finishAll([
-    mustRun(busybox, ['rm', '-rf', `${target}/layers`], { fix }),
-    // This only saves space, so a failure is ignored.
-    ...sparseFiles.map((name) => runCommand(program, [...args, '--dig-holes', path.join(target, name)])),
-  ]);
+  await mustRun(busybox, ['rm', '-rf', `${target}/layers`], { fix });
 }
 
 /** Adds the package's images to the cache's layout, which keeps its other images, such as loaded ones. */

@@ -1,13 +1,11 @@
-import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { release, version } from 'node:os';
 import path from 'node:path';
 import { buildSync } from 'esbuild';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { Toolbox } from '../host/toolbox.ts';
-import { bindOwnSymbols } from './bind-symbols.ts';
 import { provideNodeCommands } from './bundle-files.ts';
 import { pinnedGroup } from './package-list.ts';
-import { libraryDirectory } from './rootfs-files.ts';
 import { linkTestRootfs } from './rootfs.fixture.ts';
 import { asDefaultSnapshot } from './startup-snapshot.ts';
 
@@ -31,7 +29,7 @@ test.each(['main.blob', 'threads.blob'])(
       .once('message', async (worker) => console.log(JSON.stringify({
         random: Math.random(),
         version: process.versions.node,
-        state: [process.cwd(), process.env.NAME, process.argv[2], worker, [2, 1].toSorted(), (1e6).toLocaleString('en')],
+        state: [process.cwd(), process.env.NAME, process.argv[2], worker, [2, 1].toSorted(), (1e6).toLocaleString('de')],
         zone: new Intl.DateTimeFormat('en-US', { timeZone: 'Asia/Kolkata', timeZoneName: 'longOffset' }).format(0),
         sorted: ['b10', 'B9', '\u00e4'].sort(new Intl.Collator('en', { numeric: true }).compare).join(),
         decoded: ['utf-16le', 'latin1'].map((name) => new TextDecoder(name).decode(Buffer.from([65, 0]))[0]).join(),
@@ -44,7 +42,7 @@ test.each(['main.blob', 'threads.blob'])(
     const first = await start();
     expect(first).toMatchObject({
       version: expect.stringContaining(/\/nodejs_(\d+\.)/.exec(pinned.map((file) => file.path).join())?.[1] ?? 'none'),
-      state: ['/usr', 'value', 'argument', 1, [1, 2], '1,000,000'],
+      state: ['/usr', 'value', 'argument', 1, [1, 2], '1.000.000'],
       zone: '1/1/1970, GMT+05:30',
       sorted: '\u00e4,B9,b10',
       decoded: 'A,A',
@@ -56,10 +54,28 @@ test.each(['main.blob', 'threads.blob'])(
   60_000,
 );
 
-test.each(['main.blob', 'threads.blob'])('%s has nothing of the host that built it', (snapshot) => {
-  const content = readFileSync(path.join(cache, 'rootfs/usr/lib/coxswain/js', snapshot));
+test('the added files have nothing of the host that built them', () => {
+  const added = path.join(cache, 'rootfs/usr/lib/coxswain/js');
+  const names = readdirSync(added);
+  expect(names).toEqual(expect.arrayContaining(['0.js', 'main.blob', 'threads.blob']));
   const hostValues = [release(), version(), path.join(repository, '.cache'), `PATH=${process.env['PATH']}`];
-  expect(hostValues.filter((value) => content.includes(value))).toEqual([]);
+  const found = names.flatMap((name) => {
+    const content = readFileSync(path.join(added, name));
+    return hostValues.filter((value) => content.includes(value)).map((value) => `${name}: ${value}`);
+  });
+  expect(found).toEqual([]);
+});
+
+test.each(['main.blob', 'threads.blob'])('a process that starts from %s sees its own host', async (snapshot) => {
+  const script = `const os = require('os');
+    console.log(JSON.stringify([os.release(), os.hostname(), os.tmpdir(), new Date(0).getHours(), process.env]))`;
+  const environment = { TMPDIR: '/other', TZ: 'Asia/Tokyo' };
+  // With --uname-2.6, the kernel reports another version.
+  const otherHost = ['unshare', '--uts', 'sh', '-c', 'hostname other && exec setarch --uname-2.6 env -i "$@"', 'sh'];
+  const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
+  const node = ['/usr/bin/node', `--snapshot-blob=/usr/lib/coxswain/js/${snapshot}`, '--eval', script];
+  const output = await new Toolbox(directory).mustRun([...otherHost, ...variables, ...node]);
+  expect(JSON.parse(output)).toEqual([expect.stringMatching(/^2\.6\./), 'other', '/other', 9, environment]);
 });
 
 test("the nodes' Node.js accepts the code caches that are prepared for it", async () => {
@@ -86,19 +102,7 @@ test("the nodes' Node.js accepts the code caches that are prepared for it", asyn
   expect(() => readFileSync(commands.bundle)).toThrow('ENOENT');
 }, 60_000);
 
-test("ICU's data takes a fraction of its size on disk", () => {
-  const libraries = path.join(cache, 'rootfs', libraryDirectory());
-  const { size, blocks } = statSync(
-    path.join(libraries, readdirSync(libraries).find((name) => name.startsWith('libicudata')) ?? ''),
-  );
-  expect(blocks * 512).toBeLessThan(size / 3);
-});
-
-test('the symbols of a library are bound once, and unknown formats are left alone', () => {
-  const library = readFileSync(path.join(cache, 'rootfs', libraryDirectory(), 'libssl.so.3'));
-  expect(bindOwnSymbols(library)).toBeGreaterThan(0);
-  expect(bindOwnSymbols(library)).toBe(0);
-  expect(bindOwnSymbols(Buffer.from('#!/bin/sh\n'))).toBe(0);
+test('a snapshot of an unknown format is left alone', () => {
   const snapshot = readFileSync(path.join(cache, 'rootfs/usr/lib/coxswain/js/main.blob'));
   expect(asDefaultSnapshot(snapshot.subarray(0, 100_000), () => true)).toBeUndefined();
 });

@@ -1,19 +1,16 @@
 /** Prepares Debian's Node.js for a quick start. docs/decisions/0012-nodejs-of-the-nodes.md has the measurements. */
 import { existsSync, readdirSync } from 'node:fs';
-import { chmod, mkdir, open, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { ClusterError } from '../contracts/cluster-error.ts';
-import { finishAll } from '../host/in-parallel.ts';
 import { withOwnLibraries } from '../host/rootfs.ts';
 import { runCommand } from '../host/run-command.ts';
 import { isRoot } from '../host/user-namespace.ts';
-import { bindOwnSymbols } from './bind-symbols.ts';
-import { trimIcuData } from './icu-data.ts';
 import { libraryDirectory, resolveInRoot } from './rootfs-files.ts';
 import { asDefaultSnapshot } from './startup-snapshot.ts';
 
 /** Increase this when a change to the code alters what `prepareNodejs` writes. Caches then rebuild the nodes. */
-export const nodejsRecipe = 4;
+export const nodejsRecipe = 5;
 
 /** Holds the startup snapshots, and the built-in modules that Debian keeps outside the library. */
 const dataDirectory = 'usr/lib/coxswain/js';
@@ -46,11 +43,20 @@ async function addFile(rootfs: string, name: string, content: string | Buffer): 
   await chmod(path.join(rootfs, name), 0o644);
 }
 
+function findLibrary(rootfs: string): string {
+  const found = readdirSync(path.join(rootfs, libraryDirectory())).find((name) => name.startsWith('libnode.so.'));
+  if (found === undefined)
+    throw new ClusterError('bad-file', 'the pinned Debian packages lack libnode', 'install Coxswain again');
+  return resolveInRoot(rootfs, `${libraryDirectory()}/${found}`);
+}
+
 /**
  * At every start, Debian's Node.js reads undici, acorn and others from /usr/share/nodejs into memory. This points the
  * library to stubs that read a module when it is used. Their directory cannot conflict with a host's own packages.
  */
-async function deferExternalModules(rootfs: string, library: Buffer): Promise<void> {
+async function deferExternalModules(rootfs: string): Promise<void> {
+  const file = findLibrary(rootfs);
+  const library = await readFile(file);
   const prefix = '/usr/share/nodejs/';
   for (let index = 0, at = library.indexOf(prefix); at >= 0; at = library.indexOf(prefix, at + 1)) {
     const original = library.toString('latin1', at, library.indexOf(0, at));
@@ -68,6 +74,7 @@ require('vm').compileFunction(text, ['exports', 'require', 'module'], { filename
     library.write(stub.padEnd(original.length, '\0'), at, 'latin1');
     index++;
   }
+  await writeFile(file, library);
 }
 
 /**
@@ -98,39 +105,11 @@ async function writeSnapshots(rootfs: string): Promise<void> {
     if (content !== undefined) await addFile(rootfs, `${dataDirectory}/${name}`, content);
 }
 
-function findLibrary(rootfs: string, name: string): string {
-  const found = readdirSync(path.join(rootfs, libraryDirectory())).find((each) => each.startsWith(`${name}.so.`));
-  if (found === undefined)
-    throw new ClusterError('bad-file', `the pinned Debian packages lack ${name}`, 'install Coxswain again');
-  return resolveInRoot(rootfs, `${libraryDirectory()}/${found}`);
-}
-
-/** The removed data becomes a hole in the file, which takes no disk space. */
-async function trimIcuLibrary(file: string): Promise<void> {
-  const library = await readFile(file);
-  const [start, end] = trimIcuData(library) ?? [0, 0];
-  const handle = await open(file, 'w');
-  try {
-    await handle.writeFile(library.subarray(0, start));
-    await handle.write(library, end, library.length - end, end);
-  } finally {
-    await handle.close();
-  }
-}
-
-async function prepareLibrary(rootfs: string): Promise<void> {
-  const file = findLibrary(rootfs, 'libnode');
-  const library = await readFile(file);
-  bindOwnSymbols(library);
-  await deferExternalModules(rootfs, library);
-  await writeFile(file, library);
-}
-
 /** Call it once, on a new root filesystem with the packages of Node.js. */
 export async function prepareNodejs(rootfs: string): Promise<void> {
   await mkdir(path.join(rootfs, dataDirectory));
   await chmod(path.join(rootfs, dataDirectory), 0o755);
-  await finishAll([trimIcuLibrary(findLibrary(rootfs, 'libicudata')), prepareLibrary(rootfs)]);
+  await deferExternalModules(rootfs);
   await rm(path.join(rootfs, 'usr/share/nodejs'), { recursive: true });
   await symlink('../../bin/node', path.join(rootfs, 'usr/local/bin/node'));
   await symlink('../../bin/node', path.join(rootfs, 'usr/lib/coxswain/node'));
