@@ -64,7 +64,7 @@ export async function measureOperator({ chart, images }: OperatorInputs, flags: 
       (await measured.create([`--from=${file}`, ...flags.filter((flag) => flag === '--offline')])).close();
       await issueCertificate(cluster, 'restored');
     });
-    return { 'created and installed, s': installed, 'restored, s': restored, ratio: restored / installed };
+    return { 'created and installed, s': installed, 'restored, s': restored };
   } finally {
     await measured.close();
   }
