@@ -67,8 +67,7 @@ const stuckPods: Readonly<Record<string, StuckPod>> = {
   },
   'dying-sandbox': {
     attempt: 'runPodSandbox',
-    // The first five are replaced sooner.
-    attemptsMax: upstream.worker + 5,
+    attemptsMax: upstream.worker,
     fails: false,
     reason: 'SandboxChanged',
     afterAttempt: (rig, _, id) => rig.runtime.stopPodSandbox(String(id)),

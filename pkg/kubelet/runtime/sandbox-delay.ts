@@ -1,7 +1,8 @@
 import { backoffMs } from '../../base/backoff.ts';
 import type { PodRuntimeState } from '../pod/runtime-state.ts';
 
-const leastAges = { baseMs: 500, factor: 2, maxMs: 10_000, jitter: 0 };
+/** Upstream waits 10 to 15 seconds after every failure. The first retries come sooner, because many failures pass. */
+const leastAges = { baseMs: 500, factor: 2, maxMs: 12_500, jitter: 0 };
 
 /**
  * Returns how long the pod must wait before its sandbox is replaced. The first one is replaced at once. Later ones must
