@@ -167,3 +167,26 @@ test('in 1.37, the error of a selector names the device and advises about missin
     `selector #0 on device ${driver}/p/a: CEL runtime error: no such key: model. consider using CEL optional chaining`,
   );
 });
+
+describe('a selector that fails on one device', () => {
+  const selectors = [{ cel: { expression: `device.attributes["${driver}"].numa == 0` } }];
+  const good = { name: 'good', attributes: { numa: { int: 0 } } };
+
+  test('is no error if an earlier device satisfies the request', () => {
+    expect(given(pool('p', [good, 'bad']), claimOf({ selectors }))).toBe('r0=p/good');
+  });
+
+  test('is no error if that device is in use', () => {
+    const others = [holder({ pool: 'p', device: 'bad' })];
+    expect(given(pool('p', ['bad', good]), claimOf({ selectors }), others)).toBe('r0=p/good');
+  });
+
+  test.each([
+    ['the device comes first', ['bad', good], [{ selectors }]],
+    ['the request needs more devices than there are', [good, 'bad'], [{ selectors, count: 3 }]],
+    ['a later request cannot be satisfied', [good, 'bad'], [{ selectors }, { count: 3 }]],
+    ['the request is for all devices', [good, 'bad'], [{ selectors, allocationMode: 'All' }]],
+  ])('is an error if %s', (_, devices, requests) => {
+    expect(() => given(pool('p', devices), claimOf(...requests))).toThrow('no such key: numa');
+  });
+});

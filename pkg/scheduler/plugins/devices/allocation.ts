@@ -2,6 +2,7 @@ import { attributeItems } from '../../../api/devices/attribute-items.ts';
 import { splitQualifiedName } from '../../../api/devices/device-selection.ts';
 import type { Features } from '../../../api/features/features.ts';
 import { jsonText } from '../../../base/json-text.ts';
+import { CelError } from '../../../cel/errors.ts';
 import type { NodeSelector } from '../../../generated/types/core-v1.ts';
 import type {
   AllocationResult,
@@ -25,6 +26,8 @@ const resultsMax = 32;
 interface Option {
   readonly candidate: CandidateDevice;
   readonly amounts: Capacities;
+  /** A selector fails on this device. As in upstream, that is an error only if the search reaches the device. */
+  readonly selectorError?: CelError;
 }
 
 interface Pick extends Option {
@@ -47,7 +50,7 @@ export type Allocations =
 /**
  * Allocates devices on one node for all requests of several claims. Each request gets its first alternative that leaves
  * the others satisfiable. The result is deterministic except for share IDs, which come from `shareId`. Throws CelError
- * if a selector fails.
+ * if a selector fails on a device that the search reaches.
  */
 export function allocateDevices(
   claims: readonly ResourceClaim[],
@@ -82,6 +85,8 @@ class Search {
   readonly #matching = new Map<Alternative, readonly Option[]>();
   readonly #picks: Pick[] = [];
   #steps = 0;
+  /** If so, the search takes no shortcuts, because they would hide the error. */
+  #mayReachError = false;
   constructor(
     requests: readonly (readonly Alternative[])[],
     node: NodeDevices,
@@ -95,9 +100,13 @@ class Search {
   }
 
   run(): readonly Pick[] | undefined {
+    const options = this.#requests.flat().flatMap((alternative) => this.#devices(alternative));
+    this.#mayReachError = options.some(({ selectorError }) => selectorError !== undefined);
+    const isHopeless = this.#requests.some(
+      (alternatives) => !alternatives.some((alternative) => this.#hasEnough(alternative)),
+    );
     // Fail early, instead of trying every choice for the other requests.
-    if (this.#requests.some((alternatives) => !alternatives.some((alternative) => this.#hasEnough(alternative))))
-      return undefined;
+    if (isHopeless && !this.#mayReachError) return undefined;
     return this.#request(0) ? this.#picks : undefined;
   }
 
@@ -128,7 +137,13 @@ class Search {
     const known = this.#matching.get(alternative);
     if (known !== undefined) return known;
     const found = this.#node.candidates.flatMap((candidate): readonly Option[] => {
-      if (!matches(alternative, candidate, this.#features)) return [];
+      try {
+        if (!matches(alternative, candidate, this.#features)) return [];
+      } catch (err) {
+        // A request for all devices reaches each of them.
+        if (!(err instanceof CelError) || alternative.count === undefined) throw err;
+        return [{ candidate, amounts: new Map(), selectorError: err }];
+      }
       const { device, driver } = candidate;
       const requests = alternative.details.capacity?.requests ?? {};
       const acceptsBothNames = this.#features.atLeast('1.38');
@@ -148,9 +163,13 @@ class Search {
   /** Chooses `count` devices starting at index `from`, then continues with the next request. Backtracks on failure. */
   #choose(alternative: Alternative, found: readonly Option[], from: number, count: number, index: number): boolean {
     if (count === 0) return this.#request(index + 1);
-    for (let i = from; i <= found.length - count; i++) {
+    const last = found.length - (this.#mayReachError ? 1 : count);
+    for (let i = from; i <= last; i++) {
       if (++this.#steps > stepsMax) return false;
       const option = found[i] as Option;
+      if (option.selectorError !== undefined && !this.#isInUse(alternative, option.candidate)) {
+        throw option.selectorError;
+      }
       if (!this.#isFree(alternative, option) || !this.#isAllowed(alternative, option.candidate)) continue;
       this.#picks.push({ alternative, ...option });
       if (this.#choose(alternative, found, i + 1, count - 1, index)) return true;
@@ -162,19 +181,26 @@ class Search {
   #isFree(alternative: Alternative, option: Option): boolean {
     const { candidate } = option;
     if (!tolerates(alternative, candidate)) return false;
-    const ofClaim = this.#picks.filter((pick) => pick.alternative.claim === alternative.claim);
-    if (ofClaim.length >= resultsMax) return false;
-    const isChosen = (picks: readonly Pick[]): boolean =>
-      !isShared(candidate) && picks.some((pick) => pick.candidate.id === candidate.id);
-    if (alternative.isAdmin) return !isChosen(ofClaim);
-    if (this.#usage.whole.has(candidate.id) || isChosen(this.#picks.filter((pick) => !pick.alternative.isAdmin)))
-      return false;
+    if (this.#picksOfClaim(alternative).length >= resultsMax || this.#isInUse(alternative, candidate)) return false;
+    if (alternative.isAdmin) return true;
     // The driver may previously have offered this device as shared.
     if (!isShared(candidate) && this.#usage.shares.has(candidate.id)) return false;
     return (
       this.#hasCapacity(alternative, option) &&
       candidate.counters.suffice(candidate.device.name, () => this.#inPoolOf(candidate))
     );
+  }
+
+  #picksOfClaim({ claim }: Alternative): readonly Pick[] {
+    return this.#picks.filter((pick) => pick.alternative.claim === claim);
+  }
+
+  /** A request with admin access can have a device that other claims use. */
+  #isInUse(alternative: Alternative, candidate: CandidateDevice): boolean {
+    const isChosen = (picks: readonly Pick[]): boolean =>
+      !isShared(candidate) && picks.some((pick) => pick.candidate.id === candidate.id);
+    if (alternative.isAdmin) return isChosen(this.#picksOfClaim(alternative));
+    return this.#usage.whole.has(candidate.id) || isChosen(this.#picks.filter((pick) => !pick.alternative.isAdmin));
   }
 
   #hasCapacity({ isAdmin }: Alternative, { candidate, amounts }: Option): boolean {
