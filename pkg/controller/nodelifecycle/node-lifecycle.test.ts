@@ -157,6 +157,25 @@ test('pods on a node with a NoExecute taint are evicted at once, after toleratio
   });
 });
 
+test('the deletion of a node does not cancel the eviction of its pods', async () => {
+  await withRig([taintEvictionController], async (rig) => {
+    const toleration: Toleration = { key: 'out', operator: 'Exists', tolerationSeconds: 300 };
+    const tainted = { spec: { taints: [{ key: 'out', effect: 'NoExecute' }] } };
+    for (const name of ['deleted', 'recovered']) {
+      rig.server.seed(nodes, node(name, 'True', tainted));
+      rig.server.seed(pods, pod(name, name, [toleration]));
+    }
+    rig.server.seed(pods, pod('intolerant', 'recovered'));
+    await rig.until('all pods have been seen', () => rig.events().length === 1);
+    rig.server.remove(nodes, 'deleted');
+    rig.server.change(nodes, 'recovered', (old) => ({ ...old, spec: {} }));
+    await rig.until('a cancellation', () => rig.events().some((event) => event.endsWith('x/recovered')));
+    expect(rig.events().filter((event) => event.includes('Cancelling'))).toEqual([
+      'TaintManagerEviction: Cancelling deletion of Pod x/recovered',
+    ]);
+  });
+});
+
 test('the eviction time is the earliest of all taints, counted from when the taint or the pod was added', () => {
   const taints: readonly Taint[] = [
     { key: 'a', effect: 'NoExecute', timeAdded: '1970-01-01T00:00:10Z' },

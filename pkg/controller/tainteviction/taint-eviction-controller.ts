@@ -26,9 +26,11 @@ export const taintEvictionController: ControllerFactory = (context) => {
     reconcile: async (key, signal): Promise<ReconcileResult | void> => {
       const pod = podInformer.get(key);
       if (pod === undefined) return undefined;
-      const taints = nodeInformer.get(pod.spec.nodeName ?? '')?.spec?.taints;
+      const node = nodeInformer.get(pod.spec.nodeName ?? '');
       const waitingMs = evictions.dueMs(pod);
-      const dueMs = evictionMs(pod, taints, waitingMs, context.clock.nowMs());
+      // The deletion of a node does not cancel the eviction of its pods.
+      const dueMs =
+        node === undefined ? waitingMs : evictionMs(pod, node.spec?.taints, waitingMs, context.clock.nowMs());
       if (dueMs !== waitingMs) evictions.cancel(pod);
       return dueMs === undefined ? undefined : evictions.evict(pod, dueMs, signal);
     },
