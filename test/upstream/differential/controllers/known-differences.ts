@@ -8,6 +8,24 @@ export interface KnownCause extends KnownDifference<ObservedDifference> {
   readonly isFinal?: true;
 }
 
+/**
+ * A foreground deletion checks the dependents of all levels concurrently. So whether an object with several owners sees
+ * one of them waiting is a matter of timing, unless it blocks the very object that was deleted.
+ */
+function isRaceOfForegroundDeletion(difference: string, steps: readonly string[]): boolean {
+  const target = /"do":"delete".*"target":"([^"]+)".*"Foreground"/.exec(steps.at(-1) ?? '')?.[1];
+  if (target === undefined) return false;
+  const blocksTarget = new RegExp(`"blockOwnerDeletion":true[^}]*"name":"${target.replace('$ns', 'NS')}"`);
+  const [upstream = '', coxswain = ''] = difference.split(', Coxswain ');
+  return blocksTarget.test(upstream) === blocksTarget.test(coxswain);
+}
+
+/** Reports whether the last step scaled a workload, and Coxswain's value is the new number of replicas. */
+function hasNewScale(difference: string, steps: readonly string[]): boolean {
+  const replicas = /"body":\{"spec":\{"replicas":(\d+)\}/.exec(steps.at(-1) ?? '')?.[1];
+  return replicas !== undefined && difference.endsWith(`, Coxswain ${replicas}`);
+}
+
 const knownCauses: readonly KnownCause[] = [
   {
     reason: "Upstream leaves an endpoint's zone stale when its node is relabelled.",
@@ -104,9 +122,9 @@ const knownCauses: readonly KnownCause[] = [
     }),
   },
   {
-    reason: "While a Job waits to replace deleted pods, upstream's status has no active pods, and is rejected.",
+    reason: "While a Job waits to replace deleted pods, upstream's status has no active pods, and can be rejected.",
     applies: matches({
-      difference: /^Job other status\.terminating\n.*upstream 0, Coxswain 1$/,
+      difference: /^Job (other status\.terminating\n.*upstream 0, Coxswain 1$|extra status\.active\n)/,
       steps: /"do":"delete","kind":"Pod".*"do":"delete","kind":"Pod"/,
     }),
     isFinal: true,
@@ -119,9 +137,60 @@ const knownCauses: readonly KnownCause[] = [
     isFinal: true,
   },
   {
-    reason: 'If a pod exceeds several quotas, upstream names one of them at random.',
-    applies: matches({ difference: /exceeded quota: (\w+),.*, Coxswain .*exceeded quota: (?!\1,)/ }),
+    reason: 'If several quotas reject a pod, upstream names one of them at random.',
+    applies: matches({
+      difference: /(?:exceeded|failed) quota: (\w+)[,:].*, Coxswain .*(?:exceeded|failed) quota: (?!\1[,:])/,
+    }),
     isFinal: true,
+  },
+  {
+    reason: "Upstream's cache keeps a claim that it generated after its deletion, so it generates no new one.",
+    applies: matches({
+      difference: /^ResourceClaim extra\nResourceClaim\/p\d-gpu-/,
+      condition: (_, steps) => steps.at(-1)?.includes('"do":"delete","kind":"ResourceClaim"') === true,
+    }),
+    isFinal: true,
+  },
+  {
+    reason: 'Upstream keeps reserving a shared claim for a pod that has terminated, and releasing it again.',
+    applies: matches({
+      difference: /^never settles\nThe views have seen \d{4,} changes upstream, and \d{2,3} in Coxswain/,
+      steps: /"resourceClaimName".*"resourceClaimName".*"phase":"(Succeeded|Failed)"/,
+    }),
+    isFinal: true,
+  },
+  {
+    reason: 'On both sides, a foreground deletion checks an object concurrently with its other owners.',
+    applies: matches({ difference: /^\w+ other metadata\.ownerReferences\n/, condition: isRaceOfForegroundDeletion }),
+    isFinal: true,
+  },
+  {
+    reason: "Upstream leaves a budget's status stale when a workload is scaled and none of its pods changes.",
+    applies: matches({ difference: /^PodDisruptionBudget other status\.expectedPods\n/, condition: hasNewScale }),
+    isFinal: true,
+  },
+  {
+    reason: "Upstream still deletes a terminating pod's claims when its StatefulSet is scaled up again.",
+    applies: matches({
+      difference: /^PersistentVolumeClaim missing metadata\.ownerReferences\n.*"kind":"Pod"/,
+      steps: /"whenScaled":"Delete".*"body":\{"spec":\{"replicas".*"body":\{"spec":\{"replicas"/,
+      condition: (difference, steps) => {
+        const ordinal = Number(/data-web-(\d+)/.exec(difference)?.[1]);
+        return ordinal < Number(/"body":\{"spec":\{"replicas":(\d+)/.exec(steps.at(-1) ?? '')?.[1]);
+      },
+    }),
+    isFinal: true,
+  },
+  {
+    reason: 'Upstream records the success of an attachment only for the pods that waited when it began.',
+    applies: matches({
+      difference: /^event extra Pod SuccessfulAttachVolume\n/,
+      steps: /"claimName":"(\w+)".*"claimName":"\1"/,
+    }),
+  },
+  {
+    reason: 'Upstream records an event for a pod whose shared claim is being allocated for another pod.',
+    applies: matches({ difference: /^event missing Pod FailedScheduling\n.*is in the process of being allocated/ }),
   },
   {
     reason: 'If several budgets select a pod, upstream updates only one of them at once, and records an event.',
