@@ -30,7 +30,8 @@ test('a pod is nominated to its node while its volume is provisioned', async () 
 });
 
 test('a provisioner that gives up is reported, and the pod loses its nomination', async () => {
-  const giveUp = change(persistentVolumeClaims, 'data', { metadata: { annotations: {} } });
+  const annotations = { 'volume.kubernetes.io/storage-provisioner': 'example.test' };
+  const giveUp = change(persistentVolumeClaims, 'data', { metadata: { annotations } });
   const status = await statusAfter(
     5,
     inOrder(awaitsProvisioner, (cluster) => void cluster.clock.after(4500, () => giveUp(cluster))),

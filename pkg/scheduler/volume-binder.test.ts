@@ -86,7 +86,7 @@ test('binding fails if the provisioner gives up or the volume was taken by anoth
     };
     binder.assume(plan);
     const binding = binder.bind(pod, plan, signal);
-    const rejected = expect(binding).rejects.toThrow('provisioning failed for PVC');
+    const rejected = expect(binding).rejects.toThrow('selectedNode annotation reset for PVC "c"');
     while (server.get(persistentVolumeClaims, 'x/c')?.metadata.annotations === undefined)
       await new Promise((resolve) => {
         setTimeout(resolve, 5);

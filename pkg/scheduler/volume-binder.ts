@@ -190,7 +190,7 @@ export class VolumeBinder implements VolumeView {
         return;
       }
       const givenUp = plan.claims.find((claim) => this.#isGivenUp(claim, plan.nodeName));
-      if (givenUp !== undefined) throw new VolumesNotBound(`provisioning failed for PVC "${givenUp.metadata.name}"`);
+      if (givenUp !== undefined) throw this.#provisioningError(givenUp);
       const lost = plan.volumes.find((volume) => this.#isLost(volume));
       if (lost !== undefined) throw new VolumesNotBound(`ClaimRef got reset for pv "${keyOf(lost)}"`);
       if (clock.monotonicMs() > endMs) throw new VolumesNotBound('context deadline exceeded');
@@ -221,6 +221,13 @@ export class VolumeBinder implements VolumeView {
       !isOlder(current, written) &&
       current.metadata.annotations?.[selectedNodeAnnotation] !== nodeName
     );
+  }
+
+  /** A claim has no annotations if it was deleted and created again. Upstream has a separate message for that. */
+  #provisioningError(written: PersistentVolumeClaim): VolumesNotBound {
+    const annotations = this.#informers.claims.get(keyOf(written))?.metadata.annotations ?? {};
+    const problem = Object.keys(annotations).length === 0 ? 'selectedNode annotation reset' : 'provisioning failed';
+    return new VolumesNotBound(`${problem} for PVC "${written.metadata.name}"`);
   }
 
   /** A volume that was reserved may be given to another claim, or deleted, before it is bound. */
