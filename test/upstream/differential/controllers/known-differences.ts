@@ -26,6 +26,11 @@ function hasNewScale(difference: string, steps: readonly string[]): boolean {
   return replicas !== undefined && difference.endsWith(`, Coxswain ${replicas}`);
 }
 
+function hasFewerPodsInCoxswain(difference: string): boolean {
+  const [upstream = '', coxswain = ''] = difference.split(', Coxswain ');
+  return coxswain.split('"targetRef"').length < upstream.split('"targetRef"').length;
+}
+
 const knownCauses: readonly KnownCause[] = [
   {
     reason: "Upstream leaves an endpoint's zone stale when its node is relabelled.",
@@ -60,7 +65,7 @@ const knownCauses: readonly KnownCause[] = [
     reason: 'If two autoscalers have the same target, either of them may be the first to enforce its limits.',
     applies: matches({
       difference: /^HorizontalPodAutoscaler \w+ status\.lastScaleTime\n/,
-      steps: /"name":"twin".*"do":"patch","kind":"Deployment"/,
+      steps: /"name":"twin".*"do":"patch","kind":"(Deployment|StatefulSet|ReplicaSet)"/,
     }),
     isFinal: true,
   },
@@ -187,6 +192,37 @@ const knownCauses: readonly KnownCause[] = [
       difference: /^event extra Pod SuccessfulAttachVolume\n/,
       steps: /"claimName":"(\w+)".*"claimName":"\1"/,
     }),
+  },
+  {
+    reason: 'Upstream waits for an attachment to succeed or time out before it deletes it.',
+    applies: matches({
+      difference: /^VolumeAttachment missing\n.*"status":\{"attached":false\}/,
+      condition: (_, steps) => steps.at(-1)?.includes('"do":"delete","kind":"Pod"') === true,
+    }),
+    isFinal: true,
+  },
+  {
+    reason: 'Upstream reports at its next periodic sync that the volume which a claim names is being deleted.',
+    applies: matches({ difference: /^event extra PersistentVolumeClaim VolumeMismatch\n.*is marked for deletion/ }),
+  },
+  {
+    reason: 'Upstream leaves the endpoints stale when a pod terminates that was not ready.',
+    applies: matches({
+      difference: /^(Endpoints|EndpointSlice) \w+ (subsets|endpoints)/,
+      steps: /"isReady":false/,
+      condition: (difference, steps) =>
+        /"phase":"(Succeeded|Failed)"/.test(steps.at(-1) ?? '') && hasFewerPodsInCoxswain(difference),
+    }),
+    isFinal: true,
+  },
+  {
+    reason: 'Upstream leaves the usage of a quota stale after a pod was admitted, and then not created.',
+    applies: matches({
+      difference: /^ResourceQuota other status\.used\./,
+      steps: /"do":"create","kind":"Pod","name":"(\w+)".*"do":"create","kind":"Pod","name":"\1"/,
+      condition: (_, steps) => steps.at(-1)?.includes('"do":"patch","kind":"Pod"') === true,
+    }),
+    isFinal: true,
   },
   {
     reason: 'Upstream records an event for a pod whose shared claim is being allocated for another pod.',
