@@ -164,3 +164,28 @@ test('a changed schedule does not trigger runs for times in the past', async () 
     expect(started()).toEqual(['first', 'last']);
   });
 });
+
+test('a job that is already gone causes no warning when the history is trimmed', async () => {
+  await withRig([cronJobController], async (rig) => {
+    const spec = { schedule: '@yearly', suspend: true, successfulJobsHistoryLimit: 0, jobTemplate: { spec: {} } };
+    const cron = rig.server.seed(cronJobs, { metadata: { namespace: 'x', name: 'c' }, spec, status: {} });
+    const owner = {
+      apiVersion: 'batch/v1',
+      kind: 'CronJob',
+      name: 'c',
+      uid: cron.metadata.uid ?? '',
+      controller: true,
+    };
+    const finish = (name: string): void =>
+      void rig.server.seed(jobs, {
+        metadata: { namespace: 'x', name, ownerReferences: [owner] },
+        spec: { template: {} },
+        status: { conditions: [{ type: 'Complete', status: 'True' }] },
+      });
+    rig.server.failNext(1, 404, 'NotFound', (method) => method === 'DELETE');
+    finish('first');
+    finish('second');
+    await rig.until('a deletion', () => rig.events().includes('SuccessfulDelete: Deleted job second'));
+    expect(rig.events().filter((event) => event.startsWith('FailedDelete'))).toEqual([]);
+  });
+});

@@ -225,6 +225,11 @@ class CronJobSync {
       await this.#context.client.delete(jobs, splitKey(keyOf(job)), options, { signal });
     } catch (err) {
       if (signal.aborted) throw err;
+      // The cache can still have a job that the last sync deleted.
+      if (hasCode(err, 'notFound')) {
+        this.#deactivate(uid);
+        return true;
+      }
       this.#record('Warning', 'FailedDelete', `Deleted job: ${errorMessage(err)}`);
       return false;
     }
