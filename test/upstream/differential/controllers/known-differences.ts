@@ -26,6 +26,20 @@ function hasNewScale(difference: string, steps: readonly string[]): boolean {
   return replicas !== undefined && difference.endsWith(`, Coxswain ${replicas}`);
 }
 
+/** Reports whether Coxswain's claim has the owner that the last step, a scale-up or a new policy, asks for. */
+function followsLatestRetentionChange(difference: string, steps: readonly string[]): boolean {
+  const step = steps.at(-1) ?? '';
+  const [upstream = '', coxswain = ''] = difference.split(', Coxswain ');
+  const whenDeleted = /"do":"patch".*"whenDeleted":"(\w+)"/.exec(step)?.[1];
+  if (whenDeleted !== undefined) {
+    const isOwnedBySet = (owners: string): boolean => owners.includes('"kind":"StatefulSet"');
+    return isOwnedBySet(coxswain) === (whenDeleted === 'Delete') && isOwnedBySet(upstream) !== isOwnedBySet(coxswain);
+  }
+  const ordinal = Number(/data-web-(\d+)/.exec(difference)?.[1]);
+  const replicas = Number(/"body":\{"spec":\{"replicas":(\d+)/.exec(step)?.[1]);
+  return ordinal < replicas && upstream.includes('"kind":"Pod"') && !coxswain.includes('"kind":"Pod"');
+}
+
 function hasFewerPodsInCoxswain(difference: string): boolean {
   const [upstream = '', coxswain = ''] = difference.split(', Coxswain ');
   return coxswain.split('"targetRef"').length < upstream.split('"targetRef"').length;
@@ -175,14 +189,10 @@ const knownCauses: readonly KnownCause[] = [
     isFinal: true,
   },
   {
-    reason: "Upstream still deletes a terminating pod's claims when its StatefulSet is scaled up again.",
+    reason: "Upstream updates the owners of a StatefulSet's claims only below the first unhealthy replica.",
     applies: matches({
-      difference: /^PersistentVolumeClaim missing metadata\.ownerReferences\n.*"kind":"Pod"/,
-      steps: /"whenScaled":"Delete".*"body":\{"spec":\{"replicas".*"body":\{"spec":\{"replicas"/,
-      condition: (difference, steps) => {
-        const ordinal = Number(/data-web-(\d+)/.exec(difference)?.[1]);
-        return ordinal < Number(/"body":\{"spec":\{"replicas":(\d+)/.exec(steps.at(-1) ?? '')?.[1]);
-      },
+      difference: /^PersistentVolumeClaim \w+ metadata\.ownerReferences\n/,
+      condition: followsLatestRetentionChange,
     }),
     isFinal: true,
   },
@@ -223,6 +233,13 @@ const knownCauses: readonly KnownCause[] = [
       condition: (_, steps) => steps.at(-1)?.includes('"do":"patch","kind":"Pod"') === true,
     }),
     isFinal: true,
+  },
+  {
+    reason: "Upstream can try to replace a pod before its quota's usage has dropped.",
+    applies: matches({
+      difference: /^event missing \w+ FailedCreate\n.*exceeded quota/,
+      steps: /"phase":"(Succeeded|Failed)"/,
+    }),
   },
   {
     reason: 'Upstream records an event for a pod whose shared claim is being allocated for another pod.',
