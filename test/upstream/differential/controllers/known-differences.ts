@@ -174,7 +174,7 @@ const knownCauses: readonly KnownCause[] = [
     reason: 'Upstream keeps reserving a shared claim for a pod that has terminated, and releasing it again.',
     applies: matches({
       difference: /^never settles\nThe views have seen \d{4,} changes upstream, and \d{2,3} in Coxswain/,
-      steps: /"resourceClaimName".*"resourceClaimName".*"phase":"(Succeeded|Failed)"/,
+      steps: /^(?=.*"resourceClaimName".*"resourceClaimName").*"phase":"(Succeeded|Failed)"/,
     }),
     isFinal: true,
   },
@@ -240,6 +240,22 @@ const knownCauses: readonly KnownCause[] = [
       difference: /^event missing \w+ FailedCreate\n.*exceeded quota/,
       steps: /"phase":"(Succeeded|Failed)"/,
     }),
+  },
+  {
+    reason: 'On both sides, the scheduler may or may not see that a claim is gone before it is created again.',
+    applies: matches({
+      difference: /(FailedScheduling|PodScheduled\.message)\n.*selectedNode annotation reset/,
+      condition: (_, steps) => steps.at(-1)?.includes('"do":"delete","kind":"PersistentVolumeClaim"') === true,
+    }),
+    isFinal: true,
+  },
+  {
+    reason: "More events retry a pod in Coxswain, so an older pod's longer back-off can let a newer one go first.",
+    applies: matches({
+      difference: /^Pod extra spec\.nodeName\nPod\/web-\{v\d\}.*"NS-rank\d"$/,
+      steps: /"podAntiAffinity".*"do":"patch","kind":"Deployment","target":"web","body":\{"spec":\{"template"/,
+    }),
+    isFinal: true,
   },
   {
     reason: 'Upstream records an event for a pod whose shared claim is being allocated for another pod.',
