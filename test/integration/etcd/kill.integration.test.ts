@@ -1,5 +1,6 @@
 import type { PutResponse, RangeResponse, StatusResponse } from '../../../pkg/generated/grpc/etcd.ts';
 import { SeededRandom, randomInt } from '../../../pkg/base/random.ts';
+import { until } from '../../../pkg/base/testing/until.ts';
 import { eventually, TestClient, TestCluster, type TestMember } from './test-cluster.ts';
 
 /** An acknowledged put, with its revision. */
@@ -16,8 +17,10 @@ const acksPerRound = 60;
 class Writers {
   readonly acknowledged: Acknowledged[] = [];
   readonly #running: Promise<void>[];
+  readonly #cluster: TestCluster;
   #stopped = false;
   constructor(cluster: TestCluster, seed: number) {
+    this.#cluster = cluster;
     this.#running = Array.from({ length: writerCount }, (_, writer) =>
       this.#write(cluster, `${seed}/${writer}`, writer),
     );
@@ -46,11 +49,11 @@ class Writers {
   }
   async moreAcknowledged(count: number): Promise<void> {
     const target = this.acknowledged.length + count;
-    await eventually(() =>
-      this.acknowledged.length >= target
-        ? Promise.resolve()
-        : Promise.reject(new Error(`only ${this.acknowledged.length} of ${target} acknowledged`)),
-    );
+    await until(`${target} acknowledged writes`, () => this.acknowledged.length >= target, {
+      timeoutMs: 60_000,
+      intervalMs: 20,
+      details: () => `There are ${this.acknowledged.length}.\n${this.#cluster.describeMembers()}`,
+    });
   }
   async stop(): Promise<void> {
     this.#stopped = true;

@@ -96,12 +96,12 @@ export class TestCluster {
         const { members } = await client.call<MemberListResponse>('MemberList', {});
         return members.every(({ clientURLs }) => clientURLs.length > 0);
       };
-      const options = { intervalMs: 20, retriesErrors: true, details: () => this.#describeMembers() };
+      const options = { intervalMs: 20, retriesErrors: true, details: () => this.describeMembers() };
       await until('the client URLs of all members', isPublished, options).finally(() => client.close());
     }
   }
   /** Returns the state of each started member, and the end of its log. */
-  #describeMembers(): string {
+  describeMembers(): string {
     const reports = this.members.flatMap((member) => {
       if (member.process === undefined) return [];
       const state = isRunning(member.process) ? 'is running' : 'has exited';
