@@ -14,9 +14,12 @@ export function damageFiles(cluster: Cluster, member: SimMember | undefined): Si
   const isChanging = leader?.node.raft.configuration().votersOutgoing.length !== 0;
   const voters = known.filter((one) => !one.isLearner).length;
   const here = cluster.members.filter((one) => one.joined && !one.removed);
+  // A member that does not know of a removal still counts the removed member, so it needs all the others.
+  const isMembershipKnown = here.every((one) => cluster.observer.hasSyncedMembership(one));
   if (
     member === undefined ||
     isChanging ||
+    !isMembershipKnown ||
     here.some((one) => one.process === undefined) ||
     here.length !== known.length ||
     voters < 3

@@ -25,6 +25,10 @@ export class ClusterObserver implements Observer {
   readonly #effects: ModelEffect[] = [{ revision: 1, events: [], refused: false }];
   readonly #members = new Map<number, string>();
   readonly #requests = new Map<string, number>();
+  /** The index of the last membership change in any log. */
+  #lastChangeIndex = 0;
+  /** The commit index of each member at its last sync. */
+  readonly #syncedCommits = new Map<SimMember, number>();
   restores = 0;
   snapshots = 0;
   constructor(world: World, safety: Safety, model: Model, leases: LeaseChecks) {
@@ -42,11 +46,20 @@ export class ClusterObserver implements Observer {
     this.#safety.booted(member.id, disk.restored);
     if (disk.state !== undefined) this.#compareState(member, disk.state, 'snapshot-whole', 'found on its disk');
   }
-  watchDisk(member: SimMember, { wal }: OpenedDisk): void {
+  /** Reports whether the member would still know after a power cut that the last membership change is committed. */
+  hasSyncedMembership(member: SimMember): boolean {
+    return (this.#syncedCommits.get(member) ?? 0) >= this.#lastChangeIndex;
+  }
+  watchDisk(member: SimMember, { wal, restored }: OpenedDisk): void {
+    let { commit } = restored.hardState;
     const append = wal.append.bind(wal);
     wal.append = async (hardState, entries, sync) => {
       this.#safety.writing(member.id, entries, hardState);
+      for (const { type, index } of entries)
+        if (type === 'confChange') this.#lastChangeIndex = Math.max(this.#lastChangeIndex, index);
       await append(hardState, entries, sync);
+      commit = hardState?.commit ?? commit;
+      if (sync) this.#syncedCommits.set(member, commit);
       this.#safety.written(member.id, entries, hardState);
     };
     const appendSnapshot = wal.appendSnapshot.bind(wal);

@@ -34,6 +34,11 @@ describe('simulation', () => {
     expect(failure).toBeUndefined();
   });
 
+  test('no disk is destroyed while a member still needs it for the quorum of the previous membership', async () => {
+    const { failure } = await outsideMicrotasks(() => runSeed(500_093_296));
+    expect(failure).toBeUndefined();
+  });
+
   test('two runs of one seed have the same steps, and two seeds do not', async () => {
     const [first, again, other] = await outsideMicrotasks(() => [runSeed(7), runSeed(7), runSeed(8)]);
     expect(again).toEqual(first);
