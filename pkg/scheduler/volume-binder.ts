@@ -189,8 +189,7 @@ export class VolumeBinder implements VolumeView {
         this.#checkPlaces(claims, plan);
         return;
       }
-      const givenUp = plan.claims.find((claim) => this.#isGivenUp(claim, plan.nodeName));
-      if (givenUp !== undefined) throw this.#provisioningError(givenUp);
+      for (const claim of plan.claims) this.#checkProvisioning(claim, plan.nodeName);
       const lost = plan.volumes.find((volume) => this.#isLost(volume));
       if (lost !== undefined) throw new VolumesNotBound(`ClaimRef got reset for pv "${keyOf(lost)}"`);
       if (clock.monotonicMs() > endMs) throw new VolumesNotBound('context deadline exceeded');
@@ -214,20 +213,14 @@ export class VolumeBinder implements VolumeView {
   }
 
   /** A provisioner that fails removes the annotation with the selected node. */
-  #isGivenUp(written: PersistentVolumeClaim, nodeName: string): boolean {
+  #checkProvisioning(written: PersistentVolumeClaim, nodeName: string): void {
     const current = this.#informers.claims.get(keyOf(written));
-    return (
-      current !== undefined &&
-      !isOlder(current, written) &&
-      current.metadata.annotations?.[selectedNodeAnnotation] !== nodeName
-    );
-  }
-
-  /** A claim has no annotations if it was deleted and created again. Upstream has a separate message for that. */
-  #provisioningError(written: PersistentVolumeClaim): VolumesNotBound {
-    const annotations = this.#informers.claims.get(keyOf(written))?.metadata.annotations ?? {};
+    if (current === undefined || isOlder(current, written)) return;
+    const annotations = current.metadata.annotations ?? {};
+    if (annotations[selectedNodeAnnotation] === nodeName) return;
+    // A claim has no annotations if it was deleted and created again. Upstream has a separate message for that.
     const problem = Object.keys(annotations).length === 0 ? 'selectedNode annotation reset' : 'provisioning failed';
-    return new VolumesNotBound(`${problem} for PVC "${written.metadata.name}"`);
+    throw new VolumesNotBound(`${problem} for PVC "${written.metadata.name}"`);
   }
 
   /** A volume that was reserved may be given to another claim, or deleted, before it is bound. */

@@ -102,12 +102,13 @@ class Search {
   run(): readonly Pick[] | undefined {
     const options = this.#requests.flat().flatMap((alternative) => this.#devices(alternative));
     this.#mayReachError = options.some(({ selectorError }) => selectorError !== undefined);
-    const isHopeless = this.#requests.some(
-      (alternatives) => !alternatives.some((alternative) => this.#hasEnough(alternative)),
-    );
     // Fail early, instead of trying every choice for the other requests.
-    if (isHopeless && !this.#mayReachError) return undefined;
+    if (!this.#mayReachError && this.#hasHopelessRequest()) return undefined;
     return this.#request(0) ? this.#picks : undefined;
+  }
+
+  #hasHopelessRequest(): boolean {
+    return this.#requests.some((alternatives) => !alternatives.some((alternative) => this.#hasEnough(alternative)));
   }
 
   #hasEnough(alternative: Alternative): boolean {
