@@ -1,6 +1,6 @@
 import { findKnown, type KnownDifference } from '../../known-difference.ts';
 import type { Difference } from '../compare.ts';
-import { matches, type ObservedDifference } from '../difference-patterns.ts';
+import { lastOf, matches, sidesOf, type ObservedDifference } from '../difference-patterns.ts';
 import type { HistoryStep } from './history.ts';
 
 export interface KnownCause extends KnownDifference<ObservedDifference> {
@@ -13,23 +13,23 @@ export interface KnownCause extends KnownDifference<ObservedDifference> {
  * one of them waiting is a matter of timing, unless it blocks the very object that was deleted.
  */
 function isRaceOfForegroundDeletion(difference: string, steps: readonly string[]): boolean {
-  const target = /"do":"delete".*"target":"([^"]+)".*"Foreground"/.exec(steps.at(-1) ?? '')?.[1];
+  const target = /"do":"delete".*"target":"([^"]+)".*"Foreground"/.exec(lastOf(steps))?.[1];
   if (target === undefined) return false;
   const blocksTarget = new RegExp(`"blockOwnerDeletion":true[^}]*"name":"${target.replace('$ns', 'NS')}"`);
-  const [upstream = '', coxswain = ''] = difference.split(', Coxswain ');
+  const { upstream, coxswain } = sidesOf(difference);
   return blocksTarget.test(upstream) === blocksTarget.test(coxswain);
 }
 
 /** Reports whether the last step scaled a workload, and Coxswain's value is the new number of replicas. */
 function hasNewScale(difference: string, steps: readonly string[]): boolean {
-  const replicas = /"body":\{"spec":\{"replicas":(\d+)\}/.exec(steps.at(-1) ?? '')?.[1];
+  const replicas = /"body":\{"spec":\{"replicas":(\d+)\}/.exec(lastOf(steps))?.[1];
   return replicas !== undefined && difference.endsWith(`, Coxswain ${replicas}`);
 }
 
 /** Reports whether Coxswain's claim has the owner that the last step, a scale-up or a new policy, asks for. */
 function followsLatestRetentionChange(difference: string, steps: readonly string[]): boolean {
-  const step = steps.at(-1) ?? '';
-  const [upstream = '', coxswain = ''] = difference.split(', Coxswain ');
+  const step = lastOf(steps);
+  const { upstream, coxswain } = sidesOf(difference);
   const whenDeleted = /"do":"patch".*"whenDeleted":"(\w+)"/.exec(step)?.[1];
   if (whenDeleted !== undefined) {
     const isOwnedBySet = (owners: string): boolean => owners.includes('"kind":"StatefulSet"');
@@ -41,7 +41,7 @@ function followsLatestRetentionChange(difference: string, steps: readonly string
 }
 
 function hasFewerPodsInCoxswain(difference: string): boolean {
-  const [upstream = '', coxswain = ''] = difference.split(', Coxswain ');
+  const { upstream, coxswain } = sidesOf(difference);
   return coxswain.split('"targetRef"').length < upstream.split('"targetRef"').length;
 }
 
@@ -87,7 +87,7 @@ const knownCauses: readonly KnownCause[] = [
     reason: "Upstream leaves a budget's status stale when a pod's labels stop matching it.",
     applies: matches({
       difference: /^PodDisruptionBudget \w+ status\./,
-      condition: (_, steps) => /"do":"patch","kind":"Pod".*"labels"/.test(steps.at(-1) ?? ''),
+      lastStep: /"do":"patch","kind":"Pod".*"labels"/,
     }),
     isFinal: true,
   },
@@ -166,7 +166,7 @@ const knownCauses: readonly KnownCause[] = [
     reason: "Upstream's cache keeps a claim that it generated after its deletion, so it generates no new one.",
     applies: matches({
       difference: /^ResourceClaim extra\nResourceClaim\/p\d-gpu-/,
-      condition: (_, steps) => steps.at(-1)?.includes('"do":"delete","kind":"ResourceClaim"') === true,
+      lastStep: /"do":"delete","kind":"ResourceClaim"/,
     }),
     isFinal: true,
   },
@@ -207,7 +207,7 @@ const knownCauses: readonly KnownCause[] = [
     reason: 'Upstream waits for an attachment to succeed or time out before it deletes it.',
     applies: matches({
       difference: /^VolumeAttachment missing\n.*"status":\{"attached":false\}/,
-      condition: (_, steps) => steps.at(-1)?.includes('"do":"delete","kind":"Pod"') === true,
+      lastStep: /"do":"delete","kind":"Pod"/,
     }),
     isFinal: true,
   },
@@ -220,8 +220,8 @@ const knownCauses: readonly KnownCause[] = [
     applies: matches({
       difference: /^(Endpoints|EndpointSlice) \w+ (subsets|endpoints)/,
       steps: /"isReady":false/,
-      condition: (difference, steps) =>
-        /"phase":"(Succeeded|Failed)"/.test(steps.at(-1) ?? '') && hasFewerPodsInCoxswain(difference),
+      lastStep: /"phase":"(Succeeded|Failed)"/,
+      condition: hasFewerPodsInCoxswain,
     }),
     isFinal: true,
   },
@@ -230,7 +230,7 @@ const knownCauses: readonly KnownCause[] = [
     applies: matches({
       difference: /^ResourceQuota other status\.used\./,
       steps: /"do":"create","kind":"Pod","name":"(\w+)".*"do":"create","kind":"Pod","name":"\1"/,
-      condition: (_, steps) => steps.at(-1)?.includes('"do":"patch","kind":"Pod"') === true,
+      lastStep: /"do":"patch","kind":"Pod"/,
     }),
     isFinal: true,
   },
@@ -245,7 +245,7 @@ const knownCauses: readonly KnownCause[] = [
     reason: 'On both sides, the scheduler may or may not see that a claim is gone before it is created again.',
     applies: matches({
       difference: /(FailedScheduling|PodScheduled\.message)\n.*selectedNode annotation reset/,
-      condition: (_, steps) => steps.at(-1)?.includes('"do":"delete","kind":"PersistentVolumeClaim"') === true,
+      lastStep: /"do":"delete","kind":"PersistentVolumeClaim"/,
     }),
     isFinal: true,
   },
