@@ -55,6 +55,7 @@ export async function writeManifest(
         : `[control-plane] Creating static Pod manifest for "${component}"`,
     );
   if (text === undefined) return;
-  await context.files.write(manifestFile(component), text);
+  // The manifest comes last, because a join that is run again skips this step if etcd's manifest exists.
   await recordGenerated(context.files, manifestFile(component), text);
+  await context.files.write(manifestFile(component), text);
 }

@@ -9,7 +9,7 @@ import type { NodeFiles } from './files.ts';
 /** The extension keeps the copies out of scripts that edit every `*.yaml` below /etc/kubernetes. */
 const copyOf = (file: string): string => `${kubeadmPaths.generated}/${basename(file)}.orig`;
 
-/** Call this after writing `file`. `text` is its content without the user's edits. */
+/** Call this when you write `file`. `text` is its content without the user's edits. */
 export async function recordGenerated(files: NodeFiles, file: string, text: string): Promise<void> {
   if ((await files.readIfExists(copyOf(file))) !== text) await files.write(copyOf(file), text);
 }

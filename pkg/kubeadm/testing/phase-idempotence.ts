@@ -84,7 +84,7 @@ export function testPhaseIdempotence<C>(title: string, { phases, rows, begin, co
           ...(row.renews !== true && { identity: identityOf }),
           ...(row.keeps !== undefined && { changes: row.keeps }),
           ...(row.reverts !== undefined && { undone: row.reverts }),
-          ...(row.warns !== true && { tellsFailures: true }),
+          ...(row.warns !== true && { reportsFailures: true }),
           run,
         });
     }
