@@ -5,6 +5,13 @@ import { isJsonObject, type JsonValue } from '../../base/json.ts';
 import { isTemporaryName } from '../../base/files/replace-file.ts';
 import { kubeadmPaths } from '../config/constants.ts';
 import type { SimulatedNode } from './simulated-node.ts';
+import { movedEtcdData } from './user-changes.ts';
+
+/** kubeadm adopts a moved data directory, so its own copy of etcd's manifest may name the old or the new one. */
+function textOf(file: string): string {
+  const text = readFileSync(file, 'utf8');
+  return file.includes(kubeadmPaths.generated) ? text.replace(movedEtcdData, kubeadmPaths.etcdData) : text;
+}
 
 function textsOf(folder: string): ReadonlyMap<string, string> {
   const entries = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
@@ -16,7 +23,7 @@ function textsOf(folder: string): ReadonlyMap<string, string> {
       // Skip backups.
       .filter((file) => !file.includes(kubeadmPaths.temporary))
       .sort()
-      .map((file) => [file.slice(folder.length), readFileSync(file, 'utf8')]),
+      .map((file) => [file.slice(folder.length), textOf(file)]),
   );
 }
 

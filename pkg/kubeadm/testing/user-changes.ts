@@ -104,12 +104,10 @@ export const extraFlag =
       text.replace(/^( +- )(--[^\n]+)$/m, '$1$2\n$1--v=4'),
     );
 
+export const movedEtcdData = '/fast/etcd';
+
 /** Moves etcd's data to another disk. */
 export const moveEtcdData = (simulated: SimulatedNode): Promise<void> =>
-  editYaml<{ spec: { volumes: { name: string; hostPath: { path: string } }[] } }>(
-    simulated,
-    `${kubeadmPaths.manifests}/etcd.yaml`,
-    ({ spec }) => {
-      spec.volumes.find(({ name }) => name === 'etcd-data')!.hostPath.path = '/fast/etcd';
-    },
+  editFile(simulated, `${kubeadmPaths.manifests}/etcd.yaml`, (text) =>
+    text.replace(` path: ${kubeadmPaths.etcdData}\n`, ` path: ${movedEtcdData}\n`),
   );

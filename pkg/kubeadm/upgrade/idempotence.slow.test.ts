@@ -2,6 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { parse } from 'yaml';
 import { yamlText } from '../../api/yaml/yaml-text.ts';
 import type { JsonObject } from '../../base/json.ts';
+import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { FaultyRun } from '../../base/testing/faulty-run.ts';
 import type { ApiObject, Resource } from '../../client/resource.ts';
 import {
@@ -138,7 +139,7 @@ testPhaseIdempotence('kubeadm upgrade apply', {
     },
     'addon/kube-proxy': {
       keeps: {
-        'its mode': text(kubeSystem('kube-proxy'), 'config.conf', (old) => old.replace('mode: ""', 'mode: ipvs')),
+        'its mode': text(kubeSystem('kube-proxy'), 'config.conf', (old) => old.replace(/^mode: .*/m, 'mode: ipvs')),
       },
     },
     'addon/node-network': {
@@ -238,7 +239,7 @@ test("an upgrade changes kube-proxy's version, and keeps the flags that were add
   await runPhases(upgradeApplyPhases, { ...context, node }, { only: ['addon/kube-proxy'] });
   expect(command()).toEqual(['--emulated-version=1.37', '--proxy-mode=nftables']);
   await runPhases(upgradeApplyPhases, context, { only: ['addon/kube-proxy'] });
-  expect(command()).toEqual(['--proxy-mode=nftables']);
+  expect(command()).toEqual([`--emulated-version=${defaultKubernetesVersion}`, '--proxy-mode=nftables']);
   simulated.end();
 });
 
