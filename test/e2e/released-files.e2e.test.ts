@@ -1,4 +1,4 @@
-/** The files that releases b1412221, e91122d6 and dfcad222 wrote, opened with the commands that their users run. */
+/** The files that releases from b1412221 on wrote, opened with the commands that their users run. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
@@ -21,6 +21,13 @@ async function run(commands: string): Promise<string> {
 const nodeSettings = (): Promise<string> =>
   run('coxswain kubectl get nodes -o jsonpath="{..nodeInfo.kubeletVersion} {..capacity.pods}"');
 
+async function expectSavedNote(): Promise<void> {
+  const note = 'cat /data/note.txt; stat -c "%u:%g %a" /data/note.txt';
+  expect(await run(`coxswain kubectl -n sample exec deploy/web -- sh -c '${note}'`)).toMatch(
+    /^written before the save\s*1000:2000 640\n$/,
+  );
+}
+
 afterEach(() => run('coxswain delete --all'));
 
 test('a snapshot of format 3 keeps its version, flags, objects and volumes', async () => {
@@ -29,10 +36,13 @@ test('a snapshot of format 3 keeps its version, flags, objects and volumes', asy
   expect(await run('coxswain kubectl get devicetaintrule sample -o jsonpath={.spec.taint.key}')).toBe(
     'example.com/broken',
   );
-  const note = 'cat /data/note.txt; stat -c "%u:%g %a" /data/note.txt';
-  expect(await run(`coxswain kubectl -n sample exec deploy/web -- sh -c '${note}'`)).toMatch(
-    /^written before the save\s*1000:2000 640\n$/,
-  );
+  await expectSavedNote();
+});
+
+test('a snapshot of format 5 keeps its version and volumes', async () => {
+  await run('coxswain create --from "$SAMPLES/../2211768a/cluster.tar"');
+  expect(await nodeSettings()).toMatch(/^v1\.38\.\S+ v1\.38\./);
+  await expectSavedNote();
 });
 
 test('a v1alpha1 configuration creates its cluster', async () => {
@@ -62,10 +72,7 @@ describe.each(['e91122d6', 'dfcad222'])('release %s', (release) => {
   ])('%s keeps its version, settings and volumes', async (file, settings) => {
     await run(`coxswain create sample --from "${directory}/${file}"`);
     expect(await nodeSettings()).toMatch(settings);
-    const note = 'cat /data/note.txt; stat -c "%u:%g %a" /data/note.txt';
-    expect(await run(`coxswain kubectl -n sample exec deploy/web -- sh -c '${note}'`)).toMatch(
-      /^written before the save\s*1000:2000 640\n$/,
-    );
+    await expectSavedNote();
   });
 
   test.each([

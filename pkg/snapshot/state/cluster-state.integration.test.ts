@@ -15,6 +15,7 @@ test.each([
   ['29933703/quick-cluster.tar', 1],
   ['e91122d6/cluster.tar', 2],
   ['dfcad222/cluster.tar', 2],
+  ['2211768a/cluster.tar', 2],
 ])('a control plane starts with the objects of %s', async (name, nodes) => {
   const { snapshot } = await openState(released(name), Date.now());
   const controlPlane = await startControlPlane({ from: snapshot, controllers: [], scheduler: false });
