@@ -116,7 +116,7 @@ package: build playground-site ## Build the Debian package, the npm archives and
 	@deploy/package/build-all.sh $(call switch_flag,RELEASE,release) $(call switch_flag,FAST,fast)
 
 release: node_modules ## Record the cost baseline and the public interface, commit and tag VERSION, and build its packages
-	@[ -n '$(VERSION)' ] || { echo 'usage: make release VERSION=2.2.0' >&2; exit 2; }
+	@[ -n '$(VERSION)' ] || { echo 'usage: make release VERSION=2.3.0' >&2; exit 2; }
 	@deploy/package/release.sh '$(VERSION)' $(COSTS) --release
 
 rehearse-release: node_modules ## Release VERSION in a temporary clone, publish it to local registries, and install it (FAST=1; needs root)
