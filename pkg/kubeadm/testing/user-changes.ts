@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
-import { stringify } from 'yaml';
 import { readYaml } from '../../api/yaml/read-yaml.ts';
+import { yamlText } from '../../api/yaml/yaml-text.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { ApiObject, Resource } from '../../client/resource.ts';
 import { createCa, createCertificate, type KeyPair } from '../../pki/certificates.ts';
@@ -16,16 +16,16 @@ export async function editFile(simulated: SimulatedNode, file: string, edit: (te
   await simulated.files.write(file, edit(await simulated.files.read(file)), simulated.files.mode(file));
 }
 
-/** Edits the fields of a YAML file. */
+/** Edits the fields of a YAML file, and writes it in the layout that kubectl and kubeadm use. */
 export function editYaml<T extends object>(
   simulated: SimulatedNode,
   file: string,
   edit: (object: T) => void,
 ): Promise<void> {
   return editFile(simulated, file, (text) => {
-    const object = readYaml(text) as T;
-    edit(object);
-    return stringify(object, { lineWidth: 0, compat: 'yaml-1.1' });
+    const object = readYaml(text);
+    edit(object as T);
+    return yamlText(object);
   });
 }
 
