@@ -60,7 +60,11 @@ const withDevice: Step = inOrder(
 export const nodeTrials: Readonly<Record<string, ControllerTrial>> = {
   'node-lifecycle-controller': {
     start: inOrder(
-      create(nodes, 'node-1', { metadata: { labels: alive }, spec: {}, status: ready }),
+      create(nodes, 'node-1', {
+        metadata: { labels: { ...alive, 'kubernetes.io/os': 'linux' } },
+        spec: {},
+        status: ready,
+      }),
       create(nodes, 'node-2', { spec: {}, status: ready }),
       create(pods, 'web-2', podOn('node-2')),
     ),
