@@ -86,9 +86,9 @@ describe('kill -9 each process in turn', () => {
   }
 
   const victims = [
-    ['m-k8s', 'etcd --name=etcd-0'],
-    ['m-k8s', 'etcd --name=etcd-1'],
-    ['m-k8s', 'etcd --name=etcd-2'],
+    ['m-k8s', '--name=etcd-0'],
+    ['m-k8s', '--name=etcd-1'],
+    ['m-k8s', '--name=etcd-2'],
     ['m-k8s', 'kube-apiserver --'],
     ['m-k8s', 'kube-scheduler --'],
     ['m-k8s', 'kube-controller-manager --'],

@@ -100,7 +100,7 @@ test('after a lost quorum, writes fail and /readyz names etcd, until the members
   const signal = (name: string): Promise<string> =>
     shell(
       'm-k8s',
-      `for p in /proc/[0-9]*; do if tr '\\0' ' ' < $p/cmdline 2>/dev/null | grep -q -- 'etcd --name=etcd-[12] '; then kill -${name} \${p#/proc/}; fi; done`,
+      `for p in /proc/[0-9]*; do if tr '\\0' ' ' < $p/cmdline 2>/dev/null | grep -q -- '--name=etcd-[12] '; then kill -${name} \${p#/proc/}; fi; done`,
     );
   await signal('STOP');
   try {

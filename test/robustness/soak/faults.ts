@@ -31,7 +31,7 @@ const powerCycle = (node: string): Fault => ({
 });
 
 const controlPlane = ['etcd-0', 'etcd-1', 'etcd-2']
-  .map((name) => `etcd --name=${name}`)
+  .map((name) => `--name=${name} `)
   .concat('kube-apiserver --', 'kube-scheduler --', 'kube-controller-manager --', 'kubelet --config');
 const worker = ['kubelet --config', 'kube-proxy --config', 'node-network --', 'containerd '];
 

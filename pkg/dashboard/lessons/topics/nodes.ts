@@ -9,7 +9,7 @@ const topic = 'nodes';
  * kubelet restarts frozen members after 90 seconds, because they fail their probes.
  */
 const members = `members() { for p in /proc/[0-9]*; do
-  if tr '\\0' ' ' < $p/cmdline 2>/dev/null | grep -q -- 'etcd --name=etcd-[12] '; then kill -$1 \${p#/proc/}; fi
+  if tr '\\0' ' ' < $p/cmdline 2>/dev/null | grep -q -- '--name=etcd-[12] '; then kill -$1 \${p#/proc/}; fi
 done; }`;
 
 const etcdctl =
