@@ -230,7 +230,7 @@ test('a pod waits until the driver has attached its device, and gets another one
     'custom-columns=:.message',
   );
   expect(events).toContain('waiting for binding conditions for device on node w1-k8s');
-  expect(events).toMatch(/claim far-gadget-\w+ binding failed: reason=Cable, message="port 3"/);
+  expect(events).toMatch(/device binding failed: claim=far-gadget-\w+, reason=Cable, message="port 3"/);
 });
 
 test('a DeviceTaintRule evicts the pods of its devices if the feature is enabled', async () => {
