@@ -1,14 +1,14 @@
 /** The version and feature gate flags that the API server, controller manager and scheduler share. */
 import { readEmulatedVersion, readMinCompatibilityVersion } from '../../pkg/api/features/emulated-version.ts';
 import { readFeatures, type FeatureSettings } from '../../pkg/api/features/read-features.ts';
-import { emulatedVersionsText } from '../../pkg/base/flags/emulated-version-flag.ts';
+import { unrecordedVersion, versionRangeText } from '../../pkg/base/kubernetes-version.ts';
 import type { OptionRow, Options } from '../../pkg/base/options.ts';
 
 export const featureRows: readonly OptionRow[] = [
   {
     name: 'emulated-version',
     type: 'list',
-    description: `Kubernetes version to run as, with or without the prefix "kube=": ${emulatedVersionsText}`,
+    description: `Kubernetes version to run as, with or without the prefix "kube=": ${versionRangeText}. Defaults to ${unrecordedVersion}.`,
   },
   {
     name: 'min-compatibility-version',

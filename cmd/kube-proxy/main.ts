@@ -7,6 +7,7 @@ import { featureMetrics } from '../../pkg/api/features/feature-metrics.ts';
 import { loadMetricsFormat } from '../../pkg/api/features/metrics-format.ts';
 import { readStoredGates } from '../../pkg/api/features/stored-gates.ts';
 import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
+import { emulatedVersionVariable } from '../../pkg/base/flags/emulated-version-flag.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { errorMessage } from '../../pkg/base/errors.ts';
 import { HealthServer } from '../../pkg/base/http/health-server.ts';
@@ -48,11 +49,16 @@ function address(text: string): { readonly address: string; readonly port: numbe
 const interfaceAddresses = (): readonly string[] =>
   Object.values(networkInterfaces()).flatMap((rows = []) => rows.map((row) => row.address));
 
+function emulatedVersions(options: Options): readonly string[] {
+  const ofVariable = process.env[emulatedVersionVariable] ?? '';
+  return options.has('emulated-version') || ofVariable === '' ? options.list('emulated-version') : [ofVariable];
+}
+
 async function run(options: Options, signal: AbortSignal): Promise<void> {
   const { settings: read, warnings } = readSettings(options);
   const settings = withKernelsOwn(read);
   const logger = createLogger('kube-proxy', settings.verbosity >= 4 ? 'debug' : 'info');
-  const version = readEmulatedVersion(options.list('emulated-version'));
+  const version = readEmulatedVersion(emulatedVersions(options));
   const ofFile = readStoredGates(settings.featureGates, 'kube-proxy', version);
   const { features, warnings: gateWarnings } = proxyFeatures(
     new Map([...ofFile.gates, ...options.map('feature-gates')]),

@@ -1,6 +1,7 @@
 import { acceptedRows, type AcceptedFlags } from '../../pkg/base/flags/accepted-flags.ts';
 import type { JsonObject, JsonValue } from '../../pkg/base/json.ts';
-import { emulatedVersionsText } from '../../pkg/base/flags/emulated-version-flag.ts';
+import { emulatedVersionVariable } from '../../pkg/base/flags/emulated-version-flag.ts';
+import { unrecordedVersion, versionRangeText } from '../../pkg/base/kubernetes-version.ts';
 import { loggingRows } from '../../pkg/base/flags/logging-flags.ts';
 import type { OptionRow, Options } from '../../pkg/base/options.ts';
 
@@ -166,7 +167,7 @@ export const optionRows: readonly OptionRow[] = [
   {
     name: 'emulated-version',
     type: 'list',
-    description: `Coxswain only: Kubernetes version to run as, ${emulatedVersionsText}`,
+    description: `Coxswain only: Kubernetes version to run as, ${versionRangeText}. Defaults to $${emulatedVersionVariable}, or else to ${unrecordedVersion}.`,
   },
   {
     name: 'iptables-backend',

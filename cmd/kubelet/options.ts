@@ -1,4 +1,5 @@
-import { emulatedVersionsText } from '../../pkg/base/flags/emulated-version-flag.ts';
+import { emulatedVersionFile } from '../../pkg/base/flags/emulated-version-flag.ts';
+import { unrecordedVersion, versionRangeText } from '../../pkg/base/kubernetes-version.ts';
 import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
 import { acceptedRows } from '../../pkg/base/flags/accepted-flags.ts';
 import { loggingRows } from '../../pkg/base/flags/logging-flags.ts';
@@ -99,7 +100,7 @@ export const kubeletOptions: OptionTable = {
     {
       name: 'emulated-version',
       type: 'list',
-      description: `Coxswain only: Kubernetes version to run as, ${emulatedVersionsText}`,
+      description: `Coxswain only: Kubernetes version to run as, ${versionRangeText}. Defaults to the content of the file "${emulatedVersionFile}" next to --config, or else to ${unrecordedVersion}.`,
     },
     {
       name: 'cloud-provider',

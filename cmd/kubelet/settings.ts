@@ -1,5 +1,4 @@
 import { configDefaults } from '../../pkg/api/componentconfig/kubelet-defaults.ts';
-import { readEmulatedVersion } from '../../pkg/api/features/emulated-version.ts';
 import { readStoredGates } from '../../pkg/api/features/stored-gates.ts';
 import { applyMergePatch } from '../../pkg/api/patch/merge-patch.ts';
 import { readDuration } from '../../pkg/base/duration.ts';
@@ -9,6 +8,7 @@ import { OptionError, type Options } from '../../pkg/base/options.ts';
 import { KubeletError } from '../../pkg/kubelet/contracts/kubelet-error.ts';
 import { fieldsWithoutEffect } from '../../pkg/kubelet/settings/config-fields.ts';
 import { settingsFrom, type KubeletSettings } from '../../pkg/kubelet/settings/config.ts';
+import { emulatedVersion } from './emulated-version.ts';
 import { fieldFlags } from './field-flags.ts';
 import { syntaxes } from './flag-values.ts';
 
@@ -49,7 +49,7 @@ export function settingsWithFlags(options: Options, ofFile: JsonObject): Checked
   };
   try {
     return {
-      settings: settingsFrom(ofFile, readEmulatedVersion(options.list('emulated-version'), []), ofFlags),
+      settings: settingsFrom(ofFile, emulatedVersion(options), ofFlags),
       warnings: fieldsWithoutEffect({ ...ofFile, ...ofFlags }).map(
         ({ field, why }) => `${nameOf(field)} is ignored: ${why}`,
       ),
@@ -65,7 +65,7 @@ export function settingsWithFlags(options: Options, ofFile: JsonObject): Checked
 export function settingsOfNode(options: Options, ofFile: JsonObject): CheckedSettings {
   const { featureGates } = ofFile;
   if (!isJsonObject(featureGates)) return settingsWithFlags(options, ofFile);
-  const version = readEmulatedVersion(options.list('emulated-version'), []);
+  const version = emulatedVersion(options);
   const { gates, warnings: ofGates } = readStoredGates(Object.entries(featureGates), 'kubelet', version);
   const { settings, warnings } = settingsWithFlags(options, { ...ofFile, featureGates: Object.fromEntries(gates) });
   return { settings, warnings: [...ofGates, ...warnings] };

@@ -1,12 +1,11 @@
-import {
-  findKubernetesVersion,
-  unrecordedVersion,
-  versionRangeText,
-  type KubernetesVersion,
-} from '../kubernetes-version.ts';
+import { findKubernetesVersion, unrecordedVersion, type KubernetesVersion } from '../kubernetes-version.ts';
 
-/** The values of --emulated-version, for help text. */
-export const emulatedVersionsText: string = `${versionRangeText}. Defaults to ${unrecordedVersion}.`;
+/**
+ * Upstream's kubelet and kube-proxy reject --emulated-version. So that they can replace Coxswain's, kubeadm passes the
+ * version in this file, next to the kubelet's configuration file, and in this variable of kube-proxy.
+ */
+export const emulatedVersionFile = 'emulated-version';
+export const emulatedVersionVariable = 'COXSWAIN_EMULATED_VERSION';
 
 /** Returns the flags that make a component run as this version. */
 export function emulatedVersionFlags(version: KubernetesVersion): readonly string[] {

@@ -1,8 +1,9 @@
 import { yamlText } from '../../api/yaml/yaml-text.ts';
+import { emulatedVersionVariable } from '../../base/flags/emulated-version-flag.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { isAtLeast } from '../../base/kubernetes-version.ts';
 import type { DaemonSet } from '../../generated/types/apps-v1.ts';
-import { kubeProxyVersionFlags, versionOf } from '../config/cluster-version.ts';
+import { versionOf } from '../config/cluster-version.ts';
 import { overDefaults } from '../config/defaults.ts';
 import { unsetProxyFields } from '../config/unset-fields.ts';
 import { commonEndpoint, type ControlPlaneNode } from '../plan/control-plane-node.ts';
@@ -58,6 +59,7 @@ interface NodeDaemon {
   readonly image: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly command: readonly string[];
+  readonly env?: readonly JsonObject[];
   readonly config: Readonly<Record<string, string>>;
   /** The labels of the ConfigMap. Default: `labels`. */
   readonly configLabels?: Readonly<Record<string, string>>;
@@ -81,7 +83,7 @@ function daemon(row: NodeDaemon): readonly JsonObject[] {
     imagePullPolicy: 'IfNotPresent',
     command: [...row.command],
     securityContext: { privileged: true },
-    env: [{ name: 'NODE_NAME', valueFrom: { fieldRef: { fieldPath: 'spec.nodeName' } } }],
+    env: [{ name: 'NODE_NAME', valueFrom: { fieldRef: { fieldPath: 'spec.nodeName' } } }, ...(row.env ?? [])],
     volumeMounts: [
       { name, mountPath: `/var/lib/${name}` },
       ...row.hostPaths.map(([volume, mountPath, readOnly]) => ({
@@ -132,7 +134,7 @@ const kubeProxyCommand = [
   '--hostname-override=$(NODE_NAME)',
 ];
 
-/** Returns the flags that were added to the command of a kube-proxy DaemonSet. */
+/** Returns the flags that a user added to kube-proxy's DaemonSet. Releases up to 2.2.0 wrote the version flag. */
 export function addedProxyFlags(daemonSet: DaemonSet | undefined): readonly string[] {
   return (daemonSet?.spec?.template.spec?.containers[0]?.command ?? []).filter(
     (word) => word.startsWith('--') && !kubeProxyCommand.includes(word) && !word.startsWith('--emulated-version='),
@@ -149,7 +151,8 @@ export function kubeProxyObjects(
     name: 'kube-proxy',
     image: controlPlaneImage(node.cluster),
     labels: { 'k8s-app': 'kube-proxy' },
-    command: [...kubeProxyCommand, ...kubeProxyVersionFlags(node.cluster), ...flags],
+    command: [...kubeProxyCommand, ...flags],
+    env: [{ name: emulatedVersionVariable, value: versionOf(node.cluster) }],
     config: {
       'config.conf': yamlText(kubeProxyConfiguration(node, given)).trimEnd(),
       'kubeconfig.conf': podKubeconfig(node),

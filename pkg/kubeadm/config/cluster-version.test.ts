@@ -1,6 +1,7 @@
+import { kubeProxyObjects } from '../cluster/node-daemons.ts';
 import { newEtcdPlan } from '../control-plane/etcd-plan.ts';
 import { componentPod, components } from '../control-plane/static-pods.ts';
-import { kubeletFlags, withKubeletVersion } from '../kubelet/kubelet-files.ts';
+import { kubeletFlags, withoutVersionFlag } from '../kubelet/kubelet-files.ts';
 import { nodeOf, settingsOf } from '../testing/fixture.ts';
 import { checkGatesForTarget } from '../upgrade/version-policy.ts';
 
@@ -21,11 +22,22 @@ test.each([
   ]);
 });
 
-test("an upgrade and a downgrade change only the version among the kubelet's flags", () => {
-  const node = { registration: { name: 'w1' }, ip: '192.0.2.1', controlPlane: false };
-  const [older, newer] = [kubeletFlags({ ...node, version: '1.36' }), kubeletFlags({ ...node, version: '1.37' })];
-  expect(newer).toBe('KUBELET_KUBEADM_ARGS="--hostname-override=w1 --node-ip=192.0.2.1 --emulated-version=1.37"\n');
-  expect([withKubeletVersion(older, '1.37'), withKubeletVersion(newer, '1.36')]).toEqual([newer, older]);
+test("the kubelet and kube-proxy get no version flag, which upstream's would reject", () => {
+  const flags = kubeletFlags({ registration: { name: 'w1' }, ip: '192.0.2.1', controlPlane: false });
+  expect(flags).toBe('KUBELET_KUBEADM_ARGS="--hostname-override=w1 --node-ip=192.0.2.1"\n');
+  const objects = JSON.stringify(kubeProxyObjects(nodeOf(settingsOf(file('v1.37.0')))));
+  expect(objects).not.toContain('--emulated-version');
+  expect(objects).toContain('{"name":"COXSWAIN_EMULATED_VERSION","value":"1.37"}');
+});
+
+test.each([
+  '--node-ip=192.0.2.1 --v=4 --emulated-version=1.37',
+  '--node-ip=192.0.2.1 --emulated-version=1.37 --v=4',
+  '--emulated-version=1.37 --node-ip=192.0.2.1 --v=4',
+])("an upgrade removes only the version from the kubelet's flags %s", (flags) => {
+  expect(withoutVersionFlag(`KUBELET_KUBEADM_ARGS="${flags}"\n`)).toBe(
+    'KUBELET_KUBEADM_ARGS="--node-ip=192.0.2.1 --v=4"\n',
+  );
 });
 
 test.each([

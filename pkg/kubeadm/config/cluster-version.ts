@@ -1,4 +1,3 @@
-import { emulatedVersionFlags } from '../../base/flags/emulated-version-flag.ts';
 import {
   defaultKubernetesVersion,
   findKubernetesVersion,
@@ -41,13 +40,4 @@ export function resolveVersion(requested: string): string {
 /** Returns the version that a cluster's components run as. */
 export function versionOf({ kubernetesVersion }: Pick<ClusterConfiguration, 'kubernetesVersion'>): KubernetesVersion {
   return findKubernetesVersion(kubernetesVersion) ?? unrecordedVersion;
-}
-
-/**
- * Omits the version that kube-proxy runs without the flag. During an upgrade, the DaemonSet also runs on nodes with
- * Coxswain 1.36.0, which rejects the flag.
- */
-export function kubeProxyVersionFlags(cluster: Pick<ClusterConfiguration, 'kubernetesVersion'>): readonly string[] {
-  const version = versionOf(cluster);
-  return version === unrecordedVersion ? [] : emulatedVersionFlags(version);
 }

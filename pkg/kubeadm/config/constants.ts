@@ -1,3 +1,4 @@
+import { emulatedVersionFile } from '../../base/flags/emulated-version-flag.ts';
 import { defaultGitVersion, imageTag } from '../../base/kubernetes-version.ts';
 
 /** Files and directories on a node, at the same paths as with upstream's kubeadm. */
@@ -15,6 +16,7 @@ export const kubeadmPaths = {
   kubeletConfig: '/var/lib/kubelet/config.yaml',
   kubeletInstanceConfig: '/var/lib/kubelet/instance-config.yaml',
   kubeletFlags: '/var/lib/kubelet/kubeadm-flags.env',
+  kubeletVersion: `/var/lib/kubelet/${emulatedVersionFile}`,
   etcdData: '/var/lib/etcd',
   /** Copies of the manifests and of the kubelet's configuration, without the user's edits. */
   generated: '/etc/kubernetes/generated',

@@ -172,12 +172,8 @@ const kubeletStart: InitPhase = {
     const configuration = instanceConfiguration(sharedKubeletConfiguration(settings), registration, files);
     await startKubelet(context, {
       configuration,
-      flags: kubeletFlags({
-        registration,
-        ip: node.endpoint.advertiseAddress,
-        controlPlane: true,
-        version: versionOf(node.cluster),
-      }),
+      flags: kubeletFlags({ registration, ip: node.endpoint.advertiseAddress, controlPlane: true }),
+      version: versionOf(node.cluster),
     });
   },
 };

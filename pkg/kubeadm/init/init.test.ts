@@ -64,8 +64,9 @@ authentication: {anonymous: {enabled: true}}
 `;
   await runPhases(initPhases, contextOf(settingsOf(text)), { skip });
   expect(await fixture.files.read('/var/lib/kubelet/kubeadm-flags.env')).toBe(
-    'KUBELET_KUBEADM_ARGS="--hostname-override=m-k8s --node-ip=192.168.1.10 --emulated-version=1.36 --v=4"\n',
+    'KUBELET_KUBEADM_ARGS="--hostname-override=m-k8s --node-ip=192.168.1.10 --v=4"\n',
   );
+  expect(await fixture.files.read('/var/lib/kubelet/emulated-version')).toBe('1.36\n');
   expect(parse(await fixture.files.read('/var/lib/kubelet/config.yaml'))).toMatchObject({
     clusterDNS: ['10.96.0.10'],
     containerRuntimeEndpoint: 'unix:///run/x.sock',

@@ -30,9 +30,9 @@ const workloads = /^(etcd|kube-.*)\.yaml$|^DaemonSet|^Deployment/;
 const differences: readonly Difference[] = [
   { reason: "The images are Coxswain's.", in: workloads, text: /(?<= image:) .*/g },
   {
-    reason: 'One image runs every Kubernetes version, so a flag selects any but the default.',
-    in: /./,
-    text: /^ *- --emulated-version=1\.34\n| --emulated-version=1\.34/gm,
+    reason: 'One image runs every Kubernetes version, so a flag or a variable selects one.',
+    in: workloads,
+    text: /^ *- --emulated-version=1\.34\n|^ *- name: COXSWAIN_EMULATED_VERSION\n.*\n/gm,
   },
   {
     reason: 'The pods of kube-system share one containerd shim, which saves memory.',

@@ -182,12 +182,8 @@ const kubeletStart: JoinPhase = {
     const registration = join.nodeRegistration;
     await startKubelet(context, {
       configuration: instanceConfiguration(found.kubelet, registration, files),
-      flags: kubeletFlags({
-        registration,
-        ip,
-        controlPlane: join.controlPlane !== undefined,
-        version: versionOf(found.cluster),
-      }),
+      flags: kubeletFlags({ registration, ip, controlPlane: join.controlPlane !== undefined }),
+      version: versionOf(found.cluster),
     });
   },
 };

@@ -1,6 +1,4 @@
-import { emulatedVersionFlags, emulatedVersionIn } from '../../base/flags/emulated-version-flag.ts';
 import type { JsonObject } from '../../base/json.ts';
-import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { overDefaults } from '../config/defaults.ts';
 import type { ClusterConfiguration, NodeRegistration } from '../config/kinds.ts';
 import { unsetKubeletFields } from '../config/unset-fields.ts';
@@ -55,7 +53,6 @@ export function kubeletFlags(node: {
   readonly registration: Pick<NodeRegistration, 'name' | 'taints' | 'kubeletExtraArgs'>;
   readonly ip: string;
   readonly controlPlane: boolean;
-  readonly version: KubernetesVersion;
 }): string {
   const { name, taints, kubeletExtraArgs } = node.registration;
   const registered = taints ?? (node.controlPlane ? [{ key: controlPlaneLabel, effect: 'NoSchedule' }] : []);
@@ -67,16 +64,11 @@ export function kubeletFlags(node: {
       : [
           `--register-with-taints=${registered.map(({ key, value, effect }) => `${key}=${value ?? ''}:${effect}`).join(',')}`,
         ]),
-    ...emulatedVersionFlags(node.version),
   ];
   return `KUBELET_KUBEADM_ARGS="${withExtraArgs(flags, kubeletExtraArgs).join(' ')}"\n`;
 }
 
-/** Changes the Kubernetes version in the content of kubeadm-flags.env, and keeps everything else. */
-export function withKubeletVersion(flagsFile: string, version: KubernetesVersion): string {
-  if (emulatedVersionIn(flagsFile) === version) return flagsFile;
-  return flagsFile.replace(/^KUBELET_KUBEADM_ARGS=("?)(.*)\1$/m, (_line, _quote, flags: string) => {
-    const others = flags.split(' ').filter((flag) => flag !== '' && !flag.startsWith('--emulated-version='));
-    return `KUBELET_KUBEADM_ARGS="${[...others, ...emulatedVersionFlags(version)].join(' ')}"`;
-  });
+/** Removes the flag with which releases up to 2.2.0 selected a version. It would override the version file. */
+export function withoutVersionFlag(flagsFile: string): string {
+  return flagsFile.replace(/ --emulated-version=[^\s"]*|--emulated-version=[^\s"]* ?/g, '');
 }

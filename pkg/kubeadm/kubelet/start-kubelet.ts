@@ -1,5 +1,6 @@
 import { yamlText } from '../../api/yaml/yaml-text.ts';
 import type { JsonObject } from '../../base/json.ts';
+import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { kubeadmPaths } from '../config/constants.ts';
 import { recordGenerated } from '../node/generated-files.ts';
 import type { RunContext } from '../node/run-context.ts';
@@ -11,6 +12,7 @@ export interface KubeletFiles {
   readonly withEdits?: (configuration: JsonObject) => JsonObject;
   /** Content of the flags file. */
   readonly flags: string;
+  readonly version: KubernetesVersion;
   /** Where to back up the current configuration before replacing it, since the user may have edited it. */
   readonly backup?: string;
 }
@@ -18,19 +20,22 @@ export interface KubeletFiles {
 /** Writes the kubelet's settings and restarts it, unless it already runs with them. */
 export async function startKubelet(
   context: RunContext,
-  { configuration, withEdits, flags, backup }: KubeletFiles,
+  { configuration, withEdits, flags, version, backup }: KubeletFiles,
 ): Promise<void> {
   const { files, patches, printLine, dryRun } = context;
   const generated = patches.apply('kubeletconfiguration', configuration, printLine);
   const text = yamlText(withEdits?.(generated) ?? generated);
-  const before = [
-    await files.readIfExists(kubeadmPaths.kubeletConfig),
-    await files.readIfExists(kubeadmPaths.kubeletFlags),
-  ];
-  if (backup !== undefined && before[0] !== undefined && before[0] !== text) {
+  const versionText = `${version}\n`;
+  const before = {
+    text: await files.readIfExists(kubeadmPaths.kubeletConfig),
+    flags: await files.readIfExists(kubeadmPaths.kubeletFlags),
+    versionText: await files.readIfExists(kubeadmPaths.kubeletVersion),
+  };
+  if (backup !== undefined && before.text !== undefined && before.text !== text) {
     printLine(`[kubelet-start] Backing up kubelet config file to ${backup}`);
-    await files.write(backup, before[0], 0o644);
+    await files.write(backup, before.text, 0o644);
   }
+  await files.write(kubeadmPaths.kubeletVersion, versionText, 0o644);
   printLine(`[kubelet-start] Writing kubelet environment file with flags to file "${kubeadmPaths.kubeletFlags}"`);
   await files.write(kubeadmPaths.kubeletFlags, flags, 0o644);
   const instance = `containerRuntimeEndpoint: ${JSON.stringify(configuration['containerRuntimeEndpoint'])}\n`;
@@ -44,9 +49,8 @@ export async function startKubelet(
     return;
   }
   printLine('[kubelet-start] Starting the kubelet');
-  await runKubelet(context, parseKubeletFlags(flags), {
-    changed: before[0] !== undefined && (before[0] !== text || before[1] !== flags),
-  });
+  const isSame = before.text === text && before.flags === flags && before.versionText === versionText;
+  await runKubelet(context, parseKubeletFlags(flags), { changed: before.text !== undefined && !isSame });
 }
 
 /** Parses KUBELET_KUBEADM_ARGS="--a=b --c=d". */

@@ -26,6 +26,7 @@ async function cleanUp(context: ResetContext): Promise<void> {
   const etcdData = await etcdDirectory(context);
   const removed = [
     kubeadmPaths.kubeletFlags,
+    kubeadmPaths.kubeletVersion,
     kubeadmPaths.kubeletConfig,
     kubeadmPaths.bootstrapKubeletConf,
     kubeadmPaths.kubeletConf,

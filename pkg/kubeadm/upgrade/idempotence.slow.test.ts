@@ -209,6 +209,20 @@ test('an upgrade backs up the kubelet configuration that it replaces', async () 
   simulated.end();
 });
 
+test("an upgrade moves the kubelet's version from the flag of 2.2.0 to a file", async () => {
+  const simulated = await initializedNode();
+  const { files } = simulated;
+  const flags = await files.read(kubeadmPaths.kubeletFlags);
+  await files.write(kubeadmPaths.kubeletFlags, flags.replace('"\n', ' --emulated-version=1.37"\n'));
+  await files.remove(kubeadmPaths.kubeletVersion);
+  await runPhases(upgradeNodePhases, await contextOf(simulated, new FaultyRun(simulated.folder)), {
+    only: ['kubelet-config'],
+  });
+  expect(await files.read(kubeadmPaths.kubeletFlags)).toBe(flags);
+  expect(await files.read(kubeadmPaths.kubeletVersion)).toBe(`${defaultKubernetesVersion}\n`);
+  simulated.end();
+});
+
 test('add-ons are upgraded only after every control plane node', async () => {
   const simulated = await initializedNode();
   const other = { name: 'kube-apiserver-m2', namespace: 'kube-system', labels: { component: 'kube-apiserver' } };
@@ -232,14 +246,17 @@ test('add-ons are upgraded only after every control plane node', async () => {
 test("an upgrade changes kube-proxy's version, and keeps the flags that were added to it", async () => {
   const simulated = await initializedNode();
   const context = await contextOf(simulated, new FaultyRun(simulated.folder));
-  const command = (): unknown =>
-    simulated.server.get(daemonSets, kubeSystem('kube-proxy'))?.spec?.template.spec?.containers[0]?.command?.slice(3);
-  await context.session.apply(kubeProxyObjects(context.node, {}, ['--proxy-mode=nftables']));
+  const flagsAndVersion = (): unknown => {
+    const container = simulated.server.get(daemonSets, kubeSystem('kube-proxy'))?.spec?.template.spec?.containers[0];
+    return [container?.command?.slice(3), container?.env?.at(-1)?.value];
+  };
+  const flagOfRelease220 = '--emulated-version=1.35';
+  await context.session.apply(kubeProxyObjects(context.node, {}, [flagOfRelease220, '--proxy-mode=nftables']));
   const node = { ...context.node, cluster: { ...context.node.cluster, kubernetesVersion: 'v1.37.0' } };
   await runPhases(upgradeApplyPhases, { ...context, node }, { only: ['addon/kube-proxy'] });
-  expect(command()).toEqual(['--emulated-version=1.37', '--proxy-mode=nftables']);
+  expect(flagsAndVersion()).toEqual([['--proxy-mode=nftables'], '1.37']);
   await runPhases(upgradeApplyPhases, context, { only: ['addon/kube-proxy'] });
-  expect(command()).toEqual([`--emulated-version=${defaultKubernetesVersion}`, '--proxy-mode=nftables']);
+  expect(flagsAndVersion()).toEqual([['--proxy-mode=nftables'], defaultKubernetesVersion]);
   simulated.end();
 });
 

@@ -9,7 +9,7 @@ import { addedProxyFlags } from '../cluster/node-daemons.ts';
 import { dnsAddon, isClass, isDnsReplaced, keepChanges, kubeProxyAddon } from '../cluster/preserve-changes.ts';
 import { versionOf } from '../config/cluster-version.ts';
 import { controlPlaneLabel, kubeadmPaths } from '../config/constants.ts';
-import { kubeletConfiguration, withKubeletVersion } from '../kubelet/kubelet-files.ts';
+import { kubeletConfiguration, withoutVersionFlag } from '../kubelet/kubelet-files.ts';
 import { startKubelet } from '../kubelet/start-kubelet.ts';
 import type { Phase } from '../phases/phase.ts';
 import { renewableOf, renewCertificate } from '../pki/renew.ts';
@@ -96,7 +96,8 @@ const kubeletConfig: UpgradePhase = {
     await startKubelet(context, {
       backup: `${backupDirectory('kubeadm-kubelet-config', context)}/config.yaml`,
       ...(await upgradedKubeletConfiguration(context)),
-      flags: withKubeletVersion(await files.read(kubeadmPaths.kubeletFlags), versionOf(node.cluster)),
+      flags: withoutVersionFlag(await files.read(kubeadmPaths.kubeletFlags)),
+      version: versionOf(node.cluster),
     });
   },
 };

@@ -47,7 +47,7 @@ async function install({ cluster } = node): Promise<void> {
   const installed = { ...node, cluster };
   for (const component of components) await writeManifest(component, installed, newEtcdPlan(installed), context);
   const configuration = instanceConfiguration(kubeletConfiguration(cluster), { criSocket: defaultCriSocket }, files);
-  await startKubelet({ ...context, dryRun: true }, { configuration, flags: '' });
+  await startKubelet({ ...context, dryRun: true }, { configuration, flags: '', version: '1.36' });
 }
 
 async function edit(file: string, pattern: string | RegExp, replacement: string): Promise<void> {
