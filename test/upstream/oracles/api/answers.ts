@@ -1,10 +1,11 @@
 import { decodeMessage, encodeMessage } from '../../../../pkg/api/codec/codec.ts';
+import { CodecError } from '../../../../pkg/api/codec/codec-error.ts';
 import type { JsonObject } from '../../../../pkg/base/json.ts';
 import type { KubernetesVersion } from '../../../../pkg/base/kubernetes-version.ts';
 import type { FieldRow } from '../../../../pkg/generated/schema-types.ts';
 import { types } from '../../../../pkg/generated/schema.ts';
 import { typeIn } from '../../../../pkg/generated/versioned-schema.ts';
-import type { Answers, Difference, KnownDifferences } from '../oracle.ts';
+import { nullIfRejected, type Answers, type Difference, type KnownDifferences } from '../oracle.ts';
 
 export { programs } from './programs.ts';
 
@@ -27,8 +28,9 @@ function wireField({ name, number, type, repeated, map, inline, pointer, omit }:
 
 export const answers: Answers = {
   fields: ifDeclared((_, fields) => fields.map(wireField)),
-  toJson: ifDeclared(({ type, protobuf }: Input & { protobuf: string }) =>
-    decodeMessage(type, Buffer.from(protobuf, 'base64')),
+  toJson: ifDeclared(
+    ({ type, protobuf }: Input & { protobuf: string }) =>
+      nullIfRejected(CodecError, () => decodeMessage(type, Buffer.from(protobuf, 'base64'))) ?? 'rejected',
   ),
   toProtobuf: ifDeclared(({ type, json }: Input & { json: JsonObject }) =>
     encodeMessage(type, json).toString('base64'),
