@@ -173,22 +173,18 @@ function planFunction(context: PlanContext, expr: CallExpr): Planned {
     const membership = planMembership(args as [Planned, Planned]);
     if (membership !== undefined) return membership;
   }
-  return planPlainCall(context, expr, resolved, args);
+  return planPlainCall(context, resolved, args);
 }
 
-function planPlainCall(
-  context: PlanContext,
-  expr: CallExpr,
-  resolved: ResolvedCall,
-  args: readonly Planned[],
-): Planned {
+function planPlainCall(context: PlanContext, resolved: ResolvedCall, args: readonly Planned[]): Planned {
   const run = implementationOf(resolved.declaration, resolved.overloads);
   const cost = callCostOf(
     resolved.declaration.name,
     resolved.overloads.length === 1 ? (resolved.overloads[0]?.id ?? '') : '',
   );
   const [first, second] = args;
-  if (context.fold && args.length === 1 && first?.constant !== undefined && foldedFunctions.has(expr.function)) {
+  const isFolded = context.fold && foldedFunctions.has(resolved.declaration.name);
+  if (isFolded && args.length === 1 && first?.constant !== undefined) {
     const value = run(first.constant.value);
     if (value instanceof Failure) throw notInstantiated(value);
     return constant(value);
@@ -203,7 +199,7 @@ function planPlainCall(
     };
   }
   if (args.length === 1) return unaryCall(first.run, run as (value: CelValue) => Outcome, cost);
-  const patternFirst = takesPattern.has(expr.function) && second?.constant !== undefined;
+  const patternFirst = takesPattern.has(resolved.declaration.name) && second?.constant !== undefined;
   const pattern = patternFirst ? second.constant.value : undefined;
   const program = typeof pattern === 'string' ? patternProgram(pattern) : undefined;
   if (program instanceof Failure) throw notInstantiated(program);

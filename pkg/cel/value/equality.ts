@@ -35,8 +35,8 @@ export function equal(left: CelValue, right: CelValue): boolean | Failure {
 function equalNumber(left: bigint | number, right: CelValue): boolean {
   const other = right instanceof CelUint ? right.value : right;
   if (typeof other === typeof left) return left === other;
-  // The loose equality of a bigint and a number is exact.
-  return (typeof other === 'bigint' || typeof other === 'number') && left == other;
+  // As in cel-go, the integer is rounded to a double.
+  return (typeof other === 'bigint' || typeof other === 'number') && Number(left) === Number(other);
 }
 
 function equalOptionals(left: CelOptional, right: CelOptional): boolean | Failure {

@@ -23,8 +23,9 @@ function numberOf(value: CelValue): bigint | number | undefined {
   return value instanceof CelUint ? value.value : undefined;
 }
 
-/** JavaScript compares a bigint and a number exactly. */
+/** As in cel-go, an integer is rounded to a double before it is compared with one. */
 function orderNumbers(left: bigint | number, right: bigint | number): number | Failure {
+  if (typeof left !== typeof right) return orderNumbers(Number(left), Number(right));
   if (left < right) return -1;
   if (left > right) return 1;
   return Number.isNaN(left) || Number.isNaN(right) ? new Failure('NaN values cannot be ordered') : 0;
