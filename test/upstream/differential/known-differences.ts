@@ -14,7 +14,10 @@ const zeroTimeField = /(\w+)\\*"(?:,"value")?:\\*"0001-01-01T00:00:00/g;
 function followsFromZeroTime(difference: string, steps: readonly string[], upstream: string): boolean {
   const fieldsOf = (text = ''): readonly string[] => [...text.matchAll(zeroTimeField)].map(([, field = '']) => field);
   const fields = fieldsOf(steps.join());
-  if (fields.some((field) => new RegExp(`\\b${field}\\b`).test(difference))) return true;
+  // The errors of events.k8s.io call a field such as deprecatedFirstTimestamp by its name in core/v1.
+  const isNamed = (field: string): boolean =>
+    new RegExp(`\\b(deprecated)?${field.replace(/^deprecated/, '')}\\b`, 'i').test(difference);
+  if (fields.some(isNamed)) return true;
   const isInvolved = fieldsOf(steps.at(-1)).length > 0 || fields.some((field) => upstream.includes(`"${field}":null`));
   return isInvolved && /^.*(metadata\.(generation|managedFields)|isWritten|event\.namespace)\b/.test(difference);
 }
