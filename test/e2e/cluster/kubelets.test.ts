@@ -32,6 +32,8 @@ const upstreamFlags = [
 const ignored: readonly RegExp[] = [
   // InPlacePodLevelResourcesVerticalScaling adds these fields in 1.36.
   /^status\.(allocatedResources|resources)\./,
+  // From 1.37, the kubelet says why a pod has no sandbox.
+  /^status\.conditions\.PodReadyToStartContainers\.(reason|message) /,
 ];
 
 interface Side {
