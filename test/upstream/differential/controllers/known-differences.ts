@@ -40,6 +40,13 @@ function followsLatestRetentionChange(difference: string, steps: readonly string
   return ordinal < replicas && upstream.includes('"kind":"Pod"') && !coxswain.includes('"kind":"Pod"');
 }
 
+/** Reports whether the driver has not acted since the creation of the pod that a Multi-Attach error names. */
+function isStillAttaching(difference: string, steps: readonly string[]): boolean {
+  const name = /already used by pod\(s\) (\w+)/.exec(difference)?.[1];
+  const createdAt = steps.findLastIndex((step) => step.includes(`"do":"create","kind":"Pod","name":"${name}"`));
+  return createdAt > steps.findLastIndex((step) => step.includes('"do":"drive"'));
+}
+
 function hasFewerPodsInCoxswain(difference: string): boolean {
   const { upstream, coxswain } = sidesOf(difference);
   return coxswain.split('"targetRef"').length < upstream.split('"targetRef"').length;
@@ -208,6 +215,14 @@ const knownCauses: readonly KnownCause[] = [
     applies: matches({
       difference: /^VolumeAttachment missing\n.*"status":\{"attached":false\}/,
       lastStep: /"do":"delete","kind":"Pod"/,
+    }),
+    isFinal: true,
+  },
+  {
+    reason: 'Upstream reports a Multi-Attach error only when the attachment to the first node has succeeded.',
+    applies: matches({
+      difference: /^event extra Pod FailedAttachVolume\n.*Multi-Attach/,
+      condition: isStillAttaching,
     }),
     isFinal: true,
   },
