@@ -75,8 +75,10 @@ export class Laptop {
     await this.root(`mkdir -p home/.cache/coxswain/{images,downloads}; cd home/.cache/coxswain; chmod 700 .
       built=$repository/.coxswain/cache
       cp -a "$built"/{rootfs,"$(readlink "$built/rootfs")",commands-*,busybox-*,*.inputs,*.tar.gz,debs,layout} images
-      # The cluster tests load images into that cache, and Coxswain shares no cache with this mark.
+      # The cluster tests load images into that cache, which a new user's cache would not have.
       rm -f images/layout/loaded
+      jq 'del(.manifests[] | select(.annotations["io.coxswain.image.loaded"]))' "$built/layout/index.json" \\
+        > images/layout/index.json
       find images/debs -type f ! -name '.*' -exec sha256sum {} + |
         while read -r sum file; do ln -f "$file" downloads/$sum; done
       chown -hR 4321:4321 ${this.home}`);
