@@ -120,8 +120,10 @@ export const binFiles = {
 };
 /** The commands there that run the bundle. */
 export const bundleCommands = ['coxswain', 'kubeadm', 'kubelet', 'etcdutl', 'etcdctl', 'crictl'];
+/** The tool that marks the directory as a cluster's. */
+export const markerTool = 'crun-rootless';
 /** The commands there that are links to deploy/node/tools. */
-export const toolCommands = 'systemctl service journalctl poweroff halt shutdown sudo crun-rootless'.split(' ');
+export const toolCommands = [markerTool, ...'systemctl service journalctl poweroff halt shutdown sudo'.split(' ')];
 
 /** The build outputs in a cluster's cache that any user can use. */
 const portableBuilds = {
@@ -179,7 +181,7 @@ export const ownedDirectories = {
   bin: {
     path: new StoredPath('bin'),
     names: namesOf(binFiles, ...bundleCommands, ...toolCommands, 'docker(d|-proxy|-init)?', 'node'),
-    markers: /^(coxswain\.cjs|crun-rootless)$/,
+    markers: new RegExp(`^(coxswain\\.cjs|${markerTool})$`),
     leftBehind: /^(sudo|etcdctl)$/,
   },
   cache: {

@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { mkdir, rename, rm, symlink } from 'node:fs/promises';
 import path from 'node:path';
+import { ignoreErrno } from '../../../base/errors.ts';
 import { replaceFile } from '../../../base/files/replace-file.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { finishAll } from '../../host/in-parallel.ts';
@@ -9,7 +10,7 @@ import { removePath } from '../../host/removal.ts';
 import type { SandboxPaths } from '../../host/sandbox-process.ts';
 import { linkOrCopy } from '../../images/oci-layout.ts';
 import { provideNodeCommands } from '../../rootfs/bundle-files.ts';
-import { binFiles, bundleCommands, toolCommands } from '../../state/layout.ts';
+import { binFiles, bundleCommands, markerTool, toolCommands } from '../../state/layout.ts';
 import { hasText } from '../../state/stored-file.ts';
 import { startScript } from './start-script.ts';
 
@@ -22,6 +23,10 @@ async function writeScript(file: string, text: string): Promise<void> {
 
 /** Copies deploy/node, and links its tools into the nodes' PATH. */
 export async function installScripts({ bin, scripts }: SandboxPaths, deployDirectory: string): Promise<void> {
+  const linkOf = (tool: string): string => path.relative(bin, path.join(scripts, 'tools', tool));
+  // This link comes first, because "delete" only empties a directory that it recognizes as a cluster's.
+  await mkdir(bin, { recursive: true });
+  await symlink(linkOf(markerTool), path.join(bin, markerTool)).catch(ignoreErrno('EEXIST'));
   const source = path.join(deployDirectory, 'node');
   const names = readdirSync(source, { recursive: true, encoding: 'utf8' }).filter(
     (name) => !name.endsWith('.test.ts') && statSync(path.join(source, name)).isFile(),
@@ -32,7 +37,7 @@ export async function installScripts({ bin, scripts }: SandboxPaths, deployDirec
   for (const name of toolCommands) {
     const tool = path.join(bin, name);
     await rm(`${tool}.new`, { force: true });
-    await symlink(path.relative(bin, path.join(scripts, 'tools', name)), `${tool}.new`);
+    await symlink(linkOf(name), `${tool}.new`);
     await rename(`${tool}.new`, tool);
   }
 }
