@@ -175,7 +175,7 @@ describe('properties', () => {
         expect(value('a / b', { a, b })).toBe(b === 0n ? 'division by zero' : fit(a / b));
         expect(value('a % b', { a, b })).toBe(b === 0n ? 'modulus by zero' : fit(a % b));
         expect(value('a < b', { a, b })).toBe(a < b);
-        expect(value('double(a) < b', { a, b })).toBe(Number(a) < b);
+        expect(value('double(a) < b', { a, b })).toBe(Number(a) < Number(b));
         expect(value('int(string(a)) == a', { a, b })).toBe(true);
       }),
       { numRuns: 100 },
