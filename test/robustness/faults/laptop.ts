@@ -76,7 +76,7 @@ export class Laptop {
       built=$repository/.coxswain/cache
       cp -a "$built"/{rootfs,"$(readlink "$built/rootfs")",commands-*,busybox-*,*.inputs,*.tar.gz,debs,layout} images
       # The cluster tests load images into that cache, which a new user's cache would not have.
-      rm -f images/layout/loaded
+      rm -f images/layout/loaded images/layout/refs/zz-loaded-*
       jq 'del(.manifests[] | select(.annotations["io.coxswain.image.loaded"]))' "$built/layout/index.json" \\
         > images/layout/index.json
       find images/debs -type f ! -name '.*' -exec sha256sum {} + |
