@@ -6,7 +6,8 @@ import { sandboxPathsOf } from '../../host/sandbox-process.ts';
 import { installScripts } from './node-programs.ts';
 
 test('the scripts of an interrupted installation are removed with the cluster', async () => {
-  const [stateDirectory, deployDirectory] = [temporaryDirectory('state-'), temporaryDirectory('deploy-')];
+  const stateDirectory = temporaryDirectory('state-');
+  const deployDirectory = temporaryDirectory('deploy-');
   const paths = sandboxPathsOf(stateDirectory);
   mkdirSync(path.join(deployDirectory, 'node'));
   writeFileSync(path.join(deployDirectory, 'node/kubelet.sh'), 'exec kubelet');
