@@ -17,6 +17,8 @@ export const kubeadmPaths = {
   kubeletInstanceConfig: '/var/lib/kubelet/instance-config.yaml',
   kubeletFlags: '/var/lib/kubelet/kubeadm-flags.env',
   kubeletVersion: `/var/lib/kubelet/${emulatedVersionFile}`,
+  /** Exists while the running kubelet may have outdated settings. */
+  kubeletRestart: '/run/kubeadm/restart-kubelet',
   etcdData: '/var/lib/etcd',
   /** Copies of the manifests and of the kubelet's configuration, without the user's edits. */
   generated: '/etc/kubernetes/generated',

@@ -11,7 +11,7 @@ import { joinEtcd } from '../etcd/join-etcd.ts';
 import { KubeadmError } from '../config/kubeadm-error.ts';
 import type { NodeFiles } from '../node/files.ts';
 import { instanceConfiguration, kubeletFlags } from '../kubelet/kubelet-files.ts';
-import { hasSystemd, runKubelet } from '../node/service-manager.ts';
+import { hasSystemd, isKubeletRestartRequested, requestKubeletRestart, runKubelet } from '../node/service-manager.ts';
 import { parseKubeletFlags, startKubelet } from '../kubelet/start-kubelet.ts';
 import type { Phase } from '../phases/phase.ts';
 import { downloadCertificates } from '../cluster/certificate-copies.ts';
@@ -220,14 +220,16 @@ async function useLocalServer(node: ControlPlaneNode, context: JoinContext): Pro
   const server = `https://${localEndpoint(node.endpoint)}`;
   const text = await files.read(kubeadmPaths.kubeletConf);
   // Keep a server that the user has chosen, such as a load balancer.
-  if (contextInUse(text, kubeadmPaths.kubeletConf).cluster['server'] !== (await discovery.find()).server) return;
-  printLine(`[kubelet-finalize] Pointing the kubelet to the local API server at ${server}`);
-  await files.write(
-    kubeadmPaths.kubeletConf,
-    withCurrentContext(text, kubeadmPaths.kubeletConf, { cluster: { server } }),
-  );
-  const flags = parseKubeletFlags(await files.read(kubeadmPaths.kubeletFlags));
-  await runKubelet(context, flags, { changed: true });
+  if (contextInUse(text, kubeadmPaths.kubeletConf).cluster['server'] === (await discovery.find()).server) {
+    printLine(`[kubelet-finalize] Pointing the kubelet to the local API server at ${server}`);
+    await requestKubeletRestart(context);
+    await files.write(
+      kubeadmPaths.kubeletConf,
+      withCurrentContext(text, kubeadmPaths.kubeletConf, { cluster: { server } }),
+    );
+  }
+  if (!isKubeletRestartRequested(context)) return;
+  await runKubelet(context, parseKubeletFlags(await files.read(kubeadmPaths.kubeletFlags)));
 }
 
 /** The phases of `kubeadm join`, with upstream's names and order. */

@@ -4,7 +4,7 @@ import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { kubeadmPaths } from '../config/constants.ts';
 import { recordGenerated } from '../node/generated-files.ts';
 import type { RunContext } from '../node/run-context.ts';
-import { runKubelet } from '../node/service-manager.ts';
+import { requestKubeletRestart, runKubelet } from '../node/service-manager.ts';
 
 export interface KubeletFiles {
   readonly configuration: JsonObject;
@@ -35,6 +35,8 @@ export async function startKubelet(
     printLine(`[kubelet-start] Backing up kubelet config file to ${backup}`);
     await files.write(backup, before.text, 0o644);
   }
+  const isSame = before.text === text && before.flags === flags && before.versionText === versionText;
+  if (before.text !== undefined && !isSame && !dryRun) await requestKubeletRestart(context);
   await files.write(kubeadmPaths.kubeletVersion, versionText, 0o644);
   printLine(`[kubelet-start] Writing kubelet environment file with flags to file "${kubeadmPaths.kubeletFlags}"`);
   await files.write(kubeadmPaths.kubeletFlags, flags, 0o644);
@@ -49,8 +51,7 @@ export async function startKubelet(
     return;
   }
   printLine('[kubelet-start] Starting the kubelet');
-  const isSame = before.text === text && before.flags === flags && before.versionText === versionText;
-  await runKubelet(context, parseKubeletFlags(flags), { changed: before.text !== undefined && !isSame });
+  await runKubelet(context, parseKubeletFlags(flags));
 }
 
 /** Parses KUBELET_KUBEADM_ARGS="--a=b --c=d". */

@@ -21,7 +21,7 @@ test('a kubelet that started too early is restarted until it has its flags', asy
       return Promise.resolve({ code: 0, stdout: '', stderr: '' });
     },
   });
-  await runKubelet({ ...fixture.context, clock: new SystemClock() }, flags, { changed: false });
+  await runKubelet({ ...fixture.context, clock: new SystemClock() }, flags);
   expect(ended).toEqual(['kill -TERM 1', 'kill -TERM 2', 'kill -TERM 3']);
   expect(fixture.lines).toEqual([]);
 });
@@ -40,7 +40,7 @@ test('under systemd, the kubelet is managed as a unit', async () => {
     },
   });
   await fixture.files.write('/run/systemd/system/x', '');
-  await runKubelet(fixture.context, flags, { changed: true });
+  await runKubelet(fixture.context, flags);
   await stopKubelet(fixture.context);
   expect(calls).toEqual(['systemctl daemon-reload', 'systemctl restart kubelet', 'systemctl stop kubelet']);
   expect(fixture.lines.join()).toContain('unable to start the kubelet service: [Unit kubelet.service not found.]');

@@ -21,15 +21,20 @@ const superviseMs = 5_000;
 const pollMs = 50;
 
 /**
- * Makes the kubelet run with the settings on disk. `flags` are those in the flags file. `changed` forces a restart even
- * if the running kubelet has these flags.
+ * Makes the next `runKubelet` restart the kubelet. Call this before you change its settings. The request is a file, so
+ * that it still holds in a second run if this one is killed.
  */
-export async function runKubelet(
-  context: ServiceContext,
-  flags: readonly string[],
-  { changed }: { readonly changed: boolean },
-): Promise<void> {
-  const { host, clock, warn } = context;
+export function requestKubeletRestart({ files }: Pick<ServiceContext, 'files'>): Promise<void> {
+  return files.write(kubeadmPaths.kubeletRestart, '');
+}
+
+export function isKubeletRestartRequested({ files }: Pick<ServiceContext, 'files'>): boolean {
+  return files.exists(kubeadmPaths.kubeletRestart);
+}
+
+/** Makes the kubelet run with the settings on disk. `flags` are those in the flags file. */
+export async function runKubelet(context: ServiceContext, flags: readonly string[]): Promise<void> {
+  const { files, host, clock, warn } = context;
   if (hasSystemd(context)) {
     await host.run('systemctl', ['daemon-reload']);
     const result = await host.run('systemctl', ['restart', 'kubelet']);
@@ -37,9 +42,13 @@ export async function runKubelet(
       warn(
         `[kubelet-start] WARNING: unable to start the kubelet service: [${result.stderr.trim()}]; start it manually (see "systemctl status kubelet")`,
       );
+    await files.remove(kubeadmPaths.kubeletRestart);
     return;
   }
-  if (changed) await end(kubelets(context), context);
+  if (isKubeletRestartRequested(context)) {
+    await end(kubelets(context), context);
+    await files.remove(kubeadmPaths.kubeletRestart);
+  }
   // A kubelet that started too early has no flags, and would register with the wrong name and without its taints.
   const deadline = clock.monotonicMs() + superviseMs;
   while (clock.monotonicMs() < deadline) {
