@@ -4,6 +4,7 @@ import { applyMergePatch } from '../../pkg/api/patch/merge-patch.ts';
 import { readDuration } from '../../pkg/base/duration.ts';
 import { limitProblem } from '../../pkg/base/flags/check-flags.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../pkg/base/json.ts';
+import type { KubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import { OptionError, type Options } from '../../pkg/base/options.ts';
 import { KubeletError } from '../../pkg/kubelet/contracts/kubelet-error.ts';
 import { fieldsWithoutEffect } from '../../pkg/kubelet/settings/config-fields.ts';
@@ -41,7 +42,11 @@ export interface CheckedSettings {
 }
 
 /** Applies the flags on top of the fields of the configuration files. Throws OptionError. */
-export function settingsWithFlags(options: Options, ofFile: JsonObject): CheckedSettings {
+export function settingsWithFlags(
+  options: Options,
+  ofFile: JsonObject,
+  version: KubernetesVersion = emulatedVersion(options),
+): CheckedSettings {
   const ofFlags = fieldsOfFlags(options, ofFile);
   const nameOf = (field: string): string => {
     const flag = fieldFlags.find(([name, , path]) => path === field && options.has(name));
@@ -49,7 +54,7 @@ export function settingsWithFlags(options: Options, ofFile: JsonObject): Checked
   };
   try {
     return {
-      settings: settingsFrom(ofFile, emulatedVersion(options), ofFlags),
+      settings: settingsFrom(ofFile, version, ofFlags),
       warnings: fieldsWithoutEffect({ ...ofFile, ...ofFlags }).map(
         ({ field, why }) => `${nameOf(field)} is ignored: ${why}`,
       ),
@@ -67,7 +72,8 @@ export function settingsOfNode(options: Options, ofFile: JsonObject): CheckedSet
   if (!isJsonObject(featureGates)) return settingsWithFlags(options, ofFile);
   const version = emulatedVersion(options);
   const { gates, warnings: ofGates } = readStoredGates(Object.entries(featureGates), 'kubelet', version);
-  const { settings, warnings } = settingsWithFlags(options, { ...ofFile, featureGates: Object.fromEntries(gates) });
+  const withKnownGates = { ...ofFile, featureGates: Object.fromEntries(gates) };
+  const { settings, warnings } = settingsWithFlags(options, withKnownGates, version);
   return { settings, warnings: [...ofGates, ...warnings] };
 }
 
