@@ -15,8 +15,9 @@ function followsFromZeroTime(difference: string, steps: readonly string[], upstr
   const fieldsOf = (text = ''): readonly string[] => [...text.matchAll(zeroTimeField)].map(([, field = '']) => field);
   const fields = fieldsOf(steps.join());
   // The errors of events.k8s.io call a field such as deprecatedFirstTimestamp by its name in core/v1.
-  const isNamed = (field: string): boolean =>
-    new RegExp(`\\b(deprecated)?${field.replace(/^deprecated/, '')}\\b`, 'i').test(difference);
+  const coreName = (field: string): string =>
+    field.replace(/^deprecated(\w)/, (_, initial: string) => initial.toLowerCase());
+  const isNamed = (field: string): boolean => new RegExp(`\\b(${field}|${coreName(field)})\\b`).test(difference);
   if (fields.some(isNamed)) return true;
   const isInvolved = fieldsOf(steps.at(-1)).length > 0 || fields.some((field) => upstream.includes(`"${field}":null`));
   return isInvolved && /^.*(metadata\.(generation|managedFields)|isWritten|event\.namespace)\b/.test(difference);
