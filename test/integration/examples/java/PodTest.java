@@ -61,16 +61,17 @@ class Cluster implements AutoCloseable {
   }
 
   private SSLContext credentials() throws Exception {
-    // Java reads only PKCS #8 keys. This header wraps a P-256 key in that format.
-    var header = HexFormat.of().parseHex("308193020100301306072a8648ce3d020106082a8648ce3d0301070479");
     var key = Base64.getMimeDecoder().decode(pem("client-key-data").replaceAll("-----.*-----", ""));
+    // Java reads only PKCS #8 keys. This header wraps an RSA key in that format, and has two lengths.
+    var header = HexFormat.of()
+        .parseHex("3082%04x020100300d06092a864886f70d01010105000482%04x".formatted(key.length + 22, key.length));
     var whole = new byte[header.length + key.length];
     System.arraycopy(header, 0, whole, 0, header.length);
     System.arraycopy(key, 0, whole, header.length, key.length);
     var store = KeyStore.getInstance("PKCS12");
     store.load(null, null);
     store.setCertificateEntry("authority", certificate("certificate-authority-data"));
-    store.setKeyEntry("client", KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(whole)), new char[0],
+    store.setKeyEntry("client", KeyFactory.getInstance("RSA").generatePrivate(new PKCS8EncodedKeySpec(whole)), new char[0],
         new Certificate[] {certificate("client-certificate-data")});
     var keys = KeyManagerFactory.getInstance("PKIX");
     keys.init(store, new char[0]);
