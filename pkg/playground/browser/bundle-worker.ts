@@ -22,7 +22,7 @@ export type ScriptWriter = (name: string, text: string) => string;
 function replaceModules(
   selects: (file: string) => boolean,
   replaced: Set<string>,
-  generate: (key: string) => string,
+  generate: (file: string) => string,
 ): Plugin {
   return {
     name: 'replace-modules',
@@ -30,19 +30,22 @@ function replaceModules(
       onLoad({ filter: /./, namespace: 'file' }, ({ path: file }) => {
         if (!selects(file)) return undefined;
         replaced.add(file);
-        return { contents: generate(keyOf(file)), resolveDir: __dirname };
+        return { contents: generate(file), resolveDir: __dirname };
       }),
   };
 }
 
 const relative = (file: string): string => path.relative(root, file).replaceAll(path.sep, '/');
-const keyOf = (file: string): string => JSON.stringify(relative(file));
+
+/** The scripts refer to each other's modules by number, because hundreds of paths would enlarge the download. */
+type ModuleNumber = (file: string) => number;
 
 /** Returns a module that stores the exports of some files in a global. */
-function registryOf(global: string, files: ReadonlySet<string>): string {
+function registryOf(global: string, files: ReadonlySet<string>, numberOf: ModuleNumber): string {
   const sorted = [...files].sort();
   const imports = sorted.map((file, index) => `import * as m${index} from ${JSON.stringify(file)};`);
-  return `${imports.join('')} globalThis.${global} = { ${sorted.map((file, index) => `${keyOf(file)}: m${index}`).join()} };`;
+  const entries = sorted.map((file, index) => `${numberOf(file)}: m${index}`);
+  return `${imports.join('')} globalThis.${global} = { ${entries.join()} };`;
 }
 
 async function bundle(contents: string, lazy: LazyScripts, ...plugins: readonly Plugin[]) {
@@ -71,21 +74,26 @@ export async function bundleWorker(write: ScriptWriter): Promise<string> {
     re2js: await writeLazy('patterns', 're2js.ts'),
   };
   const [deferred, shared] = [new Set<string>(), new Set<string>()];
-  const bundleStartup = (deferredUrl: string) => {
+  const deferredNumber: ModuleNumber = (file) => deferredModules.indexOf(relative(file));
+  const bundleStartup = (deferredUrl: string, sharedRegistry: string) => {
+    const url = JSON.stringify(deferredUrl);
     const placeholders = replaceModules(
       (file) => deferredModules.includes(relative(file)),
       deferred,
-      (key) => `module.exports = require('./lazy/placeholder.ts').placeholder(${JSON.stringify(deferredUrl)}, ${key});`,
+      (file) => `module.exports = require('./lazy/placeholder.ts').placeholder(${url}, ${deferredNumber(file)});`,
     );
-    return bundle(`${registryOf('sharedModules', shared)} import ${JSON.stringify(workerFile)};`, lazy, placeholders);
+    return bundle(`${sharedRegistry} import ${JSON.stringify(workerFile)};`, lazy, placeholders);
   };
   // The first pass only finds out which modules the startup script has.
-  const { inputs } = await bundleStartup('');
+  const { inputs } = await bundleStartup('', '');
+  const startupFiles = [...inputs].sort();
+  const sharedNumber: ModuleNumber = (file) => startupFiles.indexOf(file);
   const references = replaceModules(
     (file) => inputs.has(file) && !deferred.has(file) && file !== injectedGlobals,
     shared,
-    (key) => `module.exports = globalThis.sharedModules[${key}];`,
+    (file) => `module.exports = globalThis.sharedModules[${sharedNumber(file)}];`,
   );
-  const { text } = await bundle(registryOf('deferredModules', deferred), lazy, references);
-  return write('cluster', (await bundleStartup(write('deferred', text))).text);
+  const { text } = await bundle(registryOf('deferredModules', deferred, deferredNumber), lazy, references);
+  const startup = await bundleStartup(write('deferred', text), registryOf('sharedModules', shared, sharedNumber));
+  return write('cluster', startup.text);
 }

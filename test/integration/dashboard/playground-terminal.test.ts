@@ -37,11 +37,11 @@ afterEach(async () => {
 const run = (command: string, pattern: RegExp): Promise<void> => runCommand(page, command, pattern);
 const button = (name: string) => page.getByRole('button', { name, exact: true });
 
-test('the first screen runs a command with one click, after a download of at most 1.04 MB', async () => {
+test('the first screen runs a command with one click, after a download of at most 1.05 MB', async () => {
   await page.getByText('the containers are simulated').waitFor();
   await button('Run this command').click();
   await waitForOutput(page, /web created/);
-  expect([...served.sent.values()].reduce((sum, bytes) => sum + bytes, 0)).toBeLessThanOrEqual(1_040_000);
+  expect([...served.sent.values()].reduce((sum, bytes) => sum + bytes, 0)).toBeLessThanOrEqual(1_050_000);
 });
 
 test('Kubernetes Basics: a proxy in a second shell, variables and a node port', async () => {

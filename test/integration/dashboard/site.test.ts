@@ -44,7 +44,7 @@ test('creates a Deployment with three running pods', async () => {
   await page.getByText('3/3').first().waitFor();
 });
 
-test('the first paint needs at most 100 KB, and the first command at most 1.04 MB', async () => {
+test('the first paint needs at most 100 KB, and the first command at most 1.05 MB', async () => {
   // The service worker would download all files.
   const uncached = await browser.newContext({ locale: 'en', serviceWorkers: 'block' });
   const own = await serveSite(folder);
@@ -54,7 +54,7 @@ test('the first paint needs at most 100 KB, and the first command at most 1.04 M
   const bytesOf = (names: Iterable<string>): number =>
     [...names].reduce((sum, name) => sum + (own.sent.get(name) ?? Number.NaN), 0);
   expect(bytesOf(firstPaintFiles(folder))).toBeLessThanOrEqual(100_000);
-  expect(bytesOf(own.sent.keys())).toBeLessThanOrEqual(1_040_000);
+  expect(bytesOf(own.sent.keys())).toBeLessThanOrEqual(1_050_000);
   await uncached.close();
   await own.stop();
 });

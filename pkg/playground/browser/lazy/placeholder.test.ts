@@ -5,10 +5,10 @@ afterEach(() => {
 });
 
 test('loads the deferred script once, when the first export is read', () => {
-  const deferredModules = { a: { one: 1 }, b: { two: 2 } };
+  const deferredModules = { 0: { one: 1 }, 1: { two: 2 } };
   const importScripts = jest.fn(() => Object.assign(globalThis, { deferredModules }));
   Object.assign(globalThis, { importScripts });
-  const [a, b] = [placeholder('deferred.js', 'a'), placeholder('deferred.js', 'b')];
+  const [a, b] = [placeholder('deferred.js', 0), placeholder('deferred.js', 1)];
   expect(Reflect.get(a, '__esModule')).toBeUndefined();
   expect(importScripts).not.toHaveBeenCalled();
   expect([Reflect.get(a, 'one'), Reflect.get(b, 'two')]).toEqual([1, 2]);
