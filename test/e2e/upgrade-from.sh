@@ -46,11 +46,17 @@ load_image() {
   cx load "$home/image.tar"
 }
 
+# A Docker cluster of 2.0.0 has a container for each node. It cannot be saved, and a new node pulls the loaded images
+# from the control plane.
+has_container_per_node() { [ "$type" = docker ] && grep -q '"version": "2\.0\.0"' "$release/package.json"; }
+
 # check_images NODE
 check_images() {
+  local policy=Never
+  if has_container_per_node; then policy=IfNotPresent; fi
   for name in before:1 after:1; do
-    cx kubectl run "${name%:*}" --image=$name --image-pull-policy=Never --overrides="{\"spec\":{\"nodeName\":\"$1\"}}" \
-      --rm -i --restart=Never -- true
+    cx kubectl run "${name%:*}" --image=$name --image-pull-policy=$policy \
+      --overrides="{\"spec\":{\"nodeName\":\"$1\"}}" --rm -i --restart=Never -- true
   done
 }
 
@@ -109,11 +115,11 @@ check_cluster() {
     if grep -vxF "$(plugins $node)" <<< "$had"; then fail "$node lacks these CNI plugins"; fi
   done
   # Releases up to 2.2.0 would reject a snapshot of 1.38 for its version alone.
-  cx save "$home/saved.tar"
+  has_container_per_node || cx save "$home/saved.tar"
   cx upgrade --kubernetes-version=1.38
   check_version 1.38 'after the second change'
   check_data 'in 1.38'
-  check_snapshot_in_release
+  if has_container_per_node; then cx delete; else check_snapshot_in_release; fi
   echo "ok: $type cluster"
 }
 
