@@ -54,7 +54,7 @@ test('a v1alpha1 configuration creates its cluster', async () => {
 // A record applies only while its nodes exist, so it replaces the record of a stopped cluster of the same size.
 test.each([
   ['coxswain-cluster.json', '--quick --kubernetes-version=1.37', /old +Running +1\/1 .*:22492 +1\.37/],
-  ['coxswain-cluster-kubeadm.json', '--workers=1', /old +Running +2\/2 .*:23378 +1\.36/],
+  ['coxswain-cluster-kubeadm.json', '--workers=1 --kubernetes-version=1.36', /old +Running +2\/2 .*:23378 +1\.36/],
 ])('a cluster starts with the record %s', async (record, flags, row) => {
   await run(`mkdir -p src; coxswain create old ${flags}; coxswain stop old
     sed "s|/home/user|$PWD|" "$SAMPLES/${record}" > coxswain/clusters/old/coxswain-cluster.json
