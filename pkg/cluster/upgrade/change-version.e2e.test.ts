@@ -72,43 +72,43 @@ metadata: {name: broken}
 spec: {deviceSelector: {driver: gpu.example.com}, taint: {key: broken, effect: NoSchedule}}
 `;
 
-test.each(['cluster.tar', 'quick-cluster.tar'])(
-  '%s changes its Kubernetes version without restarting containers',
-  async (name) => {
-    const [port = 0] = await freePorts(1);
-    const from = path.join(project, 'test/repository/releases/stores/29933703', name);
-    await coxswain('cluster', 'up', `--from=${from}`, `--api-port=${port}`, '--offline');
-    expect(await versions()).toEqual(['v1.36.2']);
-    const containers = await runningContainers();
-    expect(containers).not.toEqual([]);
+test.each([
+  ['cluster.tar', 5],
+  ['quick-cluster.tar', 3],
+])('%s changes its Kubernetes version without restarting containers', async (name, format) => {
+  const [port = 0] = await freePorts(1);
+  const from = path.join(project, 'test/repository/releases/stores/29933703', name);
+  await coxswain('cluster', 'up', `--from=${from}`, `--api-port=${port}`, '--offline');
+  expect(await versions()).toEqual(['v1.36.2']);
+  const containers = await runningContainers();
+  expect(containers).not.toEqual([]);
 
-    await interruptUpgrade();
-    await coxswain('upgrade');
-    expect(await versions()).toEqual(['v1.37.0']);
-    expect(await runningContainers()).toEqual(containers);
-    expect(await coxswain('status')).toContain('Kubernetes: v1.37.0');
+  await interruptUpgrade();
+  await coxswain('upgrade');
+  expect(await versions()).toEqual(['v1.37.0']);
+  expect(await runningContainers()).toEqual(containers);
+  expect(await coxswain('status')).toContain('Kubernetes: v1.37.0');
 
-    await kubectl(['create', '-f', '-'], taintRule);
-    const file = path.join(directory, 'saved.tar');
-    await coxswain('save', file);
-    expect(await readManifest(file)).toMatchObject({ version: 3, kubernetesVersion: '1.37' });
-    for (const args of [
-      ['upgrade', stateFlag()],
-      ['cluster', 'up', `--from=${file}`, `--state-dir=${directory}/copy`],
-    ]) {
-      const { code, stderr } = await runCommand(process.execPath, [cli, ...args, '--kubernetes-version=1.36']);
-      expect([code, stderr]).toEqual([
-        1,
-        expect.stringContaining('DeviceTaintRule broken: 1.36 does not serve this kind'),
-      ]);
-    }
-    expect(existsSync(path.join(directory, 'copy'))).toBe(false);
-    expect(await versions()).toEqual(['v1.37.0']);
+  await kubectl(['create', '-f', '-'], taintRule);
+  const file = path.join(directory, 'saved.tar');
+  await coxswain('save', file);
+  expect(await readManifest(file)).toMatchObject({ version: format, kubernetesVersion: '1.37' });
+  for (const args of [
+    ['upgrade', stateFlag()],
+    ['cluster', 'up', `--from=${file}`, `--state-dir=${directory}/copy`],
+  ]) {
+    const { code, stderr } = await runCommand(process.execPath, [cli, ...args, '--kubernetes-version=1.36']);
+    expect([code, stderr]).toEqual([
+      1,
+      expect.stringContaining('DeviceTaintRule broken: 1.36 does not serve this kind'),
+    ]);
+  }
+  expect(existsSync(path.join(directory, 'copy'))).toBe(false);
+  expect(await versions()).toEqual(['v1.37.0']);
 
-    await kubectl(['delete', '-f', '-'], taintRule);
-    await coxswain('upgrade', '--kubernetes-version=1.36');
-    expect(await versions()).toEqual(['v1.36.2']);
-    expect(await runningContainers()).toEqual(containers);
-    expect(await kubectl(['exec', 'deploy/web', '--', 'cat', '/data/note.txt'])).toContain('written before the save');
-  },
-);
+  await kubectl(['delete', '-f', '-'], taintRule);
+  await coxswain('upgrade', '--kubernetes-version=1.36');
+  expect(await versions()).toEqual(['v1.36.2']);
+  expect(await runningContainers()).toEqual(containers);
+  expect(await kubectl(['exec', 'deploy/web', '--', 'cat', '/data/note.txt'])).toContain('written before the save');
+});
