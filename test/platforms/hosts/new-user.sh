@@ -13,6 +13,7 @@ run_other_commands() { # the README's commands after the quick start
   # The home directory is on an overlay, which cannot hold the disks of nodes.
   export PATH=~/.local/bin:$PATH XDG_STATE_HOME=/srv/clones/state
   eval "$(block 'coxswain create dev')"
+  coxswain delete dev
   coxswain kind --install ~/.local/bin
   kind get clusters
   mkdir ../project; cd ../project
