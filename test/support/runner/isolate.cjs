@@ -20,6 +20,8 @@ function isolate() {
   // Tests that install packages still need the user's registry settings.
   env.npm_config_userconfig ??= path.join(homedir(), '.npmrc');
   env.npm_config_cache ??= path.join(homedir(), '.npm');
+  // Otherwise npm asks the registry for its own newest version, and prints a notice on some days.
+  env.npm_config_update_notifier = 'false';
   // Otherwise Go would download and compile Kubernetes' libraries again in each run.
   env.GOPATH ??= path.join(homedir(), 'go');
   env.GOCACHE ??= path.join(env.XDG_CACHE_HOME ?? path.join(homedir(), '.cache'), 'go-build');
