@@ -266,7 +266,7 @@ bench-leases: node_modules dist/coxswain.cjs ## Measure the API server's CPU tim
 
 bench-stalls: node_modules dist/coxswain.cjs ## Measure the longest event-loop stalls for the worst inputs (ONLY, ETCD=1, BENCH_PODS)
 	@npx tsx test/robustness/limits/stalls.ts
-	@STALLS=1 npx jest -i test/robustness/limits/{etcd,dns,kubelet}.integration
+	@STALLS=1 npx jest -i test/robustness/limits/{etcd,dns,kubelet}.slow
 	@npx tsx test/bench/apiserver/stalls.ts
 
 bench-memory: node_modules dist/coxswain.cjs ## Measure the API server's retained memory (BENCH_SHARE, BENCH_SNAPSHOTS)
