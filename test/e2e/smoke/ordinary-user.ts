@@ -2,6 +2,7 @@ import { chmodSync, cpSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { findExecutable } from '../../../pkg/cluster/host/find-executable.ts';
 import { checkResult, runCommand } from '../../../pkg/cluster/host/run-command.ts';
+import { packedArchive } from '../../support/packed-archive.ts';
 import { repository } from '../cluster/cluster.ts';
 
 const simulate = path.join(repository, 'test/platforms/hosts/simulate.sh');
@@ -31,8 +32,8 @@ export class OrdinaryUser {
   async install(): Promise<string> {
     const { home } = this;
     chmodSync(home, 0o755);
-    const pack = [process.execPath, path.join(repository, 'deploy/package/pack-archive.mjs'), home];
-    const archive = checkResult(pack, await runCommand(process.execPath, pack.slice(1))).trim();
+    const archive = path.join(home, 'coxswain.tgz');
+    cpSync(await packedArchive(), archive);
     // npm may be in root's home directory.
     const npm = path.join(realpathSync(findExecutable('npm') ?? 'npm'), '../..');
     cpSync(npm, `${home}/npm`, { recursive: true, dereference: true });

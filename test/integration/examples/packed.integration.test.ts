@@ -5,7 +5,10 @@ import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from
 import path from 'node:path';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { blockOf, repository } from '../../repository/docs/code-blocks.ts';
+import { packedArchive } from '../../support/packed-archive.ts';
 
+/** This only ends a program that hangs. Packing takes minutes on a busy host. */
+const timeoutMs = 600_000;
 const project = temporaryDirectory('coxswain-packed-');
 const inProject = (file: string): string => path.join(project, file);
 const tool = (file: string): string => path.join(repository, 'node_modules', file);
@@ -17,24 +20,22 @@ function run(program: string, ...args: readonly string[]): string {
     cwd: project,
     env,
     encoding: 'utf8',
-    // This only ends a program that hangs. Packing compresses 90 MB, which takes minutes on a busy host.
-    timeout: 600_000,
+    timeout: timeoutMs,
   });
   if (status !== 0) throw new Error(`${program} ${args.join(' ')} exited with ${status}:\n${stdout}${stderr}`);
   return `${stdout}${stderr}`;
 }
 const node = (...args: readonly string[]): string => run(process.execPath, ...args);
 
-beforeAll(() => {
+beforeAll(async () => {
   writeFileSync(inProject('package.json'), '{ "type": "module" }');
-  const archive = node(path.join(repository, 'deploy/package/pack-archive.mjs'), project).trim();
-  run('npm', 'install', '--offline', '--no-audit', '--no-fund', archive);
+  run('npm', 'install', '--offline', '--no-audit', '--no-fund', await packedArchive());
   installed = readdirSync(inProject('node_modules')).filter((name) => !name.startsWith('.'));
   for (const name of ['@kubernetes/client-node', '@types/node', 'testcontainers']) {
     mkdirSync(path.dirname(inProject(`node_modules/${name}`)), { recursive: true });
     symlinkSync(tool(name), inProject(`node_modules/${name}`));
   }
-});
+}, timeoutMs);
 
 test('the archive installs no other packages, and includes the notices of bundled ones', () => {
   expect(installed).toEqual(['coxswain']);

@@ -85,7 +85,7 @@ export interface FunctionSize {
 
 /** Counts the statements of each function in a file, including those of nested functions. */
 export function functionSizes(source: SourceFile): readonly FunctionSize[] {
-  const parsed = ts.createSourceFile(source.file, source.text, ts.ScriptTarget.ES2022, true);
+  const parsed = ts.createSourceFile(source.file, source.text, ts.ScriptTarget.ES2022);
   const found: FunctionSize[] = [];
   /** Returns the number of statements at and below the node. */
   const visit = (node: ts.Node): number => {
@@ -94,8 +94,8 @@ export function functionSizes(source: SourceFile): readonly FunctionSize[] {
       statements += visit(child);
     });
     if (ts.isFunctionLike(node) && 'body' in node && node.body !== undefined) {
-      const line = parsed.getLineAndCharacterOfPosition(node.getStart()).line + 1;
-      const name = 'name' in node && node.name !== undefined ? (node.name as ts.Node).getText() : '(anonymous)';
+      const line = parsed.getLineAndCharacterOfPosition(node.getStart(parsed)).line + 1;
+      const name = 'name' in node && node.name !== undefined ? (node.name as ts.Node).getText(parsed) : '(anonymous)';
       found.push({ name, line, statements });
     }
     return statements;

@@ -61,6 +61,9 @@ const seedOfToday = Math.floor(Date.now() / 86_400_000) * 1000;
 const propertyTests = `grep -rl --include='*.test.ts' "from 'fast-check'" pkg cmd test`;
 
 export const stages: readonly Stage[] = [
+  // It comes first, to use the cores that the static checks leave idle.
+  inBackground(jestStage('smoke', 'test')),
+
   check('types', 'static', tsc('tsconfig.json')),
   check('lint', 'static', [node, 'node_modules/oxlint/bin/oxlint', 'pkg', 'cmd', 'test', 'deploy', 'proto']),
   check('dead-code', 'static', [node, 'node_modules/knip/bin/knip.js', '--no-progress']),
@@ -71,7 +74,6 @@ export const stages: readonly Stage[] = [
   check('releases', 'static', script('test/repository/releases/main.ts')),
   jestStage('structure', 'static'),
 
-  inBackground(jestStage('smoke', 'test')),
   inBackground({ name: 'replay', tier: 'test', command: script('test/upstream/replay/run.ts', '--gate') }),
   { ...parallelStage('unit', 1), forbidsSkips: true },
   parallelStage('integration', 2),
