@@ -81,7 +81,12 @@ function policySteps({ dice }: CaseContext, subject: Subject): readonly Step[] {
   ];
   const variables = { ...requestVariables, bool: [...(requestVariables.bool ?? []), ...extra] };
   const spec = {
-    matchConstraints: { ...matchOptions(dice), resourceRules: [matchRule(dice, subject)] },
+    matchConstraints: {
+      ...matchOptions(dice),
+      resourceRules: [matchRule(dice, subject)],
+      // Upstream evaluates policies in random order, so only one of them may deny the probe.
+      excludeResourceRules: [{ ...probeRule, resourceNames: ['probe'] }],
+    },
     variables: [{ name: 'v', expression: expression(dice, 'bool', requestVariables, 1) }],
     validations: [{ expression: `oldObject == null || ${expression(dice, 'bool', variables)}` }],
     ...failureOptions(dice),
