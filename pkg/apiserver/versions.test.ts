@@ -376,3 +376,16 @@ describe('error messages', () => {
     ]);
   });
 });
+
+test('an update that adds a list item without its key keeps the managed fields from 1.37', async () => {
+  const accounts = '/api/v1/namespaces/default/serviceaccounts';
+  const metadata = { name: 'tracked', labels: { app: 'web' } };
+  const managers = await inBoth(async (server) => {
+    await post(server, `${accounts}?fieldManager=creator`, { metadata });
+    const body = { metadata, secrets: [{ namespace: 'default' }] };
+    const updated = await server.send('PUT', `${accounts}/tracked?fieldManager=updater`, { body });
+    expect(updated.status).toBe(200);
+    return at(updated.body as JsonObject, 'metadata', 'managedFields');
+  });
+  expect(managers).toEqual([undefined, [expect.objectContaining({ manager: 'creator' })]]);
+});

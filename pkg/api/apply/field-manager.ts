@@ -44,6 +44,8 @@ export interface WriteScope {
   readonly manager: string;
   /** The time of the write, RFC 3339. */
   readonly now: string;
+  /** An update whose fields cannot be tracked keeps the stored managers, as from 1.37. Otherwise it removes them. */
+  readonly keepsManagersOnFailure?: boolean;
 }
 
 /** Owns the fields that were set before the object had managed fields. */
@@ -93,10 +95,12 @@ export function* trackUpdate(
 ): Sliced<ManagedFields> {
   const managers = startingManagers(scope, fields.stored, fields.sent);
   const exists = typeof metadataOf(before)['uid'] === 'string';
-  if ((managers.size === 0 && exists) || hasMistypedPart(scope, before, after)) return undefined;
+  if (managers.size === 0 && exists) return undefined;
+  if (hasMistypedPart(scope, before, after)) return managersAfterFailure(scope, fields.stored);
   // An apply to the scale gives managers to an untracked object, whose unchanged parts have never been checked.
   const isUnchecked = exists && jsonObjects(fields.stored).every(({ subresource }) => subresource === 'scale');
-  if (isUnchecked && !hasShape(scope.shape, withoutManagedFields(after))) return undefined;
+  if (isUnchecked && !hasShape(scope.shape, withoutManagedFields(after)))
+    return managersAfterFailure(scope, fields.stored);
   yield;
   const writing = contextOf(scope, writerOf(scope, 'Update'));
   try {
@@ -110,10 +114,14 @@ export function* trackUpdate(
     yield;
     return encodeManagers(poolUpdaters(next));
   } catch (err) {
-    // Upstream accepts a list item that has no key, but stops tracking its object.
-    if (err instanceof ApplyError) return undefined;
+    // Upstream accepts a list item that has no key, but cannot track that write.
+    if (err instanceof ApplyError) return managersAfterFailure(scope, fields.stored);
     throw err;
   }
+}
+
+function managersAfterFailure(scope: WriteScope, stored: JsonValue | undefined): ManagedFields {
+  return scope.keepsManagersOnFailure === true && stored !== undefined ? jsonObjects(stored) : undefined;
 }
 
 const templatesByKind = {

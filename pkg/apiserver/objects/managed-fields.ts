@@ -96,6 +96,7 @@ function scopeOf(target: WriterTarget, manager: string): WriteScope {
         : customFieldFilterOf(subresource, hasStatus, server.table.features),
     manager,
     now: formatTime(server.clock.nowMs()),
+    keepsManagersOnFailure: server.table.features.atLeast('1.37'),
   };
 }
 

@@ -1,6 +1,6 @@
 import { at } from '../../../pkg/api/behavior.ts';
 import { jsonText } from '../../../pkg/base/json-text.ts';
-import type { JsonObject } from '../../../pkg/base/json.ts';
+import { isJsonObject, type JsonObject, type JsonValue } from '../../../pkg/base/json.ts';
 import type { KubernetesVersion } from '../../../pkg/base/kubernetes-version.ts';
 import { findKnown, type KnownDifference } from '../known-difference.ts';
 import type { Difference } from './compare.ts';
@@ -35,6 +35,25 @@ function namesFieldOfSomeVersions(_difference: string, [crd = '{}', ...writes]: 
   );
   const partialFields = fieldLists.flat().filter((field) => fieldLists.some((fields) => !fields.includes(field)));
   return partialFields.some((field) => writes.some((step) => new RegExp(`["/]${field}"`).test(step)));
+}
+
+function hasListForString(schema: JsonValue | undefined, value: JsonValue | undefined): boolean {
+  if (!isJsonObject(schema)) return false;
+  if (Array.isArray(value))
+    return schema['type'] === 'string' || value.some((item: JsonValue) => hasListForString(schema['items'], item));
+  if (!isJsonObject(value)) return false;
+  return Object.entries(value).some(([name, member]) =>
+    hasListForString(at(schema, 'properties', name) ?? schema['additionalProperties'], member),
+  );
+}
+
+/** Whether an earlier step wrote a list in place of a string. Validation accepts that if the string has a format. */
+function followsListForString(_difference: string, [crd = '{}', ...writes]: readonly string[]): boolean {
+  const versions = (JSON.parse(crd) as VersionedCrd).body?.spec?.versions ?? [];
+  const bodies = writes.slice(0, -1).map((step) => (JSON.parse(step) as JsonObject)['body']);
+  return versions.some((version) =>
+    bodies.some((body) => hasListForString(at(version, 'schema', 'openAPIV3Schema'), body)),
+  );
 }
 
 const inEveryVersion: readonly KnownDifference<ObservedDifference>[] = [
@@ -76,6 +95,13 @@ const inEveryVersion: readonly KnownDifference<ObservedDifference>[] = [
       difference: /^returns Thing with (other metadata\.managedFields|extra owner of )/,
       steps: /\/v1\/(namespaces\/plain\/)?things\/.*\/v2\/|\/v2\/(namespaces\/plain\/)?things\/.*\/v1\//,
       condition: namesFieldOfSomeVersions,
+    }),
+  },
+  {
+    reason: 'Upstream records the fields of no update of a custom resource that holds a value of the wrong type.',
+    applies: matches({
+      difference: /^returns Thing with (other metadata\.managedFields|extra owner of )/,
+      condition: followsListForString,
     }),
   },
   {
