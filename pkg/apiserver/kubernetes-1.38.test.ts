@@ -34,6 +34,25 @@ test.each([
   expect(Math.sign(Number(removed) - Number(marked))).toBe(isNew ? 1 : 0);
 });
 
+test.each([
+  ['1.37', older, String.raw`k:{"name":"\u003c\u0026\u003e\u2028\\u003c"}`],
+  ['1.38', newer, 'k:{"name":"<&>\u2028\\\\u003c"}'],
+])('the key of a list item in managed fields in %s, also after scaling', async (_, server, key) => {
+  const collection = `${core}/replicationcontrollers`;
+  const imagePullSecrets = [{ name: '<&>\u2028\\u003c' }];
+  const spec = { containers: [container], imagePullSecrets };
+  const template = { metadata: { labels: { app: 'keys' } }, spec };
+  const keysIn = (reply: Reply): readonly string[] => {
+    const path = ['f:spec', 'f:template', 'f:spec', 'f:imagePullSecrets'];
+    const entries = field(reply, 'metadata', 'managedFields') as readonly JsonObject[];
+    return entries.flatMap((entry) => Object.keys(at(entry, 'fieldsV1', ...path) ?? {}));
+  };
+  const created = await post(server, collection, { metadata: { name: 'keys' }, spec: { replicas: 1, template } });
+  expect(keysIn(created)).toEqual(['.', key]);
+  await patch(server, `${collection}/keys/scale?fieldManager=scaler`, { spec: { replicas: 2 } });
+  expect(keysIn(await server.send('GET', `${collection}/keys`))).toEqual(['.', key]);
+});
+
 describe('the resize of a volume', () => {
   const volumes = [
     { name: 'shm', emptyDir: { medium: 'Memory', sizeLimit: '1Mi' } },

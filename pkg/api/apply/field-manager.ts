@@ -14,6 +14,7 @@ import { appliedProblem, hasShape } from './check-applied.ts';
 import { conflictError, pathsOfConflicts, withoutAllowed } from './conflicts.ts';
 import { ApplyError } from './errors.ts';
 import { difference, hasNoFields } from './field-set.ts';
+import type { FieldsFormat } from './fields-v1.ts';
 import { fieldsOfLastApplied, migratingManager, withLastApplied } from './last-applied.ts';
 import {
   decodeManagers,
@@ -30,7 +31,7 @@ import { hasValueAt } from '../without-paths.ts';
 import { sameJson } from '../../base/same-json.ts';
 
 /** The writer, the kind and the request's subresource. */
-export interface WriteScope {
+export interface WriteScope extends FieldsFormat {
   readonly isCustom?: boolean;
   readonly kind: string;
   /** The version of the request: v1, apps/v1. */
@@ -112,7 +113,7 @@ export function* trackUpdate(
       scope.now,
     );
     yield;
-    return encodeManagers(poolUpdaters(next));
+    return encodeManagers(poolUpdaters(next), scope);
   } catch (err) {
     // Upstream accepts a list item that has no key, but cannot track that write.
     if (err instanceof ApplyError) return managersAfterFailure(scope, fields.stored);
@@ -197,7 +198,7 @@ export function* applyConfiguration(
     if (result.kind === 'conflict') throw conflictError(result.conflicts);
   }
   yield;
-  const managedFields = encodeManagers(result.managers);
+  const managedFields = encodeManagers(result.managers, scope);
   yield;
   const object =
     scope.manager === migratingManager ? withLastApplied(result.object ?? before, applied) : (result.object ?? before);

@@ -5,7 +5,7 @@
  */
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
 import { newDraft, type FieldSet, type FieldSetDraft } from './field-set.ts';
-import { canonicalElement, compareElements } from './path-element.ts';
+import { canonicalElement, compareElements, unescapedElement } from './path-element.ts';
 
 /** Parses a field set; undefined if the JSON is not one. Element types that a later version may add are skipped. */
 export function parseFields(fields: JsonObject): FieldSet | undefined {
@@ -31,13 +31,18 @@ function read(draft: FieldSetDraft, fields: JsonObject): boolean {
   return true;
 }
 
-export function formatFields(set: FieldSet): JsonObject {
+export interface FieldsFormat {
+  /** Writes the keys of list items without escapes for HTML, as from 1.38. Both forms are read. */
+  readonly hasUnescapedKeys?: boolean;
+}
+
+export function formatFields(set: FieldSet, format: FieldsFormat = {}): JsonObject {
   const fields: Record<string, JsonObject> = {};
-  write(fields, set);
+  write(fields, set, format);
   return fields;
 }
 
-function write(fields: Record<string, JsonObject>, { members, children }: FieldSet): void {
+function write(fields: Record<string, JsonObject>, { members, children }: FieldSet, format: FieldsFormat): void {
   const elements = [...members];
   for (const element of children.keys()) if (!members.has(element)) elements.push(element);
   for (const element of elements.sort(compareElements)) {
@@ -45,8 +50,8 @@ function write(fields: Record<string, JsonObject>, { members, children }: FieldS
     const child = children.get(element);
     if (child !== undefined) {
       if (members.has(element)) below['.'] = {};
-      write(below, child);
+      write(below, child, format);
     }
-    fields[element] = below;
+    fields[format.hasUnescapedKeys === true ? unescapedElement(element) : element] = below;
   }
 }

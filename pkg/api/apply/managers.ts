@@ -7,7 +7,7 @@ import { isJsonObject, type JsonObject, type JsonValue, textOrEmpty } from '../.
 import { jsonText } from '../../base/json-text.ts';
 import { parseTime } from '../meta/time.ts';
 import { hasNoFields, union, type FieldSet } from './field-set.ts';
-import { formatFields, parseFields } from './fields-v1.ts';
+import { formatFields, parseFields, type FieldsFormat } from './fields-v1.ts';
 import { spend } from '../../base/work.ts';
 
 export type ManagerOperation = 'Apply' | 'Update';
@@ -96,7 +96,7 @@ export function decodeManagers(entries: JsonValue | undefined): Managers | undef
 }
 
 /** Returns undefined when there are no managers, so that the field is left out. */
-export function encodeManagers(managers: Managers): readonly JsonObject[] | undefined {
+export function encodeManagers(managers: Managers, format?: FieldsFormat): readonly JsonObject[] | undefined {
   if (managers.size === 0) return undefined;
   return [...managers.values()].sort(compareOwnerships).map(({ name, apiVersion, fields, time, stored }) => ({
     ...(name.manager === '' ? {} : { manager: name.manager }),
@@ -104,7 +104,7 @@ export function encodeManagers(managers: Managers): readonly JsonObject[] | unde
     apiVersion,
     ...(time === undefined ? {} : { time }),
     fieldsType: 'FieldsV1',
-    fieldsV1: stored?.fields === fields ? stored.fieldsV1 : formatFields(fields),
+    fieldsV1: stored?.fields === fields ? stored.fieldsV1 : formatFields(fields, format),
     ...(name.subresource === '' ? {} : { subresource: name.subresource }),
   }));
 }

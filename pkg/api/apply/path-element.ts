@@ -113,6 +113,15 @@ export function canonicalElement(text: string): string | undefined {
   }
 }
 
+/** Elements escape <, >, & and the line separators, as Go's JSON does. Kubernetes 1.38 stores them unescaped. */
+export function unescapedElement(element: string): string {
+  if (element.startsWith('f:') || !element.includes('\\u')) return element;
+  // Every escape sequence matches, so that an escaped backslash is skipped as a whole.
+  return element.replace(/\\(?:u(003c|003e|0026|2028|2029)|.)/g, (sequence, code: string | undefined) =>
+    code === undefined ? sequence : String.fromCharCode(Number.parseInt(code, 16)),
+  );
+}
+
 const ranks: Readonly<Record<string, number>> = { f: 0, k: 1, v: 2, i: 3 };
 
 /** Sorts fields first, then keys, values and positions, each by its text. */

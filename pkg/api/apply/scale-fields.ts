@@ -4,6 +4,7 @@
  */
 import type { JsonObject, JsonValue } from '../../base/json.ts';
 import { difference, fieldSetOf, hasPath, hasNoFields } from './field-set.ts';
+import type { FieldsFormat } from './fields-v1.ts';
 import { decodeManagers, encodeManagers, managerId, type ManagerName, type Ownership } from './managers.ts';
 import type { ManagedFields } from './field-manager.ts';
 
@@ -43,6 +44,7 @@ export function parentFieldsOf(
   scale: readonly JsonObject[] | undefined,
   apiVersion: string,
   replicasPath: readonly string[] = usualPath,
+  format?: FieldsFormat,
 ): ManagedFields {
   const own = fieldSetOf(replicasPath);
   const before = decodeManagers(parent) ?? new Map<string, Ownership>();
@@ -59,5 +61,5 @@ export function parentFieldsOf(
   for (const [id, { name, fields }] of owners) {
     if (hasPath(fields, usualPath)) next.set(id, { name, apiVersion, fields: own, time: before.get(id)?.time });
   }
-  return encodeManagers(next);
+  return encodeManagers(next, format);
 }

@@ -8,6 +8,7 @@ import {
   type AppliedResult,
   type WriteScope,
 } from '../../api/apply/field-manager.ts';
+import type { FieldsFormat } from '../../api/apply/fields-v1.ts';
 import type { Versions } from '../../api/apply/ownership.ts';
 import { customFieldFilterOf, fieldFilterOf } from '../../api/apply/reset-fields.ts';
 import { metadataOf, splitApiVersion } from '../../api/meta/accessors.ts';
@@ -78,6 +79,10 @@ function versionsOf(table: ResourceTable, { resource }: ServedResource): Version
 
 const madeVersions = new WeakMap<ServedResource, Versions>();
 
+export function fieldsFormatOf({ server }: WriterTarget): FieldsFormat {
+  return { hasUnescapedKeys: server.table.features.atLeast('1.38') };
+}
+
 function scopeOf(target: WriterTarget, manager: string): WriteScope {
   const { served, server, subresource } = target;
   let versions = madeVersions.get(served);
@@ -97,6 +102,7 @@ function scopeOf(target: WriterTarget, manager: string): WriteScope {
     manager,
     now: formatTime(server.clock.nowMs()),
     keepsManagersOnFailure: server.table.features.atLeast('1.37'),
+    ...fieldsFormatOf(target),
   };
 }
 

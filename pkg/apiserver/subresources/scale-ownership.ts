@@ -8,7 +8,7 @@ import { jsonObjects, type JsonObject } from '../../base/json.ts';
 import { setMeta } from '../contracts/object-meta.ts';
 import { withKind, type ExpectedKind } from '../objects/decode.ts';
 import type { Target } from '../objects/target.ts';
-import { applyErrors, managerOf } from '../objects/managed-fields.ts';
+import { applyErrors, fieldsFormatOf, managerOf } from '../objects/managed-fields.ts';
 import type { WriteOptions } from '../objects/request-options.ts';
 import { runSliced } from '../../base/work.ts';
 
@@ -41,7 +41,8 @@ export function withManagers(target: Target, scale: JsonObject, parent: JsonObje
 /** Returns the managedFields that a workload gets from a write to its Scale. */
 export function parentManagers(target: Target, scale: JsonObject, parent: JsonObject): ManagedFields {
   const written = jsonObjects(metadataOf(scale)['managedFields']);
-  return parentFieldsOf(metadataOf(parent)['managedFields'], written, target.served.apiVersion, replicasPath(target));
+  const stored = metadataOf(parent)['managedFields'];
+  return parentFieldsOf(stored, written, target.served.apiVersion, replicasPath(target), fieldsFormatOf(target));
 }
 
 /** Returns the result of an update or patch that replaces `live` by `scale`. */
