@@ -1,4 +1,5 @@
 import { type CheckedExpr, check } from './check/checker.ts';
+import type { KubernetesVersion } from '../base/kubernetes-version.ts';
 import { estimateCost } from './check/estimate.ts';
 import { validateLiterals } from './check/literal-rules.ts';
 import { type Environment, environmentFor } from './environment.ts';
@@ -75,8 +76,8 @@ class CompiledProgram implements Program {
     return this.#globals.some(([own]) => own === name);
   }
 
-  estimateCost(): ReturnType<Program['estimateCost']> {
-    return estimateCost(this.#checked, this.#environment);
+  estimateCost(version: KubernetesVersion = '1.36'): ReturnType<Program['estimateCost']> {
+    return estimateCost(this.#checked, this.#environment, version);
   }
 
   evaluate(bindings: Readonly<Record<string, Outcome>>, options: EvaluateOptions = {}): CelValue {

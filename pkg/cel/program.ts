@@ -1,3 +1,4 @@
+import type { KubernetesVersion } from '../base/kubernetes-version.ts';
 import type { CelType } from './types.ts';
 import { type CelValue, type Outcome } from './values.ts';
 
@@ -20,8 +21,8 @@ export interface Program {
   readonly resultType: CelType;
   /** Reports whether the expression reads a variable, such as `oldSelf`. */
   usesVariable(name: string): boolean;
-  /** Estimates the cost for the sizes that the declared types of the variables allow. */
-  estimateCost(): CostEstimate;
+  /** Estimates the cost for the sizes that the declared types of the variables allow. The default version is 1.36. */
+  estimateCost(version?: KubernetesVersion): CostEstimate;
   /**
    * Evaluates the expression. Bindings are CEL values, for example from `toCel`. Throws CelError `runtime` or `cost`;
    * use `tryEvaluate` to get the cost of a failed evaluation.

@@ -74,7 +74,8 @@ export function validationRuleErrors(schema: JsonObject, path: string, scope: Ru
 
 function errorsOfRule(rule: CompiledRule, path: string, scope: RuleScope, often: number): readonly FieldError[] {
   const errors: FieldError[] = [];
-  const cost = rule.program === undefined ? 0 : rule.program.estimateCost().max * often;
+  const { version } = scope.options;
+  const cost = rule.program === undefined ? 0 : rule.program.estimateCost(version).max * often;
   if (cost > ruleCostMax && !scope.unchanged)
     errors.push(forbidden(`${path}.rule`, costText('estimated rule cost', cost, ruleCostMax)));
   scope.tally.add(`${path}.rule`, cost);
@@ -82,7 +83,7 @@ function errorsOfRule(rule: CompiledRule, path: string, scope: RuleScope, often:
   if (rule.messageProblem !== undefined)
     errors.push(invalid(`${path}.messageExpression`, shownRule(rule.source), rule.messageProblem));
   if (rule.messageProgram !== undefined) {
-    const messageCost = rule.messageProgram.estimateCost().max;
+    const messageCost = rule.messageProgram.estimateCost(version).max;
     if (messageCost > ruleCostMax && !scope.unchanged)
       errors.push(
         forbidden(`${path}.messageExpression`, costText('estimated messageExpression cost', messageCost, ruleCostMax)),

@@ -1,3 +1,4 @@
+import { isAtLeast, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { listCost, patternFactor, selectorCost, textFactor } from '../evaluate/call-cost.ts';
 import type { Expr } from '../syntax/ast.ts';
 import type { CelType } from '../types.ts';
@@ -22,11 +23,14 @@ export interface CallInput {
   readonly target: CallNode | undefined;
   readonly args: readonly CallNode[];
   readonly argCosts: readonly Bounds[];
+  readonly version: KubernetesVersion;
 }
 
 export interface CallEstimate {
   readonly cost: Bounds;
   readonly size?: Bounds | undefined;
+  /** The size of the elements, if the result is a list. */
+  readonly elementSize?: Bounds | undefined;
 }
 
 type Rule = (question: CallInput) => CallEstimate | undefined;
@@ -42,7 +46,7 @@ export function estimateCall(question: CallInput): CallEstimate {
   const response: StandardEstimate = rule?.(question) ?? standardCall(question);
   return response.includesArguments === true
     ? response
-    : { cost: plus(response.cost, ...question.argCosts), size: response.size };
+    : { ...response, cost: plus(response.cost, ...question.argCosts) };
 }
 
 const fixed =
@@ -98,6 +102,21 @@ const splitRule: Rule = ({ target, args }) => {
   const max = limit?.kind === 'literal' && typeof limit.value === 'bigint' ? Number(limit.value) : sizeOf(target).max;
   return { cost: scale(sizeOf(target), 2 * textFactor), size: { min: 0, max: max < 0 ? unbounded : max } };
 };
+
+/** For functions that return parts of a string. Before 1.38, the length of a part is unknown. */
+const withBoundedParts =
+  (rule: Rule): Rule =>
+  (call) => {
+    const estimate = rule(call);
+    if (estimate === undefined || !isAtLeast(call.version, '1.38')) return estimate;
+    return { ...estimate, elementSize: { min: 0, max: sizeOf(call.target).max } };
+  };
+
+/** From 1.38, a part of a URL is at most `growth` times as long as the URL. Before, its length is unknown. */
+const urlPart =
+  (growth: number): Rule =>
+  ({ target, version }) =>
+    isAtLeast(version, '1.38') ? { cost: exactly(1), size: times(sizeOf(target), { min: 1, max: growth }) } : undefined;
 
 const joinRule: Rule = ({ target, args }) => {
   if (target === undefined) return undefined;
@@ -207,16 +226,23 @@ const functionRules: Readonly<Record<string, Rule | undefined>> = Object.assign(
     call.target === undefined || call.target.type.kind === 'list' ? overElements(call) : { cost: sizeOf(call.target) },
   lastIndexOf: overElements,
   url: ({ args }) => ({ cost: scale(sizeOf(args[0]), textFactor), size: sizeOf(args[0]) }),
+  getScheme: urlPart(1),
+  getHost: urlPart(1),
+  getHostname: urlPart(1),
+  getPort: urlPart(1),
+  // Each byte can become an escape sequence, such as %20.
+  getEscapedPath: urlPart(3),
+  getQuery: urlPart(1),
   'jsonpatch.escapeKey': ({ args }) => ({ cost: scale(sizeOf(args[0]), textFactor), size: sizeOf(args[0]) }),
   lowerAscii: readTarget(1),
   upperAscii: readTarget(1),
   substring: readTarget(1),
   trim: readTarget(1),
   replace: replaceRule,
-  split: splitRule,
+  split: withBoundedParts(splitRule),
   join: joinRule,
   find: matchRule,
-  findAll: matchRule,
+  findAll: withBoundedParts(matchRule),
   cidr: readArgument(1),
   isIP: readArgument(1),
   isCIDR: readArgument(1),

@@ -1,3 +1,4 @@
+import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import type { Environment } from '../environment.ts';
 import { listCost, mapCost, structCost } from '../evaluate/call-cost.ts';
 import type { CostEstimate } from '../program.ts';
@@ -13,8 +14,8 @@ import { type CallNode, estimateCall } from './estimate-call.ts';
  * costs no more, with one exception that upstream has as well: comparing numbers of a variable for equality is
  * estimated at zero and counted as one.
  */
-export function estimateCost(checked: CheckedExpr, environment: Environment): CostEstimate {
-  return new Estimator(checked, environment).cost(checked.root);
+export function estimateCost(checked: CheckedExpr, environment: Environment, version: KubernetesVersion): CostEstimate {
+  return new Estimator(checked, environment, version).cost(checked.root);
 }
 
 /** The sizes of the keys and values of a map, or of the indices and elements of a list. */
@@ -33,14 +34,16 @@ interface Local {
 class Estimator {
   readonly #checked: CheckedExpr;
   readonly #environment: Environment;
+  readonly #version: KubernetesVersion;
   readonly #paths = new Map<Expr, readonly string[]>();
   readonly #sizes = new Map<Expr, Bounds>();
   readonly #entries = new Map<Expr, EntrySizes>();
   readonly #locals: { readonly name: string; readonly local: Local }[] = [];
 
-  constructor(checked: CheckedExpr, environment: Environment) {
+  constructor(checked: CheckedExpr, environment: Environment, version: KubernetesVersion) {
     this.#checked = checked;
     this.#environment = environment;
+    this.#version = version;
   }
 
   cost(expr: Expr): Bounds {
@@ -126,9 +129,12 @@ class Estimator {
         target: targetNode,
         args: nodes,
         argCosts: args,
+        version: this.#version,
       });
       cost = span(cost, estimate.cost);
       if (estimate.size !== undefined) size = size === undefined ? estimate.size : span(size, estimate.size);
+      if (estimate.elementSize !== undefined)
+        this.#entries.set(expr, { list: true, key: exactly(1), value: estimate.elementSize });
       size = this.#indexed(expr, overload.id) ?? size;
     }
     size ??= this.#knownSize(expr);

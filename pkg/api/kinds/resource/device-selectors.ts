@@ -50,5 +50,6 @@ function expressionErrors(expression: string, field: string, features: Features)
   const { resultType } = program;
   if (resultType.kind !== 'bool' && resultType.kind !== 'dyn')
     return [invalid(field, expression, `must evaluate to bool or the unknown type, not ${typeName(resultType)}`)];
-  return program.estimateCost().max > selectorCostMax ? [forbidden(field, 'too complex, exceeds cost limit')] : [];
+  const cost = program.estimateCost(features.version).max;
+  return cost > selectorCostMax ? [forbidden(field, 'too complex, exceeds cost limit')] : [];
 }
