@@ -1,7 +1,8 @@
 import { at } from '../../../pkg/api/behavior.ts';
 import { jsonText } from '../../../pkg/base/json-text.ts';
-import { isJsonObject, type JsonObject, type JsonValue } from '../../../pkg/base/json.ts';
+import { isJsonObject, objectOrEmpty, type JsonObject, type JsonValue } from '../../../pkg/base/json.ts';
 import type { KubernetesVersion } from '../../../pkg/base/kubernetes-version.ts';
+import { sameJson } from '../../../pkg/base/same-json.ts';
 import { findKnown, type KnownDifference } from '../known-difference.ts';
 import type { Difference } from './compare.ts';
 import { matches, type ObservedDifference } from './difference-patterns.ts';
@@ -27,14 +28,15 @@ interface VersionedCrd {
   readonly body?: { readonly spec?: { readonly versions?: readonly JsonObject[] } };
 }
 
-/** Whether a step names a field of the spec that only some versions of the case's CRD have. */
-function namesFieldOfSomeVersions(_difference: string, [crd = '{}', ...writes]: readonly string[]): boolean {
+/** Whether a step names a field of the spec that a version of the case's CRD lacks, or has with another schema. */
+function namesFieldThatVaries(_difference: string, [crd = '{}', ...writes]: readonly string[]): boolean {
   const versions = (JSON.parse(crd) as VersionedCrd).body?.spec?.versions ?? [];
-  const fieldLists = versions.map((version) =>
-    Object.keys(at(version, 'schema', 'openAPIV3Schema', 'properties', 'spec', 'properties') ?? {}),
+  const specs = versions.map((version) =>
+    objectOrEmpty(at(version, 'schema', 'openAPIV3Schema', 'properties', 'spec', 'properties')),
   );
-  const partialFields = fieldLists.flat().filter((field) => fieldLists.some((fields) => !fields.includes(field)));
-  return partialFields.some((field) => writes.some((step) => new RegExp(`["/]${field}"`).test(step)));
+  const varies = (field: string): boolean => specs.some((spec) => !sameJson(spec[field], specs[0]?.[field]));
+  const fields = specs.flatMap((spec) => Object.keys(spec)).filter(varies);
+  return fields.some((field) => writes.some((step) => new RegExp(`["/]${field}"`).test(step)));
 }
 
 function hasListForString(schema: JsonValue | undefined, value: JsonValue | undefined): boolean {
@@ -90,17 +92,17 @@ const inEveryVersion: readonly KnownDifference<ObservedDifference>[] = [
     }),
   },
   {
-    reason: "Upstream does not record a write's fields if another manager's version of the resource lacks one of them.",
+    reason: "Upstream does not record a write's fields if one of them does not fit another manager's version.",
     applies: matches({
       difference: /^returns Thing with (other metadata\.managedFields|extra owner of )/,
       steps: /\/v1\/(namespaces\/plain\/)?things\/.*\/v2\/|\/v2\/(namespaces\/plain\/)?things\/.*\/v1\//,
-      condition: namesFieldOfSomeVersions,
+      condition: namesFieldThatVaries,
     }),
   },
   {
     reason: 'Upstream records the fields of no update of a custom resource that holds a value of the wrong type.',
     applies: matches({
-      difference: /^returns Thing with (other metadata\.managedFields|extra owner of )/,
+      difference: /^returns Thing with (other metadata\.managedFields|(extra|no) owner of )/,
       condition: followsListForString,
     }),
   },
