@@ -18,7 +18,8 @@ const say = (line: string): boolean => process.stdout.write(`${line}\n`);
 async function type(command: string, { isShown = false, input = '' } = {}): Promise<string> {
   if (isShown) say(`$ ${command}`);
   const shell = spawn('/bin/sh', ['-ec', `exec 2>&1; ${command}`], { uid: 1000, gid: 1000 });
-  shell.stdin.end(input);
+  // A command that reads no input may have exited already.
+  shell.stdin.on('error', () => undefined).end(input);
   if (isShown) shell.stdout.on('data', (chunk: Buffer) => process.stdout.write(chunk));
   const [output, [code]] = await Promise.all([text(shell.stdout), once(shell, 'exit')]);
   if (code !== 0) throw new Error(`"${command}" exited with ${code}${isShown ? '' : `: ${output}`}`);

@@ -25,7 +25,8 @@ function start(args: readonly string[]): ChildProcessWithoutNullStreams {
 
 /** Returns what the process has printed, once it has exited with the expected code. */
 async function finish(child: ChildProcessWithoutNullStreams, { input = '', code = 0 } = {}): Promise<string> {
-  child.stdin.end(input);
+  // A command that reads no input may have exited already.
+  child.stdin.on('error', () => undefined).end(input);
   const [stdout, stderr, [actual]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'exit')]);
   assert.equal(actual, code, `exit code ${actual}: ${stdout}${stderr}`);
   return stdout + stderr;
