@@ -50,6 +50,16 @@ load_image() {
 # from the control plane.
 has_container_per_node() { [ "$type" = docker ] && grep -q '"version": "2\.0\.0"' "$release/package.json"; }
 
+# The nodes of such a cluster keep the programs of their release, which lack 1.38.
+check_rejects_newer_version() {
+  local output
+  if output=$(cx upgrade --kubernetes-version=1.38 2>&1); then fail 'the change to 1.38 was accepted'; fi
+  [[ $output = *'Kubernetes 1.38: not supported by this cluster'* ]] || fail "unexpected error: $output"
+  output=$(cx start 2>&1)
+  [[ $output != *unfinished* ]] || fail 'the rejected change was recorded'
+  check_version 1.37 'after the rejected change'
+}
+
 # check_images NODE
 check_images() {
   local policy=Never
@@ -114,12 +124,17 @@ check_cluster() {
   for node in m-k8s w1-k8s; do
     if grep -vxF "$(plugins $node)" <<< "$had"; then fail "$node lacks these CNI plugins"; fi
   done
-  # Releases up to 2.2.0 would reject a snapshot of 1.38 for its version alone.
-  has_container_per_node || cx save "$home/saved.tar"
-  cx upgrade --kubernetes-version=1.38
-  check_version 1.38 'after the second change'
-  check_data 'in 1.38'
-  if has_container_per_node; then cx delete; else check_snapshot_in_release; fi
+  if has_container_per_node; then
+    check_rejects_newer_version
+    cx delete
+  else
+    # Releases up to 2.2.0 would reject a snapshot of 1.38 for its version alone.
+    cx save "$home/saved.tar"
+    cx upgrade --kubernetes-version=1.38
+    check_version 1.38 'after the second change'
+    check_data 'in 1.38'
+    check_snapshot_in_release
+  fi
   echo "ok: $type cluster"
 }
 

@@ -1,3 +1,4 @@
+import { isAtLeast } from '../../base/kubernetes-version.ts';
 import { legacyClusterError } from '../contracts/driver-features.ts';
 import type { EngineObjects } from '../drivers/docker/engine-objects.ts';
 import { LegacyDriver } from '../migration/docker/legacy-driver.ts';
@@ -35,6 +36,8 @@ export function legacyDockerBackend(context: BackendContext, objects: EngineObje
     async upgrade(version) {
       // The nodes keep the release in their image, so only the Kubernetes version can change.
       if (version === undefined) throw legacyClusterError('upgrade');
+      // The newest version of release 2.0.0 is 1.37. Its kubeadm would fail after the change has been recorded.
+      if (isAtLeast(version, '1.38')) throw legacyClusterError(`Kubernetes ${version}`);
       await moveToVersion(options, context, await repairNodes(options, context), version);
     },
     load: (sources, progress) => driver.load(sources, progress),
