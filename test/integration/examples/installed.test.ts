@@ -5,6 +5,7 @@ import { promisify } from 'node:util';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { blockOf } from '../../repository/docs/code-blocks.ts';
 import { listFiles } from '../../repository/structure/source-tree.ts';
+import { packedArchive } from '../../support/packed-archive.ts';
 
 const examples = path.join(__dirname, 'project');
 const testTimeoutMs = 120_000;
@@ -43,8 +44,7 @@ const inVitest = (project: string, file: string): Promise<string> =>
 
 let archive = '';
 beforeAll(async () => {
-  archive =
-    (await run('.', process.execPath, 'deploy/package/pack-archive.mjs', directory)).trim().split('\n')[0] ?? '';
+  archive = await packedArchive();
 });
 
 const hasPython = existsSync('/usr/lib/python3/dist-packages/kubernetes/__init__.py');

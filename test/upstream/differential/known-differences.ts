@@ -28,10 +28,13 @@ interface VersionedCrd {
   readonly body?: { readonly spec?: { readonly versions?: readonly JsonObject[] } };
 }
 
+function versionsOf(crd: string): readonly JsonObject[] {
+  return (JSON.parse(crd) as VersionedCrd).body?.spec?.versions ?? [];
+}
+
 /** Whether a step names a field of the spec that a version of the case's CRD lacks, or has with another schema. */
 function namesFieldThatVaries(_difference: string, [crd = '{}', ...writes]: readonly string[]): boolean {
-  const versions = (JSON.parse(crd) as VersionedCrd).body?.spec?.versions ?? [];
-  const specs = versions.map((version) =>
+  const specs = versionsOf(crd).map((version) =>
     objectOrEmpty(at(version, 'schema', 'openAPIV3Schema', 'properties', 'spec', 'properties')),
   );
   const varies = (field: string): boolean => specs.some((spec) => !sameJson(spec[field], specs[0]?.[field]));
@@ -51,9 +54,8 @@ function hasListForString(schema: JsonValue | undefined, value: JsonValue | unde
 
 /** Whether an earlier step wrote a list in place of a string. Validation accepts that if the string has a format. */
 function followsListForString(_difference: string, [crd = '{}', ...writes]: readonly string[]): boolean {
-  const versions = (JSON.parse(crd) as VersionedCrd).body?.spec?.versions ?? [];
   const bodies = writes.slice(0, -1).map((step) => (JSON.parse(step) as JsonObject)['body']);
-  return versions.some((version) =>
+  return versionsOf(crd).some((version) =>
     bodies.some((body) => hasListForString(at(version, 'schema', 'openAPIV3Schema'), body)),
   );
 }
