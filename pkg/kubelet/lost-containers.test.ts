@@ -83,6 +83,32 @@ test('a sandbox whose pause process has died is stopped before its successor sta
   expect(stop.mock.calls).toEqual([[old?.id]]);
 });
 
+test.each([
+  ['a container', {}, 'p'],
+  ['an init container', init, 'init'],
+  ['a sidecar', { initContainers: [{ name: 'side', image: 'busybox:1', restartPolicy: 'Always' }] }, 'side'],
+])('%s restarts once if the runtime reports its exit before that of its sandbox', async (_, spec, name) => {
+  await run(spec, name);
+  await rig.advanceSeconds(10);
+  const list = rig.runtime.listContainers.bind(rig.runtime);
+  jest.spyOn(rig.runtime, 'listContainers').mockImplementationOnce(async (labels) => {
+    rig.runtime.exit(name, 137);
+    rig.clock.after(900, () => rig.runtime.loseSandboxes());
+    return list(labels);
+  });
+  await rig.advanceSeconds(5);
+  expect(statusOf(name)).toMatchObject({ restartCount: 1, state: { running: {} } });
+  expect(rig.pod('p')?.status.podIP).toBe('172.16.0.3');
+});
+
+test('a killed container restarts in its sandbox if that stays ready', async () => {
+  await run({});
+  rig.runtime.exit('p', 137);
+  await rig.advanceSeconds(3);
+  expect(statusOf('p')).toMatchObject({ restartCount: 1, state: { running: {} } });
+  expect(await rig.runtime.listPodSandboxes()).toHaveLength(1);
+});
+
 test('logs are removed with their containers and pods, and a new instance never appends to an old log', async () => {
   const logs = path.join(rig.directory, 'logs');
   await run({});

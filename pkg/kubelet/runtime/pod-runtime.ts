@@ -36,6 +36,7 @@ import { nextInstance } from '../logs/log-files.ts';
 import { linkLog } from '../logs/log-links.ts';
 import { assertNoBackoff } from './assert-no-backoff.ts';
 import { containerLogPath } from './container-config.ts';
+import { killedContainers, settleDelayMs } from './killed-containers.ts';
 import type { PodResizer } from './pod-resizer.ts';
 import { resizeVolumes } from './resize-volumes.ts';
 import { runtimeHandler } from './runtime-handler.ts';
@@ -120,8 +121,11 @@ export class PodRuntime {
     const uid = podUid(pod);
     const { cache } = this.#deps;
     const actions = computeActions(pod, state, this.#deps.probes, this.#deps.allocations.held(uid));
-    const delayMs = actions.createSandbox ? sandboxDelayMs(state, this.#deps.clock.nowMs()) : 0;
+    const killed = killedContainers(actions, state);
+    const nowMs = this.#deps.clock.nowMs();
+    const delayMs = actions.createSandbox ? sandboxDelayMs(state, nowMs) : settleDelayMs(killed, nowMs);
     if (delayMs > 0) return { retryAfterMs: delayMs };
+    if (killed.length > 0 && readySandbox(await cache.refresh(uid)) === undefined) return { retryAfterMs: 1 };
     for (const container of replacedBy(actions, state)) await cache.replace(uid, container);
     if (actions.killPod) {
       if (actions.createSandbox && state.sandboxes.length > 0) {
