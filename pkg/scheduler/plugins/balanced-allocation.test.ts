@@ -1,12 +1,20 @@
+import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { NodeState } from '../framework/node-state.ts';
-import { balancedAllocation } from './balanced-allocation.ts';
+import { defaultPlugins, pluginsOf } from './registry.ts';
 
 type Amounts = Readonly<Record<string, string>>;
 
 /** The score of a node with this utilization, for a pod with these requests. The node has ten of each resource. */
-function score(resources: readonly string[], used: Readonly<Record<string, number>>, requests: Amounts): unknown {
-  const plugin = balancedAllocation(resources);
+function score(
+  balancedResources: readonly string[],
+  used: Readonly<Record<string, number>>,
+  requests: Amounts,
+  version: Parameters<typeof featuresOfVersion>[0] = '1.36',
+): unknown {
+  const plugin = pluginsOf(defaultPlugins, { balancedResources }, featuresOfVersion(version))
+    .map((each) => each.plugin)
+    .find(({ name }) => name === 'NodeResourcesBalancedAllocation');
   const pod = {
     metadata: { name: 'p' },
     spec: { containers: [{ name: 'c', resources: { requests } }] },
@@ -19,8 +27,8 @@ function score(resources: readonly string[], used: Readonly<Record<string, numbe
     allocatable: amounts(() => 10),
     requested: amounts((name) => used[name] ?? 0),
   } as unknown as NodeState;
-  const state = plugin.preScore?.(pod, [], undefined as never);
-  return state === undefined ? undefined : plugin.score?.(pod, node, state);
+  const state = plugin?.preScore?.(pod, [], undefined as never);
+  return state === undefined ? undefined : plugin?.score?.(pod, node, state);
 }
 
 test.each([
@@ -37,4 +45,9 @@ test('an extended resource counts only for pods that request it', () => {
   const used = { cpu: 5, memory: 5, 'example.com/widget': 0 };
   expect(score(resources, used, { cpu: '1', memory: '1' })).toBe(75);
   expect(score(resources, used, { 'example.com/widget': '5' })).toBe(87);
+});
+
+test.each(['1.34', '1.35'] as const)('in %s, the score is the balance with the pod', (version) => {
+  expect(score(['cpu', 'memory'], { cpu: 3, memory: 6 }, { cpu: '3' }, version)).toBe(100);
+  expect(score(['cpu', 'memory'], { cpu: 6, memory: 6 }, { cpu: '4' }, version)).toBe(80);
 });

@@ -7,10 +7,13 @@ interface State {
 }
 
 /**
- * Prefers nodes whose resource utilization is more balanced with the pod on them. A pod that does not change the
- * balance scores 75.
+ * Prefers nodes whose resource utilization is more balanced with the pod on them. With `scoresChange`, the score is
+ * the improvement of the balance, and 75 if there is none. Otherwise it is the resulting balance, as before 1.36.
  */
-export function balancedAllocation(resources: readonly string[]): Plugin {
+export function balancedAllocation(
+  resources: readonly string[] = ['cpu', 'memory'],
+  { scoresChange = true } = {},
+): Plugin {
   return {
     name: 'NodeResourcesBalancedAllocation',
     preScore: (pod) => {
@@ -24,7 +27,9 @@ export function balancedAllocation(resources: readonly string[]): Plugin {
     },
     score: (_, node, state) => {
       const { requested, counted } = state as State;
-      const change = balance(counted, node, requested, true) - balance(counted, node, requested, false);
+      const withPod = balance(counted, node, requested, true);
+      if (!scoresChange) return withPod;
+      const change = withPod - balance(counted, node, requested, false);
       return 50 + Math.floor((50 + change) / 2);
     },
   };
@@ -49,4 +54,4 @@ function balance(resources: readonly string[], node: NodeState, added: Amounts, 
   return Math.trunc(100 * (1 - deviation));
 }
 
-export const nodeResourcesBalancedAllocation = balancedAllocation(['cpu', 'memory']);
+export const nodeResourcesBalancedAllocation = balancedAllocation();

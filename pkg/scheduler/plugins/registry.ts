@@ -94,7 +94,7 @@ function withArguments(plugin: Plugin, settings: PluginSettings, features: Featu
         ...(scoringStrategy === undefined ? {} : scoringBy(scoringStrategy)),
       };
     case nodeResourcesBalancedAllocation:
-      return balancedResources === undefined ? plugin : balancedAllocation(balancedResources);
+      return balancedAllocation(balancedResources, { scoresChange: features.atLeast('1.36') });
     case podTopologySpread:
       return podTopologySpreadWith(defaultConstraints, { ignoresEmptySelectors: !features.atLeast('1.38') });
     case interPodAffinity:
