@@ -20,6 +20,12 @@ function isRaceOfForegroundDeletion(difference: string, steps: readonly string[]
   return blocksTarget.test(upstream) === blocksTarget.test(coxswain);
 }
 
+/** Compares the sides' numbers of changes with each other, because the numbers depend on the speed of the host. */
+function isOnlyUpstreamRestless(difference: string): boolean {
+  const [, upstream, coxswain] = /(\d+) changes upstream, and (\d{2,3}) in Coxswain/.exec(difference) ?? [];
+  return Number(upstream) > 5 * Number(coxswain);
+}
+
 /** Reports whether the last step scaled a workload, and Coxswain's value is the new number of replicas. */
 function hasNewScale(difference: string, steps: readonly string[]): boolean {
   const replicas = /"body":\{"spec":\{"replicas":(\d+)\}/.exec(lastOf(steps))?.[1];
@@ -180,7 +186,8 @@ const knownCauses: readonly KnownCause[] = [
   {
     reason: 'Upstream keeps reserving a shared claim for a pod that has terminated, and releasing it again.',
     applies: matches({
-      difference: /^never settles\nThe views have seen \d{4,} changes upstream, and \d{2,3} in Coxswain/,
+      difference: /^never settles\n/,
+      condition: isOnlyUpstreamRestless,
       steps: /^(?=.*"resourceClaimName".*"resourceClaimName").*"phase":"(Succeeded|Failed)"/,
     }),
     isFinal: true,
