@@ -5,7 +5,12 @@ const { formerStages } = require('./test/support/runner/former-names.cjs');
 process.env.ESBUILD_WORKER_THREADS = '0';
 
 const esmPackages = '@kubernetes|openid-client|oauth4webapi|jsonpath-plus|jose|@peculiar|re2js|@noble|@hexagon';
-const swc = { jsc: { parser: { syntax: 'typescript' }, target: 'es2022' }, module: { type: 'commonjs' } };
+const swc = {
+  jsc: { parser: { syntax: 'typescript' }, target: 'es2022' },
+  module: { type: 'commonjs' },
+  // An inline source map triples the text that V8 scans and keeps. Only a debugger needs it there.
+  sourceMaps: require('node:inspector').url() === undefined ? true : 'inline',
+};
 
 /** `testMatch` is relative to the repository. The timeout only ends tests that hang. */
 function project(displayName, testMatch, { timeoutMs = 120_000, exclude = [], ...settings } = {}) {

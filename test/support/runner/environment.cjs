@@ -6,6 +6,7 @@ const { AsyncLocalStorage } = require('node:async_hooks');
 const { rmSync } = require('node:fs');
 const vm = require('node:vm');
 const { TestEnvironment } = require('jest-environment-node');
+const { reuseRsaKeys } = require('./reuse-rsa-keys.cjs');
 const { shareScriptsWith } = require('./share-scripts.cjs');
 
 // In Node.js 20 and 22, an AsyncLocalStorage that was used slows down every promise of the process and keeps its test
@@ -31,6 +32,7 @@ module.exports = class Environment extends TestEnvironment {
     this.global.directoriesToRemove = [];
     // See pkg/base/testing/free-ports.ts.
     this.global.serversToClose = [];
+    reuseRsaKeys();
     // V8's coverage counts offsets in the source, which the wrapper of a shared script would shift.
     if (config.globalConfig.coverageProvider !== 'v8') shareScriptsWith(this.context);
   }

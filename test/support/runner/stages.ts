@@ -1,4 +1,5 @@
 import { availableParallelism } from 'node:os';
+import { hasInterruptBudget } from '../../../cmd/coxswain/jit-flags.ts';
 import { formerStages } from './former-names.cjs';
 
 /** `static` is part of `verify` and `test`. `make test-all` runs `test` and `rest`. */
@@ -26,7 +27,13 @@ export interface Stage {
 }
 
 const node = process.execPath;
-const script = (file: string, ...args: string[]): Stage['command'] => [node, '--import', 'tsx', file, ...args];
+/**
+ * Tests run much code only briefly, and each test file starts without optimized code. Node.js 20 would spend a sixth of
+ * their CPU time on optimizing, so this makes it wait about ten times as long.
+ */
+const jitFlags = hasInterruptBudget(process.versions.v8) ? ['--interrupt-budget=700000'] : [];
+const nodeCommand = (...args: string[]): Stage['command'] => [node, ...jitFlags, ...args];
+const script = (file: string, ...args: string[]): Stage['command'] => nodeCommand('--import', 'tsx', file, ...args);
 const make = (...args: string[]): Stage['command'] => ['make', '--no-print-directory', ...args];
 const tsc = (project: string): Stage['command'] => [node, 'node_modules/@typescript/native/bin/tsc', '-p', project];
 
@@ -39,7 +46,7 @@ const check = (name: string, tier: Tier, command: Stage['command']): Stage => ({
 
 /** Runs Jest with these arguments. */
 export function jestStage(name: string, tier: Tier, args = ['--selectProjects', name]): Stage {
-  return { name, tier, command: [node, 'node_modules/jest/bin/jest.js', ...args], isJest: true };
+  return { name, tier, command: nodeCommand('node_modules/jest/bin/jest.js', ...args), isJest: true };
 }
 
 const inBackground = (stage: Stage): Stage => ({ ...stage, sharing: 'background' });
@@ -66,7 +73,7 @@ export const stages: readonly Stage[] = [
 
   check('types', 'static', tsc('tsconfig.json')),
   check('lint', 'static', [node, 'node_modules/oxlint/bin/oxlint', 'pkg', 'cmd', 'test', 'deploy', 'proto']),
-  check('dead-code', 'static', [node, 'node_modules/knip/bin/knip.js', '--no-progress']),
+  check('dead-code', 'static', nodeCommand('node_modules/knip/bin/knip.js', '--no-progress')),
   check('dashboard-types', 'static', tsc('pkg/dashboard/tsconfig.json')),
   check('format', 'static', [node, 'node_modules/@biomejs/biome/bin/biome', 'format', '.']),
   check('shellcheck', 'static', script('test/support/runner/shellcheck.ts')),
@@ -75,11 +82,11 @@ export const stages: readonly Stage[] = [
   jestStage('structure', 'static'),
 
   inBackground({ name: 'replay', tier: 'test', command: script('test/upstream/replay/run.ts', '--gate') }),
+  inBackground({ name: 'api-coverage', tier: 'test', command: script('test/upstream/api-coverage/run.ts', '--check') }),
   { ...parallelStage('unit', 1), forbidsSkips: true },
   parallelStage('integration', 2),
   check('fuzz', 'test', script('test/robustness/fuzz/main.ts')),
   check('decisions', 'test', script('test/upstream/decisions/main.ts')),
-  check('api-coverage', 'test', script('test/upstream/api-coverage/run.ts', '--check')),
 
   // Otherwise two stages could build the images at the same time.
   { name: 'images', tier: 'rest', command: [node, 'dist/coxswain/start.cjs', 'cluster', 'images'], sharing: 'none' },
