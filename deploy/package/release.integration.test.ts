@@ -11,6 +11,8 @@ const files = {
     repository: { url: 'git+https://github.com/Example/coxswain.git' },
   }),
   '.gitignore': 'dist\n',
+  // As in this repository. Otherwise npm asks the registry for its newest version, and may print a notice.
+  '.npmrc': 'update-notifier=false\n',
   'docs/CHANGELOG.md': '## 2.2.0 (2026-12-30)\n',
   'test/repository/releases/recorded/SHA256SUMS': '',
   Makefile: 'package:\n\t@test -z "$$FAILS" && mkdir -p dist/package && touch dist/package/archive.tgz\n',
