@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { packageRules } from '../../../pkg/layers.ts';
+import { mentionsHostDirectory } from './host-paths.ts';
 import { brokenRule, packageImports } from './import-rules.ts';
 import { filesWithNode } from './runtime-imports.ts';
 import { functionSizes, isGenerated, isTest, listFiles, readSources, packageOf, root } from './source-tree.ts';
@@ -186,10 +187,13 @@ describe('the source tree', () => {
   });
 
   test('no file contains the path of this checkout', () => {
-    const ours = [root, path.join(path.dirname(root), 'shared')];
     const texts = listFiles(/\.(ts|mjs|cjs|sh|md|json|yaml|proto)$|Makefile$|\.ci\/run$/);
+    const directories = [root, path.join(path.dirname(root), 'shared')].filter((directory) => existsSync(directory));
     expectNone(
-      texts.filter((file) => ours.some((place) => readFileSync(path.join(root, file), 'utf8').includes(place))),
+      texts.filter((file) => {
+        const text = readFileSync(path.join(root, file), 'utf8');
+        return directories.some((directory) => mentionsHostDirectory(text, directory));
+      }),
     );
   });
 });
