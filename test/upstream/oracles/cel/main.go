@@ -41,6 +41,10 @@ var (
 	iterates  = regexp.MustCompile(`\([xy]\d,|format|min|max`)
 )
 
+// A typo can turn a long number into a quantity such as 9e23372036854775807. Upstream computes that power of ten in
+// full, whatever the cost limit is, so an expression with such an exponent is left out.
+var hugeExponent = regexp.MustCompile(`[eE][-+]?\d{6}`)
+
 func main() { Run(Queued(batch)) }
 
 // described returns a value as JSON that tells its type.
@@ -165,6 +169,9 @@ func batch() (cases []Case) {
 	}
 	structural := Must(schema.NewStructural(&internal))
 	add := func(kind string, env *cel.Env, variables Object, expression, function string, input Object) Object {
+		if hugeExponent.MatchString(expression) {
+			return nil
+		}
 		want, label, isStable := evaluated(env, expression, variables)
 		if !isStable {
 			return nil
