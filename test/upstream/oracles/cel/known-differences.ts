@@ -44,6 +44,14 @@ export const knownDifferences: KnownDifferences = [
   },
   // The others are bugs in upstream.
   {
+    reason: 'a result of add() or sub() on the right of a comparison, where == fails and != is always true',
+    applies: atRunTime((difference, want, got) => {
+      const upstreamFails = has(/ == .*\.(add|sub)\(/)(difference) && isDeepStrictEqual(want.value, { error: true });
+      const upstreamFindsUnequal = has(/ != .*\.(add|sub)\(/)(difference) && want.value === true;
+      return (upstreamFails && typeof got.value === 'boolean') || (upstreamFindsUnequal && got.value === false);
+    }),
+  },
+  {
     reason: 'an optional value that loses its type in ?:, optMap() or an index',
     applies: atRunTime(
       has(/optMap|optFlatMap| \? .*(optional|\.\?|\[\?|first|last)|(optional\.|first|last).*\)(\[|\.\?)/),

@@ -1,4 +1,5 @@
 /** Coxswain parses with the `yaml` package, which implements YAML 1.2. go-yaml has the scanner of YAML 1.1. */
+import { isDeepStrictEqual } from 'node:util';
 import { readYaml } from '../../../../pkg/api/yaml/read-yaml.ts';
 import { attempt } from '../../../../pkg/base/errors.ts';
 import type { Difference, KnownDifferences } from '../oracle.ts';
@@ -14,6 +15,9 @@ const isJsonError = ({ label }: Difference): boolean => label.startsWith('json: 
 
 const withoutBlanks = (value: unknown): string => [...JSON.stringify(value).replace(/ |\\n/g, '')].sort().join('');
 
+const withSingleReplacements = (value: unknown): unknown =>
+  JSON.parse(JSON.stringify(value).replace(/\ufffd+/g, '\ufffd'));
+
 const isReadToEnd = (text: string): boolean =>
   attempt(() => Object.hasOwn(Object(readYaml(`${text}\nlast: 1\n`)) as object, 'last')) !== false;
 
@@ -25,6 +29,12 @@ export const knownDifferences: KnownDifferences = [
   {
     reason: 'the escapes of JSON',
     applies: accepted(/\\\/|\\ud/, /escape/),
+  },
+  {
+    reason: 'the number of replacement characters for a !!binary value that is not UTF-8',
+    applies: (difference) =>
+      has(/!!binary/)(difference) &&
+      isDeepStrictEqual(withSingleReplacements(difference.want), withSingleReplacements(difference.got)),
   },
   {
     reason: 'an invalid key in a value that a later one replaces',
