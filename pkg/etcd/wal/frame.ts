@@ -37,7 +37,7 @@ export function alignedBytes(payloadBytes: number): number {
 export function encodeFrame(sequence: number, durable: number, records: readonly WalRecord[]): Buffer {
   const bodies = records.map(recordBytes);
   const payload = bodies.reduce((sum, bytes) => sum + recordHeaderBytes + bytes, 0);
-  // Not from the shared pool, because the writer's thread uses it.
+  // Not from the shared pool, because a message to the log's thread would copy the whole pool.
   const frame = Buffer.allocUnsafeSlow(alignedBytes(payload));
   frame.fill(0, headerBytes + payload);
   frame[frame.length - 1] = endMark;

@@ -1,5 +1,6 @@
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { Worker } from 'node:worker_threads';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { LogThread } from './log-thread.ts';
 
@@ -14,7 +15,7 @@ describe('the log thread', () => {
     await thread.close();
   });
 
-  test('writes at the given offsets in call order, and splits large writes', async () => {
+  test('writes at the given offsets in call order', async () => {
     const file = path.join(directory, 'log');
     const fd = openSync(file, 'w+');
     const large = Buffer.alloc(1_300_000, 'l');
@@ -39,6 +40,18 @@ describe('the log thread', () => {
     expect(readFileSync(file, 'utf8')).toBe('y');
     closeSync(fd);
     closeSync(readOnly);
+  });
+
+  test('the response to another write acknowledges nothing, and ends the log', async () => {
+    const fd = openSync(path.join(directory, 'log'), 'w+');
+    const postMessage = jest.spyOn(Worker.prototype, 'postMessage').mockImplementationOnce(() => undefined);
+    const skipped = thread.write(fd, Buffer.from('x'), 0, true);
+    const next = thread.write(fd, Buffer.from('y'), 1, true);
+    postMessage.mockRestore();
+    const outcomes = await Promise.allSettled([skipped, next]);
+    expect(outcomes.map(({ status }) => status)).toEqual(['rejected', 'rejected']);
+    await expect(thread.write(fd, Buffer.from('z'), 2, true)).rejects.toThrow('responded to write 2');
+    closeSync(fd);
   });
 
   test('ends while idle, and accepts no more writes', async () => {
