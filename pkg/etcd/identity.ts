@@ -7,7 +7,7 @@ import type { MemberConfig } from './config.ts';
 import { fetchRemoteCluster } from './peer/remote-cluster.ts';
 import { assertLogMatchesMarker } from './server/bootstrap-marker.ts';
 import { identityInLog } from './server/bootstrap.ts';
-import { RemovedError } from './server/etcd-server.ts';
+import { RemovedError } from './server/removal.ts';
 import {
   identifyInCluster,
   JoinError,

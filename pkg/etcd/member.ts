@@ -30,11 +30,12 @@ import { runAutoCompaction } from './server/auto-compaction.ts';
 import { CorruptionCheck, runCorruptionChecks } from './server/corruption.ts';
 import { openDisk } from './server/disk.ts';
 import { watchDiskSpace } from './server/disk-space.ts';
-import { EtcdServer, RemovedError } from './server/etcd-server.ts';
+import { EtcdServer } from './server/etcd-server.ts';
 import { forceNewCluster } from './server/force-new-cluster.ts';
 import { LeaderLeases } from './server/leader-leases.ts';
 import { publishMember } from './server/publish.ts';
 import { enforceQuotaOnApply } from './server/quota.ts';
+import { RemovedError } from './server/removal.ts';
 import { RequestIds } from './server/request-id.ts';
 import { raiseRestored } from './server/restored-revision.ts';
 import { DatabaseFormat } from './snapshot/database-format.ts';
@@ -88,7 +89,11 @@ export class EtcdMember implements Runnable {
     const { logger } = this.#dependencies;
     const opened = await openMemberFiles(config.dataDirectory, () => this.#open(clock));
     const { server, transport, tokens } = opened;
-    const atLeader = new AtLeader(server, (peer) => transport.client(peer));
+    const atLeader = new AtLeader(
+      server,
+      (peer) => transport.client(peer),
+      (peer, client) => transport.discardClient(peer, client),
+    );
     const access = new Access(server, {
       tokens,
       trustCommonName: config.clientTls.clientCertAuth,
@@ -106,13 +111,12 @@ export class EtcdMember implements Runnable {
     const peers = await this.#listenForPeers(member, opened, clock);
     enforceQuotaOnApply(server);
     server.start();
-    if (server.state.membership.list().length <= 1 && config.cluster.initialCluster.size === 1)
-      server.node.hastenElection(0);
     const background = linkSignal(signal);
-    const ends = [aborted(signal), server.node.failure, server.removed];
+    const ends = [aborted(signal), server.node.failure, server.removal.done];
     let clients: ClientListeners | undefined;
     const jobs: Promise<void>[] = [];
     try {
+      await Promise.race([server.replayLog(), ...ends]);
       const check = new CorruptionCheck({
         server,
         fetchHash: fetchPeerHash((url) => peerCredentials(url, config.peerTls), clock),
@@ -212,7 +216,7 @@ export class EtcdMember implements Runnable {
       onProcessEnded: (peer) => {
         if (server.node.reportGone(peer)) hastenElection(server, transport.connected);
       },
-      onRemoved: (peer) => server.leave(`reported by member ${peer.toString(16)}`),
+      onRemoved: (peer) => server.removal.reportedBy(peer),
       captureState: () => server.captureState(),
       encodeState: (state) => snapshots.format.encode(state),
       onSnapshotSent: (peer, arrived) => server.node.reportSnapshot(peer, arrived),
@@ -263,18 +267,19 @@ export class EtcdMember implements Runnable {
       'grpc.max_send_message_length': -1,
     });
     const receive = (message: Message): void => server.receive(message);
+    const isRemoved = (peer: bigint): boolean => server.removal.rejects(peer);
     const streams = new PeerStreams({
       identity,
       logger,
       receive,
-      isRemoved: (id) => server.state.membership.isRemoved(id),
+      isRemoved,
       onHello: (id, urls, socket) => {
         transport.addUnlisted(id, urls);
         traffic.follow(id, socket);
       },
       onPing: (id) => transport.pingAlong(id),
     });
-    addPeerService(grpc, { identity, snapshots, traffic, clock, logger, receive });
+    addPeerService(grpc, { identity, snapshots, traffic, clock, logger, receive, isRemoved });
     addPeerRpcs(grpc, member);
     const ports = config.listenPeerUrls.map(
       (url) => new PeerPort({ url, tls: config.peerTls, rule: config.peerCertRule, grpc, streams, clock, logger }),

@@ -1,5 +1,4 @@
-import { Client, type ChannelCredentials } from '@grpc/grpc-js';
-import { must } from '../../base/assert.ts';
+import { Client, status, type ChannelCredentials, type ServiceError } from '@grpc/grpc-js';
 import type { Clock } from '../../base/clock.ts';
 import type { HashKVRequest, HashKVResponse } from '../../generated/grpc/etcd.ts';
 import { callPeer, type UnaryMethod } from '../server/leader-forwarding.ts';
@@ -21,8 +20,7 @@ const responseMaxMs = 10_000;
  * starts.
  */
 export function fetchPeerHash(credentialsFor: (url: string) => ChannelCredentials, clock: Clock): FetchHash {
-  return async (member, revision): Promise<PeerHash> => {
-    const url = must(member.peerUrls[0], 'a member has peer URLs');
+  const fetchFrom = async (url: string, member: bigint, revision: number): Promise<PeerHash> => {
     const client = new Client(grpcTarget(url), credentialsFor(url), {
       'grpc.use_local_subchannel_pool': 1,
       'grpc.enable_retries': 0,
@@ -30,7 +28,7 @@ export function fetchPeerHash(credentialsFor: (url: string) => ChannelCredential
     try {
       const response = await callPeer(client, hashMethod, { revision }, new Date(clock.nowMs() + responseMaxMs));
       return {
-        member: member.id,
+        member,
         hash: response.hash ?? 0,
         compactRevision: numberOf(response.compact_revision),
         revision: numberOf(response.hash_revision),
@@ -39,5 +37,18 @@ export function fetchPeerHash(credentialsFor: (url: string) => ChannelCredential
     } finally {
       client.close();
     }
+  };
+  return async (member, revision): Promise<PeerHash> => {
+    let failure = new Error('the member has no peer URL');
+    for (const url of member.peerUrls) {
+      try {
+        return await fetchFrom(url, member.id, revision);
+      } catch (cause) {
+        const { code } = cause as ServiceError;
+        if (code !== status.UNAVAILABLE && code !== status.DEADLINE_EXCEEDED) throw cause;
+        failure = cause as ServiceError;
+      }
+    }
+    throw failure;
   };
 }

@@ -83,7 +83,7 @@ export class PeerLink {
   #pingAcknowledged = false;
   /** Nothing was sent since the last ping. */
   #isQuiet = true;
-  #closed = false;
+  readonly #closing = new AbortController();
   #attempt = 0;
   /** The state that was last logged for this peer, so that repetitions are not logged. */
   #loggedState = '';
@@ -104,13 +104,22 @@ export class PeerLink {
   /** A client for gRPC calls, such as lease renewals. Undefined while the peer is not connected. */
   get client(): Client | undefined {
     if (!this.connected) return undefined;
-    this.#client ??= new Client(grpcTarget(this.#url), this.#options.credentialsFor(this.#url), {
+    this.#client ??= this.#newClient();
+    return this.#client;
+  }
+  /** Gives the next call a new connection. That of `client` may be silent, although Raft's own connection works. */
+  discardClient(client: Client): void {
+    if (client !== this.#client) return;
+    client.close();
+    this.#client = undefined;
+  }
+  #newClient(): Client {
+    return new Client(grpcTarget(this.#url), this.#options.credentialsFor(this.#url), {
       'grpc.max_receive_message_length': peerMessageBytesMax,
       'grpc.max_send_message_length': peerMessageBytesMax,
       'grpc.enable_retries': 0,
       'grpc.use_local_subchannel_pool': 1,
     });
-    return this.#client;
   }
 
   connect(): void {
@@ -183,7 +192,7 @@ export class PeerLink {
   }
 
   close(): void {
-    this.#closed = true;
+    this.#closing.abort();
     this.#retryTimer?.cancel();
     this.#next?.close();
     this.#drop();
@@ -252,7 +261,7 @@ export class PeerLink {
     this.#client = undefined;
   }
   #ended(connection: PeerConnection, reason: ConnectionEnd, err: Error): void {
-    if (this.#closed) return;
+    if (this.#closing.signal.aborted) return;
     const wasNext = connection === this.#next;
     if (wasNext) this.#next = undefined;
     // When the new connection fails, the old one is dead too. When only the old one ends, the new one may still
@@ -276,20 +285,24 @@ export class PeerLink {
     const delayMs = this.#backoff.nextMs();
     this.#retryTimer?.cancel();
     this.#retryTimer = clock.after(state === 'unreachable' ? delayMs : Math.max(refusedPauseMs, delayMs), () => {
-      if (!this.#closed && this.#next === undefined) this.connect();
+      if (!this.#closing.signal.aborted && this.#next === undefined) this.connect();
     });
   }
 
-  /** Sends the present state, which may be later than the one that Raft requested, on a separate stream. */
+  /**
+   * Sends the present state, which may be later than the one that Raft requested. Each attempt has its own connection,
+   * so that it does not inherit the fault of the last one.
+   */
   async #sendSnapshot(message: Message): Promise<void> {
     const { peerId, logger, clock, identity, encodeState, onSnapshotSent } = this.#options;
-    const client = this.client;
-    if (client === undefined) {
+    if (!this.connected) {
       this.#counts.failures++;
       onSnapshotSent(peerId, false);
       return;
     }
+    let client: Client | undefined;
     try {
+      client = this.#newClient();
       const state = this.#options.captureState();
       logger.info(
         { peer: peerId.toString(16), index: state.mark.index },
@@ -305,12 +318,15 @@ export class PeerLink {
         },
         clock,
         logger,
+        signal: this.#closing.signal,
       });
       onSnapshotSent(peerId, true);
     } catch (err) {
       this.#counts.failures++;
       logger.warn({ err, peer: peerId.toString(16) }, 'failed to send snapshot; retrying when the member responds');
       onSnapshotSent(peerId, false);
+    } finally {
+      client?.close();
     }
   }
 }

@@ -9,10 +9,11 @@ import { codec } from '../wire/codec.ts';
 import { snapshotMethod, type PeerIdentity } from '../wire/definitions.ts';
 import { decodeRaftMessage } from '../wire/raft-codec.ts';
 import type { PeerTraffic } from './peer-traffic.ts';
-import { SnapshotProgress } from './snapshot-sender.ts';
+import { SnapshotProgress, unlessSilent } from './snapshot-progress.ts';
 
 export interface PeerServiceOptions {
   readonly identity: PeerIdentity;
+  readonly isRemoved: (id: bigint) => boolean;
   readonly receive: (message: Message) => void;
   readonly snapshots: SnapshotDirectory;
   readonly traffic: PeerTraffic;
@@ -45,7 +46,8 @@ async function takeSnapshot(
   call: ServerReadableStream<SnapshotChunk, SnapshotAnswer>,
   options: PeerServiceOptions,
 ): Promise<void> {
-  const chunks = call[Symbol.asyncIterator]() as AsyncIterator<SnapshotChunk>;
+  const iterator = call[Symbol.asyncIterator]() as AsyncIterator<SnapshotChunk>;
+  const chunks: AsyncIterator<SnapshotChunk> = { next: () => unlessSilent(options.clock, iterator.next()) };
   const first = await chunks.next();
   const head = first.done === true ? undefined : first.value;
   if (head?.message === undefined || BigInt(head.cluster_id ?? 0) !== options.identity.clusterId)
@@ -54,16 +56,11 @@ async function takeSnapshot(
   const mark = message.snapshot;
   if (mark === undefined || message.to !== options.identity.memberId)
     throw new Error('the message has no snapshot for this member');
+  if (options.isRemoved(message.from)) throw new Error('the sender has been removed from the cluster');
   options.logger.info({ from: message.from.toString(16), index: mark.index }, 'receiving a snapshot');
   const progress = new SnapshotProgress('receiving a snapshot', message.from, options.clock, options.logger);
   await options.snapshots.receive(mark, dataOf(chunks, progress));
   options.traffic.received(message.from, progress.bytes);
-  try {
-    options.snapshots.load(mark);
-  } catch (cause) {
-    options.snapshots.discard(mark);
-    throw cause;
-  }
   options.receive(message);
 }
 

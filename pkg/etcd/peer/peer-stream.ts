@@ -67,11 +67,11 @@ export class PeerStreams {
       reply(socket, { kind: 'welcome' });
     } else if (peer.id === undefined) {
       return undefined;
+    } else if (isRemoved(peer.id)) {
+      return this.#reject(socket, peer, peer.id, removedRejection(peer.id));
     } else if (frame.kind === 'ping') {
       reply(socket, { kind: 'pong', sequence: frame.sequence });
       this.#options.onPing(peer.id);
-    } else if (isRemoved(peer.id)) {
-      return this.#reject(socket, peer, peer.id, removedRejection(peer.id));
     } else {
       for (const message of frame.messages) if (message.to === identity.memberId) receive(message);
     }

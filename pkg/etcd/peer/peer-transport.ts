@@ -60,6 +60,9 @@ export class PeerTransport implements MessageTransport {
   client(peerId: bigint): Client | undefined {
     return this.#links.get(peerId)?.client;
   }
+  discardClient(peerId: bigint, client: Client): void {
+    this.#links.get(peerId)?.discardClient(client);
+  }
   send(messages: readonly Message[]): void {
     if (messages.length === 0) return;
     const byPeer = groupBy(messages, (message) => message.to);

@@ -69,6 +69,8 @@ export class RaftCore {
   transferee: MemberId = noMember;
   /** Index of the last configuration change in the log. No other may be proposed before it is applied. */
   pendingConfIndex = 0;
+  /** A forwarded configuration change that waits until this leader has applied the previous one. */
+  nextConfChange: Buffer | undefined;
   /**
    * A configuration change is applied but `applied` does not include its entry yet, so no snapshot can be sent now:
    * index and configuration would not match.
@@ -139,6 +141,7 @@ export class RaftCore {
     this.transferee = noMember;
     this.retireAt = 0;
     this.pendingConfIndex = 0;
+    this.nextConfChange = undefined;
     this.uncommittedBytes = 0;
     this.broadcastPending = false;
     this.commitUnannounced = false;
@@ -412,10 +415,9 @@ export class RaftCore {
 }
 
 /**
- * Returns an index that is certainly committed. A crash may lose the commit index, and with it configuration changes
- * that were applied already. A change is proposed only after the previous one was applied, so all but the last in a log
- * are committed. Without this a member could restart two configurations behind and win an election with a majority that
- * does not overlap the present one.
+ * Returns an index that is certainly committed. The commit index on disk may lag behind the entries. A change is
+ * proposed only after the previous one was applied, so all but the last in a log are committed. Without this a member
+ * could restart two configurations behind and win an election with a majority that does not overlap the present one.
  */
 function provenCommit(log: RaftLog): number {
   const changes = log.slice(log.firstIndex, log.lastIndex + 1).filter((entry) => entry.type === 'confChange');

@@ -30,6 +30,8 @@ export class RaftLog {
   #committed: number;
   #applied: number;
   #stable: number;
+  /** No entry after this index changes the configuration. It saves searching the log for each request. */
+  #confChangeIndexMax: number;
   /** The result of the last `slice`: the appends to all members and the write to disk mostly need the same range. */
   #range:
     | { readonly low: number; readonly high: number; readonly bytesMax: number; readonly entries: readonly Entry[] }
@@ -41,6 +43,7 @@ export class RaftLog {
     this.#committed = mark.index;
     this.#applied = mark.index;
     this.#stable = this.lastIndex;
+    this.#confChangeIndexMax = this.#entries.findLast((entry) => entry.type === 'confChange')?.index ?? 0;
     this.#entries.forEach((entry, i) => {
       assert(entry.index === mark.index + 1 + i, 'the restored log has a gap', {
         entry: entry.index,
@@ -101,9 +104,15 @@ export class RaftLog {
   }
   /** Returns true when [low, high) contains a configuration change. */
   hasConfChange(low: number, high: number): boolean {
-    for (let index = Math.max(low, this.firstIndex); index < high; index++)
-      if (this.#at(index)?.type === 'confChange') return true;
-    return false;
+    return this.firstConfChange(low, high) !== undefined;
+  }
+  /** Returns the index of the first configuration change in [low, high). */
+  firstConfChange(low: number, high: number): number | undefined {
+    const end = Math.min(high, this.#confChangeIndexMax + 1);
+    for (let index = Math.max(low, this.firstIndex); index < end; index++) {
+      if (this.#at(index)?.type === 'confChange') return index;
+    }
+    return undefined;
   }
   /**
    * Returns true when a log that ends with (index, term) is at least as up to date as ours: a later last term wins,
@@ -144,6 +153,7 @@ export class RaftLog {
       last: this.lastIndex,
     });
     this.#entries.push(entry);
+    if (entry.type === 'confChange') this.#confChangeIndexMax = entry.index;
   }
   /** Returns the highest index <= `index` whose term is <= `term`, and that term (0 when it is compacted away). */
   findConflict(index: number, term: number): LogMark {
@@ -169,9 +179,9 @@ export class RaftLog {
   stableTo(index: number, term: number): void {
     if (index > this.#stable && this.matches(index, term)) this.#stable = index;
   }
-  /** Returns the next entries to apply: committed, and on this member's disk. */
-  toApply(after: number, bytesMax: number): readonly Entry[] {
-    const high = Math.min(this.#committed, this.#stable);
+  /** Returns the next entries to apply: committed, on this member's disk, and not after `last`. */
+  toApply(after: number, bytesMax: number, last = Infinity): readonly Entry[] {
+    const high = Math.min(this.#committed, this.#stable, last);
     return after >= high ? [] : this.slice(after + 1, high + 1, bytesMax);
   }
   appliedTo(index: number): void {

@@ -1,7 +1,7 @@
 import { assert } from '../../base/assert.ts';
 import { asSet, type ConfChangeRejection } from './configuration.ts';
 import { RaftCore } from './core.ts';
-import { leadConfiguration, ownStable, propose, transferLeader } from './step-leader.ts';
+import { leadConfiguration, ownStable, propose, proposeNextConfChange, transferLeader } from './step-leader.ts';
 import { step } from './step.ts';
 import {
   noMember,
@@ -48,6 +48,8 @@ export class Raft {
   readonly #core: RaftCore;
   #handedHardState: HardState;
   #handedApply: number;
+  /** The commit index that this member would know after a power cut. */
+  #syncedCommit: number;
   /** The pending write, until it is confirmed. No other write is issued before then. */
   #outstanding: Persist | undefined;
 
@@ -55,6 +57,7 @@ export class Raft {
     this.#core = new RaftCore(options, restored);
     this.#handedHardState = { ...restored.hardState, commit: this.#core.log.committed };
     this.#handedApply = this.#core.log.applied;
+    this.#syncedCommit = this.#core.log.committed;
   }
 
   // --- input
@@ -232,7 +235,7 @@ export class Raft {
       core.outbox.length > 0 ||
       core.readStates.length > 0 ||
       (this.#outstanding === undefined && this.#needsPersist()) ||
-      this.#handedApply < Math.min(core.log.committed, core.log.stable)
+      this.#handedApply < this.#lastApplicableIndex()
     );
   }
 
@@ -249,7 +252,7 @@ export class Raft {
     const committed =
       core.unsavedSnapshot !== undefined || this.#outstanding?.snapshot !== undefined
         ? []
-        : core.log.toApply(this.#handedApply, applyBytesMax);
+        : core.log.toApply(this.#handedApply, applyBytesMax, this.#lastApplicableIndex());
     this.#handedApply = committed.at(-1)?.index ?? this.#handedApply;
     if (core.role === 'leader') core.releaseUncommitted(committed);
     const { outbox: messages, readStates } = core;
@@ -263,6 +266,7 @@ export class Raft {
     assert(persist === this.#outstanding, 'persisted another value than the outstanding one');
     this.#outstanding = undefined;
     const core = this.#core;
+    if (persist.hardState !== undefined) this.#syncedCommit = persist.hardState.commit;
     const last = persist.entries.at(-1);
     if (last !== undefined) core.log.stableTo(last.index, last.term);
     for (const message of persist.messages) if (message.to === core.id) this.step(message);
@@ -274,6 +278,7 @@ export class Raft {
     this.#core.log.appliedTo(index);
     this.#core.confAhead = false;
     this.#core.maybeLeaveJoint();
+    proposeNextConfChange(this.#core);
   }
 
   /** True when the next Ready would announce the commit index to the followers. */
@@ -382,6 +387,20 @@ export class Raft {
     return { term: this.#core.term, vote: this.#core.vote, commit: this.#core.log.committed };
   }
 
+  /**
+   * Returns the index of the first configuration change whose commit is not on disk yet. It must not take effect
+   * before that, or a restart would bring back members that may no longer exist.
+   */
+  #unsyncedConfChange(): number | undefined {
+    const { log } = this.#core;
+    return log.firstConfChange(this.#syncedCommit + 1, log.committed + 1);
+  }
+
+  #lastApplicableIndex(): number {
+    const { committed, stable } = this.#core.log;
+    return Math.min(committed, stable, (this.#unsyncedConfChange() ?? Infinity) - 1);
+  }
+
   #needsPersist(): boolean {
     const { term, vote, log, outboxAfterPersist, unsavedSnapshot } = this.#core;
     return (
@@ -389,7 +408,8 @@ export class Raft {
       log.stable < log.lastIndex ||
       unsavedSnapshot !== undefined ||
       term !== this.#handedHardState.term ||
-      vote !== this.#handedHardState.vote
+      vote !== this.#handedHardState.vote ||
+      this.#unsyncedConfChange() !== undefined
     );
   }
 
@@ -400,12 +420,12 @@ export class Raft {
     const voted = hardState.term !== before.term || hardState.vote !== before.vote;
     const entries = core.log.unstable();
     const snapshot = core.unsavedSnapshot;
-    const written = voted || ((entries.length > 0 || snapshot !== undefined) && hardState.commit !== before.commit);
+    const mustSync = voted || entries.length > 0 || snapshot !== undefined || this.#unsyncedConfChange() !== undefined;
+    const written = voted || (mustSync && hardState.commit !== before.commit);
     const persist: Persist = {
       entries,
       messages: core.outboxAfterPersist,
-      mustSync: voted || entries.length > 0 || snapshot !== undefined,
-      // The commit index alone causes no write: it is only a hint, and is written with the next entries.
+      mustSync,
       ...(written ? { hardState } : {}),
       ...(snapshot === undefined ? {} : { snapshot }),
     };

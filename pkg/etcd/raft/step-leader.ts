@@ -7,7 +7,7 @@ import { noMember, type Entry, type EntryType, type Message } from './types.ts';
 export function stepLeader(core: RaftCore, message: Message): void {
   switch (message.type) {
     case 'propose':
-      for (const entry of message.entries) propose(core, entry.type, entry.data);
+      for (const entry of message.entries) proposeForwarded(core, entry);
       return;
     case 'readIndex':
       readIndex(core, message);
@@ -39,6 +39,24 @@ export function propose(core: RaftCore, type: EntryType, data: Entry['data']): b
   }
   core.appendOwn(type, data);
   return true;
+}
+
+/**
+ * A follower with a faster disk acknowledges a configuration change before this leader has applied it. The client's
+ * next change is kept until then, because the follower would not learn that it was dropped.
+ */
+function proposeForwarded(core: RaftCore, { type, data }: Entry): void {
+  const isApplyingChange = core.log.applied < core.pendingConfIndex && core.pendingConfIndex <= core.log.committed;
+  if (type === 'confChange' && isApplyingChange) core.nextConfChange ??= data;
+  else propose(core, type, data);
+}
+
+/** Call this when an entry was applied. */
+export function proposeNextConfChange(core: RaftCore): void {
+  const data = core.nextConfChange;
+  if (data === undefined || core.log.applied < core.pendingConfIndex) return;
+  core.nextConfChange = undefined;
+  propose(core, 'confChange', data);
 }
 
 // --- reads

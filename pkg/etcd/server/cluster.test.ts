@@ -79,7 +79,7 @@ describe('membership of complete servers', () => {
     const { snapshots } = first.options;
     const { mark } = first.captureState();
     const late = { ...mark, index: mark.index + 1000 };
-    await snapshots.receive(late, [Buffer.from('from a leader that was deposed meanwhile')]);
+    await snapshots.receive(late, snapshots.format.encode({ ...first.captureState(), mark: late }));
     expect(snapshots.isEmpty).toBe(false);
     first.receive({
       type: 'snapshot',
@@ -118,8 +118,8 @@ describe('membership of complete servers', () => {
   test('a removed member is notified and stops', async () => {
     const third = servers.running.get(3n) as EtcdServer;
     await new ClusterChanges(first).remove(3n);
-    third.leave('reported by a peer');
-    await expect(third.removed).rejects.toThrow('permanently removed from the cluster');
+    third.removal.reportedBy(1n);
+    await expect(third.removal.done).rejects.toThrow('permanently removed from the cluster');
     expect(servers.peersOf.get(1n)).toEqual([2n]);
     await expect(new ClusterChanges(first).update(3n, ['http://10.0.0.9:2380'])).rejects.toThrow('member not found');
   });
@@ -128,7 +128,7 @@ describe('membership of complete servers', () => {
     await until('a leader', () => leader() !== undefined);
     const old = leader();
     await new ClusterChanges(old).remove(old.memberId);
-    await expect(old.removed).rejects.toThrow('permanently removed');
+    await expect(old.removal.done).rejects.toThrow('permanently removed');
     await servers.stop(old.memberId);
     await until('another leads', () => leader() !== undefined);
     await put(leader(), 'after');

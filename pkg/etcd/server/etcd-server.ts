@@ -27,9 +27,11 @@ import { Membership, type InitialMembers, type MemberChange } from '../snapshot/
 import { checkNow, checkRequestAccess, systemCaller } from './permissions.ts';
 import { Proposals } from './proposals.ts';
 import { RaftNode, type NodeListener, type MessageTransport } from './raft-node.ts';
+import { Removal } from './removal.ts';
 import type { RequestIds } from './request-id.ts';
 import { SnapshotSchedule } from './snapshot-schedule.ts';
 import { applyRequest, type Applied, type ReplicatedState } from './state-machine.ts';
+import { captureState, restoreState } from './state-snapshot.ts';
 
 export interface ServerLimits {
   /** The minimum number of entries between snapshots. */
@@ -75,19 +77,11 @@ export interface EtcdServerOptions {
  * followers may only be starved of CPU. Upstream also ends calls that require a leader after this time.
  */
 const quorumPatience = 3;
-/** How long a removed member keeps running, so that the others learn from it that the removal is committed. */
-const removedGraceMs = 1000;
 /**
  * The interval at which the leader checks for expired leases. The clock may be one tick late, and upstream checks every
  * 500 ms.
  */
 const leaseCheckMs = 300;
-
-/** The reason to stop a member that was removed from its cluster. Its data cannot be used any more. */
-export class RemovedError extends Error {
-  override readonly name = 'RemovedError';
-  readonly code = 'removed';
-}
 
 export interface ServerCounters {
   proposalsCommitted: number;
@@ -112,6 +106,7 @@ export class EtcdServer implements NodeListener {
   readonly state: ReplicatedState;
   readonly hub: WatchHub;
   readonly node: RaftNode;
+  readonly removal: Removal;
   readonly counters: ServerCounters = {
     proposalsCommitted: 0,
     proposalsApplied: 0,
@@ -134,9 +129,6 @@ export class EtcdServer implements NodeListener {
   #expiryTimer: Timer | undefined;
   #lastLeader: bigint = noMember;
   #stopped = false;
-  #leave: (cause: RemovedError) => void = () => undefined;
-  /** Rejects with RemovedError when this member has been removed from the cluster; it must then end. */
-  readonly removed: Promise<never>;
 
   constructor(options: EtcdServerOptions) {
     this.options = options;
@@ -153,10 +145,7 @@ export class EtcdServer implements NodeListener {
       auth: options.createRules(),
     };
     this.#ids = { cluster_id: this.state.membership.clusterId.toString(), member_id: memberId.toString() };
-    this.removed = new Promise<never>((_, reject) => {
-      this.#leave = reject;
-    });
-    this.removed.catch(() => undefined);
+    this.removal = new Removal({ memberId, membership: this.state.membership, clock, logger: options.logger });
     // Otherwise the first entries of the log add the initial members.
     if (disk.restored.snapshot.conf.voters.length > 0) this.state.membership.restore(options.initialMembers.members);
     if (disk.state !== undefined) this.#restoreState(disk.state);
@@ -210,11 +199,24 @@ export class EtcdServer implements NodeListener {
     this.node.start();
     this.#expireLater();
   }
+  /**
+   * Resolves when a started member has applied the committed entries on its disk. Before that, clients would see old
+   * data, and the permissions of that time.
+   */
+  async replayLog(): Promise<void> {
+    await this.#reads.waitForIndex(this.status.commit);
+    const isOnlyVoter = this.state.membership.voters().every(({ id }) => id === this.memberId);
+    if (!isOnlyVoter || this.state.membership.size === 0) return;
+    // The rest of the log may have been acknowledged just before a crash. An election commits it.
+    this.node.hastenElection(0);
+    await this.#reads.waitForIndex(this.options.disk.restored.entries.at(-1)?.index ?? 0);
+  }
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#expiryTimer?.cancel();
     this.#proposals.stop();
     this.#reads.stop();
+    this.removal.stop();
     await this.#snapshotting;
     await this.node.stop();
     await this.options.disk.wal.close();
@@ -289,21 +291,6 @@ export class EtcdServer implements NodeListener {
   proposeMemberChanges(changes: readonly MemberChange[]): 'accepted' | 'dropped' {
     return this.node.propose(encodeMemberChanges(changes, 'auto'), 'confChange');
   }
-  /**
-   * Stops this member because it was removed. Other members also report the removal, because this one may never receive
-   * that log entry.
-   */
-  leave(reason: string): void {
-    this.options.logger.error(
-      { member: this.memberId.toString(16), reason },
-      'this member has been removed from the cluster',
-    );
-    this.#leave(
-      new RemovedError(
-        `the member has been permanently removed from the cluster (${reason}); start a new one with an empty --data-dir after "member add"`,
-      ),
-    );
-  }
   /** Resolves when the state of this member includes everything that was acknowledged before the call. */
   linearize(): Promise<void> {
     return this.#reads.wait();
@@ -322,16 +309,8 @@ export class EtcdServer implements NodeListener {
     });
   }
   captureState(): MemberState {
-    const { store, lessor, membership, alarms, auth } = this.state;
-    return {
-      mark: { index: this.#appliedIndex, term: this.#appliedTerm, conf: this.node.raft.configuration() },
-      store: store.capture(),
-      leases: lessor.capture(),
-      auth: auth.capture(),
-      members: membership.list(),
-      removed: [...membership.removed],
-      alarms: [...alarms],
-    };
+    const mark = { index: this.#appliedIndex, term: this.#appliedTerm, conf: this.node.raft.configuration() };
+    return captureState(this.state, mark);
   }
 
   // --- NodeListener
@@ -440,10 +419,7 @@ export class EtcdServer implements NodeListener {
   }
   #membersChanged(): void {
     this.#updateTransport();
-    if (this.state.membership.isRemoved(this.memberId))
-      this.options.clock.after(removedGraceMs, () => {
-        if (!this.#stopped) this.leave('its removal was committed');
-      });
+    this.removal.membersChanged();
   }
   #updateTransport(): void {
     const { membership } = this.state;
@@ -453,18 +429,13 @@ export class EtcdServer implements NodeListener {
     );
   }
   #restoreState(state: MemberState): void {
-    const { store, lessor, membership, alarms, auth } = this.state;
+    const { store, lessor, auth } = this.state;
     const seen = store.revision;
-    store.restore(state.store);
-    this.hub.jumped(seen);
-    lessor.restore(state.leases, state.leases.length === 0 ? [] : store.leased());
-    if (lessor.primary) lessor.promote(this.options.clock.monotonicMs());
-    membership.restore(state.members, state.removed);
-    alarms.clear();
-    for (const alarm of state.alarms) alarms.add(alarm);
     // User changes that this member missed may have invalidated any session.
     if (state.auth?.revision !== auth.revision) this.options.sessions?.closedAll();
-    auth.restore(state.auth);
+    restoreState(this.state, state);
+    this.hub.jumped(seen);
+    if (lessor.primary) lessor.promote(this.options.clock.monotonicMs());
   }
   #startSnapshot(): void {
     if (this.#snapshotting !== undefined || this.#stopped) return;

@@ -13,7 +13,14 @@ const pauseMs = 50;
 export class AtLeader {
   readonly #server: EtcdServer;
   readonly #clientOf: (member: bigint) => Client | undefined;
-  constructor(server: EtcdServer, clientOf: (member: bigint) => Client | undefined) {
+  readonly #onNoResponse: (member: bigint, client: Client) => void;
+  /** `onNoResponse` is called when a call ends without a response of the member, so its connection may be broken. */
+  constructor(
+    server: EtcdServer,
+    clientOf: (member: bigint) => Client | undefined,
+    onNoResponse: (member: bigint, client: Client) => void = () => undefined,
+  ) {
+    this.#onNoResponse = onNoResponse;
     this.#server = server;
     this.#clientOf = clientOf;
   }
@@ -37,6 +44,8 @@ export class AtLeader {
         // Another member is becoming the leader: retry there.
         if (rejection !== undefined && rejection !== 'notLeader' && rejection !== 'noLeader')
           throw new EtcdError(rejection);
+        const isUnanswered = rejection === undefined && !(cause instanceof EtcdError);
+        if (isUnanswered && client !== undefined) this.#onNoResponse(leader, client);
         failure = cause;
       }
       if (clock.monotonicMs() > deadlineMs) throw new EtcdError('noLeader', undefined, { cause: failure });

@@ -57,6 +57,15 @@ export class LinearizableReads {
     });
   }
 
+  /** Resolves when the entry at `index` is applied. Rejects with stopped. */
+  waitForIndex(index: number): Promise<void> {
+    if (this.#stopped) return Promise.reject(new EtcdError('stopped'));
+    return new Promise((resolve, reject) => {
+      this.#confirmed.push({ index, waiters: [{ resolve, reject }] });
+      this.applied();
+    });
+  }
+
   onReadState(read: ReadState): void {
     const round = this.#round;
     if (round === undefined || round.context !== read.context) return;

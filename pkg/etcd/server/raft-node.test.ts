@@ -61,7 +61,7 @@ describe('RaftNode', () => {
       raft,
       clock,
       tickMs: 100,
-      wal: {} as Wal,
+      wal: { append: () => undefined, appendCommit: () => undefined } as unknown as Wal,
       transport: { send: () => undefined, setPeers: () => undefined, connectedSinceMs: () => undefined },
       listener: {
         // Applying an entry takes a millisecond here.
@@ -98,7 +98,11 @@ describe('RaftNode', () => {
       raft: memberOf([1n, 2n, 3n], entries),
       clock,
       tickMs: 100,
-      wal: { append: () => undefined, appendSnapshot: () => nextTurn().then(nextTurn) } as unknown as Wal,
+      wal: {
+        append: () => undefined,
+        appendCommit: () => undefined,
+        appendSnapshot: () => nextTurn().then(nextTurn),
+      } as unknown as Wal,
       transport: { send: () => undefined, setPeers: () => undefined, connectedSinceMs: () => undefined },
       listener: {
         apply: (entry) => {
@@ -124,28 +128,6 @@ describe('RaftNode', () => {
     await node.stop();
   });
 
-  test('a single member elects itself as soon as it has applied its configuration, without a tick', async () => {
-    const raft = memberOf([1n], [{ term: 1, index: 1, type: 'confChange', data: Buffer.from('x') }]);
-    const node = new RaftNode({
-      raft,
-      clock: new VirtualClock(),
-      tickMs: 100,
-      wal: { append: () => undefined } as unknown as Wal,
-      transport: { send: () => undefined, setPeers: () => undefined, connectedSinceMs: () => undefined },
-      listener: {
-        apply: () => undefined,
-        restore: () => undefined,
-        respondToRead: () => undefined,
-        stateChanged: () => undefined,
-      },
-    });
-    node.start();
-    node.hastenElection(0);
-    for (let turn = 0; turn < 5; turn++) await nextTurn();
-    expect(raft.role).toBe('leader');
-    await node.stop();
-  });
-
   describe('as a follower', () => {
     const tickMs = 100;
     let clock: CountingClock;
@@ -159,7 +141,7 @@ describe('RaftNode', () => {
         raft: memberOf([1n, 2n, 3n], []),
         clock,
         tickMs,
-        wal: { append: () => undefined } as unknown as Wal,
+        wal: { append: () => undefined, appendCommit: () => undefined } as unknown as Wal,
         transport: {
           send: (messages) => {
             for (const { type, to } of messages) sent.push(`${clock.monotonicMs()} ${type} ${to}`);

@@ -79,14 +79,15 @@ export class RaftNode {
   #syncing: Promise<void> | undefined;
   /** The last turn has advanced the commit index, which must be announced to the followers. */
   #announcementDue = false;
-  /** An immediate election was requested. It cannot begin until the configuration changes in the log are applied. */
-  #isElectionDue = false;
   /** Set by `stop` and by a failure: nothing is sent, written or applied any more. */
   #stopped = false;
   /** The status that was last reported to the listener. */
   #announced: Pick<RaftStatus, 'term' | 'leader' | 'role'> | undefined;
   /** Committed entries that are not applied yet; each turn applies as many as its time slice allows. */
   #toApply: Entry[] = [];
+  /** The last entry that this process has applied. */
+  #lastAppliedIndex = 0;
+  #hasFailed = false;
   #fail: (cause: Error) => void = () => undefined;
   /** Rejects on a disk failure or a bug. The member must then exit. */
   readonly failure: Promise<never>;
@@ -109,6 +110,8 @@ export class RaftNode {
     this.#stopped = true;
     this.#timer?.cancel();
     await this.#syncing;
+    this.#recordCommit(true);
+    await this.#syncing;
   }
 
   get status(): RaftStatus {
@@ -128,7 +131,6 @@ export class RaftNode {
     return this.#change((raft) => raft.transferLeader(to));
   }
   hastenElection(ticks: number): void {
-    this.#isElectionDue = ticks === 0;
     this.#change((raft) => raft.hastenElection(ticks));
   }
   reportGone(member: MemberId): boolean {
@@ -160,6 +162,7 @@ export class RaftNode {
     }
   }
   #end(cause: unknown): void {
+    this.#hasFailed = true;
     this.#stopped = true;
     this.#timer?.cancel();
     this.#fail(cause instanceof AssertionError ? withState(cause, this.raft.status()) : (cause as Error));
@@ -200,7 +203,10 @@ export class RaftNode {
     this.#timerDueMs = dueMs;
     this.#timer = atTime(clock, dueMs, () => {
       this.#timerDueMs = Infinity;
-      this.#guard(() => this.#tick());
+      this.#guard(() => {
+        this.#tick();
+        this.#recordCommit(false);
+      });
       this.#tickLater();
     });
   }
@@ -238,10 +244,6 @@ export class RaftNode {
       for (const read of ready.readStates) this.#options.listener.respondToRead(read);
       for (const entry of ready.committed) this.#toApply.push(entry);
       if (!this.#applyUntil(sliceEndMs)) break;
-      if (this.#isElectionDue && ready.committed.length > 0) {
-        this.#isElectionDue = false;
-        this.raft.hastenElection(0);
-      }
       if (!mayPersist && ready.messages.length === 0 && ready.committed.length === 0 && ready.readStates.length === 0)
         break;
     }
@@ -261,6 +263,7 @@ export class RaftNode {
       const entry = must(this.#toApply[at++], 'an entry to apply');
       listener.apply(entry);
       this.raft.applied(entry.index);
+      this.#lastAppliedIndex = entry.index;
       if (this.#stopped) break;
       // Reading the clock costs about as much as applying a small entry.
       if (at % applyBatch === 0 && clock.monotonicMs() > sliceEndMs) break;
@@ -297,6 +300,15 @@ export class RaftNode {
     if (writing !== undefined) return writing.then(written);
     written();
     return undefined;
+  }
+  /**
+   * Records the commit index of the applied entries, so that a restart applies them again without a leader. Under load
+   * this is rarely needed, because each write of entries carries that index.
+   */
+  #recordCommit(sync: boolean): void {
+    if (this.#hasFailed || this.#syncing !== undefined) return;
+    const writing = this.#options.wal.appendCommit(this.#lastAppliedIndex, sync);
+    if (writing !== undefined) void this.#runExclusively(writing);
   }
   #persisted(persist: Persist): void {
     if (this.#stopped) return;

@@ -25,6 +25,7 @@ export interface SnapshotDirectoryOptions {
 /** The snapshot files of one member, named TERM-INDEX.EXT. A file exists only when it is complete. */
 export class SnapshotDirectory {
   readonly #options: SnapshotDirectoryOptions;
+  #filesCreated = 0;
   constructor(options: SnapshotDirectoryOptions) {
     const { directory, files } = options;
     this.#options = options;
@@ -81,22 +82,30 @@ export class SnapshotDirectory {
 
   /** Writes a snapshot and resolves when it is durable. Yields to the event loop between chunks. */
   async save(state: MemberState): Promise<void> {
-    await this.receive(state.mark, this.#options.format.encode(state, true));
+    await this.#write(state.mark, this.#options.format.encode(state, true));
   }
 
-  /** Writes a snapshot from chunks. The file appears under its name only when all of them are synced. */
-  async receive(
-    mark: { readonly term: number; readonly index: number },
+  /** Writes a snapshot from another member. An incomplete or damaged one is rejected, and replaces no file. */
+  async receive(mark: SnapshotMark, chunks: Iterable<Buffer> | AsyncIterable<Buffer>): Promise<void> {
+    await this.#write(mark, chunks, (file) => this.#decode(file));
+  }
+
+  /** The file appears under its name only when all chunks are synced, and `verify` has not thrown. */
+  async #write(
+    mark: SnapshotMark,
     chunks: Iterable<Buffer> | AsyncIterable<Buffer>,
+    verify?: (file: string) => void,
   ): Promise<void> {
     const { files, directory } = this.#options;
     const target = this.#path(mark);
-    const temporary = `${target}.tmp`;
+    // A leader can repeat a snapshot while this member still waits for the first attempt.
+    const temporary = `${target}.${++this.#filesCreated}.tmp`;
     const file = files.create(temporary);
     try {
       for await (const chunk of chunks) await file.append(chunk);
       await file.sync();
       await file.close();
+      verify?.(temporary);
     } catch (cause) {
       await file.close().catch(() => undefined);
       files.remove(temporary);

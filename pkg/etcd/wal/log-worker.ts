@@ -1,3 +1,4 @@
+/* istanbul ignore file: the worker would lack the counters of a coverage run. */
 import type * as fs from 'node:fs';
 import type { MessagePort } from 'node:worker_threads';
 

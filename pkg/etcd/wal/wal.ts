@@ -168,6 +168,12 @@ export class Wal {
     return this.#write(records, sync);
   }
 
+  /** Records that the entries up to `commit`, which must be in the log, are committed. Otherwise as `append`. */
+  appendCommit(commit: number, sync: boolean): Promise<void> | undefined {
+    if (commit <= this.#hardState.commit) return undefined;
+    return this.append({ ...this.#hardState, commit }, [], sync);
+  }
+
   /** Records that the snapshot file for `mark` is durable; entries after it continue the log. */
   async appendSnapshot(mark: SnapshotMark): Promise<void> {
     await this.#runExclusively(async () => {

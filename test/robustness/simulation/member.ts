@@ -1,6 +1,7 @@
 import { must } from '../../../pkg/base/assert.ts';
 import { silentLogger } from '../../../pkg/base/log.ts';
 import { announceWhenFree, type DirectoryLock, type DirectorySockets } from '../../../pkg/etcd/directory-lock.ts';
+import { silenceMaxMs } from '../../../pkg/etcd/peer/snapshot-progress.ts';
 import type { Message, MemberId } from '../../../pkg/etcd/raft/types.ts';
 import { SeededRandom } from '../../../pkg/base/random.ts';
 import { Access } from '../../../pkg/etcd/rpc/access.ts';
@@ -296,11 +297,12 @@ export class SimMember {
     };
     observer.watchServer(this, server);
     server.node.failure.catch((cause: unknown) => this.#died(life, cause));
-    server.removed.catch(() => {
+    server.removal.done.catch(() => {
       this.removed = true;
       this.crash('process');
     });
     server.start();
+    server.replayLog().catch(() => undefined);
     watchDiskSpace(server, clock, { signal: new AbortController().signal }).catch((cause: unknown) =>
       this.#died(life, cause),
     );
@@ -333,11 +335,11 @@ export class SimMember {
     });
   }
   #hasRemoved(other: SimMember): boolean {
-    return this.process?.server.state.membership.isRemoved(other.id) === true;
+    return this.process?.server.removal.rejects(other.id) === true;
   }
   #refuse(other: SimMember): void {
     this.#environment.network.send(this.number, other.number, 'refusal', false, () =>
-      other.process?.server.leave('reported by a peer'),
+      other.process?.server.removal.reportedBy(this.id),
     );
   }
   /** A member with a corrupt disk reports it and does not start. It is then replaced. */
@@ -419,7 +421,7 @@ export class SimMember {
     const state = own.server.captureState();
     const sent: Message = { ...message, snapshot: state.mark };
     observer.sent(this, sent);
-    const deadline = world.after(3000, own.life, 'snapshot deadline', () => report(false));
+    const deadline = world.after(silenceMaxMs, own.life, 'snapshot deadline', () => report(false));
     const answer = (arrived: boolean): void =>
       network.call(
         to.number,

@@ -28,6 +28,5 @@ export async function takeSnapshot(
   const mark = message.snapshot;
   if (mark === undefined) return;
   await process.snapshots.receive(mark, chunks);
-  process.snapshots.load(mark);
   process.server.receive(message);
 }

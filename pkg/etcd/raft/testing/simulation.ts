@@ -383,13 +383,10 @@ export class Simulation {
   }
   #drawChange(conf: ConfState): string {
     if (conf.votersOutgoing.length > 0) return '';
-    if (this.#chance(0.5)) {
-      // Keeps at least two voters.
-      const kinds = conf.voters.length > 2 ? ['addVoter', 'addLearner', 'remove'] : ['addVoter'];
-      return `${this.#pick(kinds)} ${this.#pick(memberIds)}`;
-    }
+    if (this.#chance(0.5))
+      return `${this.#pick(['addVoter', 'addVoter', 'addLearner', 'remove'])} ${this.#pick(memberIds)}`;
     const target = memberIds.filter(() => this.#chance(0.5));
-    if (target.length < 2) return '';
+    if (target.length === 0) return '';
     const removed = conf.voters
       .filter((id) => !target.includes(id))
       .map((id) => `${this.#pick(['remove', 'addLearner'])} ${id}`);

@@ -102,6 +102,7 @@ export class Servers {
     this.running.set(id, server);
     enforceQuotaOnApply(server);
     server.start();
+    await server.replayLog();
     return server;
   }
   #sessionsOf(id: bigint): Sessions {
