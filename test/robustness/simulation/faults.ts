@@ -30,6 +30,8 @@ const kinds = {
   damageDisk,
   deposedSender,
   secondProcess,
+  cleanRestart,
+  crashWhileStarting,
 } as const satisfies Record<string, Fault>;
 export type FaultKind = keyof typeof kinds;
 export const faultKinds = Object.keys(kinds) as FaultKind[];
@@ -43,8 +45,6 @@ export class Faults {
   readonly #enabled: readonly FaultKind[];
   readonly #meanMs: number;
   readonly counts = new Map<FaultKind, number>();
-  /** Members whose removal was proposed, whether it was applied or not. */
-  readonly leaving = new Set<bigint>();
   /** The time at which each member was last resumed. */
   readonly resumedAt = new Map<SimMember, number>();
   #over = false;
@@ -104,7 +104,7 @@ export class Faults {
   /** Replaces members that do not start, as long as there are any. */
   #replace(): void {
     this.world.after(500, this.world.root, 'replace', () => {
-      replaceLost(this.cluster, this.leaving);
+      replaceLost(this.cluster);
       if (!this.#over) {
         for (const member of this.cluster.members)
           if (!member.joined && isKnown(this.cluster, member)) {
@@ -117,7 +117,7 @@ export class Faults {
   }
   /** Starts the members that are down, and those that were added although the response to the proposal was lost. */
   revive(): void {
-    replaceLost(this.cluster, this.leaving);
+    replaceLost(this.cluster);
     for (const member of this.cluster.members) member.joined ||= isKnown(this.cluster, member);
     for (const member of this.cluster.members) if (!member.removed && member.joined) member.start();
   }
@@ -197,6 +197,18 @@ function crash(faults: Faults, member: SimMember | undefined, kind: 'process' | 
   faults.until(20, 3000, () => {
     if (!member.removed) member.start();
   });
+}
+function cleanRestart(_cluster: Cluster, faults: Faults): void {
+  crash(faults, faults.running(), 'stop');
+}
+/** Ends a process while it repairs and replays the log of the previous one. */
+function crashWhileStarting({ world }: Cluster, faults: Faults): void {
+  const member = faults.running();
+  if (member === undefined) return;
+  const crashKinds = ['process', 'power'] as const;
+  member.crash(world.pick(crashKinds));
+  member.start();
+  faults.until(0, world.pick([2, 20]), () => crash(faults, member, world.pick(crashKinds)));
 }
 /** Simulates a pod replacement: the new process starts before the old one has exited. */
 function secondProcess({ world }: Cluster, faults: Faults): void {
@@ -299,7 +311,6 @@ function blockIncoming(cluster: Cluster, faults: Faults): void {
   });
 }
 function damageDisk(cluster: Cluster, faults: Faults): void {
-  if (faults.leaving.size > 0 && cluster.members.some((one) => faults.leaving.has(one.id) && !one.removed)) return;
   const member = damageFiles(cluster, faults.running());
   faults.until(20, 1000, () => member?.start());
 }

@@ -1,30 +1,20 @@
+import type { EtcdServer } from '../../../pkg/etcd/server/etcd-server.ts';
 import type { Cluster } from './cluster.ts';
-import { isKnown, propose, type Changing } from './member-changes.ts';
+import { propose, type Changing } from './member-changes.ts';
 import type { SimMember } from './member.ts';
 
 /**
  * Corrupts or removes a member's files before it restarts. It must either start with everything that it acknowledged,
- * or refuse to start. Only one member is affected at a time.
+ * or refuse to start.
  */
 export function damageFiles(cluster: Cluster, member: SimMember | undefined): SimMember | undefined {
   const { world } = cluster;
-  const leader = cluster.leader?.process?.server;
-  const known = leader?.state.membership.list() ?? [];
-  // During a replacement both configurations need a quorum, and the old one already lacks a member.
-  const isChanging = leader?.node.raft.configuration().votersOutgoing.length !== 0;
-  const voters = known.filter((one) => !one.isLearner).length;
-  const here = cluster.members.filter((one) => one.joined && !one.removed);
-  // A member that does not know of a removal still counts the removed member, so it needs all the others.
-  const isMembershipKnown = here.every((one) => cluster.observer.hasSyncedMembership(one));
-  if (
-    member === undefined ||
-    isChanging ||
-    !isMembershipKnown ||
-    here.some((one) => one.process === undefined) ||
-    here.length !== known.length ||
-    voters < 3
-  )
-    return undefined;
+  if (member === undefined) return undefined;
+  // A second lost member usually ends the cluster, and the rest of the run then tests little.
+  const mayLackMember = cluster.members.some(
+    (other) => other.disk.isDamaged && !other.removed && other.process === undefined,
+  );
+  if (mayLackMember && world.chance(0.9)) return undefined;
   member.crash('process');
   const { paths } = member.disk;
   const folder = '/data/member';
@@ -81,11 +71,10 @@ export function lateSnapshots(cluster: Cluster, later: Changing['until']): void 
 }
 
 /** Replaces a member that does not start, as its error message advises: remove it, then add a new one. */
-export function replaceLost(cluster: Cluster, leaving: Set<bigint>): void {
+export function replaceLost(cluster: Cluster): void {
   for (const lost of cluster.members.filter((one) => one.isLost && !one.removed)) {
     if (cluster.leader?.process === undefined) return;
-    leaving.add(lost.id);
-    if (isKnown(cluster, lost)) {
+    if (!cluster.leader.process.server.state.membership.isRemoved(lost.id)) {
       propose(cluster, { kind: 'remove', id: lost.id });
       continue;
     }
@@ -94,4 +83,31 @@ export function replaceLost(cluster: Cluster, leaving: Set<bigint>): void {
     const member = { id: added.id, name: '', peerUrls: [cluster.peerUrl(added)], clientUrls: [], isLearner: false };
     propose(cluster, { kind: 'add', member, learnersMax: 1 });
   }
+}
+
+/**
+ * Reports whether destroyed disks have cost the cluster its quorum, after which Raft promises safety but no progress.
+ * Progress is promised if a member with the most recent log is a voter, and a majority of the voters that it knows runs.
+ */
+export function hasLostQuorum(cluster: Cluster): boolean {
+  if (!cluster.members.some((member) => member.isLost)) return false;
+  const servers = cluster.members.flatMap((member) => member.process?.server ?? []);
+  const running = new Set(servers.map((server) => server.memberId));
+  const hasMajority = (voters: readonly bigint[]): boolean =>
+    voters.length === 0 || voters.filter((id) => running.has(id)).length > voters.length / 2;
+  // A member that has not learned of the newest configuration can be elected, but then applies it.
+  const newest = servers.toSorted((a, b) => b.appliedIndex - a.appliedIndex)[0]?.node.raft.configuration();
+  if (newest === undefined || !hasMajority(newest.voters) || !hasMajority(newest.votersOutgoing)) return true;
+  return !servers.some((candidate) => {
+    const { voters, votersOutgoing } = candidate.node.raft.configuration();
+    const electors = servers.filter(({ memberId }) => voters.includes(memberId) || votersOutgoing.includes(memberId));
+    const isElectable = electors.includes(candidate) && electors.every((other) => isUpToDate(candidate, other));
+    return isElectable && hasMajority(voters) && hasMajority(votersOutgoing);
+  });
+}
+
+function isUpToDate(candidate: EtcdServer, voter: EtcdServer): boolean {
+  const lastTerm = ({ node, status }: EtcdServer): number => node.raft.termOf(status.lastIndex) ?? 0;
+  if (lastTerm(candidate) !== lastTerm(voter)) return lastTerm(candidate) > lastTerm(voter);
+  return candidate.status.lastIndex >= voter.status.lastIndex;
 }

@@ -4,8 +4,6 @@ import type { SimMember } from './member.ts';
 
 /** The part of the fault injector that membership changes need. */
 export interface Changing {
-  /** Members whose removal was proposed, whether it was applied or not. */
-  readonly leaving: Set<bigint>;
   until(lowMs: number, highMs: number, work: () => void): void;
 }
 
@@ -40,44 +38,20 @@ export function addMember(cluster: Cluster, faults: Changing): void {
     },
   );
 }
-/** A member with corrupt files may be lost, so no other member may be removed while it is down. */
-function mayLack(cluster: Cluster): boolean {
-  return cluster.members.some((one) => one.disk.isDamaged && !one.removed && one.process === undefined);
-}
-/**
- * Removes a member, but never one of two voters: the remaining one might never learn that the removal is committed.
- * Pending removals count as done.
- */
-export function removeMember(cluster: Cluster, { leaving }: Changing): void {
-  if (mayLack(cluster)) return;
-  const known = cluster.leader?.process?.server.state.membership.list() ?? [];
-  const here = cluster.members.filter(
-    (member) => member.joined && !member.removed && known.some((one) => one.id === member.id),
-  );
-  const staying = known.filter((one) => !one.isLearner && !leaving.has(one.id)).length;
-  const target = here.find((member) => leaving.has(member.id)) ?? (staying > 2 ? cluster.world.pick(here) : undefined);
-  if (target === undefined) return;
-  leaving.add(target.id);
-  propose(cluster, { kind: 'remove', id: target.id });
+/** Removes any member. The server itself refuses to remove the last voter. */
+export function removeMember(cluster: Cluster): void {
+  const members = cluster.leader?.process?.server.state.membership.list() ?? [];
+  if (members.length > 0) propose(cluster, { kind: 'remove', id: cluster.world.pick(members).id });
 }
 /** Replaces a member in one step, through a joint configuration. */
-export function replaceMember(cluster: Cluster, faults: Changing): void {
+export function replaceMember(cluster: Cluster): void {
   const leader = cluster.leader?.process;
-  const known = leader?.server.state.membership.list() ?? [];
-  const leaving = cluster.members.filter((member) =>
-    known.some((one) => one.id === member.id && !one.isLearner && !faults.leaving.has(one.id)),
-  );
-  if (
-    leader === undefined ||
-    leader.life.paused ||
-    mayLack(cluster) ||
-    leaving.length < 3 ||
-    cluster.members.length >= cluster.initialMembers + 2
-  )
-    return;
+  if (leader === undefined || leader.life.paused || cluster.members.length >= cluster.initialMembers + 2) return;
+  const voters = leader.server.state.membership.voters();
+  // The replaced member stops during the joint configuration, which still needs a majority of the previous voters.
+  if (voters.length < 3) return;
   const added = cluster.prepareMember();
-  const { id } = cluster.world.pick(leaving);
-  faults.leaving.add(id);
+  const { id } = cluster.world.pick(voters);
   cluster.world.enter(leader.life, 'member replace', () => {
     leader.server.proposeMemberChanges([
       {

@@ -25,10 +25,8 @@ export class ClusterObserver implements Observer {
   readonly #effects: ModelEffect[] = [{ revision: 1, events: [], refused: false }];
   readonly #members = new Map<number, string>();
   readonly #requests = new Map<string, number>();
-  /** The index of the last membership change in any log. */
-  #lastChangeIndex = 0;
-  /** The commit index of each member at its last sync. */
-  readonly #syncedCommits = new Map<SimMember, number>();
+  /** The index of the last membership change that each member has applied. */
+  readonly #appliedChanges = new Map<SimMember, number>();
   restores = 0;
   snapshots = 0;
   constructor(world: World, safety: Safety, model: Model, leases: LeaseChecks) {
@@ -46,20 +44,11 @@ export class ClusterObserver implements Observer {
     this.#safety.booted(member.id, disk.restored);
     if (disk.state !== undefined) this.#compareState(member, disk.state, 'snapshot-whole', 'found on its disk');
   }
-  /** Reports whether the member would still know after a power cut that the last membership change is committed. */
-  hasSyncedMembership(member: SimMember): boolean {
-    return (this.#syncedCommits.get(member) ?? 0) >= this.#lastChangeIndex;
-  }
-  watchDisk(member: SimMember, { wal, restored }: OpenedDisk): void {
-    let { commit } = restored.hardState;
+  watchDisk(member: SimMember, { wal }: OpenedDisk): void {
     const append = wal.append.bind(wal);
     wal.append = async (hardState, entries, sync) => {
       this.#safety.writing(member.id, entries, hardState);
-      for (const { type, index } of entries)
-        if (type === 'confChange') this.#lastChangeIndex = Math.max(this.#lastChangeIndex, index);
       await append(hardState, entries, sync);
-      commit = hardState?.commit ?? commit;
-      if (sync) this.#syncedCommits.set(member, commit);
       this.#safety.written(member.id, entries, hardState);
     };
     const appendSnapshot = wal.appendSnapshot.bind(wal);
@@ -69,6 +58,13 @@ export class ClusterObserver implements Observer {
     };
   }
   watchServer(member: SimMember, server: EtcdServer): void {
+    const appliedChange = this.#appliedChanges.get(member) ?? 0;
+    if (server.status.commit < appliedChange) {
+      this.#world.fail(
+        'membership-kept',
+        `member ${member.number} had applied the membership change ${appliedChange}, but restarted with commit index ${server.status.commit}`,
+      );
+    }
     let events: Version[] = [];
     const commit = server.hub.commit.bind(server.hub);
     server.hub.commit = (revision, versions) => {
@@ -155,6 +151,7 @@ export class ClusterObserver implements Observer {
     if (entry.type === 'confChange') this.#compareMembers(member, entry.index, server);
   }
   #compareMembers(member: SimMember, index: number, server: EtcdServer): void {
+    this.#appliedChanges.set(member, Math.max(index, this.#appliedChanges.get(member) ?? 0));
     const { membership } = server.state;
     const now = `${membership
       .list()

@@ -1,5 +1,6 @@
 import { Cluster } from './cluster.ts';
 import { faultKinds, Faults, type FaultKind } from './faults.ts';
+import { hasLostQuorum } from './file-faults.ts';
 import { checkLinearizable } from './linearizability.ts';
 import type { Tampering } from './member.ts';
 import { playRestores } from './restores.ts';
@@ -78,7 +79,7 @@ export function runSeed(
 }
 
 function makeCluster(world: World, tampering: Tampering): Cluster {
-  const initialMembers = world.chance(0.7) ? 3 : 5;
+  const initialMembers = world.pick([3, 3, 3, 3, 3, 3, 1, 2, 5, 5]);
   const snapshotCount = world.pick([8, 20, 60, 10_000]);
   return new Cluster(world, {
     initialMembers,
@@ -116,9 +117,12 @@ function play(world: World, cluster: Cluster, faults: Faults): void {
   const calmSince = world.now;
   runUntil(world, cluster, () => world.now >= calmSince + 1500);
   cluster.quiet = true;
-  converge(world, cluster, faults);
-  settle(world, cluster, world.now + calmMs);
-  finish(world, cluster, calmSince);
+  if (converge(world, cluster, faults) === 'converged') {
+    settle(world, cluster, world.now + calmMs);
+    for (const watcher of cluster.watchers) watcher.checks.finish();
+    cluster.leases.finish(calmSince);
+  }
+  finish(world, cluster);
 }
 
 /**
@@ -149,7 +153,7 @@ function runUntil(world: World, cluster: Cluster, done: () => boolean): void {
  * Checks that without faults the members elect a leader, accept a write and reach the same state. Members that ended
  * because of their disk are restarted.
  */
-function converge(world: World, cluster: Cluster, faults: Faults): void {
+function converge(world: World, cluster: Cluster, faults: Faults): 'converged' | 'quorumLost' {
   const until = world.now + convergeMaxMs;
   const write: { state: 'no' | 'asked' | 'yes' } = { state: 'no' };
   let nextLook = world.now;
@@ -169,7 +173,8 @@ function converge(world: World, cluster: Cluster, faults: Faults): void {
         },
       );
     }
-    if (write.state === 'yes' && cluster.agrees()) return;
+    if (write.state === 'yes' && cluster.agrees()) return 'converged';
+    if (world.now > until && hasLostQuorum(cluster)) return 'quorumLost';
     if (world.now > until)
       throw new Violation(
         'converges',
@@ -178,10 +183,8 @@ function converge(world: World, cluster: Cluster, faults: Faults): void {
   }
 }
 
-function finish(world: World, cluster: Cluster, calmSince: number): void {
+function finish(world: World, cluster: Cluster): void {
   for (const member of cluster.members) cluster.observer.compareNow(member);
-  for (const watcher of cluster.watchers) watcher.checks.finish();
-  cluster.leases.finish(calmSince);
   world.enter(world.root, 'end', () => undefined);
   const verdict = checkLinearizable(cluster.kv.flatMap((client) => client.history));
   if (verdict.kind === 'violated') throw new Violation('linearizable', verdict.explanation);
@@ -208,6 +211,10 @@ function figuresOf(cluster: Cluster, faults: Faults | undefined): Record<string,
     refused: sum(cluster.guests.map((guest) => guest.refused)),
     newcomers: cluster.members.filter((member) => member.joined).length - cluster.initialMembers,
     removed: cluster.members.filter((member) => member.removed).length,
+    shrunkToOneVoter: Number(
+      cluster.initialMembers > 1 && cluster.leader?.process?.server.state.membership.voters().length === 1,
+    ),
+    quorumLost: Number(hasLostQuorum(cluster)),
     restores: cluster.observer.restores,
     snapshots: cluster.observer.snapshots,
     ...Object.fromEntries(counts),

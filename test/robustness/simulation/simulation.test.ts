@@ -34,9 +34,11 @@ describe('simulation', () => {
     expect(failure).toBeUndefined();
   });
 
-  test('no disk is destroyed while a member still needs it for the quorum of the previous membership', async () => {
-    const { failure } = await outsideMicrotasks(() => runSeed(500_093_296));
-    expect(failure).toBeUndefined();
+  test('clusters shrink to one voter, and no restart undoes that', async () => {
+    const faults = ['removeMember', 'everybodyDown', 'cleanRestart'] as const;
+    const results = await outsideMicrotasks(() => [1, 2, 3, 4, 5].map((seed) => runSeed(seed, { faults })));
+    expect(results.flatMap(({ failure }) => failure ?? [])).toEqual([]);
+    expect(results.some(({ figures }) => figures['shrunkToOneVoter'] === 1)).toBe(true);
   });
 
   test('two runs of one seed have the same steps, and two seeds do not', async () => {

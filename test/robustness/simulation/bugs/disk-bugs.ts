@@ -31,6 +31,23 @@ export const diskBugs: readonly Bug[] = [
       }),
   },
   {
+    name: 'records the commit of a membership change only with later entries',
+    rules: ['membership-kept'],
+    seedsMax: 100,
+    faults: ['removeMember', 'addMember', 'everybodyDown'],
+    install: () =>
+      tamper({
+        wal: ({ wal, restored }) => {
+          const append = wal.append.bind(wal);
+          let { commit } = restored.hardState;
+          wal.append = (hardState, entries, sync) => {
+            if (entries.length > 0) commit = hardState?.commit ?? commit;
+            return append(hardState && { ...hardState, commit }, entries, sync);
+          };
+        },
+      }),
+  },
+  {
     name: 'accepts a log whose tail is lost',
     rules: ['promise-kept', 'leader-completeness', 'committed-stays', 'applied-in-order'],
     seedsMax: 20,
