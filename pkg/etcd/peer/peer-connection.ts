@@ -9,20 +9,20 @@ import { decodeReply, encodePeerFrame, type PeerFrame, type PeerReply } from '..
  * retry, so a new connection is faster.
  */
 const connectTimeoutMs = 2000;
-/**
- * Once connected, the peer's process must respond, and it may be starved of CPU. Another attempt would cost it another
- * TLS handshake.
- */
-const welcomeTimeoutMs = 30_000;
 
-/** refused: no process listens on the port. unreachable: no response, or the connection broke. */
-export type ConnectionEnd = PeerRejection | 'refused' | 'unreachable';
+/**
+ * refused: no process listens on the port. unreachable: no response, or the connection broke. silent: the connection
+ * was accepted, but got no response.
+ */
+export type ConnectionEnd = PeerRejection | 'refused' | 'unreachable' | 'silent';
 
 export interface PeerConnectionOptions {
   readonly url: string;
   readonly dial: (url: string) => Socket;
   readonly hello: PeerFrame;
   readonly clock: Clock;
+  /** How long the peer's process may take to respond, once connected. */
+  readonly welcomeTimeoutMs: number;
   /** The peer has accepted the connection. */
   readonly onWelcome: () => void;
   /** Called for every later reply of the peer. */
@@ -43,7 +43,7 @@ export class PeerConnection {
   /** Throws when the certificates cannot be read. */
   constructor(options: PeerConnectionOptions) {
     this.#options = options;
-    const { url, dial, hello, clock } = options;
+    const { url, dial, hello, clock, welcomeTimeoutMs } = options;
     const socket = dial(url);
     this.#socket = socket;
     options.onSocket(socket);
@@ -56,10 +56,7 @@ export class PeerConnection {
       if (this.#ended) return;
       this.#timer.cancel();
       this.#timer = clock.after(welcomeTimeoutMs, () =>
-        this.#end(
-          'unreachable',
-          new Error(`${url} accepts connections, but has not responded for ${welcomeTimeoutMs} ms`),
-        ),
+        this.#end('silent', new Error(`${url} accepts connections, but has not responded for ${welcomeTimeoutMs} ms`)),
       );
     });
     socket.on('data', (chunk: Buffer) => {

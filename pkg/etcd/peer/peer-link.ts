@@ -30,6 +30,11 @@ const pingAlongMs = 1600;
 const quietPingMs = 10_000;
 /** The minimum delay before retrying a peer that refused the connection. */
 const refusedPauseMs = 2000;
+/**
+ * A new connection may be silent for as long as with upstream. The time doubles with each attempt, because the peer may
+ * be starved of CPU, and each attempt costs it another TLS handshake.
+ */
+const welcomeTimeoutMs = { first: 5000, most: 30_000 };
 
 export interface PeerLinkOptions {
   readonly identity: PeerIdentity;
@@ -85,6 +90,7 @@ export class PeerLink {
   #isQuiet = true;
   readonly #closing = new AbortController();
   #attempt = 0;
+  #welcomeTimeoutMs = welcomeTimeoutMs.first;
   /** The state that was last logged for this peer, so that repetitions are not logged. */
   #loggedState = '';
   constructor(options: PeerLinkOptions) {
@@ -130,6 +136,8 @@ export class PeerLink {
         url,
         dial,
         clock,
+        // A failed attempt ends the present connection too, which a peer that only lacks CPU time should keep.
+        welcomeTimeoutMs: this.connected ? welcomeTimeoutMs.most : this.#welcomeTimeoutMs,
         hello: {
           kind: 'hello',
           clusterId: identity.clusterId,
@@ -205,6 +213,7 @@ export class PeerLink {
     this.#url = url;
     this.#connectedSinceMs = this.#options.clock.monotonicMs();
     this.#backoff.reset();
+    this.#welcomeTimeoutMs = welcomeTimeoutMs.first;
     this.#loggedState = 'connected';
     this.#options.logger.info({ peer: this.#options.peerId.toString(16) }, 'connected to peer');
     this.#ping(connection);
@@ -262,6 +271,7 @@ export class PeerLink {
   }
   #ended(connection: PeerConnection, reason: ConnectionEnd, err: Error): void {
     if (this.#closing.signal.aborted) return;
+    if (reason === 'silent') this.#welcomeTimeoutMs = Math.min(2 * this.#welcomeTimeoutMs, welcomeTimeoutMs.most);
     const wasNext = connection === this.#next;
     if (wasNext) this.#next = undefined;
     // When the new connection fails, the old one is dead too. When only the old one ends, the new one may still
@@ -271,7 +281,7 @@ export class PeerLink {
   }
   #retry(reason: ConnectionEnd | 'certificate', err: Error): void {
     const { logger, peerId, urls, clock, onProcessEnded } = this.#options;
-    const state = reason === 'refused' ? 'unreachable' : reason;
+    const state = reason === 'refused' || reason === 'silent' ? 'unreachable' : reason;
     if (this.#loggedState !== state)
       logger.warn(
         { peer: peerId.toString(16), urls, reason: state, err: err.message },
