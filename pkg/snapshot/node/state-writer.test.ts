@@ -31,7 +31,17 @@ const snapshotOf = (greeting: string, renewals: number): Snapshot =>
       '/registry/leases',
       {
         ...resource('leases.coordination.k8s.io', 'Lease'),
-        items: new Map([['l', { object: { metadata: { name: 'l', namespace: 'default' }, spec: { renewals } } }]]),
+        items: new Map([
+          [
+            'l',
+            {
+              object: {
+                metadata: { name: 'l', namespace: 'default' },
+                spec: { renewTime: `2026-01-01T00:00:0${renewals}.000000Z` },
+              },
+            },
+          ],
+        ]),
       },
     ],
   ]) as unknown as Snapshot;

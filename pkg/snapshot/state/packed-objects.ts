@@ -1,5 +1,6 @@
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { getHeapStatistics } from 'node:v8';
 import { createGzip, gunzipSync, gzipSync } from 'node:zlib';
 import { readJson } from '../../api/decode/json-text.ts';
@@ -27,8 +28,7 @@ const runLength = 16;
 interface Run {
   readonly type: JsonObject;
   readonly objects: JsonObject[];
-  /** Leases change every few seconds, and a restart resets them. */
-  readonly isHeartbeat: boolean;
+  readonly isLease: boolean;
 }
 
 /** Depends on the key alone, so that a new or deleted object changes only its own run. */
@@ -47,7 +47,7 @@ function runsOf(snapshot: MemorySnapshot): ReadonlyMap<string, Run> {
     let run: Run | undefined;
     for (const [key, { object }] of items) {
       if (run === undefined || startsRun(key)) {
-        run = { type, objects: [], isHeartbeat: resource.name === 'leases.coordination.k8s.io' };
+        run = { type, objects: [], isLease: resource.name === 'leases.coordination.k8s.io' };
         runs.set(`${resource.prefix} ${key}`, run);
       }
       run.objects.push(object);
@@ -64,6 +64,19 @@ function isSameObject(one: JsonValue | undefined, other: JsonValue | undefined, 
   return (
     keys.length === Object.keys(other).length && keys.every((key) => isSameObject(one[key], other[key], levels - 1))
   );
+}
+
+/** Returns a Lease without the fields that each renewal changes. */
+function withoutRenewal({ metadata, spec }: JsonObject): JsonObject {
+  return {
+    metadata: { ...(metadata as JsonObject), resourceVersion: null, managedFields: null },
+    spec: { ...(spec as JsonObject), renewTime: null },
+  };
+}
+
+/** Renewals come every few seconds, and their holders repeat them after a restart. */
+function isOnlyRenewed(run: Run, before: Run | undefined): boolean {
+  return run.isLease && isDeepStrictEqual(run.objects.map(withoutRenewal), before?.objects.map(withoutRenewal));
 }
 
 function isSameRun(one: Run, other: Run | undefined): boolean {
@@ -96,11 +109,14 @@ async function compress(run: Run): Promise<Buffer> {
 export class ObjectPacker {
   #packed = new Map<string, Run & { readonly bytes: Buffer }>();
 
-  /** Whether anything but Leases differs from the last packed snapshot. */
+  /** Whether anything but the renewal of a Lease differs from the last packed snapshot. */
   hasChanged(snapshot: MemorySnapshot): boolean {
-    const runs = [...runsOf(snapshot)].filter(([, run]) => !run.isHeartbeat);
-    const before = [...this.#packed.values()].filter((run) => !run.isHeartbeat);
-    return runs.length !== before.length || runs.some(([key, run]) => !isSameRun(run, this.#packed.get(key)));
+    const runs = runsOf(snapshot);
+    if (runs.size !== this.#packed.size) return true;
+    return [...runs].some(([key, run]) => {
+      const before = this.#packed.get(key);
+      return !isSameRun(run, before) && !isOnlyRenewed(run, before);
+    });
   }
 
   /** Returns the parts of `objects.json.gz`. */
