@@ -1,4 +1,6 @@
 import { OptionError } from '../base/options.ts';
+import { SnapshotError } from './snapshot/member-state.ts';
+import { WalError } from './wal/errors.ts';
 
 /** Turns errors of the operating system into messages that name the flag to change. */
 
@@ -18,6 +20,10 @@ const fileReasons: Readonly<Record<string, string>> = {
   EIO: 'I/O error; check the disk, or replace this member',
 };
 
+export function isDamagedData(cause: unknown): cause is WalError | SnapshotError {
+  return (cause instanceof WalError || cause instanceof SnapshotError) && cause.code === 'corrupt';
+}
+
 /**
  * Runs `open`, which reads a member's files. Throws OptionError with the path and reason on a system error, so that
  * unreadable files are never mistaken for missing ones.
@@ -26,6 +32,9 @@ export async function openMemberFiles<T>(dataDirectory: string, open: () => Prom
   try {
     return await open();
   } catch (cause) {
+    if (isDamagedData(cause)) {
+      cause.message += `; restore this member from the others, or run "coxswain etcdutl recover --data-dir=${dataDirectory}"`;
+    }
     const reason = fileReasons[codeOf(cause)];
     const { path: file } = cause as NodeJS.ErrnoException;
     if (reason === undefined || file === undefined) throw cause;

@@ -24,10 +24,7 @@ export function identityInLog(files: FileSystem, walDirectory: string): WalIdent
   const metadata = records.find((record) => record.kind === 'metadata');
   if (metadata !== undefined) return { clusterId: metadata.clusterId, memberId: metadata.memberId };
   if (first.number === 0 && later.length === 0 && records.length === 0) return undefined;
-  throw new WalError(
-    'corrupt',
-    `${first.path} does not name the member that it belongs to: its beginning is lost; restore this member from the others`,
-  );
+  throw new WalError('corrupt', `${first.path} does not name the member that it belongs to: its beginning is lost`);
 }
 
 /**

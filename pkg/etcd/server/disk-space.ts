@@ -59,10 +59,10 @@ export async function watchDiskSpace(
     check();
     wake();
   });
-  // The disk may have been full when this member last stopped.
+  // Any other alarm from before the start is that of the quota or of an administrator, and stays.
   void server.linearize().then(
     () => {
-      isOver ||= !wasFull && hasAlarm(server);
+      isOver ||= wal.wasFullAtLastStop && !wasFull && hasAlarm(server);
       if (isOver) wake();
     },
     () => undefined,

@@ -65,7 +65,7 @@ async function openLog(
     if (!snapshots.isEmpty)
       throw new WalError(
         'corrupt',
-        `${dataDirectory} contains snapshots but ${directory} contains no log: set --wal-dir to its previous value, or restore it from the others`,
+        `${dataDirectory} contains snapshots but ${directory} contains no log: set --wal-dir to its previous value`,
       );
     if (!options.mayBootstrap) throw new WalError('corrupt', `${dataDirectory} contains no data of a member`);
     const wal = await Wal.create(walOptions);
@@ -92,17 +92,17 @@ async function openLog(
   if (state === undefined && !snapshots.isEmpty && (entries[0]?.index ?? 1) !== 1)
     throw new SnapshotError(
       'corrupt',
-      `${directory} refers to none of the snapshots in ${dataDirectory}: the two do not belong together; restore it from the others`,
+      `${directory} refers to none of the snapshots in ${dataDirectory}: the two do not belong together`,
     );
   if ((entries[0]?.index ?? snapshot.index + 1) !== snapshot.index + 1)
     throw new WalError(
       'corrupt',
-      `${directory}: the log begins at entry ${entries[0]?.index}, and the snapshot before it ends at ${snapshot.index}; restore this member from the others`,
+      `${directory}: the log begins at entry ${entries[0]?.index}, and the snapshot before it ends at ${snapshot.index}`,
     );
   if (content.hardState.commit > lastIndex)
     throw new WalError(
       'corrupt',
-      `${directory}: the log ends at entry ${lastIndex}, but entries up to ${content.hardState.commit} were committed: its end is lost; restore this member from the others`,
+      `${directory}: the log ends at entry ${lastIndex}, but entries up to ${content.hardState.commit} were committed: its end is lost`,
     );
   logger.info(
     { snapshot: snapshot.index, entries: entries.length, term: content.hardState.term },

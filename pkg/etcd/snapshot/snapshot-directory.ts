@@ -72,11 +72,19 @@ export class SnapshotDirectory {
         this.#options.logger.error({ err, file: file.path }, 'failed to read snapshot; trying an older one');
       }
     }
-    if (found.length > 0)
-      throw new SnapshotError(
-        'corrupt',
-        `no snapshot in ${this.#options.directory} can be read; restore this member from the others`,
-      );
+    if (found.length > 0) throw new SnapshotError('corrupt', `no snapshot in ${this.#options.directory} can be read`);
+    return undefined;
+  }
+
+  /** Loads the newest undamaged snapshot, even if the log has lost its record. */
+  salvage(): MemberState | undefined {
+    for (const file of this.#list().reverse()) {
+      try {
+        return this.#decode(file.path);
+      } catch (cause) {
+        if (!(cause instanceof SnapshotError)) throw cause;
+      }
+    }
     return undefined;
   }
 

@@ -7,6 +7,7 @@ import { databaseStatus } from '../snapshot/database-status.ts';
 import { humanBytes } from '../ctl/go-format.ts';
 import { hashOptions, restoreOptions, statusOptions } from './options.ts';
 import { formatColumns, outputFormats, type PrintedValue, type OutputFormat } from './print.ts';
+import { recover, recoverOptions } from './recover.ts';
 import { CommandError, openSnapshotFile } from './snapshot-file.ts';
 import { restoreSnapshot } from './snapshot-restore.ts';
 
@@ -39,6 +40,12 @@ export const etcdutlCommands: Readonly<Record<string, UtilityCommand>> = {
     description: "Print the hash of a snapshot's history, as HashKV does for a running member.",
     rows: hashOptions,
     run: printHash,
+  },
+  recover: {
+    usage: '--data-dir DIR[,DIR...]',
+    description: 'Recover the last consistent state of a cluster whose files are damaged, and keep those files.',
+    rows: recoverOptions,
+    run: recover,
   },
   version: {
     usage: '',

@@ -201,6 +201,14 @@ export function wasDurable(bytes: Buffer, at: number, sequence: number): boolean
   return false;
 }
 
+/** Returns the position of the first valid frame header at or after `from`. */
+export function nextFrameOffset(bytes: Buffer, from: number): number | undefined {
+  for (let at = Math.ceil(from / 8) * 8; at + headerBytes <= bytes.length; at += 8) {
+    if (readHeader(bytes, at) !== undefined) return at;
+  }
+  return undefined;
+}
+
 const zeros = Buffer.alloc(64 * 1024);
 
 export function isZero(bytes: Buffer, from: number, to: number): boolean {
@@ -221,7 +229,7 @@ const bodyBytesMin: Readonly<Record<number, number>> = {
 };
 
 function malformed(why: string): WalError {
-  return new WalError('corrupt', `a record has a valid checksum, but ${why}; restore this member from the others`);
+  return new WalError('corrupt', `a record has a valid checksum, but ${why}`);
 }
 
 /** Reads a term or an index. */

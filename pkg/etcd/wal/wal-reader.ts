@@ -60,7 +60,7 @@ export function readSegment(files: FileSystem, segment: Segment): SegmentContent
       if (frame === 'damaged' || (frame === 'torn' && wasDurable(bytes, at + 8, lost))) {
         throw new WalError(
           'corrupt',
-          `${segment.path}: the record at offset ${at} is damaged: its checksum does not match, and it is not a torn tail; restore this member from the others`,
+          `${segment.path}: the record at offset ${at} is damaged: its checksum does not match, and it is not a torn tail`,
         );
       }
       return { segment, records, firstSequence, lastSequence, end: at, torn: frame === 'torn' };

@@ -52,6 +52,7 @@ export class Wal {
   #spare: Promise<boolean> | undefined;
   #spareFailure: Error | undefined;
   #hasSpare = true;
+  #wasFullAtLastStop = false;
   #onFull: () => void = () => undefined;
   #busy = false;
   /** Nothing is written after a failed write, because the disk contents are unknown. */
@@ -87,7 +88,7 @@ export class Wal {
     if (newest > (last.lastSequence === undefined ? -1 : last.segment.number))
       throw new WalError(
         'corrupt',
-        `${directory}: the log ends with ${path.basename(last.segment.path)}, but segment ${newest.toString(16)} had been written: its end is lost; restore this member from the others`,
+        `${directory}: the log ends with ${path.basename(last.segment.path)}, but segment ${newest.toString(16)} had been written: its end is lost`,
       );
     const wal = new Wal(options);
     // An empty segment, left by a crash while it was created, has the name that the next segment needs.
@@ -95,10 +96,7 @@ export class Wal {
       if (segment.number > last.segment.number) files.remove(segment.path);
     if (last.lastSequence === undefined) {
       if (last.segment.number > 0)
-        throw new WalError(
-          'corrupt',
-          `${last.segment.path} is the only segment and is empty; restore this member from the others`,
-        );
+        throw new WalError('corrupt', `${last.segment.path} is the only segment and is empty`);
       // The first start was interrupted before its first sync.
       files.remove(last.segment.path);
       await wal.#cut();
@@ -205,6 +203,10 @@ export class Wal {
   /** False while the disk has no space for the next segment. The rest of the current one can still be used. */
   get hasSpare(): boolean {
     return this.#hasSpare;
+  }
+  /** True when the previous process left no spare segment. */
+  get wasFullAtLastStop(): boolean {
+    return this.#wasFullAtLastStop;
   }
   /** Sets a listener that is called when the disk is full and `hasSpare` has become false. */
   onFull(listener: () => void): void {
@@ -343,6 +345,7 @@ export class Wal {
   #adoptSpare(): void {
     const { files, directory } = this.#options;
     const spare = path.join(directory, spareName);
+    this.#wasFullAtLastStop = !files.exists(spare);
     if (files.exists(spare) && files.size(spare) === this.#segmentBytes) this.#spare = Promise.resolve(true);
     else this.#prepareSpare().catch(() => undefined);
   }
