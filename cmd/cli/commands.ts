@@ -12,6 +12,10 @@ const kubeconfig: FlagRow = {
   description: 'Add the context to this file instead of $KUBECONFIG or ~/.kube/config.',
 };
 const retain: FlagRow = { name: 'retain', description: 'Keep the nodes for debugging if the creation fails.' };
+const recoverEtcd: FlagRow = {
+  name: 'recover-etcd',
+  description: "Return etcd's damaged data to its last consistent state, which can lose the latest writes.",
+};
 
 /** The flags that describe a new cluster. */
 export const requestFlags: readonly FlagRow[] = [
@@ -74,7 +78,7 @@ export const commands = {
     details:
       'The cluster keeps its settings unless a flag overrides them. Changing a setting can restart the nodes. A repeatable flag replaces its list, and the value "none" empties it.',
     ...byName,
-    flags: [...selection, ...settingFlags('existing', (row) => row.isChangeable)],
+    flags: [...selection, ...settingFlags('existing', (row) => row.isChangeable), recoverEtcd],
   },
   delete: {
     group: clusters,

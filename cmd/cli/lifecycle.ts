@@ -198,8 +198,9 @@ export async function start(line: CommandLine, session: Session): Promise<void> 
   const { name, cluster, clusters } = selectCluster(line, session, line.args[0]);
   if (name === undefined && cluster.creation === 'none' && line.text('driver') === undefined)
     throw new ClusterError('not-up', `there is no cluster in ${cluster.stateDirectory}`, 'run "coxswain create"');
+  const options = { recoversEtcd: line.boolean('recover-etcd') };
   await starting(session, name, () =>
-    name === undefined ? cluster.start({}, changes) : clusters.start(name, changes),
+    name === undefined ? cluster.start(options, changes) : clusters.start(name, changes, options),
   );
 }
 

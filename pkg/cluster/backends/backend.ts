@@ -62,6 +62,8 @@ export interface StartRequest {
   readonly source?: ClusterBackend | undefined;
   /** Uses the images in the state directory without checking that they are up to date. */
   readonly hasImages?: boolean | undefined;
+  /** Recovers etcd's data if it is damaged, which can lose the latest writes. */
+  readonly recoversEtcd?: boolean | undefined;
   /** A reset does not wait for pods to exit. */
   readonly force?: boolean | undefined;
 }
@@ -85,6 +87,8 @@ export interface ClusterStart {
   provideDisks?(): Promise<void>;
   buildImages?(): Promise<void>;
   bootNodes?(): Promise<void>;
+  /** Runs only if the request has `recoversEtcd`. */
+  recoverEtcd?(): Promise<void>;
   startControlPlane?(): Promise<void>;
   joinNodes?(): Promise<void>;
   /** Resolves when every node is Ready. */

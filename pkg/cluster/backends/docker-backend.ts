@@ -57,7 +57,7 @@ export interface StartedState extends Versions, Pick<StartedCluster, 'notReady' 
 /** What a method that boots nodes must know about the engine. */
 export type AgentEngine = Pick<EngineFacts, 'reachesHostLoopback'>;
 
-interface AgentStart extends Pick<StartRequest, 'from'>, AgentEngine {
+interface AgentStart extends Pick<StartRequest, 'from' | 'recoversEtcd'>, AgentEngine {
   readonly isReset: boolean;
   /** Whether the host's checks have covered the engine's kernel. */
   readonly sharesKernel: boolean;
@@ -168,6 +168,7 @@ export class DockerBackend implements ClusterBackend {
       isReset: request.plan === 'reset',
       from: (from ?? source) === undefined ? undefined : transferFile,
       force,
+      recoversEtcd: request.recoversEtcd,
       reachesHostLoopback,
       sharesKernel,
     };

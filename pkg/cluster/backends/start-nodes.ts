@@ -2,6 +2,7 @@
 import { SystemClock } from '../../base/clock.ts';
 import type { Bootstrap, BringUpOptions } from '../bootstrap/bring-up.ts';
 import { KubeadmBootstrap } from '../bootstrap/kubeadm-bootstrap.ts';
+import { recoverEtcd } from '../bootstrap/recover-etcd.ts';
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
 import type { ClusterNode, NodeDriver } from '../contracts/node.ts';
 import { isControlPlane } from '../contracts/topology.ts';
@@ -53,6 +54,12 @@ export class NodeStart implements ClusterStart {
 
   bootNodes(): Promise<void> {
     return this.bootstrap.bootNodes();
+  }
+
+  async recoverEtcd(): Promise<void> {
+    const { progress, print } = this.context.host;
+    const controlPlanes = this.bootstrap.nodes.filter(isControlPlane);
+    print(await progress.phase('etcd (etcdutl recover)', () => recoverEtcd(controlPlanes)));
   }
 
   startControlPlane(): Promise<void> {

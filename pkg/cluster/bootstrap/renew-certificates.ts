@@ -9,7 +9,7 @@ import { hostnameOfNode } from '../contracts/topology.ts';
 const renewBeforeDays = 30;
 const dayMs = 86_400_000;
 const pkiDirectory = '/etc/kubernetes/pki';
-const controlPlaneContainers = '^(etcd.*|kube-apiserver|kube-controller-manager|kube-scheduler)$';
+export const controlPlaneContainers = '^(etcd.*|kube-apiserver|kube-controller-manager|kube-scheduler)$';
 
 /** Checks every certificate except the CAs, because the user may have replaced one with a different validity period. */
 async function hasExpiringCertificate(control: ClusterNode, fix: string): Promise<boolean> {

@@ -45,6 +45,22 @@ test('an error in a JSON log is reported without the JSON', async () => {
   expect(outcome.error?.message).toBe('kube-apiserver on m-k8s keeps exiting: no such key');
 });
 
+test.each([
+  '/var/lib/etcd/member/wal/0-1.wal: the record at offset 96 is damaged; restore this member from the others',
+  '/var/lib/etcd/member/wal/0-1.wal: sequence 7 at offset 96 does not follow 5',
+  '/var/lib/etcd/member/wal/0-1.wal: damaged at offset 96, and a later segment follows',
+  'no snapshot can be read; restore this member from the others, or run "coxswain etcdutl recover"',
+])('the command that recovers etcd is the fix for: %s', async (error) => {
+  const { clock, log, watch } = rig();
+  const outcome = watch();
+  for (const run of [0, 1]) log('etcd', run, failed(error));
+  await clock.advanceAsync(1_000);
+  expect(outcome.error).toMatchObject({
+    message: `etcd's data is damaged. etcd on m-k8s keeps exiting: ${error.split(';')[0]}`,
+    fix: expect.stringContaining('"coxswain start --recover-etcd"'),
+  });
+});
+
 test('a container that is killed again and again is reported with its last message', async () => {
   const { clock, log, watch } = rig();
   const outcome = watch();

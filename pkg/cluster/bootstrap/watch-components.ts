@@ -15,11 +15,21 @@ const thoroughLookMs = 8_000;
 /** The kubelet restarts a container at once after its first exit. */
 const secondExitMs = 10_000;
 
+/** A cluster keeps the etcd of its release. Up to 2.3.0, not all errors about damaged files ended with this advice. */
+const etcdAdvice = /; restore (this member|it) from the others.*/;
+const damagedEtcdData = new RegExp(`${etcdAdvice.source}|\\.wal\\b.*(does not|damaged)| has no log, but `);
+const recoveryFix =
+  'run "coxswain start --recover-etcd", which returns to the last consistent state and keeps a copy of the files';
+
 export class ComponentFailedError extends ClusterError {
   readonly failure: ComponentFailure;
   constructor(failure: ComponentFailure) {
     const { message, file, node } = failure;
-    super('boot-failed', message, `correct the setting that causes this; see ${file} on ${hostnameOfNode(node)}`);
+    if (failure.component === 'etcd' && damagedEtcdData.test(message)) {
+      super('boot-failed', `etcd's data is damaged. ${message.replace(etcdAdvice, '')}`, recoveryFix);
+    } else {
+      super('boot-failed', message, `correct the setting that causes this; see ${file} on ${hostnameOfNode(node)}`);
+    }
     this.failure = failure;
   }
 }

@@ -104,13 +104,13 @@ function methodsOf(
   const cluster = open();
   return {
     ...imageMethods(cluster, host.progress.write),
-    start: async ({ isReset, spec, changes, from, force, sharesKernel, ...engine }) => {
+    start: async ({ isReset, spec, changes, from, force, recoversEtcd, sharesKernel, ...engine }) => {
       if (cluster.record?.isComplete !== true)
         for (const warning of await kernelWarnings(stateDirectory, sharesKernel)) host.print(warning);
       const engineHost = await findHost(spec, engine);
       // The engine may have lost its volume, in which case the cluster is created again.
       const target = open(engineHost, changes);
-      const start = isReset ? target.reset({ force }) : target.start({ from, inherited: spec });
+      const start = isReset ? target.reset({ force }) : target.start({ from, inherited: spec, recoversEtcd });
       return stateAfter(cluster, start).finally(() => from !== undefined && rm(from, { force: true }));
     },
     upgrade: async ({ kubernetesVersion, ...engine }) => {

@@ -50,7 +50,15 @@ import { runPlan } from './steps.ts';
 export type StartOptions = Partial<
   Pick<
     ClusterRequest,
-    'profile' | 'from' | 'source' | 'inherited' | 'fallback' | 'hasImages' | 'reservedPorts' | 'cleansUp'
+    | 'profile'
+    | 'from'
+    | 'source'
+    | 'inherited'
+    | 'fallback'
+    | 'hasImages'
+    | 'reservedPorts'
+    | 'cleansUp'
+    | 'recoversEtcd'
   >
 >;
 

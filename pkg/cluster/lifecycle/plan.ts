@@ -17,7 +17,8 @@ import { completeSpec, resolveSpec, type HostConditions } from '../settings/reso
 import { currentSpec } from '../state/cluster-record.ts';
 import type { ClusterRecord } from '../state/formats.ts';
 
-export interface ClusterRequest extends Pick<StartRequest, 'changes' | 'from' | 'source' | 'hasImages' | 'force'> {
+export interface ClusterRequest
+  extends Pick<StartRequest, 'changes' | 'from' | 'source' | 'hasImages' | 'force' | 'recoversEtcd'> {
   /** `start` creates the cluster unless it exists. */
   readonly action: 'start' | 'fork' | 'reset';
   readonly profile: Profile;

@@ -72,6 +72,10 @@ async function recordSettings({ stateDirectory, plan }: PlanRun): Promise<void> 
   await writePortMappings(stateDirectory, plan.spec.ports);
 }
 
+async function recoverEtcd({ request, start }: PlanRun): Promise<void> {
+  if (request.recoversEtcd === true) await start.recoverEtcd?.();
+}
+
 async function finishStart(run: PlanRun): Promise<void> {
   run.started = await run.start.finish();
 }
@@ -123,6 +127,7 @@ export const steps = {
   provideDisks: async ({ start }) => start.provideDisks?.(),
   buildImages: async ({ start }) => start.buildImages?.(),
   bootNodes: async ({ start }) => start.bootNodes?.(),
+  recoverEtcd,
   startControlPlane: async ({ start }) => start.startControlPlane?.(),
   joinNodes: async ({ start }) => start.joinNodes?.(),
   waitUntilReady: async ({ start }) => start.waitUntilReady?.(),

@@ -198,10 +198,10 @@ export class NamedClusters {
   }
 
   /** Starts or repairs a cluster, and updates its context: the port or the credentials may have changed. */
-  start(name: string, changes: ClusterSpec = {}): Promise<RunningCluster> {
+  start(name: string, changes: ClusterSpec = {}, options: StartOptions = {}): Promise<RunningCluster> {
     return this.#restart(name, async (cluster) => {
       if (cluster.creation === 'complete' || (await cluster.status()).nodes.length > 0)
-        return cluster.start({}, changes);
+        return cluster.start(options, changes);
       throw new ClusterError(
         'not-up',
         `the creation of the cluster "${name}" did not finish`,
