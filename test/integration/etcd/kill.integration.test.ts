@@ -49,7 +49,11 @@ class Writers {
   }
   async moreAcknowledged(count: number): Promise<void> {
     const target = this.acknowledged.length + count;
-    await until(`${target} acknowledged writes`, () => this.acknowledged.length >= target, {
+    const isReached = (): boolean => {
+      this.#cluster.requireRunning();
+      return this.acknowledged.length >= target;
+    };
+    await until(`${target} acknowledged writes`, isReached, {
       timeoutMs: 60_000,
       intervalMs: 20,
       details: () => `There are ${this.acknowledged.length}.\n${this.#cluster.describeMembers()}`,

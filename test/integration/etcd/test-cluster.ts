@@ -109,6 +109,11 @@ export class TestCluster {
     });
     return reports.join('\n');
   }
+  /** Throws if a member has exited, other than through `end`. */
+  requireRunning(): void {
+    const exited = this.members.find((member) => member.process !== undefined && !isRunning(member.process));
+    if (exited !== undefined) throw new Error(`${exited.name} has exited:\n${this.log(exited).slice(-4000)}`);
+  }
   /** Returns the exit code of a member that is expected to exit by itself. Throws with its log if it keeps running. */
   async exitCode(member: TestMember): Promise<number | null> {
     const { process: child } = member;
