@@ -93,6 +93,10 @@ export async function runClusterAlias(argv: readonly string[]): Promise<void> {
     throw new OptionError(`unknown command "${name}"${otherToolsHint(name)}; available commands:\n${listing}`);
   if (alias.argument !== undefined && args.length === 0)
     throw new OptionError(`${name}: specify ${alias.argument[0]}, for example "${name} ${alias.argument[1]}"`);
+  // Ignoring a cluster's name here would change or delete another cluster.
+  if (['down', 'reset', 'stop', 'upgrade'].includes(name) && args.length > 0) {
+    throw new OptionError(`${name}: unexpected argument "${args[0]}"; select a cluster with --name or --state-dir`);
+  }
   // These two work in a subdirectory of a project.
   const nearest = name === 'status' || name === 'exec' ? nearestStateDirectory() : undefined;
   const stateDirectory = line.text('state-dir') ?? nearest ?? defaultStateDirectory;
