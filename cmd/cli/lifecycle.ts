@@ -133,7 +133,7 @@ export async function createNamed(
   session.print(`Creating the cluster "${name}"`);
   reportDriver(session, choice, spec);
   await creating(line, session, request, (options) =>
-    withMountedDirectories(request, async () => {
+    withMountedDirectories(request, clusters.directoryOf(name), async () => {
       const running = await clusters.create(
         name,
         { ...spec, driver: choice.driver },
@@ -160,7 +160,8 @@ export async function createOrStart(
   await starting(
     session,
     undefined,
-    () => withMountedDirectories(request, () => cluster.start(options, { driver: choice?.driver })),
+    () =>
+      withMountedDirectories(request, cluster.stateDirectory, () => cluster.start(options, { driver: choice?.driver })),
     whenRunning,
   );
 }
@@ -261,15 +262,11 @@ export async function deleteClusters(line: CommandLine, session: Session): Promi
       : [environmentName() ?? defaultName];
   // An invalid name fails before anything is deleted.
   for (const name of names) clusters.directoryOf(name);
-  const kubeconfig = line.text('kubeconfig');
+  const kubeconfig = pathFlag(line, 'kubeconfig');
   for (const name of names)
     await session.reporting(async () => {
       session.selector = { name };
-      const existed = await clusters.delete(
-        name,
-        kubeconfig === undefined ? undefined : path.resolve(kubeconfig),
-        forceOf(line),
-      );
+      const existed = await clusters.delete(name, kubeconfig, forceOf(line));
       const others = clusters.names().length === 0 ? '' : ` Your clusters: ${clusters.names().join(', ')}`;
       if (existed) session.print(`Deleted the cluster "${name}".`);
       else if (!isAll) session.print(`There is no cluster named "${name}".${others}`);

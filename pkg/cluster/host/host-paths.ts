@@ -10,6 +10,7 @@ import type { ComponentArg } from '../config/component-settings.ts';
 import type { ClusterConfig, ClusterSpec } from '../settings/cluster-spec.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { removeEmpty } from './removal.ts';
+import { hasRecord } from '../state/cluster-record.ts';
 import { stateFiles } from '../state/layout.ts';
 
 /** A file that a component reads when it starts, such as an audit policy. */
@@ -182,6 +183,7 @@ export async function recreateMountSources(spec: ClusterSpec): Promise<readonly 
 /** Creates the missing directories that a kind file mounts. If `start` fails, it removes those that are still empty. */
 export async function withMountedDirectories<T>(
   { directories = [] }: ClusterConfig,
+  stateDirectory: string,
   start: () => Promise<T>,
 ): Promise<T> {
   try {
@@ -192,6 +194,8 @@ export async function withMountedDirectories<T>(
       });
     return await start();
   } catch (err) {
+    // The nodes of a cluster that outlives the failure have them mounted.
+    if (hasRecord(stateDirectory)) throw err;
     for (const directory of directories) await removeEmpty(directory);
     throw err;
   }
