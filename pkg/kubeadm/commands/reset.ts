@@ -10,7 +10,7 @@ import { confirm, runContext, printLine } from './environment.ts';
 
 async function resetContext(invocation: Invocation): Promise<ResetContext> {
   const options = new GivenOptions(invocation);
-  const [document] = configDocuments({ ...invocation }, 'ResetConfiguration', (found) => [
+  const documents = configDocuments(invocation, 'ResetConfiguration', (found) => [
     {
       apiVersion,
       kind: 'ResetConfiguration',
@@ -19,6 +19,7 @@ async function resetContext(invocation: Invocation): Promise<ResetContext> {
         {},
     },
   ]);
+  const document = documents.find(({ kind }) => kind === 'ResetConfiguration');
   // configDocuments puts the socket in nodeRegistration, which only init and join have.
   const { nodeRegistration: _, ...fields } = document?.fields ?? {};
   const criSocket = options.text('cri-socket');

@@ -133,8 +133,11 @@ export async function deleteTokens(invocation: Invocation): Promise<void> {
   const options = new GivenOptions(invocation);
   await withSession(options, async (session) => {
     for (const id of invocation.args.map((token) => token.slice(0, 6))) {
-      if (!options.flag('dry-run'))
-        await session.client.delete(secrets, { namespace: 'kube-system', name: `bootstrap-token-${id}` });
+      if (options.flag('dry-run')) {
+        printLine(`[dryrun] Would delete bootstrap token "${id}"`);
+        continue;
+      }
+      await session.client.delete(secrets, { namespace: 'kube-system', name: `bootstrap-token-${id}` });
       printLine(`bootstrap token "${id}" deleted`);
     }
   });
