@@ -1,0 +1,107 @@
+// Runs the command lines of coxswain, "coxswain cluster" and kind against a back end that records its calls.
+import path from 'node:path';
+import { replaceExports, SimulatedHost } from '../../pkg/base/testing/simulated-host/simulated-host.ts';
+import {
+  testTranscripts,
+  transcribedCommands,
+  type TranscriptCommands,
+} from '../../pkg/base/testing/simulated-host/transcripts.ts';
+import type { BackendContext } from '../../pkg/cluster/backends/backend.ts';
+import type { ForwardedPort } from '../../pkg/cluster/contracts/node.ts';
+import type { ImageBuild } from '../../pkg/cluster/rootfs/build-images.ts';
+import type { CommandRow } from './command-line.ts';
+import { installationMasks, installCoxswain } from './testing/installed-command.ts';
+import type { RecordingBackends } from './testing/recording-backend.ts';
+
+const directory = path.join(__dirname, 'testdata/commands');
+const host = new SimulatedHost();
+const checkStatuses = new Map<string, string>();
+let backends: RecordingBackends;
+
+const checksOfDriver = (driver: string) => async () => [
+  { name: 'cgroups', status: checkStatuses.get(driver) ?? 'ok', detail: 'as found', fix: `repair ${driver}` },
+];
+const describeBuild = ({ stateDirectory, deployDirectory, bundle, caFiles, keepsPackages }: ImageBuild): string =>
+  JSON.stringify({ stateDirectory, deployDirectory, bundle, caFiles, keepsPackages });
+
+replaceExports('cluster/backends/drivers', { openBackend: async (context: BackendContext) => backends.open(context) });
+replaceExports('cluster/host/namespace-checks', { namespaceHostChecks: checksOfDriver('namespaces') });
+replaceExports('cluster/drivers/docker/host-checks', { dockerChecks: checksOfDriver('docker') });
+replaceExports('cluster/drivers/vagrant/host-checks', { vagrantChecks: checksOfDriver('vagrant') });
+replaceExports('cluster/snapshot/open-cluster', {
+  readManifest: async (file: string) => JSON.parse(host.files.read(file)) as unknown,
+});
+replaceExports('cluster/rootfs/build-images', {
+  async buildImages(build: ImageBuild) {
+    host.record(`buildImages ${describeBuild(build)}`);
+    return 'built-layout';
+  },
+  unpackImages: async (cache: string, layout: string) => host.record(`unpackImages from ${layout} into ${cache}`),
+});
+replaceExports('cluster/drivers/docker/image-recipe', {
+  buildNodeImage: (build: ImageBuild, use: (archive: string) => Promise<void>) => use(describeBuild(build)),
+});
+jest.doMock('../../pkg/client/connect-client.ts', () => ({
+  connectClient: () => ({
+    patch: async (_resource: unknown, _key: unknown, patch: unknown) => host.record(`patch ${JSON.stringify(patch)}`),
+    close: () => undefined,
+  }),
+}));
+
+async function setUp(): Promise<TranscriptCommands> {
+  host.boot(1000);
+  checkStatuses.clear();
+  const coxswain = await installCoxswain(host);
+  backends = new (await import('./testing/recording-backend.ts')).RecordingBackends(host);
+  const replies = new Map<string, { readonly code: number; readonly stdout: string; readonly stderr: string }>();
+  host.program = ({ argv, env, stdio }) => {
+    const line = argv.join(' ');
+    const kubeconfig = argv.includes('kubectl') ? `KUBECONFIG=${env?.['KUBECONFIG']} ` : '';
+    host.record(`run ${kubeconfig}${line}${stdio === 'inherit' || stdio?.[0] === 'inherit' ? ' < stdin' : ''}`);
+    return [...replies].findLast(([part]) => line.includes(part))?.[1] ?? {};
+  };
+  return {
+    coxswain,
+    kind: (args) => coxswain(['kind', ...args]),
+    docker: (args) => coxswain(['kind', '__docker', '/usr/bin/docker', ...args]),
+    library: ([options = '']) =>
+      host.run(async () => {
+        const { startCluster } = await import('../../pkg/cluster/start-cluster.ts');
+        const cluster = await startCluster({
+          ...(JSON.parse(options) as object),
+          onProgress: (text) => process.stdout.write(text),
+        });
+        host.record(`started ${cluster.nodes.length} nodes for ${cluster.kubeconfigFile}`);
+        await cluster.stop({ purge: true });
+      }),
+    'fail-next': ([call]) => (backends.failing = call),
+    'host-check': ([driver = '', status = '']) => checkStatuses.set(driver, status),
+    publish: (ports) => (backends.servicePorts = ports.map((port) => JSON.parse(port) as ForwardedPort)),
+    reply: ([part = '', code, stdout = '', stderr = '']) => replies.set(part, { code: Number(code), stdout, stderr }),
+  };
+}
+
+testTranscripts(directory, { host, setUp, masks: installationMasks });
+
+/** Returns the command, or those of its flags, that no transcript runs. */
+function untested(command: string, flags: CommandRow['flags']): readonly string[] {
+  const lines = transcribedCommands(directory).filter((words) => `${words.join(' ')} `.startsWith(`${command} `));
+  if (lines.length === 0) return [command];
+  const used = new Set(lines.flat().map((word) => word.split('=')[0]));
+  const unused = flags.filter(({ name, short }) => !used.has(`--${name}`) && !used.has(`-${short}`));
+  return unused.map(({ name }) => `${command} --${name}`);
+}
+
+test('the transcripts run each command with each of its flags', async () => {
+  const { commands } = await import('./commands.ts');
+  const { aliases, formerAliases, syntax } = await import('./cluster-aliases.ts');
+  const { globalFlags, kindCommands } = await import('./kind/commands.ts');
+  const ownFlags = ({ flags }: CommandRow): CommandRow['flags'] => flags.filter((flag) => !globalFlags.includes(flag));
+  expect([
+    ...Object.entries(commands).flatMap(([name, { flags }]) => untested(`coxswain ${name}`, flags)),
+    ...Object.keys({ ...aliases, ...formerAliases }).flatMap((name) => untested(`coxswain cluster ${name}`, [])),
+    ...untested('coxswain cluster', syntax.flags),
+    ...Object.entries(kindCommands).flatMap(([name, command]) => untested(`kind ${name}`, ownFlags(command))),
+    ...untested('kind', globalFlags),
+  ]).toEqual([]);
+});

@@ -1,0 +1,35 @@
+// Installs the coxswain command on a simulated host.
+import { version } from '../../../package.json';
+import type { SimulatedHost } from '../../../pkg/base/testing/simulated-host/simulated-host.ts';
+import type { Mask } from '../../../pkg/base/testing/simulated-host/transcripts.ts';
+import { withEntryPoint } from '../command-names.ts';
+
+const installation = '/opt/coxswain';
+const bundle = `${installation}/dist/coxswain.cjs`;
+
+export const installationMasks: readonly Mask[] = [
+  [`/usr/bin/node ${bundle}`, 'coxswain'],
+  ['~/.local/state/coxswain/clusters', '$CLUSTERS'],
+  [process.version, 'NODE_VERSION'],
+  [new RegExp(`(?<![\\d.])${version.replaceAll('.', '\\.')}(?!\\.?\\d)`, 'g'), 'RELEASE'],
+  [/coxswain-logs-\w{6}/g, 'coxswain-logs-XXXXXX'],
+];
+
+/** Returns a function that runs one command line. */
+export async function installCoxswain(host: SimulatedHost): Promise<(args: readonly string[]) => Promise<void>> {
+  jest.doMock('../../../pkg/cluster/host/package-directory.ts', () => ({
+    packageDirectory: () => installation,
+    ownInstallation: () => ({ bundle, deployDirectory: `${installation}/deploy` }),
+  }));
+  host.files.write(bundle);
+  for (const name of ['demo', 'images', 'node']) {
+    host.files.copyFromRepository(`deploy/${name}`, `${installation}/deploy/${name}`);
+  }
+  process.argv = [process.execPath, bundle];
+  const named = await import('../main.ts');
+  const ofDirectory = await import('../../cluster/main.ts');
+  return (args) => {
+    const [entryPoint, ...argv] = withEntryPoint(args);
+    return host.run(() => (entryPoint === 'cli' ? named : ofDirectory).main(argv));
+  };
+}

@@ -1,0 +1,174 @@
+// A back end that records each call that would change a cluster, with the cluster's directory.
+import path from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import type { SimulatedHost } from '../../../pkg/base/testing/simulated-host/simulated-host.ts';
+import type { BackendContext, ClusterBackend, StartRequest } from '../../../pkg/cluster/backends/backend.ts';
+import { ClusterError } from '../../../pkg/cluster/contracts/cluster-error.ts';
+import { requireFeatures } from '../../../pkg/cluster/contracts/driver-features.ts';
+import type { ClusterNode, ForwardedPort } from '../../../pkg/cluster/contracts/node.ts';
+import type { NodeSpec } from '../../../pkg/cluster/contracts/topology.ts';
+import { completeSpec, plannedNodes } from '../../../pkg/cluster/settings/resolve.ts';
+import { stateFiles } from '../../../pkg/cluster/state/layout.ts';
+import { adminKubeconfigText } from './admin-kubeconfig.ts';
+
+type Note = (call: string, ...args: unknown[]) => Promise<void>;
+type PoweredNode = Omit<ClusterNode, 'isUp' | 'isPaused'> & { isUp: boolean; isPaused: boolean };
+
+const digest = `sha256:${'0123456789abcdef'.repeat(4)}`;
+const outputs: Readonly<Record<string, string>> = {
+  find: '/var/log/kubelet.log\n/var/log/wtmp\n/var/log/pods/web/app/0.log\n/var/log/pods/../../escaped\n',
+  curl: '<title>Welcome</title>',
+};
+
+function recordingNode({ name, hostname, ip }: NodeSpec, note: Note): PoweredNode {
+  const change = (call: string, state: Partial<PoweredNode>): Promise<void> => {
+    Object.assign(node, state);
+    return note(`${name} ${call}`);
+  };
+  const node: PoweredNode = {
+    ...{ name, hostname, ip, isUp: true, isPaused: false, kubeletLog: '', readyTimeoutMs: 120_000 },
+    async exec(command) {
+      await note(`${name} exec ${command.join(' ')}`);
+      const [program = ''] = command;
+      return { code: program === 'false' ? 1 : 0, stdout: outputs[program] ?? 'output\n', stderr: 'error output\n' };
+    },
+    shell: (command = []) => note(`${name} shell`, command).then(() => (command[0] === 'false' ? 1 : 0)),
+    writeFile: (file) => note(`${name} write ${file}`),
+    readFile: () => Promise.reject(Object.assign(new Error('no such file'), { code: 'ENOENT' })),
+    powerOff: () => change('powerOff', { isUp: false, isPaused: false }),
+    powerOn: () => change('powerOn', { isUp: true }),
+    setPaused: (isPaused) => change(`setPaused ${isPaused}`, { isPaused }),
+    setLink: (isUp) => note(`${name} setLink`, isUp),
+  };
+  return node;
+}
+
+type ImageMethods = Pick<ClusterBackend, 'load' | 'build' | 'listImages' | 'tagImage' | 'removeImages'>;
+
+function imageMethods({ host }: BackendContext, note: Note): ImageMethods {
+  const loaded = (name: string) => ({ name, digest, replacedOn: name.includes('used') ? ['m-k8s'] : [] });
+  const listed = { id: digest, digest, bytes: 3_000_000, source: 'loaded' } as const;
+  return {
+    load: (sources) => note('load', sources).then(() => sources.map(loaded)),
+    async build(request, load) {
+      host.print('STEP 1');
+      await note('build', request);
+      return { id: digest, loaded: await load('built-layout') };
+    },
+    listImages: async () => [
+      { ...listed, name: 'app:1', nodes: ['m-k8s', 'w1-k8s'] },
+      { ...listed, name: 'app:1', nodes: ['w1-k8s'] },
+      { ...listed, name: `app@${digest}`, nodes: [] },
+    ],
+    tagImage: (reference, name) => note('tagImage', reference, name).then(() => loaded(name)),
+    async removeImages(references, force) {
+      await note('removeImages', references, { force });
+      return references.map((name) => ({ name, isStillNeeded: name.includes('used') }));
+    },
+  };
+}
+
+function differencesFromDefaults(spec: object): object {
+  const defaults = new Map<string, unknown>(Object.entries(completeSpec({})));
+  return Object.fromEntries(
+    Object.entries(spec).filter(([key, value]) => !isDeepStrictEqual(value, defaults.get(key))),
+  );
+}
+
+export class RecordingBackends {
+  /** The next call of this name fails. "workloads" lets the next start find a pod that is not ready. */
+  failing: string | undefined;
+  servicePorts: readonly ForwardedPort[] = [];
+  readonly #host: SimulatedHost;
+  readonly #nodes = new Map<string, readonly PoweredNode[]>();
+  readonly #directories = new Map<ClusterBackend | undefined, string>();
+
+  constructor(host: SimulatedHost) {
+    this.#host = host;
+  }
+
+  #fails(call: string): boolean {
+    if (this.failing !== call) return false;
+    this.failing = undefined;
+    return true;
+  }
+
+  #mappedPorts(stateDirectory: string): readonly ForwardedPort[] {
+    return (stateFiles.portMappings.read(stateDirectory) ?? []).map((mapping) => ({
+      kind: 'Mapping',
+      service: mapping.node,
+      servicePort: mapping.containerPort,
+      protocol: mapping.protocol,
+      address: mapping.listenAddress,
+      wanted: mapping.hostPort,
+      ...(mapping.hostPort >= 1024 && { port: mapping.hostPort }),
+    }));
+  }
+
+  async #boot({ stateDirectory, spec }: BackendContext, request: StartRequest, note: Note): Promise<void> {
+    const { plan, from, source, force, hasImages } = request;
+    const nodes = plannedNodes(spec).map((node) => recordingNode(node, note));
+    this.#nodes.set(stateDirectory, nodes);
+    await note(plan, {
+      ...differencesFromDefaults(spec),
+      from,
+      source: this.#directories.get(source),
+      force,
+      hasImages,
+    });
+    await stateFiles.kubeconfig.write(stateDirectory, adminKubeconfigText(`https://127.0.0.1:${spec.apiPort}`));
+  }
+
+  open(context: BackendContext): ClusterBackend {
+    const { stateDirectory, spec, versions } = context;
+    const label = stateDirectory.includes('/clusters/') ? path.basename(stateDirectory) : stateDirectory;
+    const note: Note = async (call, ...args) => {
+      this.#host.record([`[${label}]`, call, ...args.map((value) => JSON.stringify(value))].join(' '));
+      if (this.#fails(call)) throw new ClusterError('command-failed', `${call} failed`, 'run "coxswain status"');
+    };
+    const nodes = (): readonly PoweredNode[] => this.#nodes.get(stateDirectory) ?? [];
+    const dashboardUrl = spec.driver === 'namespaces' ? 'http://127.0.0.1:40000/dashboard/' : undefined;
+    const backend: ClusterBackend = {
+      ...imageMethods(context, note),
+      status: async () => {
+        if (!this.#nodes.has(stateDirectory)) return { state: 'none', nodes: [] };
+        const isRunning = nodes().some(({ isUp }) => isUp);
+        return { state: isRunning ? 'running' : 'stopped', nodes: nodes(), holdsApiPort: isRunning, dashboardUrl };
+      },
+      publishedPorts: () => [...this.#mappedPorts(stateDirectory), ...this.servicePorts],
+      require: (feature) => requireFeatures(spec.driver, feature),
+      check: async () => (this.#fails('check') ? ['a setting is unusable'] : []),
+      checkSnapshot: (file, version) => note('checkSnapshot', file, version),
+      prepareStart: (request) => ({
+        bootNodes: () => this.#boot(context, request, note),
+        finish: async () => ({
+          ...{ nodes: nodes(), actual: {}, dashboardUrl },
+          versions: { ...versions.read(), kubernetesVersion: spec.kubernetesVersion },
+          notReady: this.#fails('workloads') ? ['pod default/web (Error)'] : undefined,
+        }),
+      }),
+      stop: async (force) => {
+        await note('stop', { force });
+        if (this.#nodes.has(stateDirectory)) this.#nodes.set(stateDirectory, []);
+        return { isInterrupted: false, isForced: force };
+      },
+      delete: async (options) => {
+        await note('delete', { driver: spec.driver, ...options });
+        this.#nodes.delete(stateDirectory);
+      },
+      save: async (file) => {
+        await note('save', file);
+        const manifest = { machines: plannedNodes(spec), kubernetesVersion: spec.kubernetesVersion };
+        this.#host.files.write(file, JSON.stringify(manifest));
+        return { bytes: 3 * 2 ** 20, pausedMs: 40 };
+      },
+      async upgrade(version) {
+        await versions.write({ upgradingTo: version });
+        await note('upgrade', version);
+        await versions.write({ kubernetesVersion: version });
+      },
+    };
+    this.#directories.set(backend, label);
+    return backend;
+  }
+}

@@ -1,0 +1,196 @@
+// The programs that the drivers run: in the toolbox, in the sandbox, on a node, or through Vagrant.
+import { createServer } from 'node:http';
+import path from 'node:path';
+import { create, extract } from 'tar';
+import {
+  simulatedChildPid,
+  type ProgramCall,
+  type ProgramResult,
+} from '../../../pkg/base/testing/simulated-host/programs.ts';
+import type { SimulatedHost } from '../../../pkg/base/testing/simulated-host/simulated-host.ts';
+import { adminKubeconfigText } from './admin-kubeconfig.ts';
+import { SimulatedKernel, type InitProcess } from './simulated-kernel.ts';
+
+const apiServerManifest = '/etc/kubernetes/manifests/kube-apiserver.yaml';
+const builtImageId = 'b'.repeat(64);
+
+function flagValue(argv: readonly string[], flag: string): string {
+  const inline = argv.find((word) => word.startsWith(`${flag}=`))?.slice(flag.length + 1);
+  return inline ?? (argv.includes(flag) ? (argv[argv.indexOf(flag) + 1] ?? '') : '');
+}
+
+/** Separates a command from the programs that put it into namespaces. */
+function unwrap(argv: readonly string[]): { readonly command: readonly string[]; readonly pid?: number } {
+  const toolbox = argv.findIndex((word) => word.endsWith('/toolbox.sh'));
+  if (toolbox >= 0) return { command: argv.slice(toolbox + 4) };
+  const nsenter = argv.findIndex((word) => word.endsWith('/nsenter'));
+  if (nsenter < 0) return { command: argv[1] === '--library-path' ? argv.slice(3) : argv };
+  const end = argv.indexOf('--', nsenter);
+  const command = argv.slice(end + 1).filter((word) => !word.endsWith('/join.sh'));
+  return { command, pid: Number(/(\d+)\/ns\//.exec(argv[end - 1] ?? '')?.[1]) };
+}
+
+export class SimulatedPrograms {
+  readonly kernel: SimulatedKernel;
+  /** Results for the command lines that contain a text. */
+  readonly replies = new Map<string, ProgramResult>();
+  showsWholeCalls = false;
+  kubeletVersion = '';
+  readonly #host: SimulatedHost;
+  readonly #vmStates = new Map<string, string>();
+
+  constructor(host: SimulatedHost) {
+    this.#host = host;
+    this.kernel = new SimulatedKernel(host);
+  }
+
+  run(call: ProgramCall): ProgramResult | Promise<ProgramResult> {
+    const { command, pid = 0 } = unwrap(call.argv);
+    const init = this.kernel.inits.get(pid);
+    const line = command.join(' ');
+    const { argv, env, detached } = call;
+    const shown = this.showsWholeCalls ? `${argv.join(' ')} ${JSON.stringify({ env, detached })}` : line;
+    this.#host.record(`[${init?.name ?? 'host'}] ${shown}`);
+    const reply = [...this.replies].find(([part]) => line.includes(part))?.[1];
+    if (reply !== undefined) return reply;
+    if (command[0]?.endsWith('/launch.sh')) return this.#launch(command, init);
+    if (init === undefined) return this.#runOnHost({ ...call, argv: command });
+    if (init.name === 'sandbox') return this.#runInSandbox(command, init);
+    return this.runOnNode(`/proc/${pid}/root`, command, call.input);
+  }
+
+  #launch(command: readonly string[], sandbox: InitProcess | undefined): ProgramResult {
+    const { files, record } = this.#host;
+    const launcher = this.kernel.launch(command, sandbox);
+    if (command.at(-1) === 'm-k8s' && files.exists(`${sandbox?.directory}/quick.json`)) {
+      const root = `/proc/${launcher + 1}/root`;
+      files.write(`${root}/etc/kubernetes/admin.conf`, adminKubeconfigText('https://127.0.0.1:6443'));
+      const controlApi = createServer(({ method, url = '' }, response) => {
+        record(`[m-k8s] control API: ${method} ${url}`);
+        const { code = 200, stdout = url.startsWith('/nodes') ? 'server: inside' : '' } = this.replies.get(url) ?? {};
+        response.writeHead(code).end(stdout);
+      });
+      this.kernel.listen(launcher + 1, `${root}/run/coxswain.sock`, controlApi);
+    }
+    return { stdout: String(launcher) };
+  }
+
+  #runInSandbox(command: readonly string[], { pid, directory }: InitProcess): ProgramResult {
+    const { files } = this.#host;
+    // The caller closes its copies of the sockets once the process has started.
+    const inherit = (port: number): unknown => setImmediate(() => this.kernel.listen(pid, port));
+    if (command.includes('forward')) inherit(Number(files.read(`${directory}/host-port`)));
+    if (command.includes('--page-file'))
+      inherit((JSON.parse(files.read(flagValue(command, '--page-file'))) as { port: number }).port);
+    if (command.includes('uplink')) {
+      const uplink = createServer(({ url = '' }, response) => response.end(this.replies.get(url)?.stdout));
+      this.kernel.listen(pid, flagValue(command, '--listen'), uplink);
+    }
+    return {};
+  }
+
+  async runOnNode(root: string, command: readonly string[], input: Promise<Buffer>): Promise<ProgramResult> {
+    const { files } = this.#host;
+    const line = command.join(' ');
+    const file = root + command.at(-1);
+    if (/^(cat|test) /.test(line)) return files.exists(file) ? { stdout: files.read(file) } : { code: 1 };
+    if (command[0] === 'tee') files.write(file, files.read(file) + String(await input));
+    if (line.startsWith('sh -c umask')) files.write(root + command[3], await input);
+    if (line.startsWith('kubectl get pv')) return { stdout: '{"items": []}' };
+    const quickVersion = /single-node .*--kubernetes-version=(\S+)/.exec(line)?.[1];
+    if (quickVersion !== undefined) this.kubeletVersion = `v${quickVersion}.0`;
+    return command[0] === 'kubeadm' ? { stdout: this.#kubeadm(root, command) } : {};
+  }
+
+  #kubeadm(root: string, command: readonly string[]): string {
+    const { files } = this.#host;
+    const [, verb, noun] = command;
+    const setVersion = (text: string): void => {
+      const version = /v(1\.\d+)\.0/.exec(text);
+      if (version === null) return;
+      this.kubeletVersion = version[0];
+      files.write(root + apiServerManifest, `command: --emulated-version=${version[1]}\nimage: current\n`);
+    };
+    if (verb === 'token') return 'second.0123456789abcdef\n';
+    if (verb === 'config') return 'current\n';
+    if (verb === 'upgrade' && noun === 'apply') setVersion(command.join(' '));
+    if (verb === 'init' && noun === 'phase') return `${'c'.repeat(64)}\n`;
+    if (verb === 'init' || verb === 'join') files.write(`${root}/var/lib/kubelet/config.yaml`);
+    if (verb !== 'init') return '';
+    const config = files.read(root + flagValue(command, '--config'));
+    const address = /advertiseAddress: (\S+)/.exec(config)?.[1];
+    setVersion(config);
+    files.makeDirectory(`${root}/etc/kubernetes/pki`);
+    files.write(`${root}/etc/kubernetes/admin.conf`, adminKubeconfigText(`https://${address}:6443`));
+    return '[upload-config] Storing the configuration\n';
+  }
+
+  #runOnHost(call: ProgramCall): ProgramResult | Promise<ProgramResult> {
+    const { files } = this.#host;
+    const { argv, input } = call;
+    if (argv.includes('tar') || argv.includes('xargs')) return this.#copyDisks(call);
+    if (argv.some((word) => word.endsWith('/buildah.sh'))) return this.#buildah(argv);
+    switch (argv[0]) {
+      case 'cp':
+        files.copy(argv.at(-2) ?? '', argv.at(-1) ?? '');
+        return {};
+      case 'bash':
+        // This script unpacks Debian packages.
+        files.makeDirectory(`${argv.at(-1)}/usr`);
+        return {};
+      case 'du':
+        return { stdout: '100\t.' };
+      case 'zstd':
+        return input.then((stdout) => ({ stdout }));
+      case 'slirp4netns':
+        this.kernel.addProcess(simulatedChildPid, argv);
+        return { isDaemon: true };
+      case 'vagrant':
+        return { stdout: this.#vagrant(call) };
+      case 'ssh': {
+        const words = [...(argv[4] ?? '').matchAll(/'([^']*)'/g)].map(([, word = '']) => word);
+        return this.runOnNode(`/vms/${argv[3]}`, words.slice(3), input);
+      }
+      default:
+        return {};
+    }
+  }
+
+  async #copyDisks({ argv, input }: ProgramCall): Promise<ProgramResult> {
+    const { files } = this.#host;
+    const cwd = flagValue(argv, '-C') || flagValue(argv, '--chdir');
+    if (argv.includes('xargs')) {
+      const names = files.read(flagValue(argv, '--arg-file')).split('\0').filter(Boolean);
+      for (const name of names)
+        files.copy(path.join(cwd, name), path.join(flagValue(argv, '--target-directory'), name));
+    } else if (argv.at(-1) === 'nodes') {
+      create({ cwd, file: flagValue(argv, '--file'), sync: true, portable: true }, ['nodes']);
+    } else {
+      extract({ cwd, sync: true, preserveOwner: false }).end(await input);
+    }
+    return {};
+  }
+
+  #buildah(argv: readonly string[]): ProgramResult {
+    const storage = argv.find((word) => word.endsWith('/builder/storage'))?.replace('/.host', '');
+    const list = `${storage}/overlay-images/images.json`;
+    if (!this.#host.files.exists(list)) this.#host.files.write(list, JSON.stringify([{ id: builtImageId }]));
+    return { stdout: `--> ${builtImageId.slice(0, 12)}\n${builtImageId}\n` };
+  }
+
+  #vagrant({ argv: [, verb, ...args], env = {} }: ProgramCall): string {
+    const { files } = this.#host;
+    const workers = Array.from({ length: Number(env['WORKERS']) }, (_, index) => `w${index + 1}-k8s`);
+    const named = args.filter((word) => !word.startsWith('-'));
+    const names = named.length > 0 ? named : ['m-k8s', ...workers];
+    const idFile = (name: string): string => `${env['VAGRANT_DOTFILE_PATH']}/machines/${name}/libvirt/id`;
+    for (const name of names) {
+      if (verb === 'up') files.write(idFile(name), name);
+      if (verb === 'destroy') files.remove(idFile(name));
+      if (verb === 'up' || verb === 'halt') this.#vmStates.set(name, verb === 'up' ? 'running' : 'shutoff');
+    }
+    return names
+      .map((name) => `0,${name},state,${files.exists(idFile(name)) ? this.#vmStates.get(name) : 'not_created'}\n`)
+      .join('');
+  }
+}
