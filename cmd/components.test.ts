@@ -1,0 +1,148 @@
+// Runs the entry points of the components that start only on a node. Their parts are replaced, so the transcripts show
+// which parts a command line starts, and with which settings.
+import path from 'node:path';
+import { silentLogger } from '../pkg/base/log.ts';
+import { replaceExports, SimulatedHost } from '../pkg/base/testing/simulated-host/simulated-host.ts';
+import { testTranscripts, type TranscriptCommands } from '../pkg/base/testing/simulated-host/transcripts.ts';
+import { adminKubeconfigText } from './cli/testing/admin-kubeconfig.ts';
+
+interface Service {
+  readonly name: string;
+  readonly run?: (signal: AbortSignal) => Promise<void>;
+}
+
+const host = new SimulatedHost();
+const { signal } = new AbortController();
+const partNames = new WeakMap<object, string>();
+/** These are the same everywhere, are random, or have tests of their own. */
+const omittedFields =
+  /^(clock|random|logger|signal|features|registry|source|tls|diskBytes|environment|env|metricsFormat)$/;
+
+function describeValue(key: string, value: unknown): unknown {
+  if (omittedFields.test(key)) return undefined;
+  if (typeof value === 'bigint') return String(value);
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
+  if ('plural' in value)
+    return 'metadataOnly' in value ? `${value.plural} (metadata: ${value.metadataOnly})` : value.plural;
+  return partNames.get(value) ?? (value.constructor.name === 'Object' ? value : value.constructor.name);
+}
+
+/** Returns a function or class that records its arguments. */
+function recordingPart(name: string, members: object = {}): (...args: unknown[]) => object {
+  return function (...args) {
+    host.record(`${name} ${JSON.stringify(args, describeValue).slice(1, -1)}`);
+    const part = { name, close: () => undefined, ...members };
+    partNames.set(part, name);
+    return part;
+  };
+}
+
+function replaceParts(module: string, parts: Readonly<Record<string, object>>): void {
+  const entries = Object.entries(parts).map(([name, part]) => [
+    name,
+    typeof part === 'function' ? part : recordingPart(name, part),
+  ]);
+  jest.doMock(`../pkg/${module}.ts`, () => Object.fromEntries(entries) as object);
+}
+
+let kubeletDeps: { connect?: (signal: AbortSignal) => Promise<object>; alongside: (client: object) => Service[] };
+
+const replacedParts: Readonly<Record<string, Readonly<Record<string, object>>>> = {
+  'client/connect-client': { connectClient: {} },
+  'client/informer': { Informer: {} },
+  'client/leader-election': { runLeaderElection: {} },
+  'kubelet/kubelet': {
+    Kubelet: function (deps: typeof kubeletDeps) {
+      kubeletDeps = deps;
+      return recordingPart('Kubelet')(deps);
+    },
+  },
+  'kubelet/kubelet-services': {
+    async kubeletServices() {
+      const client = await kubeletDeps.connect?.(signal);
+      return client === undefined ? [] : kubeletDeps.alongside(client);
+    },
+  },
+  'kubelet/node/client-certificate': { certificateRotation: {}, certifiedClientConfig: {} },
+  'kubelet/node/serving-rotation': { servingRotation: {} },
+  'cri/client/cri-client': { CriClient: {} },
+  'cri/client/event-client': { EventClient: {} },
+  'cri/client/pull-client': { PullClient: {} },
+  'cri/client/snapshot-client': { SnapshotClient: {} },
+  'cri/docker/cri-server': { CriServer: {} },
+  'cri/docker/host-environment': { readHostEnvironment: {} },
+  'cri/docker/runtime': {
+    Runtime: {
+      network: { load: recordingPart('load') },
+      listing: { name: 'listing' },
+      streaming: { name: 'streaming' },
+    },
+  },
+  'proxy/proxy': { Proxy: {} },
+  'proxy/rule-writers': { removeAllRules: {}, ruleWriters: { families: ['IPv4'], writerOf: String } },
+  'scheduler/scheduler-parts': { buildScheduler: { scheduler: { run: recordingPart('schedule') }, informers: [] } },
+  'addons/pod-network/announcer': { announcer: {} },
+  'addons/pod-network/node-network': { NodeNetwork: {} },
+  'addons/pod-network/policy/policy-enforcer': { PolicyEnforcer: {} },
+  'addons/metrics-server/kubelet-reader': { kubeletReader: {} },
+  'addons/metrics-server/metrics-server': { MetricsServer: {} },
+  'addons/metrics-server/registration': { apiRegistration: {} },
+  'addons/metrics-server/scraper': { Scraper: {} },
+  'addons/metrics-server/usage-store': { UsageStore: {} },
+  'addons/ingress/cluster/cluster-state': { ClusterState: {} },
+  'addons/ingress/gateway/gateway-api': { GatewayApi: {}, withoutGateways: {} },
+  'addons/ingress/gateway/install': { installGatewayApi: {} },
+  'addons/ingress/gateway/optional-kinds': { findOptionalKinds: {} },
+  'addons/ingress/haproxy/proxy': { Proxy: {} },
+  'addons/ingress/ingress-controller': { IngressController: {} },
+  'addons/vpa/roles': { vpaRoles: { services: [] } },
+  'addons/vpa/admission/serving-certificate': { webhookCertificate: (service: string) => ({ ca: `CA of ${service}` }) },
+};
+for (const [module, parts] of Object.entries(replacedParts)) replaceParts(module, parts);
+jest.doMock('dockerode', () => recordingPart('Docker'));
+jest.doMock('../pkg/addons/cloud/controllers.ts', () => ({
+  localControllers: ['node', 'service'].map((alias) => ({
+    name: `${alias}-controller`,
+    alias,
+    make: () => ({ name: alias }),
+  })),
+}));
+replaceExports('base/http/health-server', { HealthServer: recordingPart('HealthServer') });
+replaceParts('base/main', { runMain: (_: unknown, main: (signal: AbortSignal) => Promise<void>) => main(signal) });
+replaceParts('base/create-logger', {
+  createLogger(name: string, level = 'info') {
+    if (level !== 'info') host.record(`${name} logs at the level ${level}`);
+    return { ...silentLogger, warn: recordingPart('warning:') };
+  },
+});
+replaceExports('base/lifecycle', {
+  async runServices(services: readonly Service[]) {
+    host.record(`services: ${services.map(({ name }) => name).join(', ')}`);
+    // These two only decide what runs next.
+    await services.find(({ name }) => name === 'leader election' || name === 'cloud-controller-manager')?.run?.(signal);
+  },
+});
+
+async function setUp(): Promise<TranscriptCommands> {
+  host.boot(0);
+  host.files.write('admin.conf', adminKubeconfigText('https://api.example'));
+  host.files.write('/proc/self/uid_map', '0 0 4294967295');
+  host.files.write('/proc/self/status', 'CapBnd:\t000001ffffffffff\nCapEff:\t000001ffffffffff\n');
+  host.files.write('/proc/self/mountinfo');
+  host.files.write('/proc/net/route');
+  host.files.write('/proc/self/limits', 'Max open files 1024 1024 files');
+  host.files.write('/proc/sys/kernel/cap_last_cap', '40');
+  jest.spyOn((await import('../pkg/iptables/iptables.ts')).Iptables, 'detect').mockResolvedValue('nft');
+  return {
+    async coxswain([name, ...args]) {
+      const { main } = (await import(`./${name}/main.ts`)) as { main: (args: readonly string[]) => Promise<void> };
+      await host.run(() => main(args));
+    },
+  };
+}
+
+testTranscripts(path.join(__dirname, 'testdata/components'), {
+  host,
+  setUp,
+  masks: [[/m-k8s_[0-9a-f-]{36}/g, 'm-k8s_UUID']],
+});
