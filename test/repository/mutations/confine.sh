@@ -13,13 +13,13 @@ shift 2
 ip link set lo up
 mount --bind "$modules" "$copy/node_modules"
 mount --bind "$copy/.cache" "$copy/.cache"
-mount --rbind "$copy" /mnt
 findmnt --list --noheadings --output TARGET | while read -r target; do
   case $target in
-    /proc* | /sys* | /dev* | /mnt/.cache) ;;
+    /proc* | /sys* | /dev* | "$copy/.cache") ;;
     *) mount -o remount,bind,ro "$target" ;;
   esac
 done
+mount --rbind "$copy" /mnt
 for directory in /tmp /var/tmp /dev/shm /run; do mount -t tmpfs tmpfs "$directory"; done
 cd /mnt
 # The shell stays, because a process that changes its user is no longer killed with its parent.
