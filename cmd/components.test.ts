@@ -2,6 +2,7 @@
 // which parts a command line starts, and with which settings.
 import path from 'node:path';
 import { silentLogger } from '../pkg/base/log.ts';
+import { partRecorder } from '../pkg/base/testing/simulated-host/recording-parts.ts';
 import { replaceExports, SimulatedHost } from '../pkg/base/testing/simulated-host/simulated-host.ts';
 import { testTranscripts, type TranscriptCommands } from '../pkg/base/testing/simulated-host/transcripts.ts';
 import { adminKubeconfigText } from './cli/testing/admin-kubeconfig.ts';
@@ -13,41 +14,11 @@ interface Service {
 
 const host = new SimulatedHost();
 const { signal } = new AbortController();
-const partNames = new WeakMap<object, string>();
-/** These are the same everywhere, are random, or have tests of their own. */
-const omittedFields =
-  /^(clock|random|logger|signal|features|registry|source|tls|diskBytes|environment|env|metricsFormat)$/;
-
-function describeValue(key: string, value: unknown): unknown {
-  if (omittedFields.test(key)) return undefined;
-  if (typeof value === 'bigint') return String(value);
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
-  if ('plural' in value)
-    return 'metadataOnly' in value ? `${value.plural} (metadata: ${value.metadataOnly})` : value.plural;
-  return partNames.get(value) ?? (value.constructor.name === 'Object' ? value : value.constructor.name);
-}
-
-/** Returns a function or class that records its arguments. */
-function recordingPart(name: string, members: object = {}): (...args: unknown[]) => object {
-  return function (...args) {
-    host.record(`${name} ${JSON.stringify(args, describeValue).slice(1, -1)}`);
-    const part = { name, close: () => undefined, ...members };
-    partNames.set(part, name);
-    return part;
-  };
-}
-
-function replaceParts(module: string, parts: Readonly<Record<string, object>>): void {
-  const entries = Object.entries(parts).map(([name, part]) => [
-    name,
-    typeof part === 'function' ? part : recordingPart(name, part),
-  ]);
-  jest.doMock(`../pkg/${module}.ts`, () => Object.fromEntries(entries) as object);
-}
+const { recordingPart, replaceParts } = partRecorder(host);
 
 let kubeletDeps: { connect?: (signal: AbortSignal) => Promise<object>; alongside: (client: object) => Service[] };
 
-const replacedParts: Readonly<Record<string, Readonly<Record<string, object>>>> = {
+replaceParts({
   'client/connect-client': { connectClient: {} },
   'client/informer': { Informer: {} },
   'client/leader-election': { runLeaderElection: {} },
@@ -97,8 +68,14 @@ const replacedParts: Readonly<Record<string, Readonly<Record<string, object>>>> 
   'addons/ingress/ingress-controller': { IngressController: {} },
   'addons/vpa/roles': { vpaRoles: { services: [] } },
   'addons/vpa/admission/serving-certificate': { webhookCertificate: (service: string) => ({ ca: `CA of ${service}` }) },
-};
-for (const [module, parts] of Object.entries(replacedParts)) replaceParts(module, parts);
+  'base/main': { runMain: (_: unknown, main: (signal: AbortSignal) => Promise<void>) => main(signal) },
+  'base/create-logger': {
+    createLogger(name: string, level = 'info') {
+      if (level !== 'info') host.record(`${name} logs at the level ${level}`);
+      return { ...silentLogger, warn: recordingPart('warning:') };
+    },
+  },
+});
 jest.doMock('dockerode', () => recordingPart('Docker'));
 jest.doMock('../pkg/addons/cloud/controllers.ts', () => ({
   localControllers: ['node', 'service'].map((alias) => ({
@@ -108,13 +85,6 @@ jest.doMock('../pkg/addons/cloud/controllers.ts', () => ({
   })),
 }));
 replaceExports('base/http/health-server', { HealthServer: recordingPart('HealthServer') });
-replaceParts('base/main', { runMain: (_: unknown, main: (signal: AbortSignal) => Promise<void>) => main(signal) });
-replaceParts('base/create-logger', {
-  createLogger(name: string, level = 'info') {
-    if (level !== 'info') host.record(`${name} logs at the level ${level}`);
-    return { ...silentLogger, warn: recordingPart('warning:') };
-  },
-});
 replaceExports('base/lifecycle', {
   async runServices(services: readonly Service[]) {
     host.record(`services: ${services.map(({ name }) => name).join(', ')}`);

@@ -141,6 +141,7 @@ export class RecordingBackends {
       checkSnapshot: (file, version) => note('checkSnapshot', file, version),
       prepareStart: (request) => ({
         bootNodes: () => this.#boot(context, request, note),
+        recoverEtcd: () => note('recoverEtcd'),
         finish: async () => ({
           ...{ nodes: nodes(), actual: {}, dashboardUrl },
           versions: { ...versions.read(), kubernetesVersion: spec.kubernetesVersion },

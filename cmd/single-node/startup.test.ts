@@ -1,0 +1,115 @@
+// Starts a node of a quick cluster whose components are replaced. The transcripts show the steps and their order.
+import path from 'node:path';
+import { silentLogger } from '../../pkg/base/log.ts';
+import { partRecorder } from '../../pkg/base/testing/simulated-host/recording-parts.ts';
+import { replaceExports, SimulatedHost } from '../../pkg/base/testing/simulated-host/simulated-host.ts';
+import { testTranscripts, type TranscriptCommands } from '../../pkg/base/testing/simulated-host/transcripts.ts';
+
+const host = new SimulatedHost();
+const { recordingPart, replaceParts } = partRecorder(host);
+const askedFor = new Set<string>();
+let stopping = new AbortController();
+let handlers: Promise<{ save: () => unknown }>;
+
+function asyncPart(name: string, members?: object): (...args: unknown[]) => Promise<object> {
+  return async (...args) => recordingPart(name, members)(...args);
+}
+
+/** Everything that the node waits for is ready when it is asked for again. */
+function isReady(url: string): boolean {
+  const wasAskedFor = askedFor.has(url);
+  askedFor.add(url);
+  if (wasAskedFor) host.record(`waited for ${url}`);
+  return wasAskedFor;
+}
+
+async function raw(method: string, url: string): Promise<unknown> {
+  if (method !== 'GET') return host.record(`${method} ${url}`);
+  const status = isReady(url) ? 'True' : 'False';
+  if (status === 'False' && !url.includes('/nodes/')) throw new Error('not found');
+  const conditions = [
+    { type: 'DiskPressure', status: 'True' },
+    { type: 'Ready', status },
+  ];
+  return { status: { conditions } };
+}
+
+const saved = { file: 'saved file', snapshot: 'saved objects', expected: 'saved workloads' };
+const savedKeys = { authority: 'saved CA', serviceAccountKeyPem: 'saved token key' };
+const logger = { ...silentLogger, info: (_: object, text: string) => host.record(text), child: (): object => logger };
+
+replaceParts({
+  'base/main': { runMain: (_: unknown, main: (signal: AbortSignal) => Promise<void>) => main(stopping.signal) },
+  'base/create-logger': { createLogger: () => logger },
+  'base/memory/process-memory': { processMemoryPressure: () => undefined },
+  'base/http/can-connect': { canConnect: async (address: object) => isReady(Object.values(address).join(':')) },
+  'apiserver/storage/data-version': { versionOfSnapshot: () => '1.34' },
+  'client/connect-client': { connectClient: () => ({ raw, close: recordingPart('close the client') }) },
+  'embedded/admin-certificate': { adminCertificateOf: () => ({ prepare: () => Promise.resolve() }) },
+  'embedded/control-plane': {
+    startControlPlane: asyncPart('startControlPlane', {
+      url: 'https://api.example:6443',
+      kubeconfig: "the administrator's kubeconfig",
+      stop: asyncPart('stop the control plane'),
+    }),
+  },
+  'embedded/identity': {
+    tokenKeyOf: () => ({ privateKey: 'new token key' }),
+    createIdentity: { ca: { certPem: 'CA' }, issue: recordingPart('issue', { certPem: 'certificate', keyPem: 'key' }) },
+  },
+  'cluster/images/layout-registry': { layoutRegistry: {} },
+  'cluster/images/image-index': { ImageIndex: { layout: 'layout', start: recordingPart('index the images') } },
+  'cluster/quick/node/snapshot-store': { SnapshotStore: {} },
+  'cluster/quick/node/pod-processes': { systemPodProcesses: () => undefined },
+  'cluster/quick/node/control-server': {
+    // It starts at the same time as other steps, so it is recorded in a file.
+    ControlServer: function (address: unknown, _actions: object, ready: typeof handlers) {
+      host.files.write('/run/control-address', String(address));
+      handlers = ready;
+    },
+  },
+  'snapshot/node/expected-workloads': { waitForExpected: {} },
+  'snapshot/node/state-writer': { StateWriter: { write: asyncPart('write the state') }, reserveRevisions: {} },
+  'snapshot/node/open-node': {
+    openNode: { ...saved, keys: savedKeys },
+    restoreVolumesAndImages: asyncPart('restoreVolumesAndImages'),
+  },
+  'snapshot/node/relocate-objects': { requireServiceRanges: {} },
+  'snapshot/node/save-node': { saveNode: {} },
+});
+replaceExports('cluster/images/reachability', { Reachability: recordingPart('Reachability', { check: () => false }) });
+replaceExports('base/lifecycle', {
+  async runServices(services: readonly { readonly name?: string }[]) {
+    for (const { name } of services) if (name !== undefined) host.record(`run ${name}`);
+  },
+});
+for (const name of ['cloud-controller-manager', 'cluster-dns', 'kube-proxy', 'kubelet', 'node-network']) {
+  jest.doMock(`../${name}/main.ts`, () => ({ main: async (args: string[]) => host.record([name, ...args].join(' ')) }));
+}
+jest.doMock('./node-version.ts', () => ({
+  nodeVersion: (options: { optional: (name: string) => unknown }) => options.optional('kubernetes-version') ?? '1.34',
+}));
+
+async function setUp(): Promise<TranscriptCommands> {
+  host.boot(0);
+  host.files.write('/proc/self/uid_map', '0 0 4294967295');
+  host.files.write('/proc/net/route');
+  host.files.write('/proc/net/ipv6_route');
+  globalThis.fetch = async (url) => {
+    const ok = isReady(url as string);
+    // This is the last thing that a node waits for. It then finishes starting, and shuts down.
+    if (ok) stopping.abort();
+    return { ok } as Response;
+  };
+  const { main } = await import('./main.ts');
+  return {
+    async 'single-node'(args) {
+      askedFor.clear();
+      stopping = new AbortController();
+      await host.run(() => main(args));
+    },
+    save: async () => (await handlers).save(),
+  };
+}
+
+testTranscripts(path.join(__dirname, 'testdata/startup'), { host, setUp });
