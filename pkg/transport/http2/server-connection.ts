@@ -221,11 +221,7 @@ export class ServerConnection implements StreamOwner, Holder {
     const queuedBytes = this.queuedBytes;
     this.socketCapacity = Math.max(socketBytesMax, this.#socket.writableHighWaterMark) - this.#socket.writableLength;
     for (const write of controls) write(writer);
-    for (const stream of streams) {
-      if (this.socketCapacity > 0) stream.pump(writer, sent);
-      // The rest follows when the socket has drained.
-      if (this.socketCapacity <= 0) this.#awake.add(stream);
-    }
+    this.#pumpInTurns(streams, sent);
     this.#controlsUnsent += controls.length;
     // Small pieces are views of the slab that all connections share, which a slow reader must not hold.
     const isBacklogged = this.#socket.writableLength > 0;
@@ -243,6 +239,22 @@ export class ServerConnection implements StreamOwner, Holder {
     if ((this.#leaving || this.#clientLeaving) && this.#streams.size === 0) this.#end();
     if (this.queuedBytes > 0) this.#idleTimeouts.begin();
     if (this.queuedBytes > uncountedBytesMax || this.#countedBytes > 0) this.#count(this.queuedBytes < queuedBytes);
+  }
+  /**
+   * Streams that wait for the socket or the connection's window keep their order, and the one that used up the room goes
+   * last. Otherwise large responses would delay a watch on the same connection until all of them are complete.
+   */
+  #pumpInTurns(streams: ReadonlySet<ServerStream>, sent: (() => void)[]): void {
+    let interrupted: ServerStream | undefined;
+    for (const stream of streams) {
+      const windowBefore = this.sendWindow;
+      if (this.socketCapacity > 0) stream.pump(this.#options.writer, sent);
+      const mustWait = this.socketCapacity <= 0 || (this.sendWindow <= 0 && stream.hasQueuedData);
+      if (!mustWait) continue;
+      if (this.sendWindow < windowBefore) interrupted = stream;
+      else this.#awake.add(stream);
+    }
+    if (interrupted !== undefined) this.#awake.add(interrupted);
   }
   #end(): void {
     this.#ended = true;

@@ -77,6 +77,9 @@ export class ServerStream {
   get isClosed(): boolean {
     return this.#closed;
   }
+  get hasQueuedData(): boolean {
+    return this.#bytes > 0;
+  }
   get remoteEnded(): boolean {
     return this.#remoteEnded;
   }
