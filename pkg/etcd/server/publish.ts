@@ -4,34 +4,49 @@ import type { EtcdServer } from './etcd-server.ts';
 
 const pauseMs = 200;
 
-/** Publishes this member's name and client URLs, and retries until the entry is committed. */
+/** Publishes this member's name and client URLs, retries until the cluster has them, and logs that it is ready. */
 export async function publishMember(
   server: EtcdServer,
   name: string,
   clientUrls: readonly string[],
   { signal }: { readonly signal: AbortSignal },
 ): Promise<void> {
-  const known = server.state.membership.get(server.memberId);
-  if (known?.name === name && known.clientUrls.join() === clientUrls.join()) return;
+  const { clock, logger } = server.options;
   let warned = false;
   while (!signal.aborted) {
     try {
-      await server.propose({
-        cluster_member_attr_set: {
-          member_ID: server.memberId.toString(),
-          member_attributes: { name, client_urls: [...clientUrls] },
-        },
-      });
-      server.options.logger.info({ member: name, clientUrls }, 'published this member to the cluster');
+      await publishIfChanged(server, name, clientUrls);
+      // Programs that start etcd wait for this message of upstream.
+      logger.info({ member: name }, 'ready to serve client requests');
       return;
     } catch (cause) {
-      if (!warned && !signal.aborted)
-        server.options.logger.warn(
+      if (!warned && !signal.aborted) {
+        logger.warn(
           { err: errorMessage(cause) },
           'cannot publish this member yet because the cluster does not accept writes; retrying',
         );
+      }
       warned = true;
-      await sleep(server.options.clock, pauseMs, { signal }).catch(() => undefined);
+      await sleep(clock, pauseMs, { signal }).catch(() => undefined);
     }
   }
+}
+
+async function publishIfChanged(server: EtcdServer, name: string, clientUrls: readonly string[]): Promise<void> {
+  const isListed = (): boolean => {
+    const member = server.state.membership.get(server.memberId);
+    return member?.name === name && member.clientUrls.join() === clientUrls.join();
+  };
+  if (isListed()) {
+    // An entry that is not applied yet may hold other values.
+    await server.linearize();
+    if (isListed()) return;
+  }
+  await server.propose({
+    cluster_member_attr_set: {
+      member_ID: server.memberId.toString(),
+      member_attributes: { name, client_urls: [...clientUrls] },
+    },
+  });
+  server.options.logger.info({ member: name, clientUrls }, 'published this member to the cluster');
 }
