@@ -110,7 +110,6 @@ const warned: readonly AcceptedFlag[] = [
 ];
 
 const refused: readonly AcceptedFlag[] = [
-  ['listen-client-http-urls', 'list', '', 'every client URL serves both gRPC and HTTP'],
   ['discovery', 'string', '', noDiscovery],
   ['discovery-proxy', 'string', '', noDiscovery],
   ['discovery-srv', 'string', '', noDiscovery],

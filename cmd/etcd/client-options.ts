@@ -34,7 +34,7 @@ export const clientOptions: readonly OptionRow[] = [
     name: 'client-crl-file',
     group: 'Security',
     type: 'string',
-    description: 'Revocation list for client certificates, PEM.',
+    description: 'Revocation list for client certificates, as PEM or DER.',
   },
   {
     name: 'client-cert-allowed-hostname',

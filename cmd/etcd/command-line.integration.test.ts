@@ -4,7 +4,7 @@ import path from 'node:path';
 import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
 import { parseOptions } from '../../pkg/base/options.ts';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
-import { memberConfig, type MemberConfig } from '../../pkg/etcd/config.ts';
+import { memberConfig, unenforcedCaWarnings, type MemberConfig } from '../../pkg/etcd/config.ts';
 import { grpcTarget, urlAddress } from '../../pkg/etcd/url-address.ts';
 import { gatherFlags } from './command-line.ts';
 import { etcdOptions } from './options.ts';
@@ -38,6 +38,12 @@ describe('flags', () => {
     expect(listenClientUrls.map(urlAddress)).toEqual([{ host: '::1', port: 80 }]);
     expect(grpcTarget('http://[::1]:80')).toBe('[::1]:80');
     expect(() => configOf(['--listen-client-urls=http://[::1]'])).toThrow('is not http(s)://host:port');
+  });
+  test.each(['--', '--peer-'])('%strusted-ca-file is reported unless certificates are required', (prefix) => {
+    const caFlag = `${prefix}trusted-ca-file=/ca`;
+    const authFlag = `${prefix}client-cert-auth`;
+    expect(unenforcedCaWarnings(configOf([caFlag]).config)).toEqual([expect.stringContaining(`add ${authFlag}`)]);
+    expect(unenforcedCaWarnings(configOf([caFlag, authFlag]).config)).toEqual([]);
   });
   test('may have a single dash, as in Go', () => {
     expect(configOf(['-bcrypt-cost', '5', '-pre-vote=false']).config).toMatchObject({

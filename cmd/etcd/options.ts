@@ -44,6 +44,11 @@ export const etcdOptions: readonly OptionRow[] = [
       description: 'URLs to listen on for gRPC and HTTP clients.',
     },
     {
+      name: 'listen-client-http-urls',
+      type: 'list',
+      description: 'URLs to listen on for HTTP clients. If set, --listen-client-urls serve only gRPC.',
+    },
+    {
       name: 'advertise-client-urls',
       type: 'list',
       default: 'http://localhost:2379',

@@ -24,6 +24,7 @@ export interface MemberConfig {
   readonly restoredBumpRevision: number;
   readonly listenPeerUrls: readonly URL[];
   readonly listenClientUrls: readonly URL[];
+  readonly listenClientHttpUrls: readonly URL[];
   readonly listenMetricsUrls: readonly URL[];
   readonly advertiseClientUrls: readonly string[];
   readonly clientTls: TlsFiles;
@@ -58,6 +59,7 @@ export function memberConfig(options: Options, memory = processMemoryLimits()): 
     restoredBumpRevision: notNegative(options, 'restored-bump-revision'),
     listenPeerUrls: urls(options, 'listen-peer-urls'),
     listenClientUrls: urls(options, 'listen-client-urls'),
+    listenClientHttpUrls: urls(options, 'listen-client-http-urls'),
     listenMetricsUrls: urls(options, 'listen-metrics-urls'),
     advertiseClientUrls: options.list('advertise-client-urls'),
     clientTls: tlsFiles(options, ''),
@@ -136,6 +138,13 @@ function tlsFiles(options: Options, prefix: string): TlsFiles {
   };
 }
 
+/** In upstream, a CA file alone makes a port require certificates. Returns a warning for each that does not here. */
+export function unenforcedCaWarnings({ clientTls, peerTls }: MemberConfig): string[] {
+  return Object.entries({ '--': clientTls, '--peer-': peerTls })
+    .filter(([, files]) => files.trustedCaFile !== undefined && !files.clientCertAuth)
+    .map(([prefix]) => `${prefix}trusted-ca-file admits callers without a certificate; add ${prefix}client-cert-auth`);
+}
+
 function requireFiles(config: MemberConfig): void {
   const check = (secure: boolean, files: TlsFiles, prefix: string): void => {
     if (!secure) return;
@@ -145,7 +154,9 @@ function requireFiles(config: MemberConfig): void {
       throw new OptionError(`--${prefix}client-cert-auth needs --${prefix}trusted-ca-file`);
   };
   check(
-    [...config.listenClientUrls, ...config.listenMetricsUrls].some((url) => url.protocol === 'https:'),
+    [...config.listenClientUrls, ...config.listenClientHttpUrls, ...config.listenMetricsUrls].some(
+      (url) => url.protocol === 'https:',
+    ),
     config.clientTls,
     '',
   );

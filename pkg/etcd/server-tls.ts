@@ -27,9 +27,17 @@ export function contextOf(files: TlsFiles, rules = noRules): SecureContextOption
     minVersion: rules.minVersion,
     maxVersion: rules.maxVersion,
     ...(files.trustedCaFile === undefined ? {} : { ca: readFileSync(files.trustedCaFile) }),
-    ...(rules.crlFile === undefined ? {} : { crl: readFileSync(rules.crlFile) }),
+    ...(rules.crlFile === undefined ? {} : { crl: readRevocationList(rules.crlFile) }),
     ...(rules.ciphers === undefined ? {} : { ciphers: rules.ciphers }),
   };
+}
+
+/** Upstream reads a revocation list as DER, and Node only as PEM. */
+function readRevocationList(file: string): Buffer | string {
+  const content = readFileSync(file);
+  if (content.includes('-----BEGIN')) return content;
+  const lines = content.toString('base64').match(/.{1,64}/g) ?? [];
+  return ['-----BEGIN X509 CRL-----', ...lines, '-----END X509 CRL-----'].join('\n');
 }
 
 /** Returns a string that changes when a file is written or replaced. */

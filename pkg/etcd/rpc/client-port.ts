@@ -15,6 +15,8 @@ import type { RpcCounters } from './rpc-counters.ts';
 
 /** The first bytes of every HTTP/2 connection, and so of gRPC; HTTP/1.1 never begins with them. */
 const http2Preface = 'PRI ';
+/** The first byte of every TLS connection. */
+const tlsHandshakeRecord = 0x16;
 
 export interface PortAddress {
   readonly host: string;
@@ -24,6 +26,8 @@ export interface PortAddress {
 export interface ClientPortOptions {
   readonly address: PortAddress;
   readonly tls?: ServerTls;
+  /** Also serves clients without TLS. */
+  readonly isTlsOptional?: boolean;
   /** Absent on ports without gRPC. */
   readonly grpc?: GrpcServer;
   readonly http: RequestListener;
@@ -51,9 +55,11 @@ export class ClientPort {
     endStalledClients(this.#http);
     // Node checks header timeouts only on listening servers, and this one receives its connections from `#server`.
     this.#http.emit('listening');
-    const { tls } = options;
+    const tlsServer = options.tls && this.#tlsServer(options.tls);
     this.#server =
-      tls === undefined ? createPlain(connectionLimits, (socket) => this.#sniff(socket)) : this.#tlsServer(tls);
+      tlsServer === undefined || options.isTlsOptional === true
+        ? createPlain(connectionLimits, (socket) => this.#sniff(socket, tlsServer))
+        : tlsServer;
     this.#endConnections = trackConnections(this.#server);
   }
   #tlsServer(tls: ServerTls): NetServer {
@@ -123,13 +129,18 @@ export class ClientPort {
     if (socket.alpnProtocol === 'h2' && this.#options.grpc !== undefined) this.#options.grpc.serve(socket);
     else this.#http.emit('connection', socket);
   }
-  #sniff(socket: Socket): void {
-    this.#track(socket);
+  #sniff(socket: Socket, tlsServer: NetServer | undefined): void {
+    socket.on('error', () => socket.destroy());
     const received = endIfSilent(socket);
     socket.once('data', (chunk: Buffer) => {
       received();
       socket.pause();
       socket.unshift(chunk);
+      if (tlsServer !== undefined && chunk[0] === tlsHandshakeRecord) {
+        tlsServer.emit('connection', socket);
+        return;
+      }
+      this.#track(socket);
       if (this.#options.grpc !== undefined && chunk.toString('latin1', 0, http2Preface.length) === http2Preface)
         this.#options.grpc.serve(socket);
       else this.#http.emit('connection', socket);

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { connect } from 'node:tls';
 import { credentials, makeGenericClientConstructor, type Client } from '@grpc/grpc-js';
+import { freePort } from '../../../pkg/base/testing/free-ports.ts';
 import { serviceDefinition } from '../../../pkg/etcd/wire/codec.ts';
 import { eventually } from './test-cluster.ts';
 import { TestServer } from './test-servers.ts';
@@ -84,6 +85,7 @@ class TestCa {
     for (const name of names)
       this.#run('ca', '-config', 'ca.cnf', '-cert', 'ca.crt', '-keyfile', 'ca.key', '-revoke', `${name}.crt`);
     this.#run('ca', '-config', 'ca.cnf', '-cert', 'ca.crt', '-keyfile', 'ca.key', '-gencrl', '-out', 'crl.pem');
+    this.#run('crl', '-in', 'crl.pem', '-outform', 'DER', '-out', 'crl.der');
   }
   #run(...args: readonly string[]): void {
     execFileSync('openssl', args, { cwd: this.directory, stdio: 'ignore' });
@@ -97,7 +99,7 @@ type Call = (
 ) => void;
 
 function callOnce<T>(
-  server: TestServer,
+  server: Pick<TestServer, 'endpoint'>,
   ca: TestCa,
   certificate: string,
   service: string,
@@ -218,6 +220,54 @@ const key = Buffer.from('k');
     } finally {
       await auth('AuthDisable', {});
     }
+  });
+
+  describe('with other flags', () => {
+    let member: TestServer;
+    afterEach(() => member.destroy());
+    const start = async (...flags: readonly string[]): Promise<void> => {
+      const files = [
+        `--cert-file=${ca.file('server.crt')}`,
+        `--key-file=${ca.file('server.key')}`,
+        `--trusted-ca-file=${ca.file('ca.crt')}`,
+      ];
+      member = await TestServer.start('ours', [...files, ...flags], 'https');
+    };
+    const range = (endpoint: string, certificate: string): Promise<unknown> =>
+      callOnce({ endpoint }, ca, certificate, 'etcdserverpb.KV', 'Range', { key });
+
+    test('reads a revocation list in DER', async () => {
+      await start('--client-cert-auth', `--client-crl-file=${ca.file('crl.der')}`);
+      await expect(range(member.endpoint, 'root')).resolves.toHaveProperty('header');
+      await expect(range(member.endpoint, 'revoked')).rejects.toThrow();
+    });
+
+    test('serves http and https on one port only if both are listed', async () => {
+      const endpoint = `127.0.0.1:${await freePort()}`;
+      await start(
+        `--listen-client-urls=http://${endpoint},https://${endpoint}`,
+        '--client-cert-auth',
+        '--client-cert-allowed-hostname=good.example',
+      );
+      expect((await fetch(`http://${endpoint}/health`)).status).toBe(200);
+      await expect(range(endpoint, 'root')).resolves.toHaveProperty('header');
+      await expect(range(endpoint, 'stranger')).rejects.toThrow();
+      await expect(fetch(`http://${server.endpoint}/health`)).rejects.toThrow();
+    });
+
+    test('moves HTTP to --listen-client-http-urls', async () => {
+      const grpcEndpoint = `127.0.0.1:${await freePort()}`;
+      const httpEndpoint = `127.0.0.1:${await freePort()}`;
+      await start(
+        `--listen-client-urls=http://${grpcEndpoint},https://${grpcEndpoint}`,
+        `--listen-client-http-urls=http://${httpEndpoint},https://${httpEndpoint}`,
+      );
+      const request = { method: 'POST', body: '{"key":"aw=="}' };
+      expect((await fetch(`http://${httpEndpoint}/v3/kv/range`, request)).status).toBe(200);
+      expect((await fetch(`http://${grpcEndpoint}/v3/kv/range`, request)).status).toBe(404);
+      await expect(range(grpcEndpoint, 'root')).resolves.toHaveProperty('header');
+      await expect(range(httpEndpoint, 'root')).rejects.toThrow();
+    });
   });
 
   test('uses a renewed certificate and revocation list without a restart', async () => {
