@@ -188,3 +188,13 @@ describe('Store', () => {
     expect(found).toEqual([...keys.filter((key) => key < '01000' || key >= '02000').sort(), 'zz']);
   });
 });
+
+test('counts the keys that exist, also after a restore', () => {
+  const store = new Store(() => undefined);
+  for (const key of ['a', 'a', 'b', 'c']) store.write((txn) => txn.put(key, Buffer.from('v'), 0n));
+  store.write((txn) => txn.deleteRange({ key: 'b', end: 'd' }));
+  store.write((txn) => txn.put('c', Buffer.from('v'), 0n));
+  expect(store.liveKeyCount).toBe(2);
+  store.restore(store.capture());
+  expect(store.liveKeyCount).toBe(2);
+});

@@ -53,6 +53,7 @@ export class Store {
    */
   readonly #transaction: WriteTxn = this.#createTransaction();
   #bytes = 0;
+  #liveKeyCount = 0;
   /** The heap bytes of the tombstones at `compactRevision`. */
   #lastTombstoneBytes = 0;
   /** The next chunk to defragment; undefined when there is none. */
@@ -70,6 +71,10 @@ export class Store {
   }
   get keyCount(): number {
     return this.#index.size;
+  }
+  /** As `keyCount`, but without the deleted keys that await compaction. */
+  get liveKeyCount(): number {
+    return this.#liveKeyCount;
   }
   /** The number of all stored versions. */
   get storedCount(): number {
@@ -184,6 +189,7 @@ export class Store {
         const modRevision = this.#revision + 1;
         const version = before === undefined ? 1 : before.version + 1;
         const createRevision = before?.createRevision ?? modRevision;
+        if (before === undefined) this.#liveKeyCount++;
         this.counts.puts++;
         this.counts.putBytes += key.length + value.length;
         record(
@@ -202,6 +208,7 @@ export class Store {
         for (const { history, before } of found) {
           if (before === undefined) continue;
           deleted.push(before);
+          this.#liveKeyCount--;
           this.counts.deletes++;
           record(
             history,
@@ -307,6 +314,10 @@ export class Store {
       this.#bytes += version.key.length + version.valueBytes;
     }
     this.#index.replace(versions);
+    this.#liveKeyCount = 0;
+    for (const history of this.#index.range({ key: '', end: '' })) {
+      if (versionAt(history, revision) !== undefined) this.#liveKeyCount++;
+    }
     this.log.replace(versions, compactRevision);
     this.#revision = revision;
     this.#compactRevision = compactRevision;

@@ -24,10 +24,10 @@ export class MemberHealthChecks {
     this.#checks = {
       livez: { serializable_read: serializable },
       readyz: {
-        data_corruption: async () => this.#alarm('CORRUPT'),
+        data_corruption: async () => (this.#hasAlarm('CORRUPT') ? 'alarm activated: CORRUPT' : ''),
         serializable_read: serializable,
         linearizable_read: linearizable,
-        non_learner: async () => (isLearner(member) ? 'local node is a learner' : ''),
+        non_learner: async () => (isLearner(member) ? 'not supported for learner' : ''),
       },
     };
   }
@@ -67,28 +67,29 @@ export class MemberHealthChecks {
     const lines = causes
       .map(({ name, cause }) => (cause === '' ? `[+]${name} ok\n` : `[-]${name} failed: ${cause}\n`))
       .join('');
-    const text = failed ? `${lines}${page} check failed\n` : query.verbose ? `${lines}ok\n` : 'ok\n';
+    const text = failed ? `${lines}\n` : query.verbose ? `${lines}ok\n` : 'ok\n';
     return { code: failed ? 503 : 200, text };
   }
 
   async #overall(serializable: boolean, excludedAlarms: readonly string[]): Promise<string> {
     const { server } = this.#member;
     for (const kind of ['NOSPACE', 'CORRUPT']) {
-      const cause = excludedAlarms.includes(kind) ? '' : this.#alarm(kind);
-      if (cause !== '') return cause;
+      if (!excludedAlarms.includes(kind) && this.#hasAlarm(kind)) return `ALARM ${kind}`;
     }
     if (serializable) return '';
-    return server.status.leader === noMember ? 'RAFT NO LEADER' : this.#linearizable();
+    if (server.status.leader === noMember) return 'RAFT NO LEADER';
+    const cause = await this.#linearizable();
+    return cause === '' ? '' : `RANGE ERROR:${cause}`;
   }
-  #alarm(kind: string): string {
-    return [...this.#member.server.state.alarms].some((name) => name.endsWith(`/${kind}`)) ? `ALARM ${kind}` : '';
+  #hasAlarm(kind: string): boolean {
+    return [...this.#member.server.state.alarms].some((name) => name.endsWith(`/${kind}`));
   }
   async #linearizable(): Promise<string> {
     try {
       await this.#member.server.linearize();
       return '';
     } catch (cause) {
-      return `QGET ERROR:${errorMessage(cause)}`;
+      return errorMessage(cause);
     }
   }
 }

@@ -2,7 +2,7 @@ import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http
 import type { Registry } from '../../base/metrics/registry.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { MemberHealthChecks } from './health-checks.ts';
-import type { RpcMember } from './member.ts';
+import { clusterVersion, type RpcMember } from './member.ts';
 
 /** Serves further paths; `serve` returns false for an unknown one. */
 export interface PathServer {
@@ -72,7 +72,11 @@ async function serveEndpoint(
   }
   switch (page) {
     case 'version':
-      return json(response, 200, { etcdserver: member.version, etcdcluster: member.version.replace(/\.\d+$/, '.0') });
+      return json(response, 200, {
+        etcdserver: member.version,
+        etcdcluster: clusterVersion(member),
+        storage: clusterVersion(member),
+      });
     case 'metrics':
       response.setHeader('content-type', registry.contentType);
       response.end(await registry.metrics());

@@ -19,5 +19,5 @@ export async function moveLeader({ server }: RpcMember, request: MoveLeaderReque
     if (clock.monotonicMs() > deadline) throw new EtcdError('timeout');
     await sleep(clock, pollMs);
   }
-  return { header: server.header() };
+  return {};
 }

@@ -3,7 +3,7 @@ import type { SnapshotResponse } from '../../generated/grpc/etcd.ts';
 import type { CallHandler } from '../../transport/grpc/grpc-server.ts';
 import { decodeMetaPage } from '../bbolt/page.ts';
 import type { CallerCredentials } from './access.ts';
-import type { RpcMember } from './member.ts';
+import { clusterVersion, type RpcMember } from './member.ts';
 import type { Method } from './request.ts';
 import { started, type RpcCount } from './rpc-counters.ts';
 import { credentialsOf, serveToEnd } from './unary.ts';
@@ -38,15 +38,14 @@ export async function* snapshotResponses(
   member: RpcMember,
   credentials: CallerCredentials,
 ): AsyncGenerator<SnapshotResponse> {
-  const { server, access, version, counters } = member;
+  const { server, access, counters } = member;
   server.state.auth.checkAdmin(await access.callerOf(credentials));
   const beganMs = server.options.clock.monotonicMs();
   const state = server.captureState();
-  const header = server.header();
+  const version = clusterVersion(member);
   const digest = createHash('sha256');
   let left: number | undefined;
   const response = (blob: Buffer): SnapshotResponse => ({
-    header,
     blob,
     version,
     ...(left === undefined || left === 0 ? {} : { remaining_bytes: left }),

@@ -1,7 +1,7 @@
 import type { StatusRequest, StatusResponse } from '../../generated/grpc/etcd.ts';
 import { noMember } from '../raft/types.ts';
 import { listAlarms } from '../server/state-machine.ts';
-import type { RpcMember } from './member.ts';
+import { clusterVersion, type RpcMember } from './member.ts';
 
 export async function maintenanceStatus(
   { server, version }: RpcMember,
@@ -21,7 +21,8 @@ export async function maintenanceStatus(
     raftAppliedIndex: server.appliedIndex,
     errors,
     ...(server.isLearner ? { isLearner: true } : {}),
-    storageVersion: version.replace(/\.\d+$/, '.0'),
+    storageVersion: clusterVersion({ version }),
+    downgradeInfo: {},
     dbSizeQuota: Math.min(server.options.limits.quotaBytes, Number.MAX_SAFE_INTEGER),
   };
 }

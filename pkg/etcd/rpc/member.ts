@@ -15,3 +15,8 @@ export interface RpcMember {
   /** The interval of the progress notifications that a watcher can request. */
   readonly progressIntervalMs: number;
 }
+
+/** Returns the version of the cluster and of its storage, which has no patch level. */
+export function clusterVersion({ version }: Pick<RpcMember, 'version'>): string {
+  return version.replace(/\.\d+$/, '.0');
+}

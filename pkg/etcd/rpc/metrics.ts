@@ -133,12 +133,7 @@ function registerStore(read: Read, member: RpcMember): void {
     () => store.databaseBytes,
   );
   read('gauge', 'etcd_mvcc_db_open_read_transactions', 'Always 0: reads need no transactions', () => 0);
-  read(
-    'gauge',
-    'etcd_debugging_mvcc_keys_total',
-    'Number of keys, including deleted keys that are not compacted yet.',
-    () => store.keyCount,
-  );
+  read('gauge', 'etcd_debugging_mvcc_keys_total', 'Number of keys.', () => store.liveKeyCount);
   read('gauge', 'etcd_debugging_mvcc_current_revision', 'The current revision', () => store.revision);
   read('gauge', 'etcd_debugging_mvcc_compact_revision', 'The compacted revision', () => store.compactRevision);
   read(

@@ -35,11 +35,7 @@ export function watch(member: RpcMember, count: RpcCount, method: Method): CallH
         const request = decodeRequest(call, method, bytes) as WatchRequest | undefined;
         if (request !== undefined) served?.take(request);
       },
-      end: () => {
-        served?.end(status.OK);
-        batch.flush();
-        call.finish();
-      },
+      // The watchers continue after the client's last request, until it cancels the call.
       closed: () => served?.end(status.CANCELLED),
     };
   };
