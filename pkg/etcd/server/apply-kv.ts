@@ -34,11 +34,11 @@ export function findKeys(reader: Reader, request: RangeRequest): FoundKeys {
   // As in upstream, the limit applies before sorting when the request names no order.
   const everything = filters.length > 0 || (request.sort_order ?? 'NONE') !== 'NONE';
   const result = reader.range({
-    ...keyRangeOf(request.key, request.range_end),
     revision: clampedNumberOf(request.revision),
     // One more than requested, to find out whether there are more.
     limit: limit > 0 && !everything ? limit + 1 : 0,
     countOnly: request.count_only === true,
+    ...keyRangeOf(request.key, request.range_end),
   });
   let versions =
     filters.length === 0

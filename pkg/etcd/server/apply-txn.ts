@@ -54,7 +54,7 @@ export function runReadOnlyTxn(store: Store, request: TxnRequest): TxnResponse {
 export function runTxn(store: Store, lessor: Lessor, request: TxnRequest): TxnResponse {
   const path = choosePath(store, request);
   checkPath(store, lessor, path);
-  return store.write((txn) => ({ ...runPath(txn, txn, lessor, path), header: { revision: txn.revision } }));
+  return store.write((txn) => Object.assign(runPath(txn, txn, lessor, path), { header: { revision: txn.revision } }));
 }
 
 function choosePath(store: Store, request: TxnRequest): Path {
@@ -93,7 +93,7 @@ function runPath(reader: Reader, txn: WriteTxn | undefined, lessor: Lessor | und
       };
     return {};
   });
-  return { ...(path.succeeded ? { succeeded: true } : {}), responses };
+  return path.succeeded ? { succeeded: true, responses } : { responses };
 }
 
 /**
@@ -102,7 +102,7 @@ function runPath(reader: Reader, txn: WriteTxn | undefined, lessor: Lessor | und
  */
 function holds(store: Store, compare: Compare): boolean {
   const range = keyRangeOf(compare.key, compare.range_end);
-  const { versions } = store.range({ ...range, revision: 0, limit: 0 });
+  const { versions } = store.range({ revision: 0, limit: 0, ...range });
   if (versions.length > 0) return versions.every((version) => compareHolds(compare, version));
   if (compare.target === 'VALUE') return false;
   return compareHolds(compare, undefined);

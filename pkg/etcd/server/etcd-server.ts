@@ -244,7 +244,8 @@ export class EtcdServer implements NodeListener {
   }
   header(revision?: number): ResponseHeader {
     return {
-      ...this.#ids,
+      cluster_id: this.#ids.cluster_id,
+      member_id: this.#ids.member_id,
       revision: revision ?? this.state.store.revision,
       raft_term: this.node.raft.term,
     };
@@ -269,7 +270,7 @@ export class EtcdServer implements NodeListener {
     try {
       const header = this.state.auth.enabled ? { username: caller.username, auth_revision: caller.revision } : {};
       await checkNow(this, (guarded) => checkRequestAccess(guarded, { ...request, header }));
-      const result = await this.#proposals.propose({ ...request, header }, offer);
+      const result = await this.#proposals.propose(Object.assign({}, request, { header }), offer);
       return { ...result, header: this.header(Number(result.header?.revision ?? 0)) };
     } catch (cause) {
       this.counters.proposalsFailed++;
