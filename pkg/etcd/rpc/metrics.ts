@@ -198,7 +198,7 @@ function registerRpcs(registry: Registry, read: Read, { counters }: RpcMember): 
     reading('counter', 'grpc_server_handled_total', 'Total number of completed RPCs, by status code.', () =>
       counters.counts.flatMap((count) =>
         [...count.handled].map(([code, value]) => ({
-          labels: { ...methodLabels(count), grpc_code: codeName(code) },
+          labels: { grpc_code: codeName(code), ...methodLabels(count) },
           value,
         })),
       ),
@@ -206,22 +206,23 @@ function registerRpcs(registry: Registry, read: Read, { counters }: RpcMember): 
   );
 }
 
+/** Upstream prints labels in alphabetical order, and scripts search for its lines. */
 function methodLabels({ type, service, method }: RpcMember['counters']['counts'][number]): Reading['labels'] {
-  return { grpc_type: type, grpc_service: service, grpc_method: method };
+  return { grpc_method: method, grpc_service: service, grpc_type: type };
 }
 
 function registerChecks(registry: Registry, { counters }: RpcMember): void {
   registry.register(
     reading('gauge', 'etcd_server_healthcheck', 'Last result of each health check: 1 for success', () =>
       [...counters.checks.values()].map(({ page, name, well }) => ({
-        labels: { type: page, name },
+        labels: { name, type: page },
         value: well ? 1 : 0,
       })),
     ),
     reading('counter', 'etcd_server_healthchecks_total', 'Number of health checks by result', () =>
       [...counters.checks.values()].flatMap(({ page, name, successes, failures }) => [
-        { labels: { type: page, name, status: 'success' }, value: successes },
-        { labels: { type: page, name, status: 'error' }, value: failures },
+        { labels: { name, status: 'success', type: page }, value: successes },
+        { labels: { name, status: 'error', type: page }, value: failures },
       ]),
     ),
   );
@@ -236,7 +237,7 @@ function registerClients(registry: Registry, { counters }: RpcMember): void {
   registry.register(
     reading('counter', 'etcd_server_client_requests_total', 'Calls by the API version that the client reports', () =>
       [...counters.clients.values()].map(({ type, version, calls }) => ({
-        labels: { type, client_api_version: version },
+        labels: { client_api_version: version, type },
         value: calls,
       })),
     ),

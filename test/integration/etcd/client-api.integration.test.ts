@@ -68,6 +68,18 @@ test('the metric of keys leaves out deleted keys', async () => {
   expect(await (await get('/metrics')).text()).toContain('etcd_debugging_mvcc_keys_total 1\n');
 });
 
+test('the labels of counters and gauges are in alphabetical order', async () => {
+  await post('kv/range', { key: 'YQ==' });
+  await (await get('/readyz')).text();
+  const metrics = await (await get('/metrics')).text();
+  const series = metrics.match(/^(grpc|etcd)_\w+(?<!_bucket|_sum|_count)\{.*\}/gm) ?? [];
+  expect(series.length).toBeGreaterThan(0);
+  for (const line of series) {
+    const labels = line.match(/\w+(?==")/g) ?? [];
+    expect(labels).toEqual([...labels].sort());
+  }
+});
+
 test("the health endpoints report corruption in upstream's words", async () => {
   const alarm = { alarm: 'CORRUPT', memberID: '1' };
   await post('maintenance/alarm', { ...alarm, action: 'ACTIVATE' });
