@@ -53,6 +53,16 @@ test('a reset kills the processes of new pods and keeps those of pods in the sna
   expect(states.forget('initial')).toBe(false);
 });
 
+test('a container that starts just after a reset is killed too', async () => {
+  const { states, living, clock, set } = rig();
+  set(state('old', 'new'));
+  await states.restore('initial');
+  await clock.advanceAsync(1_000);
+  living.set('/kubepods/besteffort/podnew', [2]);
+  await clock.advanceAsync(1_000);
+  expect(living.get('/kubepods/besteffort/podnew')).toEqual([]);
+});
+
 test('a pod that a later restore brings back is not killed', async () => {
   const { states, living, clock, set } = rig();
   set(state('old', 'new'));

@@ -521,3 +521,11 @@ test.each(['Filesystem', 'Block'])('a driver reports the usage of a %s volume, i
   expect(await csi.usage(target)).toMatchObject({ capacityBytes: 100, availableBytes: 60, usedBytes: 40, inodes: 0 });
   expect([calls.at(-1), await csi.usage('/other')]).toEqual([`stats h ${target}`, undefined]);
 });
+
+test.each([true, false])('a refresh follows requiresRepublish: %s', async (requiresRepublish) => {
+  known = { requiresRepublish };
+  const all = volumes();
+  await all.setUp(pod('a'), source());
+  expect(await all.refresh(pod('a'))).toEqual([]);
+  expect(published.slice(1)).toEqual(requiresRepublish ? [published[0]] : []);
+});
