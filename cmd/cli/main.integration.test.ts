@@ -3,6 +3,7 @@ import { chownSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync,
 import path from 'node:path';
 import { version } from '../../package.json';
 import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
+import { rootUser, testWith } from '../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { withContext } from '../../pkg/cluster/named/kubeconfig-text.ts';
 
@@ -58,7 +59,7 @@ test('concurrent commands all add their contexts', () => {
   expect(readFileSync(path.join(home, '.kube/config'), 'utf8').match(/token: \w+/g)).toHaveLength(3);
 });
 
-test('under sudo, the user who typed the command owns their new kubeconfig (needs root)', () => {
+testWith(rootUser)('under sudo, the user who typed the command owns their new kubeconfig', () => {
   const own = path.join(root, 'user');
   mkdirSync(own);
   chownSync(own, 1234, 1234);

@@ -2,6 +2,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { chmodSync, copyFileSync, existsSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { hostFeature, testWith } from '../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { blockOf, repository } from '../../test/repository/docs/code-blocks.ts';
 import { coxswain } from '../../test/support/control-plane/test-process.ts';
@@ -54,7 +55,7 @@ test('the JavaScript example runs', () => {
   expect(Number(run(process.execPath, 'example.mjs'))).toBeGreaterThan(3);
 });
 
-(missing('python3', '-m', 'pytest', '--version') ? test.skip : test)('Python (needs pytest)', () => {
+testWith(hostFeature('pytest', !missing('python3', '-m', 'pytest', '--version')))('Python', () => {
   writeFileSync(path.join(directory, 'test_example.py'), blockOf(page, 'import pytest'));
   expect(run('python3', '-m', 'pytest', '-q', '-p', 'no:cacheprovider', 'test_example.py')).toContain('1 passed');
 });

@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
 import { parseOptions } from '../../pkg/base/options.ts';
+import { hostFeature, testWith } from '../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { memberConfig, unenforcedCaWarnings, type MemberConfig } from '../../pkg/etcd/config.ts';
 import { grpcTarget, urlAddress } from '../../pkg/etcd/url-address.ts';
@@ -91,7 +92,7 @@ const ownDefaults: Readonly<Record<string, string>> = {
 };
 
 for (const tools of [tools34, tools35])
-  (tools.present ? test : test.skip)(
+  testWith(hostFeature(`etcd ${tools.release}`, tools.present))(
     `every flag of etcd ${tools.release} is known, and those of 3.5 have its defaults`,
     () => {
       const { stdout, stderr } = spawnSync(tools.etcd, ['--help'], { encoding: 'utf8' });

@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import path from 'node:path';
+import { namespacesDriver, rootUser, testWith } from '../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { sweepCgroups } from '../../pkg/cluster/host/cgroups.ts';
 
@@ -27,7 +28,7 @@ afterAll(() => {
 
 const isRoot = process.getuid?.() === 0;
 
-(isRoot ? test : test.skip)('reports a port that is in use, unless the running cluster holds it', async () => {
+testWith(rootUser, namespacesDriver)('reports a port that is in use, unless the running cluster holds it', async () => {
   const portInUse = /^1 failed: API port \d+ is in use.*\nfix: .*PORT=7443/s;
   expect(check()).toMatch(portInUse);
   // The state files survive a reboot, after which another process may hold the port.

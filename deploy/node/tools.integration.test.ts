@@ -1,4 +1,5 @@
 import { spawnSync } from 'node:child_process';
+import { rootNamespaces, testWith } from '../../pkg/base/testing/host-features.ts';
 
 /** Runs a script in private namespaces that have a service named kubelet. */
 function run(script: string): string {
@@ -13,9 +14,9 @@ until [ -s /var/log/kubelet.log ] && [ -s /run/services/kubelet/pid ]; do sleep 
   return `${stdout.toString()}${stderr.toString()}`;
 }
 
-const asRoot = process.getuid?.() === 0 ? test : test.skip;
+const asRoot = testWith(rootNamespaces);
 
-asRoot('systemctl and service stop, start and show a service (needs root)', () => {
+asRoot('systemctl and service stop, start and show a service', () => {
   const output = run(`systemctl is-active kubelet; systemctl stop kubelet; systemctl status kubelet; echo "code $?"
 service kubelet start; service kubelet status | sed -n 3,4p; systemctl restart kubelet.service && systemctl is-active kubelet`);
   expect(output).toMatch(
@@ -23,7 +24,7 @@ service kubelet start; service kubelet status | sed -n 3,4p; systemctl restart k
   );
 });
 
-asRoot('systemctl show prints the properties of a service (needs root)', () => {
+asRoot('systemctl show prints the properties of a service', () => {
   const output = run(`systemctl show kubelet --property ActiveState --value
 systemctl show -p MainPID,SubState kubelet.service; systemctl stop kubelet; systemctl show --property=ActiveState -pSubState kubelet
 systemctl show nothing -p LoadState`);
@@ -32,7 +33,7 @@ systemctl show nothing -p LoadState`);
   );
 });
 
-asRoot('systemctl takes the flags and verbs that scripts use (needs root)', () => {
+asRoot('systemctl takes the flags and verbs that scripts use', () => {
   const output = run(`systemctl is-active --quiet kubelet && systemctl is-system-running && systemctl daemon-reexec
 systemctl list-unit-files -t service; systemctl is-failed kubelet || echo not failed
 systemctl kill -s KILL kubelet; until grep -o 'exited with code 137' /var/log/kubelet.log; do sleep 0.05; done
@@ -42,13 +43,13 @@ systemctl stop kubelet; systemctl try-restart kubelet; systemctl is-active kubel
   );
 });
 
-asRoot("a service that is restarted from other namespaces runs in the node's (needs root)", () => {
+asRoot("a service that is restarted from other namespaces runs in the node's", () => {
   const output = run(`SECRET=1 unshare -m -n systemctl restart kubelet; read -r pid _ < /run/services/kubelet/pid
 for name in mnt net; do [ /proc/$pid/ns/$name -ef /proc/1/ns/$name ] && echo same $name; done; grep -c SECRET= /proc/$pid/environ`);
   expect(output).toBe('same mnt\nsame net\n0\n');
 });
 
-asRoot('a start of containerd lasts until it responds, and fails if it exits (needs root)', () => {
+asRoot('a start of containerd lasts until it responds, and fails if it exits', () => {
   const output = run(`mkdir /run/bin; PATH=/run/bin:$PATH
 printf '#!/bin/sh\\ntest -e /run/serving' > /run/bin/crictl; chmod +x /run/bin/crictl
 setsid -f ${__dirname}/supervise.sh /var/log/containerd.log - sh -c 'sleep 0.5; [ ! -e /run/broken ] && touch /run/serving && exec sleep 99'
@@ -57,7 +58,7 @@ rm /run/serving; touch /run/broken; systemctl restart containerd 2>&1; echo $?`)
   expect(output).toMatch(/^\/run\/serving\nJob for containerd.service failed.*\n1\n$/);
 });
 
-asRoot('the kubelet gets the flags in /etc/default/kubelet (needs root)', () => {
+asRoot('the kubelet gets the flags in /etc/default/kubelet', () => {
   const output = run(`mount -t tmpfs t /var/lib; mount -t tmpfs t /etc/default; mkdir /var/lib/kubelet /run/bin
 echo 'KUBELET_KUBEADM_ARGS="--own"' > /var/lib/kubelet/kubeadm-flags.env; ln -s /bin/echo /run/bin/kubelet
 for value in '--a --b=c<1' '"--a --b=c<1"'; do
@@ -66,7 +67,7 @@ done`);
   expect(output).toBe('--own --a --b=c<1\n'.repeat(2));
 });
 
-asRoot('systemctl status explains why a service is activating (needs root)', () => {
+asRoot('systemctl status explains why a service is activating', () => {
   // At first neither service is known, and the broken one is "activating (start)" or active until it exits.
   const status = (unit: string, why: string): string =>
     `until systemctl status ${unit} 2> /dev/null | sed -n 3p | grep 'activating (${why}'; do :; done`;
@@ -78,7 +79,7 @@ ${status('early', 'waiting')}; ${status('broken', 'auto-restart')}`);
   );
 });
 
-asRoot('journalctl prints, follows and filters logs, and rejects invalid flags (needs root)', () => {
+asRoot('journalctl prints, follows and filters logs, and rejects invalid flags', () => {
   const line = /^\w{3} \d\d \d\d:\d\d:\d\d \S+ kubelet: /;
   expect(run('journalctl -u kubelet -n 1 --no-pager')).toMatch(line);
   expect(run('timeout 4 journalctl -fu kubelet -n 1').split('\n').length).toBeGreaterThan(3);
@@ -86,7 +87,7 @@ asRoot('journalctl prints, follows and filters logs, and rejects invalid flags (
   expect(run('journalctl -n kube-apiserver')).toContain("Failed to parse lines 'kube-apiserver'");
 });
 
-asRoot('poweroff waits for inhibitors before it stops the node (needs root)', () => {
+asRoot('poweroff waits for inhibitors before it stops the node', () => {
   const output = run(`touch /run/.ready; mkdir /run/shutdown-inhibitors; trap 'echo off; exit' TERM
 ( trap 'echo signaled; rm /run/shutdown-inhibitors/kubelet' PWR; echo $BASHPID > /run/shutdown-inhibitors/kubelet; while [ -e /run/shutdown-inhibitors/kubelet ]; do sleep 0.05; done ) &
 until [ -s /run/shutdown-inhibitors/kubelet ]; do sleep 0.05; done
@@ -98,13 +99,13 @@ systemctl poweroff; wait`);
   expect(run('halt')).toContain('this is not a Coxswain node');
 });
 
-asRoot("unknown units and verbs get systemd's errors (needs root)", () => {
+asRoot("unknown units and verbs get systemd's errors", () => {
   expect(run('systemctl status nothing 2>&1; echo $?')).toContain('Unit nothing.service could not be found.\n4');
   expect(run('service kube-apiserver start')).toContain('Unit kube-apiserver.service not found.');
   expect(run('systemctl damon-reload')).toContain('Unknown command verb damon-reload.');
 });
 
-asRoot('systemctl does not signal a process that reuses the PID of a killed service (needs root)', () => {
+asRoot('systemctl does not signal a process that reuses the PID of a killed service', () => {
   const output = run(`read -r supervisor _ < /run/services/kubelet/supervisor; read -r pid _ < /run/services/kubelet/pid
 kill -KILL $supervisor $pid; while [ -d /proc/$supervisor ] || [ -d /proc/$pid ]; do sleep 0.01; done
 sleep 50 & for file in supervisor pid; do sed -i "s/^[0-9]*/$!/" /run/services/kubelet/$file; done
@@ -112,7 +113,7 @@ systemctl is-active kubelet; systemctl stop kubelet; systemctl kill kubelet; kil
   expect(output).toBe('inactive\nstill running\n');
 });
 
-asRoot('sudo runs a command as root or as another user, and rejects unsupported options (needs root)', () => {
+asRoot('sudo runs a command as root or as another user, and rejects unsupported options', () => {
   const output =
     run(`sudo A=1 sh -c 'echo $A $(id -un)'; sudo -u nobody id -un; sudo systemctl is-active kubelet; echo id -un | sudo -i
 sudo --edit x; sudo nothing; sudo`);
@@ -126,7 +127,7 @@ sudo: no command given; "sudo -i" opens a shell
 `);
 });
 
-asRoot('a service that outlived its supervisor is replaced, not duplicated (needs root)', () => {
+asRoot('a service that outlived its supervisor is replaced, not duplicated', () => {
   const output = run(`read -r supervisor _ < /run/services/kubelet/supervisor; read -r pid _ < /run/services/kubelet/pid
 kill -KILL $supervisor; while [ -d /proc/$supervisor ]; do sleep 0.01; done; kill -0 $pid && systemctl is-active kubelet
 systemctl start kubelet; until [ "$(cut -d' ' -f1 /run/services/kubelet/pid)" != $pid ]; do sleep 0.01; done
@@ -134,13 +135,13 @@ systemctl start kubelet; until [ "$(cut -d' ' -f1 /run/services/kubelet/pid)" !=
   expect(output).toBe('active\nreplaced\nactive\n');
 });
 
-asRoot('systemctl restarts a service whose supervisor script has moved (needs root)', () => {
+asRoot('systemctl restarts a service whose supervisor script has moved', () => {
   const output = run(`sed -i 's,/supervise.sh,/gone/supervise.sh,' /run/services/kubelet/command
 systemctl restart kubelet && systemctl is-active kubelet`);
   expect(output).toBe('active\n');
 });
 
-asRoot("a service's log is rotated, and journalctl also reads the earlier lines (needs root)", () => {
+asRoot("a service's log is rotated, and journalctl also reads the earlier lines", () => {
   const service =
     'yes $(printf %01000d 0) | head -c 11M; echo; echo before; until [ -e /run/go ]; do sleep 0.1; done; echo after';
   const output = run(`log=/var/log/noisy.log

@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { silentLogger } from '../../pkg/base/log.ts';
+import { rootNamespaces, testWith } from '../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { HostImages } from '../../pkg/kubelet/images/host-images.ts';
 import { containerdConfig } from '../../pkg/cluster/config/containerd-config.ts';
@@ -64,12 +65,8 @@ test('the kubelet learns the built-in images of this package and of earlier ones
   }
 });
 
-const canMount = process.getuid?.() === 0 && spawnSync('unshare', ['-m', 'true']).status === 0;
-
-(canMount ? test : test.skip)(
-  'a purge removes what the package has written, and no file that a person has changed (needs root)',
-  () => {
-    const script = `set -e
+testWith(rootNamespaces)('a purge removes what the package has written, and no file that a person has changed', () => {
+  const script = `set -e
 for folder in /etc/default /opt /usr/lib/cni /run; do mkdir -p $folder; mount -t tmpfs t $folder; done
 # The units of the host are left alone.
 if [ -e /usr/bin/deb-systemd-helper ]; then mount --bind /bin/true /usr/bin/deb-systemd-helper; fi
@@ -79,8 +76,7 @@ echo other > /opt/cni/bin/portmap; echo flannel > /opt/cni/bin/flannel
 echo KUBELET_EXTRA_ARGS=--resolv-conf=/run/systemd/resolve/resolv.conf > /etc/default/kubelet
 sh "$0" purge; ls /etc/default /opt/cni/bin
 echo KUBELET_EXTRA_ARGS=--v=4 > /etc/default/kubelet; sh "$0" purge; ls /etc/default`;
-    const flags = ['-m', '--propagation', 'private', 'bash', '-c', script, path.join(__dirname, 'debian/postrm')];
-    const { stdout, stderr } = spawnSync('unshare', flags, { encoding: 'utf8' });
-    expect(stdout + stderr).toBe('/etc/default:\n\n/opt/cni/bin:\nflannel\nportmap\nkubelet\n');
-  },
-);
+  const flags = ['-m', '--propagation', 'private', 'bash', '-c', script, path.join(__dirname, 'debian/postrm')];
+  const { stdout, stderr } = spawnSync('unshare', flags, { encoding: 'utf8' });
+  expect(stdout + stderr).toBe('/etc/default:\n\n/opt/cni/bin:\nflannel\nportmap\nkubelet\n');
+});

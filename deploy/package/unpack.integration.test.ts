@@ -10,6 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import path from 'node:path';
+import { rootUser, testWith } from '../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 
 const scripts = ['pack-programs.mjs', 'unpack.cjs', 'command.cjs', 'program.cjs'];
@@ -50,7 +51,7 @@ test('a package without its bundles reports the missing file', () => {
   expect(() => run('command.cjs', { stdio: 'pipe' })).toThrow('programs.br is missing: in a clone, run');
 });
 
-const asRoot = process.getuid?.() === 0 ? test : test.skip;
+const asRoot = testWith(rootUser);
 asRoot('a user who may not write to the package has the programs in a cache of their own', () => {
   const cache = path.join(folder, 'cache');
   mkdirSync(cache);

@@ -12,6 +12,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import path from 'node:path';
+import { installed, namespacesDriver, testWith } from '../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { currentRootfs } from '../../pkg/cluster/host/rootfs.ts';
 import { Layer } from '../../pkg/cluster/images/layer.ts';
@@ -21,6 +22,8 @@ import { extractNodePackage, type PackedTrees } from '../../pkg/cluster/rootfs/n
 import { linkTestRootfs } from '../../pkg/cluster/rootfs/rootfs.fixture.ts';
 import { cacheOf } from '../../pkg/cluster/state/layout.ts';
 import { writeArchives } from './write-archives.ts';
+
+const test = testWith(namespacesDriver, installed('xz'));
 
 const directory = temporaryDirectory('node package-');
 const at = (...names: readonly string[]): string => path.join(directory, ...names);

@@ -4,6 +4,7 @@ import path from 'node:path';
 import { SystemClock } from '../base/clock.ts';
 import { silentLogger, type Logger } from '../base/log.ts';
 import { SystemRandom } from '../base/random.ts';
+import { describeWith, linux } from '../base/testing/host-features.ts';
 import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
 import { announce, lockDirectory, lockMember, type LockOptions } from './directory-lock.ts';
 
@@ -36,7 +37,7 @@ async function waitFor(
   return [taken];
 }
 
-(process.platform === 'linux' ? describe : describe.skip)('on Linux', () => {
+describeWith(linux)('on Linux', () => {
   test('one process holds a directory, under any path; the next logs that it is waiting, and then acquires it', async () => {
     const data = path.join(root, 'new', 'data');
     const first = await lockDirectory('data-dir', data, optionsWith());

@@ -1,16 +1,21 @@
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn, spawnSync, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
+import { installed, testWith, userNamespaces } from '../base/testing/host-features.ts';
 import { Iptables, type CommandRunner } from './iptables.ts';
 
-const holder = spawn('unshare', ['--map-root-user', '--net', 'sh', '-c', 'echo; cat']);
-const isReady = once(holder.stdout, 'data');
+const test = testWith(userNamespaces, installed('iptables-nft'));
+
+let holder: ChildProcessWithoutNullStreams;
+beforeAll(async () => {
+  holder = spawn('unshare', ['--map-root-user', '--net', 'sh', '-c', 'echo; cat']);
+  await once(holder.stdout, 'data');
+});
 afterAll(() => void holder.stdin.end());
 
-const run: CommandRunner = async (command, args, input) => {
-  await isReady;
+const run: CommandRunner = (command, args, input) => {
   const enter = ['--target', `${holder.pid}`, '--user', '--net', '--preserve-credentials', command, ...args];
   const { status, stdout, stderr } = spawnSync('nsenter', enter, { input, encoding: 'utf8' });
-  return { code: status ?? 1, stdout, stderr };
+  return Promise.resolve({ code: status ?? 1, stdout, stderr });
 };
 
 /** Returns the chains and rules of 400 Services, in the order and the spelling of iptables-save. */

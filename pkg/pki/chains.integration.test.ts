@@ -3,7 +3,10 @@ import { X509Certificate } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { installed, testWith } from '../base/testing/host-features.ts';
 import { validChains } from './chains.ts';
+
+const test = testWith(installed('openssl'));
 
 const directory = process.env['CHAINS_DIRECTORY'] ?? mkdtempSync(path.join(tmpdir(), 'chains-'));
 afterAll(() => {

@@ -6,6 +6,7 @@ import path from 'node:path';
 import { expect, test } from '@jest/globals';
 import * as x509 from '@peculiar/x509';
 import { certificateUser } from '../base/crypto/certificate-user.ts';
+import { installed, testWith } from '../base/testing/host-features.ts';
 import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
 import type { KeyAlgorithm } from '../base/x509/algorithms.ts';
 import { createCa, createCertificate, createSelfSigned, signRequest } from './certificates.ts';
@@ -40,7 +41,7 @@ test.each(algorithms)('a leaf verifies against its CA and identifies its user: %
   expect([Date.parse(cert.validFrom), Date.parse(cert.validTo)]).toEqual(Object.values(lifetime));
 });
 
-test('openssl accepts a serving certificate for its purpose, and no other', async () => {
+testWith(installed('openssl'))('openssl accepts a serving certificate for its purpose, and no other', async () => {
   const { cert } = await createSelfSigned('kube-scheduler', Date.now());
   const [leaf = '', ca = ''] = cert.split(/(?<=-----END CERTIFICATE-----\n)/);
   const dir = temporaryDirectory('pki-');
@@ -116,7 +117,7 @@ test('parses a CSR from another library, with several SAN types and a multi-valu
   });
 });
 
-test('an external CA signs with its own name and key identifier', async () => {
+testWith(installed('openssl'))('an external CA signs with its own name and key identifier', async () => {
   const keys = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const dir = temporaryDirectory('pki-');
   const keyPem = keys.privateKey.export({ format: 'pem', type: 'sec1' }).toString();

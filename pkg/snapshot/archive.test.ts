@@ -1,8 +1,11 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { linux, testWith } from '../base/testing/host-features.ts';
 import { temporaryDirectory } from '../base/testing/temporary-directory.ts';
 import { listArchive, readMember } from './archive.ts';
+
+const test = testWith(linux);
 
 const folder = temporaryDirectory('archive-');
 const file = path.join(folder, 'a.tar');

@@ -1,5 +1,5 @@
-import { existsSync } from 'node:fs';
 import { createServer, type IncomingMessage } from 'node:http';
+import { describeWith, installed } from '../../base/testing/host-features.ts';
 import { secrets } from '../../client/resources.ts';
 import { EdgeRig, type EdgeRequest } from './testing/edge-rig.ts';
 import { IngressCases, shop } from './testing/ingress-cases.ts';
@@ -24,7 +24,7 @@ const as = (user: string, secret = password): Partial<EdgeRequest> => ({
 const basic = { 'auth-type': 'basic', 'auth-secret': 'users' };
 const url = 'http://auth.shop.svc.cluster.local:8080';
 
-(existsSync('/usr/sbin/haproxy') ? describe : describe.skip)('authentication, with a real proxy', () => {
+describeWith(installed('/usr/sbin/haproxy'))('authentication, with a real proxy', () => {
   let rig: EdgeRig;
   let cases: IngressCases;
   let authPort: number;

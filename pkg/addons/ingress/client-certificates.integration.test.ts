@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
 import { connect } from 'node:tls';
+import { describeWith, installed, testWith } from '../../base/testing/host-features.ts';
 import { configMaps, secrets } from '../../client/resources.ts';
 import { createCa } from '../../pki/certificates.ts';
 import { gateways } from './gateway/types.ts';
@@ -10,7 +10,7 @@ import { EdgeRig } from './testing/edge-rig.ts';
 import { GatewayCases, infra, rule } from './testing/gateway-cases.ts';
 import { IngressCases, shop } from './testing/ingress-cases.ts';
 
-(existsSync('/usr/sbin/haproxy') ? describe : describe.skip)('client certificates, with a real proxy', () => {
+describeWith(installed('/usr/sbin/haproxy'))('client certificates, with a real proxy', () => {
   let rig: EdgeRig;
   let cases: IngressCases;
   let own: ClientPki;
@@ -124,45 +124,48 @@ import { IngressCases, shop } from './testing/ingress-cases.ts';
     }
   });
 
-  test('a Gateway verifies clients by port, and does not serve a port without a valid CA', async () => {
-    const it = new GatewayCases(rig);
-    await rig.serve(infra, 'web');
-    await rig.certificate(infra, 'served');
-    rig.server.seed(configMaps, { metadata: { namespace: infra, name: 'ca' }, data: { 'ca.crt': own.ca } } as never);
-    const by = (name: string, mode?: string): object => ({
-      validation: { caCertificateRefs: [{ group: '', kind: 'ConfigMap', name }], mode },
-    });
-    const perPort = [
-      { port: 444, tls: by('ca', 'AllowInsecureFallback') },
-      { port: 445, tls: by('missing') },
-    ];
-    const listeners = [443, 444, 445].map((port) => ({
-      name: `p${port}`,
-      port,
-      protocol: 'HTTPS',
-      tls: { certificateRefs: [{ name: 'served' }] },
-    }));
-    it.class('coxswain');
-    it.route('all', 'edge', [rule([], ['web'])]);
-    rig.server.seed(gateways, {
-      metadata: { namespace: infra, name: 'edge' },
-      spec: { gatewayClassName: 'coxswain', listeners, tls: { frontend: { default: by('ca'), perPort } } },
-    } as never);
-    await it.gatewayHas('edge', 'Accepted=False NoValidCACertificate', 'p445');
-    await it.gatewayHas('edge', 'InsecureFrontendValidationMode=True ConfigurationChanged');
-    const send = (at: number, tls: object): Promise<string> =>
-      it.send('edge', '/', { at, tls }).catch(() => 'rejected');
-    await rig.until('the route', async () => (await send(443, own.alice)) === 'web');
-    expect([await send(443, {}), await send(443, other.alice), await send(444, {})]).toEqual([
-      'rejected',
-      'rejected',
-      'web',
-    ]);
-    // The fallback still asks for a certificate, and accepts any.
-    const address = `127.0.0.1:${rig.gatewayPort(infra, 'edge', 444)}`;
-    const handshake = spawnSync('openssl', ['s_client', '-connect', address], { input: '', encoding: 'utf8' });
-    expect(handshake.stdout).toContain('Acceptable client certificate CA names');
-    expect(await send(444, other.alice)).toBe('web');
-    expect(rig.gatewayPort(infra, 'edge', 445)).toBe(0);
-  });
+  testWith(installed('openssl'))(
+    'a Gateway verifies clients by port, and does not serve a port without a valid CA',
+    async () => {
+      const it = new GatewayCases(rig);
+      await rig.serve(infra, 'web');
+      await rig.certificate(infra, 'served');
+      rig.server.seed(configMaps, { metadata: { namespace: infra, name: 'ca' }, data: { 'ca.crt': own.ca } } as never);
+      const by = (name: string, mode?: string): object => ({
+        validation: { caCertificateRefs: [{ group: '', kind: 'ConfigMap', name }], mode },
+      });
+      const perPort = [
+        { port: 444, tls: by('ca', 'AllowInsecureFallback') },
+        { port: 445, tls: by('missing') },
+      ];
+      const listeners = [443, 444, 445].map((port) => ({
+        name: `p${port}`,
+        port,
+        protocol: 'HTTPS',
+        tls: { certificateRefs: [{ name: 'served' }] },
+      }));
+      it.class('coxswain');
+      it.route('all', 'edge', [rule([], ['web'])]);
+      rig.server.seed(gateways, {
+        metadata: { namespace: infra, name: 'edge' },
+        spec: { gatewayClassName: 'coxswain', listeners, tls: { frontend: { default: by('ca'), perPort } } },
+      } as never);
+      await it.gatewayHas('edge', 'Accepted=False NoValidCACertificate', 'p445');
+      await it.gatewayHas('edge', 'InsecureFrontendValidationMode=True ConfigurationChanged');
+      const send = (at: number, tls: object): Promise<string> =>
+        it.send('edge', '/', { at, tls }).catch(() => 'rejected');
+      await rig.until('the route', async () => (await send(443, own.alice)) === 'web');
+      expect([await send(443, {}), await send(443, other.alice), await send(444, {})]).toEqual([
+        'rejected',
+        'rejected',
+        'web',
+      ]);
+      // The fallback still asks for a certificate, and accepts any.
+      const address = `127.0.0.1:${rig.gatewayPort(infra, 'edge', 444)}`;
+      const handshake = spawnSync('openssl', ['s_client', '-connect', address], { input: '', encoding: 'utf8' });
+      expect(handshake.stdout).toContain('Acceptable client certificate CA names');
+      expect(await send(444, other.alice)).toBe('web');
+      expect(rig.gatewayPort(infra, 'edge', 445)).toBe(0);
+    },
+  );
 });

@@ -1,7 +1,7 @@
-import { existsSync } from 'node:fs';
 import { request } from 'node:http';
 import { connect, type IncomingHttpHeaders } from 'node:http2';
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { describeWith, installed } from '../../base/testing/host-features.ts';
 import { ingressClasses, ingresses, services } from '../../client/resources.ts';
 import { ingressControllerName } from './ingress/ingress-classes.ts';
 import { EdgeRig, type EdgeResponse, type EdgeRequest } from './testing/edge-rig.ts';
@@ -39,7 +39,7 @@ async function served(path: string, wanted: string, host?: string): Promise<void
   await rig.until(`${path} is ${wanted}`, async () => (await route(path, host).catch(String)) === wanted);
 }
 
-(existsSync('/usr/sbin/haproxy') ? describe : describe.skip)('Ingress, with a real proxy', () => {
+describeWith(installed('/usr/sbin/haproxy'))('Ingress, with a real proxy', () => {
   beforeEach(async () => {
     rig = new EdgeRig();
     rig.server.seed(ingressClasses, {

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
 import {
   credentials,
@@ -10,8 +9,9 @@ import {
   type Client,
   type ServiceDefinition,
 } from '@grpc/grpc-js';
-import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { WebSocket, WebSocketServer } from 'ws';
+import { describeWith, installed } from '../../base/testing/host-features.ts';
 import { createSelfSigned } from '../../pki/certificates.ts';
 import { ingressClasses, ingresses } from '../../client/resources.ts';
 import { ingressControllerName } from './ingress/ingress-classes.ts';
@@ -83,7 +83,7 @@ const hello = (client: Client, text: string): Promise<string> =>
     );
   });
 
-(existsSync('/usr/sbin/haproxy') ? describe : describe.skip)('through a real proxy', () => {
+describeWith(installed('/usr/sbin/haproxy'))('through a real proxy', () => {
   beforeEach(async () => {
     rig = new EdgeRig();
     rig.server.seed(ingressClasses, {

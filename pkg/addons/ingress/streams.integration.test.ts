@@ -1,8 +1,8 @@
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { connect as connectTls, createServer as createTlsServer } from 'node:tls';
+import { describeWith, installed } from '../../base/testing/host-features.ts';
 import type { Resource } from '../../client/resource.ts';
 import { createSelfSigned } from '../../pki/certificates.ts';
 import { tcpRoutes, tlsRoutes, type StreamRoute } from './gateway/types.ts';
@@ -25,7 +25,7 @@ const overTcp = (port: number): Promise<string> => greeting(connect(port, '127.0
 const overTls = (port: number, servername: string): Promise<string> =>
   greeting(connectTls({ host: '127.0.0.1', port, servername, rejectUnauthorized: false }));
 
-(existsSync('/usr/sbin/haproxy') ? describe : describe.skip)('TLS passthrough and TCP, with a real proxy', () => {
+describeWith(installed('/usr/sbin/haproxy'))('TLS passthrough and TCP, with a real proxy', () => {
   let rig: EdgeRig;
   let ingresses: IngressCases;
   let it: GatewayCases;

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { installed, testWith } from '../../base/testing/host-features.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { createCa, createCertificate } from '../../pki/certificates.ts';
 import { CertificateVerifier } from './certificate-verifier.ts';
@@ -42,7 +43,7 @@ test("a connection's certificate is verified once, until the CAs are replaced", 
   expect(verifier.signed(certificate)).toBe(false);
 });
 
-test('a client is accepted once it sends the issuer that it had left out', () => {
+testWith(installed('openssl'))('a client is accepted once it sends the issuer that it had left out', () => {
   const cwd = temporaryDirectory('issuers-');
   const make = (name: string, extension: string, issuer: string): X509Certificate => {
     const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', `${name}.key`];

@@ -1,8 +1,11 @@
 import { execFileSync } from 'node:child_process';
 import { at } from '../../api/behavior.ts';
 import type { JsonObject } from '../../base/json.ts';
+import { installed, testWith } from '../../base/testing/host-features.ts';
 import { decodePem, pemText } from '../../base/x509/pem.ts';
 import { TestServer } from '../testdata/api-server.ts';
+
+const test = testWith(installed('openssl'));
 
 const server = new TestServer();
 beforeAll(() => server.start());

@@ -1,6 +1,7 @@
 import { Features } from '../../api/features/features.ts';
 import { SystemClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
+import { describeWith, hostFeature } from '../../base/testing/host-features.ts';
 import { EtcdClient } from '../../etcd/client/etcd-client.ts';
 import { EtcdCluster, etcdAvailable } from '../../etcd/client/etcd-cluster.fixture.ts';
 import type { EtcdStorage } from '../storage/etcd-storage.ts';
@@ -10,7 +11,7 @@ import { TestServer, type Reply } from '../testdata/api-server.ts';
 const clock = new SystemClock();
 const unsafe = 'ignoreStoreReadErrorWithClusterBreakingPotential=true';
 
-(etcdAvailable ? describe : describe.skip)('unreadable objects in a real etcd', () => {
+describeWith(hostFeature('etcd', etcdAvailable))('unreadable objects in a real etcd', () => {
   let cluster: EtcdCluster;
   let client: EtcdClient;
   let storage: EtcdStorage;

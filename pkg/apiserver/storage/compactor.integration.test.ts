@@ -1,12 +1,13 @@
 import { SystemClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
+import { describeWith, hostFeature } from '../../base/testing/host-features.ts';
 import { EtcdClient } from '../../etcd/client/etcd-client.ts';
 import { EtcdCluster, etcdAvailable } from '../../etcd/client/etcd-cluster.fixture.ts';
 import { compactRound } from './compactor.ts';
 import type { StoreContext } from './store-context.ts';
 import { createValueCodec } from './value-codec.ts';
 
-(etcdAvailable ? describe : describe.skip)('compaction among several apiservers', () => {
+describeWith(hostFeature('etcd', etcdAvailable))('compaction among several apiservers', () => {
   test('one server wins each round and compacts to the revision of the previous round; the others learn it', async () => {
     const cluster = await EtcdCluster.start(1);
     const clock = new SystemClock();

@@ -2,6 +2,7 @@ import { must } from '../../base/assert.ts';
 import { SystemClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
 import { randomInt, SeededRandom } from '../../base/random.ts';
+import { describeWith, hostFeature } from '../../base/testing/host-features.ts';
 import { EtcdCluster, etcdAvailable } from '../../etcd/client/etcd-cluster.fixture.ts';
 import { openStorage } from './open-storage.ts';
 import { contractPod, contractPods } from './storage.contract.ts';
@@ -142,7 +143,7 @@ async function follow(events: AsyncIterable<StorageEvent>): Promise<Map<number, 
   return seen;
 }
 
-(etcdAvailable ? describe : describe.skip)('EtcdStorage while members die', () => {
+describeWith(hostFeature('etcd', etcdAvailable))('EtcdStorage while members die', () => {
   test(`acknowledged writes are never lost, and watches have neither gaps nor duplicates (SEED=${seed})`, async () => {
     const cluster = await EtcdCluster.start(3);
     const random = new SeededRandom(seed);

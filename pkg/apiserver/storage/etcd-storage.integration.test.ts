@@ -1,5 +1,6 @@
 import { SystemClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
+import { describeWith, hostFeature } from '../../base/testing/host-features.ts';
 import { EtcdClient } from '../../etcd/client/etcd-client.ts';
 import { EtcdCluster, etcdAvailable } from '../../etcd/client/etcd-cluster.fixture.ts';
 import { openStorage } from './open-storage.ts';
@@ -10,7 +11,7 @@ import type { StorageEvent } from './storage.ts';
 const clock = new SystemClock();
 
 /** Skipped where no etcd is installed (apt: etcd-server). */
-(etcdAvailable ? describe : describe.skip)('EtcdStorage on a real etcd', () => {
+describeWith(hostFeature('etcd', etcdAvailable))('EtcdStorage on a real etcd', () => {
   let cluster: EtcdCluster;
   let run = 0;
   beforeAll(async () => {

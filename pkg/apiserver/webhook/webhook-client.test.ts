@@ -3,6 +3,7 @@ import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { SystemClock } from '../../base/clock.ts';
 import { SeededRandom } from '../../base/random.ts';
+import { linux, testWith } from '../../base/testing/host-features.ts';
 import { createCa, createCertificate } from '../../pki/certificates.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import type { ClientCredentials } from '../outgoing/kubeconfig.ts';
@@ -86,7 +87,7 @@ test('a service is called by name at its address, over a persistent connection',
   });
 });
 
-test('with aggregator routing, calls are spread over the ready endpoints of a service', async () => {
+testWith(linux)('with aggregator routing, calls are spread over the ready endpoints of a service', async () => {
   const metadata = { name: 'routed', namespace: 'n', labels: { 'kubernetes.io/service-name': 'routed' } };
   await storage.create(storedAt('', 'services'), metadata, {
     apiVersion: 'v1',

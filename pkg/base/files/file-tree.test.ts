@@ -1,6 +1,7 @@
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { linux, testWith } from '../testing/host-features.ts';
 import { measureTree, removeTree, walkTree } from './file-tree.ts';
 import { latin1File, makeDeepTree } from '../testing/odd-files.ts';
 
@@ -15,21 +16,24 @@ beforeEach(() => {
 });
 afterEach(async () => removeTree(work));
 
-test('measures and removes names that are not UTF-8, paths beyond PATH_MAX and large directories', async () => {
-  fs.writeFileSync(latin1File(root), Buffer.alloc(2 ** 20, 1));
-  fs.linkSync(latin1File(root), path.join(root, 'same-file'));
-  fs.symlinkSync('../outside', path.join(root, 'link'));
-  makeDeepTree(root, 100);
-  for (let index = 0; index < 150; index++) fs.writeFileSync(path.join(root, `empty-${index}`), '');
-  const { bytes, inodes } = await measureTree(root);
-  expect(inodes).toBe(3 + 102 + 150);
-  expect(Math.floor(bytes / 2 ** 20)).toBe(1);
-  await removeTree(root);
-  expect(fs.readdirSync(work, { recursive: true })).toEqual(['outside', 'outside/kept']);
-  expect(await measureTree(root)).toEqual({ bytes: 0, inodes: 0 });
-});
+testWith(linux)(
+  'measures and removes names that are not UTF-8, paths beyond PATH_MAX and large directories',
+  async () => {
+    fs.writeFileSync(latin1File(root), Buffer.alloc(2 ** 20, 1));
+    fs.linkSync(latin1File(root), path.join(root, 'same-file'));
+    fs.symlinkSync('../outside', path.join(root, 'link'));
+    makeDeepTree(root, 100);
+    for (let index = 0; index < 150; index++) fs.writeFileSync(path.join(root, `empty-${index}`), '');
+    const { bytes, inodes } = await measureTree(root);
+    expect(inodes).toBe(3 + 102 + 150);
+    expect(Math.floor(bytes / 2 ** 20)).toBe(1);
+    await removeTree(root);
+    expect(fs.readdirSync(work, { recursive: true })).toEqual(['outside', 'outside/kept']);
+    expect(await measureTree(root)).toEqual({ bytes: 0, inodes: 0 });
+  },
+);
 
-test('keeps few directories open at any depth, and none after a failure', async () => {
+testWith(linux)('keeps few directories open at any depth, and none after a failure', async () => {
   makeDeepTree(root, 200);
   const openFiles = (): number => fs.readdirSync('/dev/fd').length;
   const before = openFiles();

@@ -2,18 +2,21 @@ import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { hostFeature, namespacesDriver, rootUser, testWith } from '../../base/testing/host-features.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { linkTestRootfs } from '../rootfs/rootfs.fixture.ts';
 import { freezeCgroup, sweepCgroups, thawCgroup } from './cgroups.ts';
 
 const repository = path.resolve(__dirname, '../../..');
-const isRoot = process.getuid?.() === 0;
 const controller = existsSync('/sys/fs/cgroup')
   ? readdirSync('/sys/fs/cgroup').find((name) => name === 'cpu')
   : undefined;
-const canMakeGroups = isRoot && controller !== undefined;
 
-(canMakeGroups ? test : test.skip)('a sweep keeps the cgroup of a sandbox that is starting (needs root)', async () => {
+testWith(
+  rootUser,
+  namespacesDriver,
+  hostFeature('cgroup v1', controller !== undefined),
+)('a sweep keeps the cgroup of a sandbox that is starting', async () => {
   const starting = spawn('sleep', ['300']);
   const tree = `/sys/fs/cgroup/${controller}/coxswain-lab.0123abcd.${starting.pid}`;
   mkdirSync(tree);
@@ -44,28 +47,27 @@ test('a sweep keeps the cgroups of a sandbox that runs in another PID namespace 
   expect(existsSync(leaf)).toBe(false);
 });
 
-const hasFreezer = isRoot && existsSync('/sys/fs/cgroup/freezer');
-
-(hasFreezer ? test : test.skip)(
-  'a container that runc left frozen is killed with its sandbox (cgroup v1)',
-  async () => {
-    const name = `coxswain-lab.4567abcd.${process.pid}`;
-    const container = `/sys/fs/cgroup/freezer/${name}/container`;
-    const frozen = spawn('sleep', ['300']);
-    const exit = once(frozen, 'exit');
-    mkdirSync(container, { recursive: true });
-    try {
-      writeFileSync(`${container}/cgroup.procs`, String(frozen.pid));
-      await freezeCgroup(`${name}/container`);
-      await sweepCgroups(name);
-      expect(await exit).toEqual([null, 'SIGKILL']);
-      expect(existsSync(path.dirname(container))).toBe(false);
-    } finally {
-      frozen.kill('SIGKILL');
-      if (existsSync(container)) thawCgroup(`${name}/container`);
-    }
-  },
-);
+testWith(
+  rootUser,
+  namespacesDriver,
+  hostFeature('the cgroup v1 freezer', existsSync('/sys/fs/cgroup/freezer')),
+)('a container that runc left frozen is killed with its sandbox (cgroup v1)', async () => {
+  const name = `coxswain-lab.4567abcd.${process.pid}`;
+  const container = `/sys/fs/cgroup/freezer/${name}/container`;
+  const frozen = spawn('sleep', ['300']);
+  const exit = once(frozen, 'exit');
+  mkdirSync(container, { recursive: true });
+  try {
+    writeFileSync(`${container}/cgroup.procs`, String(frozen.pid));
+    await freezeCgroup(`${name}/container`);
+    await sweepCgroups(name);
+    expect(await exit).toEqual([null, 'SIGKILL']);
+    expect(existsSync(path.dirname(container))).toBe(false);
+  } finally {
+    frozen.kill('SIGKILL');
+    if (existsSync(container)) thawCgroup(`${name}/container`);
+  }
+});
 
 /** The mount point of cgroup v2, which may be next to the v1 hierarchies. */
 const unified = ['/sys/fs/cgroup', '/sys/fs/cgroup/unified'].find((directory) =>
@@ -94,8 +96,8 @@ on_node sh -c 'cd /sys/fs/cgroup; find . -type d | sort | xargs'
 sandbox stop
 cd /sys/fs/cgroup; find . -type d | sort | xargs`;
 
-(isRoot && unified !== undefined ? test : test.skip)(
-  'with only cgroup v2, processes run in leaf cgroups, a node can reboot, and no cgroup remains (needs root)',
+testWith(rootUser, namespacesDriver, hostFeature('cgroup v2', unified !== undefined))(
+  'with only cgroup v2, processes run in leaf cgroups, a node can reboot, and no cgroup remains',
   async () => {
     const work = temporaryDirectory('cgroups-');
     await linkTestRootfs(work);

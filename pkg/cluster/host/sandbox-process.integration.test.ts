@@ -1,7 +1,8 @@
-import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { must } from '../../base/assert.ts';
+import { installed, namespacesDriver, rootUser, testWith } from '../../base/testing/host-features.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { rangesOf } from '../config/address-ranges.ts';
 import { bootSandbox } from '../drivers/namespaces/boot.ts';
@@ -12,8 +13,6 @@ import { completeSpec, plannedNodes } from '../settings/resolve.ts';
 
 const deployDirectory = path.resolve(__dirname, '../../../deploy');
 const scripts = path.join(deployDirectory, 'node');
-const isRoot = process.getuid?.() === 0;
-const canBoot = isRoot && spawnSync('sh', ['-c', 'command -v tini-static && unshare -n true']).status === 0;
 
 let stateDirectory = '';
 let root = '';
@@ -55,8 +54,8 @@ test('processes that reuse the PIDs in the state files after a reboot are left a
   expect(existsSync(root)).toBe(false);
 });
 
-(canBoot ? test : test.skip)(
-  '"down" kills a sandbox whose start was interrupted before it wrote its PID file (needs root)',
+testWith(rootUser, namespacesDriver, installed('tini-static'))(
+  '"down" kills a sandbox whose start was interrupted before it wrote its PID file',
   async () => {
     await bootSandbox({ root, scripts }, { gateway: '192.168.1.1', ranges: rangesOf({}) });
     const pid = sandboxPid(root) ?? 0;

@@ -1,6 +1,7 @@
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { X509Certificate } from 'node:crypto';
+import { installed, testWith } from '../../base/testing/host-features.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { mustRun } from '../host/run-command.ts';
 import { hostCaBundle } from './host-cas.ts';
@@ -58,23 +59,26 @@ test("under sudo, the invoking user's helper runs as that user", async () => {
   expect(invokingUser(env, false, passwd)).toEqual({ home: '/root', env });
 });
 
-test('the bundle has the CAs of the variables, of certs.d and of --ca in any encoding, but no key', async () => {
-  const made = ['file', 'extra', 'certs', 'crlf', 'der', 'utf16'].map(async (name) => {
-    const [key, cert] = [path.join(home, `${name}.key`), path.join(home, `${name}.pem`)];
-    const flags = ['-x509', '-newkey', 'ed25519', '-nodes', '-subj', `/CN=${name}`, '-keyout', key, '-out', cert];
-    await mustRun('openssl', ['req', ...flags]);
-    return readFileSync(cert, 'utf8');
-  });
-  const pems = await Promise.all(made);
-  const [file = '', extra = '', certs = '', crlf = '', der = '', utf16 = ''] = pems;
-  write('.docker/certs.d/r.test/ca.crt', certs);
-  const env = { HOME: home, SSL_CERT_FILE: write('a', file), NODE_EXTRA_CA_CERTS: write('b', extra) };
-  const bundle = await hostCaBundle(env, [
-    write('c', (readFileSync(path.join(home, 'crlf.key'), 'utf8') + crlf).replaceAll('\n', '\r\n')),
-    write('d', new X509Certificate(der).raw),
-    write('e', Buffer.from(`\uFEFF${utf16}`, 'utf16le')),
-  ]);
-  expect(pems.filter((pem) => !bundle.includes(pem))).toEqual([]);
-  expect(bundle).not.toContain('PRIVATE KEY');
-  await expect(hostCaBundle(env, [path.join(home, 'der.key')])).rejects.toThrow(/cannot read a CA certificate from/);
-});
+testWith(installed('openssl'))(
+  'the bundle has the CAs of the variables, of certs.d and of --ca in any encoding, but no key',
+  async () => {
+    const made = ['file', 'extra', 'certs', 'crlf', 'der', 'utf16'].map(async (name) => {
+      const [key, cert] = [path.join(home, `${name}.key`), path.join(home, `${name}.pem`)];
+      const flags = ['-x509', '-newkey', 'ed25519', '-nodes', '-subj', `/CN=${name}`, '-keyout', key, '-out', cert];
+      await mustRun('openssl', ['req', ...flags]);
+      return readFileSync(cert, 'utf8');
+    });
+    const pems = await Promise.all(made);
+    const [file = '', extra = '', certs = '', crlf = '', der = '', utf16 = ''] = pems;
+    write('.docker/certs.d/r.test/ca.crt', certs);
+    const env = { HOME: home, SSL_CERT_FILE: write('a', file), NODE_EXTRA_CA_CERTS: write('b', extra) };
+    const bundle = await hostCaBundle(env, [
+      write('c', (readFileSync(path.join(home, 'crlf.key'), 'utf8') + crlf).replaceAll('\n', '\r\n')),
+      write('d', new X509Certificate(der).raw),
+      write('e', Buffer.from(`\uFEFF${utf16}`, 'utf16le')),
+    ]);
+    expect(pems.filter((pem) => !bundle.includes(pem))).toEqual([]);
+    expect(bundle).not.toContain('PRIVATE KEY');
+    await expect(hostCaBundle(env, [path.join(home, 'der.key')])).rejects.toThrow(/cannot read a CA certificate from/);
+  },
+);

@@ -1,9 +1,12 @@
 import { cpSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { installed, namespacesDriver, testWith } from '../../base/testing/host-features.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { buildRootfs } from './build-rootfs.ts';
 import { packageSources } from './package-sources.ts';
 import { linkTestRootfs } from './rootfs.fixture.ts';
+
+const test = testWith(namespacesDriver, installed('xz'));
 
 const directory = temporaryDirectory('build-rootfs-');
 const [cache, deployDirectory] = [path.join(directory, 'cache'), path.join(directory, 'deploy')];

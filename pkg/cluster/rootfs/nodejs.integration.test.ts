@@ -2,12 +2,15 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { release, version } from 'node:os';
 import path from 'node:path';
 import { buildSync } from 'esbuild';
+import { installed, namespacesDriver, testWith } from '../../base/testing/host-features.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { Toolbox } from '../host/toolbox.ts';
 import { provideNodeCommands } from './bundle-files.ts';
 import { pinnedGroup } from './package-list.ts';
 import { linkTestRootfs } from './rootfs.fixture.ts';
 import { asDefaultSnapshot } from './startup-snapshot.ts';
+
+const test = testWith(namespacesDriver, installed('xz'));
 
 const repository = path.resolve(__dirname, '../../..');
 const directory = temporaryDirectory('nodejs-');

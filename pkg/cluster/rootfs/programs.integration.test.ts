@@ -1,6 +1,9 @@
+import { installed, namespacesDriver, testWith } from '../../base/testing/host-features.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { Toolbox } from '../host/toolbox.ts';
 import { linkTestRootfs } from './rootfs.fixture.ts';
+
+const test = testWith(namespacesDriver, installed('xz'));
 
 const directory = temporaryDirectory('programs-');
 const shell = (script: string): Promise<string> => new Toolbox(directory).mustRun(['sh', '-ec', script]);

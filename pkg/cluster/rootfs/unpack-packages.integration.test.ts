@@ -4,8 +4,11 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, truncateSync, wr
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { Channel } from '../../base/collections/channel.ts';
+import { installed, testWith } from '../../base/testing/host-features.ts';
 import { findExecutable } from '../host/find-executable.ts';
 import { readXz, unpackPackages } from './unpack-packages.ts';
+
+const test = testWith(installed('dpkg-deb'), installed('xz'));
 
 jest.mock('../host/find-executable.ts');
 

@@ -1,6 +1,7 @@
 import { Etcd3 } from 'etcd3';
 import { must } from '../../base/assert.ts';
 import { SystemClock } from '../../base/clock.ts';
+import { describeWith, hostFeature } from '../../base/testing/host-features.ts';
 import { createCa, createCertificate } from '../../pki/certificates.ts';
 import { silentLogger } from '../../base/log.ts';
 import { EtcdClient } from './etcd-client.ts';
@@ -10,7 +11,7 @@ import type { KeyEvent } from './responses.ts';
 const clock = new SystemClock();
 
 /** Skipped where no etcd is installed (apt: etcd-server). */
-(etcdAvailable ? describe : describe.skip)('EtcdClient', () => {
+describeWith(hostFeature('etcd', etcdAvailable))('EtcdClient', () => {
   let cluster: EtcdCluster;
   let client: EtcdClient;
   beforeAll(async () => {
@@ -125,7 +126,7 @@ const clock = new SystemClock();
   });
 });
 
-(etcdAvailable ? describe : describe.skip)('EtcdClient over TLS', () => {
+describeWith(hostFeature('etcd', etcdAvailable))('EtcdClient over TLS', () => {
   test('a client certificate is required and verified against the CA', async () => {
     const validity = { notBeforeMs: clock.nowMs() - 60_000, notAfterMs: clock.nowMs() + 3_600_000 };
     const ca = await createCa('etcd-ca', validity.notBeforeMs, validity.notAfterMs);

@@ -1,10 +1,11 @@
 import { SystemClock } from '../../base/clock.ts';
+import { hostFeature, testWith } from '../../base/testing/host-features.ts';
 import { EtcdCluster, etcdAvailable } from './etcd-cluster.fixture.ts';
 import { StoreMembers } from './store-members.ts';
 
 const isOurs = (process.env['COXSWAIN_TEST_ETCD'] ?? '').includes('coxswain');
 
-(etcdAvailable ? test : test.skip)(
+testWith(hostFeature('etcd', etcdAvailable))(
   'any etcd reports its status, and only ours reports its log',
   async () => {
     const cluster = await EtcdCluster.start(1);

@@ -3,6 +3,7 @@ import { createPublicKey, X509Certificate } from 'node:crypto';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { keyPairErrors } from '../../base/crypto/key-pair.ts';
+import { installed, testWith } from '../../base/testing/host-features.ts';
 import { parseSigningRequest } from '../../pki/signing-requests.ts';
 import type { ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { createFixture, nodeOf, settingsOf, startMs, type NodeFixture } from '../testing/fixture.ts';
@@ -118,36 +119,39 @@ describe('certificates', () => {
     await expect(ensureKubeconfig(second, node, context)).rejects.toThrow('kubeadm certs generate-csr');
   });
 
-  test('provided by the user are used with their intermediate CA until they expire', async () => {
-    // openssl does not backdate certificates.
-    const context = { ...(await begin()), nowMs: Date.now() + dayMs };
-    const directory = fixture.files.resolve(pki);
-    const openssl = (...words: readonly string[]): void =>
-      void execFileSync('openssl', words, { cwd: directory, stdio: 'ignore' });
-    await fixture.files.write(`${pki}/ca.ext`, 'basicConstraints=critical,CA:TRUE');
-    for (const [name, signer] of [
-      ['between', 'ca'],
-      ['own', 'between'],
-    ] as const) {
-      openssl('ecparam', '-name', 'prime256v1', '-genkey', '-noout', '-out', `${name}.key`);
-      openssl('req', '-new', '-key', `${name}.key`, '-subj', `/CN=${name}`, '-out', `${name}.csr`);
-      const by = ['-CA', `${signer}.crt`, '-CAkey', `${signer}.key`, '-set_serial', '7', '-days', '30'];
-      const extensions = name === 'between' ? ['-extfile', 'ca.ext'] : [];
-      openssl('x509', '-req', '-in', `${name}.csr`, ...by, ...extensions, '-out', `${name}.crt`);
-    }
-    const chain = [await fixture.files.read(`${pki}/own.crt`), await fixture.files.read(`${pki}/between.crt`)];
-    await fixture.files.write(`${pki}/apiserver.key`, await fixture.files.read(`${pki}/own.key`));
-    await fixture.files.write(`${pki}/apiserver.crt`, chain.join(''));
-    const row = leafCertificates[0] as CertificateSpec;
-    await ensureLeaf(row, node, context);
-    expect(fixture.lines.join('\n')).toContain('apiserver.crt is not valid for m-k8s');
-    const later = { ...context, nowMs: context.nowMs + 31 * dayMs };
-    await expect(ensureLeaf(row, node, later)).rejects.toThrow('it is valid from');
-    await fixture.files.write(`${pki}/apiserver.crt`, chain[0] as string);
-    await expect(ensureLeaf(row, node, context)).rejects.toThrow(
-      'it is not signed by the CA in the certificate directory',
-    );
-  });
+  testWith(installed('openssl'))(
+    'provided by the user are used with their intermediate CA until they expire',
+    async () => {
+      // openssl does not backdate certificates.
+      const context = { ...(await begin()), nowMs: Date.now() + dayMs };
+      const directory = fixture.files.resolve(pki);
+      const openssl = (...words: readonly string[]): void =>
+        void execFileSync('openssl', words, { cwd: directory, stdio: 'ignore' });
+      await fixture.files.write(`${pki}/ca.ext`, 'basicConstraints=critical,CA:TRUE');
+      for (const [name, signer] of [
+        ['between', 'ca'],
+        ['own', 'between'],
+      ] as const) {
+        openssl('ecparam', '-name', 'prime256v1', '-genkey', '-noout', '-out', `${name}.key`);
+        openssl('req', '-new', '-key', `${name}.key`, '-subj', `/CN=${name}`, '-out', `${name}.csr`);
+        const by = ['-CA', `${signer}.crt`, '-CAkey', `${signer}.key`, '-set_serial', '7', '-days', '30'];
+        const extensions = name === 'between' ? ['-extfile', 'ca.ext'] : [];
+        openssl('x509', '-req', '-in', `${name}.csr`, ...by, ...extensions, '-out', `${name}.crt`);
+      }
+      const chain = [await fixture.files.read(`${pki}/own.crt`), await fixture.files.read(`${pki}/between.crt`)];
+      await fixture.files.write(`${pki}/apiserver.key`, await fixture.files.read(`${pki}/own.key`));
+      await fixture.files.write(`${pki}/apiserver.crt`, chain.join(''));
+      const row = leafCertificates[0] as CertificateSpec;
+      await ensureLeaf(row, node, context);
+      expect(fixture.lines.join('\n')).toContain('apiserver.crt is not valid for m-k8s');
+      const later = { ...context, nowMs: context.nowMs + 31 * dayMs };
+      await expect(ensureLeaf(row, node, later)).rejects.toThrow('it is valid from');
+      await fixture.files.write(`${pki}/apiserver.crt`, chain[0] as string);
+      await expect(ensureLeaf(row, node, context)).rejects.toThrow(
+        'it is not signed by the CA in the certificate directory',
+      );
+    },
+  );
 });
 
 test('kubeconfigs point to the control plane endpoint or this node, and one for another cluster is rejected', async () => {

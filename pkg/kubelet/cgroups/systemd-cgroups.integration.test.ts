@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
+import { hostFeature, rootNamespaces, testWith } from '../../base/testing/host-features.ts';
 import { MemoryCgroups } from '../testing/memory-cgroups.ts';
 import { SystemdCgroups } from './systemd-cgroups.ts';
 import { nameInSlice, sliceName, slicePath } from './systemd-names.ts';
@@ -63,10 +64,10 @@ until busctl status org.freedesktop.systemd1 > /dev/null 2>&1; do sleep 0.05; do
 "$@" /run/log; cat /run/log`;
 
 const needed = ['/lib/systemd/systemd', '/usr/bin/dbus-daemon', '/usr/bin/busctl'];
-const withSystemd = process.getuid?.() === 0 && needed.every(existsSync) ? test : test.skip;
+const withSystemd = testWith(rootNamespaces, hostFeature('systemd', needed.every(existsSync)));
 
 withSystemd(
-  'systemd makes, changes and removes the cgroup of a pod (needs root, systemd and dbus)',
+  'systemd makes, changes and removes the cgroup of a pod',
   () => {
     const tsx = path.resolve(__dirname, '../../../node_modules/tsx/dist/cli.mjs');
     const command = [process.execPath, tsx, path.join(__dirname, 'systemd-cgroups.fixture.ts')];

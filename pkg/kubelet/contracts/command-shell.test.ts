@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
+import { linux, testWith } from '../../base/testing/host-features.ts';
 import { CommandShell } from './command-shell.ts';
 
 const shell = new CommandShell();
@@ -33,7 +34,7 @@ test('passes arguments unchanged, and includes the output in errors', async () =
   await expect(shell.run('/no/such/program', [])).rejects.toThrow('exited with code 127');
 });
 
-test('runs commands in parallel and leaves no zombies', async () => {
+testWith(linux)('runs commands in parallel and leaves no zombies', async () => {
   const pipe = `/tmp/command-shell-${process.pid}`;
   await shell.run('mkfifo', [pipe]);
   // The first command exits only after the second has written.
@@ -47,7 +48,7 @@ test('runs commands in parallel and leaves no zombies', async () => {
   expect(ended()).toBeLessThanOrEqual(2);
 });
 
-test('commands of a killed shell still complete, and the next command starts a new shell', async () => {
+testWith(linux)('commands of a killed shell still complete, and the next command starts a new shell', async () => {
   const running = shell.run('sh', ['-c', 'sleep 0.5; exit 3']);
   // This returns once the first command has started.
   await shell.run('true', []);

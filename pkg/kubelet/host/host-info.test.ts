@@ -1,5 +1,6 @@
 import { tmpdir } from 'node:os';
 import { featuresOfVersion } from '../../api/features/features-of-version.ts';
+import { linux, testWith } from '../../base/testing/host-features.ts';
 import { readHostInfo } from './host-info.ts';
 
 // Node.js reads these when it loads `os`, which on a node was when its startup snapshot was built.
@@ -8,7 +9,7 @@ jest.mock('node:os', () => {
   return { ...jest.requireActual<object>('node:os'), release: stale, version: stale, type: stale, machine: stale };
 });
 
-test("a node's status has no value of the host that built its startup snapshot", () => {
+testWith(linux)("a node's status has no value of the host that built its startup snapshot", () => {
   const { info } = readHostInfo(tmpdir(), { nodeName: 'w1' }, featuresOfVersion('1.36'));
   expect(JSON.stringify(info)).not.toContain('of the build host');
   const { release, type } = jest.requireActual<{ release(): string; type(): string }>('node:os');

@@ -1,8 +1,9 @@
 import { openSync, closeSync } from 'node:fs';
 import { createServer } from 'node:net';
+import { linux, testWith } from '../../base/testing/host-features.ts';
 import { countOpenFiles } from './open-files.ts';
 
-test('counts open files and sockets, ignoring an exited process', async () => {
+testWith(linux)('counts open files and sockets, ignoring an exited process', async () => {
   const before = await countOpenFiles([process.pid]);
   const file = openSync('/dev/null', 'r');
   const server = createServer();

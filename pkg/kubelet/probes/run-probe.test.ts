@@ -1,6 +1,7 @@
 import { createServer as createWebServer } from 'node:http';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { SystemClock } from '../../base/clock.ts';
+import { linux, testWith } from '../../base/testing/host-features.ts';
 import { CriError } from '../../cri/client/cri-error.ts';
 import { dialError } from './http-get.ts';
 import { httpProbe, httpTarget } from './http-probe.ts';
@@ -58,7 +59,7 @@ test.each(['http', 'https'])('%s: distinguishes a timeout from a closed connecti
   }
 });
 
-test('an empty host means the pod IP, and an invalid host gives an unknown result', async () => {
+testWith(linux)('an empty host means the pod IP, and an invalid host gives an unknown result', async () => {
   const server = createWebServer((_, response) => void response.end('well'));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.2', resolve));
   const { port } = server.address() as AddressInfo;

@@ -1,6 +1,7 @@
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
+import { linux, testWith } from '../../base/testing/host-features.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { EnvVar, Pod } from '../../generated/types/core-v1.ts';
 import type { ClusterObjects } from '../cluster/cluster-objects.ts';
@@ -32,12 +33,12 @@ async function variables(
   );
 }
 
-test('a value comes from a file that an earlier container wrote', async () => {
+testWith(linux)('a value comes from a file that an earlier container wrote', async () => {
   expect(await variables('app.env', 'PORT')).toEqual({ A: '80' });
   expect(await variables('link', 'PORT')).toEqual({ A: '80' });
 });
 
-test('a missing file or key blocks the container, unless it is optional', async () => {
+testWith(linux)('a missing file or key blocks the container, unless it is optional', async () => {
   await expect(variables('app.env', 'HOST')).rejects.toThrow('couldn\'t find key HOST in file "app.env"');
   await expect(variables('none', 'PORT')).rejects.toThrow('file "none" not found in volume "config"');
   await expect(variables('app.env', 'PORT', true, 'other')).rejects.toThrow('no container mounts the volume "other"');
@@ -45,7 +46,7 @@ test('a missing file or key blocks the container, unless it is optional', async 
   expect(await variables('none', 'PORT', true)).toEqual({});
 });
 
-test('an empty value counts as a missing key before 1.38', async () => {
+testWith(linux)('an empty value counts as a missing key before 1.38', async () => {
   expect(await variables('app.env', 'EMPTY', true, 'config', '1.37')).toEqual({});
   expect(await variables('app.env', 'EMPTY', false, 'config', '1.38')).toEqual({ A: '' });
 });

@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { hostFeature, rootNamespaces, testWith } from '../../base/testing/host-features.ts';
 
 /**
  * An isolated systemd that starts only these units, with D-Bus and systemd-logind. Its bus address differs from that of
@@ -26,10 +27,10 @@ until busctl status org.freedesktop.login1 > /dev/null 2>&1; do sleep 0.05; done
 "$@" /run/log; cat /run/log`;
 
 const needed = ['/lib/systemd/systemd', '/lib/systemd/systemd-logind', '/usr/bin/dbus-daemon'];
-const withSystemd = process.getuid?.() === 0 && needed.every(existsSync) ? test : test.skip;
+const withSystemd = testWith(rootNamespaces, hostFeature('systemd', needed.every(existsSync)));
 
 withSystemd(
-  'a shutdown of systemd waits until the pods have ended, and so does the next one (needs root, systemd and dbus)',
+  'a shutdown of systemd waits until the pods have ended, and so does the next one',
   () => {
     const tsx = path.resolve(__dirname, '../../../node_modules/tsx/dist/cli.mjs');
     const command = [process.execPath, tsx, path.join(__dirname, 'logind-watch.fixture.ts')];

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
+import { linux, testWith } from '../../base/testing/host-features.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { type Payload, writeAtomically } from './atomic-writer.ts';
 import { type BindMounter, bindSubPath } from './sub-path.ts';
@@ -53,7 +54,7 @@ test('a write that fails leaves nothing behind', async () => {
   expect(readdirSync(directory)).toEqual([]);
 });
 
-test('a subPath that leaves its volume through a link is rejected', async () => {
+testWith(linux)('a subPath that leaves its volume through a link is rejected', async () => {
   const mounted: string[] = [];
   const mounter: BindMounter = {
     below: async () => [],

@@ -1,6 +1,7 @@
 import { mkdir, mkdtemp, realpath, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { linux, testWith } from '../../base/testing/host-features.ts';
 import { formatArguments, mountPointsBelow, readMountinfo, SystemMounter } from './mounts.ts';
 
 test('mountinfo is read with escapes, flags and propagation', () => {
@@ -16,7 +17,7 @@ test('mountinfo is read with escapes, flags and propagation', () => {
   ]);
 });
 
-test('distinguishes a mount point from an ordinary directory', async () => {
+testWith(linux)('distinguishes a mount point from an ordinary directory', async () => {
   const mounter = new SystemMounter();
   expect(await mounter.hasOwnFileSystem('/proc')).toBe(true);
   expect(await mounter.hasOwnFileSystem(__dirname)).toBe(false);

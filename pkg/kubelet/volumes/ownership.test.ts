@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
 import { removeTree, walkTree } from '../../base/files/file-tree.ts';
+import { linux, testWith } from '../../base/testing/host-features.ts';
 import { latin1File, makeDeepTree } from '../../base/testing/odd-files.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { giveToGroup, ownVolume } from './ownership.ts';
@@ -36,7 +37,7 @@ test.each(['folder', 'link'])(
   },
 );
 
-test('applies fsGroup to files with non-UTF-8 names or paths beyond PATH_MAX', async () => {
+testWith(linux)('applies fsGroup to files with non-UTF-8 names or paths beyond PATH_MAX', async () => {
   await writeFile(latin1File(work), '', { mode: 0o600 });
   makeDeepTree(work);
   await giveToGroup(work, group, false);

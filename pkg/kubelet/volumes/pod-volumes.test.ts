@@ -2,6 +2,7 @@ import { lstatSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSyn
 import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
 import { SeededRandom } from '../../base/random.ts';
+import { rootUser, testWith } from '../../base/testing/host-features.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { Pod, VolumeMount } from '../../generated/types/core-v1.ts';
 import type { NodeFacts } from '../pod/downward.ts';
@@ -220,15 +221,12 @@ test('an emptyDir has the requested mode', async () => {
   expect(modeOf((await setUp(podOf({ v: { emptyDir: { mode: 0o1750 } } })))())).toBe('1750');
 });
 
-(process.getuid?.() === 0 ? test : test.skip)(
-  "a file belongs to its item's user, or else the default user",
-  async () => {
-    const items = [
-      { key: 'old', path: 'default' },
-      { key: 'old', path: 'own', user: 1001 },
-    ];
-    const file = await setUp(podOf({ v: { configMap: { name: 'app', defaultUser: 1000, items } } }));
-    expect(statSync(file('default')).uid).toBe(1000);
-    expect(statSync(file('own')).uid).toBe(1001);
-  },
-);
+testWith(rootUser)("a file belongs to its item's user, or else the default user", async () => {
+  const items = [
+    { key: 'old', path: 'default' },
+    { key: 'old', path: 'own', user: 1001 },
+  ];
+  const file = await setUp(podOf({ v: { configMap: { name: 'app', defaultUser: 1000, items } } }));
+  expect(statSync(file('default')).uid).toBe(1000);
+  expect(statSync(file('own')).uid).toBe(1001);
+});

@@ -1,8 +1,11 @@
 import { chmod, mkdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
+import { linux, testWith } from '../../base/testing/host-features.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { type BindMounter, bindSubPath } from './sub-path.ts';
+
+const test = testWith(linux);
 
 let root: string;
 let volume: string;

@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { parseCidr } from '../../api/addresses.ts';
 import type { IpFamily } from '../../base/ip-address.ts';
+import { hostFeature, testWith } from '../../base/testing/host-features.ts';
 import { ruleDelta, nothingApplied } from '../iptables/delta.ts';
 import type { RenderOptions } from '../render-options.ts';
 import type { ServicePortModel } from '../service-model.ts';
@@ -138,35 +139,38 @@ const usable =
   inNamespace('ipset create try hash:ip,port,net; iptables-nft -A INPUT -m set --match-set try dst,dst,src').status ===
   0;
 
-(usable ? test : test.skip).each<IpFamily>(['IPv4', 'IPv6'])('the kernel takes sets and rules of %s', (family) => {
-  const six = family === 'IPv6';
-  const port: ServicePortModel = {
-    ...web,
-    ...(six && { clusterIp: 'fd01::7', cluster: [{ ip: 'fd00::2', port: 80, local: true }], local: [] }),
-    loadBalancerIps: [six ? '2001:db8::1' : '198.51.100.1'],
-    // Two spellings of the same range produce one element.
-    sourceRanges: six ? ['2001:db8:1::/48', '2001:db8:1::5/48'] : ['192.0.2.0/24', '192.0.2.9/24'],
-    externalLocal: true,
-  };
-  const range = six ? 'fd00::/48' : '172.16.0.0/16';
-  const sets = addressSets(serviceAddresses([port], options));
-  const less = addressSets(serviceAddresses([{ ...port, loadBalancerIps: [] }], options));
-  const restore = (text: string): string => `ipset restore -exist <<'END'\n${text}END\n`;
-  const rules = ruleDelta(
-    nothingApplied,
-    renderIpvsRules({ ...options, podTraffic: { kind: 'range', range } }, family),
-  );
-  const whole = inNamespace(`${restore(setChanges(undefined, sets, family))}ipset list -t`);
-  expect(setSizes(whole.output)).toEqual(new Map([...sets].map(([set, { size }]) => [setName(set, family), size])));
-  const { status, output } = inNamespace(
-    [
-      restore(setChanges(undefined, sets, family)),
-      restore(setChanges(undefined, sets, family)),
-      `${six ? 'ip6tables' : 'iptables'}-nft-restore --noflush <<'END'\n${rules}END\n`,
-      restore(setChanges(sets, less, family)),
-      'ipset list -t | grep -c ^Name; ipset save | grep -c ^add',
-    ].join(''),
-  );
-  expect([status, output]).toEqual([0, `8\n3\n`]);
-  expect(setChanges(sets, sets, family)).toBe('');
-});
+testWith(hostFeature('IP sets as root', usable)).each<IpFamily>(['IPv4', 'IPv6'])(
+  'the kernel takes sets and rules of %s',
+  (family) => {
+    const six = family === 'IPv6';
+    const port: ServicePortModel = {
+      ...web,
+      ...(six && { clusterIp: 'fd01::7', cluster: [{ ip: 'fd00::2', port: 80, local: true }], local: [] }),
+      loadBalancerIps: [six ? '2001:db8::1' : '198.51.100.1'],
+      // Two spellings of the same range produce one element.
+      sourceRanges: six ? ['2001:db8:1::/48', '2001:db8:1::5/48'] : ['192.0.2.0/24', '192.0.2.9/24'],
+      externalLocal: true,
+    };
+    const range = six ? 'fd00::/48' : '172.16.0.0/16';
+    const sets = addressSets(serviceAddresses([port], options));
+    const less = addressSets(serviceAddresses([{ ...port, loadBalancerIps: [] }], options));
+    const restore = (text: string): string => `ipset restore -exist <<'END'\n${text}END\n`;
+    const rules = ruleDelta(
+      nothingApplied,
+      renderIpvsRules({ ...options, podTraffic: { kind: 'range', range } }, family),
+    );
+    const whole = inNamespace(`${restore(setChanges(undefined, sets, family))}ipset list -t`);
+    expect(setSizes(whole.output)).toEqual(new Map([...sets].map(([set, { size }]) => [setName(set, family), size])));
+    const { status, output } = inNamespace(
+      [
+        restore(setChanges(undefined, sets, family)),
+        restore(setChanges(undefined, sets, family)),
+        `${six ? 'ip6tables' : 'iptables'}-nft-restore --noflush <<'END'\n${rules}END\n`,
+        restore(setChanges(sets, less, family)),
+        'ipset list -t | grep -c ^Name; ipset save | grep -c ^add',
+      ].join(''),
+    );
+    expect([status, output]).toEqual([0, `8\n3\n`]);
+    expect(setChanges(sets, sets, family)).toBe('');
+  },
+);

@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import fc from 'fast-check';
+import { hostFeature, testWith } from '../../base/testing/host-features.ts';
 import type { RenderOptions } from '../render-options.ts';
 import type { ServicePortModel } from '../service-model.ts';
 import { NftablesWriter } from './nftables-writer.ts';
@@ -64,7 +65,7 @@ const portsOf = (state: State): readonly ServicePortModel[] =>
 const usable = spawnSync('unshare', ['-n', 'nft', 'add', 'table', 'ip', 'kube-proxy']).status === 0;
 
 // Needs root and the kernel's nf_tables.
-(usable ? test : test.skip)(
+testWith(hostFeature('nftables as root', usable))(
   'changes of single Services leave the kernel with what all rules at once would give',
   async () => {
     let small = 0;

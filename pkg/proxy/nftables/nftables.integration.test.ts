@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import fc from 'fast-check';
+import { hostFeature, testWith } from '../../base/testing/host-features.ts';
 import { emptyTable, tableChanges, type NftTable } from '../../iptables/nft-table.ts';
 import type { RenderOptions } from '../render-options.ts';
 import type { ServicePortModel } from '../service-model.ts';
@@ -99,7 +100,7 @@ const nft = (script: string): { readonly status: number | null; readonly stderr:
 };
 const usable = nft('add table ip kube-proxy\n').status === 0;
 
-(usable ? test : test.skip)(
+testWith(hostFeature('nftables as root', usable))(
   'the kernel takes every way from one state to another',
   () => {
     const ports = fc
@@ -156,7 +157,7 @@ const usable = nft('add table ip kube-proxy\n').status === 0;
   60_000,
 );
 
-(usable ? test : test.skip)('the kernel takes IPv6 rules', () => {
+testWith(hostFeature('nftables as root', usable))('the kernel takes IPv6 rules', () => {
   const six: ServicePortModel = {
     ...web,
     clusterIp: 'fd01::7',

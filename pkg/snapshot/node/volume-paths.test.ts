@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { removeTree } from '../../base/files/file-tree.ts';
+import { linux, testWith } from '../../base/testing/host-features.ts';
 import { latin1File, makeDeepTree } from '../../base/testing/odd-files.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { isArchivedRecursively, volumePaths, writtenSince } from './volume-paths.ts';
@@ -65,7 +66,7 @@ test('only the entries that were written since the given time are listed, indivi
   expect(await writtenSince(path.join(root, 'absent'), 0)).toEqual([]);
 });
 
-test('names that are not UTF-8 are found as bytes, and a directory near PATH_MAX as a whole', async () => {
+testWith(linux)('names that are not UTF-8 are found as bytes, and a directory near PATH_MAX as a whole', async () => {
   const root = mkdtempSync(path.join(tmpdir(), 'written-'));
   writeFileSync(latin1File(root), '');
   makeDeepTree(root);

@@ -1,4 +1,4 @@
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { appendFileSync, copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { get } from 'node:https';
 import { tmpdir } from 'node:os';
@@ -6,12 +6,10 @@ import path from 'node:path';
 import { connect } from 'node:tls';
 import { credentials, makeGenericClientConstructor, type Client } from '@grpc/grpc-js';
 import { freePort } from '../../../pkg/base/testing/free-ports.ts';
+import { describeWith, installed } from '../../../pkg/base/testing/host-features.ts';
 import { serviceDefinition } from '../../../pkg/etcd/wire/codec.ts';
 import { eventually } from './test-cluster.ts';
 import { TestServer } from './test-servers.ts';
-
-const present = spawnSync('openssl', ['version']).status === 0;
-if (!present) process.stderr.write('openssl is not installed: the tests of TLS for clients are skipped\n');
 
 /** A CA with a revocation list. */
 class TestCa {
@@ -127,7 +125,7 @@ function callOnce<T>(
 
 const key = Buffer.from('k');
 
-(present ? describe : describe.skip)('TLS for clients', () => {
+describeWith(installed('openssl'))('TLS for clients', () => {
   let ca: TestCa;
   let server: TestServer;
   beforeAll(async () => {

@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { describeWith, hostFeature } from '../../../pkg/base/testing/host-features.ts';
 import { eventually } from './test-cluster.ts';
 import { differencesOf, environment, normalize, runEtcdctl, type Output } from './etcdctl-run.ts';
 import {
@@ -17,7 +18,7 @@ import { tools34, tools35 } from './test-tools.ts';
  * the outputs and exit codes.
  */
 for (const tools of [tools34, tools35])
-  (tools.present ? describe : describe.skip)(
+  describeWith(hostFeature(`etcd ${tools.release}`, tools.present))(
     `etcdctl ${tools.release} has the same output for our etcd as for upstream's`,
     () => {
       let real: TestServer;

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { spawn, spawnSync } from 'node:child_process';
+import { describeWith, hostFeature } from '../../../pkg/base/testing/host-features.ts';
 import { everyFormatSteps } from './etcdctl-newer-scenario.ts';
 import { differencesOf, normalize, runEtcdctl } from './etcdctl-run.ts';
 import { eventually } from './test-cluster.ts';
@@ -11,7 +12,7 @@ import { tools35 } from './test-tools.ts';
  * Compares the outputs of etcdctl 3.5 for our etcd and for upstream's, beyond etcdctl-compare.slow.test.ts.
  * `check perf` and `check datascale` are not run: they load a server for more than a minute, and print measurements.
  */
-(tools35.present ? describe : describe.skip)('etcdctl 3.5, in every format', () => {
+describeWith(hostFeature('etcd 3.5', tools35.present))('etcdctl 3.5, in every format', () => {
   let real: TestServer;
   let ours: TestServer;
   const both = <T>(request: (server: TestServer) => Promise<T>): Promise<T[]> => Promise.all([real, ours].map(request));

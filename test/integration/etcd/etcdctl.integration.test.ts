@@ -1,14 +1,13 @@
-import { execFile, spawnSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { describeWith, installed } from '../../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { createCa, createCertificate } from '../../../pkg/pki/certificates.ts';
 import { eventually, TestCluster } from './test-cluster.ts';
 
 /** The Debian package's etcdctl (3.4) against three of our processes. */
-const present = spawnSync('etcdctl', ['version'], { env: { ...process.env, ETCDCTL_API: '3' } }).status === 0;
-const describeWithEtcdctl = present ? describe : describe.skip;
-if (!present) process.stderr.write('etcdctl is not installed (apt install etcd-client): its tests are skipped\n');
+const describeWithEtcdctl = describeWith(installed('etcdctl'));
 
 async function makeCertificates(
   directory: string,

@@ -1,4 +1,5 @@
 import { Client, credentials } from '@grpc/grpc-js';
+import { describeWith, hostFeature } from '../../../pkg/base/testing/host-features.ts';
 import { withoutPorts } from './etcdctl-run.ts';
 import { httpRequests, absentMetrics, type HttpStep } from './http-scenario.ts';
 import { TestServer } from './test-servers.ts';
@@ -41,7 +42,7 @@ function comparable(text: string, server: TestServer): string {
 }
 
 /** Compares with Debian's etcd 3.5. */
-(tools35.present ? describe : describe.skip)('the HTTP gateway compared with that of etcd 3.5', () => {
+describeWith(hostFeature('etcd 3.5', tools35.present))('the HTTP gateway compared with that of etcd 3.5', () => {
   let real: TestServer;
   let ours: TestServer;
   let tokens: Map<TestServer, string>;

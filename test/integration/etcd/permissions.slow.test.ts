@@ -1,3 +1,4 @@
+import { hostFeature, testWith } from '../../../pkg/base/testing/host-features.ts';
 import { gatewayRoutes } from '../../../pkg/etcd/gateway/routes.ts';
 import { byGrpc, byHttp, callLine, outcomes } from './permission-calls.ts';
 import { permissionSteps } from './permission-scenario.ts';
@@ -14,7 +15,7 @@ describe('permissions for each RPC, over gRPC and HTTP', () => {
     expect(await outcomes(server, byGrpc, permissionSteps)).toEqual(wanted);
     expect(await outcomes(server, byHttp, permissionSteps)).toEqual(wanted);
   });
-  (realEtcdPresent ? test : test.skip)('of etcd 3.4, which the table describes too', async () => {
+  testWith(hostFeature('etcd 3.4', realEtcdPresent))('of etcd 3.4, which the table describes too', async () => {
     server = await TestServer.start('real', ['--bcrypt-cost', '4']);
     const steps = permissionSteps.flatMap((step) =>
       step.in34 === 'absent' ? [] : [{ ...step, expected: step.in34 ?? step.expected }],

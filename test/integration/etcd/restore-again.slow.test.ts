@@ -7,6 +7,7 @@ import { openStorage } from '../../../pkg/apiserver/storage/open-storage.ts';
 import { contractPod, contractPods } from '../../../pkg/apiserver/storage/storage.contract.ts';
 import type { Storage } from '../../../pkg/apiserver/storage/storage.ts';
 import { bundledBinary } from '../../../pkg/base/testing/bundled-binary.ts';
+import { hostFeature, testWith } from '../../../pkg/base/testing/host-features.ts';
 import { eventually, TestCluster, type TestMember } from './test-cluster.ts';
 import { tools34 } from './test-tools.ts';
 
@@ -77,7 +78,7 @@ async function endOfWatch(storage: Storage, revision: number): Promise<unknown> 
   return undefined;
 }
 
-(tools34.present ? test : test.skip)(
+testWith(hostFeature('etcd 3.4', tools34.present))(
   'the same snapshot is restored four times: cached lists, watches and revisions never go back',
   async () => {
     const { members } = cluster;

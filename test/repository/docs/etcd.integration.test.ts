@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { chmodSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { hostFeature, installed, rootNamespaces, testWith } from '../../../pkg/base/testing/host-features.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { tools35 } from '../../integration/etcd/test-tools.ts';
 import { bundledBinary } from '../../../pkg/base/testing/bundled-binary.ts';
@@ -8,10 +9,8 @@ import { shellQuote } from '../../../pkg/base/shell/quote.ts';
 import { blockOf } from './code-blocks.ts';
 
 const directory = temporaryDirectory('docs-etcd-');
-const canRun = process.getuid?.() === 0 && tools35.present;
 
 beforeAll(() => {
-  if (!canRun) return;
   const launcher = path.join(directory, 'coxswain');
   writeFileSync(
     launcher,
@@ -31,9 +30,9 @@ ${commands}`;
   return stdout;
 }
 
-const testWithEtcd = canRun ? test : test.skip;
+const testWithEtcd = testWith(rootNamespaces, installed('ip'), hostFeature('etcd 3.5', tools35.present));
 
-testWithEtcd('the etcd example starts one member of three (needs root and etcd 3.5)', () => {
+testWithEtcd('the etcd example starts one member of three', () => {
   const command = blockOf('docs/servers.md', 'coxswain etcd --name');
   const split = command.indexOf('--initial-cluster ');
   const members = [1, 2, 3].map((n) =>
@@ -50,7 +49,7 @@ until etcdctl endpoint health --cluster > health 2> /dev/null && test "$(wc -l <
   expect(output.match(/ is healthy/g)).toHaveLength(3);
 });
 
-testWithEtcd('the backup example saves and restores a snapshot (needs root and etcd 3.5)', () => {
+testWithEtcd('the backup example saves and restores a snapshot', () => {
   const output = runIsolated(`coxswain etcd --data-dir first 2> /dev/null &
 until etcdctl put a 1 2> /dev/null; do sleep 0.2; done
 ${blockOf('docs/servers.md', 'snapshot restore')}

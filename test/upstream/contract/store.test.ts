@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { decodeEnvelope, decodeObject, encodeObject, isEnvelope } from '../../../pkg/api/codec/codec.ts';
+import { hostFeature, testWith } from '../../../pkg/base/testing/host-features.ts';
 import { kinds } from '../../../pkg/generated/schema.ts';
 import { isJsonObject, type JsonObject } from '../../../pkg/base/json.ts';
 import type { EtcdClient } from '../../../pkg/etcd/client/etcd-client.ts';
@@ -122,7 +123,7 @@ describe.each([
   ["Debian's", debianEtcd],
 ] as const)('on %s etcd', (_name, etcdProgram) => {
   const available = etcdProgram === undefined || existsSync(etcdProgram);
-  const testOnStore = available ? test : test.skip;
+  const testOnStore = testWith(hostFeature('etcd', available));
   const where = etcdProgram === undefined ? {} : { etcdProgram };
   let server: ContractServer;
   let client: WireClient;

@@ -1,10 +1,13 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { expect, test } from '@jest/globals';
+import { expect } from '@jest/globals';
+import { installed, testWith } from '../../../base/testing/host-features.ts';
 import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 import { certificateOf } from './certificates.ts';
 import type { ClusterView } from './cluster-view.ts';
+
+const test = testWith(installed('openssl'));
 
 /** A self-signed certificate with its key. */
 function make(bits: number): { readonly cert: string; readonly key: string } {

@@ -1,8 +1,8 @@
-import { existsSync } from 'node:fs';
 import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { describeWith, installed } from '../../../base/testing/host-features.ts';
 import { createSelfSigned } from '../../../pki/certificates.ts';
 import { configMaps, services } from '../../../client/resources.ts';
 import { EdgeRig } from '../testing/edge-rig.ts';
@@ -52,7 +52,7 @@ const has = (name: string, ...wanted: readonly string[]): Promise<void> =>
   });
 
 /** Cases of the public conformance suite, named after their files there. */
-(existsSync('/usr/sbin/haproxy') ? describe : describe.skip)('BackendTLSPolicy, with a real proxy', () => {
+describeWith(installed('/usr/sbin/haproxy'))('BackendTLSPolicy, with a real proxy', () => {
   beforeAll(async () => {
     const { cert, key } = await createSelfSigned(serverName, rig.clock.nowMs());
     server = createServer({ cert, key }, (requested, response) => {

@@ -1,5 +1,5 @@
-import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { describeWith, installed } from '../../../base/testing/host-features.ts';
 import { secrets, services } from '../../../client/resources.ts';
 import { EdgeRig } from '../testing/edge-rig.ts';
 import { exact, GatewayCases, headers, infra, prefix, rule } from '../testing/gateway-cases.ts';
@@ -19,7 +19,7 @@ const app = (name: string, namespace = apps): object => ({ name, namespace, port
  * Independent implementations of the core cases of the Gateway API conformance suite (v1.4.1). Each is named after its
  * upstream file. `httproute-disallowed-kind` is missing, because it needs TLSRoute.
  */
-(existsSync('/usr/sbin/haproxy') ? describe : describe.skip)('core conformance, with a real proxy', () => {
+describeWith(installed('/usr/sbin/haproxy'))('core conformance, with a real proxy', () => {
   beforeAll(async () => {
     for (const [name, kind] of [
       [infra, 'infra'],

@@ -1,7 +1,7 @@
-import { existsSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { describeWith, installed } from '../../../base/testing/host-features.ts';
 import { services } from '../../../client/resources.ts';
 import { EdgeRig } from '../testing/edge-rig.ts';
 import { exact, GatewayCases, infra, prefix, rule } from '../testing/gateway-cases.ts';
@@ -21,7 +21,7 @@ const setHeader = (value: string): object => ({
 });
 
 /** Cases of the public conformance suite for features beyond the core, named after their files there. */
-(existsSync('/usr/sbin/haproxy') ? describe : describe.skip)('extended conformance, with a real proxy', () => {
+describeWith(installed('/usr/sbin/haproxy'))('extended conformance, with a real proxy', () => {
   beforeAll(async () => {
     rig.namespace(infra);
     for (const name of ['v1', 'v2']) await rig.serve(infra, name);

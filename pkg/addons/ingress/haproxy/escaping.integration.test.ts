@@ -1,7 +1,8 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { describe, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
+import { describeWith, installed } from '../../../base/testing/host-features.ts';
 import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 import type { Action, Match, ProxyModel } from '../model.ts';
 import { isPattern, toPcre } from './patterns.ts';
@@ -38,7 +39,7 @@ const patterns = [
   '(?P<a>x)[^]]',
 ];
 
-(existsSync('/usr/sbin/haproxy') ? describe : describe.skip)('the proxy takes what a user may write', () => {
+describeWith(installed('/usr/sbin/haproxy'))('the proxy takes what a user may write', () => {
   test('names and values', () => {
     const odd = `!#$%&'*+-.^_\`|~`;
     const values = [{ kind: 'exact', name: odd, value: '}' }] as const;

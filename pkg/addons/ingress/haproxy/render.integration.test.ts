@@ -1,11 +1,12 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { installed, testWith } from '../../../base/testing/host-features.ts';
 import type { Match, Route, ValueMatch } from '../model.ts';
 import { render } from './render.ts';
 
-(existsSync('/usr/sbin/haproxy') ? test : test.skip)('the proxy takes long lists of sources and of conditions', () => {
+testWith(installed('/usr/sbin/haproxy'))('the proxy takes long lists of sources and of conditions', () => {
   const many = <T>(count: number, make: (index: number) => T): readonly T[] =>
     Array.from({ length: count }, (_, index) => make(index));
   const value = (index: number): ValueMatch => ({ kind: 'exact', name: `x-${index}`, value: `it's ${index}` });

@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { cidrContains, parseCidr } from '../../../api/addresses.ts';
 import { selectorMatches, type Labels } from '../../../api/selectors/label-selector.ts';
 import { ipFamily } from '../../../base/ip-address.ts';
+import { hostFeature, testWith } from '../../../base/testing/host-features.ts';
 import type { LabelSelector } from '../../../generated/types/meta-v1.ts';
 import type { NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort } from '../../../generated/types/networking-v1.ts';
 import { emptied, emptyTable, tableChanges } from '../../../iptables/nft-table.ts';
@@ -248,7 +249,7 @@ const nft = (...scripts: readonly string[]): readonly [number | null, string] =>
 };
 const usable = nft('add table inet test\n')[0] === 0;
 
-(usable ? test : test.skip)('the kernel takes every way from one plan to another', () => {
+testWith(hostFeature('nftables as root', usable))('the kernel takes every way from one plan to another', () => {
   fc.assert(
     fc.property(fc.array(policies, { minLength: 2, maxLength: 4 }), (states) => {
       let applied = emptyTable;

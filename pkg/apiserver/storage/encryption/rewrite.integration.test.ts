@@ -1,6 +1,7 @@
 import { SystemClock } from '../../../base/clock.ts';
 import { silentLogger } from '../../../base/log.ts';
 import { SystemRandom } from '../../../base/random.ts';
+import { describeWith, hostFeature } from '../../../base/testing/host-features.ts';
 import { EtcdClient } from '../../../etcd/client/etcd-client.ts';
 import { EtcdCluster, etcdAvailable } from '../../../etcd/client/etcd-cluster.fixture.ts';
 import { storageResource } from '../../contracts/stored-resources.ts';
@@ -22,7 +23,7 @@ const provider = (name: string) => ({
   aesgcm: { keys: [{ name, secret: Buffer.alloc(32, name).toString('base64') }] },
 });
 
-(etcdAvailable ? describe : describe.skip)('encrypted values in a real etcd', () => {
+describeWith(hostFeature('etcd', etcdAvailable))('encrypted values in a real etcd', () => {
   let cluster: EtcdCluster;
   let client: EtcdClient;
   const end = new AbortController();

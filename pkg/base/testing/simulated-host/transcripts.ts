@@ -1,6 +1,7 @@
 // Runs transcripts: files of command lines, each followed by what it prints and does. See the README.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { linux, testWith } from '../host-features.ts';
 import { simulatedHome, type SimulatedHost } from './simulated-host.ts';
 
 export type TranscriptCommands = Readonly<Record<string, (args: readonly string[]) => unknown>>;
@@ -98,7 +99,7 @@ async function replay(text: string, { host, setUp, variables = {}, masks = [] }:
 /** Declares a test for each transcript in a directory. `UPDATE=1` rewrites the results. */
 export function testTranscripts(directory: string, suite: TranscriptSuite): void {
   // The code under test asks for the platform, and reaches open directories through /proc.
-  const testOnLinux = process.platform === 'linux' ? test : test.skip;
+  const testOnLinux = testWith(linux);
   testOnLinux.each(readdirSync(directory))('%s', async (name) => {
     const file = path.join(directory, name);
     const actual = await replay(readFileSync(file, 'utf8'), suite);

@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, writeFile
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { shellQuote } from '../../../base/shell/quote.ts';
+import { installed, namespacesDriver, testWith } from '../../../base/testing/host-features.ts';
 import { rangesOf } from '../../config/address-ranges.ts';
 import { linkTestRootfs } from '../../rootfs/rootfs.fixture.ts';
 import { bootSandbox } from './boot.ts';
@@ -12,6 +13,8 @@ import { sandboxPathsOf } from '../../host/sandbox-process.ts';
 import { completeSpec } from '../../settings/resolve.ts';
 import { installScripts } from './node-programs.ts';
 import { sandboxFiles } from '../../state/layout.ts';
+
+const test = testWith(namespacesDriver, installed('xz'));
 
 const deployDirectory = path.resolve(__dirname, '../../../../deploy');
 const stateDirectory = mkdtempSync(path.join(tmpdir(), "it's [a], state:"));

@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import path from 'node:path';
+import { installed, namespacesDriver, rootUser, testWith } from '../../../base/testing/host-features.ts';
 import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 import { rangesOf } from '../../config/address-ranges.ts';
 import { bootSandbox } from './boot.ts';
@@ -11,11 +12,9 @@ import { completeSpec } from '../../settings/resolve.ts';
 import { installScripts } from './node-programs.ts';
 
 const deployDirectory = path.resolve(__dirname, '../../../../deploy');
-const isRoot = process.getuid?.() === 0;
-const canBoot = isRoot && spawnSync('sh', ['-c', 'command -v tini-static && unshare -n true']).status === 0;
 
-(canBoot ? test : test.skip)(
-  "a disconnected node's link stays down until it is reconnected (needs root)",
+testWith(rootUser, namespacesDriver, installed('tini-static'))(
+  "a disconnected node's link stays down until it is reconnected",
   async () => {
     const stateDirectory = temporaryDirectory('lab-link-');
     const root = path.join(stateDirectory, 'lab');

@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
+import { hostFeature, testWith } from '../../../base/testing/host-features.ts';
 import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 
 /** Four network namespaces simulate a node, its sandbox, the host, and an internet with one name and one server. */
@@ -51,7 +52,7 @@ echo "rules on the host: $(at $host iptables-save 2>/dev/null | grep -c -- -A ||
 
 const usable = spawnSync('sh', ['-c', 'command -v slirp4netns && unshare -n true']).status === 0;
 
-(usable ? test : test.skip)(
+testWith(hostFeature('slirp4netns as root', usable))(
   'nodes reach what the host reaches, through its resolvers, and the host gets no firewall rule',
   () => {
     const root = temporaryDirectory('uplink-');

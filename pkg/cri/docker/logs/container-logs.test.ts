@@ -4,6 +4,7 @@ import { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import { VirtualClock } from '../../../base/clock.ts';
 import { type Logger, silentLogger } from '../../../base/log.ts';
+import { linux, testWith } from '../../../base/testing/host-features.ts';
 import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 import type { Listed } from '../listing.ts';
 import type { ContainerRecord } from '../record.ts';
@@ -21,7 +22,7 @@ test('the file exists before the container has printed anything', async () => {
   await logs.complete('c');
 });
 
-test('logs a full disk once, and retries every ten seconds', async () => {
+testWith(linux)('logs a full disk once, and retries every ten seconds', async () => {
   const logPath = path.join(directory, '0.log');
   // Writes to /dev/full fail like those to a full disk.
   symlinkSync('/dev/full', logPath);
