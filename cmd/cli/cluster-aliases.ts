@@ -2,9 +2,11 @@
 import path from 'node:path';
 import { version as coxswainVersion } from '../../package.json';
 import { OptionError } from '../../pkg/base/option-error.ts';
+import { NoDriverError } from '../../pkg/cluster/backends/drivers.ts';
 import { LocalCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
 import { nearestStateDirectory } from '../../pkg/cluster/named/home-directories.ts';
 import { runDemo } from '../../pkg/cluster/operations/demo.ts';
+import { runSimulatedDemo } from '../../pkg/cluster/operations/simulated-demo.ts';
 import { clusterFlags, currentFlags } from './cluster-flags.ts';
 import { parseCommandLine, type CommandLine, type CommandRow } from './command-line.ts';
 import { commands, requestFlags } from './commands.ts';
@@ -33,8 +35,17 @@ interface Alias {
   readonly argument?: readonly [string, string];
 }
 
-const demo: Action = (line, session) =>
-  createOrStart(line, session, (running) => runDemo({ ...session.host(), ...running, write: session.write }));
+async function demo(line: CommandLine, session: Session): Promise<void> {
+  const host = { ...session.host(), write: session.write };
+  try {
+    await createOrStart(line, session, (running) => runDemo({ ...host, ...running }));
+  } catch (err) {
+    const hasExplicitDriver = session.directory?.request.spec.driver !== undefined;
+    if (!(err instanceof NoDriverError) || hasExplicitDriver) throw err;
+    await runSimulatedDemo(host, { message: err.message, fix: err.driverFix });
+  }
+}
+
 const node = ['a node', 'm-k8s'] as const;
 
 export const aliases: Readonly<Record<string, Alias>> = {

@@ -51,6 +51,25 @@ export interface DriverChoice {
   readonly skipped: readonly string[];
 }
 
+/** Aligns the further lines of an error with its first one, which follows "failed: ". */
+const nextLine = '\n        ';
+
+/** This host does not meet the requirements of any driver that was tried. */
+export class NoDriverError extends ClusterError {
+  /** The part of `fix` that makes a driver work. */
+  readonly driverFix: string;
+  constructor(causes: readonly string[], fixes: readonly string[]) {
+    super(
+      'missing-program',
+      ['no driver can create this cluster on this host', ...causes].join(nextLine),
+      [...fixes, 'without a driver: "coxswain control-plane" serves the API, but runs no real containers'].join(
+        nextLine,
+      ),
+    );
+    this.driverFix = fixes.join(nextLine);
+  }
+}
+
 /** Returns the driver that `spec` names, or else the best one that supports it. Throws when that one cannot work. */
 export async function chooseDriver(
   spec: ClusterSpec & { readonly from?: string | undefined },
@@ -72,9 +91,5 @@ export async function chooseDriver(
       if (fix !== undefined) fixes.push(`${driver}: ${fix}`);
     }
   }
-  throw new ClusterError(
-    'missing-program',
-    [`no driver can create this cluster on this host`, ...skipped].join('\n        '),
-    fixes.join('\n        '),
-  );
+  throw new NoDriverError(skipped, fixes);
 }

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { builtInKubectl } from '../host/built-in-kubectl.ts';
+import { builtInKubectl, type Kubectl } from '../host/built-in-kubectl.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import type { Progress } from '../contracts/progress.ts';
@@ -11,14 +11,20 @@ import type { ClusterBackend } from '../backends/backend.ts';
 import type { Installation } from '../host/package-directory.ts';
 import { poll } from '../host/poll.ts';
 
-export interface DemoOptions extends Installation, RunningCluster {
+export interface DemoHost extends Installation {
   readonly progress: Progress;
   readonly write: (text: string) => void;
 }
 
-/** Deploys nginx, exposes it, and requests its welcome page from a worker through the Service. */
-export async function runDemo(options: DemoOptions): Promise<void> {
-  const { backend, nodes, deployDirectory, progress, write } = options;
+/** A node or a pod from which the Service is reachable. */
+type Client = Pick<ClusterNode, 'name' | 'exec'>;
+
+/** Deploys nginx, requests its welcome page through a Service, and prints the nodes and pods. */
+export async function showNginx(
+  options: DemoHost & { readonly stateDirectory: string },
+  chooseClient: (kubectl: Kubectl) => Client,
+): Promise<{ readonly clusterIp: string; readonly title: string }> {
+  const { deployDirectory, progress, write } = options;
   const run = builtInKubectl(options);
   const fix = 'check the nodes and pods with "coxswain status"';
   const mustRun = async (args: readonly string[], input?: string): Promise<string> =>
@@ -39,13 +45,19 @@ export async function runDemo(options: DemoOptions): Promise<void> {
       kubectl('rollout', 'status', 'deployment/nginx-deployment', '--timeout=120s'),
     ]),
   );
-  const title = await progress.phase(`page title through the Service (${ip})`, () => fetchTitle(nodes, ip));
+  const title = await progress.phase(`page title through the Service (${ip})`, () => fetchTitle(chooseClient(run), ip));
   const shown = async (args: string): Promise<string> => `\n$ kubectl ${args}\n${await kubectl(...args.split(' '))}`;
   write((await Promise.all(['get nodes -o wide', 'get pods -A -o wide'].map(shown))).join(''));
-  const publishes = hasSetting(options.spec, 'ports');
-  write(
-    `\nResponse from ${(publishes ? await publishedUrl(backend, title) : undefined) ?? `http://${ip}/ (reachable from the nodes)`}: ${title}\n`,
-  );
+  return { clusterIp: ip, title };
+}
+
+/** Runs the demo on a cluster, where a worker sends the request. */
+export async function runDemo(options: DemoHost & RunningCluster): Promise<void> {
+  const worker = options.nodes.at(-1);
+  if (worker === undefined) throw new ClusterError('not-up', 'no node is running', 'run "coxswain start"');
+  const { clusterIp, title } = await showNginx(options, () => worker);
+  const url = hasSetting(options.spec, 'ports') ? await publishedUrl(options.backend, title) : undefined;
+  options.write(`\nResponse from ${url ?? `http://${clusterIp}/ (reachable from the nodes)`}: ${title}\n`);
 }
 
 /** Returns the URL of the Service on the host, or undefined if it is not published. */
@@ -60,13 +72,11 @@ function publishedUrl(backend: ClusterBackend, title: string): Promise<string | 
   return poll(() => servingUrl().catch(() => undefined), 5_000, 200);
 }
 
-async function fetchTitle(nodes: readonly ClusterNode[], ip: string): Promise<string> {
-  const worker = nodes.at(-1);
-  if (worker === undefined) throw new ClusterError('not-up', 'no node is running', 'run "coxswain start"');
+async function fetchTitle(client: Client, ip: string): Promise<string> {
   let problem = '';
   const titleOfPage = async (): Promise<string | undefined> => {
-    const { stdout, stderr } = await worker.exec(['curl', '-sS', '--max-time', '3', `http://${ip}/`]);
-    problem = `cannot reach http://${ip}/ from ${worker.name}: ${stderr.trim()}`;
+    const { stdout, stderr } = await client.exec(['curl', '-sS', '--max-time', '3', `http://${ip}/`]);
+    problem = `cannot reach http://${ip}/ from ${client.name}: ${stderr.trim()}`;
     return /<title>(.*)<\/title>/.exec(stdout)?.[1];
   };
   const title = await poll(titleOfPage, 20_000, 100);

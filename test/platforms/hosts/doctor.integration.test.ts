@@ -1,10 +1,22 @@
 import { chmodSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
+import {
+  installed,
+  namespacesDriver,
+  rootUser,
+  testWith,
+  userNamespaces,
+} from '../../../pkg/base/testing/host-features.ts';
 import type { CommandResult } from '../../../pkg/cluster/contracts/node.ts';
 import type { HostCheck } from '../../../pkg/cluster/host/host-check.ts';
 import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 
-const testAsRoot = process.getuid?.() === 0 ? test : test.skip;
+const testAsRoot = testWith(
+  rootUser,
+  namespacesDriver,
+  userNamespaces,
+  ...['ip', 'newuidmap', 'python3'].map(installed),
+);
 
 let home = '';
 beforeEach(() => {
@@ -55,4 +67,27 @@ testAsRoot('in a dev container, create prints the fix and downloads nothing', as
   expect(stderr).toMatch(/cannot create a user namespace.*\nfix: +namespaces: start the container with --privileged/s);
   expect(stderr).not.toContain('doctor');
   expect([readdirSync(path.join(home, 'state')), readdirSync(home).includes('cache')]).toEqual([[], false]);
+});
+
+testAsRoot.each(['create', 'cluster up', 'cluster demo --driver=namespaces', 'cluster demo --driver=docker'])(
+  'without a driver, "%s" fails, and mentions the embedded control plane',
+  async (line) => {
+    const { code, stdout, stderr } = await coxswain('user no-unshare', ...line.split(' '));
+    expect(code).toBe(1);
+    expect(stderr).toContain('"coxswain control-plane"');
+    expect(stdout).not.toContain('nginx');
+  },
+);
+
+testAsRoot('without a driver, the demo shows the cause and the fix, and then uses simulated containers', async () => {
+  const { code, stdout, stderr } = await coxswain('user no-unshare', 'cluster', 'demo');
+  expect(stderr).toBe('');
+  expect(code).toBe(0);
+  const lines = stdout.trimEnd().split('\n');
+  expect(lines[0]).toContain('No real container runs');
+  expect(stdout).toMatch(/cannot create a user namespace.*\nfix: +namespaces: start the container with --privileged/s);
+  expect(stdout.match(/nginx-deployment-\S+ +1\/1 +Running/g)).toHaveLength(3);
+  expect(stdout).toMatch(/^Simulated response from .*: Welcome to nginx!$/m);
+  expect(lines.at(-1)).toContain('No real container ran');
+  expect(readdirSync(home)).not.toContain('.coxswain');
 });
