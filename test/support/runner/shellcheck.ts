@@ -1,11 +1,16 @@
 // Runs ShellCheck on every shell script in the repository.
 import { spawnSync } from 'node:child_process';
+import { readFileSync, statSync } from 'node:fs';
 import { listFiles } from '../../repository/structure/source-tree.ts';
-import { skippedCode } from './results.ts';
 
-const scripts = listFiles(/\.sh$|^\.ci\/run$/);
+function isShellScript(file: string): boolean {
+  if (file.endsWith('.sh')) return true;
+  return statSync(file).isFile() && /^#!.*[/ ](ba|da)?sh\b/.test(readFileSync(file).toString('latin1', 0, 80));
+}
+
+const scripts = listFiles(/./).filter(isShellScript);
 const { status, error } = spawnSync('shellcheck', ['--severity=warning', '--format=gcc', ...scripts], {
   stdio: 'inherit',
 });
-if (error !== undefined) process.stderr.write('Skipped: shellcheck is not installed. "make deps" installs it.\n');
-process.exitCode = error === undefined ? (status ?? 1) : skippedCode;
+if (error !== undefined) throw error;
+process.exitCode = status ?? 1;
