@@ -14,7 +14,7 @@ SOURCES := $(shell find cmd pkg \( -name '*.ts' -o -name '*.tsx' -o -name '*.css
 COXSWAIN := node dist/coxswain/start.cjs
 RUN_TESTS := npx tsx test/support/runner/main.ts
 # After a build, tests start its commands instead of bundling the sources again.
-TEST_BUILD := COXSWAIN_TEST_BUILD=1 $(RUN_TESTS)
+TEST_BUILD = COXSWAIN_TEST_BUILD=1 $(RUN_TESTS) $(call switch_flag,STRICT,strict)
 COSTS := node --no-opt --no-sparkplug --min-semi-space-size=512 --max-semi-space-size=512 --expose-gc \
   --import tsx test/bench/costs/run.ts
 
@@ -159,7 +159,7 @@ size: node_modules ## Print the lines of code of each component
 unit: node_modules ## Run the unit tests
 	@npm test
 
-test: build ## Run what CI runs, or only STAGE or FILE
+test: build ## Run the tests of CI that this host can run, or only STAGE or FILE (STRICT=1 fails for the others)
 	@$(TEST_BUILD) --install $(or $(strip $(STAGE) $(FILE)),test)
 
 test-all: build ## Run all stages, including the slow ones (needs root)

@@ -47,6 +47,7 @@ const directories = {
   dashboard: 'integration/dashboard',
   containers: 'e2e/containers',
   cri: 'e2e/cri',
+  demo: 'e2e/demo',
   cluster: 'e2e/cluster',
 };
 const directory = (name) => `test/${directories[name]}/**/*.test.ts`;
@@ -66,6 +67,7 @@ const parallel = [
 
 const serial = [
   project('smoke', [suffix('smoke')], { timeoutMs: 180_000 }),
+  project('demo', [directory('demo')], { timeoutMs: 900_000, exclude: [hasSuffix] }),
   project('e2e', [suffix('e2e')], { timeoutMs: 300_000 }),
   project('clients', [directory('clients')], {
     timeoutMs: 180_000,
@@ -98,8 +100,8 @@ const selectedAs = (name) => selected.find((given) => (formerStages.get(given) ?
 const named = serial.filter(({ displayName: name }) => {
   const inDirectory = name in directories ? `|test/${directories[name]}($|/)` : '';
   const pattern = new RegExp(`\\.${name}\\.test${inDirectory}`);
-  // On their own, these two names are path patterns for the packages of the same name.
-  const isNamed = args.includes(name) && !['cluster', 'dashboard'].includes(name);
+  // On their own, these names are path patterns for the packages and files of the same name.
+  const isNamed = args.includes(name) && !['cluster', 'dashboard', 'demo'].includes(name);
   return isNamed || selectedAs(name) !== undefined || args.some((arg) => pattern.test(arg));
 });
 

@@ -6,6 +6,7 @@
 # and no browsers. This is shell because it runs before any dependency is installed.
 set -euo pipefail
 cd "$(dirname "$0")/.."
+scope=${1:-}
 # "su" and cron omit these directories, which hold many of the executables below.
 export PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin
 fail() { printf 'failed: %s\nfix:    %s\n' "$1" "$2" >&2; exit 1; }
@@ -29,11 +30,11 @@ optional=(
   slirp4netns=slirp4netns procps=ps unzip=unzip
 )
 tests=(
-  etcd-client=etcdctl etcd-server=/usr/bin/etcd shellcheck=shellcheck uidmap=newuidmap xz-utils=xz
+  etcd-client=etcdctl etcd-server=/usr/bin/etcd shellcheck=shellcheck uidmap=newuidmap xz-utils=xz ruby=ruby
   python3-kubernetes=/usr/lib/python3/dist-packages/kubernetes/__init__.py python3-pytest=pytest
 )
 # Only "make test-all" and the benchmarks need these.
-[ "${1:-}" = --test ] || tests+=(
+[ "$scope" = --test ] || tests+=(
   dnsperf=dnsperf debootstrap=/usr/sbin/debootstrap libfaketime="$libraries/faketime/libfaketimeMT.so.1"
   python3-httpx=/usr/lib/python3/dist-packages/httpx/__init__.py python3-h2=/usr/lib/python3/dist-packages/h2/__init__.py
   default-jre-headless=java ecj=ecj libokhttp-java=/usr/share/java/okhttp.jar libgoogle-gson-java=/usr/share/java/gson.jar
@@ -56,6 +57,11 @@ offered() {
     if has_package "$name"; then echo "$name"; return; fi
   done
 }
+# needs_root PACKAGES: fails, except under "make test", which leaves out the tests that need them.
+needs_root() {
+  [ "$scope" = --test ] || fail "not installed: $1" 'run "sudo make deps"'
+  echo "Some tests need packages that \"sudo make deps\" installs: $1"
+}
 # install_packages ENTRY...: fails only if a package in "needed" cannot be installed.
 install_packages() {
   local missing required names=() lacking=() row name
@@ -69,7 +75,8 @@ install_packages() {
   if [ "$(id -u)" != 0 ]; then
     for row in $missing; do name=$(offered "$row"); [ -z "$name" ] || names+=("$name"); done
     [ -n "$required" ] || [ ${#names[@]} -gt 0 ] || return 0
-    fail "not installed: ${names[*]:-$required}" 'run "sudo make deps"'
+    needs_root "${names[*]:-${required//$'\n'/ }}"
+    return
   fi
   export DEBIAN_FRONTEND=noninteractive
   log=$(mktemp)
@@ -106,14 +113,14 @@ install_packages() {
 log=
 trap 'rm -f "$log"' EXIT
 if [ "$(uname -s)" = Linux ]; then install_packages "${needed[@]}" "${optional[@]}" "${tests[@]}"; fi
-if [ "${1:-}" != --test ]; then make --no-print-directory node_modules; fi
+if [ "$scope" != --test ]; then make --no-print-directory node_modules; fi
 if [ "$(uname -s)" = Linux ]; then
   deploy/fetch-clients.sh
   # If this fails, the tests that compare with etcd 3.5 report it.
   node test/support/fetch-etcd.mjs > /dev/null || true
   # Ubuntu does not package kubectl.
   command -v kubectl >/dev/null || [ ! -x .cache/clients/kubectl ] || {
-    [ "$(id -u)" = 0 ] || fail 'kubectl is not installed' 'run "sudo make deps", or install kubectl yourself'
+    [ "$(id -u)" = 0 ] || { needs_root kubectl; exit; }
     install -m 755 .cache/clients/kubectl /usr/local/bin/kubectl
     echo 'installed kubectl 1.36 as /usr/local/bin/kubectl, since apt has none'
   }

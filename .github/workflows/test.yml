@@ -131,7 +131,7 @@ jobs:
   test:
     name: make ${{ matrix.target }}
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ matrix.target == 'test' && 30 || 120 }}
+    timeout-minutes: ${{ matrix.target == 'test' && 45 || 120 }}
     strategy:
       matrix:
         target: ${{ fromJSON(contains(fromJSON('["schedule", "workflow_dispatch"]'), github.event_name) && '["test-all"]' || '["test"]') }}
@@ -139,13 +139,13 @@ jobs:
       image: node:24-bookworm
       options: --privileged --init --cgroupns=host
       # Nodes mount overlays, which cannot be stored on the container's own overlay.
-      volumes: [/tmp, '/lib/modules:/lib/modules:ro']
+      volumes: [/tmp, /var/tmp, '/lib/modules:/lib/modules:ro']
     steps:
       - uses: actions/checkout@v5
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
       # The tests of NetworkPolicies need this module, and Coxswain loads none from inside a container.
       - run: apt-get update && apt-get install -y --no-install-recommends kmod && modprobe br_netfilter
-      - run: make ${{ matrix.target }}
+      - run: make ${{ matrix.target }} STRICT=1
       - uses: actions/upload-artifact@v6
         if: always()
         with:

@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
+import { sweepSize } from '../base/testing/sweep-size.ts';
 import { compile, perCallCostLimit } from './compile.ts';
 import { declareEnvironment } from './environment.ts';
 import { CelError } from './errors.ts';
@@ -263,7 +264,7 @@ describe('properties', () => {
       fc.property(fc.array(piece, { maxLength: 20 }), (pieces) => {
         expect(typeof rejection(pieces.join(''))).toBe('string');
       }),
-      { numRuns: 2000 },
+      { numRuns: sweepSize({ quick: 500, full: 2000 }) },
     );
   });
 

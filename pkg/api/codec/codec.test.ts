@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import type { JsonObject } from '../../base/json.ts';
+import { sweepSize } from '../../base/testing/sweep-size.ts';
 import { orderFields } from './canonical.ts';
 import { CodecError } from './codec-error.ts';
 import { decodeEnvelope, decodeMessage, decodeObject, encodeMessage, encodeObject } from './codec.ts';
@@ -245,7 +246,7 @@ describe('errors', () => {
         damaged[4 + ((at + 7) % (whole.length - 4))] = two;
         expect(code(() => decodeObject(damaged))).not.toBe('other');
       }),
-      { seed: 1, numRuns: 2000 },
+      { seed: 1, numRuns: sweepSize({ quick: 500, full: 2000 }) },
     );
   });
 

@@ -8,6 +8,7 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { SeededRandom } from '../../base/random.ts';
+import { sweepSize } from '../../base/testing/sweep-size.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { connectClusterEngine, recordEngine } from '../drivers/docker/cluster-engine.ts';
 import { VagrantDriver } from '../drivers/vagrant/vagrant-driver.ts';
@@ -23,7 +24,8 @@ import { openBackend } from '../backends/drivers.ts';
 import { resetDisks } from '../snapshot/open-cluster.ts';
 
 const canMount = process.getuid?.() === 0 && spawnSync('unshare', ['-m', 'true']).status === 0;
-const [firstSeed, seeds] = [Number(process.env['SEED'] ?? 1), Number(process.env['SEEDS'] ?? 60)];
+const firstSeed = Number(process.env['SEED'] ?? 1);
+const seeds = Number(process.env['SEEDS'] ?? sweepSize({ quick: 15, full: 60 }));
 const ours = 'written by the cluster';
 const clusterFiles = [
   'lab/host-port',

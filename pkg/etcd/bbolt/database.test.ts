@@ -1,4 +1,5 @@
 import fc from 'fast-check';
+import { sweepSize } from '../../base/testing/sweep-size.ts';
 import { checkDatabase } from './check.ts';
 import { writeDatabase } from './database-writer.ts';
 import { Database, type PageSource } from './database.ts';
@@ -79,7 +80,7 @@ describe('bbolt database', () => {
           expect(cause).toMatchObject({ name: 'BboltError' });
         }
       }),
-      { numRuns: 400 },
+      { numRuns: sweepSize({ quick: 100, full: 400 }) },
     );
   });
 

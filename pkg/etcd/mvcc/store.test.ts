@@ -1,4 +1,5 @@
 import fc from 'fast-check';
+import { sweepSize } from '../../base/testing/sweep-size.ts';
 import { Store } from './store.ts';
 import { keyBytes, keyOfBytes, type Version } from './types.ts';
 
@@ -133,7 +134,7 @@ describe('Store', () => {
         }
         for (const { state, then } of captured) expect(printed(state)).toEqual(then);
       }),
-      { numRuns: 300 },
+      { numRuns: sweepSize({ quick: 75, full: 300 }) },
     );
   });
 

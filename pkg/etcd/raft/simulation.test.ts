@@ -1,8 +1,9 @@
 import { SeededRandom } from '../../base/random.ts';
+import { sweepSize } from '../../base/testing/sweep-size.ts';
 import { Simulation, type SimulationOptions } from './testing/simulation.ts';
 
 /** `SEED=1 SEEDS=5000 npx jest pkg/etcd/raft/simulation` runs more seeds. */
-const seeds = Number(process.env.SEEDS ?? 40);
+const seeds = Number(process.env.SEEDS ?? sweepSize({ quick: 10, full: 40 }));
 const firstSeed = Number(process.env.SEED ?? 1);
 const stepsPerSeed = 5000;
 

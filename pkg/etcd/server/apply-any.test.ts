@@ -1,4 +1,5 @@
 import fc from 'fast-check';
+import { sweepSize } from '../../base/testing/sweep-size.ts';
 import type { InternalRaftRequest } from '../../generated/grpc/etcd.ts';
 import { ReplicatedUsers } from '../users/replicated-users.ts';
 import { Lessor } from '../lease/lessor.ts';
@@ -125,6 +126,6 @@ test('no request throws when it is applied or when the state is saved', () => {
       }
       releaseAuth(state.auth.capture());
     }),
-    { numRuns: 1000 },
+    { numRuns: sweepSize({ quick: 250, full: 1000 }) },
   );
 });

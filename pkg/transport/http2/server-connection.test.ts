@@ -1,4 +1,5 @@
 import fc from 'fast-check';
+import { sweepSize } from '../../base/testing/sweep-size.ts';
 import { callServer, framed, TestServer } from '../grpc/test-server.ts';
 
 const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
@@ -403,7 +404,7 @@ it('survives random frames', async () => {
       socket.end(Buffer.concat([preface, frame(types.headers, 4, 1, request), ...frames]));
       await closed;
     }),
-    { numRuns: 300 },
+    { numRuns: sweepSize({ quick: 75, full: 300 }) },
   );
   expect(await callServer(server.client(), '/x.Y/Z', [framed('still here')])).toMatchObject({
     code: '0',

@@ -12,7 +12,7 @@ import { variable } from '../../support/runner/former-names.cjs';
 import { until } from '../../../pkg/base/testing/until.ts';
 
 export const repository = path.resolve(__dirname, '../../..');
-/** The soak test and the startup benchmark set TEST_CLUSTER_DIR to use this module with another cluster. */
+/** The soak test, the startup benchmark and the sample of `make test` set TEST_CLUSTER_DIR to use another cluster. */
 export const stateDirectory = variable('TEST_CLUSTER_DIR') ?? path.join(repository, '.coxswain');
 export const kubeconfig = path.join(stateDirectory, 'kubeconfig');
 
@@ -27,7 +27,8 @@ export const driver = new NamespaceDriver({
 
 /** Runs `coxswain cluster`. Throws with its full error output if it fails. */
 export function runCluster(command: 'up' | 'down', ...flags: readonly string[]): void {
-  const args = ['dist/coxswain.cjs', 'cluster', command, `--api-port=${driver.hostPort}`, ...flags];
+  const selection = [`--state-dir=${stateDirectory}`, `--api-port=${driver.hostPort}`];
+  const args = ['dist/coxswain.cjs', 'cluster', command, ...selection, ...flags];
   const { status, signal, stderr } = spawnSync(process.execPath, args, {
     cwd: repository,
     stdio: ['ignore', 'inherit', 'pipe'],

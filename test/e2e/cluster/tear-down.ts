@@ -33,7 +33,8 @@ export default function tearDown(): void {
   const file = path.join(stateDirectory, 'lab', 'cgroup');
   const cgroup = existsSync(file) ? readFileSync(file, 'utf8').trim() : '';
   const port = driver.hostPort;
-  const { status } = spawnSync(process.execPath, ['dist/coxswain.cjs', 'cluster', 'down'], {
+  const args = ['dist/coxswain.cjs', 'cluster', 'down', `--state-dir=${stateDirectory}`];
+  const { status } = spawnSync(process.execPath, args, {
     cwd: repository,
     stdio: 'inherit',
   });

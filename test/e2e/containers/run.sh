@@ -1,22 +1,26 @@
 #!/bin/bash
-# Usage: run.sh [JEST-FLAG...]
+# Usage: run.sh [--smoke] [JEST-FLAG...]
 #
 # Runs the tests in this directory and in test/integration/clients against a Docker Engine: the running one, or else
-# Debian's in a sandbox, which needs root. Exits with 77 if neither is available.
+# Debian's in a sandbox, which needs root. Exits with 77 if neither is available. --smoke runs only first-pod.test.ts.
 #
 # With ENGINE=newest, the sandbox has the Docker and containerd of Debian's testing suite, and uses containerd's image
 # store, as new installations of Docker 29 and Docker Desktop do.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../../.."
 [[ ${ENGINE:-} =~ ^(newest)?$ ]] || { echo "containers: unknown ENGINE $ENGINE; use newest, or omit it" >&2; exit 2; }
-# Without these downloads, only the tests that need them fail.
-test/e2e/containers/fetch-prometheus.sh .cache/containers/prometheus || true
-test/e2e/containers/recipes/fetch.sh .cache/containers/recipes || true
-node --import tsx -e "require('./test/support/buildah.ts').fetchBuildah()" || true
-# Tests have a temporary HOME, so Go needs the paths of its caches.
-if command -v go > /dev/null; then GOMODCACHE=$(go env GOMODCACHE) GOCACHE=$(go env GOCACHE); export GOMODCACHE GOCACHE; fi
-# The sandbox has no network, so the images are built first.
-node dist/coxswain/start.cjs cluster images > /dev/null
+if [ "${1:-}" = --smoke ]; then
+  set -- "${@:2}" --runTestsByPath test/e2e/containers/first-pod.test.ts
+else
+  # Without these downloads, only the tests that need them fail.
+  test/e2e/containers/fetch-prometheus.sh .cache/containers/prometheus || true
+  test/e2e/containers/recipes/fetch.sh .cache/containers/recipes || true
+  node --import tsx -e "require('./test/support/buildah.ts').fetchBuildah()" || true
+  # Tests have a temporary HOME, so Go needs the paths of its caches.
+  if command -v go > /dev/null; then GOMODCACHE=$(go env GOMODCACHE) GOCACHE=$(go env GOCACHE); export GOMODCACHE GOCACHE; fi
+  # local-image.ts reads a package of this build.
+  node dist/coxswain/start.cjs cluster images > /dev/null
+fi
 jest=(npx jest --selectProjects containers --runInBand "$@")
 # The images of Ryuk and of Java's checks cannot be pulled, so the tests stop their own containers.
 export TESTCONTAINERS_RYUK_DISABLED=true TESTCONTAINERS_CHECKS_DISABLE=true CLIENTS_SERVER=container
@@ -25,6 +29,8 @@ if [ -z "${ENGINE:-}" ] && curl -fsS -m 5 --unix-socket "${socket#unix://}" http
   exec "${jest[@]}"
 fi
 [ "$(id -u)" = 0 ] || { echo 'containers: skipped: no Docker Engine is running, and starting one needs root' >&2; exit 77; }
+# The sandbox has no network, so the images are built first.
+node dist/coxswain/start.cjs cluster images > /dev/null
 engine_flags=()
 if [ "${ENGINE:-}" = newest ]; then
   programs=$PWD/.cache/containers/newest-docker engine_flags=(--feature=containerd-snapshotter=true)

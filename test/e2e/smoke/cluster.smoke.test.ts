@@ -19,6 +19,7 @@ const app = new SampleApp(kubectl);
 beforeAll(async () => {
   command = await user.install();
   await coxswain('create', 'first', '--offline');
+  await user.shareBuild();
   await app.deploy();
 }, startTimeoutMs);
 

@@ -1,7 +1,8 @@
-import { chmodSync, cpSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
+import { chmodSync, cpSync, existsSync, mkdirSync, mkdtempSync, realpathSync, renameSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { findExecutable } from '../../../pkg/cluster/host/find-executable.ts';
-import { checkResult, runCommand } from '../../../pkg/cluster/host/run-command.ts';
+import { buildEntries } from '../../../pkg/cluster/host/rootfs.ts';
+import { checkResult, mustRun, runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import { packedArchive } from '../../support/packed-archive.ts';
 import { repository } from '../cluster/cluster.ts';
 
@@ -40,6 +41,20 @@ export class OrdinaryUser {
     const flags = ['--global', `--prefix=${home}/.local`, '--offline', '--no-audit', '--no-fund'];
     await this.run(['node', `${home}/npm/bin/npm-cli.js`, 'install', ...flags, archive]);
     return `${home}/.local/bin/coxswain`;
+  }
+
+  /** Copies the nodes that this user has built to the checkout, unless it has some, so that a run builds them once. */
+  async shareBuild(): Promise<void> {
+    const target = path.join(repository, '.coxswain/cache');
+    if (existsSync(target)) return;
+    const source = path.join(this.home, 'cache/coxswain/images');
+    const entries = (await buildEntries(source, 'portable')).map((name) => path.join(source, name));
+    // Other stages may read the target at any time.
+    const partial = mkdtempSync(path.join(repository, '.cache/nodes-'));
+    chmodSync(partial, 0o755);
+    await mustRun('cp', ['-a', '--no-preserve=ownership', '--reflink=auto', ...entries, partial]);
+    mkdirSync(path.dirname(target), { recursive: true });
+    renameSync(partial, target);
   }
 
   remove(): void {

@@ -5,6 +5,7 @@ import { connect, type Socket } from 'node:net';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { SystemClock } from '../../../pkg/base/clock.ts';
+import { sweepSize } from '../../../pkg/base/testing/sweep-size.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { ControlPlane } from '../../support/control-plane/control-plane.ts';
 import { writeCredentials } from '../../support/control-plane/credentials.ts';
@@ -315,7 +316,7 @@ describe('HTTP protocol errors', () => {
 
 describe('connections', () => {
   test('that close at the start of a request', async () => {
-    for (let round = 0; round < 20; round++) {
+    for (let round = 0; round < sweepSize({ quick: 4, full: 20 }); round++) {
       await Promise.all(
         Array.from(
           { length: 25 },

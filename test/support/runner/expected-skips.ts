@@ -1,15 +1,17 @@
 /**
- * The test files that may skip tests under `make test`, because they need something that it cannot install. Any other
- * skip is a failure: the runner has installed the tools that the test needs.
+ * The test files that may skip tests with STRICT=1, because they need something that `make test` cannot install:
+ * systemd, both versions of cgroups, or a kernel with IP sets. Any other skip is then a failure.
  */
-const needsHostFeature: Readonly<Record<string, string>> = {
-  'pkg/cluster/host/cgroups.integration.test.ts': 'the cgroup v1 freezer, and cgroup v2',
-  'pkg/kubelet/cgroups/systemd-cgroups.integration.test.ts': 'systemd',
-  'pkg/kubelet/shutdown/logind-watch.integration.test.ts': 'systemd-logind',
-  'pkg/proxy/ipvs/ipvs.integration.test.ts': 'a kernel with IP sets',
-};
+const needsHostFeature: readonly string[] = [
+  'pkg/cluster/host/cgroups.integration.test.ts',
+  'pkg/kubelet/cgroups/systemd-cgroups.integration.test.ts',
+  'pkg/kubelet/shutdown/logind-watch.integration.test.ts',
+  'pkg/proxy/ipvs/ipvs.integration.test.ts',
+];
 
-/** Without root on Linux, many tests cannot create their namespaces and mounts. */
-export const canRunAllTests = process.platform === 'linux' && process.getuid?.() === 0;
+/** environment.cjs gives this reason. */
+const overTimeLimit = 'over the time limit of the sample';
 
-export const isSkipExpected = (file: string): boolean => Object.hasOwn(needsHostFeature, file);
+export function isSkipExpected(file: string, reason: string): boolean {
+  return reason === overTimeLimit || needsHostFeature.includes(file);
+}

@@ -1,14 +1,14 @@
-// main.ts [--install] NAME...   Runs groups (static, verify, test, rest, all), stages or test files.
+// main.ts [--install] [--strict] NAME...   Runs groups (static, verify, test, rest, all), stages or test files.
 // It prints a summary at the end.
 // A failed stage does not stop later ones, and nothing is retried. --install first installs the tools that they need.
+// What this host cannot run is left out and listed. With --strict, it counts as failed.
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
-import { canRunAllTests } from './expected-skips.ts';
 import { isolate } from './isolate.cjs';
-import { stageLine, summary, totalOf, type FileResult, type StageResult } from './results.ts';
+import { skippedCode, stageLine, summary, totalOf, type FileResult, type StageResult } from './results.ts';
 import { schedule } from './schedule.ts';
 import { selectStages, UnknownStageError, withoutSkips, type Stage } from './stages.ts';
 
@@ -33,6 +33,11 @@ function readFiles(report: string): readonly FileResult[] {
 }
 
 async function runStage(stage: Stage): Promise<StageResult> {
+  const skipReason = stage.obstacle?.();
+  if (skipReason !== undefined) {
+    print(`== ${stage.name} is left out: ${skipReason}\n`);
+    return { stage, exitCode: skippedCode, seconds: 0, files: [], skipReason };
+  }
   print(
     `== ${stage.name}${stage.sharing === 'background' ? ' (in the background; its output follows at its end)' : ''}`,
   );
@@ -50,19 +55,29 @@ async function runStage(stage: Stage): Promise<StageResult> {
   return result;
 }
 
-async function main(): Promise<number> {
-  const { values, positionals } = parseArgs({ options: { install: { type: 'boolean' } }, allowPositionals: true });
-  const selected = selectStages(positionals.length > 0 ? positionals : ['test']);
+/** Resolves to whether the tools of these stages are now installed. */
+async function installTools(selected: readonly Stage[]): Promise<boolean> {
+  if (selected.every(({ needsOnlyNpm }) => needsOnlyNpm)) return true;
   const scope = selected.some(({ tier }) => tier === 'rest') ? [] : ['--test'];
-  if (values.install === true && (await run(['deploy/install-dependencies.sh', ...scope])) !== 0) return 1;
+  return (await run(['deploy/install-dependencies.sh', ...scope])) === 0;
+}
+
+async function main(): Promise<number> {
+  const options = { install: { type: 'boolean' }, strict: { type: 'boolean' } } as const;
+  const { values, positionals } = parseArgs({ options, allowPositionals: true });
+  const selected = selectStages(positionals.length > 0 ? positionals : ['test']);
+  const isStrict = values.strict === true;
+  if (values.install === true && !(await installTools(selected))) {
+    if (isStrict || selected.some(({ tier }) => tier === 'rest')) return 1;
+    print('Some tools could not be installed. The tests that need them are left out.');
+  }
   isolate();
   mkdirSync(resultsDirectory, { recursive: true });
   const startMs = performance.now();
-  const isStrict = values.install === true && canRunAllTests;
   const results = await schedule(isStrict ? selected.map(withoutSkips) : selected, availableParallelism(), runStage);
   print(summary(results, (performance.now() - startMs) / 1000));
-  const { passed, failed } = totalOf(results);
-  return failed === 0 && passed > 0 ? 0 : 1;
+  const { passed, failed, skipped } = totalOf(results);
+  return failed === 0 && passed + skipped > 0 ? 0 : 1;
 }
 
 // Exit handlers remove the temporary home directory. The terminal sends the signal to the stages too.

@@ -3,7 +3,13 @@ import { skippedCode, summary, totalOf, type FileResult, type StageResult } from
 import { selectStages, stages, withoutSkips } from './stages.ts';
 
 function file(name: string, status: string, ...tests: string[]): FileResult {
-  return { name, status, startTime: 0, endTime: 2000, assertionResults: tests.map((each) => ({ status: each })) };
+  return {
+    name,
+    status,
+    startTime: 0,
+    endTime: 2000,
+    assertionResults: tests.map((each) => ({ status: each, fullName: 'test' })),
+  };
 }
 
 function result(exitCode: number, ...files: FileResult[]): StageResult {
@@ -35,7 +41,7 @@ test('a skipped test fails a stage that forbids skips, and the summary names its
   ]);
 });
 
-test('with the tools installed, only an expected skip passes', () => {
+test('in a strict run, only an expected skip passes', () => {
   const [shellcheck, integration, clients] = selectStages(['shellcheck', 'integration', 'clients']).map(withoutSkips);
   const skipping = (name: string): StageResult => result(0, file(name, 'passed', 'pending'));
   const listed = 'pkg/proxy/ipvs/ipvs.integration.test.ts';
@@ -49,8 +55,10 @@ test('with the tools installed, only an expected skip passes', () => {
   expect(runs.map((run) => totalOf([run]).failed)).toEqual([1, 1, 0, 0]);
 });
 
-test('"test" and "rest" run each stage once', () => {
-  expect([...selectStages(['test']), ...selectStages(['rest'])]).toEqual(stages);
+test('"test" and "rest" run each stage, and share only the images', () => {
+  const [images, ...rest] = selectStages(['rest']);
+  expect(images?.name).toBe('images');
+  expect([...selectStages(['test']), ...rest]).toEqual(stages);
   expect(selectStages(['all'])).toEqual(stages);
 });
 
@@ -72,4 +80,50 @@ test('rejects an unknown stage', () => {
 
 test('"all" includes the only simulation of macOS', () => {
   expect(selectStages(['all']).flatMap(({ command }) => command)).toContain('SIMULATE=macos');
+});
+
+function skippedFile(name: string, reason: string): FileResult {
+  const skipped = { status: 'pending', fullName: `a group [left out: ${reason}] a test` };
+  return { ...file(name, 'focused'), assertionResults: [{ status: 'passed', fullName: 'a test' }, skipped] };
+}
+
+test('the summary lists what was left out and why, and ends with the totals', () => {
+  const results = [
+    { ...result(skippedCode), stage: { name: 'demo' }, skipReason: 'needs root' },
+    result(0, skippedFile('a', 'needs root'), skippedFile('b', 'needs jq')),
+  ];
+  expect(summary(results, 3).split('\n').slice(-8)).toEqual([
+    'Left out',
+    '  needs root',
+    '    the stage demo',
+    '    a (1 of 2)',
+    '  needs jq',
+    '    b (1 of 2)',
+    '',
+    '2 passed, 0 failed, 3 skipped',
+  ]);
+});
+
+test('only a strict run forbids skips, and it does so in every stage of "make test"', () => {
+  expect(stages.filter(({ forbidsSkips }) => forbidsSkips)).toEqual([]);
+  expect(selectStages(['test']).filter((stage) => !withoutSkips(stage).forbidsSkips)).toEqual([]);
+});
+
+test.each([
+  ['over the time limit of the sample', 0],
+  ['needs etcd', 1],
+])('in a strict run, a sample that skips a test with "%s" has %d failures', (reason, failed) => {
+  const stage = { name: 'slow-sample', forbidsSkips: true } as const;
+  expect(totalOf([{ ...result(0, skippedFile('a', reason)), stage }]).failed).toBe(failed);
+});
+
+test.each([
+  ['unit', true],
+  ['pkg/etcd/raft/quorum.test.ts', true],
+  ['pkg/cel', true],
+  ['pkg/pki', false],
+  ['pkg/pki/pki.integration.test.ts', false],
+  ['test/e2e/cluster/dns.test.ts', false],
+])('%s needs only npm packages: %s', (name, expected) => {
+  expect(selectStages([name]).map(({ needsOnlyNpm }) => needsOnlyNpm)).toEqual([expected]);
 });

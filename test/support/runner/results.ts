@@ -10,7 +10,7 @@ export interface FileResult {
   readonly status: string;
   readonly startTime: number;
   readonly endTime: number;
-  readonly assertionResults: readonly { readonly status: string }[];
+  readonly assertionResults: readonly { readonly status: string; readonly fullName: string }[];
 }
 
 export interface Counts {
@@ -23,6 +23,8 @@ export interface StageResult {
   readonly stage: Pick<Stage, 'name' | 'forbidsSkips'>;
   readonly exitCode: number;
   readonly seconds: number;
+  /** Why the stage was not started. */
+  readonly skipReason?: string;
   /** Empty if the stage does not use Jest, or if Jest did not start. */
   readonly files: readonly FileResult[];
 }
@@ -32,10 +34,17 @@ function sum(counts: readonly Counts[]): Counts {
   return { passed: total('passed'), failed: total('failed'), skipped: total('skipped') };
 }
 
-function countFile({ name, status, assertionResults }: FileResult, forbidsSkips = false): Counts {
-  const count = (wanted: string): number => assertionResults.filter((test) => test.status === wanted).length;
-  const passed = count('passed');
-  const skipped = forbidsSkips && !isSkipExpected(name) ? 0 : assertionResults.length - passed - count('failed');
+/** Returns a reason for each skipped test. `testWith` and `describeWith` put it into the title. */
+function skipReasons({ assertionResults }: FileResult): readonly string[] {
+  return assertionResults
+    .filter(({ status }) => status !== 'passed' && status !== 'failed')
+    .map(({ fullName }) => /\[left out: (.*?)\]/.exec(fullName)?.[1] ?? 'a condition in the test file is not met');
+}
+
+function countFile(file: FileResult, forbidsSkips = false): Counts {
+  const { name, status, assertionResults } = file;
+  const passed = assertionResults.filter((test) => test.status === 'passed').length;
+  const skipped = skipReasons(file).filter((reason) => !forbidsSkips || isSkipExpected(name, reason)).length;
   // A file that fails to load has no failed test.
   return { passed, skipped, failed: Math.max(assertionResults.length - passed - skipped, Number(status === 'failed')) };
 }
@@ -59,7 +68,25 @@ const timeText = (seconds: number): string => `${seconds.toFixed(0).padStart(6)}
 export const stageLine = (result: StageResult): string =>
   `${timeText(result.seconds)}  ${result.stage.name.padEnd(16)}${countsText(countStage(result))}`;
 
-/** Returns the slowest files, the time of each stage, the failures and the totals. */
+/** Lists the stages and files that did not run completely, grouped by the reason. */
+function leftOutLines(results: readonly StageResult[]): readonly string[] {
+  const byReason = new Map<string, string[]>();
+  const add = (reason: string, item: string): void =>
+    void byReason.set(reason, [...(byReason.get(reason) ?? []), item]);
+  for (const { stage, exitCode, files, skipReason } of results) {
+    if (exitCode === skippedCode) add(skipReason ?? 'see the output of the stage', `the stage ${stage.name}`);
+    for (const file of files) {
+      const reasons = skipReasons(file);
+      for (const reason of new Set(reasons)) {
+        const count = reasons.filter((other) => other === reason).length;
+        add(reason, `${file.name} (${count} of ${file.assertionResults.length})`);
+      }
+    }
+  }
+  return [...byReason].flatMap(([reason, items]) => [`  ${reason}`, ...items.map((item) => `    ${item}`)]);
+}
+
+/** Returns the slowest files, the time of each stage, what was left out, the failures and the totals. */
 export function summary(results: readonly StageResult[], totalSeconds: number): string {
   const slowest = results
     .flatMap(({ files }) => files)
@@ -73,7 +100,8 @@ export function summary(results: readonly StageResult[], totalSeconds: number): 
       const reasons = failed.map(({ name, status }) =>
         status === 'failed' ? name : `${name} skips tests that test/support/runner/expected-skips.ts does not list`,
       );
-      return (reasons.length > 0 ? reasons : [`exit code ${exitCode}`]).map((text) => `  ${stage.name}: ${text}`);
+      const ending = exitCode === skippedCode ? 'left out, which STRICT=1 forbids' : `exit code ${exitCode}`;
+      return (reasons.length > 0 ? reasons : [ending]).map((text) => `  ${stage.name}: ${text}`);
     });
   const section = (title: string, lines: readonly string[]): string[] =>
     lines.length > 0 ? ['', title, ...lines] : [];
@@ -83,6 +111,7 @@ export function summary(results: readonly StageResult[], totalSeconds: number): 
       slowest.map((file) => `${timeText(file.seconds)}  ${file.name}`),
     ),
     ...section('Stages', [...results.map(stageLine), `${timeText(totalSeconds)}  total`]),
+    ...section('Left out', leftOutLines(results)),
     ...section('Failed', failures),
     '',
     countsText(totalOf(results)),

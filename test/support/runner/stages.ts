@@ -1,6 +1,17 @@
+import { readdirSync, statSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { hasInterruptBudget } from '../../../cmd/coxswain/jit-flags.ts';
 import { formerStages } from './former-names.cjs';
+import {
+  needsDocker,
+  needsMinitest,
+  needsNodes,
+  needsPrograms,
+  needsRecordedKubectl,
+  needsRootlessNodes,
+  needsRootNodes,
+  type Obstacle,
+} from './stage-needs.ts';
 
 /** `static` is part of `verify` and `test`. `make test-all` runs `test` and `rest`. */
 export type Tier = 'static' | 'test' | 'rest';
@@ -24,6 +35,10 @@ export interface Stage {
   readonly env?: NodeJS.ProcessEnv;
   /** A skipped test counts as failed, unless `expected-skips.ts` lists its file. */
   readonly forbidsSkips?: true;
+  /** Returns why this host cannot run the stage, or undefined if it can. */
+  readonly obstacle?: Obstacle;
+  /** No system packages are installed for it. */
+  readonly needsOnlyNpm?: boolean;
 }
 
 const node = process.execPath;
@@ -64,37 +79,84 @@ function parallelStage(name: string, extraWorkers: number): Stage {
 /** New on each day, and the same for all runs of that day. A failure prints its seed. */
 const seedOfToday = Math.floor(Date.now() / 86_400_000) * 1000;
 
-/** Lists the test files that generate their inputs. `make test` gives them a fixed seed. */
-const propertyTests = `grep -rl --include='*.test.ts' "from 'fast-check'" pkg cmd test`;
+/** Runs the test files that contain `text` again, with other variables. */
+function rerunStage(name: string, text: string, env: NodeJS.ProcessEnv): Stage {
+  const files = `$(grep -rlF --include='*.test.ts' "${text}" pkg cmd test)`;
+  const command = ['sh', '-c', `exec "$0" node_modules/jest/bin/jest.js ${files} "$@"`, node] as const;
+  return { name, tier: 'rest', command, isJest: true, env };
+}
+
+/** Runs the files of a slower stage that the commit selects. */
+function sampleStage(pool: string): Stage {
+  const command = script('test/support/runner/run-sample.ts', pool);
+  return { name: `${pool}-sample`, tier: 'test', command, isJest: true };
+}
+
+/** These use a stub of Vagrant. box_test.rb needs the real one, so "make vagrant-test" runs it. */
+const vagrantfileTests = ['-r./vagrant/lib/host_check_test', 'vagrant/lib/vagrantfile_test.rb'];
 
 export const stages: readonly Stage[] = [
   // It comes first, to use the cores that the static checks leave idle.
-  inBackground(jestStage('smoke', 'test')),
+  inBackground({
+    ...jestStage('smoke', 'test', ['test/e2e/smoke/', '--selectProjects', 'smoke']),
+    obstacle: needsRootlessNodes,
+  }),
 
   check('types', 'static', tsc('tsconfig.json')),
   check('lint', 'static', [node, 'node_modules/oxlint/bin/oxlint', 'pkg', 'cmd', 'test', 'deploy', 'proto']),
   check('dead-code', 'static', nodeCommand('node_modules/knip/bin/knip.js', '--no-progress')),
   check('dashboard-types', 'static', tsc('pkg/dashboard/tsconfig.json')),
   check('format', 'static', [node, 'node_modules/@biomejs/biome/bin/biome', 'format', '.']),
-  check('shellcheck', 'static', script('test/support/runner/shellcheck.ts')),
+  {
+    ...check('shellcheck', 'static', script('test/support/runner/shellcheck.ts')),
+    obstacle: needsPrograms('shellcheck'),
+  },
   check('generated', 'static', script('proto/generator/main.ts', '--check')),
   check('releases', 'static', script('test/repository/releases/main.ts')),
   jestStage('structure', 'static'),
 
-  inBackground({ name: 'replay', tier: 'test', command: script('test/upstream/replay/run.ts', '--gate') }),
+  inBackground({
+    name: 'replay',
+    tier: 'test',
+    command: script('test/upstream/replay/run.ts', '--gate'),
+    obstacle: needsRecordedKubectl,
+  }),
   inBackground({ name: 'api-coverage', tier: 'test', command: script('test/upstream/api-coverage/run.ts', '--check') }),
-  { ...parallelStage('unit', 1), forbidsSkips: true },
+  { ...parallelStage('unit', 1), needsOnlyNpm: true },
   parallelStage('integration', 2),
+
+  // Unpacks the nodes that the smoke test has built. The following clusters share them.
+  {
+    name: 'images',
+    tier: 'test',
+    command: [node, 'dist/coxswain/start.cjs', 'cluster', 'images'],
+    sharing: 'none',
+    obstacle: needsNodes,
+  },
+  inBackground({ ...jestStage('demo', 'test'), obstacle: needsNodes }),
+  inBackground({ ...sampleStage('cluster'), obstacle: needsRootNodes }),
+  {
+    name: 'docker-smoke',
+    tier: 'test',
+    command: ['test/e2e/containers/run.sh', '--smoke'],
+    isJest: true,
+    obstacle: needsDocker,
+  },
   check('fuzz', 'test', script('test/robustness/fuzz/main.ts')),
   check('decisions', 'test', script('test/upstream/decisions/main.ts')),
+  {
+    ...check('vagrantfile', 'test', ['ruby', ...vagrantfileTests]),
+    env: { WORKERS: undefined },
+    obstacle: needsMinitest,
+  },
+  sampleStage('slow'),
 
-  // Otherwise two stages could build the images at the same time.
-  { name: 'images', tier: 'rest', command: [node, 'dist/coxswain/start.cjs', 'cluster', 'images'], sharing: 'none' },
   // Without upstream's kubelet, the cluster stage would skip a test.
   { name: 'binaries', tier: 'rest', command: ['test/integration/clients/fetch-client-go.sh'] },
   inBackground(jestStage('cluster', 'rest')),
   inBackground(jestStage('e2e', 'rest')),
   jestStage('slow', 'rest'),
+  rerunStage('full-sweeps', 'sweepSize(', { FULL_SWEEPS: '1' }),
   {
     name: 'replay-1.34',
     tier: 'rest',
@@ -103,13 +165,7 @@ export const stages: readonly Stage[] = [
   // test/robustness/simulation/simulation.test.ts has seeds 1 to 25.
   { name: 'simulation', tier: 'rest', command: make('simulation', 'SEED=26', 'SEEDS=275') },
   check('new-seeds', 'rest', make('simulation', `SEED=${seedOfToday}`, 'SEEDS=100')),
-  {
-    name: 'new-inputs',
-    tier: 'rest',
-    command: ['sh', '-c', `exec "$0" node_modules/jest/bin/jest.js $(${propertyTests}) "$@"`, node],
-    isJest: true,
-    env: { SEED: String(seedOfToday) },
-  },
+  rerunStage('new-inputs', "from 'fast-check'", { SEED: String(seedOfToday) }),
   check('oracles', 'rest', script('test/upstream/oracles/main.ts', '--if-go', `--seed=${seedOfToday}`)),
   { name: 'differential', tier: 'rest', command: make('differential', `SEED=${seedOfToday}`) },
   check('costs', 'rest', make('costs')),
@@ -132,7 +188,7 @@ const groups: Readonly<Record<string, readonly Tier[]>> = {
   all: ['static', 'test', 'rest'],
 };
 
-/** Forbids skips in a stage of `make test`. Use it once the tools of that stage are installed. */
+/** Forbids skips in a stage of `make test`. */
 export const withoutSkips = (stage: Stage): Stage =>
   stages.some(({ name, tier }) => name === stage.name && tier !== 'rest') ? { ...stage, forbidsSkips: true } : stage;
 
@@ -146,6 +202,8 @@ export function selectStages(given: readonly string[]): readonly Stage[] {
   const unknown = names.find((name) => !paths.includes(name) && !known.includes(name));
   if (unknown !== undefined)
     throw new UnknownStageError(`unknown stage "${unknown}": use a path, or one of ${known.join(', ')}`);
+  // Otherwise two of these stages could build the images at the same time.
+  if (names.includes('rest')) names.push('images');
   const tiers = names.flatMap((name) => groups[name] ?? []);
   const selected = stages.flatMap((stage): Stage[] => {
     if (tiers.includes(stage.tier)) return [stage];
@@ -155,13 +213,23 @@ export function selectStages(given: readonly string[]): readonly Stage[] {
   return paths.length === 0 ? selected : [...selected, ...fileStages(paths)];
 }
 
+/** Whether a path is a unit test, or a directory without tests of another tier. */
+function hasOnlyUnitTests(file: string): boolean {
+  const isDirectory = statSync(file, { throwIfNoEntry: false })?.isDirectory() === true;
+  const files = isDirectory ? readdirSync(file, { recursive: true, encoding: 'utf8' }) : [];
+  const otherTier = /\.(integration|smoke|slow|e2e)\.test|test\/(e2e|integration|upstream\/contract)/;
+  return ![file, ...files].some((name) => otherTier.test(name));
+}
+
 /** Files of a stage with a wrapper script run through that script, which provides Docker or a node. */
 function fileStages(paths: readonly string[]): readonly Stage[] {
   const wrapped = stages.filter(({ isJest, command }) => isJest && command[0] !== node);
   const pathsOf = ({ name }: Stage): string[] => paths.filter((file) => file.includes(`test/e2e/${name}/`));
   const plain = paths.filter((file) => !wrapped.some((stage) => pathsOf(stage).includes(file)));
   return [
-    ...(plain.length > 0 ? [jestStage('files', 'test', plain)] : []),
+    ...(plain.length > 0
+      ? [{ ...jestStage('files', 'test', plain), needsOnlyNpm: plain.every(hasOnlyUnitTests) }]
+      : []),
     ...wrapped
       .filter((stage) => pathsOf(stage).length > 0)
       .map((stage): Stage => ({ ...stage, command: [...stage.command, ...pathsOf(stage)] })),

@@ -1,10 +1,11 @@
+import { sweepSize } from '../../../../pkg/base/testing/sweep-size.ts';
 import { Proposals } from '../../../../pkg/etcd/server/proposals.ts';
 import { patch } from '../bugs/bug.ts';
 import { outsideMicrotasks } from '../microtasks.ts';
 import { runRequests } from './requests.ts';
 
 /** `SEED=1 SEEDS=5000 npx jest test/robustness/simulation/requests` sends more requests. */
-const seeds = Number(process.env.SEEDS ?? 40);
+const seeds = Number(process.env.SEEDS ?? sweepSize({ quick: 10, full: 40 }));
 const firstSeed = Number(process.env.SEED ?? 1);
 
 describe('random requests of clients', () => {
