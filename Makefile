@@ -218,6 +218,10 @@ simulation: node_modules ## Simulate etcd clusters in virtual time (SEED, SEEDS)
 	  --log-level=warning --outfile=.cache/sim/main.cjs
 	@node --enable-source-maps .cache/sim/main.cjs $(or $(SEED),1) $(or $(SEEDS),1)
 
+etcd-histories: node_modules dist/coxswain.cjs ## Run seeded histories with faults against etcd processes (SEED, SEEDS, MINUTES)
+	@npx tsx test/robustness/etcd-histories/main.ts --seed=$(or $(SEED),$(shell date +%s)) \
+	  $(call value_flag,SEEDS,seeds) $(call value_flag,MINUTES,minutes)
+
 fuzz: node_modules ## Fuzz the parsers (MINUTES, SEED, ONLY, REPLAY)
 	@npx tsx test/robustness/fuzz/main.ts --minutes=$(or $(MINUTES),10) --seed=$(or $(SEED),$(shell date +%s)) \
 	  $(if $(ONLY),--only=$(ONLY)) $(if $(REPLAY),--replay=$(REPLAY))
