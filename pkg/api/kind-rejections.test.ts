@@ -1,7 +1,7 @@
 /** Per-kind validation errors, as recorded from a real server. */
 import type { JsonObject } from '../base/json.ts';
-import { featuresOfVersion } from './features/features-of-version.ts';
 import { behaviorOf } from './kinds/behaviors.ts';
+import { defaultFeatures } from './testing/default-features.ts';
 
 type Case = readonly [
   what: string,
@@ -18,7 +18,7 @@ function rejections(kind: string, cases: readonly Case[]): void {
   const [group = '', version = ''] = apiVersion.includes('/') ? apiVersion.split('/') : ['', apiVersion];
   describe(kind, () => {
     test.each(cases.map((row) => [row[0], row] as const))('%s', (_, [, object, errors, old]) => {
-      const behavior = behaviorOf(group, version, name, featuresOfVersion('1.36'));
+      const behavior = behaviorOf(group, version, name, defaultFeatures);
       const found =
         old === undefined
           ? behavior?.validate?.({ metadata: {}, ...object })

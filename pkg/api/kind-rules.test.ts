@@ -5,9 +5,14 @@ import { behaviorOf } from './kinds/behaviors.ts';
 import { defaultPullPolicy } from './kinds/core/pod-defaults.ts';
 import { validateObjectMeta } from './meta/validate.ts';
 import { validateApproval } from './kinds/certificates/certificate-signing-request.ts';
+import { defaultFeatures } from './testing/default-features.ts';
 
-const rules = (group: string, version: string, kind: string): NonNullable<ReturnType<typeof behaviorOf>> =>
-  behaviorOf(group, version, kind, featuresOfVersion('1.36')) ?? {};
+const rules = (
+  group: string,
+  version: string,
+  kind: string,
+  features = defaultFeatures,
+): NonNullable<ReturnType<typeof behaviorOf>> => behaviorOf(group, version, kind, features) ?? {};
 const fields = (errors: readonly { readonly field: string }[] | undefined): readonly string[] =>
   (errors ?? []).map(({ field }) => field);
 
@@ -408,9 +413,9 @@ function problems(
   );
 }
 
-test("a driver's error message is limited to 1024 bytes, though the validation error names another limit", () => {
+test("a driver's error message is limited to 1024 bytes, though the error of 1.36 names another limit", () => {
   const found = (message: string): unknown =>
-    rules('storage.k8s.io', 'v1', 'VolumeAttachment')
+    rules('storage.k8s.io', 'v1', 'VolumeAttachment', featuresOfVersion('1.36'))
       .validateStatusUpdate?.({ status: { attachError: { message }, detachError: { errorCode: -1 } } }, {})
       .map((error) => `${error.field}: ${error.message}`);
   const code = 'status.detachError.errorCode: Invalid value: -1: must be between 0 and 2147483647, inclusive';
@@ -447,7 +452,7 @@ test('a storage migration finishes once', () => {
     },
   });
   const found = (next: JsonObject, old: JsonObject): unknown =>
-    rules('storagemigration.k8s.io', 'v1beta1', 'StorageVersionMigration')
+    rules('storagemigration.k8s.io', 'v1beta1', 'StorageVersionMigration', featuresOfVersion('1.36'))
       .validateStatusUpdate?.(next, old)
       .map(({ message }) => message.replace(/^Invalid value: .*?: /, ''));
   expect(found(of('Running'), {})).toEqual([]);
@@ -482,10 +487,10 @@ test('a StatefulSet with an explicit update strategy gets no defaults for its de
     ];
   const type = 'RollingUpdate';
   expect([{}, { type: '' }, { type }, { type, rollingUpdate: {} }, { type: 'OnDelete' }].map(strategyOf)).toEqual([
-    { type, rollingUpdate: { partition: 0 } },
-    { type, rollingUpdate: { partition: 0 } },
+    { type, rollingUpdate: { partition: 0, maxUnavailable: 1 } },
+    { type, rollingUpdate: { partition: 0, maxUnavailable: 1 } },
     { type },
-    { type, rollingUpdate: { partition: 0 } },
+    { type, rollingUpdate: { partition: 0, maxUnavailable: 1 } },
     { type: 'OnDelete' },
   ]);
 });

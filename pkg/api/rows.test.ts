@@ -1,10 +1,10 @@
 import type { JsonObject, JsonValue } from '../base/json.ts';
-import { featuresOfVersion } from './features/features-of-version.ts';
 import { flowSchema } from './kinds/flowcontrol/flow-schema.ts';
 import { endpoints } from './kinds/core/endpoints.ts';
 import { event } from './kinds/core/event.ts';
 import { node } from './kinds/core/node.ts';
 import { podRow } from './kinds/core/pod-row.ts';
+import { defaultFeatures } from './testing/default-features.ts';
 
 const metadata = { name: 'one' };
 const ended = (name: string, exitCode: number, reason?: string): JsonObject => ({
@@ -45,8 +45,7 @@ it('distinguishes endpoints without subsets from those without ready addresses',
 
 it('shows the architecture of nodes whose kernel is unknown', () => {
   expect(
-    node(featuresOfVersion('1.36')).row?.({ metadata, spec: {}, status: { nodeInfo: { architecture: 'arm64' } } }, 0)
-      .cells[8],
+    node(defaultFeatures).row?.({ metadata, spec: {}, status: { nodeInfo: { architecture: 'arm64' } } }, 0).cells[8],
   ).toBe('<unknown> (arm64)');
 });
 

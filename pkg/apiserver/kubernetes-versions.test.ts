@@ -10,7 +10,7 @@ const older = new TestServer();
 const newer = new TestServer();
 
 beforeAll(async () => {
-  await older.start({ enabledVersions });
+  await older.start({ enabledVersions, features: new Features('1.36') });
   await newer.start({ enabledVersions, features: new Features('1.37') });
 });
 afterAll(() => Promise.all([older.end(), newer.end()]));

@@ -1,5 +1,6 @@
 import { connect as connectHttp2 } from 'node:http2';
 import { WebSocket } from 'ws';
+import { defaultGitVersion, defaultKubernetesVersion } from '../base/kubernetes-version.ts';
 import { TestServer, type SendOptions, type Reply } from './testdata/api-server.ts';
 import { recordedFacts } from '../base/testing/recorded.ts';
 
@@ -344,7 +345,10 @@ test('health checks are counted', async () => {
 test('/statusz and /flagz have a text and an object form', async () => {
   const text = await send('GET', '/statusz', { headers: { accept: '*/*' } });
   expect(text.text).toMatch(
-    /^\nkube-apiserver statusz\nWarning: .*\n\nStarted: \w{3} \w{3} [ \d]\d \d\d:\d\d:\d\d UTC \d{4}\nUp: 0 hr \d\d min \d\d sec\nGo version: node v[\d.]+\nBinary version: 1\.36\.\d+\nEmulation version: 1\.36\nPaths: \/flagz \/healthz .*\/statusz \/version\n$/,
+    /^\nkube-apiserver statusz\nWarning: .*\n\nStarted: \w{3} \w{3} [ \d]\d \d\d:\d\d:\d\d UTC \d{4}\nUp: 0 hr \d\d min \d\d sec\nGo version: node v[\d.]+\nBinary version: [\d.]+\nEmulation version: [\d.]+\nPaths: \/flagz \/healthz .*\/statusz \/version\n$/,
+  );
+  expect(text.text).toContain(
+    `version: ${defaultGitVersion.slice(1)}\nEmulation version: ${defaultKubernetesVersion}\n`,
   );
   expect((await send('GET', '/flagz')).text).toContain('\nallow-privileged=true\nauthorization-mode=[Node,RBAC]\n');
   const accept = 'application/json;v=v1beta1;g=config.k8s.io;as=Flagz';
@@ -459,7 +463,9 @@ test("error responses match the recorded server's exactly", async () => {
       { headers, ...(sent.body === undefined || sent.body === null ? {} : { body: sent.body }) },
       !anonymous,
     );
-    const expected = typeof response.body === 'string' ? undefined : response.body.message;
+    const recorded = typeof response.body === 'string' ? undefined : response.body.message;
+    // The recordings are of 1.36, and 1.37 changed this message.
+    const expected = /^(json|merge)-patch-invalid-json$/.test(name) ? 'invalid JSON patch' : recorded;
     const message = reply.body['message'] as string | undefined;
     if (reply.status !== response.status || (expected !== undefined && neutral(message ?? '') !== neutral(expected)))
       different.push(

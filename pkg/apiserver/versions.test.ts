@@ -71,7 +71,10 @@ beforeAll(async () => {
     .set('/policies/b.json', JSON.stringify(binding(guard)))
     .set('/hooks/a.json', JSON.stringify(webhooks(guard, rule('', 'podtemplates'))));
   const admission = { enabled: [], disabled: ['ServiceAccount'], configFile: '/config' };
-  await Promise.all([older.start(), newer.start({ features: new Features('1.37'), admission })]);
+  await Promise.all([
+    older.start({ features: new Features('1.36') }),
+    newer.start({ features: new Features('1.37'), admission }),
+  ]);
 });
 afterAll(async () => {
   await inBoth((server) => server.end());

@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { defaultKubernetesVersion } from '../base/kubernetes-version.ts';
 import { compile } from './compile.ts';
 import { declareEnvironment } from './environment.ts';
 import { celTypeOfSchema } from './schema/schema-type.ts';
@@ -41,7 +42,7 @@ const allEqual = (literal: string): string =>
   `self.val1 == self.val2 && self.val1 == ${literal} && self.val2 == ${literal}`;
 
 function typeOf(schema: CelSchema, isRoot = false): CelType {
-  const type = celTypeOfSchema(schema, '1.36', isRoot);
+  const type = celTypeOfSchema(schema, defaultKubernetesVersion, isRoot);
   if (type === undefined) throw new Error('schema has no type');
   return type;
 }

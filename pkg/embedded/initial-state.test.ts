@@ -1,6 +1,6 @@
 import { VirtualClock } from '../base/clock.ts';
 import type { JsonObject } from '../base/json.ts';
-import { kubernetesVersions, type KubernetesVersion } from '../base/kubernetes-version.ts';
+import { defaultKubernetesVersion, kubernetesVersions, type KubernetesVersion } from '../base/kubernetes-version.ts';
 import { startControlPlane, type ControlPlane, type Snapshot } from './control-plane.ts';
 
 const startMs = Date.parse('2026-03-01T12:00:00Z');
@@ -53,6 +53,6 @@ test.each(kubernetesVersions)(
 );
 
 test('each control plane generates its own UIDs', async () => {
-  const uids = [await start('1.36'), await start('1.36')].flatMap(uidsOf);
+  const uids = [await start(defaultKubernetesVersion), await start(defaultKubernetesVersion)].flatMap(uidsOf);
   expect(uids.filter((uid, index) => uids.indexOf(uid) !== index)).toEqual([]);
 });

@@ -7,8 +7,9 @@ import { Proxy } from '../addons/ingress/haproxy/proxy.ts';
 import { IngressController } from '../addons/ingress/ingress-controller.ts';
 import { FakeProxyProcess } from '../addons/ingress/testing/fake-proxy-process.ts';
 import { directoryProvisioner } from '../api/claim-directories.ts';
-import { featuresOfVersion } from '../api/features/features-of-version.ts';
+import { defaultFeatures } from '../api/testing/default-features.ts';
 import { SystemClock, VirtualClock } from '../base/clock.ts';
+import { defaultKubernetesVersion } from '../base/kubernetes-version.ts';
 import { runServices } from '../base/lifecycle.ts';
 import { silentLogger } from '../base/log.ts';
 import { SeededRandom } from '../base/random.ts';
@@ -264,17 +265,17 @@ beforeAll(async () => {
     clientOf: accountOf,
     // The announcer would probe the node, and the garbage collector only adds load.
     selected: all.filter(({ name }) => !/^(load-balancer-address|garbage-collector)/.test(name)),
-    options: { ...defaultOptions, features: featuresOfVersion('1.36'), nodeMonitorGraceMs: 1e9 },
+    options: { ...defaultOptions, features: defaultFeatures, nodeMonitorGraceMs: 1e9 },
   };
   const { informers, scheduler } = buildScheduler(connect('system:kube-scheduler'), nodeName, deps, {
-    features: featuresOfVersion('1.36'),
+    features: defaultFeatures,
   });
   const controllerManager = {
     name: 'controllers',
     run: (signal: AbortSignal) => runControllers(manager, deps, signal),
   };
   running = runServices([controllerManager, ...informers, scheduler, state, ingress], stop.signal);
-  const node = fakeNode(nodeName, 1, clock.nowMs(), '1.36');
+  const node = fakeNode(nodeName, 1, clock.nowMs(), defaultKubernetesVersion);
   const labels = { ...node.metadata.labels, 'kubernetes.io/hostname': label('node'), 'coxswain.io/fake': '' };
   await create(kinds.nodes, { labels }, node);
   const namers = Object.values(fillers).map(namerOf);

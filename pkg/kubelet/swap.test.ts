@@ -1,3 +1,4 @@
+import { defaultKubernetesVersion } from '../base/kubernetes-version.ts';
 import { pods } from '../client/resources.ts';
 import type { Container, Pod } from '../generated/types/core-v1.ts';
 import { assertUsableCgroups } from './cgroups/usable-cgroups.ts';
@@ -46,7 +47,7 @@ test('with failSwapOn, the kubelet does not start on a host with swap', () => {
 
 test('LimitedSwap needs cgroup v2', () => {
   const assert = (version: 1 | 2) => () =>
-    assertUsableCgroups({ present: true, version }, settingsFrom(limited, '1.36'));
+    assertUsableCgroups({ present: true, version }, settingsFrom(limited, defaultKubernetesVersion));
   expect(assert(2)).not.toThrow();
   expect(assert(1)).toThrow('swap feature is enabled and LimitedSwap but it is only supported with cgroupv2');
 });

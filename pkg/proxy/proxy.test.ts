@@ -134,6 +134,8 @@ test('a UDP Service does not fail the sync of a node without conntrack', async (
   Object.assign(rig.kernel, { run: failing });
   const spec = { clusterIP: '10.96.0.10', ports: [{ port: 53, protocol: 'UDP' }] };
   rig.server.seed(services, { metadata: { namespace: 'x', name: 'dns' }, spec, status: {} });
+  // Later versions also call conntrack for a Service without endpoints.
+  rig.version = '1.36';
   rig.start('IPv4');
   await rig.advanceSeconds(5);
   expect(conntrack).not.toHaveBeenCalled();

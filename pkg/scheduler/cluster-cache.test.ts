@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { featuresOfVersion } from '../api/features/features-of-version.ts';
+import { defaultFeatures } from '../api/testing/default-features.ts';
 import { randomInt, SeededRandom } from '../base/random.ts';
 import type { Node, Pod, PodAffinityTerm, PodSpec } from '../generated/types/core-v1.ts';
 import { ClusterCache } from './cluster-cache.ts';
@@ -85,7 +85,7 @@ function decision(cache: ClusterCache, pod: Pod): unknown {
 describe('ClusterCache', () => {
   test.each([1, 2, 3, 4])('after any changes, decides like a fresh cache with the same content: seed %i', (seed) => {
     const make = new Generator(seed);
-    const cache = new ClusterCache(others, featuresOfVersion('1.36'));
+    const cache = new ClusterCache(others, defaultFeatures);
     const nodes = new Map<string, Node>();
     const placed = new Map<string, Pod>();
     const setNode = (name: string): void => {
@@ -136,7 +136,7 @@ describe('ClusterCache', () => {
       cache.assume(pod, nodeName);
       placed.set(pod.metadata.name ?? '', bound);
       if (make.pick(true, false)) cache.setPod(structuredClone(bound));
-      const fresh = new ClusterCache(others, featuresOfVersion('1.36'));
+      const fresh = new ClusterCache(others, defaultFeatures);
       for (const node of nodes.values()) fresh.setNode(node);
       for (const one of placed.values()) fresh.setPod(one);
       const wanted = make.pod();
@@ -146,7 +146,7 @@ describe('ClusterCache', () => {
 
   test('loses no changes when the change log overflows between two snapshots', () => {
     const make = new Generator(5);
-    const cache = new ClusterCache(others, featuresOfVersion('1.36'));
+    const cache = new ClusterCache(others, defaultFeatures);
     cache.setNode(make.node('a'));
     const owner = { ...make.pod(), spec: { containers: [{ name: 'c' }] } } as Pod;
     const foe = {

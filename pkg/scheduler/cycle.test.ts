@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { featuresOfVersion } from '../api/features/features-of-version.ts';
+import { defaultFeatures } from '../api/testing/default-features.ts';
 import { SeededRandom } from '../base/random.ts';
 import type { Node, NodeSpec, Pod, PodSpec } from '../generated/types/core-v1.ts';
 import type { PodDisruptionBudget } from '../generated/types/policy-v1.ts';
@@ -38,7 +38,7 @@ function pod(name: string, spec: Partial<PodSpec> = {}, requests?: Readonly<Reco
 function cacheOf(nodes: readonly Node[], placed: readonly (readonly [Pod, string])[] = []): ClusterCache {
   const cache = new ClusterCache(
     { namespaceLabels: () => ({}), serviceSelectors: () => [], volumes: volumesOf() },
-    featuresOfVersion('1.36'),
+    defaultFeatures,
   );
   for (const one of nodes) cache.setNode(one);
   for (const [one, nodeName] of placed) cache.setPod({ ...one, spec: { ...one.spec, nodeName } });
@@ -182,7 +182,7 @@ describe('preemption', () => {
       refusals: result.explanation.refusals,
       budgets,
       leaving: () => false,
-      features: featuresOfVersion('1.36'),
+      features: defaultFeatures,
     });
   };
   const shown = (result: PreemptionResult): string =>
@@ -362,14 +362,12 @@ test('the first victims exhaust a disruption budget', () => {
       spec: { selector: { matchLabels: { app: 'x' } } },
       status,
     }) as unknown as PodDisruptionBudget;
-  expect([...podsViolatingBudgets([a, b], [budget({ disruptionsAllowed: 1 })], featuresOfVersion('1.36'))]).toEqual([
-    b,
-  ]);
+  expect([...podsViolatingBudgets([a, b], [budget({ disruptionsAllowed: 1 })], defaultFeatures)]).toEqual([b]);
   expect([
     ...podsViolatingBudgets(
       [a, b],
       [budget({ disruptionsAllowed: 0, disruptedPods: { a: '2020-01-01T00:00:00Z' } })],
-      featuresOfVersion('1.36'),
+      defaultFeatures,
     ),
   ]).toEqual([b]);
 });

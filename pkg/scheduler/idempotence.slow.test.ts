@@ -1,4 +1,4 @@
-import { featuresOfVersion } from '../api/features/features-of-version.ts';
+import { defaultFeatures } from '../api/testing/default-features.ts';
 import { runServices } from '../base/lifecycle.ts';
 import { keyOf } from '../client/resource.ts';
 import { namespaces, nodes, pods } from '../client/resources.ts';
@@ -8,7 +8,7 @@ import { create, inOrder, mark, type Step } from '../client/testing/idempotence/
 import { buildScheduler } from './scheduler-parts.ts';
 
 const scheduler: Component = (client, deps, signal) => {
-  const parts = buildScheduler(client, 'host', deps, { features: featuresOfVersion('1.36') });
+  const parts = buildScheduler(client, 'host', deps, { features: defaultFeatures });
   return runServices([...parts.informers, parts.scheduler], signal);
 };
 

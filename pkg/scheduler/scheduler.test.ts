@@ -47,7 +47,7 @@ test('ten minutes with two unschedulable pods: two attempts each, despite consta
   await rig.pass(10);
   const kinds = ['services', 'pods', 'nodes', 'namespaces', 'poddisruptionbudgets'];
   const storage = ['storageclasses', 'csidrivers', 'csinodes', 'csistoragecapacities', 'volumeattachments'];
-  const devices = ['resourceclaims', 'resourceslices', 'deviceclasses'];
+  const devices = ['resourceclaims', 'resourceslices', 'deviceclasses', 'devicetaintrules'];
   const all = [...kinds, 'persistentvolumeclaims', 'persistentvolumes', ...storage, ...devices];
   expect(rig.transport.takeCalls()).toEqual({
     ...Object.fromEntries(all.flatMap((kind) => [`list ${kind}`, `watch ${kind}`].map((call) => [call, 1]))),

@@ -2,6 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { hostPorts } from '../api/host-ports.ts';
 import { podRequests } from '../api/resources.ts';
 import { claimNames } from '../api/volumes.ts';
+import { defaultKubernetesVersion } from '../base/kubernetes-version.ts';
 import type { Node, Pod } from '../generated/types/core-v1.ts';
 import { TrimmedObjects } from './trimmed-objects.ts';
 
@@ -55,7 +56,9 @@ const pod = {
 describe('trimmed objects', () => {
   test('a trimmed pod has the same requests, usage and claims', () => {
     const trimmed = new TrimmedObjects().pod(pod);
-    expect(podRequests(trimmed, { withStatusAs: '1.36' })).toEqual(podRequests(pod, { withStatusAs: '1.36' }));
+    expect(podRequests(trimmed, { withStatusAs: defaultKubernetesVersion })).toEqual(
+      podRequests(pod, { withStatusAs: defaultKubernetesVersion }),
+    );
     expect(hostPorts(trimmed)).toEqual(hostPorts(pod));
     expect(claimNames(trimmed)).toEqual(claimNames(pod));
     expect(trimmed.metadata).toEqual({

@@ -9,6 +9,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
+import { defaultKubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import { fakeNode } from '../../pkg/embedded/fake-nodes/fake-node.ts';
 
 const nodes = Number(process.env['BENCH_NODES'] ?? 20);
@@ -67,7 +68,7 @@ async function main(): Promise<void> {
   const items = [
     ...['default', 'kube-system'].map((name) => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } })),
     { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'default', namespace: 'default' } },
-    ...Array.from({ length: nodes }, (_, at) => fakeNode(`node-${at + 1}`, at, createdMs, '1.36')),
+    ...Array.from({ length: nodes }, (_, at) => fakeNode(`node-${at + 1}`, at, createdMs, defaultKubernetesVersion)),
     ...Array.from({ length: pods / replicas }, (_, at) => appObjects(`app-${at}`, at * replicas)).flat(),
   ];
   writeFileSync(state, JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));

@@ -2,12 +2,12 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { parseAllDocuments } from 'yaml';
-import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import { behaviorOf } from '../../api/kinds/behaviors.ts';
 import { formatFieldError } from '../../api/field-errors.ts';
 import { customBehavior } from '../../api/structural/custom-kind.ts';
 import { pruneObject } from '../../api/structural/prune.ts';
 import { structuralOf } from '../../api/structural/schema.ts';
+import { defaultFeatures } from '../../api/testing/default-features.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { PolicyRule } from '../../generated/types/rbac-v1.ts';
 import { configurationName } from './admission/registration.ts';
@@ -38,7 +38,7 @@ function versionOf(definition: JsonObject): DefinedVersion {
 describe('the CRDs', () => {
   test.each(['verticalpodautoscalers', 'verticalpodautoscalercheckpoints'])('%s is a valid CRD', (plural) => {
     const definition = objectOf('CustomResourceDefinition', `${plural}.autoscaling.k8s.io`);
-    const behavior = behaviorOf('apiextensions.k8s.io', 'v1', 'CustomResourceDefinition', featuresOfVersion('1.36'));
+    const behavior = behaviorOf('apiextensions.k8s.io', 'v1', 'CustomResourceDefinition', defaultFeatures);
     const stored = behavior?.defaults?.(definition) ?? definition;
     const status = { storedVersions: ['v1'] };
     expect((behavior?.validate?.({ ...stored, status }) ?? []).map(formatFieldError)).toEqual([]);

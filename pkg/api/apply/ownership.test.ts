@@ -1,11 +1,12 @@
 /** Server-side apply and updates on real kinds, and properties that hold for any configuration. */
 import { assert as check, constantFrom, dictionary, property, record, uniqueArray } from 'fast-check';
-import { featuresOfVersion } from '../features/features-of-version.ts';
 import { must } from '../../base/assert.ts';
 import type { JsonObject } from '../../base/json.ts';
+import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { canonicalObject, decodeTyped } from '../decode/decode.ts';
 import { parsedValue } from '../decode/json-text.ts';
 import { metadataOf } from '../meta/accessors.ts';
+import { defaultFeatures } from '../testing/default-features.ts';
 import { ApplyError } from './errors.ts';
 import { applyConfiguration as applyInSteps, trackUpdate as trackInSteps, type WriteScope } from './field-manager.ts';
 import { sameFields } from './field-set.ts';
@@ -25,7 +26,7 @@ const podType = 'io.k8s.api.core.v1.Pod';
 const configMapType = 'io.k8s.api.core.v1.ConfigMap';
 
 function scope(typeName: string, manager: string, more: Partial<WriteScope> = {}): WriteScope {
-  const shape = shapeOfType(typeName, '1.36');
+  const shape = shapeOfType(typeName, defaultKubernetesVersion);
   return {
     kind: typeName.slice(typeName.lastIndexOf('.') + 1),
     apiVersion: 'v1',
@@ -229,7 +230,7 @@ describe('updates', () => {
       trackUpdate(
         scope(podType, 'x', {
           subresource,
-          filter: fieldFilterOf('pods', subresource, true, featuresOfVersion('1.36')),
+          filter: fieldFilterOf('pods', subresource, true, defaultFeatures),
         }),
         { ...emptyOf(podType) },
         pod({ nodeName: 'n' }, { phase: 'Running' }),

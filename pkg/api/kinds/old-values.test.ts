@@ -1,5 +1,5 @@
 import type { JsonObject } from '../../base/json.ts';
-import { featuresOfVersion } from '../features/features-of-version.ts';
+import { defaultFeatures } from '../testing/default-features.ts';
 import { behaviorOf } from './behaviors.ts';
 
 const except = (...blocks: readonly string[]): JsonObject => ({
@@ -83,7 +83,7 @@ test.each([
   const [group, kind, check, old, other] = row;
   const metadata = { name: 'a', namespace: 'b', resourceVersion: '1' };
   const errors = (object: JsonObject): number =>
-    behaviorOf(group, group === 'autoscaling' ? 'v2' : 'v1', kind, featuresOfVersion('1.36'))?.[check]?.(
+    behaviorOf(group, group === 'autoscaling' ? 'v2' : 'v1', kind, defaultFeatures)?.[check]?.(
       { metadata, ...object },
       { metadata, ...old },
     ).length ?? -1;
@@ -103,7 +103,7 @@ test.each([
     template: { metadata: { labels: { a: 'b' } }, spec: podSpec(more) },
   });
   const errors = (kind: string, object: JsonObject, before: JsonObject): number =>
-    behaviorOf('', 'v1', kind, featuresOfVersion('1.36'))?.validateUpdate?.(object, before).length ?? -1;
+    behaviorOf('', 'v1', kind, defaultFeatures)?.validateUpdate?.(object, before).length ?? -1;
   const pod = { metadata, spec: podSpec(old) };
   expect(errors('Pod', pod, pod)).toBe(0);
   expect(errors('PodTemplate', template(old), template(old))).toBe(0);

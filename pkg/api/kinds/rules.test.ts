@@ -10,7 +10,7 @@ import { kinds } from '../../generated/schema.ts';
 import { decodeTyped } from '../decode/decode.ts';
 import { parseJson } from '../decode/json-text.ts';
 import { typeNameOf } from '../codec/find-type.ts';
-import { featuresOfVersion } from '../features/features-of-version.ts';
+import { defaultFeatures } from '../testing/default-features.ts';
 import { behaviorOf } from './behaviors.ts';
 
 interface Case {
@@ -48,13 +48,13 @@ function defaulted({ kind, name = 'a' }: Case, object: JsonObject): JsonObject {
   const namespaced = kinds.some((row) => row.group === group && row.kind === bare && row.namespaced === true);
   const sent = { ...object, metadata: { name, ...(namespaced ? { namespace: 'default' } : {}) } };
   const decoded = decodeTyped(typeNameOf(group, version, bare) ?? '', parseJson(JSON.stringify(sent))).object;
-  const behavior = behaviorOf(group, version, bare, featuresOfVersion('1.36')) ?? {};
+  const behavior = behaviorOf(group, version, bare, defaultFeatures) ?? {};
   const full = behavior.defaults?.(decoded) ?? decoded;
   return behavior.prepareForCreate?.(full) ?? full;
 }
 
 function errorsOf(row: Case, object: JsonObject): readonly string[] {
-  const errors = behaviorOf(...partsOf(row.kind), featuresOfVersion('1.36'))?.validate?.(defaulted(row, object)) ?? [];
+  const errors = behaviorOf(...partsOf(row.kind), defaultFeatures)?.validate?.(defaulted(row, object)) ?? [];
   return errors.map(({ field, message }) => `${field}: ${message}`);
 }
 

@@ -1,4 +1,5 @@
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
+import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import type { KindRow } from '../../generated/schema-types.ts';
 import { groups } from '../../generated/schema.ts';
 import { rowsIn } from '../../generated/versioned-schema.ts';
@@ -53,7 +54,11 @@ test('descriptions begin as in upstream', () => {
     expect(text(thing, 'properties', 'apiVersion', 'description')).toMatch(/^APIVersion defines /);
     expect(text(thing, 'properties', 'metadata', 'description')).toMatch(/^Standard object's metadata/);
   }
-  const { components } = buildOpenApiV3Document('api/v1', { version: '1.36', groups: rowsIn(groups, '1.36') }) ?? {};
+  const { components } =
+    buildOpenApiV3Document('api/v1', {
+      version: defaultKubernetesVersion,
+      groups: rowsIn(groups, defaultKubernetesVersion),
+    }) ?? {};
   expect(
     text(
       components,

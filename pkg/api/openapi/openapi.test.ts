@@ -1,4 +1,5 @@
 import protobuf from 'protobufjs';
+import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { rowsIn } from '../../generated/versioned-schema.ts';
 import { must } from '../../base/assert.ts';
 import type { JsonObject } from '../../base/json.ts';
@@ -11,8 +12,8 @@ import { encodeOpenApiV3 } from './openapi-v3-protobuf.ts';
 import { encodeOpenApiV2 } from './swagger-protobuf.ts';
 import { recordedFacts } from '../../base/testing/recorded.ts';
 
-const kinds = rowsIn(allKinds, '1.36');
-const servedApis = { version: '1.36', groups: rowsIn(groups, '1.36') } as const;
+const kinds = rowsIn(allKinds, defaultKubernetesVersion);
+const servedApis = { version: defaultKubernetesVersion, groups: rowsIn(groups, defaultKubernetesVersion) } as const;
 const noCustom = { operations: [], definitions: new Map() };
 
 interface PathFacts {
@@ -42,7 +43,9 @@ interface PathFacts {
   >;
 }
 
-const groupVersions = [...new Set(kinds.map((kind) => `${kind.group} ${kind.version}`))].map(
+/** The paths were recorded from 1.36. */
+const recordedKinds = rowsIn(allKinds, '1.36');
+const groupVersions = [...new Set(recordedKinds.map((kind) => `${kind.group} ${kind.version}`))].map(
   (entry) => entry.split(' ') as [string, string],
 );
 
@@ -51,7 +54,7 @@ function everyOperation(): readonly Operation[] {
     ...[...rootOperations().values()].flat(),
     ...[...new Set(groupVersions.map(([group]) => group))].filter((group) => group !== '').map(groupOperation),
     ...groupVersions.map(([group, version]) => resourcesOperation(group, version)),
-    ...kinds.flatMap((kind) => operationsOfKind(kind)),
+    ...recordedKinds.flatMap((kind) => operationsOfKind(kind)),
   ];
 }
 
@@ -147,7 +150,10 @@ describe('v3', () => {
   });
 
   test('a version that --runtime-config turns on has its document, and its kinds are in that of v2', () => {
-    const served = { version: '1.36', groups: [{ group: 'resource.k8s.io', versions: ['v1', 'v1beta2'] }] } as const;
+    const served = {
+      version: defaultKubernetesVersion,
+      groups: [{ group: 'resource.k8s.io', versions: ['v1', 'v1beta2'] }],
+    } as const;
     const path = 'apis/resource.k8s.io/v1beta2';
     expect(buildOpenApiV3Document(path, servedApis)).toBeUndefined();
     expect(openApiV3DocumentPaths(served)).toContain(path);

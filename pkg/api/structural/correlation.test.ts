@@ -1,4 +1,5 @@
 import type { JsonObject } from '../../base/json.ts';
+import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { compileRules } from './rule-set.ts';
 import { structuralOf } from './schema.ts';
 import { valueErrors } from './validate-value.ts';
@@ -8,7 +9,7 @@ const withRule = (rule: string): JsonObject => ({ type: 'integer', 'x-kubernetes
 
 function failedFields(schema: JsonObject, a: JsonObject['a'], old: JsonObject['a']): readonly string[] {
   const root = object({ a: schema, b: { type: 'integer' } });
-  const rules = compileRules(structuralOf(root), { version: '1.36' });
+  const rules = compileRules(structuralOf(root), { version: defaultKubernetesVersion });
   const next = { a, b: 1 };
   const errors = [...valueErrors(root, next, { old: { a: old } }), ...(rules?.errors(next, { a: old }) ?? [])];
   return errors.map(({ field }) => field);

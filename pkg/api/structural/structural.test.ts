@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import type { JsonObject, JsonValue } from '../../base/json.ts';
+import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { definitionErrors as definitionSteps } from '../kinds/apiextensions/definition-errors.ts';
 import { strict } from '../kinds/apiextensions/strictness.ts';
 import { schemaErrorsOf } from '../kinds/apiextensions/schema-validation.ts';
@@ -17,7 +18,8 @@ import { runSliced } from '../../base/work.ts';
 import { Features } from '../features/features.ts';
 import { customResourceDefinition } from '../kinds/apiextensions/custom-resource-definition.ts';
 
-const definitionErrors = (object: JsonObject) => runSliced(definitionSteps(object, undefined, { version: '1.36' }));
+const definitionErrors = (object: JsonObject) =>
+  runSliced(definitionSteps(object, undefined, { version: defaultKubernetesVersion }));
 
 const texts = (errors: readonly { readonly field: string; readonly message: string }[]): readonly string[] =>
   errors.map((error) => formatFieldError(error as never));
@@ -27,7 +29,7 @@ const errorsOfSchema = (schema: JsonObject, hasStatus = false): readonly string[
       schemaErrorsOf(schema, 's', {
         hasStatus,
         unchanged: false,
-        strictness: { ...strict, rules: { version: '1.36' } },
+        strictness: { ...strict, rules: { version: defaultKubernetesVersion } },
       }),
     ),
   );
@@ -301,7 +303,7 @@ describe('rules', () => {
   const rules =
     (schema: JsonObject) =>
     (object: JsonObject, old?: JsonObject): readonly string[] =>
-      texts(compileRules(structuralOf(schema), { version: '1.36' })?.errors(object, old) ?? []);
+      texts(compileRules(structuralOf(schema), { version: defaultKubernetesVersion })?.errors(object, old) ?? []);
 
   test('each rule is evaluated at its own path, and reports errors there or at its fieldPath', () => {
     const check = rules({

@@ -1,3 +1,4 @@
+import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { Authorizer } from '../contracts/authorizer.ts';
 import { put, testDeps, user } from '../authentication/testdata/deps.ts';
@@ -311,9 +312,9 @@ describe('NodeRestriction', () => {
     );
   });
 
-  test('cannot request pod certificates, whose feature gate is off', async () => {
+  test('cannot request pod certificates in 1.36, where their feature gate is off', async () => {
     const requested = admit(
-      await namespaceWith(),
+      { ...(await namespaceWith()), features: featuresOfVersion('1.36') },
       { kind: 'PodCertificateRequest', metadata: { name: 'r' } },
       { as: w1, group: 'certificates.k8s.io', resource: 'podcertificaterequests' },
     );

@@ -126,7 +126,7 @@ beforeAll(async () => {
   server.files.set('proxy.crt', proxy.certPem).set('proxy.key', proxy.keyPem);
   await server.start({
     proxyClient: { certFile: 'proxy.crt', keyFile: 'proxy.key' },
-    enabledVersions: new Set(['networking.k8s.io/v1beta1']),
+    enabledVersions: new Set(['certificates.k8s.io/v1beta1']),
   });
   await putService('metrics', portOfPeer());
   await putEndpoints('metrics', portOfPeer());
@@ -408,9 +408,9 @@ test('versions of this server are always available; those of custom resources ar
       ],
     },
   });
-  await server.until(async () => (await server.send('GET', `${services}/v1beta1.networking.k8s.io`)).status === 200);
-  expect((await server.send('GET', `${services}/v1beta1.networking.k8s.io`)).body).toMatchObject({
-    spec: { groupPriorityMinimum: 17_200, versionPriority: 12 },
+  await server.until(async () => (await server.send('GET', `${services}/v1beta1.certificates.k8s.io`)).status === 200);
+  expect((await server.send('GET', `${services}/v1beta1.certificates.k8s.io`)).body).toMatchObject({
+    spec: { groupPriorityMinimum: 17_300, versionPriority: 9 },
     metadata: { labels: { 'kube-aggregator.kubernetes.io/automanaged': 'onstart' } },
   });
   await server.send('POST', services, { body: registration('mine.example.com', undefined) });

@@ -1,4 +1,4 @@
-import { featuresOfVersion } from '../../api/features/features-of-version.ts';
+import { defaultFeatures } from '../../api/testing/default-features.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { RequestAttributes } from '../contracts/request-attributes.ts';
 import type { User } from '../contracts/user.ts';
@@ -12,7 +12,7 @@ const rbac = 'rbac.authorization.k8s.io';
 
 async function start(deps: TestDeps, modes: readonly string[] = ['Node', 'RBAC']) {
   const controller = new AbortController();
-  const authorization = await buildAuthorization({ modes, nodeRules: nodeRules(featuresOfVersion('1.36')) }, deps);
+  const authorization = await buildAuthorization({ modes, nodeRules: nodeRules(defaultFeatures) }, deps);
   const running = authorization.services.map((service) => service.run(controller.signal));
   await authorization.waitForSync();
   const stop = async () => {
@@ -113,7 +113,7 @@ describe('RBAC', () => {
 
   test('reports an error instead of a denial while the roles have not been read', async () => {
     const { authorizer } = await buildAuthorization(
-      { modes: ['RBAC'], nodeRules: nodeRules(featuresOfVersion('1.36')) },
+      { modes: ['RBAC'], nodeRules: nodeRules(defaultFeatures) },
       testDeps(),
     );
     const requested = {

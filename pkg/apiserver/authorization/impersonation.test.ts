@@ -1,4 +1,4 @@
-import { featuresOfVersion } from '../../api/features/features-of-version.ts';
+import { defaultFeatures } from '../../api/testing/default-features.ts';
 import type { Authorizer } from '../contracts/authorizer.ts';
 import type { RequestAttributes } from '../contracts/request-attributes.ts';
 import type { User } from '../contracts/user.ts';
@@ -19,7 +19,7 @@ function impersonation(...permissions: readonly string[]): Impersonation {
       }),
     rulesFor: () => Promise.resolve({ resourceRules: [], nonResourceRules: [], incomplete: false }),
   };
-  return new Impersonation(authorizer, featuresOfVersion('1.36'));
+  return new Impersonation(authorizer, defaultFeatures);
 }
 
 const listPods = (as: User): RequestAttributes => ({

@@ -1,3 +1,4 @@
+import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import type { RequestAttributes } from '../contracts/request-attributes.ts';
 import { WatchedFiles } from '../files/watched-files.ts';
 import { HttpsPeer, type PeerResponse } from '../testdata/https-peer.ts';
@@ -270,7 +271,7 @@ describe('the webhook', () => {
 
   test('match conditions are expressions over the review', () => {
     const holds = (expression: string, request: object): boolean =>
-      compileMatchCondition(expression, '1.36')(request as never);
+      compileMatchCondition(expression, defaultKubernetesVersion)(request as never);
     const request = {
       user: 'alice',
       groups: ['dev'],
@@ -300,8 +301,12 @@ describe('the webhook', () => {
     ])
       expect([expression, holds(expression, request)]).toEqual([expression, true]);
     expect(holds('"dev" in request.groups', { user: 'x' })).toBe(false);
-    expect(() => compileMatchCondition('request.user', '1.36')).toThrow('must evaluate to bool, not string');
-    expect(() => compileMatchCondition('request.nothing == 1', '1.36')).toThrow("undefined field 'nothing'");
+    expect(() => compileMatchCondition('request.user', defaultKubernetesVersion)).toThrow(
+      'must evaluate to bool, not string',
+    );
+    expect(() => compileMatchCondition('request.nothing == 1', defaultKubernetesVersion)).toThrow(
+      "undefined field 'nothing'",
+    );
   });
 
   const row = (name: string, more: object = {}): object => ({

@@ -2,6 +2,7 @@ import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import { Features, type GateOverrides } from '../../api/features/features.ts';
 import { flowSchema } from '../../api/kinds/flowcontrol/flow-schema.ts';
 import { priorityLevelConfiguration } from '../../api/kinds/flowcontrol/priority-level.ts';
+import { defaultFeatures } from '../../api/testing/default-features.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import type { Storage } from '../storage/storage.ts';
@@ -15,7 +16,7 @@ import { bootstrapRoles } from './roles.ts';
 import { recordedFacts } from '../../base/testing/recorded.ts';
 
 const config: BootstrapConfig = {
-  features: featuresOfVersion('1.36'),
+  features: defaultFeatures,
   advertiseAddress: '192.0.2.10',
   port: 6443,
   serviceRanges: ['10.96.0.0/16'],
@@ -101,7 +102,7 @@ describe('against a real server', () => {
   const known = recordedFacts<{ readonly apiserver: readonly JsonObject[] }>('bootstrap').apiserver;
   test('every object is as recorded', async () => {
     const deps = testDeps();
-    await runBootstrap(config, deps);
+    await runBootstrap({ ...config, features: featuresOfVersion('1.36') }, deps);
     for (const expected of known) {
       const kind = String(expected['kind']);
       if (kind === 'Lease') continue;
@@ -222,7 +223,11 @@ test('the node controller may read Leases from 1.37 on', () => {
 
 test('an upgrade removes the APIService of a version that is no longer served', async () => {
   const deps = testDeps();
-  const withBeta = { ...config, enabledVersions: new Set(['networking.k8s.io/v1beta1']) };
+  const withBeta = {
+    ...config,
+    features: featuresOfVersion('1.36'),
+    enabledVersions: new Set(['networking.k8s.io/v1beta1']),
+  };
   await runBootstrap(withBeta, deps);
   expect(await read(deps, 'APIService', '', 'v1beta1.networking.k8s.io')).toBeDefined();
   await runBootstrap({ ...withBeta, features: new Features('1.37') }, deps);

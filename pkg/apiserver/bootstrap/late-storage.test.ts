@@ -1,4 +1,4 @@
-import { featuresOfVersion } from '../../api/features/features-of-version.ts';
+import { defaultFeatures } from '../../api/testing/default-features.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import { testDeps } from '../authentication/testdata/deps.ts';
 import { ObjectMirror } from '../storage/object-mirror.ts';
@@ -34,7 +34,7 @@ test('storage that becomes available after a minute is used within a second', as
   };
   const place = { advertiseAddress: '192.0.2.10', port: 6443, serviceRanges: ['10.96.0.0/16'], hostname: 'm' };
   const enabledVersions = new Set<string>();
-  const features = featuresOfVersion('1.36');
+  const features = defaultFeatures;
   const bootstrap = buildBootstrap({ ...place, features, enabledVersions, clientCa: '', requestHeader }, lateDeps);
   const mirror = new ObjectMirror(lateDeps.storage, storedAt('', 'namespaces'), () => undefined, lateDeps);
   let done = false;

@@ -82,7 +82,10 @@ test('a custom resource is served and published in discovery and OpenAPI until i
     metadata: { finalizers: ['customresourcecleanup.apiextensions.k8s.io'] },
   });
   await server.until(`${crds}/things.${group}`, ({ status }) => status === 404);
-  expect(await server.send('GET', things)).toMatchObject({ status: 404, text: '404 page not found\n' });
+  expect(await server.send('GET', things)).toMatchObject({
+    status: 404,
+    body: { kind: 'Status', message: '404 page not found' },
+  });
   expect((await server.send('GET', `/apis/${group}`)).status).toBe(404);
   expect((await server.send('GET', '/openapi/v3')).text).not.toContain(group);
 });
@@ -289,11 +292,11 @@ test('unsupported paths and verbs of a custom kind', async () => {
   });
   expect(await server.send('GET', `/apis/${group}/v2/things`)).toMatchObject({
     status: 404,
-    text: '404 page not found\n',
+    body: { kind: 'Status', message: '404 page not found' },
   });
   expect(await server.send('GET', `/apis/${group}/v1/others`)).toMatchObject({
     status: 404,
-    text: '404 page not found\n',
+    body: { kind: 'Status', message: '404 page not found' },
   });
   expect(
     await server.send('GET', things, { headers: { accept: 'application/vnd.kubernetes.protobuf' } }),

@@ -1,7 +1,7 @@
-import { featuresOfVersion } from '../../api/features/features-of-version.ts';
-import { Features } from '../../api/features/features.ts';
+import { defaultFeatures } from '../../api/testing/default-features.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { must } from '../../base/assert.ts';
+import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { silentLogger } from '../../base/log.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { SystemClock } from '../../base/clock.ts';
@@ -17,7 +17,7 @@ import { CustomResources } from './custom-resources.ts';
 import type { StructuralSchema } from '../../api/structural/schema.ts';
 
 const definitions = must(
-  storageResource('apiextensions.k8s.io', 'customresourcedefinitions', '1.36'),
+  storageResource('apiextensions.k8s.io', 'customresourcedefinitions', defaultKubernetesVersion),
   'they are stored',
 );
 const key = { namespace: '', name: 'foos.example.com' };
@@ -48,14 +48,14 @@ function start(storage: Storage, signal: AbortSignal): Promise<void> {
   const unchanged = { convert: async (object: JsonObject) => object, immediate: (object: JsonObject) => object };
   return new CustomResources({
     storage,
-    table: new ResourceTable(behaviorOf, featuresOfVersion('1.36'), () => true),
+    table: new ResourceTable(behaviorOf, defaultFeatures, () => true),
     clock: new SystemClock(),
     random: new SeededRandom(1),
     logger: silentLogger,
     serving: {
-      features: new Features('1.36'),
+      features: defaultFeatures,
       converter: () => unchanged,
-      rules: (schema: StructuralSchema) => compileRules(schema, { version: '1.36' }),
+      rules: (schema: StructuralSchema) => compileRules(schema, { version: defaultKubernetesVersion }),
     },
   } as unknown as ConstructorParameters<typeof CustomResources>[0]).run(signal);
 }

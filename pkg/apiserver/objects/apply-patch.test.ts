@@ -1,4 +1,4 @@
-import { featuresOfVersion } from '../../api/features/features-of-version.ts';
+import { defaultFeatures } from '../../api/testing/default-features.ts';
 import { builtInSchema } from '../resources/kind-schema.ts';
 import type { FieldValidation } from './request-options.ts';
 import { Patch } from './apply-patch.ts';
@@ -10,7 +10,7 @@ const expected = {
   group: '',
   version: 'v1',
   kind: 'ConfigMap',
-  schema: builtInSchema('io.k8s.api.core.v1.ConfigMap', featuresOfVersion('1.36')),
+  schema: builtInSchema('io.k8s.api.core.v1.ConfigMap', defaultFeatures),
 };
 const document = { kind: 'ConfigMap', apiVersion: 'v1', metadata: { name: 'a', uid: 'u' }, data: { k: '1' } };
 const exchange = (): Exchange => ({ warnings: [] as string[] }) as unknown as Exchange;
@@ -58,15 +58,15 @@ test('repeated keys of an applied configuration are reported with the line of th
   const { strict } = await parseAppliedConfig(
     Buffer.from('data:\n  a: "1"\n  a: "2"\ndata:\n  b: "1"\n'),
     {},
-    featuresOfVersion('1.36'),
+    defaultFeatures,
   );
   expect(strict).toEqual(['line 3: key "a" already set in map', 'line 5: key "data" already set in map']);
   const to = exchange();
-  checkRepeatedKeys(to, strict, 'Warn', featuresOfVersion('1.36'));
+  checkRepeatedKeys(to, strict, 'Warn', defaultFeatures);
   expect(to.warnings).toEqual(strict);
   expect(() => {
-    checkRepeatedKeys(to, strict, 'Strict', featuresOfVersion('1.36'));
+    checkRepeatedKeys(to, strict, 'Strict', defaultFeatures);
   }).toThrow(
-    'error strict decoding YAML: error converting YAML to JSON: yaml: unmarshal errors:\n  line 3: key "a" already set in map\n  line 5: key "data" already set in map',
+    'error strict decoding patch: error converting YAML to JSON: yaml: unmarshal errors:\n  line 3: key "a" already set in map\n  line 5: key "data" already set in map',
   );
 });

@@ -1,4 +1,4 @@
-import { featuresOfVersion } from '../../api/features/features-of-version.ts';
+import { defaultFeatures } from '../../api/testing/default-features.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { must } from '../../base/assert.ts';
 import { behaviorOf } from '../../api/kinds/behaviors.ts';
@@ -6,7 +6,7 @@ import { planDeletion } from './deletion.ts';
 import type { DeleteOptions } from './delete-options.ts';
 import { ResourceTable } from '../resources/served-resource.ts';
 
-const table = new ResourceTable(behaviorOf, featuresOfVersion('1.36'));
+const table = new ResourceTable(behaviorOf, defaultFeatures);
 const pods = must(table.find('', 'v1', 'pods'), 'pods are served');
 const configMaps = must(table.find('', 'v1', 'configmaps'), 'config maps are served');
 const namespaces = must(table.find('', 'v1', 'namespaces'), 'namespaces are served');

@@ -1,5 +1,5 @@
-import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import { behaviorOf } from '../../api/kinds/behaviors.ts';
+import { defaultFeatures } from '../../api/testing/default-features.ts';
 import { must } from '../../base/assert.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { ResourceTable, type ServedResource } from '../resources/served-resource.ts';
@@ -8,7 +8,7 @@ import { setChangedTimes, setStatusTimes, setTaintTimes } from './timestamps.ts'
 const now = '2026-01-02T03:04:05Z';
 const served = (group: string, resource: string, version = 'v1'): ServedResource =>
   must(
-    new ResourceTable(behaviorOf, featuresOfVersion('1.36'), () => true).find(group, version, resource),
+    new ResourceTable(behaviorOf, defaultFeatures, () => true).find(group, version, resource),
     'the resource is served',
   );
 

@@ -26,7 +26,7 @@ describeWith(hostFeature('etcd', etcdAvailable))('unreadable objects in a real e
       { endpoints, mediaType: 'application/json', compactionIntervalMs: 0 },
       { clock, logger: silentLogger, signal: end.signal },
     );
-    older = await new TestServer(() => storage).start();
+    older = await new TestServer(() => storage).start({ features: new Features('1.36') });
     newer = await new TestServer(() => storage).start({ features: new Features('1.37') });
   });
   afterAll(async () => {

@@ -1,5 +1,5 @@
-import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import { behaviorOf } from '../../api/kinds/behaviors.ts';
+import { defaultFeatures } from '../../api/testing/default-features.ts';
 import { must } from '../../base/assert.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { ResourceTable } from '../resources/served-resource.ts';
@@ -7,7 +7,7 @@ import { newMetaErrors, repeatedMetaErrors } from './validate-meta.ts';
 
 test('manager names in managedFields are validated like those of requests', () => {
   const configMaps = must(
-    new ResourceTable(behaviorOf, featuresOfVersion('1.36')).find('', 'v1', 'configmaps'),
+    new ResourceTable(behaviorOf, defaultFeatures).find('', 'v1', 'configmaps'),
     'config maps are served',
   );
   const named = (...managers: readonly string[]): readonly string[] =>
@@ -30,7 +30,7 @@ test.each([
   ['rbac.authorization.k8s.io', 'roles', 4],
 ])('an invalid label in an update of %s/%s is listed %i times', (group, resource, times) => {
   const served = must(
-    new ResourceTable(behaviorOf, featuresOfVersion('1.36')).find(group, 'v1', resource),
+    new ResourceTable(behaviorOf, defaultFeatures).find(group, 'v1', resource),
     'the resource is served',
   );
   const object = (labels: Record<string, string>): JsonObject => ({
@@ -49,7 +49,7 @@ test.each([
   ['', 'configmaps', 1],
 ])('a name with a space in %s/%s has %i errors', (group, resource, problems) => {
   const served = must(
-    new ResourceTable(behaviorOf, featuresOfVersion('1.36')).find(group, 'v1', resource),
+    new ResourceTable(behaviorOf, defaultFeatures).find(group, 'v1', resource),
     'the resource is served',
   );
   expect(newMetaErrors(served, { metadata: { name: 'A b', namespace: 'n' } })).toHaveLength(problems);
@@ -62,7 +62,7 @@ test.each([
   ['storage.k8s.io', 'storageclasses', 1],
 ])('a finalizer without a domain on %s/%s has %i errors', (group, resource, problems) => {
   const served = must(
-    new ResourceTable(behaviorOf, featuresOfVersion('1.36')).find(group, 'v1', resource),
+    new ResourceTable(behaviorOf, defaultFeatures).find(group, 'v1', resource),
     'the resource is served',
   );
   const object = {

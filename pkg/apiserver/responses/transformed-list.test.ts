@@ -1,4 +1,4 @@
-import { featuresOfVersion } from '../../api/features/features-of-version.ts';
+import { defaultFeatures } from '../../api/testing/default-features.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import type { ListResponse } from './exchange.ts';
@@ -10,7 +10,7 @@ import { StoredObject } from '../storage/stored-object.ts';
 import { columnDefinitions, partialMetadata, tableRows } from './table.ts';
 import { metadataSlices, tableSlices } from './transformed-list.ts';
 
-const table = new ResourceTable(behaviorOf, featuresOfVersion('1.36'));
+const table = new ResourceTable(behaviorOf, defaultFeatures);
 const served = (group: string, version: string, resource: string): ServedResource =>
   must(table.find(group, version, resource), resource);
 const text = (slices: Iterable<Buffer>): string => Buffer.concat([...slices]).toString();

@@ -141,7 +141,7 @@ describe('access reviews', () => {
     [
       'subjectaccessreviews',
       { user: 'zed' },
-      'spec.resourceAttributes: Invalid value: null: exactly one of nonResourceAttributes or resourceAttributes must be specified',
+      'spec: Invalid value: null: exactly one of nonResourceAttributes or resourceAttributes must be specified',
     ],
     [
       'subjectaccessreviews',

@@ -2,6 +2,7 @@ import { dropUnneeded } from '../../api/kinds/core/service-update.ts';
 import { VirtualClock } from '../../base/clock.ts';
 import { must } from '../../base/assert.ts';
 import type { JsonObject } from '../../base/json.ts';
+import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { silentLogger } from '../../base/log.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { storageResource } from '../contracts/stored-resources.ts';
@@ -13,7 +14,8 @@ import { AllocationRepair } from './repair.ts';
 import { ServiceHooks } from './service-hooks.ts';
 
 const real = { dryRun: false };
-const stored = (group: string, resource: string) => must(storageResource(group, resource, '1.36'), 'it is stored');
+const stored = (group: string, resource: string) =>
+  must(storageResource(group, resource, defaultKubernetesVersion), 'it is stored');
 
 function setUp(...ranges: readonly string[]) {
   const storage = new MemoryStorage();

@@ -1,6 +1,7 @@
 import { SystemClock, VirtualClock } from '../../base/clock.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { must } from '../../base/assert.ts';
+import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { storageResource } from '../contracts/stored-resources.ts';
 import { MemoryStorage } from '../storage/memory-storage.ts';
@@ -193,7 +194,7 @@ describe('ServiceHooks', () => {
   test('repair records missing allocations and releases leaked ones', async () => {
     const { hooks, ports, repair, storage } = setUp();
     const { object } = await hooks.beforeCreate(service('one', { type: 'NodePort' }), real);
-    const stored = must(storageResource('', 'services', '1.36'), 'services are stored');
+    const stored = must(storageResource('', 'services', defaultKubernetesVersion), 'services are stored');
     await storage.create(stored, { namespace: 'a', name: 'one' }, object);
     await ports.take([31000], 0, false);
     await repair.pass();

@@ -1,6 +1,7 @@
 import { must } from '../../base/assert.ts';
 import { VirtualClock } from '../../base/clock.ts';
 import type { JsonObject } from '../../base/json.ts';
+import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { silentLogger } from '../../base/log.ts';
 import { EtcdError } from '../../etcd/client/errors.ts';
 import type { EtcdClient } from '../../etcd/client/etcd-client.ts';
@@ -13,7 +14,7 @@ import type { Stored } from './storage.ts';
 import { StoredObject } from './stored-object.ts';
 import type { ValueCodec } from './value-codec.ts';
 
-const resource = must(storageResource('', 'configmaps', '1.36'), 'config maps are stored');
+const resource = must(storageResource('', 'configmaps', defaultKubernetesVersion), 'config maps are stored');
 const key = { namespace: 'n', name: 'a' };
 
 /** A single-key store that applies the first write and then loses the response. */

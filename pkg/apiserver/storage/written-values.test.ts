@@ -1,10 +1,11 @@
 import type { JsonObject } from '../../base/json.ts';
+import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { storageResource } from '../contracts/stored-resources.ts';
 import { must } from '../../base/assert.ts';
 import { createValueCodec } from './value-codec.ts';
 import { decodingWritesOnce } from './written-values.ts';
 
-const pods = must(storageResource('', 'pods', '1.36'), 'pods are stored');
+const pods = must(storageResource('', 'pods', defaultKubernetesVersion), 'pods are stored');
 const object = (name: string): JsonObject => ({ kind: 'Pod', apiVersion: 'v1', metadata: { name } });
 
 test('a written value is decoded for the first reader, and reused for the second', () => {

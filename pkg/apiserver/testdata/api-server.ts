@@ -1,7 +1,7 @@
 import { request, type RequestOptions } from 'node:https';
 import { readJson } from '../../api/decode/json-text.ts';
-import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import { behaviorsWith } from '../../api/kinds/behaviors.ts';
+import { defaultFeatures } from '../../api/testing/default-features.ts';
 import { keyPairErrors } from '../../base/crypto/key-pair.ts';
 import { SystemClock } from '../../base/clock.ts';
 import { readTextResponse, responseTo } from '../../base/http/client-response.ts';
@@ -79,7 +79,7 @@ export class TestServer {
     const server = await buildHttpsServer(
       {
         ...localConfig({ cert: serving.certPem, key: serving.keyPem }),
-        features: featuresOfVersion('1.36'),
+        features: defaultFeatures,
         advertiseAddress: '192.0.2.10',
         admission: { enabled: [], disabled: ['ServiceAccount'] },
         serviceRanges: ['10.96.0.0/16'],

@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { compile } from '../compile.ts';
 import { declareEnvironment } from '../environment.ts';
 import { CelError } from '../errors.ts';
@@ -45,14 +46,18 @@ describe('types of schemas', () => {
     [{ type: 'array', items: { 'x-kubernetes-preserve-unknown-fields': true } }, undefined],
     [{ type: 'array' }, undefined],
   ])('%j', (schema, name) => {
-    const type = celTypeOfSchema(schema, '1.36');
+    const type = celTypeOfSchema(schema, defaultKubernetesVersion);
     expect(type === undefined ? undefined : formatType(type)).toBe(name);
   });
 
   test('sizes come from the schema or from the limit of a request', () => {
-    expect(celTypeOfSchema({ type: 'string', maxLength: 10 }, '1.36')).toMatchObject({ maxSize: 40 });
-    expect(celTypeOfSchema({ type: 'string' }, '1.36')).toMatchObject({ maxSize: requestSizeMax - 2 });
-    expect(celTypeOfSchema({ type: 'string', enum: ['a', 'long'] }, '1.36')).toMatchObject({ maxSize: 4 });
+    expect(celTypeOfSchema({ type: 'string', maxLength: 10 }, defaultKubernetesVersion)).toMatchObject({ maxSize: 40 });
+    expect(celTypeOfSchema({ type: 'string' }, defaultKubernetesVersion)).toMatchObject({
+      maxSize: requestSizeMax - 2,
+    });
+    expect(celTypeOfSchema({ type: 'string', enum: ['a', 'long'] }, defaultKubernetesVersion)).toMatchObject({
+      maxSize: 4,
+    });
     expect(
       schemaTypeOf(
         {
@@ -62,7 +67,7 @@ describe('types of schemas', () => {
         },
         false,
         'object',
-        '1.36',
+        defaultKubernetesVersion,
       )?.minSerializedSize,
     ).toBe(12);
     expect(cardinalityMax(2)).toBe(1048576);
@@ -71,7 +76,12 @@ describe('types of schemas', () => {
   test('the root of a resource has its metadata fields', () => {
     const environment = declareEnvironment({
       variables: {
-        self: celTypeOfSchema({ type: 'object', properties: { spec: { type: 'object' } } }, '1.36', true) ?? stringType,
+        self:
+          celTypeOfSchema(
+            { type: 'object', properties: { spec: { type: 'object' } } },
+            defaultKubernetesVersion,
+            true,
+          ) ?? stringType,
       },
     });
     expect(formatType(compile('self.metadata.name + self.kind', environment).resultType)).toBe('string');
@@ -92,7 +102,7 @@ describe('values of schemas', () => {
       big: { type: 'number' },
     },
   };
-  const type = celTypeOfSchema(schema, '1.36') ?? stringType;
+  const type = celTypeOfSchema(schema, defaultKubernetesVersion) ?? stringType;
   const environment = declareEnvironment({ variables: { self: type, oldSelf: type } });
   const self = toCel(
     { 'a-b': 1, n: null, at: '2020-01-01T00:00:00Z', bytes: 'YQ==', hidden: 1, list: [{ x: 1 }], big: 2, extra: 'e' },

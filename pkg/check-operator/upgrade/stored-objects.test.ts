@@ -1,4 +1,5 @@
 import type { JsonObject } from '../../base/json.ts';
+import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { parseIgnoreRules } from '../state/fields.ts';
 import { stateOf } from '../testing/state-of.ts';
 import { invalidObjects } from './stored-objects.ts';
@@ -21,7 +22,9 @@ function problems(versions: readonly JsonObject[], { strategy = 'None', migrated
     spec: { group: 'example.com', names: { kind: 'App' }, versions, conversion: { strategy } },
   };
   const [before, after] = [stateOf([app({ size: 1 })]), stateOf([crd, migrated])];
-  return invalidObjects(before, after, parseIgnoreRules([]), '1.36').flatMap(({ details }) => details);
+  return invalidObjects(before, after, parseIgnoreRules([]), defaultKubernetesVersion).flatMap(
+    ({ details }) => details,
+  );
 }
 
 test.each([

@@ -1,4 +1,5 @@
 import { featuresOfVersion } from '../../api/features/features-of-version.ts';
+import { defaultFeatures } from '../../api/testing/default-features.ts';
 import { deviceTaintRulesIn, pods, resourceClaims, resourceSlices } from '../../client/resources.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { DeviceTaint, DeviceToleration, ResourceClaim, ResourceSlice } from '../../generated/types/resource-v1.ts';
@@ -7,7 +8,7 @@ import { kinds } from '../../generated/schema.ts';
 import { type ControllerRig, withFeatures, withRig } from '../testing/rig.ts';
 import { deviceTaintEvictionController } from './device-taint-eviction-controller.ts';
 
-const deviceTaintRules = deviceTaintRulesIn(featuresOfVersion('1.36'));
+const deviceTaintRules = deviceTaintRulesIn(defaultFeatures);
 const driver = 'gpu.com';
 const out: DeviceTaint = { key: 'out', effect: 'NoExecute' };
 

@@ -1,5 +1,5 @@
-import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import { formatTime } from '../../api/meta/time.ts';
+import { defaultFeatures } from '../../api/testing/default-features.ts';
 import { jobs, pods } from '../../client/resources.ts';
 import type { Job } from '../../generated/types/batch-v1.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
@@ -196,36 +196,36 @@ test('pod failure policy: a failure is ignored, counted, or fails the job', () =
     podReplacementPolicy: 'Failed',
   });
   const nowMs = Date.UTC(2021, 0, 1);
-  expect(planJob(job, [ended('a', 'Failed', { exitCode: 3 })], nowMs, featuresOfVersion('1.36'))).toMatchObject({
+  expect(planJob(job, [ended('a', 'Failed', { exitCode: 3 })], nowMs, defaultFeatures)).toMatchObject({
     create: [undefined],
     status: { uncountedTerminatedPods: {} },
   });
-  expect(planJob(job, [ended('a', 'Failed', { exitCode: 4 })], nowMs, featuresOfVersion('1.36'))).toMatchObject({
+  expect(planJob(job, [ended('a', 'Failed', { exitCode: 4 })], nowMs, defaultFeatures)).toMatchObject({
     create: [undefined],
     status: { uncountedTerminatedPods: { failed: ['a'] } },
   });
-  expect(
-    planJob(job, [ended('a', 'Failed', { exitCode: 7 })], nowMs, featuresOfVersion('1.36')).status.conditions,
-  ).toMatchObject([
-    {
-      type: 'FailureTarget',
-      reason: 'PodFailurePolicy',
-      message: 'Container c for pod x/a failed with exit code 7 matching FailJob rule at index 1',
-    },
-  ]);
+  expect(planJob(job, [ended('a', 'Failed', { exitCode: 7 })], nowMs, defaultFeatures).status.conditions).toMatchObject(
+    [
+      {
+        type: 'FailureTarget',
+        reason: 'PodFailurePolicy',
+        message: 'Container c for pod x/a failed with exit code 7 matching FailJob rule at index 1',
+      },
+    ],
+  );
 });
 
 test('back-off limit per index: the last failed pod is kept until its replacement exists, which takes over the count', () => {
   const job = work({ completionMode: 'Indexed', completions: 2, parallelism: 2, backoffLimitPerIndex: 1 });
   const nowMs = Date.UTC(2021, 0, 1);
-  const fresh = planJob(job, [], nowMs, featuresOfVersion('1.36'));
+  const fresh = planJob(job, [], nowMs, defaultFeatures);
   expect(fresh).toMatchObject({ create: [0, 1], status: { failedIndexes: '' } });
   expect(fresh.annotations.get(1)).toEqual({ 'batch.kubernetes.io/job-index-failure-count': '0' });
   const again = planJob(
     job,
     [ended('a', 'Failed', { index: 0 }), ended('b', 'Succeeded', { index: 1 })],
     nowMs,
-    featuresOfVersion('1.36'),
+    defaultFeatures,
   );
   expect(again).toMatchObject({
     create: [0],
@@ -240,7 +240,7 @@ test('back-off limit per index: the last failed pod is kept until its replacemen
       ended('b', 'Succeeded', { index: 1 }),
     ],
     nowMs,
-    featuresOfVersion('1.36'),
+    defaultFeatures,
   );
   expect(lost.status).toMatchObject({
     failedIndexes: '0',
@@ -256,7 +256,7 @@ test('a success policy ends the job early; pods that still run count as failed o
     completions: 3,
     successPolicy: { rules: [{ succeededIndexes: '0' }] },
   });
-  const plan = planJob(job, [ended('a', 'Succeeded', { index: 0 }), running], 0, featuresOfVersion('1.36'));
+  const plan = planJob(job, [ended('a', 'Succeeded', { index: 0 }), running], 0, defaultFeatures);
   expect(plan).toMatchObject({
     end: [{ metadata: { name: 'r' } }],
     remove: [],
@@ -270,7 +270,7 @@ test('a success policy ends the job early; pods that still run count as failed o
     { ...work({ activeDeadlineSeconds: 1 }), status: { startTime: '2019-12-31T23:59:00Z' } },
     [running],
     Date.UTC(2020, 0, 1),
-    featuresOfVersion('1.36'),
+    defaultFeatures,
   );
   expect(late).toMatchObject({
     end: [{ metadata: { name: 'r' } }],
@@ -290,12 +290,12 @@ test('deadlines and back-off determine the requeue delay', () => {
       ],
     },
   } as unknown as Pod;
-  expect(planJob(work({}), [failed], nowMs, featuresOfVersion('1.36'))).toMatchObject({
+  expect(planJob(work({}), [failed], nowMs, defaultFeatures)).toMatchObject({
     create: [],
     requeueAfterMs: 5000,
     status: { uncountedTerminatedPods: { failed: ['u'] } },
   });
-  expect(planJob(work({ activeDeadlineSeconds: 60 }), [], nowMs, featuresOfVersion('1.36'))).toMatchObject({
+  expect(planJob(work({ activeDeadlineSeconds: 60 }), [], nowMs, defaultFeatures)).toMatchObject({
     create: [undefined],
     requeueAfterMs: 60_000,
   });
@@ -304,7 +304,7 @@ test('deadlines and back-off determine the requeue delay', () => {
       { ...work({ activeDeadlineSeconds: 60 }), status: { startTime: '2019-12-31T23:59:00Z' } },
       [],
       nowMs,
-      featuresOfVersion('1.36'),
+      defaultFeatures,
     ).status.conditions?.map(({ type }) => type),
   ).toEqual(['FailureTarget', 'Failed']);
 });
@@ -336,12 +336,7 @@ test('lowering parallelism deletes the pods with the least progress', () => {
       },
     }) as unknown as Pod;
   const pods = [running('old', '2020-01-01T00:00:01Z'), running('new', '2020-01-01T08:00:00Z'), running('unready')];
-  const { remove } = planJob(
-    work({ completions: 9, parallelism: 1 }),
-    pods,
-    Date.UTC(2020, 0, 2),
-    featuresOfVersion('1.36'),
-  );
+  const { remove } = planJob(work({ completions: 9, parallelism: 1 }), pods, Date.UTC(2020, 0, 2), defaultFeatures);
   expect(remove.map(({ metadata }) => metadata.name)).toEqual(['unready', 'new']);
 });
 

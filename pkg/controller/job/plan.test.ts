@@ -1,4 +1,4 @@
-import { featuresOfVersion } from '../../api/features/features-of-version.ts';
+import { defaultFeatures } from '../../api/testing/default-features.ts';
 import type { Job } from '../../generated/types/batch-v1.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { planJob } from './plan.ts';
@@ -11,7 +11,7 @@ test('at most 500 pods are uncounted at a time, and the others are counted later
   });
   const syncs = [];
   for (let sync = 0; sync < 3; sync++) {
-    const { status, release, create } = planJob(job, pods, 0, featuresOfVersion('1.36'));
+    const { status, release, create } = planJob(job, pods, 0, defaultFeatures);
     syncs.push([status.uncountedTerminatedPods?.succeeded?.length ?? 0, status.succeeded, create.length]);
     job = { ...job, status };
     pods = pods.filter((pod) => !release.includes(pod));

@@ -1,4 +1,5 @@
 import { featuresOfVersion } from '../../api/features/features-of-version.ts';
+import { defaultFeatures } from '../../api/testing/default-features.ts';
 import { SystemClock } from '../../base/clock.ts';
 import { runServices } from '../../base/lifecycle.ts';
 import { FaultyRun } from '../../base/testing/faulty-run.ts';
@@ -289,7 +290,7 @@ test('conflicts neither repeat the NodeNotReady event nor prevent other pods fro
     reader: client,
     informers,
     recorder,
-    features: featuresOfVersion('1.36'),
+    features: defaultFeatures,
     tuning: defaultTuning,
   });
   server.seed(nodes, node('n', 'True'));

@@ -1,4 +1,5 @@
 import { featuresOfVersion } from '../../api/features/features-of-version.ts';
+import { defaultFeatures } from '../../api/testing/default-features.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { ClientError } from '../../client/client-error.ts';
 import { deployments as deploymentResource } from '../../client/resources.ts';
@@ -87,14 +88,14 @@ test('errors when no replica count can be computed', () => {
 });
 
 test('an autoscaler with a missing or ambiguous selector', () => {
-  const selectors = new PodSelectors(featuresOfVersion('1.36'));
+  const selectors = new PodSelectors(defaultFeatures);
   const all = [pod('a')];
   expect(selectors.select('shop/one', '', all)).toMatchObject({ event: 'SelectorRequired' });
   expect(selectors.select('shop/one', 'app=web', all)).toEqual(all);
   expect(selectors.select('other/two', 'app=web', all)).toEqual(all);
   expect(selectors.select('shop/two', 'app', all)).toMatchObject({
     event: 'AmbiguousSelector',
-    message: 'pods by selector app are controlled by multiple HPAs: [shop/one shop/two]',
+    message: 'pods by selector app are controlled by more than one HPA (e.g. [shop/one shop/two])',
   });
   selectors.forget('shop/one');
   expect(selectors.select('shop/two', 'app', all)).toEqual(all);
@@ -163,7 +164,7 @@ describe('custom and external metrics', () => {
       },
     }) as unknown as ApiClient;
   const query = {
-    features: featuresOfVersion('1.36'),
+    features: defaultFeatures,
     ...usual,
     namespace: 'shop',
     current: 2,

@@ -1,5 +1,5 @@
-import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import { inScope } from '../../api/kinds/core/quota-usage.ts';
+import { defaultFeatures } from '../../api/testing/default-features.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { configMaps, deployments, pods, replicaSets, resourceQuotas } from '../../client/resources.ts';
 import type { Deployment, ReplicaSet } from '../../generated/types/apps-v1.ts';
@@ -194,7 +194,7 @@ test('devices are counted under their extended resource names, once per requesti
       { group: '', plural: 'pods', objects: [pod] },
       { group: 'resource.k8s.io', plural: 'resourceclaims', objects: claims },
     ],
-    { classes: classes as unknown as readonly DeviceClass[], features: featuresOfVersion('1.36') },
+    { classes: classes as unknown as readonly DeviceClass[], features: defaultFeatures },
   );
   expect(used).toEqual(Object.fromEntries(names.map((name) => [name, '5'])));
 });
@@ -205,7 +205,7 @@ test('a pod past its deletion grace period is not counted', () => {
   const used = (time: string): unknown =>
     quotaStatus(quota('q', { pods: '3', 'count/pods': '3' }), collections, {
       nowMs: Date.parse(time),
-      features: featuresOfVersion('1.36'),
+      features: defaultFeatures,
     }).used;
   expect(used('2030-01-01T00:01:00Z')).toEqual({ pods: '1', 'count/pods': '1' });
   expect(used('2030-01-01T00:01:01Z')).toEqual({ pods: '0', 'count/pods': '1' });
@@ -221,8 +221,7 @@ test('a PVC is counted in whole bytes, by its allocated size if that is larger',
       status: { allocatedResources: allocated === undefined ? {} : { storage: allocated } },
     };
     const collections = [{ group: '', plural: 'persistentvolumeclaims', objects: [claim] }];
-    return quotaStatus(quota('q', { 'requests.storage': '1Ti' }), collections, { features: featuresOfVersion('1.36') })
-      .used;
+    return quotaStatus(quota('q', { 'requests.storage': '1Ti' }), collections, { features: defaultFeatures }).used;
   };
   expect(used('107374182400m')).toEqual({ 'requests.storage': '107374183' });
   expect(used('10Gi', '100Gi')).toEqual({ 'requests.storage': '100Gi' });
@@ -238,10 +237,10 @@ test('a scope restricts a quota to matching pods', () => {
   ];
   expect(
     quotaStatus(quota('q', { pods: '3' }, { scopes: ['BestEffort'] }), collections, {
-      features: featuresOfVersion('1.36'),
+      features: defaultFeatures,
     }).used,
   ).toEqual({ pods: '1' });
-  expect(quotaStatus(quota('q', { pods: '3' }), collections, { features: featuresOfVersion('1.36') }).used).toEqual({
+  expect(quotaStatus(quota('q', { pods: '3' }), collections, { features: defaultFeatures }).used).toEqual({
     pods: '2',
   });
 });

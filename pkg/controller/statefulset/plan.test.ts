@@ -1,4 +1,5 @@
 import { featuresOfVersion } from '../../api/features/features-of-version.ts';
+import { defaultFeatures } from '../../api/testing/default-features.ts';
 import { instruments } from '../../base/metrics/instruments.ts';
 import type { StatefulSet } from '../../generated/types/apps-v1.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
@@ -43,7 +44,7 @@ function view(pods: string, spec: object = {}): StatefulView {
     currentRevision: 'old',
     updateRevision: spec === unchanged ? 'old' : 'new',
     nowMs: 0,
-    features: featuresOfVersion('1.36'),
+    features: defaultFeatures,
   };
 }
 const unchanged = {};
@@ -85,7 +86,7 @@ describe('next steps of a StatefulSet', () => {
       'parallel: creates and deletes all at once, ready or not',
       '0! 4! 5~',
       { ...parallel },
-      '+1 new, +2 new, delete ss-4',
+      '+1 new, +2 new, delete ss-4, delete ss-0',
     ],
     [
       'parallel: updates one pod at a time, also while scaling down',
@@ -110,8 +111,9 @@ describe('next steps of a StatefulSet', () => {
   });
 });
 
-test('an update is complete when all pods are updated and ready; with OnDelete the current revision does not change', () => {
-  const revision = (spec: object): string | undefined => statefulStatus(view('0+ 1+ 2+', spec), []).currentRevision;
+test('an update is complete when all pods are updated and ready; with OnDelete, 1.36 keeps the current revision', () => {
+  const revision = (spec: object): string | undefined =>
+    statefulStatus({ ...view('0+ 1+ 2+', spec), features: featuresOfVersion('1.36') }, []).currentRevision;
   expect([
     revision({}),
     revision({ updateStrategy: { type: 'OnDelete' } }),
@@ -160,7 +162,7 @@ describe('in 1.37', () => {
   });
 
   test('maxUnavailable has no effect without the feature gate', () => {
-    expect(steps(view('0 1 2 3 4', rolling(2)))).toBe('delete ss-4');
+    expect(steps({ ...view('0 1 2 3 4', rolling(2)), features: featuresOfVersion('1.36') })).toBe('delete ss-4');
   });
 
   test('an update with OnDelete completes when all pods are new', () => {

@@ -1,5 +1,5 @@
-import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import type { Features } from '../../api/features/features.ts';
+import { defaultFeatures } from '../../api/testing/default-features.ts';
 import { SystemClock } from '../../base/clock.ts';
 import { type Runnable, runServices } from '../../base/lifecycle.ts';
 import { silentLogger } from '../../base/log.ts';
@@ -40,7 +40,7 @@ export class ControllerRig {
       client,
       reader: client,
       informers,
-      features: featuresOfVersion('1.36'),
+      features: defaultFeatures,
       tuning: defaultTuning,
       recorder: recordersOf(client, deps),
     };

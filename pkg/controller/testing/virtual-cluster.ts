@@ -1,5 +1,5 @@
-import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import type { Features } from '../../api/features/features.ts';
+import { defaultFeatures } from '../../api/testing/default-features.ts';
 import { FaultyRun } from '../../base/testing/faulty-run.ts';
 import { MemoryCluster } from '../../client/testing/idempotence/memory-cluster.ts';
 import type { Step } from '../../client/testing/idempotence/steps.ts';
@@ -22,12 +22,7 @@ interface Script {
 export async function runScript(name: string, script: Script): Promise<MemoryCluster> {
   const trial = usualTrials[name];
   if (trial === undefined) throw new Error(`${name} has no trial`);
-  const {
-    steps = {},
-    seconds = 30,
-    others = trial.others ?? (() => undefined),
-    features = featuresOfVersion('1.36'),
-  } = script;
+  const { steps = {}, seconds = 30, others = trial.others ?? (() => undefined), features = defaultFeatures } = script;
   const cluster = new MemoryCluster(trial.customKinds);
   await trial.start(cluster);
   for (const [second, step] of Object.entries(steps)) {

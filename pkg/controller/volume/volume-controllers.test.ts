@@ -393,7 +393,7 @@ test('in 1.37, a bound claim reports whether a pod that has not terminated refer
 });
 
 test('in 1.36, a bound claim has no Unused condition', async () => {
-  await withRig([claimProtectionController], async (rig) => {
+  await withRig([withFeatures(featuresOfVersion('1.36'), claimProtectionController)], async (rig) => {
     const find = () => rig.server.get(persistentVolumeClaims, 'ns/data');
     rig.server.seed(persistentVolumeClaims, { ...claim('data', '1Gi'), status: { phase: 'Bound' } });
     await rig.until('the finalizer', () => find()?.metadata.finalizers !== undefined);

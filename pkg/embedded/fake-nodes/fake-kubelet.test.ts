@@ -1,6 +1,7 @@
 import { PassThrough } from 'node:stream';
 import { CoreV1Api, Exec, KubeConfig, type V1Status } from '@kubernetes/client-node';
 import { SystemClock, VirtualClock } from '../../base/clock.ts';
+import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { silentLogger } from '../../base/log.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { readOrUndefined } from '../../client/client-error.ts';
@@ -51,9 +52,11 @@ test('a Lease is renewed by an update, and comes back after its deletion', async
   const deps = { clock: new SystemClock(), random: new SeededRandom(1), logger: silentLogger };
   const client = connectClient(parseKubeconfig(controlPlane.kubeconfig, { file: 'embedded' }), deps);
   const [clock, stop] = [new VirtualClock(), new AbortController()];
-  const running = new FakeKubelet(client, { register: numberedNodes(1), version: '1.36' }, { ...deps, clock }).run(
-    stop.signal,
-  );
+  const running = new FakeKubelet(
+    client,
+    { register: numberedNodes(1), version: defaultKubernetesVersion },
+    { ...deps, clock },
+  ).run(stop.signal);
   const key = { namespace: 'kube-node-lease', name: 'node-1' };
   const isWrittenBy = (operation: string) => async () => {
     clock.advance(10_000);

@@ -1,4 +1,4 @@
-import { featuresOfVersion } from '../../api/features/features-of-version.ts';
+import { defaultFeatures } from '../../api/testing/default-features.ts';
 import { SystemClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
 import { SeededRandom } from '../../base/random.ts';
@@ -90,7 +90,7 @@ describe('pod status', () => {
       statuses.set(pod, statusWith(ip));
       await statuses.flush(pod.metadata.uid ?? '');
       expect(live().status).toMatchObject({ podIP: ip, podIPs: [{ ip }] });
-      expect(validatePodStatus(live(), before, featuresOfVersion('1.36'))).toEqual([]);
+      expect(validatePodStatus(live(), before, defaultFeatures)).toEqual([]);
     }
   });
 

@@ -1,5 +1,5 @@
 import { tmpdir } from 'node:os';
-import { featuresOfVersion } from '../../api/features/features-of-version.ts';
+import { defaultFeatures } from '../../api/testing/default-features.ts';
 import { linux, testWith } from '../../base/testing/host-features.ts';
 import { readHostInfo } from './host-info.ts';
 
@@ -10,7 +10,7 @@ jest.mock('node:os', () => {
 });
 
 testWith(linux)("a node's status has no value of the host that built its startup snapshot", () => {
-  const { info } = readHostInfo(tmpdir(), { nodeName: 'w1' }, featuresOfVersion('1.36'));
+  const { info } = readHostInfo(tmpdir(), { nodeName: 'w1' }, defaultFeatures);
   expect(JSON.stringify(info)).not.toContain('of the build host');
   const { release, type } = jest.requireActual<{ release(): string; type(): string }>('node:os');
   // Other systems run the tests, but no node.

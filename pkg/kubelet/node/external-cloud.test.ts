@@ -1,4 +1,5 @@
 import { VirtualClock } from '../../base/clock.ts';
+import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { silentLogger } from '../../base/log.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { nodes } from '../../client/resources.ts';
@@ -36,7 +37,7 @@ async function register(provider: string, nodeIps: readonly string[]): Promise<N
   const agent = new NodeAgent({
     clock: deps.clock,
     logger: deps.logger,
-    settings: settingsFrom({}, '1.36'),
+    settings: settingsFrom({}, defaultKubernetesVersion),
     hostInfo: { cpuMilli: 1000, memoryBytes: 2 ** 30, diskBytes: 2 ** 30, info },
     identity: { ...identity, externalCloud: externalCloud(provider, nodeIps) },
     addresses: [own.address],

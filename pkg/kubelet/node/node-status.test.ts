@@ -1,6 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { settingsFrom } from '../settings/config.ts';
 import { containerResources } from '../pod/resources.ts';
 import { hugePages, type HostInfo } from '../host/host-info.ts';
@@ -14,14 +15,16 @@ test('allocatable excludes reservations and hard eviction thresholds', () => {
       kubeReserved: { cpu: '500m', memory: '1Gi', 'ephemeral-storage': '8Gi' },
       evictionHard: { 'memory.available': '12.5%', 'nodefs.available': '25%' },
     },
-    '1.36',
+    defaultKubernetesVersion,
   );
   expect(nodeResources(settings, hostInfo).allocatable).toMatchObject({
     cpu: '3500m',
     memory: `${6 * 2 ** 20}Ki`,
     'ephemeral-storage': String(2 ** 37 - 2 ** 35 - 2 ** 33),
   });
-  expect(nodeResources(settingsFrom({}, '1.36'), hostInfo).allocatable['memory']).toBe(`${2 ** 23 - 100 * 1024}Ki`);
+  expect(nodeResources(settingsFrom({}, defaultKubernetesVersion), hostInfo).allocatable['memory']).toBe(
+    `${2 ** 23 - 100 * 1024}Ki`,
+  );
 });
 
 test('huge pages are reported as a resource and subtracted from memory', () => {
@@ -32,7 +35,7 @@ test('huge pages are reported as a resource and subtracted from memory', () => {
   }
   const pages = hugePages(directory);
   rmSync(directory, { recursive: true });
-  const settings = settingsFrom({ evictionHard: {} }, '1.36');
+  const settings = settingsFrom({ evictionHard: {} }, defaultKubernetesVersion);
   const { capacity, allocatable } = nodeResources(settings, { ...hostInfo, hugePages: pages });
   expect([capacity['hugepages-2Mi'], capacity['hugepages-1Gi']]).toEqual(['1Gi', '0']);
   expect([capacity['memory'], allocatable['memory']]).toEqual([`${8 * 2 ** 20}Ki`, `${7 * 2 ** 20}Ki`]);
@@ -52,5 +55,5 @@ test.each([
   [{ podsPerCore: 10, maxPods: 20 }, '20'],
   [{ podsPerCore: 0 }, '110'],
 ])('%j: pod capacity is %s', (source, pods) =>
-  expect(nodeResources(settingsFrom(source, '1.36'), hostInfo).capacity['pods']).toBe(pods),
+  expect(nodeResources(settingsFrom(source, defaultKubernetesVersion), hostInfo).capacity['pods']).toBe(pods),
 );

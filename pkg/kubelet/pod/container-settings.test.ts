@@ -1,4 +1,4 @@
-import { featuresOfVersion } from '../../api/features/features-of-version.ts';
+import { defaultFeatures } from '../../api/testing/default-features.ts';
 import type { Container, Pod, Service } from '../../generated/types/core-v1.ts';
 import { shortages } from './admission.ts';
 import { parseResolvConf, podDns, podHostname } from './dns.ts';
@@ -159,7 +159,7 @@ describe('resources', () => {
     expect(
       hasStorageLimits(
         pod({ initContainers: [{ name: 'i', resources: { limits: { 'ephemeral-storage': '1Mi' } } }] }),
-        featuresOfVersion('1.36'),
+        defaultFeatures,
       ),
     ).toBe(true);
   });

@@ -90,6 +90,8 @@ test('every pod field is handled by the kubelet or listed with its component', (
 
 test('unsupported volumes, sources and values are reported in pod events', async () => {
   const rig = new KubeletRig();
+  // Later versions support every projected source.
+  rig.version = '1.36';
   await rig.start();
   for (const kind of refusedVolumes)
     rig.run(kind.toLowerCase(), { volumes: [{ name: 'v', [kind]: {} } as unknown as Volume] });

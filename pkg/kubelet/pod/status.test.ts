@@ -1,3 +1,4 @@
+import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import type { Pod, PodStatus } from '../../generated/types/core-v1.ts';
 import { podStatus, type StatusInputs } from './status.ts';
 import { emptyRuntimeState, type PodRuntimeState, type RuntimeContainer } from './runtime-state.ts';
@@ -60,7 +61,7 @@ function state(containers: readonly RuntimeContainer[], ready = true): PodRuntim
 function status(over: Partial<StatusInputs>): PodStatus {
   return podStatus({
     pod,
-    version: '1.36',
+    version: defaultKubernetesVersion,
     state: emptyRuntimeState('u', 'p', 'default'),
     previous: undefined,
     waiting: new Map(),

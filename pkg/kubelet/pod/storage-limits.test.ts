@@ -1,5 +1,6 @@
 import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import { Features } from '../../api/features/features.ts';
+import { defaultFeatures } from '../../api/testing/default-features.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { exceededStorage, hasStorageLimits } from './storage-limits.ts';
 
@@ -38,28 +39,28 @@ test('sizeLimit is checked for disk volumes; the kernel enforces it for memory v
       { name: 'free', emptyDir: {} },
     ],
   });
-  expect(exceededStorage(sized, use({ e: 5 * 2 ** 20, free: 2 ** 40 }), featuresOfVersion('1.36'))).toBeUndefined();
-  expect(exceededStorage(sized, use({ e: 5 * 2 ** 20 + 1 }), featuresOfVersion('1.36'))?.message).toBe(
+  expect(exceededStorage(sized, use({ e: 5 * 2 ** 20, free: 2 ** 40 }), defaultFeatures)).toBeUndefined();
+  expect(exceededStorage(sized, use({ e: 5 * 2 ** 20 + 1 }), defaultFeatures)?.message).toBe(
     'Usage of EmptyDir volume "e" exceeds the limit "5Mi". ',
   );
   expect([
-    hasStorageLimits(sized, featuresOfVersion('1.36')),
-    hasStorageLimits(pod({ volumes: [{ name: 'free', emptyDir: {} }] }), featuresOfVersion('1.36')),
+    hasStorageLimits(sized, defaultFeatures),
+    hasStorageLimits(pod({ volumes: [{ name: 'free', emptyDir: {} }] }), defaultFeatures),
   ]).toEqual([true, false]);
 });
 
 test('limits are checked for each container, and their sum for the pod', () => {
   const both = pod({ containers: [limited('a', '1Mi'), limited('b', '3Mi')], volumes: [{ name: 'e', emptyDir: {} }] });
-  expect(hasStorageLimits(both, featuresOfVersion('1.36'))).toBe(true);
-  expect(exceededStorage(both, use({}, { a: 2 ** 20, b: 3 * 2 ** 20 }), featuresOfVersion('1.36'))).toBeUndefined();
-  expect(exceededStorage(both, use({}, { a: 2 ** 20 + 1, b: 0 }), featuresOfVersion('1.36'))?.message).toBe(
+  expect(hasStorageLimits(both, defaultFeatures)).toBe(true);
+  expect(exceededStorage(both, use({}, { a: 2 ** 20, b: 3 * 2 ** 20 }), defaultFeatures)).toBeUndefined();
+  expect(exceededStorage(both, use({}, { a: 2 ** 20 + 1, b: 0 }), defaultFeatures)?.message).toBe(
     'Container a exceeded its local ephemeral storage limit "1Mi". ',
   );
   const [written, logged] = [new Map([['a', 2 ** 21]]), new Map([['a', 1]])];
   expect(
-    exceededStorage(both, { volumes: new Map(), containers: written, ofContainers: logged }, featuresOfVersion('1.36')),
+    exceededStorage(both, { volumes: new Map(), containers: written, ofContainers: logged }, defaultFeatures),
   ).toBeUndefined();
-  expect(exceededStorage(both, use({ e: 2 ** 21 }, { a: 1, b: 2 ** 21 }), featuresOfVersion('1.36'))?.message).toBe(
+  expect(exceededStorage(both, use({ e: 2 ** 21 }, { a: 1, b: 2 ** 21 }), defaultFeatures)?.message).toBe(
     'Pod ephemeral local storage usage exceeds the total limit of containers 4Mi. ',
   );
 });

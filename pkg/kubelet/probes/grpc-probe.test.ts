@@ -1,5 +1,6 @@
 import { createSecureServer, createServer, type Http2Server } from 'node:http2';
 import type { AddressInfo } from 'node:net';
+import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { freePort } from '../../base/testing/free-ports.ts';
 import { createCa } from '../../pki/certificates.ts';
 import { grpcProbe } from './grpc-probe.ts';
@@ -34,7 +35,7 @@ afterAll(async () => {
 });
 
 const probe = async (service: string): Promise<unknown> =>
-  grpcProbe('127.0.0.1', (server.address() as AddressInfo).port, service, 5000, '1.36');
+  grpcProbe('127.0.0.1', (server.address() as AddressInfo).port, service, 5000, defaultKubernetesVersion);
 
 test('healthy, unhealthy, and no health service', async () => {
   expect(await probe('')).toEqual({ outcome: 'success', output: 'service healthy' });
@@ -52,7 +53,7 @@ test('healthy, unhealthy, and no health service', async () => {
 });
 
 test('without a server the error contains the address and nothing that varies between probes', async () => {
-  expect(await grpcProbe('127.0.0.1', 1, '', 50, '1.36')).toEqual({
+  expect(await grpcProbe('127.0.0.1', 1, '', 50, defaultKubernetesVersion)).toEqual({
     outcome: 'failure',
     output: 'timeout: failed to connect service "127.0.0.1:1" within 0.05s: context deadline exceeded',
   });
@@ -62,14 +63,14 @@ test('failed probes do not delay the first successful one', async () => {
   const late = createServer();
   const port = await freePort();
   for (let i = 0; i < 3; i++)
-    expect(await grpcProbe('127.0.0.1', port, '', 30, '1.36')).toMatchObject({ outcome: 'failure' });
+    expect(await grpcProbe('127.0.0.1', port, '', 30, defaultKubernetesVersion)).toMatchObject({ outcome: 'failure' });
   const [response] = server.listeners('stream') as ((...args: readonly unknown[]) => void)[];
   late.on('stream', (...args) => response?.(...args));
   late.on('session', (session) => open.add(session));
   await new Promise<void>((resolve) => {
     late.listen(port, '127.0.0.1', resolve);
   });
-  expect(await grpcProbe('127.0.0.1', port, '', 700, '1.36')).toEqual({
+  expect(await grpcProbe('127.0.0.1', port, '', 700, defaultKubernetesVersion)).toEqual({
     outcome: 'success',
     output: 'service healthy',
   });

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createSecureServer, createServer as createHttp2Server } from 'node:http2';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { VirtualClock } from '../../base/clock.ts';
+import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import type { HTTPGetAction } from '../../generated/types/core-v1.ts';
 import { createCa } from '../../pki/certificates.ts';
 import { runHook } from '../runtime/hooks.ts';
@@ -9,7 +10,11 @@ import type { ProbeResult } from './http-probe.ts';
 import { runProbe } from './run-probe.ts';
 
 const clock = new VirtualClock();
-const deps = { clock, cri: { execSync: () => Promise.reject(new Error('not used')) }, version: '1.36' as const };
+const deps = {
+  clock,
+  cri: { execSync: () => Promise.reject(new Error('not used')) },
+  version: defaultKubernetesVersion,
+};
 const target = { containerId: 'c', container: { name: 'c' }, podIp: '127.0.0.1' };
 let server: Server;
 let requests: string[];
@@ -35,7 +40,7 @@ function serve(...responses: readonly (string | (() => string))[]): Promise<numb
 
 const probe = (httpGet: HTTPGetAction): Promise<ProbeResult> => runProbe(deps, { httpGet }, target);
 const hook = (httpGet: HTTPGetAction): Promise<void> =>
-  runHook({ ...deps, stopping: new AbortController().signal, version: '1.36' }, { httpGet }, target);
+  runHook({ ...deps, stopping: new AbortController().signal, version: defaultKubernetesVersion }, { httpGet }, target);
 const ok = 'HTTP/1.1 200 OK\r\n';
 const redirect = (location: string): string => `HTTP/1.1 302 Found\r\nLocation: ${location}\r\n\r\n`;
 

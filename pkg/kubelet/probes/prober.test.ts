@@ -1,4 +1,5 @@
 import { VirtualClock } from '../../base/clock.ts';
+import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { advanceSeconds } from '../../client/testing/virtual-time.ts';
 import type { ExecResult } from '../../cri/client/messages.ts';
@@ -34,7 +35,8 @@ class Rig {
       return Promise.resolve({ exitCode, stdout: Buffer.from('no'), stderr: Buffer.alloc(0) });
     };
     this.prober = new Prober({
-      runProbe: (probe, target) => runProbe({ cri: { execSync }, clock: this.clock, version: '1.36' }, probe, target),
+      runProbe: (probe, target) =>
+        runProbe({ cri: { execSync }, clock: this.clock, version: defaultKubernetesVersion }, probe, target),
       clock: this.clock,
       random: new SeededRandom(1),
       events,

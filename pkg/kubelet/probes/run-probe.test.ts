@@ -1,6 +1,7 @@
 import { createServer as createWebServer } from 'node:http';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { SystemClock } from '../../base/clock.ts';
+import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { linux, testWith } from '../../base/testing/host-features.ts';
 import { CriError } from '../../cri/client/cri-error.ts';
 import { dialError } from './http-get.ts';
@@ -13,7 +14,7 @@ test('a command that cannot be started gives an unknown result; a timeout is a f
   const failing = (error: CriError): ProbeDeps => ({
     clock,
     cri: { execSync: async () => Promise.reject(error) },
-    version: '1.36',
+    version: defaultKubernetesVersion,
   });
   const probe = { exec: { command: ['no-such-program'] } };
   const target = { containerId: 'c', container: { name: 'c' }, podIp: '' };
@@ -50,9 +51,13 @@ test.each(['http', 'https'])('%s: distinguishes a timeout from a closed connecti
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const url = `${scheme}://127.0.0.1:${(server.address() as AddressInfo).port}/`;
   try {
-    expect((await httpProbe(url, undefined, 100, clock, '1.36')).output).toContain('context deadline exceeded');
+    expect((await httpProbe(url, undefined, 100, clock, defaultKubernetesVersion)).output).toContain(
+      'context deadline exceeded',
+    );
     hangsUp = true;
-    expect((await httpProbe(url, undefined, 10_000, clock, '1.36')).output).toContain('connection reset by peer');
+    expect((await httpProbe(url, undefined, 10_000, clock, defaultKubernetesVersion)).output).toContain(
+      'connection reset by peer',
+    );
   } finally {
     for (const socket of sockets) socket.destroy();
     await new Promise((resolve) => server.close(resolve));
@@ -67,7 +72,7 @@ testWith(linux)('an empty host means the pod IP, and an invalid host gives an un
   const deps = {
     cri: { execSync: async () => Promise.reject(new Error('not used')) },
     clock,
-    version: '1.36' as const,
+    version: defaultKubernetesVersion,
   };
   try {
     expect(await runProbe(deps, { httpGet: { host: '', port }, timeoutSeconds: 60 }, target)).toEqual({
@@ -92,7 +97,7 @@ test('an endless response is judged by its status and first 10 KiB', async () =>
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   try {
     const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
-    expect(await httpProbe(url, undefined, 10_000, clock, '1.36')).toEqual({
+    expect(await httpProbe(url, undefined, 10_000, clock, defaultKubernetesVersion)).toEqual({
       outcome: 'success',
       output: 'x'.repeat(10_240),
     });

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { sleep, VirtualClock } from '../../base/clock.ts';
+import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { advanceSeconds } from '../../client/testing/virtual-time.ts';
 import { silentLogger } from '../../base/log.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
@@ -45,7 +46,7 @@ function setUp(
     sendSignal: (to, signal) => {
       calls.push(`signal ${signal} to ${to}`);
     },
-    version: '1.36',
+    version: defaultKubernetesVersion,
   });
   return { calls, killer, clock };
 }
@@ -108,7 +109,7 @@ async function endPod(
     logger: silentLogger,
     stopping: new AbortController().signal,
     sendSignal: () => undefined,
-    version: '1.36',
+    version: defaultKubernetesVersion,
   });
   const names = ['main', 'first', 'second'];
   const preStop = { [preStopAnnotation]: JSON.stringify({ exec: { command: ['wait'] } }) };

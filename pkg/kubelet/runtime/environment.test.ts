@@ -1,6 +1,6 @@
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
+import { defaultKubernetesVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { linux, testWith } from '../../base/testing/host-features.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { EnvVar, Pod } from '../../generated/types/core-v1.ts';
@@ -22,7 +22,7 @@ async function variables(
   key: string,
   optional = false,
   volumeName = 'config',
-  version: KubernetesVersion = '1.36',
+  version: KubernetesVersion = defaultKubernetesVersion,
 ): Promise<object> {
   const env: EnvVar[] = [{ name: 'A', valueFrom: { fileKeyRef: { volumeName, path: file, key, optional } } }];
   const container = { name: 'c', env };
@@ -61,6 +61,12 @@ test('envFrom leaves out the binaryData of a ConfigMap', async () => {
   const map = { data: { A: 'text' }, binaryData: { B: 'AAE=' } };
   const objects = { services: () => [], configMap: async () => map } as unknown as ClusterObjects;
   expect([
-    ...(await containerEnvironment(pod, container, { objects, version: '1.36' }, {} as NodeFacts, new Map())),
+    ...(await containerEnvironment(
+      pod,
+      container,
+      { objects, version: defaultKubernetesVersion },
+      {} as NodeFacts,
+      new Map(),
+    )),
   ]).toEqual([['A', 'text']]);
 });

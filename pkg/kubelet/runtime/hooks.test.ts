@@ -1,6 +1,7 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { VirtualClock } from '../../base/clock.ts';
+import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { hookFailureMessage, runHook } from './hooks.ts';
 
@@ -23,7 +24,7 @@ afterAll(
 );
 
 const deps = {
-  version: '1.36' as const,
+  version: defaultKubernetesVersion,
   cri: { execSync: () => Promise.reject(new Error('no command is run')) },
   clock: new VirtualClock(),
   stopping: new AbortController().signal,
@@ -52,7 +53,7 @@ test('an exec hook may run for years, and its failure is described as upstream d
   const result = { exitCode: 3, stdout: Buffer.from('out\n'), stderr: Buffer.from('err') };
   const execSync = jest.fn(async (_id: string, _command: readonly string[], _seconds: number) => result);
   const [hook, container] = [{ exec: { command: ['a', 'b'] } }, { name: 'c' }];
-  const failure = await runHook({ ...deps, cri: { execSync }, version: '1.36' }, hook, {
+  const failure = await runHook({ ...deps, cri: { execSync }, version: defaultKubernetesVersion }, hook, {
     containerId: 'c',
     container,
     podIp: '',
@@ -67,7 +68,7 @@ test('an HTTPS hook that falls back to HTTP gets an event', async () => {
   const { port } = server.address() as AddressInfo;
   const [events, pod] = [{ pod: jest.fn() }, { metadata: {} } as Pod];
   const target = { containerId: 'c', container: { name: 'c' }, podIp: '127.0.0.1', pod };
-  await runHook({ ...deps, events, version: '1.36' }, { httpGet: { port, scheme: 'HTTPS' } }, target);
+  await runHook({ ...deps, events, version: defaultKubernetesVersion }, { httpGet: { port, scheme: 'HTTPS' } }, target);
   expect(events.pod.mock.calls).toEqual([
     [pod, 'Warning', 'LifecycleHTTPFallback', expect.stringContaining(`127.0.0.1:${port}`)],
   ]);

@@ -3,6 +3,7 @@ import path from 'node:path';
 import { connect } from 'node:tls';
 import { get, type RequestOptions } from 'node:https';
 import { type Clock, SystemClock, VirtualClock } from '../../base/clock.ts';
+import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { silentLogger } from '../../base/log.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { createCa, createCertificate } from '../../pki/certificates.ts';
@@ -34,7 +35,7 @@ async function serving(
       authorization: { mode: 'AlwaysAllow' },
       ...source,
     },
-    '1.36',
+    defaultKubernetesVersion,
   );
   const [from, until] = [clock.nowMs() - 60_000, clock.nowMs() + 3_600_000];
   const names = { commonName: 'w1', dnsNames: ['w1'], ipAddresses: [address], usages: ['server auth' as const] };

@@ -1,10 +1,12 @@
 import { configDefaults } from '../../api/componentconfig/kubelet-defaults.ts';
+import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { withDefaults } from './config-defaults.ts';
 import { fieldsWithoutEffect } from './config-fields.ts';
 import { settingsFrom } from './config.ts';
 
 test('the defaults are accepted without warnings and have no effect when set explicitly', () => {
   expect(fieldsWithoutEffect(configDefaults)).toEqual([]);
+  // From 1.37 on, memoryThrottlingFactor has no default.
   expect(settingsFrom(configDefaults, '1.36')).toEqual(settingsFrom({}, '1.36'));
 });
 
@@ -15,7 +17,7 @@ test('/configz shows effective values, including defaults', () => {
       maxPods: 20,
       authentication: { x509: { clientCAFile: '/ca' } },
     },
-    '1.36',
+    defaultKubernetesVersion,
   );
   expect(source).toMatchObject({
     apiVersion: 'kubelet.config.k8s.io/v1beta1',
@@ -25,7 +27,9 @@ test('/configz shows effective values, including defaults', () => {
     evictionHard: { 'memory.available': '100Mi' },
     authentication: { x509: { clientCAFile: '/ca' }, webhook: { enabled: true } },
   });
-  expect(settingsFrom(source, '1.36')).toEqual(settingsFrom(settingsFrom(source, '1.36').source, '1.36'));
+  expect(settingsFrom(source, defaultKubernetesVersion)).toEqual(
+    settingsFrom(settingsFrom(source, defaultKubernetesVersion).source, defaultKubernetesVersion),
+  );
 });
 
 test.each([

@@ -1,6 +1,7 @@
 import { parse } from 'yaml';
 import { configFieldTypes } from '../../api/componentconfig/kubelet-fields.ts';
 import type { JsonObject } from '../../base/json.ts';
+import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { fieldRules, fieldsWithoutEffect } from './config-fields.ts';
 import { settingsFrom } from './config.ts';
 
@@ -18,7 +19,7 @@ test.each(names('only'))('rejects a non-default %s by name', (name) => {
   const rule = fieldRules[name];
   const isTrue = typeof rule === 'object' && 'only' in rule && rule.only.includes(true);
   const value = isTrue ? false : unusual[configFieldTypes[name] as keyof typeof unusual];
-  expect(() => settingsFrom({ [name]: value }, '1.36')).toThrow(
+  expect(() => settingsFrom({ [name]: value }, defaultKubernetesVersion)).toThrow(
     new RegExp(`${name}.*(is not supported by|unknown field)`),
   );
 });
@@ -28,7 +29,7 @@ test.each(names('unneeded'))('accepts a non-default %s with a warning', (name) =
   const byDefault = typeof rule === 'object' && 'unneeded' in rule ? rule.unneeded : undefined;
   const value = byDefault === true ? false : unusual[configFieldTypes[name] as keyof typeof unusual];
   for (const source of [{ [name]: value }, { [name]: byDefault }] as readonly JsonObject[])
-    expect(() => settingsFrom(source, '1.36')).not.toThrow();
+    expect(() => settingsFrom(source, defaultKubernetesVersion)).not.toThrow();
   expect(fieldsWithoutEffect({ [name]: value })).toEqual([{ field: name, why: expect.any(String) as string }]);
   expect(fieldsWithoutEffect({ [name]: byDefault as never })).toEqual([]);
 });
@@ -72,7 +73,10 @@ streamingConnectionIdleTimeout: 0s
 syncFrequency: 0s
 volumeStatsAggPeriod: 0s
 `) as JsonObject;
-  expect(settingsFrom(source, '1.36')).toMatchObject({ clusterDomain: 'cluster.local', restartDelayMsMax: 300_000 });
+  expect(settingsFrom(source, defaultKubernetesVersion)).toMatchObject({
+    clusterDomain: 'cluster.local',
+    restartDelayMsMax: 300_000,
+  });
   expect(fieldsWithoutEffect(source)).toEqual([]);
 });
 

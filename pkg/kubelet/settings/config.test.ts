@@ -1,3 +1,4 @@
+import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { settingsFrom } from './config.ts';
 import { cpuWeight, parseCgroupMounts } from '../cgroups/cgroup-tree.ts';
 import { removableImages } from '../images/image-gc.ts';
@@ -11,7 +12,7 @@ import type { PodRuntimeState, RuntimeContainer } from '../pod/runtime-state.ts'
 
 describe('KubeletConfiguration', () => {
   test('defaults and values of a file', () => {
-    expect(settingsFrom({}, '1.36')).toMatchObject({
+    expect(settingsFrom({}, defaultKubernetesVersion)).toMatchObject({
       port: 10250,
       authorizationMode: 'Webhook',
       anonymousAuth: false,
@@ -26,7 +27,7 @@ describe('KubeletConfiguration', () => {
           containerLogMaxSize: '1Mi',
           authentication: { x509: { clientCAFile: '/ca' }, webhook: { cacheTTL: '0s' } },
         },
-        '1.36',
+        defaultKubernetesVersion,
       ),
     ).toMatchObject({
       maxPods: 20,
@@ -72,11 +73,16 @@ describe('KubeletConfiguration', () => {
     [{ cpuManagerPolicy: 'dynamic' }, 'not supported by this kubelet'],
     [{ fileCheckFrequency: '5 minutes' }, 'fileCheckFrequency'],
     [{ authorization: { mode: 'Maybe' } }, 'neither AlwaysAllow nor Webhook'],
-  ])('rejects %j', (source, text) => expect(() => settingsFrom(source as never, '1.36')).toThrow(text));
+  ])('rejects %j', (source, text) =>
+    expect(() => settingsFrom(source as never, defaultKubernetesVersion)).toThrow(text),
+  );
   test('parallel pulls are unlimited when serializeImagePulls is false', () => {
-    expect(settingsFrom({}, '1.36').parallelImagePulls).toBe(1);
-    expect(settingsFrom({ serializeImagePulls: false }, '1.36').parallelImagePulls).toBe(Infinity);
-    expect(settingsFrom({ serializeImagePulls: false, maxParallelImagePulls: 3 }, '1.36').parallelImagePulls).toBe(3);
+    expect(settingsFrom({}, defaultKubernetesVersion).parallelImagePulls).toBe(1);
+    expect(settingsFrom({ serializeImagePulls: false }, defaultKubernetesVersion).parallelImagePulls).toBe(Infinity);
+    expect(
+      settingsFrom({ serializeImagePulls: false, maxParallelImagePulls: 3 }, defaultKubernetesVersion)
+        .parallelImagePulls,
+    ).toBe(3);
   });
 });
 
@@ -189,5 +195,5 @@ test('a status patch contains only differences, and null for removed fields', ()
 });
 
 test('a field that is named like a property of objects is unknown', () => {
-  expect(() => settingsFrom({ constructor: null }, '1.36')).toThrow('constructor: unknown field');
+  expect(() => settingsFrom({ constructor: null }, defaultKubernetesVersion)).toThrow('constructor: unknown field');
 });

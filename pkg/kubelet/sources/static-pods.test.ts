@@ -1,7 +1,7 @@
 import { mkdirSync, renameSync, rmSync, symlinkSync, unlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import { podDefaults } from '../../api/kinds/core/pod-defaults.ts';
+import { defaultFeatures } from '../../api/testing/default-features.ts';
 import { VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
@@ -30,7 +30,7 @@ async function reports(...changes: readonly (() => void)[]): Promise<readonly st
       directory: path.join(root, 'manifests'),
       nodeName: 'w1',
       checkMs: 1000,
-      defaults: (pod) => podDefaults(pod, featuresOfVersion('1.36')),
+      defaults: (pod) => podDefaults(pod, defaultFeatures),
     },
     {
       clock,
@@ -115,7 +115,7 @@ test('a manifest added during a scan is read immediately, not at the next check'
       directory: path.join(root, 'manifests'),
       nodeName: 'w1',
       checkMs: 1e9,
-      defaults: (pod) => podDefaults(pod, featuresOfVersion('1.36')),
+      defaults: (pod) => podDefaults(pod, defaultFeatures),
     },
     {
       clock,

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { podDefaults } from '../../api/kinds/core/pod-defaults.ts';
 import { VirtualClock } from '../../base/clock.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { gitVersionOf, type KubernetesVersion } from '../../base/kubernetes-version.ts';
+import { defaultKubernetesVersion, gitVersionOf, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { type Logger, silentLogger } from '../../base/log.ts';
 import { aborted } from '../../base/signals.ts';
 import type { FaultyRun } from '../../base/testing/faulty-run.ts';
@@ -67,7 +67,7 @@ export class KubeletRig {
   /** Additional kubelet configuration; read when a kubelet starts. */
   settings: JsonObject = {};
   /** Read when a kubelet starts. */
-  version: KubernetesVersion = '1.36';
+  version: KubernetesVersion = defaultKubernetesVersion;
   /** The host's CPUs, and the capacity that the kubelet reports. */
   cpuMilli = 2000;
   /** The host's swap. */

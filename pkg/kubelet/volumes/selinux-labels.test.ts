@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { Features } from '../../api/features/features.ts';
+import { defaultFeatures } from '../../api/testing/default-features.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { PersistentVolume, Pod, PodSecurityContext, SELinuxOptions } from '../../generated/types/core-v1.ts';
 import { readSeLinuxHost } from '../host/selinux.ts';
@@ -67,7 +68,7 @@ test("reads the policy's file context, and which file systems have labels", asyn
 
 test("the runtime relabels the kubelet's own volumes and files, and no hostPath", async () => {
   const rig = new KubeletRig();
-  rig.seLinux = new SeLinuxLabels(host, new Features('1.36'));
+  rig.seLinux = new SeLinuxLabels(host, defaultFeatures);
   await rig.start();
   try {
     rig.run('web', {

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { featuresOfVersion } from '../../api/features/features-of-version.ts';
+import { defaultFeatures } from '../../api/testing/default-features.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
 import type { Endpoint, EndpointSlice } from '../../generated/types/discovery-v1.ts';
 import { isServiceChain, serviceChains } from './chain-names.ts';
@@ -304,7 +305,7 @@ describe('conntrack', () => {
       flow('10.96.0.7', '10.96.0.7').replace(' src=10', ' [UNREPLIED] src=10'),
       flow('192.0.2.1', '192.0.2.1'),
     ].join('\n');
-    expect(staleFlows(listing, udp([endpoint('172.16.1.3', 'w1')]), featuresOfVersion('1.36'))).toEqual([
+    expect(staleFlows(listing, udp([endpoint('172.16.1.3', 'w1')]), defaultFeatures)).toEqual([
       deleted('172.16.1.2'),
       deleted('10.96.0.7'),
     ]);
@@ -325,10 +326,8 @@ describe('conntrack', () => {
     });
     const listing = flow('10.96.0.7', '172.16.1.2');
     const other = endpoint('172.16.1.3', 'w2');
-    expect(staleFlows(listing, udp([ending(true), other]), featuresOfVersion('1.36'))).toEqual([]);
-    expect(staleFlows(listing, udp([ending(false), other]), featuresOfVersion('1.36'))).toEqual([
-      deleted('172.16.1.2'),
-    ]);
+    expect(staleFlows(listing, udp([ending(true), other]), defaultFeatures)).toEqual([]);
+    expect(staleFlows(listing, udp([ending(false), other]), defaultFeatures)).toEqual([deleted('172.16.1.2')]);
   });
 });
 

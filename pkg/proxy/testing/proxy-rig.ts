@@ -1,7 +1,7 @@
 import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import { VirtualClock } from '../../base/clock.ts';
 import type { IpFamily } from '../../base/ip-address.ts';
-import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
+import { defaultKubernetesVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { runServices } from '../../base/lifecycle.ts';
 import { silentLogger } from '../../base/log.ts';
 import { SeededRandom } from '../../base/random.ts';
@@ -60,7 +60,7 @@ export class ProxyRig {
   readonly kernel = new Kernel();
   addresses = ['192.168.1.101'];
   /** Read by `start`. */
-  version: KubernetesVersion = '1.36';
+  version: KubernetesVersion = defaultKubernetesVersion;
   readonly #stop = new AbortController();
   #running: Promise<void> = Promise.resolve();
   #proxy: Proxy | undefined;

@@ -1,4 +1,5 @@
 import { featuresOfVersion } from '../../api/features/features-of-version.ts';
+import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { NodeState } from '../framework/node-state.ts';
 import { defaultPlugins, pluginsOf } from './registry.ts';
@@ -10,7 +11,7 @@ function score(
   balancedResources: readonly string[],
   used: Readonly<Record<string, number>>,
   requests: Amounts,
-  version: Parameters<typeof featuresOfVersion>[0] = '1.36',
+  version: Parameters<typeof featuresOfVersion>[0] = defaultKubernetesVersion,
 ): unknown {
   const plugin = pluginsOf(defaultPlugins, { balancedResources }, featuresOfVersion(version))
     .map((each) => each.plugin)

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { featuresOfVersion } from '../../api/features/features-of-version.ts';
+import { defaultFeatures } from '../../api/testing/default-features.ts';
 import { SeededRandom } from '../../base/random.ts';
 import type { Node, Pod, PodAffinityTerm, PodSpec } from '../../generated/types/core-v1.ts';
 import { ClusterCache } from '../cluster-cache.ts';
@@ -38,7 +38,7 @@ function place(placed: readonly (readonly [Pod, string])[], wanted: Pod, more: r
       serviceSelectors: () => selectors,
       volumes: volumesOf(),
     },
-    featuresOfVersion('1.36'),
+    defaultFeatures,
   );
   for (const node of [...nodes, ...more]) cache.setNode(node);
   for (const [one, nodeName] of placed) cache.setPod({ ...one, spec: { ...one.spec, nodeName } });

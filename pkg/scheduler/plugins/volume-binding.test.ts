@@ -1,4 +1,4 @@
-import { featuresOfVersion } from '../../api/features/features-of-version.ts';
+import { defaultFeatures } from '../../api/testing/default-features.ts';
 import { SeededRandom } from '../../base/random.ts';
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../generated/types/core-v1.ts';
 import type { StorageClass } from '../../generated/types/storage-v1.ts';
@@ -83,10 +83,7 @@ const boundTo = (name: string, volumeName: string, spec: object = {}): Persisten
 /** Returns the chosen node and the objects to write, or the message if no node fits. */
 function place(pod: Pod, there: Parameters<typeof volumesOf>[0], others: readonly Pod[] = []): string {
   const volumes = volumesOf({ classes, ...there });
-  const cache = new ClusterCache(
-    { namespaceLabels: () => ({}), serviceSelectors: () => [], volumes },
-    featuresOfVersion('1.36'),
-  );
+  const cache = new ClusterCache({ namespaceLabels: () => ({}), serviceSelectors: () => [], volumes }, defaultFeatures);
   for (const node of nodes) cache.setNode(node);
   for (const other of others)
     cache.setPod({ ...other, metadata: { ...other.metadata, name: 'other' }, spec: { ...other.spec, nodeName: 'w1' } });
@@ -175,10 +172,7 @@ test('ReadWriteOncePod claims', () => {
 
 test('counts the users of a ReadWriteOncePod claim, and discounts preemption victims', () => {
   const volumes = volumesOf({ claims: [boundTo('c', 'v', { accessModes: ['ReadWriteOncePod'] })] });
-  const cache = new ClusterCache(
-    { namespaceLabels: () => ({}), serviceSelectors: () => [], volumes },
-    featuresOfVersion('1.36'),
-  );
+  const cache = new ClusterCache({ namespaceLabels: () => ({}), serviceSelectors: () => [], volumes }, defaultFeatures);
   for (const node of nodes) cache.setNode(node);
   let looks = 0;
   const using = user('c').spec.volumes ?? [];

@@ -1,4 +1,5 @@
 import { featuresOfVersion } from '../../api/features/features-of-version.ts';
+import { defaultFeatures } from '../../api/testing/default-features.ts';
 import { SeededRandom } from '../../base/random.ts';
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../generated/types/core-v1.ts';
 import type {
@@ -55,7 +56,7 @@ function place(
       serviceSelectors: () => [],
       volumes: volumesOf({ classes, ...there }),
     },
-    featuresOfVersion('1.36'),
+    defaultFeatures,
   );
   for (const [name, where] of [
     ['w1', 'a'],

@@ -1,4 +1,4 @@
-import { featuresOfVersion } from '../../api/features/features-of-version.ts';
+import { defaultFeatures } from '../../api/testing/default-features.ts';
 import { VirtualClock } from '../../base/clock.ts';
 import { runServices } from '../../base/lifecycle.ts';
 import { silentLogger } from '../../base/log.ts';
@@ -29,10 +29,7 @@ export class SchedulerRig {
   /** The messages of the recorded events, in the same order. */
   readonly recordedNotes: string[] = [];
   readonly #running: Promise<void>;
-  constructor({
-    features = featuresOfVersion('1.36'),
-    profiles,
-  }: Partial<Pick<BuildOptions, 'features' | 'profiles'>> = {}) {
+  constructor({ features = defaultFeatures, profiles }: Partial<Pick<BuildOptions, 'features' | 'profiles'>> = {}) {
     const rules = kinds.filter(({ kind, version }) => kind === 'DeviceTaintRule' && version === 'v1beta2');
     this.server = new FakeApiServer(this.#deps, features.enabled('DRADeviceTaintRules') ? rules : []);
     this.transport = new MemoryTransport(this.server);

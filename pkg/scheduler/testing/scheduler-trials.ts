@@ -1,6 +1,6 @@
 import { claimFinalizer } from '../../api/devices/resource-claims.ts';
 import { featuresOfVersion } from '../../api/features/features-of-version.ts';
-import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
+import { defaultKubernetesVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { runServices } from '../../base/lifecycle.ts';
 import {
   deviceClasses,
@@ -25,7 +25,7 @@ export function schedulerOfVersion(version: KubernetesVersion): Component {
   };
 }
 
-export const scheduler: Component = schedulerOfVersion('1.36');
+export const scheduler: Component = schedulerOfVersion(defaultKubernetesVersion);
 
 export const node = inOrder(
   create(namespaces, 'default'),

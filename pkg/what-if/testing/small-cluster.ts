@@ -1,4 +1,5 @@
 import { SystemClock } from '../../base/clock.ts';
+import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { jsonTransportResponse, type Transport, type TransportRequest } from '../../client/transport.ts';
 import { type ControlPlane, startControlPlane } from '../../embedded/control-plane.ts';
 import { fakeNodeLabels, fakeNode } from '../../embedded/fake-nodes/fake-node.ts';
@@ -32,7 +33,7 @@ export class SmallCluster {
   }
 
   async addNode(name: string): Promise<void> {
-    const { metadata, status, ...node } = fakeNode(name, this.#nodes++, clock.nowMs(), '1.36');
+    const { metadata, status, ...node } = fakeNode(name, this.#nodes++, clock.nowMs(), defaultKubernetesVersion);
     const labels = { ...metadata.labels, ...fakeNodeLabels };
     const sized = { ...status, capacity: amounts, allocatable: amounts };
     await this.kubectl('create -f -', JSON.stringify({ ...node, metadata: { ...metadata, labels }, status: sized }));

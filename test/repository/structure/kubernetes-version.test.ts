@@ -47,6 +47,16 @@ test('only programs and the entry points of libraries know the default version',
   ]);
 });
 
+test("the components' test rigs name no version, so that they follow the default", () => {
+  const rigs = listFiles(/^pkg\/.*\/(testing|testdata)\/.*(?<!\.test)\.ts$/);
+  const namesVersion = (file: string): boolean => {
+    const code = readFileSync(path.join(root, file), 'utf8');
+    return kubernetesVersions.some((version) => code.includes(`'${version}'`));
+  };
+  expect(rigs).toContain('pkg/kubelet/testing/kubelet-rig.ts');
+  expect(rigs.filter(namesVersion)).toEqual([]);
+});
+
 const checks = (code: string, gate: string): boolean =>
   code.includes(`enabled('${gate}')`) || code.includes(`gate: '${gate}'`);
 

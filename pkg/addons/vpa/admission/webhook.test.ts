@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { HealthServer } from '../../../base/http/health-server.ts';
 import { SystemClock } from '../../../base/clock.ts';
+import { defaultKubernetesVersion } from '../../../base/kubernetes-version.ts';
 import { SeededRandom } from '../../../base/random.ts';
 import { freePorts } from '../../../base/testing/free-ports.ts';
 import { listening } from '../../../base/testing/listening.ts';
@@ -40,7 +41,7 @@ beforeAll(async () => {
     metadata: key,
     spec: { clusterIP: '127.0.0.1', ports: [{ port }] },
   };
-  await storage.create(storageResource('', 'services', '1.36') as never, key, service);
+  await storage.create(storageResource('', 'services', defaultKubernetesVersion) as never, key, service);
   const target = { service: { ...key, port }, caBundle: Buffer.from(ca).toString('base64') };
   call = (body) => client.call(target, body as never, { timeoutMs: 30_000, signal: stop.signal });
 });

@@ -1,5 +1,5 @@
 import type { JsonObject } from '../../../base/json.ts';
-import { featuresOfVersion } from '../../features/features-of-version.ts';
+import { defaultFeatures } from '../../testing/default-features.ts';
 import {
   mutatingAdmissionPolicy,
   mutatingAdmissionPolicyBinding,
@@ -20,12 +20,12 @@ function wrong(kind: KindBehavior, spec: JsonObject, name = 'p'): readonly strin
 
 const validating = (spec: JsonObject, name?: string): readonly string[] =>
   wrong(
-    validatingAdmissionPolicy(featuresOfVersion('1.36')),
+    validatingAdmissionPolicy(defaultFeatures),
     { matchConstraints: { resourceRules: [rule] }, validations: [{ expression: 'true' }], ...spec },
     name,
   );
 const mutating = (...mutations: readonly JsonObject[]): readonly string[] =>
-  wrong(mutatingAdmissionPolicy(featuresOfVersion('1.36')), {
+  wrong(mutatingAdmissionPolicy(defaultFeatures), {
     matchConstraints: { resourceRules: [rule] },
     reinvocationPolicy: 'Never',
     mutations,
@@ -173,9 +173,7 @@ test('mutations must return the type that their patch type requires', () => {
       applyConfiguration: { expression: 'Object{metadata: variables.y}' },
     })[0],
   ).toContain("undefined field 'y'");
-  expect(
-    wrong(mutatingAdmissionPolicy(featuresOfVersion('1.36')), { matchConstraints: { resourceRules: [rule] } }),
-  ).toEqual([
+  expect(wrong(mutatingAdmissionPolicy(defaultFeatures), { matchConstraints: { resourceRules: [rule] } })).toEqual([
     'spec.mutations: Required value: mutations must contain at least one item',
     'spec.reinvocationPolicy: Required value',
   ]);
@@ -184,7 +182,7 @@ test('mutations must return the type that their patch type requires', () => {
 test('mutating policies cannot match DELETE', () => {
   const resourceRules = [{ ...rule, operations: ['CREATE', 'DELETE'] }];
   expect(
-    wrong(mutatingAdmissionPolicy(featuresOfVersion('1.36')), {
+    wrong(mutatingAdmissionPolicy(defaultFeatures), {
       matchConstraints: { resourceRules },
       matchConditions: [{ name: '', expression: 'true' }],
       reinvocationPolicy: 'Never',
@@ -199,13 +197,13 @@ test('mutating policies cannot match DELETE', () => {
 
 test('bindings', () => {
   expect(
-    wrong(validatingAdmissionPolicyBinding(featuresOfVersion('1.36')), {
+    wrong(validatingAdmissionPolicyBinding(defaultFeatures), {
       policyName: 'p',
       validationActions: ['Audit', 'Audit'],
     }),
   ).toEqual(['spec.validationActions[1]: Duplicate value: "Audit"']);
   expect(
-    wrong(mutatingAdmissionPolicyBinding(featuresOfVersion('1.36')), {
+    wrong(mutatingAdmissionPolicyBinding(defaultFeatures), {
       policyName: 'Bad_',
       paramRef: { name: 'a/b', parameterNotFoundAction: 'Maybe' },
     }),
@@ -219,7 +217,7 @@ test('bindings', () => {
 test('rules reject values that a wildcard already covers', () => {
   const errors = (resources: readonly string[]): readonly string[] =>
     (
-      validatingWebhookConfiguration(featuresOfVersion('1.36')).validate?.({
+      validatingWebhookConfiguration(defaultFeatures).validate?.({
         webhooks: [
           {
             name: 'a.b.c',
@@ -244,7 +242,7 @@ test('rules reject values that a wildcard already covers', () => {
 test('a webhook has either an https URL or a Service', () => {
   const errors = (clientConfig: JsonObject): readonly string[] =>
     (
-      validatingWebhookConfiguration(featuresOfVersion('1.36')).validate?.({
+      validatingWebhookConfiguration(defaultFeatures).validate?.({
         webhooks: [{ name: 'a.b.c', clientConfig, sideEffects: 'None', admissionReviewVersions: ['v1'] }],
       }) ?? []
     ).map(({ field, message }) => `${field.replace('webhooks[0].clientConfig.', '')}: ${message}`);
@@ -274,7 +272,7 @@ test('a webhook has either an https URL or a Service', () => {
 
 test('errors of match conditions come before those of admissionReviewVersions', () => {
   const errors =
-    validatingWebhookConfiguration(featuresOfVersion('1.36')).validate?.({
+    validatingWebhookConfiguration(defaultFeatures).validate?.({
       webhooks: [{ name: 'a.b.c', clientConfig: {}, sideEffects: 'None', matchConditions: [{ name: 'm' }] }],
     }) ?? [];
   expect(errors.map(({ field }) => field.replace('webhooks[0].', ''))).toEqual([

@@ -1,4 +1,5 @@
 import type { JsonObject } from '../../../base/json.ts';
+import { defaultKubernetesVersion } from '../../../base/kubernetes-version.ts';
 import type { ValidatingAdmissionPolicy } from '../../../generated/types/admissionregistration-v1.ts';
 import { customVersions, typeCheck } from './type-check.ts';
 
@@ -41,7 +42,7 @@ function warnings(expression: string, spec: object, more: object = {}): readonly
     metadata: { name: 'p' },
     spec: { matchConstraints: { resourceRules }, validations: [{ expression }], ...more },
   } as unknown as ValidatingAdmissionPolicy;
-  return typeCheck(policy, new Map([['stable.example.com/v1', documentWith(spec)]]), '1.36').map(
+  return typeCheck(policy, new Map([['stable.example.com/v1', documentWith(spec)]]), defaultKubernetesVersion).map(
     ({ warning = '' }) => warning,
   );
 }

@@ -1,3 +1,4 @@
+import { defaultKubernetesVersion } from '../../../base/kubernetes-version.ts';
 import type { ValidatingAdmissionPolicy } from '../../../generated/types/admissionregistration-v1.ts';
 import { typeCheck } from './type-check.ts';
 
@@ -12,7 +13,9 @@ function warningsOf(
     metadata: { name: 'p' },
     spec: { matchConstraints: { resourceRules: rules }, validations: [{ expression }], ...more },
   } as unknown as ValidatingAdmissionPolicy;
-  return typeCheck(policy, new Map(), '1.36').map(({ fieldRef, warning }) => `${fieldRef} ${warning}`);
+  return typeCheck(policy, new Map(), defaultKubernetesVersion).map(
+    ({ fieldRef, warning }) => `${fieldRef} ${warning}`,
+  );
 }
 
 test('an undefined field is reported with the kind', () => {

@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
 import type { JsonObject } from '../../../base/json.ts';
-import { featuresOfVersion } from '../../features/features-of-version.ts';
+import { defaultFeatures } from '../../testing/default-features.ts';
 import { behaviorOf } from '../behaviors.ts';
 import { customTable } from '../../structural/custom-columns.ts';
 
-const behavior = behaviorOf('apiextensions.k8s.io', 'v1', 'CustomResourceDefinition', featuresOfVersion('1.36'));
+const behavior = behaviorOf('apiextensions.k8s.io', 'v1', 'CustomResourceDefinition', defaultFeatures);
 const openAPIV3Schema = {
   type: 'object',
   properties: {

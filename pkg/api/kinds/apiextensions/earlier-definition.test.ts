@@ -1,8 +1,8 @@
 import type { JsonObject } from '../../../base/json.ts';
-import { featuresOfVersion } from '../../features/features-of-version.ts';
+import { defaultFeatures } from '../../testing/default-features.ts';
 import { behaviorOf } from '../behaviors.ts';
 
-const behavior = behaviorOf('apiextensions.k8s.io', 'v1', 'CustomResourceDefinition', featuresOfVersion('1.36'));
+const behavior = behaviorOf('apiextensions.k8s.io', 'v1', 'CustomResourceDefinition', defaultFeatures);
 
 function definition(field: JsonObject | undefined, spec: JsonObject = {}, version: JsonObject = {}): JsonObject {
   const openAPIV3Schema = { type: 'object', properties: { spec: { type: 'object', properties: { field } } } };

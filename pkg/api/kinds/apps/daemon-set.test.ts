@@ -1,5 +1,5 @@
 import { at } from '../../behavior.ts';
-import { featuresOfVersion } from '../../features/features-of-version.ts';
+import { defaultFeatures } from '../../testing/default-features.ts';
 import { daemonSet } from './daemon-set.ts';
 
 const note = 'deprecated.daemonset.template.generation';
@@ -14,9 +14,9 @@ test.each([
   ['7', '7'],
   ['seven', '1'],
 ])('the template generation annotation %p: %p', (given, expected) => {
-  expect(
-    at(daemonSet(featuresOfVersion('1.36')).prepareForCreate?.(made(given)), 'metadata', 'annotations', note),
-  ).toBe(expected);
+  expect(at(daemonSet(defaultFeatures).prepareForCreate?.(made(given)), 'metadata', 'annotations', note)).toBe(
+    expected,
+  );
 });
 
 test.each([
@@ -25,6 +25,6 @@ test.each([
   ['NaN', 'a', '1'],
   ['NaN', 'b', '2'],
 ])('generation %p with image %s becomes %p', (before, image, expected) => {
-  const changed = daemonSet(featuresOfVersion('1.36')).prepareForUpdate?.(made('1', image), made(before));
+  const changed = daemonSet(defaultFeatures).prepareForUpdate?.(made('1', image), made(before));
   expect(at(changed, 'metadata', 'annotations', note)).toBe(expected);
 });

@@ -6,13 +6,14 @@ import type { JsonObject } from '../../../base/json.ts';
 import type { Pod, PodTemplateSpec } from '../../../generated/types/core-v1.ts';
 import { featuresOfVersion } from '../../features/features-of-version.ts';
 import { Features } from '../../features/features.ts';
+import { defaultFeatures } from '../../testing/default-features.ts';
 import { behaviorOf } from '../behaviors.ts';
 import { podOptions } from './pod-options.ts';
 import { resizedSpec, validatePodResize } from './pod-resize.ts';
 import { validateTemplate } from './template-validation.ts';
 import { at, type KindBehavior } from '../../behavior.ts';
 
-const pods = behaviorOf('', 'v1', 'Pod', featuresOfVersion('1.36')) ?? {};
+const pods = behaviorOf('', 'v1', 'Pod', defaultFeatures) ?? {};
 const container: JsonObject = { name: 'c', image: 'i' };
 const podOf = (spec: JsonObject, metadata: JsonObject = {}): JsonObject => {
   const object: JsonObject = {
@@ -45,10 +46,6 @@ const rows: readonly (readonly [name: string, spec: JsonObject, ...causes: reado
     'one kind per projected source',
     projected({ secret: { name: 's' }, configMap: { name: 'm' } }),
     'spec.volumes[0].projected.sources[0]: Forbidden: may not specify more than 1 volume type per source',
-  ],
-  [
-    'sources behind gates that are off are dropped',
-    projected({ clusterTrustBundle: { path: '/' } }, { podCertificate: {} }),
   ],
   [
     'two dots are named twice',
@@ -192,6 +189,12 @@ const rows: readonly (readonly [name: string, spec: JsonObject, ...causes: reado
 
 test.each(rows.map(([name, spec, ...causes]) => ({ name, spec, causes })))('$name', ({ spec, causes }) => {
   expect(created(spec)).toEqual(causes);
+});
+
+test('1.36 drops the sources whose gates are off', () => {
+  const older = behaviorOf('', 'v1', 'Pod', featuresOfVersion('1.36'));
+  const pod = podOf(projected({ clusterTrustBundle: { path: '/' } }, { podCertificate: {} }));
+  expect(older?.validate?.(older.prepareForCreate?.(pod) ?? pod)).toEqual([]);
 });
 
 test('static pods have no claims', () => {
@@ -339,7 +342,7 @@ describe('resize', () => {
   const sized = (cpu: string, more: JsonObject = {}): JsonObject =>
     podOf({ containers: [{ ...container, resources: { requests: { cpu } }, ...more }] });
   const errors = (next: JsonObject, old: JsonObject): readonly string[] =>
-    textsOf(validatePodResize(next as never, old as never, featuresOfVersion('1.36')));
+    textsOf(validatePodResize(next as never, old as never, defaultFeatures));
   test('CPU changes, the policy does not', () => {
     expect(errors(sized('2'), sized('1'))).toEqual([]);
     expect(

@@ -1,9 +1,9 @@
 import type { JsonObject } from '../../../base/json.ts';
-import { featuresOfVersion } from '../../features/features-of-version.ts';
+import { defaultFeatures } from '../../testing/default-features.ts';
 import { keepAllocatedValues } from './service-update.ts';
 import { service as serviceWith } from './service.ts';
 
-const service = serviceWith(featuresOfVersion('1.36'));
+const service = serviceWith(defaultFeatures);
 
 const made = (spec: JsonObject, more: JsonObject = {}): JsonObject => {
   const given = { metadata: { name: 's' }, spec: { ports: [{ port: 80 }], ...spec }, ...more };

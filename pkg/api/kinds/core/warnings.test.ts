@@ -2,12 +2,13 @@
 import type { JsonObject } from '../../../base/json.ts';
 import { keyPairErrors } from '../../../base/crypto/key-pair.ts';
 import { featuresOfVersion } from '../../features/features-of-version.ts';
+import { defaultFeatures } from '../../testing/default-features.ts';
 import { behaviorsWith } from '../behaviors.ts';
 
 const behaviorOf = behaviorsWith(keyPairErrors);
 
-const warnings = (group: string, kind: string, object: JsonObject): readonly string[] =>
-  behaviorOf(group, 'v1', kind, featuresOfVersion('1.36'))?.warnings?.(object) ?? [];
+const warnings = (group: string, kind: string, object: JsonObject, features = defaultFeatures): readonly string[] =>
+  behaviorOf(group, 'v1', kind, features)?.warnings?.(object) ?? [];
 const ofPod = (spec: JsonObject): readonly string[] =>
   warnings('', 'Pod', { metadata: { name: 'p' }, spec: { containers: [], ...spec } });
 
@@ -69,24 +70,24 @@ describe('warnings on update', () => {
   const claim = { metadata: { name: 'c' }, spec: { resources: { requests: { storage: '1500m' } } } };
   const of = (generation: number, spec: JsonObject): JsonObject => ({ metadata: { name: 'a.b', generation }, spec });
   const onUpdate = (group: string, kind: string, next: JsonObject, old: JsonObject): readonly string[] =>
-    behaviorOf(group, 'v1', kind, featuresOfVersion('1.36'))?.warnings?.(next, old) ?? [];
+    behaviorOf(group, 'v1', kind, defaultFeatures)?.warnings?.(next, old) ?? [];
 
   test.each([
     [
-      'a ReplicationController of its old template',
+      'a ReplicationController not of its old template',
       '',
       'ReplicationController',
       of(2, { template: template(1) }),
       of(1, { template: template(-1) }),
-      [advice],
+      [],
     ],
     [
-      'a ReplicationController not of its new one',
+      'a ReplicationController of its new one',
       '',
       'ReplicationController',
       of(2, { template: template(-1) }),
       of(1, { template: template(1) }),
-      [],
+      [advice],
     ],
     [
       'a DaemonSet of its template when that changes',
@@ -176,7 +177,9 @@ test('name suffixes that are reserved for static configuration', () => {
     'MutatingAdmissionPolicyBinding',
   ];
   const of = (name: string): readonly (readonly string[])[] =>
-    kinds.map((kind) => warnings('admissionregistration.k8s.io', kind, { metadata: { name }, spec: {} }));
+    kinds.map((kind) =>
+      warnings('admissionregistration.k8s.io', kind, { metadata: { name }, spec: {} }, featuresOfVersion('1.36')),
+    );
   expect(of('a.static.k8s.io')).toEqual(
     kinds.map(() => [
       'metadata.name: names ending with ".static.k8s.io" are reserved for static manifest-based configurations and cannot be managed via the API',

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { JsonObject } from '../../../base/json.ts';
+import { defaultFeatures } from '../../testing/default-features.ts';
 import { resourceClaimStatusErrors, withoutReleasedDevices } from './claim-status.ts';
-import { Features } from '../../features/features.ts';
 import { resourceClaimTemplate } from './dynamic-resources.ts';
 import { requestPolicyErrors } from './request-policy.ts';
 
@@ -93,23 +93,18 @@ test('the shares of a device do not exceed its capacity', () => {
         { default: '1Gi', validRange: { min: '1Gi', step: '1Gi', max: '8Gi' } },
         '8Gi',
         'f',
-        new Features('1.36'),
+        defaultFeatures,
       ),
     ),
   ).toEqual([]);
   expect(
     texts(
-      requestPolicyErrors(
-        { default: '1Gi', validRange: { min: '1Gi', max: '16Gi' } },
-        '8Gi',
-        'f',
-        new Features('1.36'),
-      ),
+      requestPolicyErrors({ default: '1Gi', validRange: { min: '1Gi', max: '16Gi' } }, '8Gi', 'f', defaultFeatures),
     ),
   ).toEqual(['f.validRange.max: Invalid value: "16Gi": max is larger than capacity value: 8Gi']);
-  expect(texts(requestPolicyErrors({ default: '3', validValues: ['1', '2'] }, '8', 'f', new Features('1.36')))).toEqual(
-    ['f.validValues: Invalid value: "3": default value is not valid according to the requestPolicy'],
-  );
+  expect(texts(requestPolicyErrors({ default: '3', validValues: ['1', '2'] }, '8', 'f', defaultFeatures))).toEqual([
+    'f.validValues: Invalid value: "3": default value is not valid according to the requestPolicy',
+  ]);
 });
 
 test('the template of a claim is immutable, and still validated on update', () => {
@@ -124,7 +119,7 @@ test('the template of a claim is immutable, and still validated on update', () =
       },
     },
   });
-  const found = texts(resourceClaimTemplate(new Features('1.36')).validateUpdate?.(template(0), template(1)) ?? []);
+  const found = texts(resourceClaimTemplate(defaultFeatures).validateUpdate?.(template(0), template(1)) ?? []);
   expect(found).toHaveLength(2);
   expect(found[1]).toMatch(/^spec: Invalid value: \{"labels":\{"a":"b"\},"Spec":\{"Devices":.*: field is immutable$/);
 });

@@ -1,8 +1,8 @@
-import { Features } from '../../features/features.ts';
+import { defaultFeatures } from '../../testing/default-features.ts';
 import { selectorErrors } from './device-selectors.ts';
 
 const errors = (expression: string): readonly string[] =>
-  selectorErrors([{ cel: { expression } }], 'spec.selectors', new Features('1.36')).map(
+  selectorErrors([{ cel: { expression } }], 'spec.selectors', defaultFeatures).map(
     ({ field, message }) => `${field.replace('spec.selectors[0].cel.', '')}: ${message}`,
   );
 
@@ -33,7 +33,7 @@ test('expressions that are too long, too many or too costly are rejected', () =>
     selectorErrors(
       Array.from({ length: 33 }, () => ({ cel: { expression: 'true' } })),
       's',
-      new Features('1.36'),
+      defaultFeatures,
     )[0]?.message,
   ).toBe('Too many: 33: must have at most 32 items');
 });

@@ -790,6 +790,7 @@ defaults:
     type: RollingUpdate
     rollingUpdate:
       partition: 0
+      maxUnavailable: 1
   spec.podManagementPolicy: OrderedReady
   spec.replicas: 1
   spec.revisionHistoryLimit: 10
@@ -1393,6 +1394,7 @@ object:
 defaults:
   spec.attachRequired: true
   spec.podInfoOnMount: false
+  spec.preventPodSchedulingIfMissing: false
   spec.storageCapacity: false
   spec.fsGroupPolicy: ReadWriteOnceWithFSType
   spec.volumeLifecycleModes:

@@ -1,5 +1,5 @@
-import { featuresOfVersion } from '../../../api/features/features-of-version.ts';
 import { behaviorOf } from '../../../api/kinds/behaviors.ts';
+import { defaultFeatures } from '../../../api/testing/default-features.ts';
 import { ResourceTable } from '../../resources/served-resource.ts';
 import { WebhookError } from '../../webhook/errors.ts';
 import { webhooksOf } from './configured-webhook.ts';
@@ -611,7 +611,7 @@ test('the audit log records which webhook changed the object, and the patch wher
     {
       client,
       random: { uuid: () => 'id' },
-      table: new ResourceTable(behaviorOf, featuresOfVersion('1.36')),
+      table: new ResourceTable(behaviorOf, defaultFeatures),
       storage: server.storage,
       clock: { monotonicMs: () => 0 },
       logger: { warn: () => undefined },

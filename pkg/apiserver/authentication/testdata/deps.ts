@@ -1,4 +1,4 @@
-import { featuresOfVersion } from '../../../api/features/features-of-version.ts';
+import { defaultFeatures } from '../../../api/testing/default-features.ts';
 import { VirtualClock } from '../../../base/clock.ts';
 import type { JsonObject } from '../../../base/json.ts';
 import { silentLogger } from '../../../base/log.ts';
@@ -23,7 +23,7 @@ export function testDeps(): TestDeps {
   const clock = new VirtualClock(startMs);
   const files = new Map<string, string>();
   return {
-    features: featuresOfVersion('1.36'),
+    features: defaultFeatures,
     storage: new MemoryStorage({ clock }),
     clock,
     files,

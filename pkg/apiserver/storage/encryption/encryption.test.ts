@@ -4,6 +4,7 @@ import { inspect } from 'node:util';
 import { Server, ServerCredentials, status } from '@grpc/grpc-js';
 import protobuf from 'protobufjs/light.js';
 import { VirtualClock } from '../../../base/clock.ts';
+import { defaultKubernetesVersion } from '../../../base/kubernetes-version.ts';
 import { silentLogger } from '../../../base/log.ts';
 import { SystemRandom } from '../../../base/random.ts';
 import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
@@ -14,8 +15,8 @@ import { openEncryption, type ConfiguredEncryption } from './encryption.ts';
 import { decodeKms, encodeKms } from './kms-messages.ts';
 import { secretbox } from './secretbox.ts';
 
-const secrets = storageResource('', 'secrets', '1.36') as StorageResource;
-const deployments = storageResource('apps', 'deployments', '1.36') as StorageResource;
+const secrets = storageResource('', 'secrets', defaultKubernetesVersion) as StorageResource;
+const deployments = storageResource('apps', 'deployments', defaultKubernetesVersion) as StorageResource;
 const place = '/registry/secrets/ns/name';
 const object = { kind: 'Secret', apiVersion: 'v1', metadata: { name: 'name', namespace: 'ns' } };
 const key1 = Buffer.alloc(32, 1);

@@ -1,4 +1,5 @@
 import { SystemClock } from '../../../base/clock.ts';
+import { defaultKubernetesVersion } from '../../../base/kubernetes-version.ts';
 import { silentLogger } from '../../../base/log.ts';
 import { SystemRandom } from '../../../base/random.ts';
 import { describeWith, hostFeature } from '../../../base/testing/host-features.ts';
@@ -11,7 +12,7 @@ import type { StorageResource } from '../storage.ts';
 import { openEncryption } from './encryption.ts';
 
 const clock = new SystemClock();
-const secrets = storageResource('', 'secrets', '1.36') as StorageResource;
+const secrets = storageResource('', 'secrets', defaultKubernetesVersion) as StorageResource;
 const key = { namespace: 'a', name: 'x' };
 const secret = (name: string) => ({
   kind: 'Secret',

@@ -1,9 +1,9 @@
-import { featuresOfVersion } from '../../../api/features/features-of-version.ts';
+import { defaultFeatures } from '../../../api/testing/default-features.ts';
 import { clusterTrustBundles, podCertificateRequests } from '../../../client/certificate-resources.ts';
 import { create, inOrder, mark } from '../../../client/testing/idempotence/steps.ts';
 import type { ControllerTrial } from './controller-trial.ts';
 
-const features = featuresOfVersion('1.37');
+const features = defaultFeatures;
 const bundles = clusterTrustBundles(features);
 const requests = podCertificateRequests(features);
 

@@ -1,5 +1,5 @@
-import { featuresOfVersion } from '../../../api/features/features-of-version.ts';
 import { formatTime } from '../../../api/meta/time.ts';
+import { defaultFeatures } from '../../../api/testing/default-features.ts';
 import type { Resource } from '../../../client/resource.ts';
 import {
   configMaps,
@@ -114,7 +114,7 @@ export const cleanupTrials: Readonly<Record<string, ControllerTrial>> = {
     keeps: { marks: mark(resourceQuotas, pods) },
   },
   'storage-version-migrator-controller': {
-    features: featuresOfVersion('1.37'),
+    features: defaultFeatures,
     // The controller cannot tell that this CRD does not define Deployments.
     start: inOrder(
       create(customResourceDefinitions, 'deployments.apps', {
@@ -122,7 +122,7 @@ export const cleanupTrials: Readonly<Record<string, ControllerTrial>> = {
         status: { storedVersions: ['v1beta1', 'v1'] },
       }),
       create(deployments, 'web', { spec: {}, status: {} }),
-      create(migrationsIn(featuresOfVersion('1.37')), 'apps', {
+      create(migrationsIn(defaultFeatures), 'apps', {
         spec: { resource: { group: 'apps', resource: 'deployments' } },
         status: {},
       }),

@@ -1,6 +1,6 @@
 import { directoryProvisioner } from '../../../api/claim-directories.ts';
 import { claimFinalizer } from '../../../api/devices/resource-claims.ts';
-import { featuresOfVersion } from '../../../api/features/features-of-version.ts';
+import { defaultFeatures } from '../../../api/testing/default-features.ts';
 import type { JsonObject } from '../../../base/json.ts';
 import { clusterTrustBundles } from '../../../client/certificate-resources.ts';
 import { kindRow } from '../../../client/testing/kind-row.ts';
@@ -41,8 +41,6 @@ import {
 import { volumeSnapshotContents, volumeSnapshots } from '../../snapshot/types.ts';
 import type { ControllerTrial } from './controller-trial.ts';
 import { usualTrials } from './usual-trials.ts';
-
-const latest = featuresOfVersion('1.37');
 
 /** Returns the controller's usual trial with other changes, and with more initial objects. */
 function extend(name: string, then: ControllerTrial['then'], more?: Step): readonly [string, ControllerTrial] {
@@ -226,10 +224,13 @@ export const conflictTrials: readonly (readonly [string, ControllerTrial])[] = [
   extend('volumesnapshot-controller', undefined, inOrder(groupsAreServed, importSnapshots)),
   [
     'persistentvolumeclaim-protection-controller',
-    { features: latest, start: create(persistentVolumeClaims, 'data', { spec: request, status: { phase: 'Bound' } }) },
+    {
+      features: defaultFeatures,
+      start: create(persistentVolumeClaims, 'data', { spec: request, status: { phase: 'Bound' } }),
+    },
   ],
   extend('kube-apiserver-serving-clustertrustbundle-publisher-controller', {
-    'the bundle is changed': changeAll(clusterTrustBundles(latest), { spec: { trustBundle: 'other' } }),
+    'the bundle is changed': changeAll(clusterTrustBundles(defaultFeatures), { spec: { trustBundle: 'other' } }),
   }),
   extend(
     'namespace-controller',
@@ -269,8 +270,8 @@ export const conflictTrials: readonly (readonly [string, ControllerTrial])[] = [
   [
     'device-taint-eviction-controller',
     {
-      features: latest,
-      start: create(deviceTaintRulesIn(latest), 'broken', {
+      features: defaultFeatures,
+      start: create(deviceTaintRulesIn(defaultFeatures), 'broken', {
         spec: { deviceSelector: { driver: 'gpu.com' }, taint: { key: 'broken', effect: 'NoExecute' } },
       }),
     },

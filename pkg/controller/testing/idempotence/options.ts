@@ -1,5 +1,5 @@
 import { generateKeyPairSync } from 'node:crypto';
-import { featuresOfVersion } from '../../../api/features/features-of-version.ts';
+import { defaultFeatures } from '../../../api/testing/default-features.ts';
 import { createCa } from '../../../pki/certificates.ts';
 import { signers } from '../../csr/recognize.ts';
 import { defaultOptions } from '../../default-options.ts';
@@ -13,7 +13,7 @@ export async function usualOptions(): Promise<ControllerOptions> {
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   return {
     ...defaultOptions,
-    features: featuresOfVersion('1.36'),
+    features: defaultFeatures,
     clusterCidrs: ['10.244.0.0/16'],
     serviceCidrs: ['10.96.0.0/12'],
     allocateNodeCidrs: true,

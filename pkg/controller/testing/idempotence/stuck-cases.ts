@@ -1,4 +1,4 @@
-import { featuresOfVersion } from '../../../api/features/features-of-version.ts';
+import { defaultFeatures } from '../../../api/testing/default-features.ts';
 import {
   certificateSigningRequests,
   configMaps,
@@ -269,7 +269,7 @@ const cleanupCases: Readonly<Record<string, StuckCase>> = {
       'a resource that does not exist': {
         start: inOrder(
           serveOnly(pods),
-          create(migrationsIn(featuresOfVersion('1.37')), 'things', {
+          create(migrationsIn(defaultFeatures), 'things', {
             spec: { resource: { group: 'example.com', resource: 'things' } },
             status: {},
           }),

@@ -1,4 +1,5 @@
 import { featuresOfVersion } from '../../../api/features/features-of-version.ts';
+import { defaultFeatures } from '../../../api/testing/default-features.ts';
 import type {
   Device,
   DeviceClass,
@@ -58,7 +59,7 @@ function given(
   slices: readonly ResourceSlice[],
   claim: ResourceClaim,
   others: readonly ResourceClaim[] = [],
-  features = featuresOfVersion('1.36'),
+  features = defaultFeatures,
 ): string {
   const alternatives = alternativesOf(claim, deviceClass);
   if (alternatives instanceof Unschedulable) return alternatives.reason;
@@ -129,7 +130,7 @@ test("a class's configuration appears once for all requests of that class", () =
   const found = allocateDevices([claim], alternatives, free, {
     usage: deviceUsageOf([]),
     shareId: () => 's',
-    features: featuresOfVersion('1.36'),
+    features: defaultFeatures,
   });
   const config = found.kind === 'none' ? [] : found.byClaim.get(claim)?.devices?.config;
   const source = 'FromClass';

@@ -33,7 +33,7 @@ test('a claim is allocated, written and reserved before its pod is bound', async
     allocation: {
       devices: {
         results: [{ request: 'r', driver, pool: 'n2', device: 'b' }],
-        config: [{ source: 'FromClass', requests: ['r'], opaque: { driver, parameters: { mode: 'fast' } } }],
+        config: [{ source: 'FromClass', opaque: { driver, parameters: { mode: 'fast' } } }],
       },
       nodeSelector: {
         nodeSelectorTerms: [{ matchFields: [{ key: 'metadata.name', operator: 'In', values: ['n2'] }] }],
@@ -223,7 +223,7 @@ test("a selector that fails on one node's device makes the pod unschedulable on 
   await rig.pass(1);
   claim('c', one(model('small')));
   user('p', ['c']);
-  await rejected('p', 'claim x/c: selector #0: CEL runtime error: no such key: model');
+  await rejected('p', `claim x/c: selector #0 on device ${driver}/n2/b: CEL runtime error: no such key: model`);
 });
 
 /** A gated pod has neither a condition nor an event, so that cluster autoscalers ignore it. */

@@ -1,3 +1,4 @@
+import { featuresOfVersion } from '../../../api/features/features-of-version.ts';
 import type { Device } from '../../../generated/types/resource-v1.ts';
 import { deviceSteps, driver, gpu, one, seedNodes } from '../../testing/device-steps.ts';
 import { SchedulerRig } from '../../testing/scheduler-rig.ts';
@@ -58,7 +59,10 @@ test('requests of one claim can share a device, unless a constraint requires dis
   expect(allocated('apart')).toEqual(['r=n1/a', 's=n1/b']);
 });
 
-test('a request for all devices skips those that are full', async () => {
+test('in 1.36, a request for all devices skips those that are full', async () => {
+  await rig.end();
+  rig = new SchedulerRig({ features: featuresOfVersion('1.36') });
+  seedNodes(rig);
   slice('n1', [shared('a', '4Gi'), shared('b', '8Gi')]);
   claim('first', memory('4Gi'));
   user('p', ['first']);
