@@ -1,3 +1,4 @@
+import { existsIn } from '../generated/versioned-schema.ts';
 import { jsonPlanOf } from './decode/json-plan.ts';
 
 /** Types that exist in one form only in upstream keep their JSON names. */
@@ -17,15 +18,15 @@ const spellings: Readonly<Record<string, string>> = {
 };
 
 /**
- * Returns a struct as upstream's messages print its internal form: every field, capitalized, null for what is absent.
- * The result is ready for JSON.stringify; nested structs of the schema have the same form.
+ * Returns a struct as upstream's messages print its internal form: every field of 1.36, capitalized, null for what is
+ * absent. The result is ready for JSON.stringify; nested structs of the schema have the same form.
  */
 export function internalJson(typeName: string, value: object | undefined): object | null {
   if (value === undefined) return null;
   const source = value as Readonly<Record<string, unknown>>;
   return Object.fromEntries(
     jsonPlanOf(typeName)
-      .fields.filter(({ row }) => row.since === undefined)
+      .fields.filter(({ row }) => existsIn(row, '1.36'))
       .map((field) => {
         const name = spellings[field.name] ?? field.name.charAt(0).toUpperCase() + field.name.slice(1);
         const member = Object.hasOwn(source, field.name) ? source[field.name] : undefined;

@@ -6,6 +6,7 @@
 import { isJsonObject, type JsonObject, type JsonValue } from '../base/json.ts';
 import { jsonText } from '../base/json-text.ts';
 import type { FieldRow } from '../generated/schema-types.ts';
+import { rowsIn } from '../generated/versioned-schema.ts';
 import { jsonPlanOf } from './decode/json-plan.ts';
 import { unifiedDiff } from './line-diff.ts';
 import { sortedKeys } from './text.ts';
@@ -82,9 +83,9 @@ const movedBefore: Readonly<Record<string, Readonly<Record<string, string>>>> = 
 };
 
 function fieldsOf(typeName: string): readonly FieldRow[] {
-  const rows = jsonPlanOf(typeName)
-    .fields.map(({ row }) => row)
-    .filter(({ since }) => since === undefined);
+  const allRows = jsonPlanOf(typeName).fields.map(({ row }) => row);
+  // Messages are those of 1.36 in every version.
+  const rows = rowsIn(allRows, '1.36');
   const moves = movedBefore[typeName] ?? {};
   const result = rows.filter(({ name }) => !Object.hasOwn(moves, name));
   for (const [name, before] of Object.entries(moves)) {
