@@ -6,7 +6,6 @@ import { build } from 'esbuild';
 import { buildDashboard } from './build-dashboard.mjs';
 import { minified, nodeBundle, sourceMap } from './bundle-options.mjs';
 import { thirdPartyNotices } from './notices.mjs';
-import { fastObjectSpread } from './object-spread.mjs';
 import { release } from './release.mjs';
 
 // V8 parses a whole file before it runs any of it, and keeps the text. From a file of its own, a command starts in half
@@ -24,7 +23,9 @@ const entries = {
     onResolve({ filter: /^program:/ }, ({ path }) => ({ path: path.replace('program:', ''), namespace: 'program' }));
     onLoad({ filter: /./, namespace: 'program' }, ({ path }) => ({
       resolveDir: 'cmd/coxswain',
-      contents: `import { main } from '../${directoryOf.get(path)}/main.ts';
+      // tsconfig.json does not apply to a generated file. Without the directive, no part of the bundle would be strict.
+      contents: `'use strict';
+import { main } from '../${directoryOf.get(path)}/main.ts';
 import { runProgram } from './run-program.ts';
 const [name, ...argv] = process.argv.slice(2);
 runProgram('${path === 'cli' ? 'coxswain' : path}', async () => {
@@ -68,7 +69,6 @@ export async function buildCommands() {
   const options = {
     ...nodeBundle,
     ...minified,
-    ...fastObjectSpread,
     plugins: [...nodeBundle.plugins, withoutProtoLoader, entries],
     define: {
       ...nodeBundle.define,

@@ -5,7 +5,6 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
 import { minified, nodeBundle, sourceMap } from './bundle-options.mjs';
-import { fastObjectSpread } from './object-spread.mjs';
 
 const node = (...args) => promisify(execFile)(process.execPath, args, { maxBuffer: 2 ** 26 });
 // testcontainers is a peer dependency: a process must not have two copies of it.
@@ -26,7 +25,6 @@ export async function buildLibrary() {
     build({
       ...options,
       ...minified,
-      ...fastObjectSpread,
       entryPoints: { 'testing/library': 'pkg/embedded/library.ts' },
     }),
     buildDeclarations(),

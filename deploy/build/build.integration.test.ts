@@ -33,6 +33,15 @@ test('the bundles are ASCII', () => {
   expect(bundles.filter((name) => !isAscii(read(`dist/coxswain/${name}`)))).toEqual([]);
 });
 
+test('the bundles run in strict mode, as their sources do', () => {
+  const files = readdirSync(path.join(repository, 'dist'), { recursive: true, encoding: 'utf8' });
+  const bundles = files.filter((file) => file.endsWith('.cjs'));
+  const isStrict = (file: string): boolean =>
+    /^((#!|\/\/).*\n)*"use strict";/.test(read(`dist/${file}`).toString('latin1', 0, 200));
+  expect(bundles).toContain('coxswain/kubelet.cjs');
+  expect(bundles.filter((file) => !isStrict(file))).toEqual([]);
+});
+
 test('with --enable-source-maps, stack traces name source files', () => {
   const traceWrites =
     'data:text/javascript,process.stdout.write=()=>{fs.writeSync(1,new Error().stack);process.exit()}';

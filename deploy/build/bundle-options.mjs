@@ -1,3 +1,4 @@
+import { bundleChecks } from './bundle-checks.mjs';
 import { etcd3Protos } from './etcd3-protos.mjs';
 import { createRequire } from 'node:module';
 import { readFileSync } from 'node:fs';
@@ -15,7 +16,7 @@ export const nodeBundle = {
   logLevel: 'warning',
   // Optional dependencies of bundled packages.
   external: ['supports-color', 'cpu-features', 'bufferutil', 'utf-8-validate', '*.node'],
-  plugins: [etcd3Protos],
+  plugins: [etcd3Protos, bundleChecks],
   // The source of the worker thread in pkg/etcd/token/bcrypt-worker.ts.
   define: { bcryptSource: JSON.stringify(readFileSync(createRequire(import.meta.url).resolve('bcryptjs'), 'utf8')) },
 };

@@ -13,6 +13,13 @@ function withoutOwnKeys(fields: Record<string, unknown>): Record<string, unknown
   );
 }
 
+/** pino takes an error's type from the name of its class, which the bundler can change, as in `EtcdError2`. */
+function serializeError(err: Error): unknown {
+  const serialized = pino.stdSerializers.err(err);
+  if (err instanceof Error) serialized.type = err.name;
+  return serialized;
+}
+
 /** Writes JSON lines to stderr, or readable lines when stderr is a terminal. */
 export function createLogger(name: string, level: LogLevel = 'info'): Logger {
   const options: pino.LoggerOptions = {
@@ -21,7 +28,7 @@ export function createLogger(name: string, level: LogLevel = 'info'): Logger {
     base: { name },
     timestamp: pino.stdTimeFunctions.isoTime,
     formatters: { level: (label) => ({ level: label }), log: withoutOwnKeys },
-    serializers: { err: pino.stdSerializers.err },
+    serializers: { err: serializeError },
   };
   if (!process.stderr.isTTY) return pino(options, pino.destination({ dest: 2, sync: true }));
   // Loaded only for a terminal: a daemon does not need the memory of a pretty-printer.

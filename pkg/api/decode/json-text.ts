@@ -69,7 +69,7 @@ export function checkJsonLimits(text: string): Scan {
 
 /** Stops after `valuesMax` values. Throws DecodeError if the string is too deep. */
 function scan(text: string, valuesMax: number): Scan {
-  const found: Scan = { ...noSize, colons: 0, oddNumber: false };
+  const found: Scan = { colons: 0, oddNumber: false, ...noSize };
   /** The fields so far of each enclosing object. */
   const outer: number[] = [];
   let fields = 0;

@@ -196,7 +196,7 @@ function updateAttributes(
   options: WriteOptions,
 ): AdmissionAttributes {
   const about = { name: target.name, dryRun: options.dryRun, options: optionsObject('UpdateOptions', target, options) };
-  return admissionAttributes(target, 'UPDATE', { ...about, object, oldObject });
+  return admissionAttributes(target, 'UPDATE', { object, oldObject, ...about });
 }
 
 /** Runs mutating admission for an update. */

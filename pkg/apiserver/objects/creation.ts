@@ -47,7 +47,7 @@ export function creationAttributes(
   options: WriteOptions,
 ): AdmissionAttributes {
   const about = { name, dryRun: options.dryRun, options: optionsObject('CreateOptions', target, options) };
-  return admissionAttributes(target, 'CREATE', { ...about, object });
+  return admissionAttributes(target, 'CREATE', { object, ...about });
 }
 
 /** Checks the size of an object. Unless it `isTracked`, sets its defaults before, and its managedFields after. */

@@ -10,6 +10,7 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs';
+import { createRequire } from 'node:module';
 import path from 'node:path';
 import { Script } from 'node:vm';
 import { brotliDecompressSync } from 'node:zlib';
@@ -75,5 +76,5 @@ function runWithCodeCache(bytes: Buffer): void {
 
 const library = readLibrary();
 // Node.js applies a source map only to a file that it loads itself.
-if (process.sourceMapsEnabled && existsSync(file)) module.exports = require(file);
+if (process.sourceMapsEnabled && existsSync(file)) module.exports = createRequire(__filename)(file);
 else runWithCodeCache(library);

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import type { IncomingHttpHeaders } from 'node:http2';
+import type * as Http2 from 'node:http2';
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
 import { insecureTlsOptions } from '../../base/crypto/insecure-tls.ts';
@@ -170,12 +170,13 @@ async function sendHttp1(socket: Socket, { target, host, headers }: Request): Pr
 }
 
 async function sendHttp2(socket: Socket, { url, target, host, headers }: Request, own: Own): Promise<ProbeResponse> {
-  const http2 = await import('node:http2');
+  // Few kubelets need this module, so it is loaded on first use.
+  const http2 = require('node:http2') as typeof Http2;
   const session = own(http2.connect(url, { createConnection: () => socket }).on('error', ignore));
   const fields = Object.create(null) as Record<string, string[]>;
   for (const { name, value } of headers) if (name !== 'Connection') (fields[name.toLowerCase()] ??= []).push(value);
   const stream = session.request({ ...fields, ':path': target, ':authority': host });
-  const response = await new Promise<IncomingHttpHeaders>((resolve, reject) => {
+  const response = await new Promise<Http2.IncomingHttpHeaders>((resolve, reject) => {
     stream.on('response', resolve).on('error', reject);
     stream.on('close', () => reject(new Error('EOF')));
   });

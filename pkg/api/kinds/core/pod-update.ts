@@ -1,4 +1,5 @@
 /** Validation of updates of a pod, most of whose fields are immutable. */
+import { merged } from '../../../base/merged.ts';
 import type { Affinity, Container, Pod, PodSpec, Toleration } from '../../../generated/types/core-v1.ts';
 import type { FieldError } from '../../behavior.ts';
 import { forbidden, invalid, required } from '../../field-errors.ts';
@@ -159,7 +160,7 @@ function gateErrors(spec: PodSpec, before: PodSpec): readonly FieldError[] {
 }
 
 function onlyAdds(next: readonly Toleration[] | undefined, old: readonly Toleration[] | undefined): boolean {
-  const bare = (toleration: Toleration): object => ({ ...toleration, tolerationSeconds: undefined });
+  const bare = (toleration: Toleration): object => merged(toleration, { tolerationSeconds: undefined });
   return (old ?? []).every((toleration) =>
     searched(next ?? []).some(
       (candidate) => sameTyped(candidate, toleration) || sameTyped(bare(candidate), bare(toleration)),
