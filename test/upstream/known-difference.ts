@@ -4,6 +4,10 @@
 export interface KnownDifference<Observed> {
   /** Says what differs, or why. Reports print it. */
   readonly reason: string;
+  /**
+   * Checks upstream's answer and Coxswain's, and not only the input. known-differences.test.ts offers each entry
+   * nonsense in place of either answer.
+   */
   readonly applies: (observed: Observed) => boolean;
 }
 
@@ -23,8 +27,15 @@ export class KnownCounts {
     this.#byReason.set(reason, (this.#byReason.get(reason) ?? 0) + 1);
   }
 
-  /** Returns one line for each reason. */
-  report(): string {
-    return [...this.#byReason].map(([reason, count]) => `  known (${count}): ${reason}\n`).join('');
+  /** Returns the reasons of the entries that the run has not met. */
+  unmet(entries: readonly KnownDifference<never>[]): readonly string[] {
+    return [...new Set(entries.map(({ reason }) => reason))].filter((reason) => !this.#byReason.has(reason));
+  }
+
+  /** Returns one line for each reason. `entries` are those that the run could have met. */
+  report(entries: readonly KnownDifference<never>[]): string {
+    const metLines = [...this.#byReason].map(([reason, count]) => `  known (${count}): ${reason}\n`);
+    const unmetLines = this.unmet(entries).map((reason) => `  known, but did not occur: ${reason}\n`);
+    return [...metLines, ...unmetLines].join('');
   }
 }

@@ -3,6 +3,7 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { createGunzip } from 'node:zlib';
 import { errorMessage } from '../../../pkg/base/errors.ts';
+import { KnownCounts } from '../known-difference.ts';
 import { benches } from './benches.ts';
 import type { Recording } from './comparison.ts';
 import { knownDifferences } from './known-differences.ts';
@@ -16,6 +17,8 @@ const shownLength = Number(process.env['WIDTH'] ?? 300);
 
 /** The recordings were made in UTC. */
 process.env['TZ'] = 'UTC';
+
+const knownCounts = new KnownCounts();
 
 interface Tally {
   all: number;
@@ -49,6 +52,9 @@ async function compareFile(file: string, tallies: Map<string, Tally>): Promise<v
       tallies.set(fn, tally);
       tally.all++;
       const verdict = await replay(recording, bench, knownDifferences);
+      if (verdict.kind === 'known') {
+        for (const reason of verdict.reasons) knownCounts.add(reason);
+      }
       if (verdict.kind === 'agrees') tally.agree++;
       else if (verdict.kind === 'known') tally.known++;
       else if (tally.shown.length < shownEach) tally.shown.push(describe(recording, verdict.differences));
@@ -77,7 +83,11 @@ async function main(): Promise<number> {
   }
   process.stdout.write(`${line('all', total)}\n`);
   if (total.all === 0) process.stderr.write('nothing was compared: no recording matches\n');
-  return total.all > 0 && total.agree + total.known === total.all ? 0 : 1;
+  const isCompleteRun = only.length === 0 && folders.length === 0;
+  const obsolete = isCompleteRun ? knownCounts.unmet(knownDifferences) : [];
+  for (const reason of obsolete)
+    process.stderr.write(`remove this known difference, which no longer occurs: ${reason}\n`);
+  return obsolete.length === 0 && total.all > 0 && total.agree + total.known === total.all ? 0 : 1;
 }
 
 main().then(

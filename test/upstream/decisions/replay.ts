@@ -11,7 +11,7 @@ export interface Difference {
 
 export type Verdict =
   | { readonly kind: 'agrees' }
-  | { readonly kind: 'known'; readonly reason: string }
+  | { readonly kind: 'known'; readonly reasons: readonly string[] }
   | { readonly kind: 'differs'; readonly differences: readonly Difference[] };
 
 /** Compares with each recorded result, and returns the closest match. */
@@ -34,11 +34,8 @@ export async function replay(
     if (nearest === undefined || differences.length < nearest.length) nearest = differences;
   }
   const differences = nearest ?? [];
-  const reasons = differences.map(({ part }) => findKnown(known, { recording, part })?.reason);
-  const [reason] = reasons;
-  return reason !== undefined && !reasons.includes(undefined)
-    ? { kind: 'known', reason }
-    : { kind: 'differs', differences };
+  const reasons = differences.flatMap((difference) => findKnown(known, { recording, ...difference })?.reason ?? []);
+  return reasons.length === differences.length ? { kind: 'known', reasons } : { kind: 'differs', differences };
 }
 
 function failure(part: string, ours: string): Verdict {

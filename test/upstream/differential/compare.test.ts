@@ -26,7 +26,10 @@ test.each([
 });
 
 test('a known difference needs its steps', () => {
-  const difference = { signature: 'returns Lease with no spec.renewTime', detail: '' };
+  const difference = {
+    signature: 'returns Lease with no spec.renewTime',
+    detail: '.body.spec.renewTime: nothing, but upstream has null',
+  };
   expect(knownDifference(difference, { version, steps: [step] })).toBeUndefined();
   expect(
     knownDifference(difference, { version, steps: [post('/', { renewTime: '0001-01-01T00:00:00Z' })] }),
@@ -37,7 +40,10 @@ test('a zero time explains no other field', () => {
   const steps = [post('/', { renewTime: '0001-01-01T00:00:00Z' }), step];
   for (const field of ['metadata.generation', 'spec.taints', 'metadata.deletionTimestamp']) {
     expect(
-      knownDifference({ signature: `returns Node with other ${field}`, detail: '' }, { version, steps }),
+      knownDifference(
+        { signature: `returns Node with other ${field}`, detail: `${field}: 1, but upstream has 2` },
+        { version, steps },
+      ),
     ).toBeUndefined();
   }
 });

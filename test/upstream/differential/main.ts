@@ -8,9 +8,11 @@ import type { KubernetesVersion } from '../../../pkg/base/kubernetes-version.ts'
 import { OptionError } from '../../../pkg/base/option-error.ts';
 import { requireKubernetesVersion } from '../../../pkg/base/parse-kubernetes-version.ts';
 import { commandVersions, isGoInstalled } from '../oracles/api/programs.ts';
+import { knownCauses } from './controllers/known-differences.ts';
 import { generateHistories, type History, historyOf, runHistories } from './controllers/run-histories.ts';
 import { Findings, type Finding } from './findings.ts';
 import { readCatalog } from './generate/catalog.ts';
+import { knownDifferencesIn } from './known-differences.ts';
 import { admission } from './parts/admission.ts';
 import { customResources } from './parts/custom-resources.ts';
 import { manifestsIn } from './parts/manifests.ts';
@@ -79,7 +81,8 @@ async function explore(
   print(`Upstream accepted ${findings.accepted} of ${findings.requests} requests, and failed on ${findings.failed}.`);
   print(`${findings.histories} histories had ${findings.settledStates} settled states.`);
   if (findings.unrepeatable.length > 0) print(`Not repeatable: ${findings.unrepeatable.join()}`);
-  process.stdout.write(findings.knownCounts.report());
+  const listed = [...(parts.length > 0 ? knownDifferencesIn(version) : []), ...(playsHistories ? knownCauses : [])];
+  process.stdout.write(findings.knownCounts.report(listed));
   if (confirmed.length > 0) print(`The cases of ${confirmed.length} new differences are in ${findingsFile}.`);
   const blindSpots = findings.blindSpots(playsHistories);
   for (const spot of blindSpots) print(`The run does not count. ${spot}`);

@@ -49,7 +49,7 @@ async function compare(name: string, { seed, count, record }: Options): Promise<
   writeFileSync(report, differences.join(''));
   const result = differences.length === 0 ? 'no new difference' : `${differences.length} differ; see ${report}`;
   process.stdout.write(`${name}, ${count} cases with seed ${seed}: ${result}\n`);
-  process.stdout.write(knownCounts.report());
+  process.stdout.write(knownCounts.report(oracle.knownDifferences ?? []));
   return differences.length === 0;
 }
 

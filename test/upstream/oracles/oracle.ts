@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { createContext, Script } from 'node:vm';
 import { gunzipSync } from 'node:zlib';
 import type { KnownDifference } from '../known-difference.ts';
 
@@ -14,6 +15,8 @@ export interface OracleCase {
   readonly input: unknown;
   /** Go's answer. `null` means that it rejects the input. */
   readonly want: unknown;
+  /** Why an evaluation failed in Go. It is not compared, but identifies a known difference. */
+  readonly error?: string;
 }
 
 /** By kind of case, a function that computes Coxswain's answer in the form of `want`. */
@@ -52,10 +55,28 @@ export function nullIfRejected<T>(type: new (...args: never[]) => Error, answer:
   }
 }
 
-export async function differenceOf(given: OracleCase, { answers }: Oracle): Promise<Difference | undefined> {
+const caseLimitMs = 60_000;
+const limitedContext = createContext();
+const limitedCall = new Script('compute()');
+
+/** Unlike a timer, the timeout of a script also interrupts a loop. */
+function answerWithin(limitMs: number, answer: Answers[string], { input }: OracleCase): unknown {
+  limitedContext['compute'] = () => answer(input as never);
+  try {
+    return limitedCall.runInContext(limitedContext, { timeout: limitMs });
+  } catch (cause) {
+    throw new Error(`Coxswain gave no answer to ${JSON.stringify(input)}`, { cause });
+  }
+}
+
+export async function differenceOf(
+  given: OracleCase,
+  { answers }: Oracle,
+  limitMs = caseLimitMs,
+): Promise<Difference | undefined> {
   const answer = answers[given.kind];
   if (answer === undefined) throw new Error(`no function answers cases of the kind ${given.kind}`);
-  const got: unknown = JSON.parse(JSON.stringify(await answer(given.input as never), withBigints));
+  const got: unknown = JSON.parse(JSON.stringify(await answerWithin(limitMs, answer, given), withBigints));
   const agrees = isDeepStrictEqual(got, given.want) || (given.damaged === true && got === null);
   return agrees ? undefined : { ...given, got };
 }

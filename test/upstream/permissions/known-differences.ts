@@ -2,7 +2,7 @@ import { findKnown, type KnownDifference } from '../known-difference.ts';
 import { forms, type Form, type FormName, type Place } from './requests.ts';
 
 /** A request, and the letters of upstream's and of Coxswain's verdict. */
-interface Verdicts {
+export interface Verdicts {
   readonly path: string;
   readonly isUpgrade: boolean;
   readonly real: string;
@@ -26,7 +26,7 @@ function matches(patterns: Patterns): (verdicts: Verdicts) => boolean {
 }
 
 /** The intentional differences from kube-apiserver 1.34.3. */
-const differences: readonly KnownDifference<Verdicts>[] = [
+export const knownDifferences: readonly KnownDifference<Verdicts>[] = [
   {
     reason: 'since 1.35 the streams of a pod need the verb create, also as a WebSocket',
     applies: matches({ path: /\/pods\/x\/(?:exec|attach|portforward)$/, real: 'a', own: 'd' }),
@@ -52,5 +52,5 @@ const differences: readonly KnownDifference<Verdicts>[] = [
 /** Returns the reason for a known difference from upstream. */
 export function knownDifference({ path }: Place, name: FormName, real: string, own: string): string | undefined {
   const form: Form = forms[name];
-  return findKnown(differences, { path, isUpgrade: form.upgrade !== undefined, real, own })?.reason;
+  return findKnown(knownDifferences, { path, isUpgrade: form.upgrade !== undefined, real, own })?.reason;
 }

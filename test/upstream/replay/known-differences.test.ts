@@ -1,5 +1,6 @@
 import { atStep, gate } from './known-differences.ts';
 
+const diff = [['/status', 500, 400]] as const;
 const replay = {
   mode: 'replay',
   results: [
@@ -10,7 +11,7 @@ const replay = {
       steps: [
         { id: 's01', ok: true },
         { id: 's02', ok: false, what: 'GET /x' },
-        { id: 's03', ok: false },
+        { id: 's03', ok: false, diff },
       ],
     },
     { name: 'b', area: 'x', ok: false, error: 'no answer', steps: [] },
@@ -19,8 +20,8 @@ const replay = {
 
 test('only listed steps may differ, and all listed steps must', () => {
   const known = [
-    { reason: 'because', applies: atStep('a', 's03') },
-    { reason: 'once', applies: atStep('a', 's01') },
+    { reason: 'because', ...atStep('a', 's03', ([, upstream, coxswain]) => upstream === 500 && coxswain === 400) },
+    { reason: 'once', ...atStep('a', 's01', ([, upstream, coxswain]) => upstream === 500 && coxswain === 400) },
   ];
   expect(gate([replay], known)).toEqual({
     unexpected: ['replay a s02: GET /x', 'replay b: no answer'],
@@ -30,11 +31,22 @@ test('only listed steps may differ, and all listed steps must', () => {
   });
 });
 
+test('a listed step may differ only as listed', () => {
+  const known = [{ reason: 'because', ...atStep('a', 's03', ([, , coxswain]) => coxswain === 404) }];
+  expect(gate([replay], known).unexpected).toContainEqual(expect.stringContaining('other answers than listed'));
+});
+
 test('a step that races may differ or agree', () => {
   const checked = (ok: boolean) =>
     gate(
-      [{ mode: 'replay', results: [{ name: 'a', area: 'x', ok, steps: [{ id: 's01', ok }] }] }],
-      [{ reason: 'a race', applies: atStep('a', 's01'), races: true }],
+      [{ mode: 'replay', results: [{ name: 'a', area: 'x', ok, steps: [{ id: 's01', ok, diff: ok ? [] : diff }] }] }],
+      [
+        {
+          reason: 'a race',
+          ...atStep('a', 's01', ([, upstream, coxswain]) => upstream === 500 && coxswain === 400),
+          races: true,
+        },
+      ],
     );
   expect([checked(true), checked(false)].map(({ unexpected, obsolete }) => [...unexpected, ...obsolete])).toEqual([
     [],

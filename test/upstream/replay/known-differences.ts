@@ -1,31 +1,60 @@
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import type { KubernetesVersion } from '../../../pkg/base/kubernetes-version.ts';
-import { findKnown, type KnownDifference } from '../known-difference.ts';
+import type { KnownDifference } from '../known-difference.ts';
 import type { Difference, ReplayResult, StepResult } from './results.ts';
 
-interface ReplayedStep {
+export interface ReplayedStep {
   readonly scenario: string;
   readonly step: string | undefined;
-}
-
-export function atStep(scenario: string, step: string): (replayed: ReplayedStep) => boolean {
-  return (replayed) => replayed.scenario === scenario && replayed.step === step;
+  readonly diff: readonly Difference[];
 }
 
 /** A step whose result differs intentionally. */
 export interface KnownStep extends KnownDifference<ReplayedStep> {
+  readonly scenario: string;
+  readonly step: string;
   /** The recording depends on the timing of a controller, so either result is correct. */
   readonly races?: true;
 }
 
+/** `explains` must accept each value of the step that differs. */
+export function atStep(
+  scenario: string,
+  step: string,
+  explains: (difference: Difference) => boolean,
+): Omit<KnownStep, 'reason'> {
+  return {
+    scenario,
+    step,
+    applies: (replayed) =>
+      replayed.scenario === scenario &&
+      replayed.step === step &&
+      replayed.diff.length > 0 &&
+      replayed.diff.every(explains),
+  };
+}
+
 const ttlIsWritten =
   'the ttl controller writes its annotation between these requests, possibly one request later than in the recording';
-const ownWords = 'the annotation kubernetes.io/description has our own wording';
+const ownWords = 'the description of kube-root-ca.crt has our own wording, if the ConfigMap has been published by then';
+
+const lacksTtl = ([, upstream, coxswain]: Difference): boolean =>
+  isDeepStrictEqual(upstream, { 'node.alpha.kubernetes.io/ttl': '0' }) && coxswain === undefined;
+
+function hasOwnDescription([, upstream, coxswain]: Difference): boolean {
+  if (coxswain === undefined) return JSON.stringify(upstream).includes('"name":"kube-root-ca.crt"');
+  return (
+    String(upstream).startsWith('Contains a CA bundle') && String(coxswain).startsWith('The CA bundle that pods use')
+  );
+}
 
 export const knownDifferences: readonly KnownStep[] = [
-  { reason: ownWords, applies: atStep('list-limit-continue', 's09') },
-  { reason: ownWords, applies: atStep('http-query-params', 's03') },
-  { reason: ttlIsWritten, applies: atStep('crud-nodes', 's05'), races: true },
-  { reason: ttlIsWritten, applies: atStep('crud-nodes', 's07'), races: true },
+  { reason: ownWords, ...atStep('list-limit-continue', 's09', hasOwnDescription) },
+  { reason: ownWords, ...atStep('http-query-params', 's03', hasOwnDescription) },
+  { reason: ttlIsWritten, ...atStep('crud-nodes', 's05', lacksTtl), races: true },
+  { reason: ttlIsWritten, ...atStep('crud-nodes', 's07', lacksTtl), races: true },
 ];
 
 const reworded = 'the error has the wording of 1.36';
@@ -45,13 +74,23 @@ const laterChanges: readonly (readonly [scenario: string, steps: string, reason:
   ['validation-volumeattachments-all', 's01 s03', reworded],
 ];
 
+/** Both answers for each step of `laterChanges`. If they change, a run prints the step's new line. */
+export const answersIn134: readonly ReplayedStep[] = readFileSync(path.join(__dirname, 'answers-1.34.jsonl'), 'utf8')
+  .trimEnd()
+  .split('\n')
+  .map((line) => JSON.parse(line) as ReplayedStep);
+
+function laterChange(scenario: string, step: string, reason: string): KnownStep {
+  const answers = answersIn134.find((listed) => listed.scenario === scenario && listed.step === step);
+  const texts = new Set(answers?.diff.map((difference) => JSON.stringify(difference)));
+  return { reason, ...atStep(scenario, step, (difference) => texts.has(JSON.stringify(difference))) };
+}
+
 export function knownDifferencesIn(version: KubernetesVersion): readonly KnownStep[] {
   const own = version === '1.34' ? laterChanges : [];
   return [
     ...knownDifferences,
-    ...own.flatMap(([scenario, steps, reason]) =>
-      steps.split(' ').map((step) => ({ reason, applies: atStep(scenario, step) })),
-    ),
+    ...own.flatMap(([scenario, steps, reason]) => steps.split(' ').map((step) => laterChange(scenario, step, reason))),
   ];
 }
 
@@ -85,7 +124,7 @@ export interface Gate {
 /** Compares the failed steps with the list. Steps of scenarios that were not replayed are ignored. */
 export function gate(replays: readonly ReplayResult[], known: readonly KnownStep[]): Gate {
   const listed = (scenario: string, step: StepResult): KnownStep | undefined =>
-    findKnown(known, { scenario, step: step.id });
+    known.find((entry) => entry.scenario === scenario && entry.step === step.id);
   const unexpected: string[] = [];
   const obsolete: string[] = [];
   let passed = 0;
@@ -96,8 +135,10 @@ export function gate(replays: readonly ReplayResult[], known: readonly KnownStep
         unexpected.push(`${mode} ${name}: ${error ?? 'the scenario failed as a whole'}`);
       for (const step of steps) {
         const difference = listed(name, step);
+        const replayed = { scenario: name, step: step.id, diff: step.diff ?? [] };
         if (step.ok || onlyByCalendar(step.diff)) passed++;
-        else if (difference !== undefined) expected++;
+        else if (difference?.applies(replayed) === true) expected++;
+        else if (difference !== undefined) unexpected.push(`other answers than listed: ${JSON.stringify(replayed)}`);
         else unexpected.push(`${mode} ${name} ${step.id ?? ''}: ${step.what ?? ''}`);
         if (step.ok && difference !== undefined && difference.races !== true)
           obsolete.push(`${name} ${step.id ?? ''} agrees now: remove it from the list of known differences`);

@@ -8,7 +8,7 @@ export const knownDifferences: readonly KnownDifference<string>[] = [
   },
   {
     reason: 'Coxswain has roles of its own.',
-    applies: (line) => line.startsWith('+ coxswain:'),
+    applies: (line) => /^\+ coxswain:step-teller /.test(line),
   },
   {
     reason: 'The controllers are those of 1.36, and so are the permissions that they need.',

@@ -23,15 +23,23 @@ beforeAll(async () => {
   }
 });
 
-test.each(['version', 'discovery', 'gates', 'permissions', 'fields'] as const)(
-  '%s of 1.34 and of kube-apiserver 1.34.3 are the same',
-  (part) => {
-    const [upstream, ours] = [new Set(real[part]), new Set(own[part])];
-    const differences = [
-      ...real[part].filter((line) => !ours.has(line)).map((line) => `- ${line}`),
-      ...own[part].filter((line) => !upstream.has(line)).map((line) => `+ ${line}`),
-    ];
-    expect(upstream.size).toBeGreaterThan(3);
-    expect(differences.filter((line) => findKnown(knownDifferences, line) === undefined)).toEqual([]);
-  },
-);
+const parts = ['version', 'discovery', 'gates', 'permissions', 'fields'] as const;
+
+function differingLines(part: (typeof parts)[number]): readonly string[] {
+  const upstream = new Set(real[part]);
+  const ours = new Set(own[part]);
+  return [
+    ...real[part].filter((line) => !ours.has(line)).map((line) => `- ${line}`),
+    ...own[part].filter((line) => !upstream.has(line)).map((line) => `+ ${line}`),
+  ];
+}
+
+test.each(parts)('%s of 1.34 and of kube-apiserver 1.34.3 are the same', (part) => {
+  expect(real[part].length).toBeGreaterThan(3);
+  expect(differingLines(part).filter((line) => findKnown(knownDifferences, line) === undefined)).toEqual([]);
+});
+
+test('every known difference still occurs', () => {
+  const lines = parts.flatMap(differingLines);
+  expect(knownDifferences.filter(({ applies }) => !lines.some(applies))).toEqual([]);
+});

@@ -1,37 +1,38 @@
 import { zoneShares } from '../../../../pkg/controller/endpointslice/zone-capacity.ts';
 import type { Node } from '../../../../pkg/generated/types/core-v1.ts';
-import type { EndpointSlice } from '../../../../pkg/generated/types/discovery-v1.ts';
-import type { Recording } from '../comparison.ts';
-import { inPart } from './in-part.ts';
+import type { EndpointHints } from '../../../../pkg/generated/types/discovery-v1.ts';
+import { inPart, sortedItems } from './in-part.ts';
 
 /** The share by which an endpoint's traffic may exceed its fair share. */
 const overloadMax = 0.2;
 
-/** The zones that upstream's hints name, once for each endpoint, by address type. */
-function hintedZones({ out }: Recording): readonly (readonly string[])[] {
-  const { slices } = out as { readonly slices: readonly EndpointSlice[] | null };
-  return ['IPv4', 'IPv6'].map((type) =>
-    (slices ?? [])
-      .filter(({ addressType }) => addressType === type)
-      .flatMap(({ endpoints }) => endpoints ?? [])
-      .flatMap(({ hints }) => hints?.forZones?.map(({ name }) => name) ?? []),
-  );
+type HintedEndpoint = readonly [addressType: string, zone: string, hints: EndpointHints | null];
+
+/** Reports whether the hints give each zone with nodes enough endpoints, and other zones none. */
+function isBalanced(endpoints: readonly HintedEndpoint[], shares: ReadonlyMap<string, number>): boolean {
+  return ['IPv4', 'IPv6'].every((type) => {
+    const zones = endpoints
+      .filter(([addressType]) => addressType === type)
+      .flatMap(([, , hints]) => hints?.forZones?.map(({ name }) => name) ?? []);
+    const hasEnough = ([zone, share]: readonly [string, number]): boolean =>
+      zones.filter((hinted) => hinted === zone).length >= Math.ceil((share * zones.length) / (1 + overloadMax));
+    return zones.every((zone) => shares.has(zone)) && [...shares].every(hasEnough);
+  });
 }
+
+const withoutHintedZones = (endpoints: readonly HintedEndpoint[]): string =>
+  JSON.stringify(endpoints.map(([addressType, zone, hints]) => [addressType, zone, hints?.forZones?.length]));
 
 export const endpointSliceDifferences = [
   {
     reason: 'upstream leaves endpoints in zones that need none, and too few in others',
-    applies: inPart('endpointslices', 'hints', (recording: Recording) => {
+    applies: inPart('endpointslices', 'hints', (upstream, ours, recording) => {
       const shares = zoneShares((recording.in as { readonly nodes: readonly Node[] }).nodes);
-      if ('refusal' in shares) return false;
-      return hintedZones(recording).some(
-        (zones) =>
-          zones.some((zone) => !shares.has(zone)) ||
-          [...shares].some(
-            ([zone, share]) =>
-              zones.filter((one) => one === zone).length < Math.ceil((share * zones.length) / (1 + overloadMax)),
-          ),
-      );
+      const upstreamEndpoints = sortedItems<HintedEndpoint>(upstream) ?? [];
+      const ourEndpoints = sortedItems<HintedEndpoint>(ours) ?? [];
+      if ('refusal' in shares || withoutHintedZones(upstreamEndpoints) !== withoutHintedZones(ourEndpoints))
+        return false;
+      return !isBalanced(upstreamEndpoints, shares) && isBalanced(ourEndpoints, shares);
     }),
   },
 ];

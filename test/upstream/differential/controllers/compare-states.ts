@@ -60,7 +60,7 @@ function compareObjects(
   const differences: StateDifference[] = [];
   for (const wanted of without(upstream, coxswain)) {
     if (unpaired.length === 0) {
-      differences.push({ signature: `${kind} missing`, detail: `${key}: ${wanted.slice(0, 600)}`, isFinal: true });
+      differences.push({ signature: `${kind} missing`, detail: `${key}: ${wanted}`, isFinal: true });
       continue;
     }
     const candidates = unpaired.map((text) =>
@@ -77,7 +77,7 @@ function compareObjects(
     }
   }
   for (const text of unpaired) {
-    differences.push({ signature: `${kind} extra`, detail: `${key}: ${text.slice(0, 600)}`, isFinal: true });
+    differences.push({ signature: `${kind} extra`, detail: `${key}: ${text}`, isFinal: true });
   }
   return differences;
 }
@@ -105,7 +105,7 @@ function changeOf({ upstream, coxswain }: FieldDifference): string {
 }
 
 function shown(value: JsonValue | undefined): string {
-  return value === undefined ? 'nothing' : JSON.stringify(value).slice(0, 420);
+  return value === undefined ? 'nothing' : JSON.stringify(value);
 }
 
 function compareEvents(upstream: State, coxswain: State): readonly StateDifference[] {

@@ -5,8 +5,9 @@ import type { KubernetesVersion } from '../../../../pkg/base/kubernetes-version.
 import type { FieldRow } from '../../../../pkg/generated/schema-types.ts';
 import { types } from '../../../../pkg/generated/schema.ts';
 import { typeIn } from '../../../../pkg/generated/versioned-schema.ts';
-import { nullIfRejected, type Answers, type Difference, type KnownDifferences } from '../oracle.ts';
+import { nullIfRejected, type Answers } from '../oracle.ts';
 
+export { knownDifferences } from './known-differences.ts';
 export { programs } from './programs.ts';
 
 interface Input {
@@ -36,36 +37,3 @@ export const answers: Answers = {
     encodeMessage(type, json).toString('base64'),
   ),
 };
-
-const typeOf = ({ input }: Difference): string => (input as Input).type;
-const mentions = (difference: Difference, field: string): boolean => JSON.stringify(difference).includes(`"${field}"`);
-
-export const knownDifferences: KnownDifferences = [
-  {
-    reason: 'Alpha APIs and unserved beta APIs are not declared',
-    applies: (difference) => difference.got === null && /alpha|beta/.test(typeOf(difference)),
-  },
-  {
-    reason: 'A CSINode has no empty status, so that 1.36 does not write one',
-    applies: (difference) =>
-      /\.CSINode(List)?$/.test(typeOf(difference)) && (difference.input as Input).version !== '1.36',
-  },
-  {
-    reason: "The codec sets the kind of a StatefulSet's claim templates, as upstream's conversion does",
-    applies: (difference) => difference.kind === 'toJson' && mentions(difference, 'volumeClaimTemplates'),
-  },
-  {
-    reason: 'The codec has the fields of all versions, and this alpha field changed its own',
-    applies: (difference) =>
-      difference.kind !== 'fields' &&
-      (difference.input as Input).version === '1.37' &&
-      mentions(difference, 'nodeAllocatableResourceClaimStatuses'),
-  },
-  {
-    reason: 'The codec reads a counter requirement as a counter, without the alpha field valueFrom',
-    applies: (difference) =>
-      difference.kind !== 'fields' &&
-      (difference.input as Input).version === '1.38' &&
-      mentions(difference, 'consumesCounters'),
-  },
-];

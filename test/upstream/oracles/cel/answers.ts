@@ -1,23 +1,13 @@
 import { attempt } from '../../../../pkg/base/errors.ts';
-import type { JsonObject } from '../../../../pkg/base/json.ts';
 import { compile, perCallCostLimit } from '../../../../pkg/cel/compile.ts';
-import { declareEnvironment, type Environment } from '../../../../pkg/cel/environment.ts';
 import { CelError } from '../../../../pkg/cel/errors.ts';
-import type { CelSchema } from '../../../../pkg/cel/schema/cel-schema.ts';
-import { schemaTypeOf } from '../../../../pkg/cel/schema/schema-type.ts';
 import { toCel } from '../../../../pkg/cel/schema/to-cel.ts';
 import { dynType, type CelType } from '../../../../pkg/cel/types.ts';
 import * as cel from '../../../../pkg/cel/values.ts';
 import { nullIfRejected, type Answers } from '../oracle.ts';
+import { environmentOf, selfType, type Input } from './input.ts';
 
 export { knownDifferences } from './known-differences.ts';
-
-interface Input {
-  readonly expression: string;
-  readonly self: JsonObject;
-  readonly oldSelf: JsonObject;
-  readonly properties: Readonly<Record<string, CelSchema>>;
-}
 
 const estimateMax = 1e15;
 
@@ -52,9 +42,6 @@ function described(value: cel.Outcome): unknown {
   return { opaque: value.typeName };
 }
 
-const environmentOf = (type: CelType): Environment =>
-  declareEnvironment({ variables: { self: type, oldSelf: type }, libraryVersion: () => '1.36' });
-
 function evaluated({ expression, self, oldSelf }: Input, type: CelType): object | null {
   const program = nullIfRejected(CelError, () => compile(expression, environmentOf(type)));
   if (program === null) return null;
@@ -66,7 +53,7 @@ function evaluated({ expression, self, oldSelf }: Input, type: CelType): object 
 }
 
 function rule(input: Input): unknown {
-  const type = schemaTypeOf({ type: 'object', properties: input.properties }, false, 'object', '1.36')?.type ?? dynType;
+  const type = selfType(input);
   const outcome = evaluated(input, type);
   if (outcome === null) return null;
   const program = attempt(() => compile(`dyn(${input.expression}) == self.text`, environmentOf(type)));

@@ -1,80 +1,133 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Difference, KnownDifferences } from '../oracle.ts';
+import { hasCheckedType, hasDuplicates, isError, isUnconverted, valueKind } from './answer-checks.ts';
+import type { Input } from './input.ts';
 
 interface Answer {
-  readonly value: unknown;
+  readonly value?: unknown;
   readonly estimate?: number;
 }
 
-const has = (pattern: RegExp) => (difference: Difference) =>
-  pattern.test((difference.input as { expression: string }).expression);
+type Check = (difference: Difference) => boolean;
 
-/** Both compile the expression, and estimate the same cost. */
-const atRunTime =
-  (applies: (difference: Difference, want: Answer, got: Answer) => boolean) => (difference: Difference) => {
+function allOf(...checks: readonly Check[]): Check {
+  return (difference) => checks.every((check) => check(difference));
+}
+
+function anyOf(...checks: readonly Check[]): Check {
+  return (difference) => checks.some((check) => check(difference));
+}
+
+function has(pattern: RegExp): Check {
+  return ({ input }) => pattern.test((input as Input).expression);
+}
+
+function hasSchema(pattern: RegExp): Check {
+  return ({ input }) => pattern.test(JSON.stringify((input as Input).properties ?? {}));
+}
+
+/** Both compile the expression and estimate the same cost, and `explains` accepts their values. */
+function values(explains: (upstream: unknown, coxswain: unknown, difference: Difference) => boolean): Check {
+  return (difference) => {
     const want = difference.want as Answer | null;
     const got = difference.got as Answer | null;
-    return want !== null && got !== null && want.estimate === got.estimate && applies(difference, want, got);
+    if (want?.value === undefined || got?.value === undefined) return false;
+    return want.estimate === got.estimate && explains(want.value, got.value, difference);
   };
+}
 
-const hasSchema = (pattern: RegExp, { input }: Difference): boolean =>
-  pattern.test(JSON.stringify((input as { properties?: unknown }).properties ?? {}));
+function onlyUpstreamFails(message: RegExp): Check {
+  return values(
+    (upstream, coxswain, difference) =>
+      isError(upstream) && message.test(difference.error ?? '') && hasCheckedType(coxswain, difference),
+  );
+}
+
+const onlyCoxswainFails = values((upstream, coxswain) => !isError(upstream) && isError(coxswain));
+const onlyCoxswainRejects: Check = ({ want, got }) => (want as Answer | null)?.value !== undefined && got === null;
+const areOpposite = values((upstream, coxswain) => typeof upstream === 'boolean' && coxswain === !upstream);
+const typeError = /no such overload|unsupported (type )?conversion|type conversion error|unexpected type/;
+
+function onlyUpstreamRejects(label: RegExp): Check {
+  return (difference) => {
+    const value = (difference.got as Answer | null)?.value;
+    if (difference.want !== null || value === undefined || !label.test(difference.label)) return false;
+    // Coxswain fails at run time instead, unless it skips that part of the expression.
+    const canSkip = has(/\|\||&&|\?|\.or|\(\.?[xy]\d,/)(difference);
+    return valueKind(value) === 'error' || (canSkip && hasCheckedType(value, difference));
+  };
+}
 
 export const knownDifferences: KnownDifferences = [
   {
     reason: 'the cost of an evaluation that fails',
-    applies: atRunTime((_, want, got) => [want, got].every(({ value }) => isDeepStrictEqual(value, { error: true }))),
+    applies: values((upstream, coxswain) => isError(upstream) && isError(coxswain)),
   },
   {
     reason: 'map keys that are not int, uint, bool or string',
-    applies: atRunTime((_, __, got) => isDeepStrictEqual(got.value, { error: false })),
+    applies: values((_, coxswain) => isDeepStrictEqual(coxswain, { error: false })),
   },
   {
     reason: 'hexadecimal digits and underscores in double()',
-    applies: has(/double\(.*"[^"]*(0x|_)/),
+    applies: allOf(has(/double\(.*"[^"]*(0x|_)/), anyOf(onlyCoxswainFails, onlyCoxswainRejects)),
   },
   {
     reason: 'loop variables with a leading dot',
-    applies: has(/[(, ]\.[xy]\d/),
+    applies: allOf(has(/[(, ]\.[xy]\d/), anyOf(onlyCoxswainRejects, onlyUpstreamRejects(/undeclared reference/))),
   },
   {
     reason: 'a constant index that cannot be a key',
-    applies: ({ label, input }) =>
-      label === 'instantiation' && /\[\??(dyn\(|\[|\{|b'|null|duration|timestamp)/.test(JSON.stringify(input)),
+    applies: allOf(has(/\[\??(dyn\(|\[|\{|b'|null|duration|timestamp)/), onlyUpstreamRejects(/^instantiation$/)),
   },
   // The others are bugs in upstream.
   {
     reason: 'a result of add() or sub() on the right of a comparison, where == fails and != is always true',
-    applies: atRunTime((difference, want, got) => {
-      const upstreamFails = has(/ == .*\.(add|sub)\(/)(difference) && isDeepStrictEqual(want.value, { error: true });
-      const upstreamFindsUnequal = has(/ != .*\.(add|sub)\(/)(difference) && want.value === true;
-      return (upstreamFails && typeof got.value === 'boolean') || (upstreamFindsUnequal && got.value === false);
-    }),
+    applies: anyOf(
+      allOf(
+        has(/ == .*\.(add|sub)\(/),
+        values((upstream, coxswain) => isError(upstream) && typeof coxswain === 'boolean'),
+      ),
+      allOf(
+        has(/ != .*\.(add|sub)\(/),
+        values((upstream, coxswain) => upstream === true && coxswain === false),
+      ),
+    ),
   },
   {
     reason: 'an optional value that loses its type in ?:, optMap() or an index',
-    applies: atRunTime(
+    applies: allOf(
       has(/optMap|optFlatMap| \? .*(optional|\.\?|\[\?|first|last)|(optional\.|first|last).*\)(\[|\.\?)/),
+      anyOf(onlyUpstreamFails(typeError), values(isUnconverted)),
     ),
   },
   {
     reason: 'lists of a schema that compare or join their items before converting them',
-    applies: atRunTime(
-      (difference) =>
-        has(/ (\+|==|!=|in) |indexOf|distinct|sets\./i)(difference) &&
-        hasSchema(/"format"|"number"/, difference) &&
-        hasSchema(/"array"/, difference),
+    applies: allOf(
+      has(/ (\+|==|!=|in) |indexOf|distinct|sets\./i),
+      hasSchema(/"format"|"number"/),
+      hasSchema(/"array"/),
+      anyOf(onlyUpstreamFails(/invalid data/), areOpposite, values(isUnconverted), values(hasDuplicates)),
     ),
   },
   {
     reason: 'empty lists and maps of a schema that are not zero values',
-    applies: atRunTime((difference) => has(/ofNonZeroValue/)(difference) && hasSchema(/"array"|"object"/, difference)),
+    applies: allOf(
+      has(/ofNonZeroValue/),
+      hasSchema(/"array"|"object"/),
+      anyOf(
+        areOpposite,
+        values(
+          (upstream, coxswain) => valueKind(upstream) === 'optional' && isDeepStrictEqual(coxswain, { optional: [] }),
+        ),
+      ),
+    ),
   },
   {
     reason: 'lists and maps of a schema that fail when they are compared with another type, or formatted with a null',
-    applies: atRunTime(
-      (difference) =>
-        has(/dyn\(.* [=!]= | [=!]= .*dyn\(|\.format\(.*self/i)(difference) && hasSchema(/"array"|"object"/, difference),
+    applies: allOf(
+      has(/dyn\(.* [=!]= | [=!]= .*dyn\(|\.format\(.*self/i),
+      hasSchema(/"array"|"object"/),
+      onlyUpstreamFails(/no such overload|error during formatting/),
     ),
   },
 ];

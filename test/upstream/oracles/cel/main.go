@@ -120,7 +120,7 @@ func evaluated(env *cel.Env, expression string, variables Object) (want Object, 
 		}
 		want, label = next, "value"
 		if err != nil {
-			label = "error"
+			label = "error\n" + err.Error()
 		}
 	}
 	return want, label, true
@@ -179,6 +179,7 @@ func batch() (cases []Case) {
 		input["expression"], input["self"], input["oldSelf"] = expression, used(self, expression), used(oldSelf, expression)
 		given := Case{Kind: kind, Label: label, Input: input}
 		if want != nil {
+			label, given.Error, _ = strings.Cut(label, "\n")
 			given.Label, given.Want = function+": "+label, want
 		}
 		cases = append(cases, given)

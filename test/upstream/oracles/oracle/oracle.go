@@ -5,9 +5,12 @@ import (
 	"bufio"
 	"encoding/json"
 	"flag"
+	"fmt"
 	"math/rand/v2"
 	"os"
+	"runtime/debug"
 	"strconv"
+	"time"
 )
 
 type Object = map[string]any
@@ -19,6 +22,7 @@ type Case struct {
 	Damaged bool   `json:"damaged,omitempty"`
 	Input   Object `json:"input"`
 	Want    any    `json:"want"`
+	Error   string `json:"error,omitempty"`
 }
 
 var Random *rand.Rand
@@ -27,6 +31,7 @@ var Random *rand.Rand
 func Run(kinds ...func() Case) {
 	seed := flag.Uint64("seed", 1, "selects the cases")
 	count := flag.Int("count", 1000, "the number of cases")
+	limit := flag.Duration("case-limit", time.Minute, "the time after which a case counts as hung")
 	flag.Parse()
 	Random = rand.New(rand.NewPCG(*seed, 0))
 	buffer := bufio.NewWriter(os.Stdout)
@@ -34,7 +39,13 @@ func Run(kinds ...func() Case) {
 	out := json.NewEncoder(buffer)
 	out.SetEscapeHTML(false)
 	for index := range *count {
-		if err := out.Encode(kinds[index%len(kinds)]()); err != nil {
+		watchdog := time.AfterFunc(*limit, func() {
+			debug.SetTraceback("all")
+			panic(fmt.Sprintf("case %d of seed %d took more than %s; the stacks show where", index, *seed, *limit))
+		})
+		next := kinds[index%len(kinds)]()
+		watchdog.Stop()
+		if err := out.Encode(next); err != nil {
 			panic(err)
 		}
 	}

@@ -85,6 +85,8 @@ function dersOf(input: unknown): readonly string[] {
 export const knownDifferences: KnownDifferences = [
   {
     reason: 'a colon in the host of a URI, which RFC 3986 forbids and Coxswain rejects',
-    applies: ({ got, input }) => (got === null || got === false) && dersOf(input).some((der) => der.includes('a:b:')),
+    applies: ({ want, got, input }) =>
+      (want === true ? got === false : got === null && Object.hasOwn(Object(want) as object, 'names')) &&
+      dersOf(input).some((der) => der.includes('a:b:')),
   },
 ];

@@ -3,12 +3,18 @@ import { isDeepStrictEqual } from 'node:util';
 import { readYaml } from '../../../../pkg/api/yaml/read-yaml.ts';
 import { attempt } from '../../../../pkg/base/errors.ts';
 import type { Difference, KnownDifferences } from '../oracle.ts';
+import { differsOnlyInSyntax, onlyCoxswainAccepts, onlyGoAccepts, readsMore } from './answer-checks.ts';
 
 const has = (pattern: RegExp) => (difference: Difference) => pattern.test((difference.input as { text: string }).text);
 
 /** Only Coxswain accepts the text, which has this pattern. */
 const accepted = (pattern: RegExp, error: RegExp) => (difference: Difference) =>
-  difference.want === null && has(pattern)(difference) && (error.test(difference.label) || isJsonError(difference));
+  has(pattern)(difference) &&
+  (error.test(difference.label) || isJsonError(difference)) &&
+  onlyCoxswainAccepts(difference);
+
+const readDifferently = (pattern: RegExp) => (difference: Difference) =>
+  has(pattern)(difference) && differsOnlyInSyntax(difference);
 
 /** For a stream that begins with a brace, the decoder reports why it is not JSON. */
 const isJsonError = ({ label }: Difference): boolean => label.startsWith('json: offset');
@@ -38,27 +44,27 @@ export const knownDifferences: KnownDifferences = [
   },
   {
     reason: 'an invalid key in a value that a later one replaces',
-    applies: (difference) => difference.got === null && has(/~|18446744073709551615/)(difference),
+    applies: (difference) => onlyGoAccepts(difference) && has(/~|18446744073709551615/)(difference),
   },
   {
     reason: 'a mistyped explicit key, or a block scalar that is not indented',
-    applies: has(/^[ -]*\? [^]*^ *-|^[|>][^]*^[^ ]/m),
+    applies: readDifferently(/^[ -]*\? [^]*^ *-|^[|>][^]*^[^ ]/m),
   },
   {
     reason: 'directives, and "..." without a document',
-    applies: accepted(/^\ufeff?\s*%|^\.\.\./m, /directive|non-alphabetical|document start|node content/),
+    applies: accepted(/^\ufeff?\s*%|^\ufeff?\.\.\./m, /directive|non-alphabetical|document start|node content/),
   },
   {
     reason: '"?" and a leading ":" between brackets',
-    applies: has(/[[{](:|[^]*(\?|[\s,[{]:\S))/),
+    applies: readDifferently(/[[{](:|[^]*(\?|[\s,[{]:\S))/),
   },
   {
     reason: 'punctuation in anchors and tags',
-    applies: has(/(^|[\s,[{])([&*][\w-]*[^\w\s,\]}-]|&\s|![\w!]*[^\w\s!]|!(!|\w+)\w*!)/),
+    applies: readDifferently(/(^|[\s,[{])([&*][\w-]*[^\w\s,\]}-]|&\s|![\w!]*[^\w\s!]|!(!|\w+)\w*!)/),
   },
   {
     reason: 'U+0085 and U+2028, which are line breaks only in YAML 1.1',
-    applies: has(/[\u0085\u2028]/),
+    applies: readDifferently(/[\u0085\u2028]/),
   },
   {
     reason: 'lines of spaces at the end of a block scalar',
@@ -67,20 +73,22 @@ export const knownDifferences: KnownDifferences = [
   },
   {
     reason: 'a first line of spaces that is longer than the indentation of a block scalar',
-    applies: has(/[|>][^\n]*\n(\s*\n)*( +) \r?\n\s*#/),
+    applies: readDifferently(/[|>][^\n]*\n(\s*\n)*( +) \r?\n\s*#/),
   },
   {
     reason: 'YAML after JSON without a separator',
     applies: (difference) =>
-      difference.kind === 'stream' && difference.want === null && has(/^\W*\{\s*"a":.*\}\s*[^\s{]/)(difference),
+      difference.kind === 'stream' && has(/^\W*\{\s*"a":.*\}\s*[^\s{]/)(difference) && onlyCoxswainAccepts(difference),
   },
   {
     reason: 'a typing mistake that only one side rejects, without a loss of text',
-    applies: ({ kind, want, got, input }) =>
-      kind === 'mistyped' && (got === null || (want === null && isReadToEnd((input as { text: string }).text))),
+    applies: (difference) =>
+      difference.kind === 'mistyped' &&
+      (onlyGoAccepts(difference) ||
+        (onlyCoxswainAccepts(difference) && isReadToEnd((difference.input as { text: string }).text))),
   },
   {
     reason: 'text after a document, which Go drops',
-    applies: ({ damaged }) => damaged === true,
+    applies: (difference) => difference.damaged === true && readsMore(difference),
   },
 ];
