@@ -353,6 +353,20 @@ describe('PeerLink to a peer that stops responding', () => {
     expect(pair.attempts).toBe(2);
     expect(pair.here.lines.map((line) => line.split(' {')[0])).toEqual(['connected to peer']);
   });
+  test('gives up silent new connections, after a time that doubles', async () => {
+    for (const { near } of wire.connections) near.destroy();
+    await until('the link is down', () => !pair.link.connected);
+    await wire.quiet();
+    for (const timeoutMs of [5000, 10_000]) {
+      const attempts = pair.attempts + 1;
+      linkClock.advance(1000);
+      await until('a new connection', () => pair.reached === attempts);
+      linkClock.advance(timeoutMs);
+      expect(pair.attempts).toBe(attempts);
+    }
+    linkClock.advance(1000);
+    expect(pair.attempts).toBe(5);
+  });
   test('switches to a new connection when the old one is dead', async () => {
     wire.release(1);
     await until('the old one is given up', () => pair.ended.length > 0);
