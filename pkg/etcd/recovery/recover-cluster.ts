@@ -55,7 +55,7 @@ export async function recoverCluster(
   if (source === undefined || source.last.index === 0) {
     throw new Error('neither a snapshot nor the beginning of the log is readable; restore a backup instead');
   }
-  const state = replay(source);
+  const state = applyEntries(source);
   requireAllMembers(state.membership, members);
   const recoveredRevision = state.store.revision;
   const revision = revisionAfterRestore(recoveredRevision, revisionBump, nowMs);
@@ -70,7 +70,7 @@ export async function recoverCluster(
   return { damage, recoveredRevision, revision, lostEntries: highestIndex - source.last.index, backups };
 }
 
-export function replay({
+export function applyEntries({
   identity,
   snapshot,
   entries,

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { must } from '../../../pkg/base/assert.ts';
 import { errorMessage } from '../../../pkg/base/errors.ts';
 import { silentLogger } from '../../../pkg/base/log.ts';
-import { replay as applyEntries } from '../../../pkg/etcd/recovery/recover-cluster.ts';
+import { applyEntries } from '../../../pkg/etcd/recovery/recover-cluster.ts';
 import { identityInLog } from '../../../pkg/etcd/server/bootstrap.ts';
 import { DatabaseFormat } from '../../../pkg/etcd/snapshot/database-format.ts';
 import { SnapshotDirectory } from '../../../pkg/etcd/snapshot/snapshot-directory.ts';
