@@ -2,6 +2,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { SystemClock, type Clock } from '../../../pkg/base/clock.ts';
+import { defaultKubernetesVersion } from '../../../pkg/base/kubernetes-version.ts';
 import { silentLogger } from '../../../pkg/base/log.ts';
 import { SystemRandom } from '../../../pkg/base/random.ts';
 import { connectClient } from '../../../pkg/client/connect-client.ts';
@@ -78,7 +79,7 @@ const canRun = existsSync(library) && process.env['CLIENTS_SERVER'] !== 'contain
   const deps = { clock: wall.clock, random: new SystemRandom(), logger: silentLogger };
   const nodes = new FakeKubelet(
     connectClient(loadKubeconfig(server.kubeconfig), deps),
-    { register: numberedNodes(2), version: '1.36' },
+    { register: numberedNodes(2), version: defaultKubernetesVersion },
     deps,
   );
   void nodes.run(nodesEnd.signal).catch(() => undefined);

@@ -5,6 +5,8 @@ import { connect, type Socket } from 'node:net';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { SystemClock } from '../../../pkg/base/clock.ts';
+import { emulatedVersionFlags } from '../../../pkg/base/flags/emulated-version-flag.ts';
+import { defaultKubernetesVersion } from '../../../pkg/base/kubernetes-version.ts';
 import { sweepSize } from '../../../pkg/base/testing/sweep-size.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { ControlPlane } from '../../support/control-plane/control-plane.ts';
@@ -38,6 +40,7 @@ beforeAll(async () => {
     ports: { api, etcdClient, etcdPeer, controllerManager, scheduler },
     etcdProgram: undefined,
     apiserverFlags: ['--disable-admission-plugins=ServiceAccount'],
+    sharedFlags: emulatedVersionFlags(defaultKubernetesVersion),
     apiOnly: true,
   });
   await controlPlane.start();

@@ -1,3 +1,4 @@
+import { defaultKubernetesVersion } from '../../../pkg/base/kubernetes-version.ts';
 import { rowsIn } from '../../../pkg/generated/versioned-schema.ts';
 import { orderFields } from '../../../pkg/api/codec/canonical.ts';
 import { decodeObject, encodeEnvelope, encodeMessage, encodeObject } from '../../../pkg/api/codec/codec.ts';
@@ -9,7 +10,7 @@ import { ContractServer } from './server.ts';
 import { protobufType } from './wire-client.ts';
 import { recordedFacts } from '../../../pkg/base/testing/recorded.ts';
 
-const kinds = rowsIn(allKinds, '1.36');
+const kinds = rowsIn(allKinds, defaultKubernetesVersion);
 
 /** Every kind survives protobuf, etcd and JSON without loss. */
 

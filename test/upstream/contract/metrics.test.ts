@@ -3,6 +3,8 @@ import { readFileSync } from 'node:fs';
 import { request } from 'node:https';
 import { createServer } from 'node:net';
 import path from 'node:path';
+import { emulatedVersionFlags } from '../../../pkg/base/flags/emulated-version-flag.ts';
+import { defaultKubernetesVersion } from '../../../pkg/base/kubernetes-version.ts';
 import { HealthMetrics } from '../../../pkg/base/metrics/health-metrics.ts';
 import { sleep } from '../../../pkg/base/clock.ts';
 import type { JsonObject } from '../../../pkg/base/json.ts';
@@ -70,6 +72,7 @@ describe('the control plane', () => {
     credentials = await writeCredentials(path.join(directory, 'pki'), `https://127.0.0.1:${api}`, clock.nowMs());
     plane = new ControlPlane({
       ...{ dir: directory, credentials, bundle, clock, etcdProgram: undefined, apiserverFlags: [] },
+      sharedFlags: emulatedVersionFlags(defaultKubernetesVersion),
       ports: { api, etcdClient, etcdPeer, controllerManager, scheduler },
     });
     await plane.start();

@@ -2,6 +2,8 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { SystemClock } from '../../../pkg/base/clock.ts';
+import { emulatedVersionFlags } from '../../../pkg/base/flags/emulated-version-flag.ts';
+import { defaultKubernetesVersion } from '../../../pkg/base/kubernetes-version.ts';
 import { silentLogger } from '../../../pkg/base/log.ts';
 import { EtcdClient } from '../../../pkg/etcd/client/etcd-client.ts';
 import { ControlPlane } from '../../support/control-plane/control-plane.ts';
@@ -75,6 +77,8 @@ export class ContractServer {
       etcdProgram,
       ...(apiserverProgram === undefined ? {} : { apiserverProgram }),
       apiserverFlags: flags,
+      // Another binary runs as its own version.
+      sharedFlags: apiserverProgram === undefined ? emulatedVersionFlags(defaultKubernetesVersion) : [],
       apiOnly: true,
       oneProcess: allInOne,
       ...(prepareStore === undefined ? {} : { prepareStore: () => prepareStore(this.store) }),

@@ -42,6 +42,8 @@ export interface RequestOptions {
   /** Content type of the body; undefined for the client's own encoding. */
   readonly type?: string;
   readonly accept?: string;
+  /** The reply's bytes are not decompressed. */
+  readonly acceptEncoding?: string;
 }
 
 export interface WireClientOptions {
@@ -93,14 +95,14 @@ export class WireClient {
       status: Number(headers[':status']),
       headers,
       bytes,
-      object: objectIn(bytes, String(headers['content-type'] ?? '')),
+      object: 'content-encoding' in headers ? {} : objectIn(bytes, String(headers['content-type'] ?? '')),
     };
   }
 
   #send(
     method: string,
     path: string,
-    { body, type, accept }: RequestOptions,
+    { body, type, accept, acceptEncoding }: RequestOptions,
   ): Promise<{ readonly stream: ClientHttp2Stream; readonly headers: IncomingHttpHeaders }> {
     const sent =
       body === undefined
@@ -115,6 +117,7 @@ export class WireClient {
           [constants.HTTP2_HEADER_PATH]: path,
           authorization: `Bearer ${this.#token}`,
           accept: accept ?? accepts[this.encoding],
+          'accept-encoding': acceptEncoding,
           ...(sent === undefined
             ? {}
             : { 'content-type': type ?? (this.encoding === 'json' ? 'application/json' : protobufType) }),

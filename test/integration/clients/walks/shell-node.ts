@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { Duplex } from 'node:stream';
 import { SystemClock } from '../../../../pkg/base/clock.ts';
+import { defaultKubernetesVersion } from '../../../../pkg/base/kubernetes-version.ts';
 import { runServices } from '../../../../pkg/base/lifecycle.ts';
 import { silentLogger } from '../../../../pkg/base/log.ts';
 import { freePort } from '../../../../pkg/base/testing/free-ports.ts';
@@ -42,7 +43,7 @@ export class ShellNode {
         authentication: { anonymous: { enabled: true } },
         authorization: { mode: 'AlwaysAllow' },
       },
-      '1.36',
+      defaultKubernetesVersion,
     );
     const pair = { cert: readFileSync(credentials.servingCertFile), key: readFileSync(credentials.servingKeyFile) };
     const kubelet = new KubeletServer(
