@@ -2,7 +2,8 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { collect, readAnswers, type Answers } from './verdict-table.ts';
 import { discover } from './discovery.ts';
-import { knownDifference } from './known-differences.ts';
+import { KnownCounts } from '../known-difference.ts';
+import { knownDifference, knownDifferences } from './known-differences.ts';
 import { expectedFor, type World } from './model.ts';
 import { TestServer } from './test-server.ts';
 import { formNames, forms, isSent, placesFor, sentFor, type FormName, type Place } from './requests.ts';
@@ -55,6 +56,14 @@ afterAll(async () => {
   await server.stop();
 });
 
+const knownCounts = new KnownCounts();
+
+function isKnown(place: Place, form: FormName, upstream: string, coxswain: string): boolean {
+  const reason = knownDifference(place, form, upstream, coxswain);
+  if (reason !== undefined) knownCounts.add(reason);
+  return reason !== undefined;
+}
+
 /** Calls `check` for every request that was sent, and returns the mismatches. */
 function complaints(
   check: (place: Place, form: FormName, requester: number, verdict: Verdict) => string | undefined,
@@ -81,8 +90,7 @@ test("every path follows upstream's rules for every user", () => {
       identityOf(requesters[requester] as (typeof requesters)[number]),
       creates,
     );
-    const isKnown = knownDifference(place, form, expected, verdict) !== undefined;
-    return verdict === expected || isKnown ? undefined : expected;
+    return verdict === expected || isKnown(place, form, expected, verdict) ? undefined : expected;
   });
   expect(wrong).toEqual([]);
 });
@@ -96,8 +104,12 @@ test('verdicts match kube-apiserver 1.34.3, except for the listed differences', 
     if (real === undefined || real === '-') return undefined;
     compared++;
     const isSame = plain(real) === plain(verdict);
-    return isSame || knownDifference(place, form, plain(real), plain(verdict)) !== undefined ? undefined : real;
+    return isSame || isKnown(place, form, plain(real), plain(verdict)) ? undefined : real;
   });
   expect(wrong).toEqual([]);
   expect(compared).toBeGreaterThan(40_000);
+});
+
+test('the comparisons above have met every known difference', () => {
+  expect(knownCounts.unmet(knownDifferences)).toEqual([]);
 });
