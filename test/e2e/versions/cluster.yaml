@@ -1,0 +1,13 @@
+kind: Cluster
+apiVersion: kind.x-k8s.io/v1alpha4
+networking:
+  kubeProxyMode: nftables
+kubeadmConfigPatches:
+  - |
+    kind: KubeletConfiguration
+    defaultPodSysctls: {net.ipv4.tcp_keepalive_time: "601"}
+    serverCertificateKeyAlgorithm: ECDSA-P384
+    clientCertificateKeyAlgorithm: RSA-2048
+  - |
+    kind: KubeProxyConfiguration
+    nodePortAddresses: [primary, localhost]
