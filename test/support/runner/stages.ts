@@ -142,6 +142,10 @@ export const stages: readonly Stage[] = [
     isJest: true,
     obstacle: needsDocker,
   },
+  {
+    ...jestStage('versions', 'test', ['test/e2e/versions/', '--selectProjects', 'smoke']),
+    obstacle: () => needsNodes() ?? needsRootlessNodes(),
+  },
   check('fuzz', 'test', script('test/robustness/fuzz/main.ts')),
   check('decisions', 'test', script('test/upstream/decisions/main.ts')),
   {
