@@ -119,7 +119,7 @@ export class EtcdMember implements Runnable {
       await Promise.race([server.replayLog(), ...ends]);
       const check = new CorruptionCheck({
         server,
-        fetchHash: fetchPeerHash((url) => peerCredentials(url, config.peerTls), clock),
+        fetchHash: fetchPeerHash(opened.identity.clusterId, (url) => peerCredentials(url, config.peerTls), clock),
       });
       if (config.cluster.initialCorruptCheck)
         await Promise.race([check.initial({ signal: background.signal }), ...ends]);

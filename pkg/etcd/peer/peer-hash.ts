@@ -3,7 +3,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { HashKVRequest, HashKVResponse } from '../../generated/grpc/etcd.ts';
 import { callPeer, type UnaryMethod } from '../server/leader-forwarding.ts';
 import type { FetchHash, PeerHash } from '../server/corruption.ts';
-import { numberOf } from '../server/wire-values.ts';
+import { bigintOf, numberOf } from '../server/wire-values.ts';
 import { codec } from '../wire/codec.ts';
 import { grpcTarget } from '../url-address.ts';
 
@@ -19,7 +19,11 @@ const responseMaxMs = 10_000;
  * Requests hashes from other members over separate connections, because the usual ones may not exist yet when a member
  * starts.
  */
-export function fetchPeerHash(credentialsFor: (url: string) => ChannelCredentials, clock: Clock): FetchHash {
+export function fetchPeerHash(
+  clusterId: bigint,
+  credentialsFor: (url: string) => ChannelCredentials,
+  clock: Clock,
+): FetchHash {
   const fetchFrom = async (url: string, member: bigint, revision: number): Promise<PeerHash> => {
     const client = new Client(grpcTarget(url), credentialsFor(url), {
       'grpc.use_local_subchannel_pool': 1,
@@ -27,6 +31,9 @@ export function fetchPeerHash(credentialsFor: (url: string) => ChannelCredential
     });
     try {
       const response = await callPeer(client, hashMethod, { revision }, new Date(clock.nowMs() + responseMaxMs));
+      // While a cluster is replaced in place, a member of the old one can still listen at the URL.
+      if (bigintOf(response.header?.cluster_id) !== clusterId) throw new Error(`${url} belongs to another cluster`);
+      if (bigintOf(response.header?.member_id) !== member) throw new Error(`${url} belongs to another member`);
       return {
         member,
         hash: response.hash ?? 0,
