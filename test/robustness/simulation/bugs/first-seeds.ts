@@ -14,7 +14,7 @@ export const firstSeeds: Readonly<Record<string, number>> = {
   'elects a candidate whose log is behind': 8,
   'counts a learner in the quorum': 6,
   'installs a snapshot without dropping its log': 3,
-  'applies its backlog after a snapshot that includes it': 8,
+  'applies its backlog after a snapshot that includes it': 44,
   'writes without a sync': 6,
   'does not notice that the newest segment of its log is missing': 18,
   'reads without a round to the leader': 2,

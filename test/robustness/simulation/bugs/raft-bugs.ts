@@ -172,7 +172,7 @@ export const raftBugs: readonly Bug[] = [
   {
     name: 'applies its backlog after a snapshot that includes it',
     rules: ['no-crash', 'applied-in-order'],
-    seedsMax: 40,
+    seedsMax: 150,
     faults: ['fallBehind'],
     install: () =>
       tamper({
