@@ -279,14 +279,14 @@ describe.each([
     expect(Number(versionOf(again.object))).toBeGreaterThan(Number(versionOf(made.object)));
   });
 
-  testOnStore('all keys have the same format as those of a real server', async () => {
+  testOnStore('all keys but the record of the version have the format of a real server', async () => {
     const prefixes = new Set(kinds.flatMap(({ etcdPrefix }) => (etcdPrefix === undefined ? [] : [etcdPrefix])));
     const unexpected = [...(await keysUnder(server.store, '/registry/')).keys()].filter(
       (key) =>
         !/^\/registry\/(ranges|masterleases)\//.test(key) &&
         ![...prefixes].some((prefix) => key.startsWith(`${prefix}/`)),
     );
-    expect(unexpected).toEqual([]);
+    expect(unexpected).toEqual(['/registry/coxswain.io/dataversions/kubernetes']);
   });
 });
 
