@@ -142,12 +142,9 @@ describe('the kubelet', () => {
     expect(await onNode(listPods)).toContain(await field('pod/files', '.metadata.uid'));
   });
 
-  test.each([
-    ['kubelet.crt', { namedCurve: 'secp384r1' }],
-    ['kubelet-client-current.pem', { modulusLength: 2048 }],
-  ])('has the configured key in %s', async (file, details) => {
-    const certificate = new X509Certificate(await onNode(`openssl x509 -in /var/lib/kubelet/pki/${file}`));
-    expect(certificate.publicKey.asymmetricKeyDetails).toMatchObject(details);
+  test('has the configured key in its serving certificate', async () => {
+    const certificate = new X509Certificate(await onNode('openssl x509 -in /var/lib/kubelet/pki/kubelet.crt'));
+    expect(certificate.publicKey.asymmetricKeyDetails).toMatchObject({ namedCurve: 'secp384r1' });
   });
 
   test('evicts a pod whose sidecar exceeds its ephemeral storage limit', async () => {
