@@ -23,6 +23,7 @@ import { engineFacts, type EngineFacts } from '../drivers/docker/engine.ts';
 import { engineSettings, nodeContainer } from '../drivers/docker/node-container.ts';
 import { nodeSetup } from '../drivers/docker/node-files.ts';
 import { Progress } from '../contracts/progress.ts';
+import type { ClusterState } from '../contracts/workload-cluster.ts';
 import { ownInstallation } from '../host/package-directory.ts';
 import { defaultStateDirectory } from '../state/layout.ts';
 import { noteCluster, recordCluster, type RecordOptions } from '../../recording/record-on-failure.ts';
@@ -167,11 +168,6 @@ export class CoxswainContainer extends GenericContainer {
     this.withCopyFilesToContainer([{ source, target: savedFile }]);
     return [`--from=${savedFile}`, `--node-name=${manifest.node}`];
   }
-}
-
-/** A snapshot from `snapshot()`, to pass to `restore()`. */
-export interface ClusterState {
-  readonly name: string;
 }
 
 /** The state that changes when the container restarts. */

@@ -1,0 +1,40 @@
+import type { ClusterHandle } from '../../recording/cluster-handle.ts';
+
+/** A snapshot from `snapshot()`, to pass to `restore()` of the same cluster. */
+export interface ClusterState {
+  readonly name: string;
+}
+
+/** Relative paths are resolved against the working directory. */
+export interface BuildImageOptions {
+  /** The name that pods use, such as `app:test`. */
+  readonly tag: string;
+  /** The directory whose files the Dockerfile can copy. Default: the working directory. */
+  readonly context?: string;
+  /** The path of the Dockerfile. Default: `Dockerfile` in the context. */
+  readonly file?: string;
+  /** The values of ARG instructions. */
+  readonly buildArgs?: Readonly<Record<string, string>>;
+  /** The stage to build. Default: the last. */
+  readonly target?: string;
+}
+
+/**
+ * A test cluster with real pods, from `startCluster()` or `CoxswainContainer`. Its snapshots include the data of the
+ * default StorageClass's volumes. `restore` and `reset` keep images, and resolve when what was ready is ready again.
+ */
+export interface WorkloadCluster extends ClusterHandle<ClusterState> {
+  snapshot(): Promise<ClusterState>;
+  /**
+   * Copies images to every node, as `coxswain image load` does. A source is the name of an image in the local container
+   * engine, or the path of an archive or an OCI layout. An error names the source.
+   */
+  loadImage(...sources: readonly string[]): Promise<void>;
+  /** Builds a Dockerfile, and loads the image. The error of a failed build ends with the output of its steps. */
+  buildImage(options: BuildImageOptions): Promise<void>;
+  /**
+   * Writes the logs of the nodes and of all containers to a directory, as `coxswain logs` does. It collects what it can
+   * from a broken cluster, and resolves with one line for each item that is missing.
+   */
+  exportLogs(directory: string): Promise<readonly string[]>;
+}
