@@ -83,7 +83,7 @@ replaceExports('cluster/rootfs/build-rootfs', {
     for (const name of extraCniPlugins) files.write(`${target}/usr/lib/cni/${name}`);
   },
 });
-replaceExports('cluster/images/temporary-daemon', {
+replaceExports('cluster/images/node-images/temporary-daemon', {
   withTemporaryDaemon: ({ command }: { readonly command: readonly string[] }, use: (run: unknown) => Promise<void>) =>
     recorded('start', '')(command).then(() => use(recorded('run', ''))),
 });

@@ -3,7 +3,7 @@ import { OptionError } from '../../pkg/base/option-error.ts';
 import { paddedColumns } from '../../pkg/base/padded-columns.ts';
 import type { ListedImage } from '../../pkg/cluster/images/list-images.ts';
 import { describeLoaded } from '../../pkg/cluster/images/load-images.ts';
-import { formatBytes } from '../../pkg/cluster/images/oci.ts';
+import { formatBytes } from '../../pkg/cluster/images/oci/oci.ts';
 import type { CommandLine } from './command-line.ts';
 import { outputFormat } from './inspection.ts';
 import { selectCluster } from './select-cluster.ts';

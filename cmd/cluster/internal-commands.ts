@@ -10,7 +10,10 @@ export const internalCommands: Readonly<Record<string, (options: Options) => Pro
   forward: serve,
   page: serve,
   'export-images': async (options) =>
-    (await import('../../pkg/cluster/images/export-images.ts')).exportImages(options.args.slice(1), process.stdout),
+    (await import('../../pkg/cluster/images/store/export-images.ts')).exportImages(
+      options.args.slice(1),
+      process.stdout,
+    ),
   listen: (options) => handOverPorts(options.args.slice(1)),
   'stop-pods': async (options) =>
     (await import('../../pkg/cluster/shutdown/node/run-stop-pods.ts')).runStopPods(options.args[1]),

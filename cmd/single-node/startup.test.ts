@@ -57,7 +57,7 @@ replaceParts({
     tokenKeyOf: () => ({ privateKey: 'new token key' }),
     createIdentity: { ca: { certPem: 'CA' }, issue: recordingPart('issue', { certPem: 'certificate', keyPem: 'key' }) },
   },
-  'cluster/images/layout-registry': { layoutRegistry: {} },
+  'cluster/images/registry/layout-registry': { layoutRegistry: {} },
   'cluster/images/image-index': { ImageIndex: { layout: 'layout', start: recordingPart('index the images') } },
   'cluster/quick/node/snapshot-store': { SnapshotStore: {} },
   'cluster/quick/node/pod-processes': { systemPodProcesses: () => undefined },
@@ -77,7 +77,9 @@ replaceParts({
   'snapshot/node/relocate-objects': { requireServiceRanges: {} },
   'snapshot/node/save-node': { saveNode: {} },
 });
-replaceExports('cluster/images/reachability', { Reachability: recordingPart('Reachability', { check: () => false }) });
+replaceExports('cluster/images/outbound/reachability', {
+  Reachability: recordingPart('Reachability', { check: () => false }),
+});
 replaceExports('base/lifecycle', {
   async runServices(services: readonly { readonly name?: string }[]) {
     for (const { name } of services) if (name !== undefined) host.record(`run ${name}`);

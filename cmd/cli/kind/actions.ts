@@ -7,7 +7,7 @@ import { readDuration } from '../../../pkg/base/duration.ts';
 import { OptionError } from '../../../pkg/base/option-error.ts';
 import { ClusterError } from '../../../pkg/cluster/contracts/cluster-error.ts';
 import { apiPort, isControlPlane, kindHostname } from '../../../pkg/cluster/contracts/topology.ts';
-import { archivePrefix, enginePrefix } from '../../../pkg/cluster/images/image-source.ts';
+import { archivePrefix, enginePrefix } from '../../../pkg/cluster/images/sources/image-source.ts';
 import type { NamedClusters } from '../../../pkg/cluster/named/named-clusters.ts';
 import { readConfigFile } from '../../../pkg/cluster/settings/config-file.ts';
 import { kindConfig } from '../../../pkg/cluster/settings/kind-config.ts';

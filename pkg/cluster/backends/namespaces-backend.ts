@@ -11,7 +11,7 @@ import { NamespaceDriver, type NamespaceDriverOptions } from '../drivers/namespa
 import { checkNetworkSettings } from '../drivers/namespaces/registry-node-files.ts';
 import { withoutGonePaths, type UsableSettings } from '../host/host-paths.ts';
 import type { ImageManager, RemovedImage } from '../images/image-manager.ts';
-import type { ImageSource } from '../images/image-source.ts';
+import type { ImageSource } from '../images/sources/image-source.ts';
 import type { ListedImage } from '../images/list-images.ts';
 import type { LoadedImage } from '../images/load-images.ts';
 import { type NamespacesOptions } from '../quick/quick-cluster.ts';

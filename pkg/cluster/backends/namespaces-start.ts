@@ -7,7 +7,7 @@ import type { ClusterNode } from '../contracts/node.ts';
 import { isControlPlane } from '../contracts/topology.ts';
 import { copyFlagFiles } from '../host/host-paths.ts';
 import { missingBridgeFilter } from '../host/namespace-checks.ts';
-import { unreachableHubWarning } from '../images/reachability.ts';
+import { unreachableHubWarning } from '../images/outbound/reachability.ts';
 import { flushState, type NamespacesOptions } from '../quick/quick-cluster.ts';
 import { specOfNodes, specOfRanges, withChanges, type ClusterSpec } from '../settings/cluster-spec.ts';
 import { checkConflicts } from '../settings/setting-conflicts.ts';

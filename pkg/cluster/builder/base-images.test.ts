@@ -1,5 +1,5 @@
 import { parse } from 'smol-toml';
-import { digestOf } from '../images/oci.ts';
+import { digestOf } from '../images/oci/oci.ts';
 import { sampleImage } from '../testing/sample-images.ts';
 import { ambiguousNames, findOutdatedNames } from './base-images.ts';
 import { registriesConf } from './buildah-config.ts';

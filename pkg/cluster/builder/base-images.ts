@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { normalizeImage, withoutTag } from '../../cri/client/image-name.ts';
-import { imageName, layoutImages } from '../images/layout-index.ts';
+import { imageName, layoutImages } from '../images/oci/layout-index.ts';
 import type { RegistryConfig } from '../state/formats.ts';
 import { sandboxFiles } from '../state/layout.ts';
 import type { BuildahImage } from './buildah-storage.ts';

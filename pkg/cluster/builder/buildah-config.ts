@@ -2,7 +2,7 @@
 import { stringify } from 'smol-toml';
 import { shellQuote } from '../../base/shell/quote.ts';
 import type { RegistryMirror } from '../config/cluster-settings.ts';
-import { mirrorApi } from '../images/hosts-files.ts';
+import { mirrorApi } from '../images/outbound/hosts-files.ts';
 import type { BuilderFiles } from './builder-sandbox.ts';
 import { registryPath, type GatewayEndpoint } from './registry-gateway.ts';
 

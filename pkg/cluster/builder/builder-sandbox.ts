@@ -7,7 +7,7 @@ import { onAbort } from '../../base/signals.ts';
 import { atimeOptions } from '../host/atime-options.ts';
 import { exitCodeOf } from '../host/run-command.ts';
 import { Toolbox } from '../host/toolbox.ts';
-import { tarStream, type TarEntry } from '../images/tar-stream.ts';
+import { tarStream, type TarEntry } from '../images/oci/tar-stream.ts';
 
 export interface BuilderMount {
   /** A directory of the host. */

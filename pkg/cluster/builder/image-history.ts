@@ -1,5 +1,5 @@
 import { isJsonObject, jsonObjects, parseJsonObject, textsOf } from '../../base/json.ts';
-import { digestOf, parseOciManifest } from '../images/oci.ts';
+import { digestOf, parseOciManifest } from '../images/oci/oci.ts';
 
 export interface ImageDocuments {
   readonly manifest: Buffer;

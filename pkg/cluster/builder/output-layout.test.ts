@@ -1,9 +1,9 @@
 import { readdirSync, statSync } from 'node:fs';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
-import { writeBlob } from '../images/blob-writer.ts';
-import { imageName, layoutImages } from '../images/layout-index.ts';
-import { OciLayout } from '../images/oci-layout.ts';
-import { blobFile, digestOf } from '../images/oci.ts';
+import { writeBlob } from '../images/oci/blob-writer.ts';
+import { imageName, layoutImages } from '../images/oci/layout-index.ts';
+import { OciLayout } from '../images/oci/oci-layout.ts';
+import { blobFile, digestOf } from '../images/oci/oci.ts';
 import { sampleImage, writeSampleLayout } from '../testing/sample-images.ts';
 import { gzipCompression } from './buildah-storage.ts';
 import { linkKnownLayers, nameBuiltImage } from './output-layout.ts';

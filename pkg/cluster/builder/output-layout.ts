@@ -4,10 +4,10 @@
  */
 import { link, mkdir, readFile, rename } from 'node:fs/promises';
 import { must } from '../../base/assert.ts';
-import { writeBlob } from '../images/blob-writer.ts';
-import { layoutImages, nameAnnotation } from '../images/layout-index.ts';
-import { OciLayout } from '../images/oci-layout.ts';
-import { blobFile, type Descriptor, type OciManifest } from '../images/oci.ts';
+import { writeBlob } from '../images/oci/blob-writer.ts';
+import { layoutImages, nameAnnotation } from '../images/oci/layout-index.ts';
+import { OciLayout } from '../images/oci/oci-layout.ts';
+import { blobFile, type Descriptor, type OciManifest } from '../images/oci/oci.ts';
 import { gzipCompression, type BuildahLayer } from './buildah-storage.ts';
 
 const gzipLayerType = 'application/vnd.docker.image.rootfs.diff.tar.gzip';

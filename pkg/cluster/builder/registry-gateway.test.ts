@@ -3,7 +3,7 @@ import path from 'node:path';
 import { readTextResponse, responseTo, type TextResponse } from '../../base/http/client-response.ts';
 import { closeServer, listen } from '../../base/http/listen.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
-import { keyHeader } from '../images/layout-registry.ts';
+import { keyHeader } from '../images/registry/layout-registry.ts';
 import { RegistryGateway } from './registry-gateway.ts';
 
 const received: IncomingHttpHeaders[] = [];

@@ -11,11 +11,11 @@ import { splice } from '../../base/splice.ts';
 import { withoutTag } from '../../cri/client/image-name.ts';
 import type { NetworkSettings } from '../config/cluster-settings.ts';
 import { invokingUser, type Environment } from '../host/host-user.ts';
-import { hostCredentials } from '../images/host-credentials.ts';
-import { mirrorApi } from '../images/hosts-files.ts';
-import { keyHeader } from '../images/layout-registry.ts';
-import { digestOf, indexType, manifestBytesMax, manifestType, parseOciManifest } from '../images/oci.ts';
-import { RegistryError, registryListener } from '../images/registry-api.ts';
+import { hostCredentials } from '../images/outbound/host-credentials.ts';
+import { mirrorApi } from '../images/outbound/hosts-files.ts';
+import { keyHeader } from '../images/registry/layout-registry.ts';
+import { digestOf, indexType, manifestBytesMax, manifestType, parseOciManifest } from '../images/oci/oci.ts';
+import { RegistryError, registryListener } from '../images/registry/registry-api.ts';
 import { withCompleteHistory } from './image-history.ts';
 
 export interface GatewayOptions {

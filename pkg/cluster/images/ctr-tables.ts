@@ -1,5 +1,5 @@
 /** Parses the tables that `ctr images` prints. Their first columns are REF TYPE DIGEST. */
-import { nameAnnotation, type LayoutImage } from './layout-index.ts';
+import { nameAnnotation, type LayoutImage } from './oci/layout-index.ts';
 
 function rowsOf(table: string): readonly (readonly string[])[] {
   const lines = table.split('\n').slice(1);

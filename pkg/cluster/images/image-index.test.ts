@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { SimulatedHost } from '../../base/testing/simulated-host/simulated-host.ts';
 import type { ImageIndex } from './image-index.ts';
-import { decodeIndex, imageName, loadedAnnotation } from './layout-index.ts';
+import { decodeIndex, imageName, loadedAnnotation } from './oci/layout-index.ts';
 
 const host = new SimulatedHost();
 /** The digest of each image that containerd has. */

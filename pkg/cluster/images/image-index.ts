@@ -13,7 +13,7 @@ import {
   loadedAnnotation,
   markLoaded,
   type LayoutImage,
-} from './layout-index.ts';
+} from './oci/layout-index.ts';
 
 const blobs = '/var/lib/containerd/io.containerd.content.v1.content/blobs';
 

@@ -17,13 +17,13 @@ import {
   type SampleLayer,
 } from '../testing/sample-images.ts';
 import { adoptSavedImages } from './changes/adopt-saved-images.ts';
-import { imagePlaces } from './cluster-images.ts';
-import { ImageCatalog } from './image-catalog.ts';
+import { imagePlaces } from './store/cluster-images.ts';
+import { ImageCatalog } from './registry/image-catalog.ts';
 import type { ImageHost } from './image-manager.ts';
-import { archivePrefix, enginePrefix, type ImageSource } from './image-source.ts';
+import { archivePrefix, enginePrefix, type ImageSource } from './sources/image-source.ts';
 import { describeLoaded, withStagedImages, type LoadedImage } from './load-images.ts';
-import { layerType, OciLayout } from './oci-layout.ts';
-import { digestOf, hostPlatform, type OciManifest } from './oci.ts';
+import { layerType, OciLayout } from './oci/oci-layout.ts';
+import { digestOf, hostPlatform, type OciManifest } from './oci/oci.ts';
 
 let [directory, layout] = ['', ''];
 beforeEach(() => {

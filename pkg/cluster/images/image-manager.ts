@@ -6,8 +6,8 @@ import { must } from '../../base/assert.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import type { Environment } from '../host/host-user.ts';
 import { reportFullDisk } from '../state/disk-full.ts';
-import { targetOfImage, type StoredImage } from './blob-stores.ts';
-import { isComponentImage } from './built-in-images.ts';
+import { targetOfImage, type StoredImage } from './oci/blob-stores.ts';
+import { isComponentImage } from './store/built-in-images.ts';
 import {
   changeImages,
   collectReplacedBuilds,
@@ -20,18 +20,18 @@ import {
 import { NodeSet, type ImageNode } from './changes/node-set.ts';
 import { loadedRow } from './changes/set-loaded-images.ts';
 import { abandonedWorkDirectories, newWorkDirectory, removeWorkDirectory } from './changes/work-directory.ts';
-import { allImages, clusterBlobStores, userImages, type ImagePlaces } from './cluster-images.ts';
-import { namedRow } from './image-archives.ts';
-import type { ImageSource } from './image-source.ts';
-import type { ImageUser } from './image-users.ts';
-import { digestOfName, fullImageName, imageName } from './layout-index.ts';
+import { allImages, clusterBlobStores, userImages, type ImagePlaces } from './store/cluster-images.ts';
+import { namedRow } from './oci/image-archives.ts';
+import type { ImageSource } from './sources/image-source.ts';
+import type { ImageUser } from './retention/image-users.ts';
+import { digestOfName, fullImageName, imageName } from './oci/layout-index.ts';
 import { findImages, listImages, type ListedImage } from './list-images.ts';
 import { loadedImage, stageImages, type LoadedImage } from './load-images.ts';
-import { OciLayout, type StoredLayer } from './oci-layout.ts';
-import { hostPlatform } from './oci.ts';
-import type { StagedImage } from './read-images.ts';
-import { readReplacedBuilds } from './replaced-builds.ts';
-import { knownBlobs, type KnownBlobs } from './staging.ts';
+import { OciLayout, type StoredLayer } from './oci/oci-layout.ts';
+import { hostPlatform } from './oci/oci.ts';
+import type { StagedImage } from './sources/read-images.ts';
+import { readReplacedBuilds } from './retention/replaced-builds.ts';
+import { knownBlobs, type KnownBlobs } from './sources/staging.ts';
 
 /** A cluster's files and running nodes. */
 export interface ImageHost {

@@ -1,11 +1,11 @@
 import { withoutTag } from '../../cri/client/image-name.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
-import { blobsOfImage } from './blob-stores.ts';
-import { isComponentImage } from './built-in-images.ts';
-import { allImages, clusterBlobStores, loadedImages, savedImages, type ImagePlaces } from './cluster-images.ts';
-import { digestName, digestOfName, fullImageName, imageName, isImageId, topDigest } from './layout-index.ts';
-import type { NodeImage } from './node-runtime.ts';
-import { readReplacedBuilds } from './replaced-builds.ts';
+import { blobsOfImage } from './oci/blob-stores.ts';
+import { isComponentImage } from './store/built-in-images.ts';
+import { allImages, clusterBlobStores, loadedImages, savedImages, type ImagePlaces } from './store/cluster-images.ts';
+import { digestName, digestOfName, fullImageName, imageName, isImageId, topDigest } from './oci/layout-index.ts';
+import type { NodeImage } from './node-images/node-runtime.ts';
+import { readReplacedBuilds } from './retention/replaced-builds.ts';
 
 /** `replaced` is a build that has lost its tag, and goes when no pod needs it. */
 export type ImageSourceKind = 'loaded' | 'restored' | 'pulled' | 'replaced' | 'built-in';

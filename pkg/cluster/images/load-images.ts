@@ -2,14 +2,14 @@
 import { mkdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import type { Environment } from '../host/host-user.ts';
-import { targetOfImage } from './blob-stores.ts';
+import { targetOfImage } from './oci/blob-stores.ts';
 import { abandonedWorkDirectories, newWorkDirectory, removeWorkDirectory } from './changes/work-directory.ts';
-import { engineReferenceOf, inspectEngineImage, withoutPrefix, type ImageSource } from './image-source.ts';
-import { fullImageName } from './layout-index.ts';
-import { OciLayout } from './oci-layout.ts';
-import { formatBytes } from './oci.ts';
-import { readImages, type StagedImage } from './read-images.ts';
-import { Staging, type KnownBlobs } from './staging.ts';
+import { engineReferenceOf, inspectEngineImage, withoutPrefix, type ImageSource } from './sources/image-source.ts';
+import { fullImageName } from './oci/layout-index.ts';
+import { OciLayout } from './oci/oci-layout.ts';
+import { formatBytes } from './oci/oci.ts';
+import { readImages, type StagedImage } from './sources/read-images.ts';
+import { Staging, type KnownBlobs } from './sources/staging.ts';
 
 export interface LoadedImage {
   /** The full name, such as docker.io/library/app:1. */

@@ -95,8 +95,8 @@ async function setUp(): Promise<TranscriptCommands> {
   files.copyFromRepository('deploy/images', '/deploy/images');
   for (const file of ['/dist/coxswain.cjs', ...commands]) files.write(file);
   const { buildImages } = await import('./build-images.ts');
-  const { OciLayout } = await import('../images/oci-layout.ts');
-  const { imageName, layoutImages } = await import('../images/layout-index.ts');
+  const { OciLayout } = await import('../images/oci/oci-layout.ts');
+  const { imageName, layoutImages } = await import('../images/oci/layout-index.ts');
   const layout = '/state/cache/layout';
   const blob = (digest = ''): string => `${layout}/blobs/${digest.replace(':', '/')}`;
   return {

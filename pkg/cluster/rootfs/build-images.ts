@@ -6,7 +6,7 @@ import { ClusterError } from '../contracts/cluster-error.ts';
 import { requireBuildHost } from '../host/namespace-checks.ts';
 import { claimDirectories } from '../host/state-directory.ts';
 import { toolboxFor } from '../host/toolbox.ts';
-import { OciLayout } from '../images/oci-layout.ts';
+import { OciLayout } from '../images/oci/oci-layout.ts';
 import type { Progress } from '../contracts/progress.ts';
 import { buildRootfs } from './build-rootfs.ts';
 import { commandFiles, provideNodeCommands } from './bundle-files.ts';
@@ -24,7 +24,7 @@ import { buildBusyboxImages, buildNginxImages } from './workload-images.ts';
 import { cacheFiles, cacheOf, layoutOf, defaultStateDirectory } from '../state/layout.ts';
 import { hasText } from '../state/stored-file.ts';
 import { reportFullDisk } from '../state/disk-full.ts';
-import { ImageStore } from '../images/image-store.ts';
+import { ImageStore } from '../images/node-images/image-store.ts';
 import type { Installation } from '../host/package-directory.ts';
 
 export interface ImageBuild extends Installation, SourceOptions {

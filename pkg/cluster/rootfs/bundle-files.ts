@@ -5,7 +5,7 @@ import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { currentRootfs } from '../host/rootfs.ts';
 import { toolboxFor } from '../host/toolbox.ts';
-import type { Layer } from '../images/layer.ts';
+import type { Layer } from '../images/oci/layer.ts';
 import { inParallel } from '../host/in-parallel.ts';
 import { snapshotFlags } from './nodejs.ts';
 import { isIntact, recordContents } from '../state/tree-contents.ts';

@@ -2,10 +2,10 @@ import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { imageTag } from '../../base/kubernetes-version.ts';
-import { Layer } from '../images/layer.ts';
-import { imageName, loadedAnnotation } from '../images/layout-index.ts';
-import { linkOrCopy, type ContainerConfig, type StoredLayer } from '../images/oci-layout.ts';
-import { blobFile } from '../images/oci.ts';
+import { Layer } from '../images/oci/layer.ts';
+import { imageName, loadedAnnotation } from '../images/oci/layout-index.ts';
+import { linkOrCopy, type ContainerConfig, type StoredLayer } from '../images/oci/oci-layout.ts';
+import { blobFile } from '../images/oci/oci.ts';
 import { pauseImage } from '../contracts/topology.ts';
 import { addCoxswainCommand, bundleRelease, provideNodeCommands } from './bundle-files.ts';
 import {

@@ -1,7 +1,7 @@
 import { mkdir, readdir, rm, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { errorCode } from '../../base/errors.ts';
-import { linkOrCopy } from '../images/oci-layout.ts';
+import { linkOrCopy } from '../images/oci/oci-layout.ts';
 
 const maxAgeMs = 30 * 24 * 3_600_000;
 

@@ -11,7 +11,7 @@ import type { DownloadStore } from './download-store.ts';
 import { HttpError, type HttpGet } from './http-get.ts';
 import type { DebianFile } from './package-list.ts';
 import { linkSignal, untilAborted } from '../../base/signals.ts';
-import { hasDigest } from '../images/oci.ts';
+import { hasDigest } from '../images/oci/oci.ts';
 
 export interface RetryPolicy extends BackoffOptions {
   /** The number of consecutive attempts without progress after which a download fails. */

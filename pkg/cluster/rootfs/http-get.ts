@@ -3,8 +3,8 @@ import { lookup as lookUp } from 'node:dns/promises';
 import { request, type IncomingMessage } from 'node:http';
 import type { LookupFunction } from 'node:net';
 import { createSecureContext, type SecureContext } from 'node:tls';
-import { dial, requestOver, secure } from '../images/dial.ts';
-import { proxyFor } from '../images/host-proxy.ts';
+import { dial, requestOver, secure } from '../images/outbound/dial.ts';
+import { proxyFor } from '../images/outbound/host-proxy.ts';
 import type { Environment } from '../host/host-user.ts';
 import { responseTo } from '../../base/http/client-response.ts';
 

@@ -1,6 +1,6 @@
 import path from 'node:path';
-import { hostCaBundle } from '../images/host-cas.ts';
-import { proxyFor } from '../images/host-proxy.ts';
+import { hostCaBundle } from '../images/outbound/host-cas.ts';
+import { proxyFor } from '../images/outbound/host-proxy.ts';
 import type { Environment } from '../host/host-user.ts';
 import { defaultRetryPolicy, type DownloadOptions } from './download.ts';
 import { httpClient } from './http-get.ts';

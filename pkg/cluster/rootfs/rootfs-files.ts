@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { lstatSync, readlinkSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
-import type { Layer } from '../images/layer.ts';
+import type { Layer } from '../images/oci/layer.ts';
 import { hostArchitecture } from '../host/architecture.ts';
 import { withOwnLibraries } from '../host/rootfs.ts';
 

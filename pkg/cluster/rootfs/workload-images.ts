@@ -2,7 +2,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import { ClusterError } from '../contracts/cluster-error.ts';
-import { Layer } from '../images/layer.ts';
+import { Layer } from '../images/oci/layer.ts';
 import {
   addBusybox,
   addMergedUsr,

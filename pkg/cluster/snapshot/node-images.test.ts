@@ -1,12 +1,12 @@
 import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
-import { BlobStores } from '../images/blob-stores.ts';
-import { imagePlaces, userImages } from '../images/cluster-images.ts';
+import { BlobStores } from '../images/oci/blob-stores.ts';
+import { imagePlaces, userImages } from '../images/store/cluster-images.ts';
 import { listedImages } from '../images/ctr-tables.ts';
-import { imageName, type LayoutImage } from '../images/layout-index.ts';
-import { blobFile, digestOf, manifestBytesMax } from '../images/oci.ts';
-import { keepReplacedBuild } from '../images/replaced-builds.ts';
+import { imageName, type LayoutImage } from '../images/oci/layout-index.ts';
+import { blobFile, digestOf, manifestBytesMax } from '../images/oci/oci.ts';
+import { keepReplacedBuild } from '../images/retention/replaced-builds.ts';
 import { sampleImage, writeSampleLayout } from '../testing/sample-images.ts';
 import { imagesToSave, isBuiltImage } from './node-images.ts';
 

@@ -1,9 +1,9 @@
-import { isComponentImage } from '../images/built-in-images.ts';
-import type { BlobStores } from '../images/blob-stores.ts';
-import { loadedImages, userImages, type ImagePlaces } from '../images/cluster-images.ts';
+import { isComponentImage } from '../images/store/built-in-images.ts';
+import type { BlobStores } from '../images/oci/blob-stores.ts';
+import { loadedImages, userImages, type ImagePlaces } from '../images/store/cluster-images.ts';
 import { listedImages } from '../images/ctr-tables.ts';
-import { namedRow } from '../images/image-archives.ts';
-import type { ImageUser } from '../images/image-users.ts';
+import { namedRow } from '../images/oci/image-archives.ts';
+import type { ImageUser } from '../images/retention/image-users.ts';
 import {
   builtImages,
   digestName,
@@ -14,8 +14,8 @@ import {
   replacedAnnotation,
   topDigest,
   type LayoutImage,
-} from '../images/layout-index.ts';
-import { isPinned, readReplacedBuilds } from '../images/replaced-builds.ts';
+} from '../images/oci/layout-index.ts';
+import { isPinned, readReplacedBuilds } from '../images/retention/replaced-builds.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { hostnameOfNode } from '../contracts/topology.ts';
 import type { ClusterNode } from '../contracts/node.ts';

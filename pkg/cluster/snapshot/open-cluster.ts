@@ -15,7 +15,7 @@ import { claimDirectories } from '../host/state-directory.ts';
 import type { Progress } from '../contracts/progress.ts';
 import { isUsedByHost } from '../drivers/namespaces/disk-paths.ts';
 import { adoptSavedImages } from '../images/changes/adopt-saved-images.ts';
-import { imagePlaces } from '../images/cluster-images.ts';
+import { imagePlaces } from '../images/store/cluster-images.ts';
 import { clusterSchema, type ClusterManifest } from '../../snapshot/cluster-file.ts';
 import { parseManifest, requireArchitecture } from '../../snapshot/manifest.ts';
 import { openSavedFile } from '../../snapshot/open-saved-file.ts';

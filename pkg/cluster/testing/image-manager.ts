@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { imagePlaces } from '../images/cluster-images.ts';
+import { imagePlaces } from '../images/store/cluster-images.ts';
 import { ImageManager, type ImageHost } from '../images/image-manager.ts';
 
 /** Returns the image commands of a cluster that has this layout, and no nodes yet. */

@@ -2,8 +2,8 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { Header } from 'tar';
-import { blobFile, digestOf, indexType, manifestType, type Descriptor } from '../images/oci.ts';
-import { nameAnnotation } from '../images/layout-index.ts';
+import { blobFile, digestOf, indexType, manifestType, type Descriptor } from '../images/oci/oci.ts';
+import { nameAnnotation } from '../images/oci/layout-index.ts';
 
 export interface SampleBlob extends Descriptor {
   readonly bytes: Buffer;

@@ -9,7 +9,7 @@ import { freePort } from '../../../pkg/base/testing/free-ports.ts';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import type { CommandResult } from '../../../pkg/cluster/contracts/node.ts';
 import { mustRun, runCommand } from '../../../pkg/cluster/host/run-command.ts';
-import { blobFile } from '../../../pkg/cluster/images/oci.ts';
+import { blobFile } from '../../../pkg/cluster/images/oci/oci.ts';
 import { sampleImage, sampleLayer, sampleLayoutFiles, tarOf } from '../../../pkg/cluster/testing/sample-images.ts';
 import { makeLocalImage } from './local-image.ts';
 import { startMockHub, type MockHub } from './mock-hub.ts';

@@ -6,7 +6,7 @@ import { Header } from 'tar';
 import { must } from '../../../pkg/base/assert.ts';
 import { SeededRandom } from '../../../pkg/base/random.ts';
 import { until } from '../../../pkg/base/testing/until.ts';
-import { layerType } from '../../../pkg/cluster/images/oci-layout.ts';
+import { layerType } from '../../../pkg/cluster/images/oci/oci-layout.ts';
 import {
   sampleBlob,
   sampleImage,

@@ -8,8 +8,8 @@ import { connect } from 'node:net';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
-import { blobFile, digestOf, type OciManifest } from '../../../pkg/cluster/images/oci.ts';
-import { imageName, layoutImages } from '../../../pkg/cluster/images/layout-index.ts';
+import { blobFile, digestOf, type OciManifest } from '../../../pkg/cluster/images/oci/oci.ts';
+import { imageName, layoutImages } from '../../../pkg/cluster/images/oci/layout-index.ts';
 import {
   sampleBlob,
   sampleImage,

@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import { untilAborted } from '../../../base/signals.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
-import { hostCaBundle } from '../../images/host-cas.ts';
+import { hostCaBundle } from '../../images/outbound/host-cas.ts';
 import type { ImageBuild } from '../../rootfs/build-images.ts';
 import { downloadVariables, loopbackPortsOf, sharedCache, volumeMount } from './container-config.ts';
 import { openCommand } from './container-exec.ts';

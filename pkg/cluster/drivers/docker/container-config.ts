@@ -6,7 +6,7 @@ import type { ClusterSettings, HostMount, NetworkSettings } from '../../config/c
 import { apiPort } from '../../contracts/topology.ts';
 import type { Environment } from '../../host/host-user.ts';
 import { standardPath } from '../../host/toolbox.ts';
-import { hostnameOf, isLoopback, portOf, proxyVariables } from '../../images/host-proxy.ts';
+import { hostnameOf, isLoopback, portOf, proxyVariables } from '../../images/outbound/host-proxy.ts';
 import { clusterLabel } from './cluster-engine.ts';
 import type { EngineFacts } from './engine.ts';
 import { engineSettings, nodeContainer } from './node-container.ts';

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { Readable } from 'node:stream';
 import type { Container } from 'dockerode';
 import { Parser, type ReadEntry } from 'tar';
-import { tarStream, type TarEntry } from '../../images/tar-stream.ts';
+import { tarStream, type TarEntry } from '../../images/oci/tar-stream.ts';
 import { fingerprint } from '../../rootfs/fingerprint.ts';
 import type { Installation } from '../../host/package-directory.ts';
 

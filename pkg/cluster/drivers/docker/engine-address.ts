@@ -6,7 +6,7 @@ import { errorCode, errorMessage } from '../../../base/errors.ts';
 import { invokingUser, type Environment } from '../../host/host-user.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { listDirectory } from '../../host/proc.ts';
-import { isLoopback } from '../../images/host-proxy.ts';
+import { isLoopback } from '../../images/outbound/host-proxy.ts';
 
 /** Where a container engine listens. */
 export interface EngineAddress {

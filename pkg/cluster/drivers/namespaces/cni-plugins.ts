@@ -2,7 +2,7 @@
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import { removePath } from '../../host/removal.ts';
-import { linkOrCopy } from '../../images/oci-layout.ts';
+import { linkOrCopy } from '../../images/oci/oci-layout.ts';
 import { formerCniPlugins } from '../../migration/cni-plugins.ts';
 import { addPackages, type RootfsBuild } from '../../rootfs/build-rootfs.ts';
 import { extraCniPlugins } from '../../rootfs/unpack-packages.ts';

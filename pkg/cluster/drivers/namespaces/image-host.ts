@@ -10,11 +10,11 @@ import { readValue } from '../../host/proc.ts';
 import { mustRun } from '../../host/run-command.ts';
 import { nodePids, sandboxPid } from '../../host/sandbox-process.ts';
 import { standardPath, Toolbox, type Command } from '../../host/toolbox.ts';
-import { BuildCollector } from '../../images/build-collector.ts';
+import { BuildCollector } from '../../images/retention/build-collector.ts';
 import { janitorScript } from '../../images/changes/work-directory.ts';
-import { imagePlaces } from '../../images/cluster-images.ts';
-import { listImageUsers, type ImageUser } from '../../images/image-users.ts';
-import { containerdSocket, NodeRuntime, type RuntimeAddress } from '../../images/node-runtime.ts';
+import { imagePlaces } from '../../images/store/cluster-images.ts';
+import { listImageUsers, type ImageUser } from '../../images/retention/image-users.ts';
+import { containerdSocket, NodeRuntime, type RuntimeAddress } from '../../images/node-images/node-runtime.ts';
 import { nodeDirectory, sandboxFiles } from '../../state/layout.ts';
 import { dockerCriSocket } from './docker-engine.ts';
 

@@ -8,7 +8,7 @@ import { ClusterError } from '../../contracts/cluster-error.ts';
 import { finishAll } from '../../host/in-parallel.ts';
 import { removePath } from '../../host/removal.ts';
 import type { SandboxPaths } from '../../host/sandbox-process.ts';
-import { linkOrCopy } from '../../images/oci-layout.ts';
+import { linkOrCopy } from '../../images/oci/oci-layout.ts';
 import { provideNodeCommands } from '../../rootfs/bundle-files.ts';
 import { binFiles, bundleCommands, markerTool, toolCommands } from '../../state/layout.ts';
 import { hasText } from '../../state/stored-file.ts';

@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { NetworkSettings, RegistryMirror } from '../../config/cluster-settings.ts';
-import { imagePlaces } from '../../images/cluster-images.ts';
-import { hostnameOf, isLoopback } from '../../images/host-proxy.ts';
-import { PushedImages } from '../../images/pushed-images.ts';
-import { type ContainerLookup, registryDigest } from '../../images/registry-digest.ts';
+import { imagePlaces } from '../../images/store/cluster-images.ts';
+import { hostnameOf, isLoopback } from '../../images/outbound/host-proxy.ts';
+import { PushedImages } from '../../images/registry/pushed-images.ts';
+import { type ContainerLookup, registryDigest } from '../../images/outbound/registry-digest.ts';
 import { sandboxFiles } from '../../state/layout.ts';
 import type { RegistryConfig } from '../../state/formats.ts';
-import type { NodeImagesOptions } from '../../images/layout-registry.ts';
+import type { NodeImagesOptions } from '../../images/registry/layout-registry.ts';
 
 /** The port of the gateway at which nodes reach the cluster's registry, which is also their runtimes' proxy. */
 export const gatewayRegistryPort = 5000;

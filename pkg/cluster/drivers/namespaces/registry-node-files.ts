@@ -5,10 +5,10 @@ import { allRanges } from '../../config/address-ranges.ts';
 import { hostNames, networkOf, type NodeService } from '../../contracts/topology.ts';
 import { uplinkNetwork } from './uplink-firewall.ts';
 import type { NetworkSettings } from '../../config/cluster-settings.ts';
-import { nodeImageSettings, nodeImageSettingsFile } from '../../images/built-in-images.ts';
-import { hostCaBundle } from '../../images/host-cas.ts';
-import { proxyVariables, serviceDomains } from '../../images/host-proxy.ts';
-import { hostsFiles, mirrorApi, type HostsOptions } from '../../images/hosts-files.ts';
+import { nodeImageSettings, nodeImageSettingsFile } from '../../images/store/built-in-images.ts';
+import { hostCaBundle } from '../../images/outbound/host-cas.ts';
+import { proxyVariables, serviceDomains } from '../../images/outbound/host-proxy.ts';
+import { hostsFiles, mirrorApi, type HostsOptions } from '../../images/outbound/hosts-files.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import {
   gatewayRegistryPort,
@@ -17,7 +17,7 @@ import {
   proxiedRegistry,
   pullsFromOutside,
 } from './registry-config.ts';
-import { keyHeader } from '../../images/layout-registry.ts';
+import { keyHeader } from '../../images/registry/layout-registry.ts';
 import type { RegistryConfig } from '../../state/formats.ts';
 
 /** Below a node's /etc. It holds the node's key, so it is not part of a command line. */

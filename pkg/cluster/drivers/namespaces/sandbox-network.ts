@@ -15,7 +15,7 @@ import { apiPort, isControlPlane, type NodeSpec, type NodeService } from '../../
 import { tunFix, tunProblem } from '../../host/namespace-checks.ts';
 import { signalProcess } from '../../host/proc.ts';
 import { poll } from '../../host/poll.ts';
-import { keyHeader } from '../../images/layout-registry.ts';
+import { keyHeader } from '../../images/registry/layout-registry.ts';
 import type { SandboxAddresses } from './boot.ts';
 import { isListening } from './is-listening.ts';
 import { startOutboundAccess } from './outbound-access.ts';

@@ -3,7 +3,7 @@ import { hostAddressOf, networkOf } from '../../contracts/topology.ts';
 import { hostAddresses } from '../../host/host-networks.ts';
 import { checkResult, runCommand } from '../../host/run-command.ts';
 import { standardPath, toolboxFor } from '../../host/toolbox.ts';
-import { isHostOnly } from '../../images/dial.ts';
+import { isHostOnly } from '../../images/outbound/dial.ts';
 import type { EngineHost } from '../../config/cluster-settings.ts';
 import type { RegistryConfig } from '../../state/formats.ts';
 

@@ -5,12 +5,12 @@ import { pipeline } from 'node:stream/promises';
 import { errorCode, errorMessage } from '../../../base/errors.ts';
 import { splice } from '../../../base/splice.ts';
 import type { NetworkSettings } from '../../config/cluster-settings.ts';
-import { dial, DialError, isHostOnly, requestOver, secure } from '../../images/dial.ts';
-import { hostnameOf, portOf } from '../../images/host-proxy.ts';
+import { dial, DialError, isHostOnly, requestOver, secure } from '../../images/outbound/dial.ts';
+import { hostnameOf, portOf } from '../../images/outbound/host-proxy.ts';
 import type { Environment } from '../../host/host-user.ts';
-import { mirrorApi } from '../../images/hosts-files.ts';
-import { RegistryError, statusText } from '../../images/registry-api.ts';
-import type { ContainerLookup } from '../../images/registry-digest.ts';
+import { mirrorApi } from '../../images/outbound/hosts-files.ts';
+import { RegistryError, statusText } from '../../images/registry/registry-api.ts';
+import type { ContainerLookup } from '../../images/outbound/registry-digest.ts';
 
 const dialMsMax = 25_000;
 /** The request headers that a registry needs. The others belong to one connection, or hold the node's key. */

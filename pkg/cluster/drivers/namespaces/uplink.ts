@@ -9,23 +9,28 @@ import { serveInOrder } from '../../../base/http/http-order.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/log.ts';
 import { serveUntil } from '../../host/serve-until.ts';
-import { hostCaBundle } from '../../images/host-cas.ts';
-import { hostCredentials } from '../../images/host-credentials.ts';
-import { hostnameOf, isLoopback } from '../../images/host-proxy.ts';
+import { hostCaBundle } from '../../images/outbound/host-cas.ts';
+import { hostCredentials } from '../../images/outbound/host-credentials.ts';
+import { hostnameOf, isLoopback } from '../../images/outbound/host-proxy.ts';
 import { cacheDirectory, invokingUser, type Environment } from '../../host/host-user.ts';
-import { mirrorApi } from '../../images/hosts-files.ts';
-import { LayerCache } from '../../images/layer-cache.ts';
-import { isDigest } from '../../images/oci.ts';
-import { Reachability } from '../../images/reachability.ts';
-import { RegistryError, registryListener, sendContent, type ContentRequest } from '../../images/registry-api.ts';
-import { sharePull } from '../../images/share-pull.ts';
+import { mirrorApi } from '../../images/outbound/hosts-files.ts';
+import { LayerCache } from '../../images/registry/layer-cache.ts';
+import { isDigest } from '../../images/oci/oci.ts';
+import { Reachability } from '../../images/outbound/reachability.ts';
+import {
+  RegistryError,
+  registryListener,
+  sendContent,
+  type ContentRequest,
+} from '../../images/registry/registry-api.ts';
+import { sharePull } from '../../images/node-images/share-pull.ts';
 import { runInSandbox, runningRuntimes } from './image-host.ts';
 import { mirrorsForNodes, nodeHeader, nodeImagesOptions, proxiedRegistry } from './registry-config.ts';
-import { keyHeader, NodeImages, redirectToNextHost } from '../../images/layout-registry.ts';
+import { keyHeader, NodeImages, redirectToNextHost } from '../../images/registry/layout-registry.ts';
 import { UplinkProxy } from './uplink-proxy.ts';
 import type { RegistryConfig } from '../../state/formats.ts';
 import { nodeDirectory, userCacheFiles } from '../../state/layout.ts';
-import type { ContainerLookup } from '../../images/registry-digest.ts';
+import type { ContainerLookup } from '../../images/outbound/registry-digest.ts';
 
 export interface UplinkOptions {
   /** The directory of the cluster's namespaces and nodes. */

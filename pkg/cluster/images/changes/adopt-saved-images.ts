@@ -7,9 +7,9 @@ import {
   loadedImages,
   savedImages,
   type ImagePlaces,
-} from '../cluster-images.ts';
-import { imageName, replacedAnnotation, topDigest } from '../layout-index.ts';
-import { keepReplacedBuild } from '../replaced-builds.ts';
+} from '../store/cluster-images.ts';
+import { imageName, replacedAnnotation, topDigest } from '../oci/layout-index.ts';
+import { keepReplacedBuild } from '../retention/replaced-builds.ts';
 import { removeUnusedFiles, setLoadedImages } from './set-loaded-images.ts';
 
 /**

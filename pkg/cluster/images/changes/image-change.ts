@@ -4,7 +4,7 @@ import { readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { replaceFile, syncDirectory } from '../../../base/files/replace-file.ts';
 import { withoutTag } from '../../../cri/client/image-name.ts';
-import { blobsOfImage, type BlobStores, type StoredImage } from '../blob-stores.ts';
+import { blobsOfImage, type BlobStores, type StoredImage } from '../oci/blob-stores.ts';
 import {
   allImages,
   clusterBlobStores,
@@ -14,13 +14,18 @@ import {
   savedImages,
   userImages,
   type ImagePlaces,
-} from '../cluster-images.ts';
-import type { ImageUser } from '../image-users.ts';
-import { digestName, digestOfName, imageName, topDigest, type LayoutImage } from '../layout-index.ts';
-import type { NodeImage } from '../node-runtime.ts';
-import { discardNodeTemplate } from '../node-template.ts';
-import { OciLayout } from '../oci-layout.ts';
-import { collectBuilds, keepReplacedBuild, readReplacedBuilds, type ReplacedBuild } from '../replaced-builds.ts';
+} from '../store/cluster-images.ts';
+import type { ImageUser } from '../retention/image-users.ts';
+import { digestName, digestOfName, imageName, topDigest, type LayoutImage } from '../oci/layout-index.ts';
+import type { NodeImage } from '../node-images/node-runtime.ts';
+import { discardNodeTemplate } from '../node-images/node-template.ts';
+import { OciLayout } from '../oci/oci-layout.ts';
+import {
+  collectBuilds,
+  keepReplacedBuild,
+  readReplacedBuilds,
+  type ReplacedBuild,
+} from '../retention/replaced-builds.ts';
 import type { NodeSet } from './node-set.ts';
 import { removeUnusedFiles, setLoadedImages } from './set-loaded-images.ts';
 import { journalName } from './work-directory.ts';

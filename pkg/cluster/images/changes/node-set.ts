@@ -5,13 +5,13 @@ import type { ClusterNode } from '../../contracts/node.ts';
 import { finishAll } from '../../host/in-parallel.ts';
 import { poll } from '../../host/poll.ts';
 import { isFullDisk } from '../../state/disk-full.ts';
-import { targetOfImage, type BlobStores, type StoredImage } from '../blob-stores.ts';
+import { targetOfImage, type BlobStores, type StoredImage } from '../oci/blob-stores.ts';
 import { installContent, nameImage } from '../containerd/install-image.ts';
 import type { ContainerdRoot } from '../containerd/root.ts';
 import type { LayerSharing } from '../containerd/share-layers.ts';
 import { UnpackError } from '../containerd/unpack-error.ts';
-import { importCommand, importedNames, storedArchive } from '../image-archives.ts';
-import { NodeRuntime, type NodeImage, type RuntimeAddress } from '../node-runtime.ts';
+import { importCommand, importedNames, storedArchive } from '../oci/image-archives.ts';
+import { NodeRuntime, type NodeImage, type RuntimeAddress } from '../node-images/node-runtime.ts';
 import { isAbandoned } from './work-directory.ts';
 
 /** A running node. */

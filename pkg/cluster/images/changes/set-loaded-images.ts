@@ -2,9 +2,9 @@
 import { mkdir, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { replaceFile, syncDirectory } from '../../../base/files/replace-file.ts';
-import { blobsOfImage, type BlobStores, type StoredImage } from '../blob-stores.ts';
-import { isPackagedImage } from '../built-in-images.ts';
-import { loadedImages } from '../cluster-images.ts';
+import { blobsOfImage, type BlobStores, type StoredImage } from '../oci/blob-stores.ts';
+import { isPackagedImage } from '../store/built-in-images.ts';
+import { loadedImages } from '../store/cluster-images.ts';
 import {
   imageName,
   indexesAnnotation,
@@ -15,9 +15,9 @@ import {
   nameAnnotation,
   registryDigestAnnotation,
   type LayoutImage,
-} from '../layout-index.ts';
-import { linkOrCopy, OciLayout } from '../oci-layout.ts';
-import { blobFile, digestOf, hostPlatform } from '../oci.ts';
+} from '../oci/layout-index.ts';
+import { linkOrCopy, OciLayout } from '../oci/oci-layout.ts';
+import { blobFile, digestOf, hostPlatform } from '../oci/oci.ts';
 
 /** Returns the row of a loaded image. `registryDigest` is what its registry has under its name, if that is known. */
 export function loadedRow(

@@ -3,7 +3,7 @@ import { SystemClock } from '../../../base/clock.ts';
 import { containerdNamespace } from '../../../cri/client/containerd-api.ts';
 import { CriChannel } from '../../../cri/client/cri-channel.ts';
 import { ignoreCriCodes } from '../../../cri/client/cri-error.ts';
-import type { Descriptor } from '../oci.ts';
+import type { Descriptor } from '../oci/oci.ts';
 import { containerdServices } from './api.ts';
 
 export type Labels = Readonly<Record<string, string>>;

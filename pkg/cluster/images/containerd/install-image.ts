@@ -1,6 +1,6 @@
 import { finishAll } from '../../host/in-parallel.ts';
-import { targetOfImage, type BlobStores, type StoredImage } from '../blob-stores.ts';
-import { digestName } from '../layout-index.ts';
+import { targetOfImage, type BlobStores, type StoredImage } from '../oci/blob-stores.ts';
+import { digestName } from '../oci/layout-index.ts';
 import type { ContainerdClient } from './client.ts';
 import { linkBlobs } from './link-blobs.ts';
 import { shareLayers, type LayerSharing } from './share-layers.ts';

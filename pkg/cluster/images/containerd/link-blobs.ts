@@ -1,10 +1,10 @@
 /** Gives containerd the blobs of an image as hard links, so that it neither reads nor copies them. */
 import { statSync } from 'node:fs';
 import { syncDirectory } from '../../../base/files/replace-file.ts';
-import { blobsOfImage, type BlobStores, type StoredImage } from '../blob-stores.ts';
-import { contentStore } from '../cluster-images.ts';
-import { linkOrCopy } from '../oci-layout.ts';
-import { blobFile, chainIds, type Descriptor } from '../oci.ts';
+import { blobsOfImage, type BlobStores, type StoredImage } from '../oci/blob-stores.ts';
+import { contentStore } from '../store/cluster-images.ts';
+import { linkOrCopy } from '../oci/oci-layout.ts';
+import { blobFile, chainIds, type Descriptor } from '../oci/oci.ts';
 import { snapshotter, type Labels } from './client.ts';
 import { pathBelowRoot, type ContainerdRoot } from './root.ts';
 

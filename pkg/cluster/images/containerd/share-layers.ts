@@ -4,9 +4,9 @@
  */
 import { must } from '../../../base/assert.ts';
 import { finishAll } from '../../host/in-parallel.ts';
-import type { StoredImage } from '../blob-stores.ts';
-import type { StoredLayer } from '../oci-layout.ts';
-import { chainIds, formatBytes } from '../oci.ts';
+import type { StoredImage } from '../oci/blob-stores.ts';
+import type { StoredLayer } from '../oci/oci-layout.ts';
+import { chainIds, formatBytes } from '../oci/oci.ts';
 import type { TemporarySnapshot } from './client.ts';
 import { layerDirectory, type ContainerdRoot } from './root.ts';
 import { UnpackError } from './unpack-error.ts';

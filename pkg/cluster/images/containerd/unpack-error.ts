@@ -1,7 +1,7 @@
 import { CriError } from '../../../cri/client/cri-error.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { isFullDisk } from '../../state/disk-full.ts';
-import type { StoredLayer } from '../oci-layout.ts';
+import type { StoredLayer } from '../oci/oci-layout.ts';
 
 const rebuild = 'build or export the image again';
 

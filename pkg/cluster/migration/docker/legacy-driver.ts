@@ -5,7 +5,7 @@ import { ClusterError } from '../../contracts/cluster-error.ts';
 import { legacyClusterError } from '../../contracts/driver-features.ts';
 import { isControlPlane, addressOfNode } from '../../contracts/topology.ts';
 import { listedImages } from '../../images/ctr-tables.ts';
-import { decodeIndex, encodeIndex, imageName, markLoaded, type LayoutImage } from '../../images/layout-index.ts';
+import { decodeIndex, encodeIndex, imageName, markLoaded, type LayoutImage } from '../../images/oci/layout-index.ts';
 import type { LoadedImage } from '../../images/load-images.ts';
 import { loadIntoContainers } from './legacy-load.ts';
 import { subnetOf } from '../../drivers/docker/cluster-network.ts';

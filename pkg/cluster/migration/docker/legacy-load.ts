@@ -4,10 +4,10 @@ import { errorMessage } from '../../../base/errors.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import type { ClusterNode } from '../../contracts/node.ts';
 import { checkResult } from '../../host/run-command.ts';
-import { targetOfImage } from '../../images/blob-stores.ts';
+import { targetOfImage } from '../../images/oci/blob-stores.ts';
 import { listedImages } from '../../images/ctr-tables.ts';
-import { importCommand, importedNames, ociArchive } from '../../images/image-archives.ts';
-import { imageName } from '../../images/layout-index.ts';
+import { importCommand, importedNames, ociArchive } from '../../images/oci/image-archives.ts';
+import { imageName } from '../../images/oci/layout-index.ts';
 import { loadedImage, withStagedImages, type LoadedImage, type StageOptions } from '../../images/load-images.ts';
 
 type Node = Pick<ClusterNode, 'name' | 'isUp' | 'exec'>;

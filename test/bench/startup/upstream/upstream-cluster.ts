@@ -14,7 +14,7 @@ import { Progress } from '../../../../pkg/cluster/contracts/progress.ts';
 import { NamespaceDriver } from '../../../../pkg/cluster/drivers/namespaces/namespace-driver.ts';
 import { ownInstallation } from '../../../../pkg/cluster/host/package-directory.ts';
 import { checkResult } from '../../../../pkg/cluster/host/run-command.ts';
-import { ImageStore } from '../../../../pkg/cluster/images/image-store.ts';
+import { ImageStore } from '../../../../pkg/cluster/images/node-images/image-store.ts';
 import { buildImages } from '../../../../pkg/cluster/rootfs/build-images.ts';
 import { completeSpec } from '../../../../pkg/cluster/settings/resolve.ts';
 import { binOf, cacheFiles, cacheOf, kubeconfigOf } from '../../../../pkg/cluster/state/layout.ts';

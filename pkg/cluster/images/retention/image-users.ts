@@ -1,0 +1,76 @@
+/** Finds the pods that need an image, and the workloads that will create such pods. */
+import type { ApiClient } from '../../../client/api-client.ts';
+import type { ApiObject, Resource } from '../../../client/resource.ts';
+import {
+  cronJobs,
+  daemonSets,
+  deployments,
+  jobs,
+  pods,
+  replicaSets,
+  replicationControllers,
+  statefulSets,
+} from '../../../client/resources.ts';
+import type { PodSpec } from '../../../generated/types/core-v1.ts';
+
+export interface ImageUser {
+  /** The image as the object names it. */
+  readonly image: string;
+  /** Such as "Pod default/web". */
+  readonly object: string;
+  /** Whether the object is a pod that has neither ended nor been deleted. */
+  readonly isActivePod: boolean;
+}
+
+const pageSize = 200;
+const deadlineMs = 10_000;
+
+function imagesOfSpec(spec: PodSpec | undefined): readonly string[] {
+  const { initContainers = [], containers = [], ephemeralContainers = [], volumes = [] } = spec ?? {};
+  return [
+    ...[...initContainers, ...containers, ...ephemeralContainers].flatMap(({ image }) => image ?? []),
+    ...volumes.flatMap(({ image }) => image?.reference ?? []),
+  ];
+}
+
+/** `podSpec` returns undefined for an object that needs no images any more. */
+async function usersOfKind<T extends ApiObject>(
+  client: ApiClient,
+  resource: Resource<T>,
+  podSpec: (object: T) => PodSpec | undefined,
+): Promise<readonly ImageUser[]> {
+  const users: ImageUser[] = [];
+  let next: string | undefined;
+  do {
+    const page = await client.list(resource, { limit: pageSize, continue: next }, { deadlineMs });
+    for (const item of page.items) {
+      const { namespace, name, deletionTimestamp } = item.metadata;
+      const object = `${resource.kind} ${namespace}/${name}`;
+      const isActivePod = resource.kind === 'Pod' && deletionTimestamp === undefined;
+      users.push(...imagesOfSpec(podSpec(item)).map((image) => ({ image, object, isActivePod })));
+    }
+    next = page.continue;
+  } while (next !== undefined && next !== '');
+  return users;
+}
+
+/** Workloads count because they can be without a pod for a while, as a CronJob is between its runs. */
+export async function listImageUsers(client: ApiClient): Promise<readonly ImageUser[]> {
+  const lists = await Promise.all([
+    usersOfKind(client, pods, ({ spec, status }) =>
+      status?.phase === 'Succeeded' || status?.phase === 'Failed' ? undefined : spec,
+    ),
+    usersOfKind(client, deployments, ({ spec }) => spec?.template?.spec),
+    usersOfKind(client, statefulSets, ({ spec }) => spec?.template?.spec),
+    usersOfKind(client, daemonSets, ({ spec }) => spec?.template?.spec),
+    usersOfKind(client, replicationControllers, ({ spec }) => spec?.template?.spec),
+    // A Deployment keeps its former revisions without replicas.
+    usersOfKind(client, replicaSets, ({ spec }) => (spec?.replicas === 0 ? undefined : spec?.template?.spec)),
+    usersOfKind(client, cronJobs, ({ spec }) => spec?.jobTemplate?.spec?.template?.spec),
+    usersOfKind(client, jobs, ({ spec, status }) => {
+      const hasEnded = status?.conditions?.some(({ type }) => type === 'Complete' || type === 'Failed');
+      return hasEnded === true ? undefined : spec?.template?.spec;
+    }),
+  ]);
+  return lists.flat();
+}
