@@ -154,3 +154,18 @@ test('the runtime gets a real-time stop signal by its name in CRI', async () => 
     'SIGRTMAX-2',
   ]);
 });
+
+test('a pod that is restored with its UID while it is being removed starts again, and does not fail', async () => {
+  rig.run('p', { restartPolicy: 'Never', containers: [container('a')] });
+  const created = rig.pod('p')!;
+  rig.runtime.busy.add('a');
+  await runs('a');
+  const formerContainer = statusOf('a')?.containerID;
+  rig.server.remove(pods, 'default/p');
+  rig.server.seed(pods, created);
+  expect(rig.pod('p')?.metadata.uid).toBe(created.metadata.uid);
+  await rig.until('a is being stopped', () => rig.runtime.graceSeconds.length > 0);
+  rig.runtime.exit('a', 137);
+  await runs('a');
+  expect(statusOf('a')?.containerID).not.toBe(formerContainer);
+});

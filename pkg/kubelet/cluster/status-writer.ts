@@ -110,6 +110,7 @@ export class StatusWriter implements Runnable {
   readonly #rejections = new Map<string, number>();
   /** Pods whose status could not be written because the API was unreachable. Only the first one is retried. */
   readonly #unanswered = new Set<string>();
+  readonly #abandoned = new Set<string>();
   #client: ApiClient | undefined;
   #apiCopy: ApiCopy = () => undefined;
   constructor(deps: ServiceDependencies) {
@@ -157,7 +158,12 @@ export class StatusWriter implements Runnable {
     if (status !== undefined && this.#client !== undefined)
       this.#queue.addAfter(uid, status.phase === 'Pending' ? startingMs : 0);
   }
+  /** Call when the pod was deleted. If it is restored with the same UID, it must not get the status of its end. */
+  abandon(uid: string): void {
+    this.#abandoned.add(uid);
+  }
   forget(uid: string): void {
+    this.#abandoned.delete(uid);
     this.#latest.delete(uid);
     this.#answers.delete(uid);
     this.#rejections.delete(uid);
@@ -195,7 +201,7 @@ export class StatusWriter implements Runnable {
   async flush(uid: string, signal?: AbortSignal): Promise<void> {
     const latest = this.#latest.get(uid);
     const client = this.#client;
-    if (latest === undefined || client === undefined) return;
+    if (latest === undefined || client === undefined || this.#abandoned.has(uid)) return;
     const copy = this.#apiCopy(latest.pod);
     if (copy === undefined) return;
     const known = this.#answers.get(uid);

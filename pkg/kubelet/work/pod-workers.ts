@@ -4,7 +4,7 @@ import type { Logger } from '../../base/log.ts';
 import type { Random } from '../../base/random.ts';
 import type { StepRecorder } from '../../base/tracing/step.ts';
 import { WorkQueue, type ReconcileResult } from '../../base/workqueue.ts';
-import { isPodTerminal } from '../../api/pod.ts';
+import { isPodTerminal, isStaticPod } from '../../api/pod.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { ApiPods } from '../cluster/api-pods.ts';
 import type { WatchedKind } from '../cluster/watched-objects.ts';
@@ -77,7 +77,7 @@ export interface PodWorkerDeps extends PodReporterDeps, NodeCapacityDeps, PodCle
   readonly manifests: Pick<ManifestPods, 'withUid'>;
   /** Written only by this class. */
   readonly records: PodRecords;
-  readonly api: Pick<ApiPods, 'statusOf' | 'deleteNow'>;
+  readonly api: Pick<ApiPods, 'statusOf' | 'deleteNow' | 'copyOf'>;
 }
 
 /** Syncs all pods of this node: one step at a time for each pod, independently of the others. */
@@ -112,6 +112,8 @@ export class PodWorkers implements Runnable, TriggerReceiver {
 
   /** Adds or updates a pod from the API server. */
   updateFromApi(pod: Pod): void {
+    // The pod has come back. It starts when its former containers are gone.
+    if (this.#records.get(podUid(pod))?.removed === true) return;
     this.update(withSourceAnnotations(pod, this.#records.get(podUid(pod))?.pod, this.#deps.clock.nowMs()));
   }
 
@@ -150,6 +152,7 @@ export class PodWorkers implements Runnable, TriggerReceiver {
     if (record === undefined) return;
     if (last !== undefined) record.pod = withSourceAnnotations(last, record.pod, this.#deps.clock.nowMs());
     record.removed = true;
+    if (!isStaticPod(record.pod)) this.#deps.statuses.abandon(uid);
     record.ending.abort(endingError);
     if (record.stage === 'terminating')
       this.#deps.killer.shortenGracePeriod(uid, last?.metadata.deletionGracePeriodSeconds ?? 0);
@@ -305,6 +308,9 @@ export class PodWorkers implements Runnable, TriggerReceiver {
     for (const successor of this.#records.namesakes(pod)) this.#queue.add(successor.uid);
     const again = this.#deps.manifests.withUid(uid);
     if (again !== undefined) this.update(again);
+    // A rollback, or a restore of etcd, can bring a pod back while it is being removed.
+    const restored = isStaticPod(pod) ? undefined : this.#deps.api.copyOf(pod);
+    if (restored !== undefined) this.updateFromApi(restored);
   }
 
   /** Returns the time until the next sync, or undefined if the pod must be terminated. */
