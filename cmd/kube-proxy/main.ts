@@ -25,6 +25,7 @@ import { endpointSlices, nodes, services } from '../../pkg/client/resources.ts';
 import { runSystemCommand } from '../../pkg/iptables/iptables.ts';
 import { healthReport } from '../../pkg/proxy/health-report.ts';
 import { applyKernelValues, kernelValues, withKernelsOwn } from '../../pkg/proxy/kernel-settings.ts';
+import { rulesVersion, rulesVersionPath } from '../../pkg/proxy/rules-version.ts';
 import { Proxy } from '../../pkg/proxy/proxy.ts';
 import { proxyFeatures } from '../../pkg/proxy/proxy-features.ts';
 import { serviceKeyOf } from '../../pkg/proxy/service-ports.ts';
@@ -114,6 +115,15 @@ async function run(options: Options, signal: AbortSignal): Promise<void> {
     );
   applyKernelValues(kernelValues(settings, availableParallelism()), logger);
   const checks = { sync: () => proxies.map((proxy) => proxy.problem).find((problem) => problem !== undefined) };
+  const currentRulesVersion = (): string => {
+    if (!proxies.every(({ isUpToDate }) => isUpToDate)) return '';
+    const objects = [...serviceInformer.list(), ...sliceInformer.list()];
+    return rulesVersion(objects.map(({ metadata }) => metadata.resourceVersion));
+  };
+  const textPages: TextPages = new Map([
+    ['/proxyMode', (): string => settings.mode || 'iptables'],
+    [rulesVersionPath, currentRulesVersion],
+  ]);
   await runServices(
     [
       new HealthServer({
@@ -131,7 +141,7 @@ async function run(options: Options, signal: AbortSignal): Promise<void> {
         ...address(settings.metricsBindAddress),
         checks,
         registry,
-        extra: (request, response) => answerMode(settings.mode || 'iptables', request, response),
+        extra: (request, response) => answerText(textPages, request, response),
       }),
       ...[serviceInformer, sliceInformer, nodeInformer, steps.through(client)],
       ...proxies,
@@ -140,12 +150,15 @@ async function run(options: Options, signal: AbortSignal): Promise<void> {
   );
 }
 
-/** The endpoint from which tests and tools read the proxy mode. */
-function answerMode(mode: string, request: IncomingMessage, response: ServerResponse): boolean {
-  if (request.url !== '/proxyMode') return false;
+/** The endpoints that tests and tools read, by their paths. */
+type TextPages = ReadonlyMap<string | undefined, () => string>;
+
+function answerText(pages: TextPages, request: IncomingMessage, response: ServerResponse): boolean {
+  const page = pages.get(request.url);
+  if (page === undefined) return false;
   response
     .writeHead(200, { 'content-type': 'text/plain; charset=utf-8', 'x-content-type-options': 'nosniff' })
-    .end(mode);
+    .end(page());
   return true;
 }
 

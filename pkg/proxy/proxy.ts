@@ -115,6 +115,9 @@ export class Proxy implements Runnable {
   #lastError: string | undefined;
   /** Revisions of EndpointSlices that are not in the kernel yet. Recorded only while the dashboard is tracing. */
   readonly #received: number[] = [];
+  /** Whether a change is waiting for the next sync. The initial lists deliver thousands of events at once. */
+  #isDue = false;
+  #isSyncing = false;
   constructor(options: ProxyOptions, deps: ProxyDependencies) {
     this.name = `proxy ${options.family}`;
     this.#config = options;
@@ -130,6 +133,11 @@ export class Proxy implements Runnable {
     return this.#lastSuccessMs === undefined && this.#lastError === undefined ? 'not yet synced' : this.#lastError;
   }
 
+  /** Whether the kernel has the rules for all that the informers have seen. */
+  get isUpToDate(): boolean {
+    return !this.#isDue && !this.#isSyncing && this.problem === undefined;
+  }
+
   get health(): ProxyHealth {
     return {
       family: this.#config.family,
@@ -143,11 +151,9 @@ export class Proxy implements Runnable {
     const { syncPeriodMs, minSyncPeriodMs } = this.#config.settings;
     const queue = new WorkQueue({ name: 'kube-proxy', clock, logger, workers: 1 });
     let startedMs = -Infinity;
-    // The initial lists deliver thousands of events at once.
-    let isDue = false;
     const changed = (): void => {
-      if (isDue) return;
-      isDue = true;
+      if (this.#isDue) return;
+      this.#isDue = true;
       queue.addAfter('sync', Math.max(gatherMs, startedMs + minSyncPeriodMs - clock.monotonicMs()));
     };
     services.onChange(({ object }) => {
@@ -176,7 +182,8 @@ export class Proxy implements Runnable {
     await queue
       .run(async () => {
         startedMs = clock.monotonicMs();
-        isDue = false;
+        this.#isDue = false;
+        this.#isSyncing = true;
         try {
           const triggersMs = [...this.#triggersMs.values()].flat();
           this.#triggersMs.clear();
@@ -191,6 +198,8 @@ export class Proxy implements Runnable {
           // The kernel's state is unknown now: the next attempt writes all rules.
           this.#rewriteDueMs = 0;
           throw err;
+        } finally {
+          this.#isSyncing = false;
         }
         return { requeueAfterMs: syncPeriodMs };
       }, signal)
