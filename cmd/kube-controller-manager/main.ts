@@ -1,3 +1,4 @@
+import { connect } from 'node:net';
 import { featureMetrics } from '../../pkg/api/features/feature-metrics.ts';
 import { loadMetricsFormat } from '../../pkg/api/features/metrics-format.ts';
 import { createRegistry } from '../../pkg/base/metrics/metrics.ts';
@@ -18,6 +19,7 @@ import type { ClientConfig } from '../../pkg/client/kubeconfig.ts';
 import { runControllers } from '../../pkg/controller/controller-manager.ts';
 import type { ControllerEntry } from '../../pkg/controller/registry.ts';
 import { ServiceAccountClients } from '../../pkg/controller/service-account-clients.ts';
+import { ControllerSuspension, suspensionSignal, suspensionSocket } from '../../pkg/controller/suspension.ts';
 import { clientConfig, controllerOptions } from './config.ts';
 import { optionRows } from './options.ts';
 import { selectedControllers } from './selected-controllers.ts';
@@ -56,6 +58,14 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
   await runServices(services, signal);
 }
 
+/** Resolves when the rollback closes its connection, or at once if none is listening. */
+function waitForRollback(): Promise<void> {
+  return new Promise((resolve) => {
+    const socket = connect(suspensionSocket).resume();
+    socket.on('error', () => undefined).on('close', () => resolve());
+  });
+}
+
 function managerService(
   options: Options,
   config: ClientConfig,
@@ -68,7 +78,7 @@ function managerService(
   const identities = new ServiceAccountClients(client, anonymous, deps.clock);
   const own = options.bool('use-service-account-credentials');
   const steps = new StepSender(deps);
-  const onLeading = (signal: AbortSignal): Promise<void> =>
+  const runOnce = (signal: AbortSignal): Promise<void> =>
     runControllers(
       {
         client,
@@ -79,14 +89,19 @@ function managerService(
       { ...deps, steps },
       signal,
     );
+  const suspension = new ControllerSuspension();
+  const suspend = (): void => suspension.suspend(waitForRollback);
+  const onLeading = (signal: AbortSignal): Promise<void> => suspension.run(runOnce, signal);
   return {
     name: 'controller manager',
     run: async (signal) => {
+      process.on(suspensionSignal, suspend);
       try {
         const leading = (stop: AbortSignal): Promise<void> =>
           options.bool('leader-elect') ? lead(options, client, onLeading, deps, stop) : onLeading(stop);
         await runServices([steps.through(client), { name: 'controllers', run: leading }], signal);
       } finally {
+        process.off(suspensionSignal, suspend);
         client.close();
         anonymous.close();
       }
