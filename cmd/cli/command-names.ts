@@ -1,6 +1,8 @@
 /** The subcommands of cmd/cli. They are listed here, not in commands.ts, because every component loads this file. */
 export const commandNames = [
   ...['create', 'list', 'status', 'stop', 'start', 'delete', 'save', 'fork', 'reset', 'upgrade'],
+  'checkpoint',
+  'rollback',
   ...['load', 'kubeconfig', 'shell', 'logs', 'dashboard', 'disconnect', 'connect', 'tunnel'],
   ...['image build', 'image list', 'image tag', 'image remove'],
   ...['doctor', 'completion', 'version', 'prune', 'help'],

@@ -125,6 +125,25 @@ export const commands = {
     ...byName,
     flags: [...selection, forceDeletion],
   },
+  checkpoint: {
+    group: clusters,
+    summary: 'Record the state of a running cluster, for a later rollback',
+    details:
+      'The checkpoint has the objects, and the data of the volumes of the default StorageClass. It replaces one with the same name.',
+    ...byName,
+    flags: [
+      ...selection,
+      { name: 'as', value: 'CHECKPOINT', description: 'Name the checkpoint. Default: default.' },
+      { name: 'delete', value: 'CHECKPOINT', description: 'Delete this checkpoint instead of taking one.' },
+    ],
+  },
+  rollback: {
+    group: clusters,
+    summary: 'Return a running cluster to a checkpoint',
+    details: 'Nodes and unchanged pods keep running. Run the command again to finish an interrupted rollback.',
+    ...byName,
+    flags: [...selection, { name: 'to', value: 'CHECKPOINT', description: 'Select the checkpoint. Default: default.' }],
+  },
   upgrade: {
     group: clusters,
     summary: 'Upgrade a running cluster to this release or another Kubernetes version',

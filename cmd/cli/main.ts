@@ -10,6 +10,7 @@ import { buildImage } from './image-build.ts';
 import { listImages, load, removeImages, tagImage } from './image-commands.ts';
 import { dashboard, kubeconfig, list, logs, setLink, shell, status } from './inspection.ts';
 import { doctor, prune, version } from './installation.ts';
+import { checkpoint, rollback } from './checkpoints.ts';
 import { create, deleteClusters, fork, reset, save, start, stop, upgrade } from './lifecycle.ts';
 import { environmentName } from './select-cluster.ts';
 import { namedReports } from './reports.ts';
@@ -32,6 +33,8 @@ const actions: Readonly<Record<CommandName, Action>> = {
   ...{ create, list, status, stop, start, delete: deleteClusters, save, fork, reset, upgrade },
   ...{ load, kubeconfig, shell, logs, dashboard, disconnect: setLink(false), connect: setLink(true), tunnel },
   ...{ doctor, version, prune, help },
+  checkpoint,
+  rollback,
   'image build': buildImage,
   'image list': listImages,
   'image tag': tagImage,

@@ -7,6 +7,8 @@ const serve = async (options: Options): Promise<void> => (await import('./servic
 /** The hidden subcommands of `coxswain cluster`: the processes that a cluster starts itself. */
 export const internalCommands: Readonly<Record<string, (options: Options) => Promise<void>>> = {
   'check-components': async () => (await import('../cli/check-components.ts')).checkComponentsOfInput(),
+  'checkpoint-agent': async ({ args: [, nodeName = '', criSocket] }) =>
+    (await import('../../pkg/cluster/checkpoint/agent/run-agent.ts')).runCheckpointAgent(nodeName, criSocket),
   forward: serve,
   page: serve,
   'export-images': async (options) =>

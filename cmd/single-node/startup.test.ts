@@ -47,11 +47,15 @@ replaceParts({
   'client/connect-client': { connectClient: () => ({ raw, close: recordingPart('close the client') }) },
   'embedded/admin-certificate': { adminCertificateOf: () => ({ prepare: () => Promise.resolve() }) },
   'embedded/control-plane': {
-    startControlPlane: asyncPart('startControlPlane', {
-      url: 'https://api.example:6443',
-      kubeconfig: "the administrator's kubeconfig",
-      stop: asyncPart('stop the control plane'),
-    }),
+    startControlPlane(options: object, extensions: { onStarted: (internals: object) => void }) {
+      extensions.onStarted({});
+      const controlPlane = {
+        url: 'https://api.example:6443',
+        kubeconfig: "the administrator's kubeconfig",
+        stop: asyncPart('stop the control plane'),
+      };
+      return asyncPart('startControlPlane', controlPlane)(options, extensions);
+    },
   },
   'embedded/identity': {
     tokenKeyOf: () => ({ privateKey: 'new token key' }),
@@ -59,8 +63,9 @@ replaceParts({
   },
   'cluster/images/registry/layout-registry': { layoutRegistry: {} },
   'cluster/images/image-index': { ImageIndex: { layout: 'layout', start: recordingPart('index the images') } },
-  'cluster/quick/node/snapshot-store': { SnapshotStore: {} },
-  'cluster/quick/node/pod-processes': { systemPodProcesses: () => undefined },
+  'cluster/quick/node/snapshot-store': {
+    SnapshotStore: { agent: { name: 'checkpoint agent' }, takeInitial: asyncPart('take the initial snapshot') },
+  },
   'cluster/quick/node/control-server': {
     // It starts at the same time as other steps, so it is recorded in a file.
     ControlServer: function (address: unknown, _actions: object, ready: typeof handlers) {

@@ -21,7 +21,7 @@ import { fakeNodeOutgoing } from './fake-nodes/fake-node-outgoing.ts';
 import { processIdentity, tokenKeyOf, type FormerIdentity, type Identity, withCa } from './identity.ts';
 import type { CoreControlPlane, CoreOptions } from './core-types.ts';
 import { joinStreams } from './simulated-streams.ts';
-import { selectedFeatures, startCore, type ControlPlaneSettings } from './core.ts';
+import { selectedFeatures, startCore, type ControlPlaneSettings, type CoreDependencies } from './core.ts';
 import { UnrefClock } from './unref-clock.ts';
 
 export type { Snapshot } from './core-types.ts';
@@ -76,6 +76,7 @@ export async function startControlPlane(
   options: ControlPlaneOptions = {},
   extensions: Pick<ApiServerDeps, 'pages' | 'memoryPressure'> &
     Partial<Pick<ApiServerDeps, 'outgoing' | 'readText'>> &
+    Pick<CoreDependencies, 'onStarted'> &
     ControlPlaneSettings = {},
 ): Promise<ControlPlane> {
   const { access, port: wantedPort = 0, keepsProcess = !isInJest(), logger = silentLogger } = options;
@@ -142,6 +143,7 @@ export async function startControlPlane(
         ...extensions.controllerOptions,
       },
       schedulerOptions: extensions.schedulerOptions,
+      onStarted: extensions.onStarted,
       listener: (server) => buildListener(config, server, { clock, logger, random, readText }),
     },
   ).catch((err: unknown) => {

@@ -34,6 +34,12 @@ export interface ControlPlaneSettings {
   readonly schedulerOptions?: Partial<BuildOptions> | undefined;
 }
 
+/** The parts of a control plane that a rollback works on. */
+export interface CoreInternals {
+  readonly storage: MemoryStorage;
+  readonly controllers: Pick<ControllerRunner, 'start' | 'stop'>;
+}
+
 /** The platform dependencies of a control plane: files, randomness and, outside a browser, sockets. */
 export interface CoreDependencies
   extends Omit<ApiServerDeps, 'storage' | 'clock' | 'logger' | 'plugins' | 'authenticators' | 'intercept'> {
@@ -52,6 +58,7 @@ export interface CoreDependencies
     ): Outgoing;
     nextDueMs(): number;
   };
+  readonly onStarted?: ((internals: CoreInternals) => void) | undefined;
   /** Builds a network listener, which runs as long as the control plane. */
   readonly listener?: (server: ApiServer) => Promise<Runnable>;
 }
@@ -102,6 +109,7 @@ export async function startCore(options: CoreOptions, dependencies: CoreDependen
     controllerOptions,
     schedulerOptions,
     listener,
+    onStarted,
     wrapControllerTransport,
     ...platform
   } = dependencies;
@@ -160,6 +168,7 @@ export async function startCore(options: CoreOptions, dependencies: CoreDependen
     { ...deps, faults, steps: server.journal },
   );
   runner.start();
+  onStarted?.({ storage: memory, controllers: runner });
   const initial = memory.snapshot();
   /** Incremented by `restore` and `stop`, to cancel an `advance` that a timed-out test left running. */
   let epoch = 0;

@@ -157,6 +157,7 @@ export class RecordingBackends {
         await note('delete', { driver: spec.driver, ...options });
         this.#nodes.delete(stateDirectory);
       },
+      checkpoint: (action, name) => note('checkpoint', { action, name }),
       save: async (file) => {
         await note('save', file);
         const manifest = { machines: plannedNodes(spec), kubernetesVersion: spec.kubernetesVersion };

@@ -216,6 +216,21 @@ export class MemoryStorage implements Storage {
     }
   }
 
+  /** Yields the stored objects of some resources, including those with a time to live. */
+  *entries(
+    isWanted: (resource: StorageResource) => boolean,
+  ): Generator<{ readonly resource: StorageResource; readonly stored: Stored }> {
+    for (const resource of [...this.#resources.values()].filter(isWanted)) {
+      for (const stored of this.#cache(resource).list({})?.items ?? []) yield { resource, stored };
+    }
+  }
+
+  /** Stores an object, or deletes it if `object` is undefined, whatever the key holds now. */
+  overwrite(resource: StorageResource, key: ObjectKey, object: JsonObject | undefined): void {
+    if (object !== undefined) this.#put(resource, key, deepFreeze(object), undefined);
+    else if (this.#cache(resource).get(key) !== undefined) this.#remove(resource, key);
+  }
+
   async counts(resources: readonly StorageResource[]): Promise<readonly number[]> {
     this.#checkAvailable();
     return resources.map(({ prefix }) => this.#caches.get(prefix)?.size ?? 0);

@@ -11,7 +11,7 @@ export const tarCreateFlags: readonly string[] = [
   '--warning=no-file-ignored',
 ];
 
-const extractFlags = [
+export const tarExtractFlags: readonly string[] = [
   ...['--extract', '--file=-', '--preserve-permissions', '--same-owner', '--numeric-owner', '--acls', '--xattrs'],
   ...['--xattrs-include=*', '--warning=no-timestamp'],
 ];
@@ -79,7 +79,7 @@ export async function extractTar(
   directory: string,
   { wrap = (command) => command, signal, ...rules }: ExtractOptions = {},
 ): Promise<void> {
-  const tar = start(wrap(['tar', '-C', directory, ...extractFlags]), signal);
+  const tar = start(wrap(['tar', '-C', directory, ...tarExtractFlags]), signal);
   tar.stdout.resume();
   const chunks = source[Symbol.asyncIterator]();
   let rejection: { readonly error: unknown } | undefined;

@@ -1,5 +1,6 @@
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import type { BuildRequest, BuiltImage, LoadLayout } from '../builder/build-request.ts';
+import type { CheckpointAction } from '../checkpoint/contracts.ts';
 import type { DriverFeature } from '../contracts/driver-features.ts';
 import type { ClusterNode, DownOptions, ForwardedPort } from '../contracts/node.ts';
 import type { Progress } from '../contracts/progress.ts';
@@ -127,6 +128,8 @@ export interface ClusterBackend {
   /** Removes the nodes and their data, without stopping their pods. */
   delete(options: DownOptions): Promise<void>;
   save(file: string): Promise<SaveResult>;
+  /** Takes, deletes or returns to a checkpoint. All nodes must be running. After a power cut, repeat a rollback. */
+  checkpoint?(action: CheckpointAction, name: string): Promise<void>;
   /** Upgrades a running cluster to this release, and to a Kubernetes version if one is given. */
   upgrade(version: KubernetesVersion | undefined): Promise<void>;
   /** Copies images to all nodes. `sources` are archives, OCI layouts, and names of images in Docker or Podman. */

@@ -8,11 +8,12 @@ import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { onAbort } from '../../base/signals.ts';
 import { partialName } from '../../snapshot/cluster-directory.ts';
 import { writeKubeconfig } from '../bootstrap/bring-up.ts';
+import type { CheckpointAction } from '../checkpoint/contracts.ts';
 import type { BuildRequest, BuiltImage } from '../builder/build-request.ts';
 import { withUploadedContexts } from '../builder/upload-contexts.ts';
-import { notRunningError } from '../contracts/cluster-error.ts';
+import { ClusterError, notRunningError } from '../contracts/cluster-error.ts';
 import type { ForwardedPort, DownOptions } from '../contracts/node.ts';
-import type { AgentCaller, NodeState } from '../drivers/docker/agent-protocol.ts';
+import { unknownMethodMessage, type AgentCaller, type NodeState } from '../drivers/docker/agent-protocol.ts';
 import type { ClusterContainer } from '../drivers/docker/cluster-container.ts';
 import { mountsInContainer } from '../drivers/docker/container-config.ts';
 import { downloadFile, uploadFile } from '../drivers/docker/container-files.ts';
@@ -75,6 +76,7 @@ export interface AgentMethods {
   version(params: object): Promise<Versions>;
   stop(params: { readonly force: boolean }): Promise<ShutdownResult>;
   save(params: { readonly file: string }): Promise<SaveResult>;
+  checkpoint(params: { readonly action: CheckpointAction; readonly name: string }): Promise<void>;
   build(params: BuildRequest): Promise<BuiltImage>;
   remove(params: { readonly file: string }): Promise<void>;
 }
@@ -206,6 +208,13 @@ export class DockerBackend implements ClusterBackend {
 
   delete(options: DownOptions): Promise<void> {
     return this.#objects.remove(options);
+  }
+
+  async checkpoint(action: CheckpointAction, name: string): Promise<void> {
+    await this.#call(await this.#running(), 'checkpoint', { action, name }).catch((err: unknown) => {
+      if (!errorMessage(err).includes(unknownMethodMessage)) throw err;
+      throw new ClusterError('not-up', 'the cluster runs a release without checkpoints', 'run "coxswain upgrade"');
+    });
   }
 
   async save(file: string): Promise<SaveResult> {

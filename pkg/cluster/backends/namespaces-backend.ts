@@ -2,6 +2,7 @@ import { assert } from '../../base/assert.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { buildInCluster } from '../builder/build-image.ts';
 import type { BuildRequest, BuiltImage, LoadLayout } from '../builder/build-request.ts';
+import type { CheckpointAction } from '../checkpoint/contracts.ts';
 import { ClusterError, notRunningError } from '../contracts/cluster-error.ts';
 import type { DriverFeature } from '../contracts/driver-features.ts';
 import type { DownOptions, ForwardedPort } from '../contracts/node.ts';
@@ -29,6 +30,7 @@ import type {
   StartedCluster,
   StartRequest,
 } from './backend.ts';
+import { runCheckpointAction } from './namespaces-checkpoints.ts';
 import { namespacesImages } from './namespaces-images.ts';
 import { NamespacesStart } from './namespaces-start.ts';
 import { repairFiles, syncFiles } from './sandbox-files.ts';
@@ -140,6 +142,10 @@ export class NamespacesBackend implements ClusterBackend {
     await this.#requireRootfs();
     await this.images.settle();
     return saveCluster(this.#options, file);
+  }
+
+  checkpoint(action: CheckpointAction, name: string): Promise<void> {
+    return runCheckpointAction(this.driver.nodes(), action, name, this.#context.host.progress);
   }
 
   async upgrade(version: KubernetesVersion | undefined): Promise<void> {

@@ -11,6 +11,8 @@ export type DriverFeature =
   | 'save'
   | 'fork'
   | 'reset'
+  | 'checkpoint'
+  | 'rollback'
   | 'load'
   | 'image'
   | 'image build'

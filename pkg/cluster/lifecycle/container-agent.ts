@@ -120,6 +120,7 @@ function methodsOf(
     version: () => Promise.resolve(cluster.versions),
     stop: (options) => cluster.stop(options),
     save: ({ file }) => cluster.save(file),
+    checkpoint: async ({ action, name }) => (await cluster.open()).checkpoint?.(action, name),
     build: (request) => cluster.build(request),
     remove: ({ file }) => rm(file, { force: true }),
     nodes: async () => nodeStates((await cluster.status()).nodes),

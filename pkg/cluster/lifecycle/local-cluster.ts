@@ -4,6 +4,7 @@ import { must } from '../../base/assert.ts';
 import { SystemClock } from '../../base/clock.ts';
 import { attempt, errorMessage } from '../../base/errors.ts';
 import type { BuildRequest, BuiltImage } from '../builder/build-request.ts';
+import { requireCheckpointName, type CheckpointAction } from '../checkpoint/contracts.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { Progress } from '../contracts/progress.ts';
 import { hostnameOfNode } from '../contracts/topology.ts';
@@ -345,6 +346,28 @@ export class LocalCluster {
     });
   }
 
+  /** Records the objects and volumes of the running cluster. It replaces a checkpoint with the same name. */
+  checkpoint(name: string): Promise<void> {
+    return this.#withCheckpoint('take', name);
+  }
+
+  /** Returns to a checkpoint without restarting the nodes, and resolves when what was ready is ready again. */
+  rollback(name: string): Promise<void> {
+    return this.#withCheckpoint('roll back', name);
+  }
+
+  deleteCheckpoint(name: string): Promise<void> {
+    return this.#withCheckpoint('delete', name);
+  }
+
+  async #withCheckpoint(action: CheckpointAction, name: string): Promise<void> {
+    requireCheckpointName(name);
+    await this.locked(async () => {
+      const backend = await this.#openForCopy(action === 'roll back' ? 'rollback' : 'checkpoint');
+      await must(backend.checkpoint?.(action, name), 'a back end with this feature has checkpoints');
+    });
+  }
+
   /** A snapshot has all nodes, and one Kubernetes version. */
   async #openForCopy(feature: DriverFeature): Promise<ClusterBackend> {
     const upgradingTo = this.record?.upgradingTo;
@@ -356,7 +379,7 @@ export class LocalCluster {
     const off = nodes.filter(({ isUp }) => !isUp).map(hostnameOfNode);
     if (off.length === 0) return backend;
     const problem = `not all nodes are running: ${off.join(', ')}`;
-    throw new ClusterError('not-up', problem, 'run "coxswain start", then save the cluster');
+    throw new ClusterError('not-up', problem, 'run "coxswain start", then repeat the command');
   }
 
   /** Locks this running cluster while `create` starts a copy of it with the given settings and options. */

@@ -5,7 +5,7 @@ export type ClusterSelector =
   { readonly name: string; readonly isAmbiguous?: boolean } | { readonly stateDirectory: string };
 
 const commands =
-  'create|start|stop|delete|status|reset|shell|logs|load|save|fork|upgrade|dashboard|connect|disconnect|tunnel';
+  'create|start|stop|delete|status|reset|checkpoint|rollback|shell|logs|load|save|fork|upgrade|dashboard|connect|disconnect|tunnel';
 
 /**
  * Adds the flag that selects this cluster to suggested commands such as "coxswain delete". Drivers do not know how the

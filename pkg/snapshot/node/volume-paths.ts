@@ -16,6 +16,7 @@ const componentPaths = [
   ...['/var/lib/containerd', '/var/lib/kubelet', '/var/lib/coxswain', '/var/lib/cni', '/var/log/pods'],
   ...['/var/log/containers', '/var/log/containerd.log', '/etc/kubernetes', '/etc/cni', '/etc/coredns'],
   '/var/log/containerd.log.1',
+  '/var/lib/coxswain-checkpoints',
   // These belong to the installed release.
   ...['/usr/lib/coxswain', '/usr/local/lib/coxswain'],
 ];

@@ -48,6 +48,16 @@ test('a volume keeps its data when its pod is replaced', async () => {
   expect(await app.inClient('cat /data/replaced')).toBe('kept\n');
 });
 
+test('a rollback restores objects and volumes, as in docs/checkpoints.md', async () => {
+  await type(`export COXSWAIN_CLUSTER=first; ${blockOf('docs/checkpoints.md', 'coxswain checkpoint')}`);
+  expect(await kubectl(['get', 'namespaces', '-o', 'name'])).not.toContain('namespace/test');
+  await app.inClient('echo changed > /data/replaced');
+  await kubectl(['delete', 'service/web', 'deployment/web']);
+  await coxswain('rollback', 'first');
+  const output = await app.inClient('cat /data/replaced; wget -qO- -T 20 http://web/');
+  expect(output).toMatch(/^kept\n.*Welcome to nginx!/s);
+}, 400_000);
+
 testNodeLayout(kubectl, 'w2-k8s');
 
 test(

@@ -31,6 +31,7 @@ export const examples: Readonly<Record<string, string | Readonly<Record<string, 
     '--install-links': installed,
     "from 'coxswain/testing'": installed,
   },
+  'docs/checkpoints.md': { 'coxswain checkpoint': smoke },
   'docs/installation.md': { 'npm install --global': 'test/platforms/hosts/first-cluster.ts' },
   'docs/CONTRIBUTING.md': { 'publish-npm.ts': 'test/platforms/release/rehearse.sh' },
   'docs/docker.md': {

@@ -71,7 +71,7 @@ export function persistentPaths(nodes: string): readonly string[] {
     ...[`${node}/etc`, `${node}/cni`, ...list(`${node}/disk`)].map((overlay) => `${overlay}/upper`).filter(exists),
     ...['mnt', 'srv', 'home', 'root', 'var-log'].map((name) => `${node}/${name}`).filter(exists),
     ...except(list(`${node}/etc`), ['upper', 'work']),
-    ...except(list(`${node}/var-lib`), ['containerd', 'containerd.images', 'cni']),
+    ...except(list(`${node}/var-lib`), ['containerd', 'containerd.images', 'cni', 'coxswain-checkpoints']),
   ]);
 }
 

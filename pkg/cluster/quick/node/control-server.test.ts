@@ -21,7 +21,11 @@ const node = {
 };
 const save = jest.fn();
 const handlers: ControlHandlers = {
-  states: { take: () => 'first', restore: async (name) => name === 'first', forget: (name) => name === 'first' },
+  states: {
+    take: async () => 'first',
+    restore: async (name) => name === 'first',
+    forget: async (name) => name === 'first',
+  },
   images: { add: async (archive) => ({ ok: (await text(archive)) === 'image', text: 'output' }) },
   notReady: ['pod a', 'pod b'],
   save,

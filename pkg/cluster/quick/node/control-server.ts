@@ -142,9 +142,9 @@ export class ControlServer implements Runnable {
     const { states, images, notReady = [] } = await this.#ready;
     if (call === 'GET ready') return { status: 200, text: notReady.join('\n') };
     const unknownState = { status: 404, text: `snapshot ${name} not found` };
-    if (call === 'POST snapshots') return { status: 201, text: states.take() };
+    if (call === 'POST snapshots') return { status: 201, text: await states.take() };
     if (call === 'POST snapshots NAME restore') return (await states.restore(name)) ? done : unknownState;
-    if (call === 'DELETE snapshots NAME') return states.forget(name) ? done : unknownState;
+    if (call === 'DELETE snapshots NAME') return (await states.forget(name)) ? done : unknownState;
     if (call === 'POST images') {
       const { ok, text } = await images.add(request);
       return { status: ok ? 201 : 422, text };

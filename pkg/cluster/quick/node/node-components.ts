@@ -15,7 +15,7 @@ import { argsOf, type ComponentArg } from '../../config/component-settings.ts';
 import { rootlessKubeletFlags } from '../../config/rootless-kubelet.ts';
 import { sharedDiskSettings } from '../../config/shared-disk.ts';
 import { type NodeKubeconfigs, splitKubeconfig } from './node-credentials.ts';
-import { nodeCapabilities } from './node-capabilities.ts';
+import { nodeCapabilities } from '../../host/node-capabilities.ts';
 import { pathExists } from '../../state/stored-file.ts';
 
 const kubeletConfig = '/var/lib/kubelet/config.yaml';

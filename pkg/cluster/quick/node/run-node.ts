@@ -4,6 +4,7 @@ import { poolName } from '../../../addons/cloud/local/local-provider.ts';
 import { featuresOfVersion } from '../../../api/features/features-of-version.ts';
 import type { Features } from '../../../api/features/features.ts';
 import { versionOfSnapshot } from '../../../apiserver/storage/data-version.ts';
+import { must } from '../../../base/assert.ts';
 import { sleep, SystemClock } from '../../../base/clock.ts';
 import { processMemoryPressure } from '../../../base/memory/process-memory.ts';
 import { decodeText } from '../../../base/files/text-file.ts';
@@ -30,14 +31,13 @@ import { ControlServer, type ControlHandlers } from './control-server.ts';
 import { dnsCorefile, dnsObjects, dnsReadyUrl } from './dns.ts';
 import { ImageIndex } from '../../images/image-index.ts';
 import { grantNodeNetwork, nodeKubeconfig, splitKubeconfig } from './node-credentials.ts';
-import { systemPodProcesses } from './pod-processes.ts';
 import { waitForExpected } from '../../../snapshot/node/expected-workloads.ts';
 import { StateWriter, reserveRevisions } from '../../../snapshot/node/state-writer.ts';
 import { restoreVolumesAndImages, openNode } from '../../../snapshot/node/open-node.ts';
 import { requireServiceRanges } from '../../../snapshot/node/relocate-objects.ts';
 import { saveNode } from '../../../snapshot/node/save-node.ts';
 import { SnapshotStore } from './snapshot-store.ts';
-import type { ControlPlaneSettings } from '../../../embedded/core.ts';
+import type { ControlPlaneSettings, CoreInternals } from '../../../embedded/core.ts';
 import { configureNode, nodeAddress, startNode, type ComponentMains, type NodeSettings } from './node-components.ts';
 import { freezeCgroup, thawCgroup } from '../../host/cgroups.ts';
 import { pathExists } from '../../state/stored-file.ts';
@@ -141,6 +141,7 @@ export async function runFirstNode(
   );
   const adminKey = awaitedLater(adminCertificateOf(identity.ca).prepare());
   const after = saved === undefined ? undefined : await reserveRevisions(saved.file, stateFile, target);
+  let internals: CoreInternals | undefined;
   const controlPlane = await startControlPlane(
     {
       kubernetesVersion,
@@ -161,6 +162,7 @@ export async function runFirstNode(
       ...settings,
       readText: async (file) => decodeText(await readFile(file)),
       memoryPressure: processMemoryPressure(logger),
+      onStarted: (started) => (internals = started),
     },
   );
   const kubeconfigOf = async (user: string): Promise<string> =>
@@ -199,7 +201,9 @@ export async function runFirstNode(
   const stopKubelet = (): void => kubelet.abort(new Error('the node is shutting down'));
   const keep = writer === undefined ? undefined : () => writer.write();
   const adminConf = adminKey.then(() => files.write(kubeadmPaths.adminConf, controlPlane.kubeconfig));
+  const states = new SnapshotStore({ ...must(internals, 'the control plane has started'), nodeName, client, clock });
   const running = [
+    runServices([states.agent], signal),
     runServices(
       [
         layoutRegistry(images.layout, registryAddress, {
@@ -225,14 +229,14 @@ export async function runFirstNode(
     await Promise.all([adminConf, waitUntilUsable(client, nodeName, signal)]);
     await (disks ?? images.start());
     const notReady = saved === undefined ? [] : await waitForExpected(client, saved.expected, target, signal);
-    client.close();
     if (balancerAddresses !== undefined) {
       await files.write(kubeadmPaths.controllerManagerConf, await kubeconfigOf('system:cloud-controller-manager'));
       running.push(
         mains.cloud([`--kubeconfig=${kubeadmPaths.controllerManagerConf}`, '--leader-elect=false', '--secure-port=0']),
       );
     }
-    const states = new SnapshotStore({ controlPlane, processes: systemPodProcesses(), clock });
+    // A node that keeps its disk would copy all of its volumes at every start.
+    await states.takeInitial({ withVolumes: stateFile === undefined });
     // Persist new keys and a new version now, so that they survive a power failure.
     if (saved === undefined || versionOfSnapshot(saved.snapshot) !== kubernetesVersion) await writer?.write();
     markReady({
@@ -250,6 +254,7 @@ export async function runFirstNode(
     await announceReady(files, controlPlane.url, logger.child({ node: nodeName, address }));
     await Promise.all(running);
   } finally {
+    client.close();
     // The API server stops first, so that the file has every write that it has acknowledged.
     if (signal.aborted && keep !== undefined) await controlPlane.stop().finally(keep);
   }

@@ -1,83 +1,98 @@
-import { sleep, type Clock } from '../../../base/clock.ts';
-import type { ControlPlane, Snapshot } from '../../../embedded/control-plane.ts';
-import { podGroups, type PodProcesses } from './pod-processes.ts';
+import type { Runnable, ServiceDependencies } from '../../../base/lifecycle.ts';
+import type { ApiClient } from '../../../client/api-client.ts';
+import { CriClient } from '../../../cri/client/cri-client.ts';
+import type { CoreInternals } from '../../../embedded/core.ts';
+import { defaultCriSocket } from '../../../kubeadm/config/defaults.ts';
+import { KeyedMutex } from '../../../kubelet/contracts/keyed-mutex.ts';
+import { agentServer } from '../../checkpoint/agent/agent-server.ts';
+import { agentSocket } from '../../checkpoint/agent/protocol.ts';
+import { checkpointPaths, type ClusterAgents } from '../../checkpoint/contracts.ts';
+import { NodeSession } from '../../checkpoint/node/node-session.ts';
+import { VolumeCopies } from '../../checkpoint/node/volume-copies.ts';
+import { CheckpointFiles } from '../../checkpoint/objects/checkpoint-files.ts';
+import { type CheckpointStorage, MemoryCheckpoints } from '../../checkpoint/objects/checkpoint-storage.ts';
+import { MemoryObjectStore } from '../../checkpoint/objects/memory-store.ts';
+import { ObjectSession } from '../../checkpoint/objects/object-session.ts';
+import { rollBack } from '../../checkpoint/roll-back.ts';
+import { deleteCheckpoint, takeCheckpoint } from '../../checkpoint/take-checkpoint.ts';
 
 /** The snapshot that a reset restores. */
-export const initialState = 'initial';
+const initialState = 'initial';
 
-const pollMs = 2;
-const latePollMs = 100;
-/** After this time, the kubelet has seen the pods' deletion and creates no more cgroups for them. */
-const lateMs = 3_000;
-
-export interface SnapshotStoreDependencies {
-  readonly controlPlane: Pick<ControlPlane, 'snapshot' | 'restore'>;
-  readonly processes: PodProcesses;
-  readonly clock: Clock;
+export interface SnapshotStoreDependencies extends CoreInternals, Pick<ServiceDependencies, 'clock'> {
+  readonly nodeName: string;
+  readonly client: Pick<ApiClient, 'raw'>;
 }
 
-/** Named in-memory snapshots. A restore replaces the objects and kills the processes of pods that no longer exist. */
+/**
+ * The checkpoints of a quick cluster's first node. The snapshots of the control API are checkpoints of this node alone,
+ * and end with the process. Those of `coxswain checkpoint` are on disk, and the host reaches them through `agent`.
+ */
 export class SnapshotStore {
+  readonly agent: Runnable;
   readonly #deps: SnapshotStoreDependencies;
-  readonly #snapshots = new Map<string, Snapshot>();
+  readonly #store: MemoryObjectStore;
+  readonly #snapshots = new MemoryCheckpoints();
+  readonly #turns = new KeyedMutex();
+  #cri: CriClient | undefined;
   #count = 0;
-  /** The cgroups of the pods in the most recently restored snapshot. */
-  #keptGroups: ReadonlySet<string> = new Set();
-  #last: Promise<unknown> = Promise.resolve();
   constructor(deps: SnapshotStoreDependencies) {
     this.#deps = deps;
-    this.#snapshots.set(initialState, deps.controlPlane.snapshot());
+    this.#store = new MemoryObjectStore(deps.storage);
+    const files = new CheckpointFiles(checkpointPaths.objects);
+    this.agent = agentServer(agentSocket, {
+      node: () => this.#nodeSession(checkpointPaths.volumes),
+      objects: async () => this.#objectSession(files),
+      inTurn: (session) => this.#turns.take('session', session),
+    });
   }
 
-  take(): string {
+  takeInitial({ withVolumes }: { readonly withVolumes: boolean }): Promise<void> {
+    return this.#inSession(async (agents) => {
+      if (withVolumes) return takeCheckpoint(agents, initialState);
+      await agents.objects.capture();
+      await agents.objects.commit(initialState, { nodes: [this.#deps.nodeName], servedPorts: {} });
+    });
+  }
+
+  async take(): Promise<string> {
     const name = String(++this.#count);
-    this.#snapshots.set(name, this.#deps.controlPlane.snapshot());
+    await this.#inSession((agents) => takeCheckpoint(agents, name));
     return name;
   }
 
-  /**
-   * Resolves when the processes of all pods outside the snapshot have exited. Returns false for an unknown snapshot.
-   */
+  /** Resolves with false for an unknown snapshot. */
   async restore(name: string): Promise<boolean> {
-    const state = this.#snapshots.get(name);
-    if (state === undefined) return false;
-    const turn = this.#last.then(() => this.#restore(state));
-    this.#last = turn.catch(() => undefined);
-    await turn;
+    if (!this.#snapshots.has(name)) return false;
+    await this.#inSession((agents) => rollBack(agents, name, { clock: this.#deps.clock, progress: () => undefined }));
     return true;
   }
 
-  forget(name: string): boolean {
-    return name !== initialState && this.#snapshots.delete(name);
+  async forget(name: string): Promise<boolean> {
+    if (name === initialState || !this.#snapshots.has(name)) return false;
+    await this.#inSession((agents) => deleteCheckpoint(agents, name));
+    return true;
   }
 
-  async #restore(state: Snapshot): Promise<void> {
-    const { controlPlane, processes, clock } = this.#deps;
-    const stays = podGroups(state);
-    const gone = [...podGroups(controlPlane.snapshot())].filter(([uid]) => !stays.has(uid)).map(([, group]) => group);
-    this.#keptGroups = new Set(stays.values());
-    await controlPlane.restore(state);
-    // Kill them before the kubelet reacts, because it would wait for each pod's grace period. It still cleans up.
-    let running = gone.flatMap((group) => processes.list(group));
-    running.forEach(processes.kill);
-    for (;;) {
-      running = running.filter(processes.isRunning);
-      if (running.length === 0) break;
-      await sleep(clock, pollMs);
-    }
-    if (gone.length > 0) void this.#killLateProcesses(gone);
+  #inSession(work: (agents: ClusterAgents) => Promise<void>): Promise<void> {
+    return this.#turns.take('session', () => {
+      const nodes = new Map([[this.#deps.nodeName, this.#nodeSession(checkpointPaths.snapshotVolumes)]]);
+      return work({ objects: this.#objectSession(this.#snapshots), nodes });
+    });
   }
 
-  /** Kills containers that were being created during the restore and start afterwards. */
-  async #killLateProcesses(groups: readonly string[]): Promise<void> {
-    const { processes, clock } = this.#deps;
-    // A later restore may have brought some of these pods back.
-    const left = (): readonly string[] => groups.filter((group) => !this.#keptGroups.has(group));
-    for (let waitedMs = 0; waitedMs < lateMs || left().some(processes.exists); waitedMs += latePollMs) {
-      await sleep(clock, latePollMs);
-      left()
-        .flatMap((group) => processes.list(group))
-        .forEach(processes.kill);
-    }
+  #objectSession(checkpoints: CheckpointStorage): ObjectSession {
+    const { client, clock } = this.#deps;
+    return new ObjectSession({ store: this.#store, checkpoints, client, clock });
+  }
+
+  #nodeSession(copiesDirectory: string): NodeSession {
+    const { nodeName, controllers, clock } = this.#deps;
+    this.#cri ??= new CriClient(defaultCriSocket, { clock });
+    const stopControllers = async (): Promise<() => void> => {
+      await controllers.stop();
+      return () => controllers.start();
+    };
+    return new NodeSession({ nodeName, cri: this.#cri, copies: new VolumeCopies(copiesDirectory), stopControllers });
   }
 }

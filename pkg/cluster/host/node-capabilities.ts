@@ -1,5 +1,5 @@
-import { canCreateCgroups } from '../../host/cgroups.ts';
-import { isInUserNamespace } from '../../host/user-namespace.ts';
+import { canCreateCgroups } from './cgroups.ts';
+import { isInUserNamespace } from './user-namespace.ts';
 
 /**
  * Detects the node's capabilities. They can differ between starts, so they are not flags that a snapshot would store.

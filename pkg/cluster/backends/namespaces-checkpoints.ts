@@ -1,0 +1,90 @@
+import { must } from '../../base/assert.ts';
+import { SystemClock } from '../../base/clock.ts';
+import { AgentClient } from '../checkpoint/agent/agent-client.ts';
+import { agentSocket } from '../checkpoint/agent/protocol.ts';
+import type { CheckpointAction, ClusterAgents } from '../checkpoint/contracts.ts';
+import { rollBack } from '../checkpoint/roll-back.ts';
+import { deleteCheckpoint, takeCheckpoint } from '../checkpoint/take-checkpoint.ts';
+import { controlSocket } from '../config/quick-node.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
+import type { Progress } from '../contracts/progress.ts';
+import { hostnameOfNode } from '../contracts/topology.ts';
+import type { NamespaceNode } from '../drivers/namespaces/namespace-node.ts';
+import { finishAll } from '../host/in-parallel.ts';
+import { poll } from '../host/poll.ts';
+import { pathExists } from '../state/stored-file.ts';
+
+const agentLog = '/var/log/checkpoint-agent.log';
+/** The agent's shell creates this file when the agent has exited. */
+const agentExitFile = '/run/checkpoint-agent.exited';
+const agentStartMs = 60_000;
+
+function connectToAgent(node: NamespaceNode): Promise<AgentClient | undefined> {
+  return AgentClient.connect(node.pathFromHere(agentSocket), hostnameOfNode(node));
+}
+
+async function startAgent(node: NamespaceNode): Promise<AgentClient | undefined> {
+  // The lock keeps a second agent from starting beside that of a command that was killed.
+  const agent = `flock /run/checkpoint-agent.lock coxswain cluster checkpoint-agent "$@"; touch ${agentExitFile}`;
+  const script = `cd /; rm -f ${agentExitFile}; setsid --fork sh -c '${agent}' sh "$@" < /dev/null > ${agentLog} 2>&1`;
+  const args = node.criSocket === undefined ? [hostnameOfNode(node)] : [hostnameOfNode(node), node.criSocket];
+  await node.exec(['sh', '-c', script, 'sh', ...args]);
+  const outcome = await poll(
+    async () => (await connectToAgent(node)) ?? pathExists(node.pathFromHere(agentExitFile)),
+    agentStartMs,
+  );
+  return outcome instanceof AgentClient ? outcome : undefined;
+}
+
+async function openSession(node: NamespaceNode): Promise<AgentClient> {
+  const name = hostnameOfNode(node);
+  if (node.isPaused) throw new ClusterError('not-up', `${name} is paused`, 'run "coxswain start"');
+  // On the first node of a quick cluster, the agent is a part of the process that has the objects.
+  const hasBuiltInAgent = pathExists(node.pathFromHere(controlSocket));
+  const client = (await connectToAgent(node)) ?? (hasBuiltInAgent ? undefined : await startAgent(node));
+  if (client !== undefined) return client;
+  throw new ClusterError(
+    'not-up',
+    `${name} does not serve checkpoints: it may be running a release that lacks them`,
+    hasBuiltInAgent ? 'run "coxswain stop" and "coxswain start"' : `run "coxswain upgrade", or read ${agentLog} on it`,
+  );
+}
+
+async function withAgents(
+  nodes: readonly NamespaceNode[],
+  use: (agents: ClusterAgents) => Promise<void>,
+): Promise<void> {
+  const clients = new Map<NamespaceNode, AgentClient>();
+  try {
+    await finishAll(nodes.map(async (node) => clients.set(node, await openSession(node))));
+    await use({
+      objects: must(nodes[0] && clients.get(nodes[0]), 'a running cluster has a node').objects,
+      nodes: new Map([...clients].map(([node, client]) => [hostnameOfNode(node), client.node])),
+    });
+  } finally {
+    for (const client of clients.values()) client.close();
+  }
+}
+
+export function runCheckpointAction(
+  nodes: readonly NamespaceNode[],
+  action: CheckpointAction,
+  name: string,
+  progress: Progress,
+): Promise<void> {
+  switch (action) {
+    case 'take':
+      return progress.loggedPhase('checkpoint taken', (detail) => {
+        detail('copying objects and volumes');
+        return withAgents(nodes, (agents) => takeCheckpoint(agents, name));
+      });
+    case 'roll back':
+      return progress.loggedPhase('rolled back', (detail) =>
+        withAgents(nodes, (agents) => rollBack(agents, name, { clock: new SystemClock(), progress: detail })),
+      );
+    case 'delete':
+      return progress.loggedPhase('checkpoint deleted', () =>
+        withAgents(nodes, (agents) => deleteCheckpoint(agents, name)),
+      );
+  }
+}

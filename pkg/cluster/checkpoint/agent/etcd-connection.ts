@@ -1,0 +1,44 @@
+import { createHash } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
+import type { ServiceDependencies } from '../../../base/lifecycle.ts';
+import { EtcdClient } from '../../../etcd/client/etcd-client.ts';
+import { notRunningError } from '../../contracts/cluster-error.ts';
+import { readValue } from '../../host/proc.ts';
+import { findComponent } from '../node/pod-processes.ts';
+import { EtcdObjectStore } from '../objects/etcd-store.ts';
+
+/** Reaches etcd with the flags and the files of the API server that runs on this node. */
+export class EtcdConnection {
+  readonly #deps: ServiceDependencies;
+  #current: { readonly settings: string; readonly client: EtcdClient; readonly store: EtcdObjectStore } | undefined;
+  constructor(deps: ServiceDependencies) {
+    this.#deps = deps;
+  }
+
+  /** Keeps the connection for as long as the same API server runs with the same encryption keys. */
+  async openStore(): Promise<EtcdObjectStore> {
+    const pid = findComponent('kube-apiserver');
+    if (pid === undefined) throw notRunningError('kube-apiserver');
+    const args = readValue(`/proc/${pid}/cmdline`).split('\0');
+    const flag = (name: string): string | undefined =>
+      args.findLast((arg) => arg.startsWith(`--${name}=`))?.slice(`--${name}=`.length);
+    const fileFlag = async (name: string): Promise<Buffer | undefined> =>
+      flag(name) === undefined ? undefined : readFile(`/proc/${pid}/root/${flag(name)}`);
+
+    const encryption = await fileFlag('encryption-provider-config');
+    const fingerprint = encryption === undefined ? 'etcd' : createHash('sha256').update(encryption).digest('hex');
+    const settings = `${pid} ${fingerprint}`;
+    if (this.#current?.settings === settings) return this.#current.store;
+
+    await this.#current?.client.close();
+    const [ca, cert, key] = await Promise.all(['etcd-cafile', 'etcd-certfile', 'etcd-keyfile'].map(fileFlag));
+    const client = new EtcdClient({
+      ...this.#deps,
+      endpoints: flag('etcd-servers')?.split(',') ?? [],
+      ...(ca && cert && key && { tls: { ca, cert, key } }),
+    });
+    const store = new EtcdObjectStore(client, flag('etcd-prefix') ?? '/registry', fingerprint);
+    this.#current = { settings, client, store };
+    return store;
+  }
+}

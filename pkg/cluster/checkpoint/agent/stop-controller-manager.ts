@@ -1,0 +1,30 @@
+import { once } from 'node:events';
+import { createServer, type Socket } from 'node:net';
+import { listen } from '../../../base/http/listen.ts';
+import { suspensionSignal, suspensionSocket } from '../../../controller/suspension.ts';
+import { signalProcess } from '../../host/proc.ts';
+import { cannotRollBack } from '../contracts.ts';
+import { findComponent } from '../node/pod-processes.ts';
+
+const responseMs = 15_000;
+
+/** Stops the controllers of this node's kube-controller-manager, and returns the function that starts them again. */
+export async function stopControllerManager(): Promise<(() => void) | undefined> {
+  const pid = findComponent('kube-controller-manager');
+  if (pid === undefined) return undefined;
+  const server = createServer();
+  await listen(server, { path: suspensionSocket });
+  try {
+    signalProcess(pid, suspensionSignal);
+    const [socket] = (await once(server, 'connection', { signal: AbortSignal.timeout(responseMs) })) as [Socket];
+    socket.on('error', () => undefined);
+    return () => void socket.destroy();
+  } catch {
+    throw cannotRollBack(
+      'kube-controller-manager did not stop its controllers',
+      'run "coxswain upgrade" if the cluster runs an earlier release; with upstream\'s component, use "coxswain reset"',
+    );
+  } finally {
+    server.close();
+  }
+}

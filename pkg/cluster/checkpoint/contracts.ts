@@ -1,0 +1,131 @@
+/** The calls from the command that takes a checkpoint or rolls back, to the agents on the nodes. All values are JSON. */
+import { OptionError } from '../../base/option-error.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
+
+/** The checkpoint that the commands use unless the user names another. */
+export const defaultCheckpoint = 'default';
+
+/** The directories in which a node keeps its part of the checkpoints. A saved cluster does not include them. */
+export const checkpointPaths = {
+  objects: '/var/lib/coxswain-checkpoints/objects',
+  volumes: '/var/lib/coxswain-checkpoints/volumes',
+  /** For the snapshots of a quick cluster's control API. */
+  snapshotVolumes: '/var/lib/coxswain-checkpoints/snapshot-volumes',
+} as const;
+
+/** TCP ports by the UID of their pod. */
+export type PodPorts = Readonly<Record<string, readonly number[]>>;
+
+export interface CheckpointSummary {
+  /** Names the copies of the volumes on each node. Without it, the checkpoint has only objects. */
+  readonly volumesId?: string | undefined;
+  /** The names of the cluster's nodes, sorted. */
+  readonly nodes: readonly string[];
+  /** The ports that pods were listening on, and that a Service leads to. */
+  readonly servedPorts: PodPorts;
+}
+
+/** A provisioned volume of the default StorageClass. */
+export interface VolumeDirectory {
+  readonly node: string;
+  readonly path: string;
+  /** The UIDs of the pods that mount it. */
+  readonly pods: readonly string[];
+}
+
+export interface NodeInspection {
+  readonly node: string;
+  /** The UIDs of the pods that have a running sandbox, without static pods. */
+  readonly runningPods: readonly string[];
+  /** The directories that differ from the checkpoint, including new and missing ones. */
+  readonly changedVolumes: readonly string[];
+}
+
+export interface PlanSummary {
+  /** Whether an object other than an Event has to change, apart from the pods that will start again. */
+  readonly hasChanges: boolean;
+  /** The UIDs of the pods that must end, including those that will start again. */
+  readonly podsToKill: readonly string[];
+}
+
+/** What each node must show before a rollback returns. */
+export interface NodeExpectations {
+  readonly servedPorts: PodPorts;
+  /** See `rulesVersion` in the proxy. */
+  readonly rulesVersion: string;
+  /** The kubelet's directories of the mounted ConfigMaps and Secrets that have changed. */
+  readonly refreshedVolumes: readonly string[];
+  readonly refreshedAfterMs: number;
+}
+
+export interface NodeDelays {
+  /** The UIDs of the pods that do not listen on their ports yet. */
+  readonly silentPods: readonly string[];
+  /** Whether kube-proxy or the kubelet has yet to apply a change. */
+  readonly isBehind: boolean;
+}
+
+/** The work on one node. When the session ends, the node resumes whatever it has paused. */
+export interface NodeCalls {
+  /** Resolves with false if the node runs no kube-controller-manager. */
+  stopControllers(): Promise<boolean>;
+  pausePods(uids: readonly string[]): Promise<void>;
+  /** Resumes the paused pods, and starts the stopped controllers. */
+  resume(): Promise<void>;
+  listeningPorts(): Promise<PodPorts>;
+  copyVolumes(volumesId: string, volumes: readonly VolumeDirectory[]): Promise<void>;
+  syncVolumes(volumesId: string): Promise<void>;
+  removeCopiesExcept(volumesIds: readonly string[]): Promise<void>;
+  /** Changes nothing. Rejects if the node lacks its part of the checkpoint. */
+  inspect(summary: CheckpointSummary, volumes: readonly VolumeDirectory[]): Promise<NodeInspection>;
+  killPods(uids: readonly string[]): Promise<void>;
+  /** Resolves when the kubelet has removed these pods. It kills any container that they start meanwhile. */
+  waitForRemoval(uids: readonly string[]): Promise<void>;
+  /** No process may be using these directories. */
+  restoreVolumes(volumesId: string, directories: readonly string[]): Promise<void>;
+  findDelays(expected: NodeExpectations): Promise<NodeDelays>;
+}
+
+/** The work on the API objects, which the first node does. */
+export interface ObjectCalls {
+  listVolumes(): Promise<readonly VolumeDirectory[]>;
+  /** Reads the objects that `commit` will store. */
+  capture(): Promise<void>;
+  /** Replaces the checkpoint with this name atomically. It keeps only those ports that a Service leads to. */
+  commit(name: string, summary: CheckpointSummary): Promise<void>;
+  remove(name: string): Promise<void>;
+  listVolumesIds(): Promise<readonly string[]>;
+  /** Selects the checkpoint for the remaining calls. Rejects if the cluster cannot return to it. */
+  select(name: string, nodes: readonly string[]): Promise<CheckpointSummary>;
+  plan(inspections: readonly NodeInspection[]): Promise<PlanSummary>;
+  /** Writes the changes of the last plan, but leaves out the pods that have to start. */
+  applyPlan(): Promise<void>;
+  /** Creates the pods that `applyPlan` has left out. */
+  startPods(): Promise<void>;
+  /** Names what was ready in the checkpoint and is not ready now, such as "pod default/web". */
+  listNotReady(): Promise<readonly string[]>;
+  nodeExpectations(): Promise<NodeExpectations>;
+  describePods(uids: readonly string[]): Promise<readonly string[]>;
+}
+
+/** The agents of one cluster. */
+export interface ClusterAgents {
+  readonly objects: ObjectCalls;
+  /** By the name of the Node object. */
+  readonly nodes: ReadonlyMap<string, NodeCalls>;
+}
+
+export type CheckpointAction = 'take' | 'roll back' | 'delete';
+
+/** The name becomes a file name. */
+export function requireCheckpointName(name: string): void {
+  if (/^[a-zA-Z0-9][\w.-]{0,62}$/.test(name)) return;
+  throw new OptionError(
+    `"${name}" is not a valid checkpoint name: use up to 63 letters, digits, "-", "_" and ".", and start with a letter or digit`,
+  );
+}
+
+/** Returns the error for a rollback that has not begun. */
+export function cannotRollBack(reason: string, fix = 'take a new checkpoint, or run "coxswain reset"'): ClusterError {
+  return new ClusterError('not-up', `cannot roll back, because ${reason}`, fix);
+}

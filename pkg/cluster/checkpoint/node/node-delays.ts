@@ -1,0 +1,50 @@
+import { lstat } from 'node:fs/promises';
+import { request } from 'node:http';
+import { ignoreErrno } from '../../../base/errors.ts';
+import { readTextResponse, responseTo } from '../../../base/http/client-response.ts';
+import { rulesVersionPath } from '../../../proxy/rules-version.ts';
+import type { NodeDelays, NodeExpectations, PodPorts } from '../contracts.ts';
+import { findComponent, findPodProcesses, listeningTcpPorts } from './pod-processes.ts';
+
+const proxyMetrics = { host: '127.0.0.1', port: 10249 };
+const requestMs = 2_000;
+/** The times of files come from a clock that can be this far behind. */
+const fileClockMs = 10;
+/** The kubelet writes no file if the part of the object that a volume shows is unchanged. */
+const refreshMsMax = 2_000;
+
+/** A node need not run kube-proxy, and upstream's does not report its progress. */
+async function isProxyBehind(version: string): Promise<boolean> {
+  try {
+    const options = { ...proxyMetrics, path: rulesVersionPath, agent: false, signal: AbortSignal.timeout(requestMs) };
+    const { status, text } = await readTextResponse(await responseTo(request(options)));
+    return status !== 404 && text !== version;
+  } catch {
+    return findComponent('kube-proxy') !== undefined;
+  }
+}
+
+async function isKubeletBehind({ refreshedVolumes, refreshedAfterMs }: NodeExpectations): Promise<boolean> {
+  if (Date.now() > refreshedAfterMs + refreshMsMax) return false;
+  for (const directory of refreshedVolumes) {
+    // The kubelet replaces this link with each update. It is missing if the pod is on another node.
+    const link = await lstat(`${directory}/..data`).catch(ignoreErrno('ENOENT'));
+    if (link !== undefined && link.mtimeMs < refreshedAfterMs - fileClockMs) return true;
+  }
+  return false;
+}
+
+function findSilentPods(servedPorts: PodPorts): readonly string[] {
+  const pids = new Map(findPodProcesses(Object.keys(servedPorts)).map(({ podUid, pid }) => [podUid, pid]));
+  return [...pids].flatMap(([uid, pid]) => {
+    const listening = listeningTcpPorts(pid);
+    return servedPorts[uid]?.every((port) => listening.includes(port)) === true ? [] : [uid];
+  });
+}
+
+export async function findNodeDelays(expected: NodeExpectations): Promise<NodeDelays> {
+  return {
+    silentPods: findSilentPods(expected.servedPorts),
+    isBehind: (await isProxyBehind(expected.rulesVersion)) || (await isKubeletBehind(expected)),
+  };
+}

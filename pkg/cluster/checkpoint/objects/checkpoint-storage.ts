@@ -1,0 +1,50 @@
+import { ClusterError } from '../../contracts/cluster-error.ts';
+import type { CheckpointSummary } from '../contracts.ts';
+import type { ObjectStore, StoreEntries } from './object-store.ts';
+
+/** The part of a checkpoint that the first node keeps. */
+export interface SavedObjects extends CheckpointSummary {
+  /** The fingerprint of the store that the entries came from. */
+  readonly storeFingerprint: string;
+  readonly entries: StoreEntries;
+}
+
+/** Keeps checkpoints by name. `load` and `remove` reject for a name that it does not have. */
+export interface CheckpointStorage {
+  save(name: string, saved: SavedObjects): Promise<void>;
+  load(name: string, store: Pick<ObjectStore, 'decode'>): Promise<SavedObjects>;
+  remove(name: string): Promise<void>;
+  listVolumesIds(): Promise<readonly string[]>;
+}
+
+export function unknownCheckpointError(name: string, names: readonly string[]): ClusterError {
+  const fix = names.length === 0 ? 'take one with "coxswain checkpoint"' : `choose one of these: ${names.join(', ')}`;
+  return new ClusterError('bad-file', `the cluster has no checkpoint named "${name}"`, fix);
+}
+
+/** Checkpoints that end with the process. */
+export class MemoryCheckpoints implements CheckpointStorage {
+  readonly #checkpoints = new Map<string, SavedObjects>();
+
+  has(name: string): boolean {
+    return this.#checkpoints.has(name);
+  }
+
+  async save(name: string, saved: SavedObjects): Promise<void> {
+    this.#checkpoints.set(name, saved);
+  }
+
+  async load(name: string): Promise<SavedObjects> {
+    const saved = this.#checkpoints.get(name);
+    if (saved === undefined) throw unknownCheckpointError(name, [...this.#checkpoints.keys()]);
+    return saved;
+  }
+
+  async remove(name: string): Promise<void> {
+    if (!this.#checkpoints.delete(name)) throw unknownCheckpointError(name, [...this.#checkpoints.keys()]);
+  }
+
+  async listVolumesIds(): Promise<readonly string[]> {
+    return [...this.#checkpoints.values()].flatMap(({ volumesId }) => volumesId ?? []);
+  }
+}

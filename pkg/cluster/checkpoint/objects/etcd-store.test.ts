@@ -1,0 +1,70 @@
+import type { RangeRequest, Txn } from '../../../etcd/client/requests.ts';
+import { EtcdObjectStore } from './etcd-store.ts';
+import type { StoreChange } from './object-store.ts';
+
+let values: Map<string, Buffer>;
+let store: EtcdObjectStore;
+let requestedRevisions: (number | undefined)[];
+
+async function range({ key: start, rangeEnd, limit, revision }: RangeRequest) {
+  requestedRevisions.push(revision);
+  const all = [...values].filter(([key]) => key >= start && key < String(rangeEnd));
+  all.sort(([left], [right]) => (left < right ? -1 : 1));
+  const items = all.slice(0, limit).map(([key, value]) => ({ key, value, modRevision: 1, version: 1 }));
+  return { items, more: items.length < all.length, count: all.length, revision: 100 + requestedRevisions.length };
+}
+
+/** Has etcd's default limits. */
+async function txn({ success }: Txn) {
+  if (success.length > 128) throw new Error('too many operations in txn request');
+  if (new Set(success.map(({ key }) => key)).size < success.length) throw new Error('duplicate key given');
+  let bytes = 0;
+  for (const operation of success) {
+    if (operation.kind === 'put') values.set(operation.key, operation.value);
+    else values.delete(operation.key);
+    bytes += values.get(operation.key)?.length ?? 0;
+  }
+  if (bytes > 1.5 * 2 ** 20) throw new Error('request is too large');
+  return { succeeded: true, revision: 1, found: [] };
+}
+
+const entry = (key: string, text = '{}') => store.decode(key, Buffer.from(text));
+const put = (key: string, text?: string): StoreChange => ({ type: 'put', entry: entry(key, text) });
+
+beforeEach(() => {
+  values = new Map([['/registry-of-another/pods/a', Buffer.from('{}')]]);
+  requestedRevisions = [];
+  store = new EtcdObjectStore({ range, txn }, '/registry', 'etcd');
+});
+
+test('many objects are written, and read back at one revision', async () => {
+  await store.write(Array.from({ length: 1200 }, (_, index) => put(`pods/${index}`)));
+  expect((await store.read()).size).toBe(1200);
+  expect(requestedRevisions).toEqual([0, 101, 101]);
+});
+
+test('large values and repeated keys get transactions of their own', async () => {
+  const large = 'x'.repeat(1.2 * 2 ** 20);
+  const deletion: StoreChange = { type: 'delete', entry: entry('secrets/c') };
+  await store.write([put('secrets/a', large), put('secrets/b', large), put('secrets/c'), deletion, put('pods/d')]);
+  expect([...(await store.read(['secrets/'])).keys()]).toEqual(['secrets/a', 'secrets/b']);
+});
+
+test('a later read has the new value', async () => {
+  for (const count of [1, 2]) {
+    await store.write([put('widgets/a', JSON.stringify({ count }))]);
+    expect((await store.read()).get('widgets/a')?.object).toEqual({ count });
+  }
+});
+
+test('values are compared by their content, and encrypted ones by their bytes', () => {
+  expect(entry('a', '{"x":1,"y":2}').equals(entry('a', '{"y":2,"x":1}'))).toBe(true);
+  expect(entry('a', '{"x":1}').equals(entry('a', '{"x":2}'))).toBe(false);
+  expect(entry('a', 'k8s:enc:1').equals(entry('a', 'k8s:enc:1'))).toBe(true);
+  expect(entry('a', 'k8s:enc:1').equals(entry('a', 'k8s:enc:2'))).toBe(false);
+});
+
+test('a changed object is encoded', () => {
+  const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a' }, data: { color: 'red' } };
+  expect(store.decode('a', entry('a').withObject(object).encode()).object).toMatchObject(object);
+});

@@ -1,0 +1,174 @@
+import { isPodActive } from '../../../api/pod.ts';
+import { must } from '../../../base/assert.ts';
+import type { Clock } from '../../../base/clock.ts';
+import { sameJsonExcept } from '../../../base/same-json.ts';
+import type { ApiClient } from '../../../client/api-client.ts';
+import { rulesVersion } from '../../../proxy/rules-version.ts';
+import type {
+  CheckpointSummary,
+  NodeExpectations,
+  NodeInspection,
+  ObjectCalls,
+  PlanSummary,
+  VolumeDirectory,
+} from '../contracts.ts';
+import type { CheckpointStorage, SavedObjects } from './checkpoint-storage.ts';
+import { isInDiscovery } from './discovery.ts';
+import { collections, type ObjectStore, type StoreChange, type StoreEntries } from './object-store.ts';
+import { podsByUid, type PodsByUid } from './plan-pods.ts';
+import { planRollback, type RollbackPlan } from './plan-rollback.ts';
+import { directoriesShowing, listVolumeDirectories } from './pod-volumes.ts';
+import { comparedCollections, requireReadable, requireSameCluster } from './preconditions.ts';
+import {
+  describeObject,
+  listUnreadyOwners,
+  listUnreadyPods,
+  listUnreadyServices,
+  onlyServedPorts,
+  replicatedCollections,
+} from './readiness.ts';
+
+export interface ObjectSessionDependencies {
+  readonly store: ObjectStore;
+  readonly checkpoints: CheckpointStorage;
+  readonly client: Pick<ApiClient, 'raw'>;
+  readonly clock: Clock;
+}
+
+/** The work on the API objects during one checkpoint or one rollback. */
+export class ObjectSession implements ObjectCalls {
+  readonly #deps: ObjectSessionDependencies;
+  readonly #startedMs: number;
+  #captured: StoreEntries | undefined;
+  #selected: SavedObjects | undefined;
+  #lastPlan: RollbackPlan | undefined;
+  /** The pods at the last check of readiness. */
+  #livePods: PodsByUid = new Map();
+  /** The keys of the objects that the rollback has updated in more than their metadata. */
+  readonly #editedKeys = new Set<string>();
+  /** The last change to each CRD, until discovery shows it. */
+  readonly #definitionChanges = new Map<string, StoreChange>();
+  constructor(deps: ObjectSessionDependencies) {
+    this.#deps = deps;
+    this.#startedMs = deps.clock.nowMs();
+  }
+
+  get #checkpoint(): SavedObjects {
+    return must(this.#selected, 'a rollback selects its checkpoint first');
+  }
+
+  get #plan(): RollbackPlan {
+    return must(this.#lastPlan, 'a rollback makes a plan before it writes');
+  }
+
+  async listVolumes(): Promise<readonly VolumeDirectory[]> {
+    return listVolumeDirectories(await this.#deps.store.read([collections.pods, collections.volumes]));
+  }
+
+  async capture(): Promise<void> {
+    this.#captured = await this.#deps.store.read();
+    requireReadable(this.#captured);
+  }
+
+  commit(name: string, summary: CheckpointSummary): Promise<void> {
+    const { checkpoints, store } = this.#deps;
+    const entries = must(this.#captured, 'a checkpoint captures the objects first');
+    const servedPorts = onlyServedPorts(summary.servedPorts, entries);
+    return checkpoints.save(name, { ...summary, servedPorts, storeFingerprint: store.fingerprint, entries });
+  }
+
+  remove(name: string): Promise<void> {
+    return this.#deps.checkpoints.remove(name);
+  }
+
+  listVolumesIds(): Promise<readonly string[]> {
+    return this.#deps.checkpoints.listVolumesIds();
+  }
+
+  async select(name: string, nodes: readonly string[]): Promise<CheckpointSummary> {
+    const { checkpoints, store } = this.#deps;
+    const saved = await checkpoints.load(name, store);
+    const entries = await store.read(comparedCollections);
+    requireSameCluster(saved, { nodes, storeFingerprint: store.fingerprint, entries });
+    this.#selected = saved;
+    return { volumesId: saved.volumesId, nodes, servedPorts: saved.servedPorts };
+  }
+
+  async plan(inspections: readonly NodeInspection[]): Promise<PlanSummary> {
+    const live = await this.#deps.store.read();
+    const input = { saved: this.#checkpoint.entries, live, inspections, isFirstPass: this.#lastPlan === undefined };
+    this.#lastPlan = planRollback(input, this.#deps.clock.nowMs());
+    const { changes, podsToKill } = this.#lastPlan;
+    for (const change of changes) this.#noteChange(change, live);
+    return { hasChanges: changes.some(({ entry }) => !entry.key.startsWith(collections.events)), podsToKill };
+  }
+
+  #noteChange(change: StoreChange, live: StoreEntries): void {
+    const { key, object } = change.entry;
+    if (key.startsWith(collections.definitions)) this.#definitionChanges.set(key, change);
+    const before = live.get(key)?.object;
+    if (change.type === 'delete' || before === undefined || object === undefined) return;
+    if (!sameJsonExcept(before, object, 'metadata')) this.#editedKeys.add(key);
+  }
+
+  applyPlan(): Promise<void> {
+    return this.#deps.store.write(this.#plan.changes);
+  }
+
+  async startPods(): Promise<void> {
+    const { store } = this.#deps;
+    const { podCreations } = this.#plan;
+    await store.trimHistory?.();
+    if (podCreations.length === 0) return;
+    // An operator may have replaced a missing pod with another of the same name.
+    const livePods = await store.read([collections.pods]);
+    const replacements = podCreations.flatMap(({ entry }) => livePods.get(entry.key) ?? []);
+    await store.write([...replacements.map((entry): StoreChange => ({ type: 'delete', entry })), ...podCreations]);
+  }
+
+  async listNotReady(): Promise<readonly string[]> {
+    const { store } = this.#deps;
+    const saved = this.#checkpoint.entries;
+    const pods = await store.read([collections.pods]);
+    this.#livePods = podsByUid(pods);
+    const unreadyPods = listUnreadyPods(saved, pods);
+    if (unreadyPods.length > 0) return unreadyPods;
+    const ownerCollections = this.#plan.returning.size > 0 ? replicatedCollections : [];
+    const others = await store.read([collections.services, collections.endpointSlices, ...ownerCollections]);
+    return [
+      ...listUnreadyServices(new Map([...pods, ...others])),
+      ...listUnreadyOwners(saved, others),
+      ...(await this.#listUndiscoveredDefinitions()),
+    ];
+  }
+
+  async #listUndiscoveredDefinitions(): Promise<readonly string[]> {
+    if (this.#definitionChanges.size === 0) return [];
+    const live = await this.#deps.store.read([collections.definitions]);
+    for (const [key, change] of this.#definitionChanges) {
+      // An operator can create its CRDs again.
+      const isSuperseded = live.has(key) !== (change.type === 'put');
+      if (isSuperseded || (await isInDiscovery(this.#deps.client, change))) this.#definitionChanges.delete(key);
+    }
+    return [...this.#definitionChanges.keys()].map((key) => `CRD ${key.slice(collections.definitions.length)}`);
+  }
+
+  async nodeExpectations(): Promise<NodeExpectations> {
+    const { returning, survivors } = this.#plan;
+    const proxied = await this.#deps.store.read([collections.services, collections.endpointSlices]);
+    const servedPorts = Object.entries(this.#checkpoint.servedPorts).filter(([uid]) => {
+      const pod = this.#livePods.get(uid);
+      return returning.has(uid) && pod !== undefined && isPodActive(pod);
+    });
+    return {
+      servedPorts: Object.fromEntries(servedPorts),
+      rulesVersion: rulesVersion([...proxied.values()].map(({ revision }) => revision)),
+      refreshedVolumes: [...survivors.values()].flatMap((pod) => directoriesShowing(pod, this.#editedKeys)),
+      refreshedAfterMs: this.#startedMs,
+    };
+  }
+
+  async describePods(uids: readonly string[]): Promise<readonly string[]> {
+    return uids.flatMap((uid) => this.#livePods.get(uid) ?? []).map((pod) => describeObject('pod', pod));
+  }
+}

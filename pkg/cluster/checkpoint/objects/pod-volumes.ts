@@ -1,0 +1,53 @@
+/** Finds the directories that the volumes of pods have on their nodes. */
+import type { Persisted } from '../../../client/resource.ts';
+import type { PersistentVolume, Pod, Volume } from '../../../generated/types/core-v1.ts';
+import { kubeletRoot } from '../../../snapshot/node/volume-paths.ts';
+import type { VolumeDirectory } from '../contracts.ts';
+import { isVolumeDirectory } from '../node/volume-roots.ts';
+import { collections, objectsIn, type StoreEntries } from './object-store.ts';
+
+/** Returns the UIDs of pods by NAMESPACE/NAME of their claims. */
+function podsByClaim(entries: StoreEntries): ReadonlyMap<string, readonly string[]> {
+  const pods = new Map<string, readonly string[]>();
+  for (const { metadata, spec } of objectsIn<Persisted<Pod>>(entries, collections.pods)) {
+    for (const { name, ephemeral, persistentVolumeClaim } of spec.volumes ?? []) {
+      const claim = ephemeral === undefined ? persistentVolumeClaim?.claimName : `${metadata.name}-${name}`;
+      if (claim === undefined) continue;
+      const key = `${metadata.namespace}/${claim}`;
+      pods.set(key, [...(pods.get(key) ?? []), metadata.uid]);
+    }
+  }
+  return pods;
+}
+
+export function listVolumeDirectories(entries: StoreEntries): readonly VolumeDirectory[] {
+  const pods = podsByClaim(entries);
+  return objectsIn<PersistentVolume>(entries, collections.volumes).flatMap(({ spec }) => {
+    const path = spec.local?.path ?? spec.hostPath?.path;
+    const term = spec.nodeAffinity?.required?.nodeSelectorTerms[0];
+    const node = (term?.matchExpressions ?? term?.matchFields)?.[0]?.values?.[0];
+    if (path === undefined || node === undefined || !isVolumeDirectory(path)) return [];
+    return [{ node, path, pods: pods.get(`${spec.claimRef?.namespace}/${spec.claimRef?.name}`) ?? [] }];
+  });
+}
+
+/** Returns the keys of the ConfigMaps and Secrets that a volume shows. */
+function sourceKeys({ configMap, secret, projected }: Volume, namespace: string | undefined): readonly string[] {
+  const sources = projected?.sources ?? [{ configMap, secret: secret && { name: secret.secretName } }];
+  return sources.flatMap((source) => {
+    if (source.configMap !== undefined) return [`${collections.configMaps}${namespace}/${source.configMap.name}`];
+    return source.secret === undefined ? [] : [`${collections.secrets}${namespace}/${source.secret.name}`];
+  });
+}
+
+function pluginName({ configMap, secret }: Volume): string {
+  if (configMap !== undefined) return 'configmap';
+  return secret === undefined ? 'projected' : 'secret';
+}
+
+/** Returns the kubelet's directories of a pod's volumes that show one of these ConfigMaps or Secrets. */
+export function directoriesShowing({ metadata, spec }: Pod, keys: ReadonlySet<string>): readonly string[] {
+  return (spec.volumes ?? [])
+    .filter((volume) => sourceKeys(volume, metadata.namespace).some((key) => keys.has(key)))
+    .map((volume) => `${kubeletRoot}/pods/${metadata.uid}/volumes/kubernetes.io~${pluginName(volume)}/${volume.name}`);
+}

@@ -1,0 +1,79 @@
+import { isMirrorPod } from '../../../api/pod.ts';
+import { versionOfRecord } from '../../../apiserver/storage/data-version.ts';
+import type { Node, Pod } from '../../../generated/types/core-v1.ts';
+import { ClusterError } from '../../contracts/cluster-error.ts';
+import { cannotRollBack } from '../contracts.ts';
+import type { SavedObjects } from './checkpoint-storage.ts';
+import { collections, entriesIn, objectsIn, type StoreEntries, typedObject } from './object-store.ts';
+
+const dataVersions = 'coxswain.io/dataversions/';
+
+/** The collections that `requireSameCluster` reads. */
+export const comparedCollections = [collections.nodes, collections.pods, dataVersions];
+
+/** A rollback has to look into these objects. */
+export function requireReadable(entries: StoreEntries): void {
+  const { nodes, pods, volumes, leases, endpointSlices } = collections;
+  const encrypted = [nodes, pods, volumes, leases, endpointSlices]
+    .flatMap((collection) => entriesIn(entries, collection))
+    .find(({ object }) => object === undefined);
+  if (encrypted === undefined) return;
+  throw new ClusterError(
+    'bad-file',
+    `cannot take a checkpoint, because ${encrypted.key} is encrypted in etcd`,
+    'leave Nodes, Pods, PersistentVolumes, Leases and EndpointSlices out of the encryption configuration',
+  );
+}
+
+function apiServerImage(entries: StoreEntries): string | undefined {
+  const pods = objectsIn<Pod>(entries, `${collections.pods}kube-system/kube-apiserver-`);
+  return pods.find(isMirrorPod)?.spec.containers[0]?.image;
+}
+
+function requireSameVersion(saved: StoreEntries, live: StoreEntries): void {
+  const savedVersion = versionOfRecord(entriesIn(saved, dataVersions)[0]?.object);
+  const liveVersion = versionOfRecord(entriesIn(live, dataVersions)[0]?.object);
+  if (savedVersion !== liveVersion) {
+    throw cannotRollBack(`the checkpoint has Kubernetes ${savedVersion}, and the cluster now has ${liveVersion}`);
+  }
+  // The checkpoint would give kube-proxy and the other add-ons their former images.
+  const savedImage = apiServerImage(saved);
+  const liveImage = apiServerImage(live);
+  if (savedImage !== undefined && liveImage !== undefined && savedImage !== liveImage) {
+    throw cannotRollBack('the control plane has been upgraded since the checkpoint');
+  }
+}
+
+function requireSameNode(name: string, saved: StoreEntries, live: StoreEntries): void {
+  const savedNode = typedObject<Node>(saved.get(collections.nodes + name));
+  const liveNode = typedObject<Node>(live.get(collections.nodes + name));
+  if (savedNode?.metadata.uid !== liveNode?.metadata.uid) {
+    throw cannotRollBack(`the node ${name} has been deleted or has joined again since the checkpoint`);
+  }
+  // A cluster without a pod network has nodes that are not ready, but whose kubelets work.
+  const readiness = liveNode?.status.conditions?.find(({ type }) => type === 'Ready');
+  if (readiness?.status === 'Unknown') {
+    throw cannotRollBack(`the kubelet of ${name} does not respond`, 'run "coxswain start", and roll back again');
+  }
+}
+
+export interface LiveCluster {
+  /** The names of the nodes, sorted. */
+  readonly nodes: readonly string[];
+  readonly storeFingerprint: string;
+  readonly entries: StoreEntries;
+}
+
+/** Throws if something has changed that a rollback cannot take back. */
+export function requireSameCluster(saved: SavedObjects, live: LiveCluster): void {
+  const savedNodes = saved.nodes.join(', ');
+  const liveNodes = live.nodes.join(', ');
+  if (savedNodes !== liveNodes) {
+    throw cannotRollBack(`the checkpoint has the nodes ${savedNodes}, and the cluster now has ${liveNodes}`);
+  }
+  for (const name of live.nodes) requireSameNode(name, saved.entries, live.entries);
+  requireSameVersion(saved.entries, live.entries);
+  if (saved.storeFingerprint !== live.storeFingerprint) {
+    throw cannotRollBack("the API server's encryption configuration has changed since the checkpoint");
+  }
+}

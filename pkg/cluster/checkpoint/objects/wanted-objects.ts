@@ -1,0 +1,95 @@
+import { isMirrorPod } from '../../../api/pod.ts';
+import type { JsonObject } from '../../../base/json.ts';
+import { sameJsonExcept } from '../../../base/same-json.ts';
+import type { Persisted } from '../../../client/resource.ts';
+import type { Lease } from '../../../generated/types/coordination-v1.ts';
+import type { Endpoints, Node, Pod } from '../../../generated/types/core-v1.ts';
+import type { EndpointSlice } from '../../../generated/types/discovery-v1.ts';
+import { isHeldBy, restoredEndpoints, restoredEndpointSlice, restoredNode, restoredPod } from './live-fields.ts';
+import { collections, type StoreEntries, type StoreEntry, typedObject } from './object-store.ts';
+import type { PlanInput, PodPlan, PodsByUid } from './plan-pods.ts';
+
+/** The keys with which API servers announce themselves. */
+const apiServerKeys = [
+  /^(masterleases|peerserverleases)\//,
+  /^leases\/kube-system\/apiserver-/,
+  /^(services\/endpoints|endpointslices)\/default\/kubernetes$/,
+];
+
+const systemAccounts = 'serviceaccounts/kube-system/';
+
+function podNames(pods: PodsByUid): readonly string[] {
+  return [...pods.values()].map(({ metadata }) => metadata.name);
+}
+
+function edit<T>(entry: StoreEntry | undefined, change: (object: T) => T): StoreEntry | undefined {
+  const object = typedObject<T>(entry);
+  return object === undefined ? entry : entry?.withObject(change(object) as JsonObject);
+}
+
+/** Says what each key must hold after a pass of a rollback. The pods that start again are absent until the end. */
+export class WantedObjects {
+  readonly #saved: StoreEntries;
+  readonly #live: StoreEntries;
+  readonly #pods: PodPlan;
+  readonly #nodes: readonly string[];
+  constructor({ saved, live, inspections }: PlanInput, pods: PodPlan) {
+    this.#saved = saved;
+    this.#live = live;
+    this.#pods = pods;
+    this.#nodes = inspections.map(({ node }) => node);
+  }
+
+  get(key: string): StoreEntry | undefined {
+    const saved = this.#saved.get(key);
+    const live = this.#live.get(key);
+    if (apiServerKeys.some((pattern) => pattern.test(key))) return live;
+    if (this.#isControllerAccount(key)) return live ?? saved;
+    // Events expire, so none is created again.
+    if (key.startsWith(collections.events)) return saved && live;
+    if (key.startsWith(collections.pods)) return this.#pod(saved, live);
+    if (key.startsWith(collections.nodes)) return this.#node(saved, live);
+    if (key.startsWith(collections.leases)) return this.#lease(saved, live);
+    if (key.startsWith(collections.endpointSlices)) {
+      return edit<EndpointSlice>(saved, (slice) => restoredEndpointSlice(slice, this.#pods));
+    }
+    if (key.startsWith(collections.endpoints)) {
+      return edit<Endpoints>(saved, (endpoints) => restoredEndpoints(endpoints, this.#pods));
+    }
+    return saved;
+  }
+
+  /** kube-controller-manager creates such a ServiceAccount when it first needs it, and then keeps its token. */
+  #isControllerAccount(key: string): boolean {
+    if (!key.startsWith(systemAccounts)) return false;
+    return this.#saved.has(`clusterrolebindings/system:controller:${key.slice(systemAccounts.length)}`);
+  }
+
+  #pod(saved: StoreEntry | undefined, live: StoreEntry | undefined): StoreEntry | undefined {
+    const livePod = typedObject<Persisted<Pod>>(live);
+    if (livePod === undefined || isMirrorPod(livePod)) return live;
+    if (!this.#pods.survivors.has(livePod.metadata.uid)) return undefined;
+    return edit<Pod>(saved, (pod) => restoredPod(pod, livePod));
+  }
+
+  #node(saved: StoreEntry | undefined, live: StoreEntry | undefined): StoreEntry | undefined {
+    const liveNode = typedObject<Persisted<Node>>(live);
+    if (liveNode === undefined || !this.#nodes.includes(liveNode.metadata.name)) return saved;
+    return edit<Node>(saved, (node) => restoredNode(node, liveNode));
+  }
+
+  #lease(saved: StoreEntry | undefined, live: StoreEntry | undefined): StoreEntry | undefined {
+    const savedLease = typedObject<Lease>(saved);
+    const liveLease = typedObject<Lease>(live);
+    const hasNamespace = this.#saved.has(`${collections.namespaces}${liveLease?.metadata.namespace}`);
+    // A leader that loses its Lease exits.
+    if (hasNamespace && isHeldBy(liveLease, [...this.#nodes, ...podNames(this.#pods.survivors)])) return live;
+    // A pod that starts again has a new identity, and would wait for its own Lease to expire.
+    if (isHeldBy(savedLease, podNames(this.#pods.returning))) {
+      return edit<Lease>(saved, (lease) => ({ ...lease, spec: { ...lease.spec, holderIdentity: '' } }));
+    }
+    const liveSpec = liveLease?.spec;
+    if (liveSpec === undefined || !sameJsonExcept(liveSpec, savedLease?.spec ?? {}, 'renewTime')) return saved;
+    return edit<Lease>(saved, (lease) => ({ ...lease, spec: liveSpec }));
+  }
+}

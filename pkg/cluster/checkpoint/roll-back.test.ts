@@ -1,0 +1,415 @@
+// Runs checkpoints and rollbacks on the real in-memory storage, with a node that records its calls.
+import { MemoryStorage } from '../../apiserver/storage/memory-storage.ts';
+import { VirtualClock } from '../../base/clock.ts';
+import type { JsonObject } from '../../base/json.ts';
+import type { Lease } from '../../generated/types/coordination-v1.ts';
+import type { Endpoints, Node, Pod } from '../../generated/types/core-v1.ts';
+import type { EndpointSlice } from '../../generated/types/discovery-v1.ts';
+import type { ClusterAgents, NodeCalls, NodeExpectations } from './contracts.ts';
+import { MemoryCheckpoints } from './objects/checkpoint-storage.ts';
+import { MemoryObjectStore } from './objects/memory-store.ts';
+import { ObjectSession } from './objects/object-session.ts';
+import { objectsIn } from './objects/object-store.ts';
+import { rollBack } from './roll-back.ts';
+import { deleteCheckpoint, takeCheckpoint } from './take-checkpoint.ts';
+
+const volumePath = '/var/lib/coxswain/volumes/pvc-1';
+const ready = [{ type: 'Ready', status: 'True' }];
+const container = { name: 'main', restartCount: 1 };
+const running = { phase: 'Running', conditions: ready, podIPs: [{ ip: '10.0.0.1' }], containerStatuses: [container] };
+const volumes = [
+  { name: 'data', persistentVolumeClaim: { claimName: 'data' } },
+  { name: 'config', configMap: { name: 'config' } },
+  { name: 'token', projected: { sources: [{ secret: { name: 'token' } }] } },
+];
+const podSpec = { nodeName: 'node', volumes };
+const webReference = { kind: 'Pod', uid: 'web' };
+const deletionTimestamp = '2027-01-01T00:00:00Z';
+
+let clock: VirtualClock;
+let storage: MemoryStorage;
+let store: MemoryObjectStore;
+let checkpoints: MemoryCheckpoints;
+let calls: string[];
+let changedVolumes: string[];
+let expectations: NodeExpectations;
+let discovered: string[];
+let node: NodeCalls;
+
+/** `id` is NAMESPACE/NAME or NAME. The UID is the name, unless `fields` has one. Null deletes the object. */
+function set(collection: string, id: string, fields: JsonObject | null = {}) {
+  const [name = '', namespace] = id.split('/').reverse();
+  const prefix = `/registry/${collection}`;
+  const resource = { name: collection, prefix, group: '', kind: '', namespaced: id !== name, storageVersion: 'v1' };
+  const object = { ...fields, metadata: { namespace, name, uid: name, ...(fields?.['metadata'] as JsonObject) } };
+  storage.overwrite(resource, { namespace: namespace ?? '', name }, fields === null ? undefined : object);
+}
+
+const setWeb = (fields: JsonObject = {}) => set('pods', 'shop/web', { spec: podSpec, status: running, ...fields });
+const get = async <T>(key: string) => (await store.read()).get(key)?.object as T;
+const writes = () => calls.filter((call) => /^(put|delete) /.test(call));
+
+function note(call: string, values?: readonly string[]) {
+  if (values?.length !== 0) calls.push([call, ...(values ?? [])].join(' '));
+}
+
+function recordingNode(): NodeCalls {
+  return {
+    async stopControllers() {
+      note('stop controllers');
+      return true;
+    },
+    pausePods: async (uids) => note('pause', uids),
+    resume: async () => note('resume'),
+    listeningPorts: async () => ({ web: [80, 9999] }),
+    copyVolumes: async (_, directories) => note(`copy ${directories[0]?.path} on ${directories[0]?.node}`),
+    syncVolumes: async () => note('sync'),
+    removeCopiesExcept: async (ids) => note(`keep ${ids.length} copies`),
+    async inspect() {
+      const pods = objectsIn<Pod>(await store.read(), 'pods/shop/');
+      return { node: 'node', runningPods: pods.map(({ metadata }) => String(metadata.uid)), changedVolumes };
+    },
+    killPods: async (uids) => note('kill', uids),
+    waitForRemoval: async (uids) => note('wait for', uids),
+    async restoreVolumes(_, directories) {
+      note('restore', directories);
+      changedVolumes = [];
+    },
+    async findDelays(expected) {
+      expectations = expected;
+      return { silentPods: [], isBehind: false };
+    },
+  };
+}
+
+function agents(nodeName = 'node'): ClusterAgents {
+  const client = { raw: async <T>() => ({ resources: discovered.map((name) => ({ name })) }) as T };
+  return { objects: new ObjectSession({ store, checkpoints, client, clock }), nodes: new Map([[nodeName, node]]) };
+}
+
+async function checkpoint() {
+  await takeCheckpoint(agents(), 'clean');
+  calls = [];
+}
+
+/** Starts a rollback, and returns a function that lets time pass and then tells how far it has come. */
+function startRollback(nodeName?: string) {
+  let status = '';
+  rollBack(agents(nodeName), 'clean', { clock, progress: (detail) => (status = detail) }).then(
+    () => (status = 'done'),
+    (err: Error) => (status = err.message),
+  );
+  return async (ms = 500) => {
+    await new Promise(setImmediate);
+    await clock.advanceAsync(ms);
+    return status;
+  };
+}
+
+const runRollback = () => startRollback()();
+
+function setSlice(address: string) {
+  const labels = {
+    'kubernetes.io/service-name': 'web',
+    'endpointslice.kubernetes.io/managed-by': 'endpointslice-controller.k8s.io',
+  };
+  const endpoints = [{ addresses: [address], targetRef: webReference }];
+  set('endpointslices', 'shop/web', { metadata: { labels }, addressType: 'IPv4', endpoints, ports: [{ port: 80 }] });
+}
+
+beforeEach(async () => {
+  clock = new VirtualClock();
+  storage = new MemoryStorage();
+  store = new MemoryObjectStore(storage);
+  checkpoints = new MemoryCheckpoints();
+  calls = [];
+  changedVolumes = [];
+  discovered = [];
+  node = recordingNode();
+  const write = store.write.bind(store);
+  store.write = (changes) => {
+    for (const { type, entry } of changes) note(`${type} ${entry.key}`);
+    return write(changes);
+  };
+  set('namespaces', 'shop');
+  const status = { conditions: ready, capacity: { cpu: '2' }, allocatable: { cpu: '2' } };
+  set('minions', 'node', { metadata: { managedFields: [] }, spec: {}, status });
+  const nodeAffinity = { required: { nodeSelectorTerms: [{ matchExpressions: [{ values: ['node'] }] }] } };
+  const claimRef = { namespace: 'shop', name: 'data' };
+  set('persistentvolumes', 'pvc-1', { spec: { local: { path: volumePath }, claimRef, nodeAffinity } });
+  set('configmaps', 'shop/config', { data: { color: 'blue' } });
+  set('secrets', 'shop/token');
+  setWeb();
+  await checkpoint();
+});
+
+describe('a checkpoint', () => {
+  test('copies the volumes while their pods are paused, and replaces its namesake', async () => {
+    await takeCheckpoint(agents(), 'clean');
+    expect(calls).toEqual(['pause web', `copy ${volumePath} on node`, 'resume', 'sync', 'keep 1 copies']);
+  });
+
+  test('that fails resumes the pods, and keeps the earlier one', async () => {
+    const ids = await checkpoints.listVolumesIds();
+    node.copyVolumes = () => Promise.reject(new Error('the disk is full'));
+    await expect(takeCheckpoint(agents(), 'clean')).rejects.toThrow('the disk is full');
+    expect(calls).toEqual(['pause web', 'resume', 'keep 1 copies']);
+    expect(await checkpoints.listVolumesIds()).toEqual(ids);
+  });
+
+  test('is deleted with its volumes', async () => {
+    await deleteCheckpoint(agents(), 'clean');
+    expect(calls).toEqual(['keep 0 copies']);
+    expect(await runRollback()).toBe('the cluster has no checkpoint named "clean"');
+  });
+});
+
+describe('objects', () => {
+  test('are not written if they have not changed', async () => {
+    expect(await runRollback()).toBe('done');
+    expect(calls).toEqual(['stop controllers', 'resume']);
+  });
+
+  test('are deleted before their namespace, and custom resources first', async () => {
+    set('namespaces', 'test');
+    set('secrets', 'test/new', { metadata: { finalizers: ['keep'] } });
+    set('example.com/widgets', 'test/new');
+    await runRollback();
+    expect(writes()).toEqual([
+      'delete example.com/widgets/test/new',
+      'delete secrets/test/new',
+      'delete namespaces/test',
+    ]);
+  });
+
+  test('are created after their namespace', async () => {
+    set('namespaces', 'shop', null);
+    set('secrets', 'shop/token', { type: 'other' });
+    await runRollback();
+    expect(writes()).toEqual(['put namespaces/shop', 'put secrets/shop/token']);
+  });
+
+  test.each([{ uid: 'other' }, { deletionTimestamp }])('with %j are deleted and created again', async (metadata) => {
+    set('secrets', 'shop/token', { metadata });
+    await runRollback();
+    expect(writes()).toEqual(['delete secrets/shop/token', 'put secrets/shop/token']);
+  });
+
+  test('that an operator creates meanwhile are deleted too, but not for ever', async () => {
+    set('secrets', 'shop/new');
+    node.waitForRemoval = async () => set('secrets', 'shop/new');
+    expect(await runRollback()).toBe('done');
+    expect(writes()).toEqual(Array(4).fill('delete secrets/shop/new'));
+  });
+
+  test('of running components are left alone, and Events are only deleted', async () => {
+    set('clusterrolebindings', 'system:controller:job-controller');
+    set('events', 'shop/expired');
+    await checkpoint();
+    set('events', 'shop/expired', null);
+    set('events', 'shop/new');
+    set('serviceaccounts', 'kube-system/job-controller');
+    set('serviceaccounts', 'kube-system/new');
+    set('masterleases', '10.0.0.9');
+    set('pods', 'kube-system/etcd', { metadata: { annotations: { 'kubernetes.io/config.mirror': '1' } }, spec: {} });
+    await runRollback();
+    expect(writes()).toEqual(['delete events/shop/new', 'delete serviceaccounts/kube-system/new']);
+  });
+
+  test('of nodes lose the changes of a test, and keep the status from the kubelet', async () => {
+    const heartbeat = { type: 'Ready', status: 'True', lastHeartbeatTime: 'later' };
+    const status = { conditions: [heartbeat, { type: 'Custom' }], capacity: { cpu: '4', 'example.com/gpu': '1' } };
+    set('minions', 'node', { spec: { taints: [{ key: 'test' }] }, status });
+    await runRollback();
+    const restored = await get<Node>('minions/node');
+    expect(restored.spec).toEqual({});
+    expect(restored.status.conditions).toEqual([heartbeat]);
+    expect(restored.status.capacity).toEqual({ cpu: '4' });
+  });
+
+  test.each([
+    { saved: 'web_1', live: 'web_2', restarts: false, expected: { holderIdentity: 'web_2', renewTime: 'now' } },
+    { saved: 'node_1', live: 'node_2', restarts: true, expected: { holderIdentity: 'node_2', renewTime: 'now' } },
+    { saved: 'web_1', live: 'web_1', restarts: true, expected: { holderIdentity: '', renewTime: 'then' } },
+    { saved: 'laptop', live: 'laptop', restarts: false, expected: { holderIdentity: 'laptop', renewTime: 'now' } },
+    { saved: 'laptop', live: 'test', restarts: false, expected: { holderIdentity: 'laptop', renewTime: 'then' } },
+  ])('of a Lease that went from $saved to $live become $expected', async ({ saved, live, restarts, expected }) => {
+    set('leases', 'shop/leader', { spec: { holderIdentity: saved, renewTime: 'then' } });
+    await checkpoint();
+    set('leases', 'shop/leader', { spec: { holderIdentity: live, renewTime: 'now' } });
+    if (restarts) set('pods', 'shop/web', null);
+    await runRollback();
+    expect((await get<Lease>('leases/shop/leader')).spec).toEqual(expected);
+  });
+
+  test('leave the history after twenty rollbacks', async () => {
+    const compact = jest.spyOn(storage, 'compact');
+    const revision = await storage.currentRevision();
+    for (let count = 0; count < 21; count++) {
+      await runRollback();
+      set('secrets', 'shop/new');
+    }
+    expect(compact.mock.calls).toEqual([[revision]]);
+  });
+});
+
+describe('a pod', () => {
+  test('whose volume has changed is gone before the volume is restored, and starts afterwards', async () => {
+    changedVolumes = [volumePath];
+    await runRollback();
+    expect(calls).toEqual([
+      'stop controllers',
+      'kill web',
+      'put pods/shop/web',
+      'delete pods/shop/web',
+      'wait for web',
+      `restore ${volumePath}`,
+      'put pods/shop/web',
+      'resume',
+    ]);
+  });
+
+  test.each<[string, JsonObject]>([
+    ['is terminating', { metadata: { deletionTimestamp } }],
+    ['was replaced', { metadata: { uid: 'other' } }],
+    ['has another spec', { spec: { ...podSpec, activeDeadlineSeconds: 5 } }],
+    ['has failed', { status: { ...running, phase: 'Failed' } }],
+    ['is no longer ready', { status: { ...running, conditions: [] } }],
+    ['has restarted', { status: { ...running, containerStatuses: [{ ...container, restartCount: 2 }] } }],
+  ])('that %s starts again', async (_, fields) => {
+    setWeb(fields);
+    expect(await runRollback()).toBe('waiting for pod shop/web (ContainerCreating)');
+    const { metadata, spec, status } = await get<Pod>('pods/shop/web');
+    expect(metadata.uid).toBe('web');
+    expect(metadata.deletionTimestamp).toBeUndefined();
+    expect(spec).toEqual(podSpec);
+    expect(status).toMatchObject({ phase: 'Pending', conditions: [], containerStatuses: [container] });
+  });
+
+  test('is killed if it runs without an object, and starts again if it has no sandbox', async () => {
+    jest.spyOn(node, 'inspect').mockResolvedValueOnce({ node: 'node', runningPods: ['deleted'], changedVolumes });
+    await runRollback();
+    expect(calls).toContain('kill web deleted');
+  });
+
+  test('that keeps running gets its labels back, and its endpoints have its present address', async () => {
+    setSlice('10.0.0.1');
+    set('services/endpoints', 'shop/web', { subsets: [{ addresses: [{ ip: '10.0.0.1', targetRef: webReference }] }] });
+    await checkpoint();
+    setWeb({ metadata: { labels: { test: 'yes' } }, status: { ...running, podIPs: [{ ip: '10.0.0.2' }] } });
+    expect(await runRollback()).toBe('done');
+    expect((await get<Pod>('pods/shop/web')).metadata.labels).toBeUndefined();
+    expect((await get<EndpointSlice>('endpointslices/shop/web')).endpoints?.[0]?.addresses).toEqual(['10.0.0.2']);
+    expect((await get<Endpoints>('services/endpoints/shop/web')).subsets?.[0]?.addresses?.[0]?.ip).toBe('10.0.0.2');
+  });
+
+  test('that had completed does not run again, and one that was terminating stays away', async () => {
+    setWeb({ status: { phase: 'Succeeded' } });
+    set('pods', 'shop/old', { metadata: { deletionTimestamp }, spec: podSpec });
+    await checkpoint();
+    set('pods', 'shop/web', null);
+    expect(await runRollback()).toBe('done');
+    expect((await get<Pod>('pods/shop/web')).status).toEqual({ phase: 'Succeeded' });
+    expect(await get('pods/shop/old')).toBeUndefined();
+  });
+
+  test('that is pending cannot take the place of one that starts again', async () => {
+    set('pods', 'shop/pending', { spec: {}, status: { phase: 'Pending' } });
+    await checkpoint();
+    changedVolumes = [volumePath];
+    await runRollback();
+    expect(writes()).toContain('delete pods/shop/pending');
+    expect(writes().slice(-2)).toEqual(['put pods/shop/web', 'put pods/shop/pending']);
+  });
+});
+
+describe('a rollback waits', () => {
+  test('for a pod, its Service, its Deployment, its port and kube-proxy', async () => {
+    const metadata = { labels: { app: 'web' } };
+    const setDeployment = (readyReplicas: number) =>
+      set('deployments', 'shop/web', { kind: 'Deployment', spec: { replicas: 1 }, status: { readyReplicas } });
+    setWeb({ metadata });
+    setSlice('10.0.0.1');
+    setDeployment(1);
+    set('services/specs', 'shop/web', { spec: { selector: metadata.labels } });
+    await checkpoint();
+    set('pods', 'shop/web', null);
+    const findDelays = jest.spyOn(node, 'findDelays').mockResolvedValue({ silentPods: ['web'], isBehind: true });
+    const advance = startRollback();
+    expect(await advance()).toBe('waiting for pod shop/web (ContainerCreating)');
+    setWeb({ metadata });
+    setDeployment(0);
+    expect(await advance()).toBe('waiting for service shop/web');
+    setSlice('10.0.0.1');
+    expect(await advance()).toBe('waiting for deployment shop/web');
+    setDeployment(1);
+    expect(await advance()).toBe('waiting for pod shop/web (not listening on the port of its Service)');
+    expect(findDelays.mock.lastCall?.[0].servedPorts).toEqual({ web: [80] });
+    findDelays.mockResolvedValue({ silentPods: [], isBehind: true });
+    expect(await advance()).toBe('waiting for kube-proxy and the kubelet');
+    findDelays.mockRestore();
+    expect(await advance()).toBe('done');
+  });
+
+  test('for the files of mounted ConfigMaps and Secrets', async () => {
+    set('configmaps', 'shop/config', { data: { color: 'red' } });
+    set('secrets', 'shop/token', { data: { key: 'a2V5' } });
+    await runRollback();
+    expect(expectations.refreshedVolumes).toEqual([
+      '/var/lib/kubelet/pods/web/volumes/kubernetes.io~configmap/config',
+      '/var/lib/kubelet/pods/web/volumes/kubernetes.io~projected/token',
+    ]);
+  });
+
+  test('until a restored CRD is served', async () => {
+    const definitions = 'apiextensions.k8s.io/customresourcedefinitions';
+    const spec = { group: 'example.com', names: { plural: 'widgets' }, versions: [{ name: 'v1', served: true }] };
+    set(definitions, 'widgets', { spec, status: { conditions: [{ type: 'Established', status: 'True' }] } });
+    await checkpoint();
+    set(definitions, 'widgets', null);
+    const advance = startRollback();
+    expect(await advance()).toBe('waiting for CRD widgets');
+    discovered = ['widgets'];
+    expect(await advance()).toBe('done');
+  });
+
+  test('for two minutes, and then names what is missing', async () => {
+    set('pods', 'shop/web', null);
+    const advance = startRollback();
+    expect(await advance(119_000)).toContain('waiting');
+    expect(await advance(2_000)).toContain('did not become ready again: pod shop/web');
+  });
+});
+
+describe('a rollback changes nothing', () => {
+  const setApiServer = (image: string) =>
+    set('pods', 'kube-system/kube-apiserver-node', {
+      metadata: { annotations: { 'kubernetes.io/config.mirror': '1' } },
+      spec: { containers: [{ image }] },
+    });
+  const silent = { spec: {}, status: { conditions: [{ type: 'Ready', status: 'Unknown' }] } };
+
+  beforeEach(async () => {
+    setApiServer('first');
+    await checkpoint();
+    set('secrets', 'shop/new');
+  });
+
+  test.each<[string, () => unknown]>([
+    ['has been deleted or has joined again', () => set('minions', 'node', null)],
+    ['the kubelet of node does not respond', () => set('minions', 'node', silent)],
+    ['the control plane has been upgraded', () => setApiServer('second')],
+    ['encryption configuration has changed', () => Object.assign(store, { fingerprint: 'other' })],
+    ['kube-controller-manager is not running', () => jest.spyOn(node, 'stopControllers').mockResolvedValue(false)],
+    ['a copy is missing', () => jest.spyOn(node, 'inspect').mockRejectedValue(new Error('a copy is missing'))],
+  ])('and says "%s"', async (reason, change) => {
+    change();
+    expect(await runRollback()).toContain(reason);
+    expect(writes()).toEqual([]);
+  });
+
+  test('if the cluster has other nodes', async () => {
+    expect(await startRollback('other')()).toContain('has the nodes node, and the cluster now has other');
+    expect(calls).toEqual([]);
+  });
+});

@@ -1,0 +1,99 @@
+import { sleep, type Clock } from '../../base/clock.ts';
+import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
+import { cannotRollBack, type CheckpointSummary, type ClusterAgents } from './contracts.ts';
+import { onAllNodes } from './on-all-nodes.ts';
+
+/** An operator that keeps writing, such as a heartbeat in a status, must not keep a rollback from ending. */
+const passesMax = 4;
+/** The time for requests that were under way, and for operators, to write after a pass. */
+const settleMs = 40;
+const pollMsMin = 15;
+const pollMsMax = 250;
+/** How long to wait for workloads without any progress. */
+const readyMs = 120_000;
+/** kube-proxy can be configured not to report its progress, and a changed ConfigMap need not change a pod's files. */
+const behindMs = 5_000;
+
+export interface RollbackOptions {
+  readonly clock: Clock;
+  readonly progress: (detail: string) => void;
+}
+
+/** Removes all differences from the checkpoint that it finds. Returns false if there were none but Events. */
+async function runPass(agents: ClusterAgents, checkpoint: CheckpointSummary, clock: Clock): Promise<boolean> {
+  const { objects } = agents;
+  const volumes = await objects.listVolumes();
+  const inspections = await onAllNodes(agents, (node) => node.inspect(checkpoint, volumes));
+  const { hasChanges, podsToKill } = await objects.plan(inspections);
+  // The kubelet would run preStop hooks and wait for grace periods, so the processes end before it learns anything.
+  await onAllNodes(agents, (node) => node.killPods(podsToKill));
+  await objects.applyPlan();
+  const hasChangedVolumes = inspections.some(({ changedVolumes }) => changedVolumes.length > 0);
+  if (!hasChanges && !hasChangedVolumes && podsToKill.length === 0) return false;
+
+  const restored = onAllNodes(agents, async (node, name) => {
+    await node.waitForRemoval(podsToKill);
+    const changedVolumes = inspections.find((inspection) => inspection.node === name)?.changedVolumes ?? [];
+    if (checkpoint.volumesId !== undefined) await node.restoreVolumes(checkpoint.volumesId, changedVolumes);
+  });
+  await Promise.all([restored, sleep(clock, settleMs)]);
+  return true;
+}
+
+async function restoreState(agents: ClusterAgents, checkpoint: CheckpointSummary, clock: Clock): Promise<void> {
+  try {
+    const stopped = await onAllNodes(agents, (node) => node.stopControllers());
+    if (!stopped.includes(true)) {
+      throw cannotRollBack('kube-controller-manager is not running', 'run "coxswain start", and roll back again');
+    }
+    for (let pass = 1; pass <= passesMax; pass++) {
+      if (!(await runPass(agents, checkpoint, clock))) break;
+    }
+    await agents.objects.startPods();
+  } finally {
+    await onAllNodes(agents, (node) => node.resume());
+  }
+}
+
+interface Pending {
+  /** The rollback fails if these never become ready. */
+  readonly workloads: readonly string[];
+  readonly areNodesBehind: boolean;
+}
+
+async function findPending(agents: ClusterAgents): Promise<Pending> {
+  const workloads = await agents.objects.listNotReady();
+  if (workloads.length > 0) return { workloads, areNodesBehind: true };
+  const expected = await agents.objects.nodeExpectations();
+  const delays = await onAllNodes(agents, (node) => node.findDelays(expected));
+  const silentPods = await agents.objects.describePods(delays.flatMap((delay) => delay.silentPods));
+  return {
+    workloads: silentPods.map((pod) => `${pod} (not listening on the port of its Service)`),
+    areNodesBehind: delays.some(({ isBehind }) => isBehind),
+  };
+}
+
+async function waitUntilReady(agents: ClusterAgents, { clock, progress }: RollbackOptions): Promise<void> {
+  let fewestPending = Infinity;
+  let progressAtMs = clock.monotonicMs();
+  for (;;) {
+    const { workloads, areNodesBehind } = await findPending(agents);
+    if (workloads.length < fewestPending) {
+      fewestPending = workloads.length;
+      progressAtMs = clock.monotonicMs();
+    }
+    const waitedMs = clock.monotonicMs() - progressAtMs;
+    if (workloads.length === 0 && (!areNodesBehind || waitedMs > behindMs)) return;
+    if (waitedMs > readyMs) throw new WorkloadsNotReadyError(workloads);
+    progress(`waiting for ${workloads[0] ?? 'kube-proxy and the kubelet'}`);
+    await sleep(clock, Math.min(pollMsMin + waitedMs / 20, pollMsMax));
+  }
+}
+
+/** Returns a running cluster to a checkpoint. It keeps no record of its own progress, so it can always be repeated. */
+export async function rollBack(agents: ClusterAgents, name: string, options: RollbackOptions): Promise<void> {
+  const checkpoint = await agents.objects.select(name, [...agents.nodes.keys()].sort());
+  options.progress('restoring objects and volumes');
+  await restoreState(agents, checkpoint, options.clock);
+  await waitUntilReady(agents, options);
+}
