@@ -1,19 +1,18 @@
 /** Redis and PostgreSQL, from the host's Debian packages, keep what they have only in memory when their nodes stop. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { removeTree } from '../../pkg/base/files/file-tree.ts';
 import { mustRun, runCommand } from '../../pkg/cluster/host/run-command.ts';
+import { databasePod, postgres, postgresScript, postgresVersion } from '../support/host-databases.ts';
 import { repository } from '../support/temporary-cluster.ts';
 import { eventually } from './cluster/cluster.ts';
 
 jest.setTimeout(900_000);
 
 const cli = path.join(repository, 'dist/coxswain/start.cjs');
-const postgresVersion = existsSync('/usr/lib/postgresql') ? readdirSync('/usr/lib/postgresql').at(-1) : undefined;
-const postgres = `/usr/lib/postgresql/${postgresVersion}/bin`;
 
 let home: string;
 const environment = () => ({ XDG_STATE_HOME: home, KUBECONFIG: path.join(home, 'config') });
@@ -27,27 +26,6 @@ const sql = (query: string): Promise<string> =>
   kubectl(['exec', 'postgres', '--', `${postgres}/psql`, '-h', '127.0.0.1', '-Atc', query, 'postgres']);
 const allReady = (): Promise<string> => kubectl(['wait', '--for=condition=Ready', 'pods', '--all', '--timeout=300s']);
 const hostLog = (): string[] => readFileSync(path.join(home, 'shared/log'), 'utf8').trim().split('\n');
-
-/** A pod with a PersistentVolumeClaim at /data, and the host's executables and libraries. */
-function database(name: string, script: string, port: number): readonly object[] {
-  const shares = { '/host/bin': 'bin', '/lib': 'lib', '/lib64': 'lib64', '/usr/lib': 'lib', '/usr/share': 'share' };
-  const mounts = Object.entries(shares).map(([mountPath, subPath]) => ({ name: 'host', mountPath, subPath }));
-  const container = {
-    ...{ name, image: 'busybox', command: ['sh', '-c', script] },
-    readinessProbe: { tcpSocket: { port }, periodSeconds: 1 },
-    volumeMounts: [{ name: 'data', mountPath: '/data' }, ...mounts],
-  };
-  const volumes = [
-    { name: 'data', persistentVolumeClaim: { claimName: name } },
-    { name: 'host', hostPath: { path: '/host-usr' } },
-  ];
-  const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '100Mi' } } };
-  const securityContext = { runAsUser: 65534, fsGroup: 65534, fsGroupChangePolicy: 'OnRootMismatch' };
-  return [
-    { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name }, spec: claim },
-    { apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec: { securityContext, containers: [container], volumes } },
-  ];
-}
 
 /** A pod that writes the steps of its shutdown to the host. Its preStop hook needs the cluster's DNS. */
 function recorder(): object {
@@ -87,10 +65,9 @@ describe.each([
       () => kubectl(['get', 'sa', '-o', 'name']),
       (names) => names !== '',
     );
-    const initialize = `[ -e /data/db ] || ${postgres}/initdb -D /data/db --no-sync --locale=C; chmod 700 /data/db`;
     await apply(
-      ...database('redis', 'exec /host/bin/redis-server --dir /data', 6379),
-      ...database('postgres', `${initialize}; exec ${postgres}/postgres -D /data/db -h '*' -k /data`, 5432),
+      ...databasePod('redis', 'exec /host/bin/redis-server --dir /data', { tcpSocket: { port: 6379 } }),
+      ...databasePod('postgres', postgresScript, { tcpSocket: { port: 5432 } }),
       recorder(),
     );
     await allReady();

@@ -1,5 +1,7 @@
 import { CoreV1Api, KubeConfig } from '@kubernetes/client-node';
 import { CoxswainContainer, type StartedCoxswainContainer } from '../../../pkg/cluster/testcontainers/library.ts';
+import { connectToKubeconfig } from '../../robustness/rollback/tested-cluster.ts';
+import { prepareForTests, timeCleanUp } from './rollbacks.ts';
 
 const podCount = 10;
 
@@ -28,9 +30,19 @@ async function runPods(cluster: StartedCoxswainContainer): Promise<void> {
   }
 }
 
+async function restoreTimes(cluster: StartedCoxswainContainer): Promise<readonly number[]> {
+  const client = connectToKubeconfig(cluster.kubeConfig);
+  await prepareForTests(client);
+  const prepared = await cluster.snapshot();
+  const times = [];
+  for (let round = 0; round < 5; round++) times.push(await timeCleanUp(client, () => cluster.restore(prepared)));
+  client.close();
+  return times;
+}
+
 /** Starts clusters in containers one after another, and returns the milliseconds for each step. */
 export async function containerTimes(clusters: number): Promise<ReadonlyMap<string, readonly number[]>> {
-  const rows = { start: [] as number[], reset: [] as number[] };
+  const rows = { start: [] as number[], reset: [] as number[], restore: [] as number[] };
   for (let run = 0; run < clusters; run++) {
     const beganMs = performance.now();
     const cluster = await new CoxswainContainer().start();
@@ -38,6 +50,7 @@ export async function containerTimes(clusters: number): Promise<ReadonlyMap<stri
     try {
       await runPods(cluster);
       rows.reset.push(await timed(() => cluster.reset()));
+      rows.restore.push(...(await restoreTimes(cluster)));
     } finally {
       await cluster.stop();
     }
@@ -45,5 +58,6 @@ export async function containerTimes(clusters: number): Promise<ReadonlyMap<stri
   return new Map([
     ['container: start, with node and DNS', rows.start],
     [`container: reset with ${podCount} running pods`, rows.reset],
+    ['container: restore after a test', rows.restore],
   ]);
 }

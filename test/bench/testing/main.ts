@@ -2,6 +2,10 @@
  * Measures how long a test waits for its cluster: in process, in parallel workers, and in a container if Docker is
  * available. Prints the median, minimum and maximum. BENCH_RUNS (20), BENCH_PARALLEL (200) and BENCH_CLUSTERS (5) set
  * the counts. BENCH_BESIDE=DIST alternates with the library of another build.
+ *
+ * As root, it also measures rollbacks on the clusters of BENCH_ROLLBACK ("--quick --workers=2", one flag for each). It
+ * compares them with the reset of CHECKOUT (this one), and runs a series of BENCH_SERIES (500). BASELINE=upstream adds
+ * the deletion of a namespace on upstream's components.
  */
 import { execFile } from 'node:child_process';
 import path from 'node:path';
@@ -9,6 +13,7 @@ import { promisify } from 'node:util';
 import { median } from '../../support/median.ts';
 import { packageSize } from './package-size.ts';
 import { runInParallel } from './parallel.ts';
+import { compareWithReset, measureSeries, measureUpstreamDeletion } from './rollbacks.ts';
 
 const numberOf = (name: string, fallback: number): number => Number(process.env[name] ?? fallback);
 const runs = numberOf('BENCH_RUNS', 20);
@@ -65,6 +70,16 @@ async function inContainers(): Promise<void> {
   for (const [title, values] of await containerTimes(clusters)) write(`${title.padEnd(58)} ${spread(values)}`);
 }
 
+async function rollbacks(): Promise<void> {
+  const { BASELINE, BENCH_ROLLBACK = '--quick --workers=2', CHECKOUT = '.' } = process.env;
+  const series = numberOf('BENCH_SERIES', 500);
+  for (const flag of BENCH_ROLLBACK.match(/\S+/g) ?? []) {
+    await compareWithReset([flag], CHECKOUT);
+    if (series > 0) await measureSeries([flag], series);
+  }
+  if (BASELINE === 'upstream') await measureUpstreamDeletion();
+}
+
 async function main(): Promise<void> {
   write(await packageSize());
   if (runs > 0) await inProcess();
@@ -76,6 +91,8 @@ async function main(): Promise<void> {
       write(`skipped: clusters in containers: ${String(err)}`);
     });
   else write('skipped: clusters in containers (BENCH_CLUSTERS=0)');
+  if (process.getuid?.() === 0) await rollbacks();
+  else write('skipped: rollbacks, whose measurements need root');
 }
 
 void main();

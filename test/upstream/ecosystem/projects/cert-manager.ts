@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
+import { creation, deletion, mergePatch } from '../../../robustness/rollback/disturbances.ts';
+import { IsolationCheck } from '../../../robustness/rollback/isolation.ts';
+import { connectToKubeconfig } from '../../../robustness/rollback/tested-cluster.ts';
 import { type Cluster, eventually, step } from '../cluster.ts';
 import { defineProject } from '../project.ts';
 
@@ -68,6 +71,34 @@ export async function installCertManager(cluster: Cluster, chart: string): Promi
   await cluster.helm('install', 'cert-manager', chart, ...flags);
 }
 
+const rootCertificate = '/apis/cert-manager.io/v1/namespaces/default/certificates/root';
+
+const certificateTests = {
+  'request a certificate': creation(`
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata: {namespace: default, name: test}
+spec: {commonName: test, secretName: test, privateKey: {algorithm: ECDSA}, issuerRef: {name: ca}}`),
+  'have the CA issued again': mergePatch(rootCertificate, { spec: { commonName: 'other' } }),
+  "delete the CA's Secret": deletion('/api/v1/namespaces/default/secrets/root'),
+  "delete the CA's Certificate": deletion(rootCertificate),
+  "delete the operator's pods": deletion('/api/v1/namespaces/cert-manager/pods'),
+};
+
+async function checkRollbacks(cluster: Cluster): Promise<void> {
+  const client = connectToKubeconfig(await cluster.coxswain('kubeconfig'));
+  const coxswain = (...args: string[]) => cluster.coxswain(...args);
+  const check = new IsolationCheck({ client, coxswain }, { disturbances: certificateTests });
+  try {
+    await check.prepare();
+    for (let seed = 0; seed < 12; seed++) await check.runTest(seed);
+    await certificateTests['request a certificate']({ client, coxswain });
+    await cluster.waitFor('default', 'condition=Ready', 'certificate/test');
+  } finally {
+    client.close();
+  }
+}
+
 export const certManager = defineProject({
   name: 'cert-manager',
   version,
@@ -106,5 +137,8 @@ export const certManager = defineProject({
       const names = await cluster.kubectl('get', 'certificates,certificaterequests', '--output=name');
       return !names.includes('/shop');
     });
+
+    step('roll back after each of some random tests, and issue another certificate');
+    await checkRollbacks(cluster);
   },
 });
