@@ -118,7 +118,7 @@ async function run(options: Options, signal: AbortSignal): Promise<void> {
   const currentRulesVersion = (): string => {
     if (!proxies.every(({ isUpToDate }) => isUpToDate)) return '';
     const objects = [...serviceInformer.list(), ...sliceInformer.list()];
-    return rulesVersion(objects.map(({ metadata }) => metadata.resourceVersion));
+    return rulesVersion(objects.flatMap(({ metadata }) => metadata.resourceVersion ?? []));
   };
   const textPages: TextPages = new Map([
     ['/proxyMode', (): string => settings.mode || 'iptables'],

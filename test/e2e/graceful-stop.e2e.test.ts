@@ -1,7 +1,7 @@
 /** Redis and PostgreSQL, from the host's Debian packages, keep what they have only in memory when their nodes stop. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { removeTree } from '../../pkg/base/files/file-tree.ts';

@@ -70,7 +70,11 @@ describe.each([
   test('shows a watch a deletion and a creation for an object that a test has replaced', async () => {
     const { client } = cluster;
     await client.delete(configMaps, { namespace: 'shop', name: 'web' });
-    const { metadata } = await client.create(configMaps, { metadata: { namespace: 'shop', name: 'web' } });
+    const { metadata } = await client.create(configMaps, {
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata: { namespace: 'shop', name: 'web' },
+    });
     await coxswain('rollback');
     const query = { namespace: 'shop', resourceVersion: metadata.resourceVersion, timeoutSeconds: 2 };
     const types = [];
@@ -83,7 +87,12 @@ describe.each([
   test('runs its controllers after a rollback was killed, and can repeat it', async () => {
     const { client } = cluster;
     await inWebPod('echo test > index.html')(cluster);
-    const { metadata } = await client.create(namespaces, { metadata: { name: 'marker' } });
+    const { metadata } = await client.create(namespaces, {
+      apiVersion: 'v1',
+      kind: 'Namespace',
+      metadata: { name: 'marker' },
+      spec: {},
+    });
     const rollback = spawn(process.execPath, [cli, 'rollback'], { env: { ...process.env, ...environment() } });
     const exited = once(rollback, 'exit');
     const query = { resourceVersion: metadata.resourceVersion };
