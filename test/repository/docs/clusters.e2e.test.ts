@@ -51,7 +51,18 @@ async function expectSettings(name: string): Promise<void> {
   const nodePort = await run(`${kubectl} create service nodeport probe --tcp=80 -o jsonpath='{..nodePort}'`);
   expect(nodePort).toMatch(/^310\d\d$/);
   expect(await run(`${kubectl} get nodes -o jsonpath='{..capacity.pods}'`)).toBe('50 50');
-  expect(await run(`${kubectl} api-resources --api-group=resource.k8s.io`)).toContain('devicetaintrules');
+  const autoscaler = JSON.stringify({
+    apiVersion: 'autoscaling/v2',
+    kind: 'HorizontalPodAutoscaler',
+    metadata: { name: 'web' },
+    spec: {
+      scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web' },
+      minReplicas: 0,
+      maxReplicas: 1,
+    },
+  });
+  const rejection = await run(`echo '${autoscaler}' | ${kubectl} create -f - 2>&1 || true`);
+  expect(rejection).toContain('must be greater than or equal to 1');
 }
 
 test.each([
