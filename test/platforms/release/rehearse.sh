@@ -1,8 +1,8 @@
 #!/bin/bash
 # Usage: rehearse.sh [VERSION]
 #
-# Follows "Release" and "Publish" of docs/CONTRIBUTING.md in a temporary clone of HEAD, by default for the next patch
-# version. It then installs the packages by name, and creates a cluster from the node archive and one from the image.
+# Follows docs/development/releasing.md in a temporary clone of HEAD, by default for the next patch version. It then
+# installs the packages by name, and creates a cluster from the node archive and one from the image.
 # Publishing happens in a sandbox without a network, whose registries are on its loopback interface. Requires root.
 #
 # FAST=1 compresses the node archive less. CREATE_FLAGS replaces --quick. KEEP=1 keeps the files after a failure.

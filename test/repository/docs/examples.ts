@@ -33,7 +33,7 @@ export const examples: Readonly<Record<string, string | Readonly<Record<string, 
   },
   'docs/checkpoints.md': { 'coxswain checkpoint': smoke },
   'docs/installation.md': { 'npm install --global': 'test/platforms/hosts/first-cluster.ts' },
-  'docs/CONTRIBUTING.md': { 'publish-npm.ts': 'test/platforms/release/rehearse.sh' },
+  'docs/development/releasing.md': { 'publish-npm.ts': 'test/platforms/release/rehearse.sh' },
   'docs/docker.md': {
     'npm run build': { reason: 'needs macOS or Windows; the workflow installs Coxswain there' },
     'docker run': recipes,
