@@ -35,7 +35,9 @@ export interface VolumeDirectory {
 
 export interface NodeInspection {
   readonly node: string;
-  /** The UIDs of the pods that have a running sandbox, without static pods. */
+  /** The UIDs of the pods that the kubelet has begun to start and has not removed yet, without static pods. */
+  readonly presentPods: readonly string[];
+  /** Those of them that have a running container. */
   readonly runningPods: readonly string[];
   /** The directories that differ from the checkpoint, including new and missing ones. */
   readonly changedVolumes: readonly string[];

@@ -67,7 +67,8 @@ function recordingNode(): NodeCalls {
     removeCopiesExcept: async (ids) => note(`keep ${ids.length} copies`),
     async inspect() {
       const pods = objectsIn<Pod>(await store.read(), 'pods/shop/');
-      return { node: 'node', runningPods: pods.map(({ metadata }) => String(metadata.uid)), changedVolumes };
+      const uids = pods.map(({ metadata }) => String(metadata.uid));
+      return { node: 'node', presentPods: uids, runningPods: uids, changedVolumes };
     },
     killPods: async (uids) => note('kill', uids),
     waitForRemoval: async (uids) => note('wait for', uids),
@@ -286,8 +287,9 @@ describe('a pod', () => {
     expect(status).toMatchObject({ phase: 'Pending', conditions: [], containerStatuses: [container] });
   });
 
-  test('is killed if it runs without an object, and starts again if it has no sandbox', async () => {
-    jest.spyOn(node, 'inspect').mockResolvedValueOnce({ node: 'node', runningPods: ['deleted'], changedVolumes });
+  test('is killed if it is starting without an object, and starts again if it has no containers', async () => {
+    const inspection = { node: 'node', presentPods: ['deleted'], runningPods: [], changedVolumes };
+    jest.spyOn(node, 'inspect').mockResolvedValueOnce(inspection);
     await runRollback();
     expect(calls).toContain('kill web deleted');
   });

@@ -28,12 +28,13 @@ export async function runCheckpointAgent(nodeName: string, criSocket = defaultCr
   const etcd = new EtcdConnection(deps);
   const copies = new VolumeCopies(checkpointPaths.volumes);
   const checkpoints = new CheckpointFiles(checkpointPaths.objects);
+  const stuckPods = new Set<string>();
   const sessions = new KeyedMutex();
   const idle = new AbortController();
   let idleTimer = clock.after(idleMs, () => idle.abort());
   let client: ApiClient | undefined;
   const server = agentServer(agentSocket, {
-    node: () => new NodeSession({ nodeName, cri, copies, stopControllers: stopControllerManager }),
+    node: () => new NodeSession({ nodeName, cri, copies, stuckPods, stopControllers: stopControllerManager }),
     objects: async () => {
       const store = await etcd.openStore();
       client ??= connectClient(loadKubeconfig(kubeadmPaths.adminConf), deps);

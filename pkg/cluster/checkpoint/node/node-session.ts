@@ -1,6 +1,5 @@
 import type { CriClient } from '../../../cri/client/cri-client.ts';
-import type { Sandbox } from '../../../cri/client/messages.ts';
-import { configSourceAnnotation } from '../../../kubelet/contracts/labels.ts';
+import { configSourceAnnotation, podUidLabel } from '../../../kubelet/contracts/labels.ts';
 import { kubeletRoot } from '../../../snapshot/node/volume-paths.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { poll } from '../../host/poll.ts';
@@ -27,12 +26,19 @@ import { listLocalVolumes } from './volume-roots.ts';
 
 const pollMs = 15;
 /** How long to wait for the kubelet to remove one more pod. It never can if the rollback has removed a CSI driver. */
-const removalMs = 10_000;
+const removalMs = 30_000;
+
+/** The API server assigns UUIDs. A static pod has a hash instead, unless its manifest sets a UID. */
+function isUuid(uid: string): boolean {
+  return uid.includes('-');
+}
 
 export interface NodeSessionDependencies {
   readonly nodeName: string;
-  readonly cri: Pick<CriClient, 'listPodSandboxes'>;
+  readonly cri: Pick<CriClient, 'listPodSandboxes' | 'listContainers'>;
   readonly copies: VolumeCopies;
+  /** The pods that the kubelet has failed to remove. Sessions share it, so that only one waits for them. */
+  readonly stuckPods: Set<string>;
   /** Resolves with a function that starts the controllers again, or with undefined if the node has none. */
   readonly stopControllers: () => Promise<(() => void) | undefined>;
 }
@@ -83,26 +89,42 @@ export class NodeSession implements NodeCalls {
     return this.#deps.copies.removeExcept(volumesIds);
   }
 
+  async #presentPods(): Promise<readonly string[]> {
+    const { cri, stuckPods } = this.#deps;
+    // A starting pod has a directory before the runtime lists its sandbox.
+    const uids = new Set(listDirectory(`${kubeletRoot}/pods`).filter(isUuid));
+    for (const { metadata, annotations } of await cri.listPodSandboxes()) {
+      if (annotations[configSourceAnnotation] === 'api') uids.add(metadata.uid);
+      else uids.delete(metadata.uid);
+    }
+    return [...uids].filter((uid) => !stuckPods.has(uid) || findPodProcesses([uid]).length > 0);
+  }
+
+  /** Returns the UIDs of their pods by the IDs of the running containers. */
+  async #runningContainers(): Promise<ReadonlyMap<string | undefined, string | undefined>> {
+    const containers = await this.#deps.cri.listContainers();
+    const running = containers.filter(({ state }) => state === 'CONTAINER_RUNNING');
+    return new Map(running.map(({ id, labels }) => [id, labels[podUidLabel]]));
+  }
+
   async inspect({ volumesId }: CheckpointSummary, volumes: readonly VolumeDirectory[]): Promise<NodeInspection> {
-    const { nodeName, cri, copies } = this.#deps;
-    const isRunningFromApi = ({ state, annotations }: Sandbox): boolean =>
-      state === 'SANDBOX_READY' && annotations[configSourceAnnotation] === 'api';
+    const { nodeName, copies } = this.#deps;
     const changedVolumes =
       volumesId === undefined ? [] : await copies.findChanged(volumesId, await this.#volumesOnNode(volumes));
-    const sandboxes = (await cri.listPodSandboxes()).filter(isRunningFromApi);
-    return { node: nodeName, runningPods: sandboxes.map(({ metadata }) => metadata.uid), changedVolumes };
+    const [presentPods, containers] = await Promise.all([this.#presentPods(), this.#runningContainers()]);
+    const withContainers = new Set(containers.values());
+    const runningPods = presentPods.filter((uid) => withContainers.has(uid));
+    return { node: nodeName, presentPods, runningPods, changedVolumes };
   }
 
+  /** It leaves sandboxes to the kubelet. Killing one, or a container that is being created, makes CRI calls fail. */
   async killPods(uids: readonly string[]): Promise<void> {
-    for (const { pid } of findPodProcesses(uids)) signalProcess(pid, 'SIGKILL');
-  }
-
-  /** Returns the pods that still have a sandbox or a directory. A starting pod gets the directory first. */
-  async #remainingPods(uids: readonly string[]): Promise<readonly string[]> {
-    const directories = listDirectory(`${kubeletRoot}/pods`);
-    const sandboxes = await this.#deps.cri.listPodSandboxes();
-    const present = new Set([...directories, ...sandboxes.map(({ metadata }) => metadata.uid)]);
-    return uids.filter((uid) => present.has(uid));
+    if (uids.length === 0) return;
+    const running = await this.#runningContainers();
+    const withContainers = new Set(running.values());
+    for (const { pid, containerId } of findPodProcesses(uids.filter((uid) => withContainers.has(uid)))) {
+      if (running.has(containerId)) signalProcess(pid, 'SIGKILL');
+    }
   }
 
   async waitForRemoval(uids: readonly string[]): Promise<void> {
@@ -110,12 +132,14 @@ export class NodeSession implements NodeCalls {
     const hasRemovedAnother = async (): Promise<boolean> => {
       const count = remaining.length;
       await this.killPods(remaining);
-      remaining = await this.#remainingPods(remaining);
+      const presentPods = await this.#presentPods();
+      remaining = remaining.filter((uid) => presentPods.includes(uid));
       return remaining.length < count;
     };
     while (remaining.length > 0) {
       if ((await poll(hasRemovedAnother, removalMs, pollMs)) === undefined) break;
     }
+    for (const uid of remaining) this.#deps.stuckPods.add(uid);
     if (findPodProcesses(remaining).length === 0) return;
     throw new ClusterError(
       'timeout',

@@ -9,19 +9,21 @@ import { allPids, isRunning, processState, readValue, signalProcess } from '../.
 export interface PodProcess {
   readonly pid: number;
   readonly podUid: string;
+  /** The ID of its container or sandbox. */
+  readonly containerId: string | undefined;
   /** The pod's cgroup, if the node has cgroups. */
   readonly cgroup?: string | undefined;
 }
 
-const podCgroupPattern = /\/kubepods\/(?:burstable\/|besteffort\/)?pod([\w-]+)/;
+const podCgroupPattern = /(\/kubepods\/(?:burstable\/|besteffort\/)?pod([\w-]+))\/(\w+)/;
 
 export function listPodProcesses(): readonly PodProcess[] {
   if (!nodeCapabilities().hasCgroups) {
-    return containerProcesses().flatMap(({ podUid, pids }) => pids.map((pid) => ({ pid, podUid })));
+    return containerProcesses().flatMap(({ id, podUid, pids }) => pids.map((pid) => ({ pid, podUid, containerId: id })));
   }
   return allPids().flatMap((pid) => {
-    const [cgroup, podUid] = podCgroupPattern.exec(readValue(`/proc/${pid}/cgroup`)) ?? [];
-    return podUid !== undefined && isRunning(pid) ? [{ pid, podUid, cgroup }] : [];
+    const [, cgroup, podUid, containerId] = podCgroupPattern.exec(readValue(`/proc/${pid}/cgroup`)) ?? [];
+    return podUid !== undefined && isRunning(pid) ? [{ pid, podUid, containerId, cgroup }] : [];
   });
 }
 

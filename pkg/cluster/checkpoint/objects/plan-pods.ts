@@ -20,7 +20,7 @@ export type PodsByUid = ReadonlyMap<string, Persisted<Pod>>;
 export interface PlanInput {
   readonly saved: StoreEntries;
   readonly live: StoreEntries;
-  /** They must be older than `live`, so that a running pod without an object is known to have been deleted. */
+  /** They must be older than `live`, so that a pod without an object is known to have been deleted. */
   readonly inspections: readonly NodeInspection[];
   /** Later, a pod can be unready only because the rollback has killed a pod that it depends on. */
   readonly isFirstPass: boolean;
@@ -45,15 +45,16 @@ function countRestarts({ status }: Pod): number {
   return statuses.reduce((sum, { restartCount }) => sum + restartCount, 0);
 }
 
-function hasLostSandbox(pod: Persisted<Pod>, inspections: readonly NodeInspection[]): boolean {
+/** An interrupted rollback may have killed them just now. */
+function hasLostContainers(pod: Persisted<Pod>, inspections: readonly NodeInspection[]): boolean {
   const inspection = inspections.find(({ node }) => node === pod.spec.nodeName);
-  return pod.status?.phase === 'Running' && inspection?.runningPods.includes(pod.metadata.uid) === false;
+  return isPodReady(pod) && inspection?.runningPods.includes(pod.metadata.uid) === false;
 }
 
 function canSurvive(saved: Pod, live: Persisted<Pod>, { inspections, isFirstPass }: PlanInput): boolean {
   if (isPodTerminating(live) !== isPodTerminating(saved) || !sameTyped(saved.spec, live.spec)) return false;
   if (isPodTerminal(saved) || isPodTerminating(saved)) return true;
-  if (isPodTerminal(live) || hasLostSandbox(live, inspections)) return false;
+  if (isPodTerminal(live) || hasLostContainers(live, inspections)) return false;
   if (!isFirstPass) return true;
   if (isPodReady(saved) && !isPodReady(live)) return false;
   // A restarted container may have read the test's configuration. Other pods need the critical ones in order to stop.
@@ -110,7 +111,7 @@ export function planPods(input: PlanInput): PodPlan {
   const livePods = podsByUid(input.live);
   const survivors = findSurvivors(savedPods, livePods, input);
   const returning = [...savedPods].filter(([uid]) => !survivors.has(uid));
-  const present = new Set([...livePods.keys(), ...input.inspections.flatMap(({ runningPods }) => runningPods)]);
+  const present = new Set([...livePods.keys(), ...input.inspections.flatMap(({ presentPods }) => presentPods)]);
   return {
     survivors,
     returning: new Map(returning.map(([uid, pod]) => [uid, beforeStart(pod)])),

@@ -34,6 +34,7 @@ export class SnapshotStore {
   readonly #store: MemoryObjectStore;
   readonly #snapshots = new MemoryCheckpoints();
   readonly #turns = new KeyedMutex();
+  readonly #stuckPods = new Set<string>();
   #cri: CriClient | undefined;
   #count = 0;
   constructor(deps: SnapshotStoreDependencies) {
@@ -93,6 +94,7 @@ export class SnapshotStore {
       await controllers.stop();
       return () => controllers.start();
     };
-    return new NodeSession({ nodeName, cri: this.#cri, copies: new VolumeCopies(copiesDirectory), stopControllers });
+    const copies = new VolumeCopies(copiesDirectory);
+    return new NodeSession({ nodeName, cri: this.#cri, copies, stuckPods: this.#stuckPods, stopControllers });
   }
 }
