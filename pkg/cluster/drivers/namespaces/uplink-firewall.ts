@@ -1,4 +1,5 @@
 import { allRanges, rangesOverlap } from '../../config/address-ranges.ts';
+import { egressFilterRules, loopbackRanges } from '../../config/egress-rules.ts';
 import { hostAddressOf, networkOf } from '../../contracts/topology.ts';
 import { hostAddresses } from '../../host/host-networks.ts';
 import { checkResult, runCommand } from '../../host/run-command.ts';
@@ -11,9 +12,6 @@ import type { RegistryConfig } from '../../state/formats.ts';
 export const uplinkNetwork = { cidr: '169.254.53.0/24', gateway: '169.254.53.2', resolver: '169.254.53.3' } as const;
 /** The resolver of the nodes that release 2.0.0 or older booted. */
 const formerResolver = '10.0.2.3';
-const loopbackRanges = ['127.0.0.0/8', '0.0.0.0/8'];
-/** Cloud metadata services, which hand out the host's credentials. The first range also covers `uplinkNetwork`. */
-const metadataRanges = ['169.254.0.0/16', '100.100.100.200/32', '168.63.129.16/32'];
 
 export interface UplinkFirewall extends Pick<RegistryConfig, 'gateway' | 'engineHost'> {
   /** The pod and Service ranges. Packets for them never leave the cluster. */
@@ -38,9 +36,12 @@ export function firewallRules({ gateway, clusterRanges, loopbackPorts, engineHos
   const host = currentHostAddress(engine);
   const ipv4Ranges = clusterRanges.filter((cidr) => !cidr.includes(':'));
   const hostLoopback = [...loopbackRanges, ...(engine?.isLoopback && engine.address ? [`${engine.address}/32`] : [])];
-  const rejected = [networkOf(gateway), ...ipv4Ranges, ...hostLoopback, ...metadataRanges];
+  // The link-local range of the metadata services also covers `uplinkNetwork`.
+  const rejectedRanges = [networkOf(gateway), ...ipv4Ranges, ...hostLoopback];
   const toPort = (address: string, port: number): readonly string[] =>
     ['udp', 'tcp'].map((protocol) => `-d ${address}/32 -p ${protocol} --dport ${port}`);
+  // The host's own address may be inside one of the cluster's ranges.
+  const exceptions = [...toPort(uplinkNetwork.resolver, 53), `-m conntrack --ctorigdst ${alias}/32`];
   return [
     '*nat',
     ...loopbackPorts.flatMap((port) => toPort(alias, port)).map((match) => `-A PREROUTING ${match} -j RETURN`),
@@ -52,13 +53,7 @@ export function firewallRules({ gateway, clusterRanges, loopbackPorts, engineHos
     '-A POSTROUTING -o uplink0 -j MASQUERADE',
     'COMMIT',
     '*filter',
-    ':COXSWAIN-UPLINK - [0:0]',
-    '-A FORWARD -o uplink0 -j COXSWAIN-UPLINK',
-    '-A OUTPUT -o uplink0 -j COXSWAIN-UPLINK',
-    ...toPort(uplinkNetwork.resolver, 53).map((match) => `-A COXSWAIN-UPLINK ${match} -j RETURN`),
-    // The host's own address may be inside one of the cluster's ranges.
-    `-A COXSWAIN-UPLINK -m conntrack --ctorigdst ${alias}/32 -j RETURN`,
-    `-A COXSWAIN-UPLINK -d ${rejected.join(',')} -j REJECT`,
+    ...egressFilterRules({ device: 'uplink0', exceptions, rejectedRanges }),
     'COMMIT\n',
   ].join('\n');
 }

@@ -5,16 +5,16 @@ import { BlockList, connect, isIP, type LookupFunction, type Socket } from 'node
 import { connect as connectTls, type ConnectionOptions } from 'node:tls';
 import { CodedError } from '../../../base/errors.ts';
 import { openTunnel, proxyHeaders, TunnelError } from '../../../base/http/proxy-tunnel.ts';
+import { loopbackRanges, metadataRanges } from '../../config/egress-rules.ts';
 import { hostnameOf, isLoopback, portOf, proxyFor } from './host-proxy.ts';
 import type { Environment } from '../../host/host-user.ts';
 
 /** The host's loopback addresses, and the cloud metadata services that hand out the host's credentials. */
 const hostOnly = new BlockList();
-hostOnly.addSubnet('127.0.0.0', 8);
-hostOnly.addSubnet('0.0.0.0', 8);
-hostOnly.addSubnet('169.254.0.0', 16);
-hostOnly.addAddress('100.100.100.200');
-hostOnly.addAddress('168.63.129.16');
+for (const range of [...loopbackRanges, ...metadataRanges]) {
+  const slash = range.indexOf('/');
+  hostOnly.addSubnet(range.slice(0, slash), Number(range.slice(slash + 1)));
+}
 hostOnly.addSubnet('::', 127, 'ipv6');
 hostOnly.addSubnet('fe80::', 10, 'ipv6');
 hostOnly.addAddress('fd00:ec2::254', 'ipv6');
