@@ -44,11 +44,7 @@ export function nodeAddress(family: IpFamily = 'IPv4'): string {
 /** Writes the kubelet's configuration. The kubelet accepts client certificates that this CA has signed. */
 export async function configureNode(authorityPem: string, { services }: ClusterRanges): Promise<void> {
   const cluster = completeCluster({ networking: { serviceSubnet: services.join() } });
-  const settings = kubeletConfiguration(cluster, {
-    ...sharedDiskSettings,
-    rotateCertificates: false,
-    staticPodPath: '',
-  });
+  const settings = kubeletConfiguration(cluster, { ...sharedDiskSettings, rotateCertificates: false });
   const files = new NodeFiles();
   const own = instanceConfiguration(settings, { criSocket: defaultCriSocket }, files);
   await Promise.all([
