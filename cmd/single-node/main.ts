@@ -1,7 +1,9 @@
 import { createLogger } from '../../pkg/base/create-logger.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { parseOptions } from '../../pkg/base/options.ts';
-import { runWorker } from '../../pkg/cluster/quick/node/node-components.ts';
+import { containerBalancerPool } from '../../pkg/cluster/quick/container/container-balancers.ts';
+import { prepareContainer } from '../../pkg/cluster/quick/container/prepare-container.ts';
+import { nodeAddress, runWorker } from '../../pkg/cluster/quick/node/node-components.ts';
 import { runFirstNode } from '../../pkg/cluster/quick/node/run-node.ts';
 import { main as cloud } from '../cloud-controller-manager/main.ts';
 import { main as dns } from '../cluster-dns/main.ts';
@@ -25,16 +27,22 @@ export async function main(argv: readonly string[]): Promise<void> {
       ranges: rangesOfOptions(options),
       extraArgs,
     };
+    const isContainer = options.bool('in-container');
+    if (isContainer) await prepareContainer(nodeAddress(), node.ranges);
     const kubeconfig = options.optional('join');
     if (kubeconfig !== undefined) return runWorker(kubeconfig, node, mains, signal);
+    const defaultPool = isContainer ? containerBalancerPool(node.ranges) : undefined;
     const first = {
       ...node,
+      isContainer,
       apiPort: options.int('api-port'),
       controlAddress: options.optional('control-socket') ?? options.int('control-port'),
       stateFile: options.optional('state'),
       from: options.optional('from'),
       tlsSans: options.list('tls-san'),
-      balancerAddresses: options.optional('load-balancer-addresses'),
+      balancerAddresses: options.has('load-balancer-addresses')
+        ? options.optional('load-balancer-addresses')
+        : defaultPool,
       // Loaded on demand: it imports the option tables of three components.
       settings:
         extraArgs.length === 0

@@ -8,6 +8,7 @@ import {
   type ClusterRanges,
 } from '../../pkg/cluster/config/address-ranges.ts';
 import type { ComponentArg } from '../../pkg/cluster/config/component-settings.ts';
+import { defaultNodeName } from '../../pkg/cluster/config/quick-node.ts';
 
 export const apiPort = 6443;
 
@@ -21,7 +22,7 @@ export const singleNodeOptions: OptionTable = {
       type: 'string',
       description: `Kubernetes version: ${supportedVersionsText}. With --from or --state, defaults to the file's version.`,
     },
-    { name: 'node-name', type: 'string', default: 'node-1', description: 'Name of the node.' },
+    { name: 'node-name', type: 'string', default: defaultNodeName, description: 'Name of the node.' },
     { name: 'api-port', type: 'int', default: String(apiPort), description: 'Port of the API server.' },
     {
       name: 'control-port',
@@ -56,7 +57,7 @@ export const singleNodeOptions: OptionTable = {
       name: 'load-balancer-addresses',
       type: 'string',
       description:
-        "Unused addresses on the node's network for Services of type LoadBalancer, such as 192.168.1.200-192.168.1.250. By default, they get no address.",
+        "Unused addresses on the node's network for Services of type LoadBalancer, such as 192.168.1.200-192.168.1.250. By default, they get addresses only with --in-container. An empty value disables them.",
     },
     {
       name: 'pod-network-cidr',
@@ -78,6 +79,13 @@ export const singleNodeOptions: OptionTable = {
       default: '[]',
       description:
         'Extra flags of the components, as JSON: [{"component": "kubelet", "name": "max-pods", "value": "50"}].',
+    },
+    {
+      name: 'in-container',
+      type: 'bool',
+      default: 'false',
+      description:
+        "Set up the network, containerd and load balancers of a container. The node image's entry point sets it.",
     },
     { name: 'v', type: 'int', default: '0', description: 'Log verbosity; 4 or more logs every decision.' },
   ],

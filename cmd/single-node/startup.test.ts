@@ -62,7 +62,16 @@ replaceParts({
     createIdentity: { ca: { certPem: 'CA' }, issue: recordingPart('issue', { certPem: 'certificate', keyPem: 'key' }) },
   },
   'cluster/images/registry/layout-registry': { layoutRegistry: {} },
-  'cluster/images/image-index': { ImageIndex: { layout: 'layout', start: recordingPart('index the images') } },
+  'cluster/quick/node/local-images': {
+    LocalImages: {
+      places: { layout: 'layout' },
+      start: recordingPart('list the built-in images'),
+      openLayout: recordingPart('open the layout'),
+      collector: () => ({ name: 'build collector' }),
+    },
+  },
+  'cluster/quick/container/prepare-container': { prepareContainer: {} },
+  'cluster/forwarding/forward-services': { ServiceForwarder: {} },
   'cluster/quick/node/snapshot-store': {
     SnapshotStore: { agent: { name: 'checkpoint agent' }, takeInitial: asyncPart('take the initial snapshot') },
   },

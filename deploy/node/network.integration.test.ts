@@ -10,6 +10,8 @@ test('without br_netfilter, Service connections between the pods of a node are m
   expect(rules).toMatch(/--ctstate DNAT -j MARK[^]+-j MASQUERADE/);
 });
 
-test.each(['init-node.sh', 'docker/cluster-container.sh'])('%s filters the bridge for both IP families', (name) => {
+const callers = ['init-node.sh', '../../pkg/cluster/quick/container/container-network.ts'];
+
+test.each(callers)('%s filters the bridge for both IP families', (name) => {
   expect(read(name).match(/route_pods|filter_bridge \w+/g)).toEqual(['route_pods', 'filter_bridge ip6tables']);
 });

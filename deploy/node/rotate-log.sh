@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Rotates the log of a node's service. Sourced by supervise.sh and docker/cluster-container.sh.
+# Rotates the log of a node's service. Sourced by supervise.sh and for the containerd of the node image.
 
 # pkg/cluster/host/own-log.ts has the same limit for the processes on the host.
 log_bytes_max=$((10 * 1024 * 1024))

@@ -1,6 +1,9 @@
 import { balancerPool, isControlPlane, type NodeService } from '../contracts/topology.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 
+/** The name of a node that no driver has named. */
+export const defaultNodeName = 'node-1';
+
 /** The file on the node that persists objects and keys between starts. */
 const stateFile = '/var/lib/coxswain/state.tar';
 export const adminFile = '/etc/kubernetes/admin.conf';

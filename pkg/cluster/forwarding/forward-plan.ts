@@ -1,4 +1,5 @@
 import type { Service } from '../../generated/types/core-v1.ts';
+import type { EndpointSlice } from '../../generated/types/discovery-v1.ts';
 import type { IngressClass } from '../../generated/types/networking-v1.ts';
 import type { PortMapping } from '../config/port-mappings.ts';
 import type { ForwardedPort } from '../contracts/node.ts';
@@ -135,5 +136,34 @@ export function portsOfKindCluster(
     const { spec, status } = byName.get(name) ?? {};
     if (spec?.type === 'NodePort') return kind === 'NodePort';
     return status?.loadBalancer?.ingress?.some(({ ip, hostname }) => ip || hostname) === true;
+  });
+}
+
+/** Returns PORT/PROTOCOL for each port on which the node itself, or a pod with its network, serves a Service. */
+export function hostNetworkPorts(slices: readonly EndpointSlice[], nodes: readonly string[]): ReadonlySet<string> {
+  const onNode = slices.filter(({ endpoints }) => endpoints?.[0]?.addresses.some((address) => nodes.includes(address)));
+  return new Set(onNode.flatMap(({ ports }) => (ports ?? []).map(({ port, protocol }) => `${port}/${protocol}`)));
+}
+
+/**
+ * Returns the ports to open on all addresses of a node: those of the load balancers in `serving`. Node ports are open
+ * there already, and a pod that is starting may need one of `reservedPorts`. The target is the cluster IP, because the
+ * load balancer's address belongs to the node, and leads back to the same port until kube-proxy has a rule for it.
+ */
+export function portsOnNode(
+  ports: readonly PlannedPort[],
+  services: readonly Service[],
+  serving: readonly string[],
+  reservedPorts: ReadonlySet<string>,
+): readonly PlannedPort[] {
+  const balancers = services.filter(({ spec }) => spec.type === 'LoadBalancer');
+  const clusterIps = new Map(balancers.map((service) => [nameOf(service), service.spec.clusterIP]));
+  return ports.flatMap((plan) => {
+    const host = clusterIps.get(plan.service);
+    const isFree = (port: number): boolean => !reservedPorts.has(`${port}/${plan.protocol}`);
+    if (plan.kind !== 'LoadBalancer' || host === undefined) return [];
+    if (!serving.includes(plan.service) || !isFree(plan.servicePort)) return [];
+    const targets = [{ host, port: plan.servicePort }];
+    return { ...plan, address: '0.0.0.0', candidates: plan.candidates.filter(isFree), targets };
   });
 }

@@ -16,7 +16,16 @@ import type { IngressClass } from '../../generated/types/networking-v1.ts';
 import type { PortMapping } from '../config/port-mappings.ts';
 import type { ForwardedPort } from '../contracts/node.ts';
 import type { HostListener, PortRequest } from './forward-listen.ts';
-import { planPorts, idOf, portsOfKindCluster, servingOrder, withMappings, type PlannedPort } from './forward-plan.ts';
+import {
+  hostNetworkPorts,
+  planPorts,
+  idOf,
+  portsOfKindCluster,
+  portsOnNode,
+  servingOrder,
+  withMappings,
+  type PlannedPort,
+} from './forward-plan.ts';
 import { stateFiles } from '../state/layout.ts';
 import { forwardTraffic } from './forward.ts';
 
@@ -28,6 +37,8 @@ export interface ServiceForwarderOptions {
   /** The directory with the user's port mappings, which may appear, change and disappear. */
   readonly stateDirectory?: string | undefined;
   readonly nodes: readonly string[];
+  /** Whether the ports are opened on the only node, and not on the host. */
+  readonly isOnNode?: boolean;
   readonly open: (requests: readonly PortRequest[]) => Promise<readonly (HostListener | undefined)[]>;
   /** Overrides how traffic is forwarded, for a process that cannot reach the targets directly. */
   readonly pass?: typeof forwardTraffic;
@@ -96,6 +107,7 @@ export class ServiceForwarder implements Runnable {
     const transform = (slice: EndpointSlice): EndpointSlice => ({
       ...keepLabels(slice),
       endpoints: slice.endpoints?.slice(0, 1),
+      ports: slice.ports,
     });
     const slices = new Informer(client, endpointSlices, { transform }, this.#deps);
     for (const source of [informer, classes]) source.onChange(() => queue.add('ports'));
@@ -108,7 +120,9 @@ export class ServiceForwarder implements Runnable {
     if (file !== undefined) watchFile(file, { interval: lookAgainMs, persistent: false }, onMappings);
     const sync = async (): Promise<void> => {
       const mappings = stateDirectory === undefined ? [] : (stateFiles.portMappings.read(stateDirectory) ?? []);
-      await this.sync(informer.list(), classes.list(), mappings, new Set(slices.list().flatMap(servedBy)));
+      const withEndpoints = new Set(slices.list().flatMap(servedBy));
+      const reservedPorts = hostNetworkPorts(slices.list(), this.#options.nodes);
+      await this.sync(informer.list(), classes.list(), mappings, withEndpoints, reservedPorts);
       if ([...this.#open.values()].some(isPrivilegedAndClosed)) queue.addAfter('ports', privilegedRetryMs);
     };
     const follow = { name: 'ports', run: (stop: AbortSignal) => queue.run(sync, stop) };
@@ -132,11 +146,14 @@ export class ServiceForwarder implements Runnable {
     classes: readonly IngressClass[],
     mappings: readonly PortMapping[] = [],
     withEndpoints: ReadonlySet<string> = new Set(),
+    reservedPorts: ReadonlySet<string> = new Set(),
   ): Promise<void> {
-    const { nodes } = this.#options;
+    const { nodes, isOnNode = false } = this.#options;
     this.#serving = servingOrder(this.#serving, rows, withEndpoints);
     const ofServices = planPorts(rows, nodes, classes, this.#serving);
-    const all = withMappings(ofServices, mappings, nodes);
+    const all = isOnNode
+      ? portsOnNode(ofServices, rows, this.#serving, reservedPorts)
+      : withMappings(ofServices, mappings, nodes);
     const wanted = new Map(
       (this.#isKindCluster ? portsOfKindCluster(all, rows) : all).map((port) => [idOf(port), port]),
     );

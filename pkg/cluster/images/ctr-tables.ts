@@ -17,13 +17,6 @@ export function listedImages(table: string): readonly LayoutImage[] {
     }));
 }
 
-/** Returns the incomplete images in the output of `ctr images check`. */
-export function partialImages(table: string): readonly string[] {
-  return rowsOf(table)
-    .filter(([, , digest = '', status]) => digest.startsWith('sha256:') && status !== 'complete')
-    .map(([name = '']) => name);
-}
-
 /** Returns the images in the output of `ctr images check` that are incomplete or not unpacked. */
 export function unusableImages(table: string): readonly string[] {
   return rowsOf(table)

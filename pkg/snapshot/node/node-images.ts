@@ -7,11 +7,10 @@ export interface SavedNodeImages {
   start(): Promise<void>;
   /** Returns the names of the images that come with the node. */
   builtIn(): readonly string[];
-  /** Returns the names of all other images. */
-  own(): Promise<readonly string[]>;
-  /** Imports an archive. `text` describes a failure. */
-  add(archive: Readable): Promise<{ readonly ok: boolean; readonly text: string }>;
-  name(aliases: readonly Alias[]): Promise<void>;
-  /** Writes images to an archive, and returns those that were left out because they are incomplete. */
-  export(file: string, names: readonly string[]): Promise<readonly string[]>;
+  /** Loads an archive, and returns the names of its images. */
+  load(archive: Readable): Promise<readonly string[]>;
+  /** Gives built-in images further names. */
+  addAliases(aliases: readonly Alias[]): Promise<void>;
+  /** Writes all other images to an archive, if there are any. Returns those that are incomplete and were left out. */
+  export(file: string): Promise<readonly string[]>;
 }

@@ -6,6 +6,7 @@ import type { Features } from '../../api/features/features.ts';
 import type { ServiceDependencies } from '../../base/lifecycle.ts';
 import { savedAtFile } from '../../kubelet/contracts/restored-node.ts';
 import { extractTar } from '../../base/archive/extract-tar.ts';
+import { errorMessage } from '../../base/errors.ts';
 import { removeTree } from '../../base/files/file-tree.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { replaceFile } from '../../base/files/replace-file.ts';
@@ -103,11 +104,12 @@ export async function restoreVolumesAndImages({ file }: OpenedNode, images: Save
   };
   const importImages = async (): Promise<void> => {
     await images.start();
-    const { builtImages } = file.manifest;
-    const own = partOf(file, 'images.tar');
-    const { ok, text: output } = own === undefined ? { ok: true, text: '' } : await images.add(own);
-    if (!ok) throw new Error(`cannot import the images of the snapshot: ${output}`);
-    await images.name(imageAliases(builtImages, images.builtIn()));
+    await images.addAliases(imageAliases(file.manifest.builtImages, images.builtIn()));
+    const archive = partOf(file, 'images.tar');
+    if (archive === undefined) return;
+    await images.load(archive).catch((cause: unknown) => {
+      throw new Error(`cannot import the images of the snapshot: ${errorMessage(cause)}`, { cause });
+    });
   };
   await Promise.all([unpack(), importImages()]);
 }

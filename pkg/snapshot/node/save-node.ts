@@ -25,7 +25,7 @@ export interface SavedParts {
   readonly keys: SavedKeys;
   readonly snapshot: () => MemorySnapshot;
   readonly currentRevision: () => Promise<number>;
-  readonly images: Pick<SavedNodeImages, 'own' | 'builtIn' | 'export'>;
+  readonly images: Pick<SavedNodeImages, 'builtIn' | 'export'>;
   /** Pauses and resumes all pods of the node. */
   readonly pods: { freeze(): Promise<void>; thaw(): void };
   /** When this container started. */
@@ -98,7 +98,7 @@ async function writeParts(folder: string, parts: SavedParts): Promise<readonly s
   const { objects, leftOut } = await copyVolumes(folder, parts);
   // Export the images after the objects, so that every image that a pod used is included.
   const images = path.join(folder, 'images.tar');
-  const partial = await parts.images.export(images, await parts.images.own());
+  const partial = await parts.images.export(images);
   if (await exists(images)) files.push('images.tar');
   const members = await stateMembers(parts, await new ObjectPacker().pack(objects), [
     ...leftOut,

@@ -108,6 +108,7 @@ test('an Ingress is reachable from other containers', async () => {
   const way = await api.readNamespacedService({ namespace: 'kube-system', name: 'ingress' });
   const port = way.spec?.ports?.find(({ name }) => name === 'http')?.nodePort ?? 0;
   expect(await curlFromOtherContainer('-H', 'Host: shop.test', `http://cluster:${port}/`)).toBe('made here');
+  expect(await curlFromOtherContainer('-H', 'Host: shop.test', 'http://cluster/')).toBe('made here');
 });
 
 test('reset kills pods that ignore signals immediately, and a watcher sees each deletion', async () => {

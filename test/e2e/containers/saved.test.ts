@@ -205,6 +205,16 @@ test('a file of release 1.36.0 is restored, and its token stays valid', async ()
   const config = configOf(cluster);
   const { data } = await config.makeApiClient(CoreV1Api).readNamespacedSecret({ namespace, name: 'token' });
   expect(await userOf(config, atob(data?.['token'] ?? ''))).toBe(account);
+  const { output } = await cluster.exec(['crictl', 'images']);
+  expect(output).toContain('1.36.0-1c249d7422');
+  const pool = await cluster.exec([
+    'kubectl',
+    '--namespace=kube-system',
+    'get',
+    'configmap',
+    'load-balancer-addresses',
+  ]);
+  expect(pool).toMatchObject({ exitCode: 0 });
 });
 
 test('an invalid file is rejected before any container is created', async () => {

@@ -7,6 +7,7 @@ import { mkdir, realpath } from 'node:fs/promises';
 import path from 'node:path';
 import { must } from '../../../base/assert.ts';
 import { containerdConfig } from '../../config/containerd-config.ts';
+import { imagePackagesDirectory, imageScriptsDirectory } from '../../config/node-image-paths.ts';
 import { removePath } from '../../host/removal.ts';
 import { currentRootfs } from '../../host/rootfs.ts';
 import { toolboxFor } from '../../host/toolbox.ts';
@@ -23,8 +24,8 @@ import { nodePackageName, type NodePackageManifest } from '../../rootfs/node-pac
 import { bundleCommands, cacheFiles, cacheOf, layoutOf } from '../../state/layout.ts';
 import { formerImage, imageInputs, inputsLabel, localImage, nodeImageName } from './image-names.ts';
 
-export const imageScript = '/usr/lib/coxswain/scripts/docker/cluster-container.sh';
-const nodePackage = `usr/lib/coxswain/node_modules/${nodePackageName}`;
+export const imageScript = `${imageScriptsDirectory}/docker/cluster-container.sh`;
+const nodePackage = `${imagePackagesDirectory.slice(1)}/${nodePackageName}`;
 const secondNs = 1e9;
 
 const imageConfig = {
@@ -44,7 +45,7 @@ function settingsLayer({ deployDirectory }: ImageBuild, layout: string, manifest
   addCommand('kubeconfig', `${imageScript} kubeconfig`);
   layer.addCopy('usr/local/bin/coxswain', path.join(deployDirectory, 'images/coxswain.sh'), 0o755);
   for (const name of ['docker/cluster-container.sh', 'cgroups.sh', 'network.sh', 'rotate-log.sh'])
-    layer.addCopy(`usr/lib/coxswain/scripts/${name}`, path.join(deployDirectory, 'node', name), 0o755);
+    layer.addCopy(`${imageScriptsDirectory.slice(1)}/${name}`, path.join(deployDirectory, 'node', name), 0o755);
   for (const name of ['etc/cni/net.d', 'etc/kubernetes', 'var/log/pods', 'var/lib/kubelet', 'var/lib/cni'])
     layer.addDirectory(name);
   layer.addFile('etc/containerd/config.toml', containerdConfig({ restrictOomScoreAdjust: true, ociRuntime: 'crun' }));

@@ -8,6 +8,7 @@ import { until } from '../../../base/testing/until.ts';
 import { parseKubeconfig } from '../../../client/kubeconfig.ts';
 import { adminKubeconfig } from '../../../embedded/admin-kubeconfig.ts';
 import { createIdentity } from '../../../embedded/identity.ts';
+import { ClusterError } from '../../contracts/cluster-error.ts';
 import { ControlClient } from '../control-client.ts';
 import { ControlServer, type ControlHandlers } from './control-server.ts';
 
@@ -26,7 +27,14 @@ const handlers: ControlHandlers = {
     restore: async (name) => name === 'first',
     forget: async (name) => name === 'first',
   },
-  images: { add: async (archive) => ({ ok: (await text(archive)) === 'image', text: 'output' }) },
+  images: {
+    async load(archive) {
+      if ((await text(archive)) !== 'image') throw new ClusterError('bad-file', 'invalid archive', 'save it again');
+      return ['app:1', 'app:2'];
+    },
+    inventory: async () => ({ images: [], layers: [] }),
+    archive: async (name, tag) => (name === 'team/app:1' ? Readable.from([`archive of ${tag}`]) : undefined),
+  },
   notReady: ['pod a', 'pod b'],
   save,
 };
@@ -56,6 +64,8 @@ afterAll(async () => {
 
 test.each([
   ['POST', '/nodes/w1', 'kubeconfig of w1'],
+  ['GET', '/images', '{"images":[],"layers":[]}'],
+  ['GET', '/images/archive?name=team/app:1&tag=copy:1', 'archive of copy:1'],
   ['GET', '/ready', 'pod a\npod b'],
   ['POST', '/snapshots', 'first'],
   ['POST', '/snapshots/first/restore', ''],
@@ -69,6 +79,7 @@ test.each([
   ['POST', '/snapshots/other/restore'],
   ['DELETE', '/snapshots/other'],
   ['POST', '/saved'],
+  ['GET', '/images/archive?name=other:1'],
   ['GET', '/kubelet'],
 ] as const)('%s %s is not found', async (method, url) => {
   await expect(admin.call(method, url)).rejects.toThrow('status 404');
@@ -82,7 +93,7 @@ test('the kubelet stops on request, and a failure to write the state is reported
 });
 
 test('an archive that is not an image is rejected', async () => {
-  expect(await admin.call('POST', '/images', Readable.from(['image']))).toBe('output');
+  expect(await admin.call('POST', '/images', Readable.from(['image']))).toBe('app:1\napp:2');
   await expect(admin.call('POST', '/images', Readable.from(['other']))).rejects.toThrow('status 422');
 });
 

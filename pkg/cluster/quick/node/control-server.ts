@@ -10,13 +10,16 @@ import { serveInOrder } from '../../../base/http/http-order.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
 import type { Identity } from '../../../embedded/identity.ts';
 import { peerCertificate } from '../../../pki/verify-peer.ts';
+import { ClusterError } from '../../contracts/cluster-error.ts';
 import { serveUntil } from '../../host/serve-until.ts';
-import type { ImageIndex } from '../../images/image-index.ts';
+import type { LocalImages } from './local-images.ts';
 import type { SnapshotStore } from './snapshot-store.ts';
 
 interface Reply {
   readonly status: number;
   readonly text: string;
+  /** Is sent instead of `text`. */
+  readonly archive?: AsyncIterable<Buffer>;
 }
 
 /** The dependencies of the control server that are available once the API server is up. */
@@ -33,7 +36,7 @@ export interface ControlledNode {
 /** The handlers that become available when the cluster is ready. */
 export interface ControlHandlers {
   readonly states: Pick<SnapshotStore, 'take' | 'restore' | 'forget'>;
-  readonly images: Pick<ImageIndex, 'add'>;
+  readonly images: Pick<LocalImages, 'load' | 'inventory' | 'archive'>;
   /** Pods and Services of the saved state that did not become ready again. */
   readonly notReady?: readonly string[];
   /** Saves the cluster to files in a directory, which the caller removes. */
@@ -50,6 +53,25 @@ function isAdministrator(request: IncomingMessage): boolean {
   );
 }
 
+async function loadImages(images: ControlHandlers['images'], request: IncomingMessage): Promise<Reply> {
+  try {
+    return { status: 201, text: (await images.load(request)).join('\n') };
+  } catch (err) {
+    if (!(err instanceof ClusterError)) throw err;
+    return { status: 422, text: err.message };
+  } finally {
+    // A client may read the response only after it has sent the rest of an invalid archive.
+    request.resume();
+  }
+}
+
+async function imageArchive(images: ControlHandlers['images'], query: URLSearchParams): Promise<Reply> {
+  const name = query.get('name');
+  if (name === null) return { status: 400, text: 'specify the full name of an image with ?name=' };
+  const archive = await images.archive(name, query.get('tag') ?? name);
+  return archive === undefined ? { status: 404, text: `image ${name} not found` } : { ...done, archive };
+}
+
 /**
  * The control API of a quick cluster. It requires an administrator's client certificate. Every request except the first
  * three waits until the cluster is ready.
@@ -62,7 +84,9 @@ function isAdministrator(request: IncomingMessage): boolean {
  *     DELETE /snapshots/NAME        deletes a snapshot
  *     POST /snapshots/NAME/restore  restores a snapshot; "initial" is the state at startup
  *     GET /saved                    returns an archive of the whole cluster, for --from
- *     POST /images                  imports a "docker save" archive and returns the image names
+ *     POST /images                  loads a "docker save" or OCI archive and returns the image names
+ *     GET /images                   returns the images and their layers as JSON
+ *     GET /images/archive           returns the image ?name= as an archive, in which it has the name &tag=
  */
 export class ControlServer implements Runnable {
   readonly name = 'control server';
@@ -107,11 +131,18 @@ export class ControlServer implements Runnable {
       });
       return;
     }
-    const { status, text } = await this.#handle(request).catch((err: unknown) => ({
-      status: 500,
-      text: errorMessage(err),
-    }));
-    response.writeHead(status, { 'content-type': 'text/plain; charset=utf-8' }).end(text);
+    const { status, text, archive } = await this.#handle(request).catch(
+      (err: unknown): Reply => ({
+        status: 500,
+        text: errorMessage(err),
+      }),
+    );
+    if (archive === undefined) {
+      response.writeHead(status, { 'content-type': 'text/plain; charset=utf-8' }).end(text);
+      return;
+    }
+    response.writeHead(status, { 'content-type': 'application/x-tar' });
+    await pipeline(archive, response).catch(() => response.destroy());
   }
 
   async #sendSaved(response: ServerResponse): Promise<void> {
@@ -145,10 +176,10 @@ export class ControlServer implements Runnable {
     if (call === 'POST snapshots') return { status: 201, text: await states.take() };
     if (call === 'POST snapshots NAME restore') return (await states.restore(name)) ? done : unknownState;
     if (call === 'DELETE snapshots NAME') return (await states.forget(name)) ? done : unknownState;
-    if (call === 'POST images') {
-      const { ok, text } = await images.add(request);
-      return { status: ok ? 201 : 422, text };
-    }
+    if (call === 'POST images') return loadImages(images, request);
+    if (call === 'GET images') return { status: 200, text: JSON.stringify(await images.inventory()) };
+    const { pathname, searchParams } = new URL(request.url ?? '', 'https://node');
+    if (request.method === 'GET' && pathname === '/images/archive') return imageArchive(images, searchParams);
     return { status: 404, text: `not found: ${request.method ?? ''} ${request.url ?? ''}` };
   }
 }

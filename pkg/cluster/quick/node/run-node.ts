@@ -1,6 +1,6 @@
 /** The process of a quick cluster's first node: the control plane, DNS and the node's components. */
 import { readFile } from 'node:fs/promises';
-import { poolName } from '../../../addons/cloud/local/local-provider.ts';
+import { hostname } from 'node:os';
 import { featuresOfVersion } from '../../../api/features/features-of-version.ts';
 import type { Features } from '../../../api/features/features.ts';
 import { versionOfSnapshot } from '../../../apiserver/storage/data-version.ts';
@@ -8,10 +8,10 @@ import { must } from '../../../base/assert.ts';
 import { sleep, SystemClock } from '../../../base/clock.ts';
 import { processMemoryPressure } from '../../../base/memory/process-memory.ts';
 import { decodeText } from '../../../base/files/text-file.ts';
-import { runServices } from '../../../base/lifecycle.ts';
+import { runServices, type Runnable } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/log.ts';
 import { SystemRandom } from '../../../base/random.ts';
-import type { ApiClient } from '../../../client/api-client.ts';
+import type { ApiClient, ClientDependencies } from '../../../client/api-client.ts';
 import { connectClient } from '../../../client/connect-client.ts';
 import { loadKubeconfig } from '../../../client/kubeconfig.ts';
 import { adminCertificateOf } from '../../../embedded/admin-certificate.ts';
@@ -24,16 +24,22 @@ import { completeCluster } from '../../../kubeadm/config/defaults.ts';
 import { nthAddress } from '../../../kubeadm/plan/control-plane-node.ts';
 import { NodeFiles } from '../../../kubeadm/node/files.ts';
 import { kubeadmPaths } from '../../../kubeadm/config/constants.ts';
-import { isOfflineEnvironment } from '../../config/cluster-settings.ts';
-import { layoutRegistry } from '../../images/registry/layout-registry.ts';
-import { Reachability, unreachableHubWarning } from '../../images/outbound/reachability.ts';
+import { listUsersWith } from '../../drivers/namespaces/image-host.ts';
+import { containerPortForwarder } from '../container/container-balancers.ts';
+import { addMissingBalancerPool, createBalancerPool } from './balancer-pool.ts';
 import { ControlServer, type ControlHandlers } from './control-server.ts';
-import { dnsCorefile, dnsObjects, dnsReadyUrl } from './dns.ts';
-import { ImageIndex } from '../../images/image-index.ts';
+import { dnsCorefile, dnsObjects, dnsReadyUrl, extraHostEntries } from './dns.ts';
+import { LocalImages } from './local-images.ts';
+import { nodeRegistry, type NodeRegistry } from './node-registry.ts';
 import { grantNodeNetwork, nodeKubeconfig, splitKubeconfig } from './node-credentials.ts';
 import { waitForExpected } from '../../../snapshot/node/expected-workloads.ts';
 import { StateWriter, reserveRevisions } from '../../../snapshot/node/state-writer.ts';
-import { restoreVolumesAndImages, openNode } from '../../../snapshot/node/open-node.ts';
+import {
+  restoreVolumesAndImages,
+  openNode,
+  type OpenedNode,
+  type RestoreTarget,
+} from '../../../snapshot/node/open-node.ts';
 import { requireServiceRanges } from '../../../snapshot/node/relocate-objects.ts';
 import { saveNode } from '../../../snapshot/node/save-node.ts';
 import { SnapshotStore } from './snapshot-store.ts';
@@ -43,6 +49,8 @@ import { freezeCgroup, thawCgroup } from '../../host/cgroups.ts';
 import { pathExists } from '../../state/stored-file.ts';
 
 export interface FirstNodeOptions extends NodeSettings {
+  /** Whether the node is a container of the node image. */
+  readonly isContainer: boolean;
   readonly apiPort: number;
   /** The port or the socket path of the control server. */
   readonly controlAddress: number | string;
@@ -59,13 +67,12 @@ export interface FirstNodeOptions extends NodeSettings {
 const corefilePath = '/etc/coredns/Corefile';
 /** For DNS and this process, which start before admin.conf has its RSA key. */
 const internalKubeconfig = '/etc/kubernetes/internal.conf';
-/** Must match /etc/containerd/certs.d/_default/hosts.toml in the node image. */
-const registryAddress = { host: '127.0.0.1', port: 5000 };
 
-async function writeCorefile(files: NodeFiles, address: string): Promise<void> {
+async function writeCorefile(files: NodeFiles, address: string, isContainer: boolean): Promise<void> {
   const hostsFile = (await files.readIfExists('/etc/hosts')) ?? '';
   const { dnsDomain } = completeCluster({}).networking;
-  await files.write(corefilePath, dnsCorefile(dnsDomain, internalKubeconfig, address, hostsFile), 0o644);
+  const extraHosts = isContainer ? extraHostEntries(hostsFile, hostname()) : [];
+  await files.write(corefilePath, dnsCorefile(dnsDomain, internalKubeconfig, address, hostsFile, extraHosts), 0o644);
 }
 
 /** Creates the objects of a new cluster. `address` is the node's. */
@@ -73,9 +80,7 @@ async function createInitialObjects(client: ApiClient, address: string, options:
   const { ranges, balancerAddresses: addresses } = options;
   for (const [path, object] of dnsObjects(address, ranges.services[0])) await client.raw('POST', path, object);
   await client.raw('POST', '/apis/storage.k8s.io/v1/storageclasses', standardClass);
-  if (addresses === undefined) return;
-  const pool = { metadata: { name: poolName, namespace: 'kube-system' }, data: { addresses } };
-  await client.raw('POST', '/api/v1/namespaces/kube-system/configmaps', pool);
+  if (addresses !== undefined) await createBalancerPool(client, addresses);
 }
 
 /** Keeps a failure from being reported as an unhandled rejection before it is awaited. */
@@ -115,6 +120,29 @@ async function announceReady(files: NodeFiles, apiServer: string, logger: Logger
   logger.info({}, 'the cluster is ready');
 }
 
+async function openSavedNode(file: string, target: RestoreTarget, { ranges }: NodeSettings): Promise<OpenedNode> {
+  const saved = await openNode(file, target);
+  requireServiceRanges(saved.snapshot, ranges.services);
+  return saved;
+}
+
+/** Returns the services that the host runs for the nodes of a driver. Any other node runs them itself. */
+async function prepareHostServices(
+  { isContainer, controlAddress, balancerAddresses }: FirstNodeOptions,
+  images: LocalImages,
+  deps: ClientDependencies,
+): Promise<{ readonly services: readonly Runnable[]; readonly registry?: NodeRegistry }> {
+  const hasDriver = !isContainer && typeof controlAddress === 'string';
+  if (hasDriver) return { services: [] };
+  const registry = nodeRegistry(images.places);
+  await images.openLayout();
+  const services = [registry.service, images.collector(deps)];
+  if (isContainer && balancerAddresses !== undefined) {
+    services.push(containerPortForwarder(internalKubeconfig, nodeAddress(), deps));
+  }
+  return { services, registry };
+}
+
 /** Runs until `signal` aborts. If a component exits, it ends the process. */
 export async function runFirstNode(
   options: FirstNodeOptions,
@@ -125,14 +153,14 @@ export async function runFirstNode(
   const address = nodeAddress();
   const clock = new SystemClock();
   const bootMs = clock.nowMs();
-  const { nodeName, ranges, stateFile, balancerAddresses, kubernetesVersion } = options;
+  const { nodeName, ranges, stateFile, balancerAddresses, kubernetesVersion, isContainer } = options;
   const [[podNetworkCidr], [serviceCidr]] = [ranges.pods, ranges.services];
   const { controllers, features = featuresOfVersion(kubernetesVersion), ...settings } = options.settings;
-  const images = new ImageIndex('/var/lib/coxswain/layout');
+  const deps = { clock, random: new SystemRandom(), logger };
+  const images = new LocalImages(nodeName, () => listUsersWith(internalKubeconfig, deps));
   const target = { node: nodeName, address, podNetworkCidr, features, clock, logger };
   const from = options.from ?? (stateFile !== undefined && pathExists(stateFile) ? stateFile : undefined);
-  const saved = from === undefined ? undefined : await openNode(from, target);
-  if (saved !== undefined) requireServiceRanges(saved.snapshot, ranges.services);
+  const saved = from === undefined ? undefined : await openSavedNode(from, target, options);
   const disks = saved === undefined ? undefined : awaitedLater(restoreVolumesAndImages(saved, images));
   const serviceAccountKeyPem = saved?.keys.serviceAccountKeyPem ?? tokenKeyOf().privateKey;
   const identity = await createIdentity(
@@ -175,9 +203,9 @@ export async function runFirstNode(
     configureNode(identity.ca.certPem, ranges),
     files.write(internalKubeconfig, await kubeconfigOf('kubernetes-admin')),
     files.write(kubeadmPaths.kubeletConf, await admitNode(nodeName)),
-    writeCorefile(files, address),
+    writeCorefile(files, address, isContainer),
   ]);
-  const client = connectClient(loadKubeconfig(internalKubeconfig), { clock, random: new SystemRandom(), logger });
+  const client = connectClient(loadKubeconfig(internalKubeconfig), deps);
   // A restored cluster already has these objects.
   if (saved === undefined) await createInitialObjects(client, address, options);
   await grantNodeNetwork(client);
@@ -192,11 +220,7 @@ export async function runFirstNode(
   const writer = stateFile === undefined ? undefined : new StateWriter(stateFile, parts, { clock, logger });
   // A pod that starts before its image is imported would back off. With --state, the images are already on disk.
   if (from !== stateFile) await disks;
-  const offline = isOfflineEnvironment(process.env);
-  const reachability = new Reachability({ offline, mirrors: [] }, process.env);
-  // Only the node image has a control port. Other nodes pull through the uplink process, and not from this registry.
-  const pulls = !offline && typeof options.controlAddress === 'number';
-  const isHubReachable = pulls ? reachability.check('docker.io') : undefined;
+  const hostServices = await prepareHostServices(options, images, deps);
   const kubelet = new AbortController();
   const stopKubelet = (): void => kubelet.abort(new Error('the node is shutting down'));
   const keep = writer === undefined ? undefined : () => writer.write();
@@ -204,15 +228,7 @@ export async function runFirstNode(
   const states = new SnapshotStore({ ...must(internals, 'the control plane has started'), nodeName, client, clock });
   const running = [
     runServices([states.agent], signal),
-    runServices(
-      [
-        layoutRegistry(images.layout, registryAddress, {
-          isReachable: (name) => reachability.check(name),
-          redirects: pulls,
-        }),
-      ],
-      signal,
-    ),
+    ...hostServices.services.map((service) => runServices([service], signal)),
     // The host reads admin.conf as soon as the control server listens.
     adminConf.then(() =>
       runServices(
@@ -230,6 +246,7 @@ export async function runFirstNode(
     await (disks ?? images.start());
     const notReady = saved === undefined ? [] : await waitForExpected(client, saved.expected, target, signal);
     if (balancerAddresses !== undefined) {
+      if (isContainer && saved !== undefined) await addMissingBalancerPool(client, balancerAddresses, logger);
       await files.write(kubeadmPaths.controllerManagerConf, await kubeconfigOf('system:cloud-controller-manager'));
       running.push(
         mains.cloud([`--kubeconfig=${kubeadmPaths.controllerManagerConf}`, '--leader-elect=false', '--secure-port=0']),
@@ -250,7 +267,7 @@ export async function runFirstNode(
           pods: { freeze: () => freezeCgroup('kubepods'), thaw: () => thawCgroup('kubepods') },
         }),
     });
-    if ((await isHubReachable) === false) process.stderr.write(`warning: ${unreachableHubWarning}\n`);
+    await hostServices.registry?.warnIfHubIsUnreachable();
     await announceReady(files, controlPlane.url, logger.child({ node: nodeName, address }));
     await Promise.all(running);
   } finally {
