@@ -42,7 +42,7 @@ export const stacks: Readonly<Record<string, readonly string[]>> = {
     join init upgrade reset etcd preflight control-plane cluster kubelet pki plan node connections phases config`),
   // From the user's named clusters down to the configuration.
   'pkg/cluster': words(`
-    named operations testcontainers lifecycle backends upgrade shutdown quick checkpoint snapshot builder bootstrap
+    named testcontainers operations lifecycle backends upgrade shutdown quick checkpoint snapshot builder bootstrap
     migration/docker drivers/namespaces drivers/docker drivers/vagrant migration forwarding tunnel rootfs images host
     state settings config contracts`),
 };

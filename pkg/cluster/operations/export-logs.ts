@@ -20,9 +20,12 @@ const reports: Readonly<Record<string, readonly string[]>> = {
   'events.txt': ['get', 'events', '--all-namespaces'],
 };
 
+type LoggingNode = Pick<ClusterNode, 'name' | 'hostname' | 'isUp' | 'exec'>;
+
 export interface LogSources {
-  readonly stateDirectory: string;
-  readonly nodes: readonly ClusterNode[];
+  /** Absent for a node that is a container. */
+  readonly stateDirectory?: string;
+  readonly nodes: readonly LoggingNode[];
   readonly kubectl: (args: readonly string[]) => Promise<CommandResult>;
 }
 
@@ -40,7 +43,7 @@ export async function exportLogs(
     await mkdir(path.dirname(file), { recursive: true });
     await writeFile(file, stdout + stderr);
   };
-  const ofNode = async (node: ClusterNode): Promise<void> => {
+  const ofNode = async (node: LoggingNode): Promise<void> => {
     if (!node.isUp) throw new Error('the node is stopped');
     const listed = await node.exec(listLogs);
     if (listed.code !== 0) problems.push(`${hostnameOfNode(node)}: cannot list all logs: ${listed.stderr.trim()}`);
@@ -54,7 +57,8 @@ export async function exportLogs(
   };
   await mkdir(directory, { recursive: true, mode: 0o700 });
   // The logs of the namespaces driver's own processes: the port forwarder, the registry and outbound networking.
-  const hostLogs = sandboxLogs.map((name) => sandboxLog(sandboxOf(stateDirectory), name));
+  const hostLogs =
+    stateDirectory === undefined ? [] : sandboxLogs.map((name) => sandboxLog(sandboxOf(stateDirectory), name));
   for (const file of hostLogs.flatMap((log) => [log, `${log}.1`]))
     if (existsSync(file)) await cp(file, path.join(directory, 'host', path.basename(file)));
   for (const node of nodes)

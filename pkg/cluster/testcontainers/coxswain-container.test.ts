@@ -1,13 +1,20 @@
 // The container engine is replaced. These tests check what the module asks of it and of the cluster.
 import { PassThrough, Readable } from 'node:stream';
 import * as testcontainers from 'testcontainers';
+import * as engine from '../drivers/docker/engine.ts';
 import type { CoxswainContainer } from './coxswain-container.ts';
 
-const control = { call: jest.fn(() => 'first'), download: jest.fn(), close: jest.fn() };
+const control = { call: jest.fn(async () => 'first'), download: jest.fn(), close: jest.fn() };
 const beforeLoss = jest.fn();
 const nodeSetup = jest.fn(() => ({ files: [{ target: '/ca.crt' }, { target: '/proxy' }], warnings: ['no IPv6'] }));
+const archive = Readable.from(['archive']);
+const missing = Object.assign(new Error('reference does not exist'), { statusCode: 404 });
+const getImage = (name: string): object => ({
+  get: () => (name.startsWith('app') ? Promise.resolve(archive) : Promise.reject(missing)),
+  inspect: async () => ({ Id: 'sha256:current' }),
+});
 const runtime = {
-  container: { dockerode: { getImage: (name: string) => ({ get: () => `archive of ${name}` }) } },
+  container: { dockerode: { getImage } },
   info: { containerRuntime: { host: 'engine.example' } },
 };
 const replacedModules = {
@@ -15,10 +22,10 @@ const replacedModules = {
   '../../client/kubeconfig.ts': { parseKubeconfig: () => ({}) },
   '../../recording/record-on-failure.ts': { noteCluster: () => ({ beforeLoss }) },
   '../../snapshot/open-saved-file.ts': {
-    openSavedFile: async () => ({ manifest: { node: 'saved', leftOut: ['web'] } }),
+    openSavedFile: async () => ({ manifest: { node: 'saved', savedAt: 'noon', leftOut: ['web'] } }),
   },
   '../drivers/docker/container-files.ts': { fileOfArchive: () => Readable.from(['server: https://inside']) },
-  '../drivers/docker/engine.ts': { engineFacts: () => ({ product: 'Docker', version: '20.10' }) },
+  '../drivers/docker/engine.ts': { ...engine, engineFacts: () => ({ product: 'Docker', version: '20.10' }) },
   '../drivers/docker/node-files.ts': { nodeSetup },
   '../drivers/docker/node-image.ts': { ensureNodeImage: () => 'localhost/coxswain:built' },
   '../quick/control-client.ts': { ControlClient: jest.fn(() => control) },
@@ -73,6 +80,7 @@ test("the container gets the built image, the engine's settings and the user's s
     imageName: { string: 'localhost/coxswain:built' },
     createOpts: {
       Image: 'localhost/coxswain:built',
+      Labels: { 'io.coxswain.saved-at': 'noon' },
       Cmd: [
         'cluster',
         '--tls-san=engine.example,k8s',
@@ -105,7 +113,7 @@ test('images, snapshots and saved files go through the control server', async ()
   await cluster.restore(await cluster.snapshot());
   await cluster.reset();
   expect(control.call.mock.calls).toEqual([
-    ['POST', '/images', 'archive of app'],
+    ['POST', '/images', archive],
     ['POST', '/snapshots'],
     ['POST', '/snapshots/first/restore'],
     ['POST', '/snapshots/initial/restore'],
@@ -125,4 +133,24 @@ test('the kubeconfig follows the published port after a restart', async () => {
   await cluster.stop();
   expect(beforeLoss.mock.calls).toEqual([[true], [true]]);
   expect(control.close).toHaveBeenCalledTimes(2);
+});
+
+test.each([
+  ['sha256:current', ['node-1'], 1],
+  ['sha256:former', ['node-1'], 2],
+  ['sha256:current', [], 2],
+])('an image is sent only if the node lacks its current build: %s on %j', async (id, nodes, callCount) => {
+  const cluster = await (await newContainer()).start();
+  const images = [{ name: 'docker.io/library/app:1', source: 'loaded', id, nodes }];
+  control.call.mockResolvedValueOnce(JSON.stringify({ images }));
+  await cluster.loadImage('app:1');
+  expect(control.call).toHaveBeenCalledTimes(callCount);
+});
+
+test('errors name a missing image, and a cluster that has been stopped', async () => {
+  const cluster = await (await newContainer()).start();
+  await expect(cluster.use('nothing')).rejects.toThrow('cannot load nothing: the container engine has no such image');
+  await cluster.stop();
+  await cluster.stop();
+  await expect(cluster.reset()).rejects.toThrow('the cluster has been stopped');
 });

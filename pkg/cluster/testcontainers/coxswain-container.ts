@@ -1,5 +1,4 @@
 import path from 'node:path';
-import type { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import { text } from 'node:stream/consumers';
 import {
@@ -8,7 +7,6 @@ import {
   getContainerRuntimeClient,
   ImageName,
   log,
-  Wait,
   type StartedTestContainer,
 } from 'testcontainers';
 import { parseKubernetesVersion } from '../../base/parse-kubernetes-version.ts';
@@ -23,13 +21,18 @@ import { engineFacts, type EngineFacts } from '../drivers/docker/engine.ts';
 import { engineSettings, nodeContainer } from '../drivers/docker/node-container.ts';
 import { nodeSetup } from '../drivers/docker/node-files.ts';
 import { Progress } from '../contracts/progress.ts';
-import type { ClusterState } from '../contracts/workload-cluster.ts';
+import type { BuildImageOptions, ClusterState, WorkloadCluster } from '../contracts/workload-cluster.ts';
 import { ownInstallation } from '../host/package-directory.ts';
 import { defaultStateDirectory } from '../state/layout.ts';
 import { noteCluster, recordCluster, type RecordOptions } from '../../recording/record-on-failure.ts';
 import { withServer } from '../host/admin-kubeconfig.ts';
 import { ControlClient } from '../quick/control-client.ts';
+import { lastFlagValue } from './container-flags.ts';
+import { exportContainerLogs } from './container-logs.ts';
 import { startFailure, warningsIn } from './container-output.ts';
+import { buildWithEngine } from './engine-build.ts';
+import { ImageLoader, type SaveImage } from './image-loader.ts';
+import { clusterWaitStrategy } from './wait-for-cluster.ts';
 import { openSavedFile } from '../../snapshot/open-saved-file.ts';
 import { describeFailure } from '../../snapshot/saved-file-error.ts';
 import { clusterSettingsOf } from '../settings/cluster-spec.ts';
@@ -56,7 +59,7 @@ export class CoxswainContainer extends GenericContainer {
     this.withAddedCapabilities(...CapAdd)
       .withSecurityOpt(...SecurityOpt)
       .withExposedPorts(apiPort, controlPort)
-      .withWaitStrategy(Wait.forLogMessage('the cluster is ready'))
+      .withWaitStrategy(clusterWaitStrategy())
       .withStartupTimeout(startupMs);
   }
 
@@ -90,8 +93,7 @@ export class CoxswainContainer extends GenericContainer {
     // Validate the file first, so that a bad one fails immediately.
     const savedFlags = this.#saved === undefined ? [] : await this.#copySavedCluster(this.#saved);
     const runtime = await getContainerRuntimeClient();
-    // Testcontainers has the types of another version of the library.
-    const dockerode = runtime.container.dockerode as unknown as Docker;
+    const dockerode = await connectEngine();
     if (this.#image === formerImage) {
       const image = await ensureNodeImage(dockerode, {
         ...ownInstallation(),
@@ -126,9 +128,9 @@ export class CoxswainContainer extends GenericContainer {
     const started = await super.start().catch((cause: unknown) => {
       throw startFailure(output.join(''), cause);
     });
-    return new StartedCoxswainContainer(started, await readKubeconfig(started), (image) =>
-      dockerode.getImage(image).get(),
-    );
+    const save: SaveImage = (image) => dockerode.getImage(image).get();
+    const isOffline = isOfflineEnvironment({ ...process.env, ...this.environment });
+    return new StartedCoxswainContainer(started, await readKubeconfig(started), save, { isOffline });
   }
 
   /**
@@ -145,8 +147,7 @@ export class CoxswainContainer extends GenericContainer {
       ExtraHosts: union(this.hostConfig.ExtraHosts, ExtraHosts),
     });
     const env = { ...process.env, ...this.environment };
-    const flag = (name: string): string | undefined =>
-      new RegExp(`--${name}[= ](\\S+)`).exec(this.#flags.join(' '))?.[1];
+    const flag = (name: string): string | undefined => lastFlagValue(this.#flags, name);
     const { network } = clusterSettingsOf(completeSpec({ offline: isOfflineEnvironment(env) }));
     const { files, warnings } = await nodeSetup({
       network,
@@ -166,6 +167,8 @@ export class CoxswainContainer extends GenericContainer {
       throw new Error(`the saved cluster cannot be opened: ${describeFailure(cause)}`, { cause });
     });
     this.withCopyFilesToContainer([{ source, target: savedFile }]);
+    // withReuse() compares labels but not files, and must not find a container that has another saved cluster.
+    this.withLabels({ 'io.coxswain.saved-at': manifest.savedAt });
     return [`--from=${savedFile}`, `--node-name=${manifest.node}`];
   }
 }
@@ -180,16 +183,15 @@ interface Connection {
 }
 
 /** A running cluster in a container. */
-export class StartedCoxswainContainer extends AbstractStartedContainer {
-  readonly #save: (image: string) => Promise<NodeJS.ReadableStream>;
+export class StartedCoxswainContainer extends AbstractStartedContainer implements WorkloadCluster {
+  readonly #save: SaveImage;
+  readonly #isOffline: boolean;
   #connection: Connection;
-  constructor(
-    started: StartedTestContainer,
-    kubeConfig: string,
-    save: (image: string) => Promise<NodeJS.ReadableStream>,
-  ) {
+  #isStopped = false;
+  constructor(started: StartedTestContainer, kubeConfig: string, save: SaveImage, { isOffline = false } = {}) {
     super(started);
     this.#save = save;
+    this.#isOffline = isOffline;
     this.#connection = this.#connect(kubeConfig);
   }
 
@@ -200,9 +202,24 @@ export class StartedCoxswainContainer extends AbstractStartedContainer {
     return { inside, kubeConfig, control, noted: noteCluster({ kubeconfig: kubeConfig }) };
   }
 
+  /** Another container may get the port of one that has stopped. */
+  get #control(): ControlClient {
+    if (this.#isStopped) throw new Error('the cluster has been stopped');
+    return this.#connection.control;
+  }
+
+  async #imageLoader(): Promise<ImageLoader> {
+    return new ImageLoader(this.#control, await connectEngine(), this.#save);
+  }
+
   /** The content of an administrator's kubeconfig, for clients on the host. */
   get kubeConfig(): string {
     return this.#connection.kubeConfig;
+  }
+
+  /** Equals `kubeConfig`. The name matches that of Coxswain's other clusters. */
+  get kubeconfig(): string {
+    return this.kubeConfig;
   }
 
   /** Returns `kubeConfig`. The name matches that of other Testcontainers modules. */
@@ -220,8 +237,26 @@ export class StartedCoxswainContainer extends AbstractStartedContainer {
    * names, with any pull policy.
    */
   async use(...images: readonly string[]): Promise<void> {
-    for (const image of images)
-      await this.#connection.control.call('POST', '/images', (await this.#save(image)) as Readable);
+    const loader = await this.#imageLoader();
+    for (const image of images) await loader.loadFromEngine(image);
+  }
+
+  /** Like `use`, but a source can also be the path of an archive or an OCI layout. */
+  async loadImage(...sources: readonly string[]): Promise<void> {
+    const loader = await this.#imageLoader();
+    for (const source of sources) await loader.load(source);
+  }
+
+  /** Builds a Dockerfile with the container engine, and loads the image. FROM can name an image of the cluster. */
+  async buildImage(options: BuildImageOptions): Promise<void> {
+    const loader = await this.#imageLoader();
+    const pull = this.#isOffline ? undefined : pullWithLogin;
+    await buildWithEngine({ docker: await connectEngine(), loader, pull }, options);
+  }
+
+  /** Writes the logs of the node and of all containers to a directory. Resolves with one line for each missing item. */
+  async exportLogs(directory: string): Promise<readonly string[]> {
+    return exportContainerLogs((await connectEngine()).getContainer(this.getId()), directory);
   }
 
   /**
@@ -247,21 +282,21 @@ export class StartedCoxswainContainer extends AbstractStartedContainer {
    * Resolves with one line for each item that could not be saved, and also emits these as a process warning.
    */
   async saveTo(file: string): Promise<readonly string[]> {
-    await this.#connection.control.download('/saved', file);
+    await this.#control.download('/saved', file);
     const { leftOut } = (await openSavedFile(file, 'node')).manifest;
     if (leftOut.length > 0) process.emitWarning(`${file} is without:\n  ${leftOut.join('\n  ')}`, 'CoxswainWarning');
     return leftOut;
   }
 
-  /** Takes an in-memory snapshot of all objects. */
+  /** Takes a snapshot of all objects, and of the default StorageClass's volumes. It ends with the container. */
   async snapshot(): Promise<ClusterState> {
-    return { name: await this.#connection.control.call('POST', '/snapshots') };
+    return { name: await this.#control.call('POST', '/snapshots') };
   }
 
-  /** Like `reset`, but restores a snapshot from `snapshot()`. Pods that have terminated since are started again. */
+  /** Like `reset`, but restores a snapshot from `snapshot()`. Resolves when what was ready is ready again. */
   async restore({ name }: ClusterState): Promise<void> {
     await this.#connection.noted.beforeLoss(false);
-    await this.#connection.control.call('POST', `/snapshots/${name}/restore`);
+    await this.#control.call('POST', `/snapshots/${name}/restore`);
   }
 
   /** Restarts the container with a new cluster, or with the saved cluster if there is one. `kubeConfig` changes. */
@@ -269,14 +304,29 @@ export class StartedCoxswainContainer extends AbstractStartedContainer {
     await this.containerStopping();
     await super.restart(options);
     this.#connection = this.#connect(await readKubeconfig(this));
+    this.#isStopped = false;
   }
 
   protected override async containerStopping(): Promise<void> {
+    if (this.#isStopped) return;
     await this.#connection.noted.beforeLoss(true);
+    this.#isStopped = true;
     this.#connection.control.close();
   }
 }
 
 async function readKubeconfig(started: StartedTestContainer): Promise<string> {
   return text(await fileOfArchive(await started.copyArchiveFromContainer(kubeconfigFile)));
+}
+
+async function connectEngine(): Promise<Docker> {
+  // Testcontainers has the types of another version of the library.
+  return (await getContainerRuntimeClient()).container.dockerode as unknown as Docker;
+}
+
+/** Returns the image's name in the engine, which TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX can change. */
+async function pullWithLogin(fullName: string): Promise<string> {
+  const name = ImageName.fromString(fullName.replace(/^docker\.io\/(library\/)?/, ''));
+  await (await getContainerRuntimeClient()).image.pull(name);
+  return name.string;
 }

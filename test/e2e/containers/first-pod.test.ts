@@ -7,6 +7,7 @@ import { temporaryDirectory } from '../../../pkg/base/testing/temporary-director
 import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
 import { CoxswainContainer } from '../../../pkg/cluster/testcontainers/library.ts';
 import { cli } from '../../support/temporary-cluster.ts';
+import { until } from './until.ts';
 
 jest.setTimeout(900_000);
 
@@ -20,9 +21,9 @@ function coxswain(...args: readonly string[]): Promise<string> {
   return mustRun(process.execPath, [cli, ...args], { env });
 }
 
-/** Runs nginx, and returns the page that another pod gets from its Service by name. */
-async function pageThroughService(): Promise<string> {
-  await coxswain('kubectl', 'create', 'deployment', 'web', '--image=nginx:1.22.1');
+/** Runs a web server, and returns the page that another pod gets from its Service by name. */
+async function pageThroughService(image = 'nginx:1.22.1'): Promise<string> {
+  await coxswain('kubectl', 'create', 'deployment', 'web', `--image=${image}`);
   await coxswain('kubectl', 'expose', 'deployment', 'web', '--port=80');
   const script = 'until timeout 5 wget -qO- http://web/; do sleep 1; done';
   await coxswain('kubectl', 'create', 'job', 'client', '--image=busybox', '--', 'sh', '-c', script);
@@ -30,11 +31,18 @@ async function pageThroughService(): Promise<string> {
   return coxswain('kubectl', 'logs', 'job/client');
 }
 
-test('a pod runs in a cluster of Testcontainers', async () => {
-  const cluster = await new CoxswainContainer().start();
+test('a built image runs in a cluster of Testcontainers, behind a published load balancer', async () => {
+  const cluster = await new CoxswainContainer().withExposedPorts(80).start();
   try {
     writeFileSync(path.join(directory, 'kubeconfig'), cluster.kubeConfig);
-    expect(await pageThroughService()).toContain('Welcome to nginx!');
+    const context = temporaryDirectory('context-');
+    const dockerfile = 'FROM busybox\nRUN echo built here > /index.html\nCMD ["httpd", "-f"]\n';
+    writeFileSync(path.join(context, 'Dockerfile'), dockerfile);
+    await cluster.buildImage({ tag: 'web:1', context });
+    expect(await pageThroughService('web:1')).toContain('built here');
+    await coxswain('kubectl', 'patch', 'service', 'web', '--patch={"spec":{"type":"LoadBalancer"}}');
+    const response = await until(() => fetch(`http://${cluster.getHost()}:${cluster.getMappedPort(80)}/`));
+    expect(await response.text()).toContain('built here');
   } finally {
     await cluster.stop();
   }

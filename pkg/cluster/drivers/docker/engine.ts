@@ -154,6 +154,8 @@ export interface EngineProgress {
   readonly error?: string;
   /** Output of a build step. */
   readonly stream?: string;
+  /** Further data of a build, whose kind is in `id`. */
+  readonly aux?: unknown;
   /** The layer that a pull message refers to. */
   readonly id?: string;
   readonly status?: string;
