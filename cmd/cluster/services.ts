@@ -10,7 +10,7 @@ import type { Options } from '../../pkg/base/options.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
 import { containerUrl } from '../../pkg/cluster/drivers/docker/container-address.ts';
 import { hostAccess } from '../../pkg/cluster/drivers/namespaces/host-access.ts';
-import { sandboxBuildCollector } from '../../pkg/cluster/drivers/namespaces/image-host.ts';
+import { sandboxCollectors } from '../../pkg/cluster/drivers/namespaces/image-host.ts';
 import { Uplink } from '../../pkg/cluster/drivers/namespaces/uplink.ts';
 import { apiSocketServer } from '../../pkg/cluster/forwarding/api-socket.ts';
 import { socketForwarder } from '../../pkg/cluster/forwarding/forward.ts';
@@ -86,9 +86,9 @@ function forwardedRegistries(root: string): readonly Runnable[] {
   ];
 }
 
-function buildCollector(root: string, options: Options, logger: Logger): Runnable {
+function imageCollectors(root: string, options: Options, logger: Logger): readonly Runnable[] {
   const deps = { clock: new SystemClock(), random: new SystemRandom(), logger };
-  return sandboxBuildCollector(root, options.required('kubeconfig'), deps);
+  return sandboxCollectors(root, options.required('kubeconfig'), deps);
 }
 
 function servicesOf(name: string, options: Options, logger: Logger): readonly Runnable[] {
@@ -103,7 +103,7 @@ function servicesOf(name: string, options: Options, logger: Logger): readonly Ru
       ...(root && kindName ? [apiSocketServer(sandboxFiles.apiSocket.pathIn(root), target)] : []),
       ...serviceForwarders(options, logger),
       ...dashboardServers(options, hostNetworkFd + 1),
-      ...(root === undefined ? [] : [...forwardedRegistries(root), buildCollector(root, options, logger)]),
+      ...(root === undefined ? [] : [...forwardedRegistries(root), ...imageCollectors(root, options, logger)]),
     ];
   }
   const root = options.required('lab-dir');

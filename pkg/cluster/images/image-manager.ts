@@ -29,6 +29,7 @@ import { findImages, listImages, type ListedImage } from './list-images.ts';
 import { loadedImage, stageImages, type LoadedImage } from './load-images.ts';
 import { OciLayout, type StoredLayer } from './oci/oci-layout.ts';
 import { hostPlatform } from './oci/oci.ts';
+import { removeUnusedLayers, type RunAsNodeRoot } from './shared-layers/layer-store.ts';
 import type { StagedImage } from './sources/read-images.ts';
 import { readReplacedBuilds } from './retention/replaced-builds.ts';
 import { knownBlobs, type KnownBlobs } from './sources/staging.ts';
@@ -39,8 +40,7 @@ export interface ImageHost {
   /** There are none before the cluster is created. */
   readonly nodes: readonly ImageNode[];
   readonly hasStoppedNodes?: boolean;
-  /** Runs a command that sees the state directory, as root of the nodes. Throws if it fails. */
-  readonly run: (command: readonly string[]) => Promise<unknown>;
+  readonly run: RunAsNodeRoot;
   /** Starts a process that cleans up if this one is killed, and returns the function that ends it. */
   readonly startJanitor?: ((workDirectory: string) => () => void) | undefined;
   /** Rejects if the API server does not respond. */
@@ -102,6 +102,8 @@ export class ImageManager {
     } finally {
       await nodes.close({ sync: hasFailed });
       if (!hasJournal(directory)) await removeWorkDirectory(directory);
+      // The cluster's layer collector tries again, and logs a failure.
+      await removeUnusedLayers(path.dirname(places.nodes), run).catch(() => undefined);
       endJanitor?.();
     }
   }

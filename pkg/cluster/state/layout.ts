@@ -74,6 +74,12 @@ export const sandboxFiles = {
   saving: new StoredPath('saving'),
   /** The builds that have lost their tags, but that pods still need. */
   replacedImages: new StoredPath('replaced-images'),
+  /** The unpacked image layers to which the nodes have symbolic links. */
+  sharedLayers: new StoredPath('layers'),
+  /** Exists once the nodes no longer share layers as hard links, as those of release 2.3.0 did. */
+  layersConverted: new StoredFile('layers-converted', textFormat),
+  /** A containerd root with the built-in images, from which new nodes and the next template are seeded. */
+  builtInTemplate: new StoredPath('built-in-template'),
   /** A containerd root with the loaded and restored images, from which new nodes are seeded. */
   nodeTemplate: new StoredPath('node-template'),
   localRegistry: new StoredPath('local-registry'),

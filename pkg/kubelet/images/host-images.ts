@@ -1,6 +1,8 @@
+import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { get } from 'node:http';
 import { text } from 'node:stream/consumers';
+import { promisify } from 'node:util';
 import { decryptText } from '../../base/crypto/aes-gcm.ts';
 import { errorMessage, isNotFound } from '../../base/errors.ts';
 import type { Logger } from '../../base/log.ts';
@@ -14,6 +16,8 @@ interface Settings {
   readonly builtIn?: Readonly<Record<string, readonly string[]>>;
   /** The response is encrypted with `encryptionKey`, which nodes that 2.0.0 or 1.36.0 booted lack. */
   readonly credentials?: { readonly url: string; readonly key: string; readonly encryptionKey?: string };
+  /** The program that gives the node its own copy of the layers of a container, whose ID is its argument. */
+  readonly copyLayers?: string;
 }
 
 /** Longer than the host's timeout for a credential helper. */
@@ -46,6 +50,12 @@ export class HostImages {
   async builtIn(fullName: string, id: string): Promise<{ readonly offline: boolean } | undefined> {
     const { builtIn, offline = false } = await this.#settings();
     return builtIn?.[fullName]?.includes(id) === true ? { offline } : undefined;
+  }
+
+  /** The runtime cannot map the IDs of layers that the node shares with others. Rejects if they cannot be copied. */
+  async prepareForUserNamespace(containerId: string): Promise<void> {
+    const { copyLayers } = await this.#settings();
+    if (copyLayers !== undefined) await promisify(execFile)(copyLayers, [containerId]);
   }
 
   /** Returns the host user's credentials for an image's registry. They are fetched for each pull and never stored. */

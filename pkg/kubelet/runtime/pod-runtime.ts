@@ -32,6 +32,7 @@ import {
 } from '../pod/runtime-state.ts';
 import { podLogDirectory, sandboxConfig } from '../pod/sandbox-config.ts';
 import type { WaitingReason } from '../pod/container-status.ts';
+import type { HostImages } from '../images/host-images.ts';
 import { nextInstance } from '../logs/log-files.ts';
 import { linkLog } from '../logs/log-links.ts';
 import { assertNoBackoff } from './assert-no-backoff.ts';
@@ -60,6 +61,7 @@ export interface PodRuntimeDeps extends CreateContainerDeps {
   readonly restartDelayMsMax: number;
   readonly defaultSysctls: Readonly<Record<string, string>>;
   readonly userNamespaces: Pick<UserNamespaces, 'of'>;
+  readonly hostImages?: Pick<HostImages, 'prepareForUserNamespace'>;
 }
 
 export interface SyncInputs extends ContainerInputs {
@@ -374,6 +376,7 @@ export class PodRuntime {
       },
     );
     try {
+      if (pod.spec.hostUsers === false) await this.#deps.hostImages?.prepareForUserNamespace(id);
       await gate.run(pod, async () => cri.startContainer(id));
       startedContainers.add([type]);
     } catch (err) {

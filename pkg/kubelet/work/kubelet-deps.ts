@@ -58,7 +58,7 @@ export interface KubeletDeps extends ServiceDependencies {
   /** Returns the node's own registry credentials, if it has any. */
   readonly nodeCredentials?: (image: string) => Promise<readonly AuthConfig[]>;
   /** Identifies the built-in images of a local cluster. */
-  readonly hostImages?: Pick<HostImages, 'builtIn' | 'isPresent'>;
+  readonly hostImages?: Pick<HostImages, 'builtIn' | 'isPresent' | 'prepareForUserNamespace'>;
   readonly mounter: Mounter;
   /** Used if graceful node shutdown is configured. */
   readonly shutdowns: ShutdownWatch;

@@ -105,8 +105,9 @@ test('a changed image shares its base layer on both nodes, and can be tagged, li
     await coxswain('load', archive);
   }
   const unpacked =
-    'cd /var/lib/containerd/*.overlayfs/snapshots; stat -c %h */fs/base; cat */fs/id | grep -o -e first -e second';
-  expect(await onWorker(unpacked)).toEqual({ code: 0, stdout: '2\nsecond\n', stderr: '' });
+    'cd /var/lib/containerd/*.overlayfs/snapshots; stat -c %h */fs/base; realpath */fs/base | cut -d/ -f3; ' +
+    'cat */fs/id | grep -o -e first -e second';
+  expect(await onWorker(unpacked)).toEqual({ code: 0, stdout: '1\nshared-layers\nsecond\n', stderr: '' });
   await coxswain('image', 'tag', 'app:dev', 'app:1');
   await coxswain('image', 'rm', 'app:dev');
   const listed = await coxswain('image', 'ls');

@@ -24,7 +24,10 @@ export async function userImages(
 export async function unpackedImages(user: User, cluster: string): Promise<Readonly<Record<string, string[]>>> {
   const script = `cd "$1"
     for node in *; do
-      echo "$node" $(find "$node"/var-lib/containerd/*/snapshots -mindepth 3 -maxdepth 3 -name id -exec awk 1 {} + | sort)
+      echo "$node" $(for snapshot in "$node"/var-lib/containerd/*/snapshots/*; do
+        [ ! -L "$snapshot" ] || snapshot=../layers/$(basename "$(readlink "$snapshot")")
+        [ ! -f "$snapshot/fs/id" ] || awk 1 "$snapshot/fs/id"
+      done | sort)
     done`;
   const lines = (await user.laptop.root(script, `${clustersDirectory}/${cluster}/lab/nodes`)).trim().split('\n');
   return Object.fromEntries(lines.map((line) => line.split(' ')).map(([node = '', ...texts]) => [node, texts]));

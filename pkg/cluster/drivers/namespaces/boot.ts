@@ -7,6 +7,7 @@ import { isDualStack, type ClusterRanges } from '../../config/address-ranges.ts'
 import { gatewayOf, hostAddressOf, ipv6AddressOf } from '../../contracts/topology.ts';
 import { currentRootfs } from '../../host/rootfs.ts';
 import { atimeSpecEdits } from '../../host/atime-options.ts';
+import { layerStoreOnNode, provideLayerStore } from '../../images/shared-layers/layer-store.ts';
 import { legacyDiskPaths } from '../../migration/node-disks.ts';
 import { bridgeFilterHost, loadBridgeFilter, unloadBridgeFilter } from './bridge-filter.ts';
 import { delegatedScope, delegationProblem } from '../../host/cgroup-support.ts';
@@ -216,6 +217,7 @@ async function writeBootFiles(
     ...readOnlyPaths([packageDirectory()].filter((clone) => isAtOrBelow(paths.root, clone))),
     // Coxswain's own files come last, so that no other mount hides them.
     ...readOnlyPaths([paths.bin, cacheFiles.dockerPrograms.pathIn(cache)]),
+    { hostPath: await provideLayerStore(paths.root), nodePath: layerStoreOnNode, readOnly: true },
   ];
   const arrays = {
     host_name: [hostname],

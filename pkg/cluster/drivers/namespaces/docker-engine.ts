@@ -8,6 +8,9 @@ import { layoutImages } from '../../images/oci/layout-index.ts';
 import { OciLayout } from '../../images/oci/oci-layout.ts';
 import { addPackages, type RootfsBuild } from '../../rootfs/build-rootfs.ts';
 import { pauseImage, type NodeService } from '../../contracts/topology.ts';
+import { listDirectory } from '../../host/proc.ts';
+import { isComponentLayer } from '../../images/store/built-in-images.ts';
+import { pathExists } from '../../state/stored-file.ts';
 import { seedImages } from '../../images/node-images/seed-images.ts';
 import { withTemporaryDaemon } from '../../images/node-images/temporary-daemon.ts';
 import { standardPath, toolboxFor } from '../../host/toolbox.ts';
@@ -67,9 +70,29 @@ export function dockerImageStore(cache: string, bin: string): ImageStore {
   return new ImageStore(cacheFiles.dockerImages.pathIn(cache), { select, unpack });
 }
 
+/** Usage: LAYER... */
+const copyLayersScript = `
+set -e
+for layer; do
+  cp --archive -T "$layer" "$layer.new"
+  rm -r "$layer"
+  mv "$layer.new" "$layer"
+done`;
+
+/** Replaces the hard links to the template's files, which pods would see. */
+async function copyWorkloadLayers(root: string): Promise<void> {
+  const driver = path.join(root, 'overlay2');
+  const layers = listDirectory(driver)
+    .map((name) => path.join(driver, name, 'diff'))
+    .filter((layer) => pathExists(layer) && !isComponentLayer(layer));
+  if (layers.length === 0) return;
+  await toolboxFor(root).mustRun(['sh', '-c', copyLayersScript, 'copy-layers', ...layers]);
+  await toolboxFor(root).sync(root);
+}
+
 /** Gives a node's engine the images of a template. Each engine needs its own identity. */
 export async function seedDocker(template: string, root: string, digest: string): Promise<void> {
-  await seedImages(template, root, digest);
+  await seedImages(template, root, digest, copyWorkloadLayers);
   for (const name of ['engine-id', 'key.json']) await rm(path.join(root, name), { force: true });
 }
 

@@ -15,6 +15,7 @@ import { janitorScript } from '../../images/changes/work-directory.ts';
 import { imagePlaces } from '../../images/store/cluster-images.ts';
 import { listImageUsers, type ImageUser } from '../../images/retention/image-users.ts';
 import { containerdSocket, NodeRuntime, type RuntimeAddress } from '../../images/node-images/node-runtime.ts';
+import { layerCollector } from '../../images/shared-layers/layer-collector.ts';
 import { nodeDirectory, sandboxFiles } from '../../state/layout.ts';
 import { dockerCriSocket } from './docker-engine.ts';
 
@@ -76,12 +77,13 @@ export async function listUsersWith(kubeconfig: string, deps: ClientDependencies
   return listImageUsers(client).finally(() => client.close());
 }
 
-/** Returns the service that removes replaced builds, for a process in the sandbox. */
-export function sandboxBuildCollector(root: string, kubeconfig: string, deps: ClientDependencies): Runnable {
+/** Returns the services that remove replaced builds and unused layers, for a process in the sandbox. */
+export function sandboxCollectors(root: string, kubeconfig: string, deps: ClientDependencies): readonly Runnable[] {
   const options = {
     places: imagePlaces(path.dirname(root)),
     connect: () => runtimesInSandbox(root).map((address) => new NodeRuntime(address)),
     listUsers: () => listUsersWith(kubeconfig, deps),
   };
-  return new BuildCollector(options, deps);
+  const run = (command: readonly string[]): Promise<string> => mustRun('env', command);
+  return [new BuildCollector(options, deps), layerCollector(root, run, deps)];
 }

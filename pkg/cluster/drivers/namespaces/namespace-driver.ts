@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
 import path from 'node:path';
+import { errorMessage } from '../../../base/errors.ts';
 import type { KubernetesVersion } from '../../../base/kubernetes-version.ts';
 import { isDualStack, type ClusterRanges } from '../../config/address-ranges.ts';
 import type { HostMount, EngineHost } from '../../config/cluster-settings.ts';
@@ -15,6 +16,7 @@ import { claimDirectories } from '../../host/state-directory.ts';
 import { imagePlaces } from '../../images/store/cluster-images.ts';
 import { nodeTemplates } from '../../images/node-images/node-template.ts';
 import { isSeeded, seedImages } from '../../images/node-images/seed-images.ts';
+import { convertLinkedLayers } from '../../migration/linked-layers.ts';
 import { buildRootfs } from '../../rootfs/build-rootfs.ts';
 import { currentRootfs, hasUsableRootfs, removeUnusedRootfs } from '../../host/rootfs.ts';
 import { keepSharedCache } from '../../rootfs/shared-cache.ts';
@@ -327,6 +329,7 @@ export class NamespaceDriver implements NodeDriver {
     // Written first, because it marks the directory as the cluster's.
     await sandboxFiles.hostPort.write(this.#paths.root, this.hostPort);
     await removeUnusedRootfs(this.#cache);
+    await this.#convertLayers(progress);
     try {
       await this.network.start(images, createNamespaces);
     } catch (err) {
@@ -334,6 +337,13 @@ export class NamespaceDriver implements NodeDriver {
       await this.#powerOff();
       throw err;
     }
+  }
+
+  async #convertLayers(progress: (detail: string) => void): Promise<void> {
+    await convertLinkedLayers(this.#paths.root, progress).catch((err: unknown) => {
+      const problem = 'pods see extra links to the files of older images until a later start can convert them';
+      this.#options.progress?.note(`Warning: ${problem}: ${errorMessage(err)}`);
+    });
   }
 
   /** `meanwhile` may write to the nodes' disks. */

@@ -106,6 +106,7 @@ export async function writeRegistryFiles(
       layout,
       offline: !isPulling,
       credentials: isPulling ? { url: `${registryUrl}/credentials`, key, encryptionKey } : undefined,
+      copyLayers: '/run/programs/scripts/copy-layers.sh',
       previous: await readFile(path.join(etc, nodeImageSettingsFile), 'utf8').catch(() => undefined),
     }),
   };

@@ -1,5 +1,5 @@
 /**
- * Unpacks each layer once for all nodes. One containerd extracts it, and the others get hard links to its files. An
+ * Unpacks each layer once for all nodes. One containerd extracts it, and the others get a link to its directory. An
  * overlay copies a file before it changes it, so nothing that a container writes reaches these files.
  */
 import { must } from '../../../base/assert.ts';
@@ -7,8 +7,10 @@ import { finishAll } from '../../host/in-parallel.ts';
 import type { StoredImage } from '../oci/blob-stores.ts';
 import type { StoredLayer } from '../oci/oci-layout.ts';
 import { chainIds, formatBytes } from '../oci/oci.ts';
+import { copyLayerCommand, linkLayerCommand } from '../shared-layers/layer-commands.ts';
+import type { RunAsNodeRoot } from '../shared-layers/layer-store.ts';
 import type { TemporarySnapshot } from './client.ts';
-import { layerDirectory, type ContainerdRoot } from './root.ts';
+import { layerLocation, type ContainerdRoot } from './root.ts';
 import { UnpackError } from './unpack-error.ts';
 
 export interface LayerSharing {
@@ -16,35 +18,12 @@ export interface LayerSharing {
   readonly targets: readonly ContainerdRoot[];
   /** These may have some of the layers already. */
   readonly donors?: readonly ContainerdRoot[];
-  /** Runs a command that sees the roots' directories, as root of the nodes. Throws if it fails. */
-  readonly run: (command: readonly string[]) => Promise<unknown>;
+  /** Whether nodes will be seeded from the target, so that it shares even the layers that only it has. */
+  readonly isTemplate?: boolean;
+  readonly run: RunAsNodeRoot;
   readonly progress?: (detail: string) => void;
   readonly signal?: AbortSignal | undefined;
 }
-
-/**
- * Usage: SOURCE TARGET...
- *
- * cron, logrotate and Postfix reject files that have several links, so their directories are copied. Syncing the whole
- * file system would also wait for whatever else the user has written, so a small layer is synced file by file.
- */
-const linkScript = `
-set -e
-source=$1
-shift
-for target; do
-  cp --archive --link "$source/." "$target"
-  for name in etc var/spool; do
-    if [ -d "$source/$name" ] && [ "$(realpath "$source/$name")" = "$source/$name" ]; then
-      cp --archive --remove-destination "$source/$name/." "$target/$name"
-    fi
-  done
-done
-if [ "$(find "$source" | head -n 100 | wc -l)" -lt 100 ]; then
-  find "$source" "$@" '(' -type d -o -type f ')' -exec sync -- {} +
-else
-  sync --file-system "$source"
-fi`;
 
 /** Returns how many of an image's layers a containerd has unpacked, and keeps those. */
 async function keepUnpackedLayers({ client }: ContainerdRoot, chain: readonly string[]): Promise<number> {
@@ -56,23 +35,34 @@ async function keepUnpackedLayers({ client }: ContainerdRoot, chain: readonly st
   return 0;
 }
 
-interface NewLayer {
+interface LayerSnapshot {
   readonly root: ContainerdRoot;
   readonly snapshot: TemporarySnapshot;
 }
 
-async function extract({ root, snapshot }: NewLayer, layer: StoredLayer, signal?: AbortSignal): Promise<string> {
+async function extract({ root, snapshot }: LayerSnapshot, layer: StoredLayer, signal?: AbortSignal): Promise<void> {
   const diffId = await root.client.unpack(layer.descriptor, snapshot, signal).catch((cause: unknown) => {
     signal?.throwIfAborted();
     throw UnpackError.fromRuntime(layer, cause);
   });
   if (diffId !== layer.diffId) throw UnpackError.forOtherContent(layer);
-  return layerDirectory(root, snapshot);
+}
+
+/** Returns the command that fills empty snapshots with the layer of `source`. */
+function fillCommand(source: LayerSnapshot, empty: readonly LayerSnapshot[], isTemplate: boolean): readonly string[] {
+  const { entry, directory } = layerLocation(source.root, source.snapshot);
+  const targets = empty.map(({ root, snapshot }) => layerLocation(root, snapshot).entry);
+  const { layerStore } = source.root;
+  const canShare = layerStore !== undefined && empty.every(({ root }) => root.layerStore !== undefined);
+  const hasOtherUsers = isTemplate || targets.length > 0;
+  return canShare && hasOtherUsers
+    ? linkLayerCommand(layerStore, entry, targets)
+    : copyLayerCommand(directory, targets);
 }
 
 /** Makes sure that all targets have all layers of an image unpacked. Throws UnpackError for an invalid layer. */
 export async function shareLayers(image: StoredImage, sharing: LayerSharing): Promise<void> {
-  const { targets, donors = [], run, progress, signal } = sharing;
+  const { targets, donors = [], isTemplate = false, run, progress, signal } = sharing;
   const chain = chainIds(image.layers.map(({ diffId }) => diffId));
   const counts = new Map<ContainerdRoot, number>();
   await finishAll([...targets, ...donors].map(async (root) => counts.set(root, await keepUnpackedLayers(root, chain))));
@@ -90,10 +80,11 @@ export async function shareLayers(image: StoredImage, sharing: LayerSharing): Pr
     const donor = [...targets, ...donors].find(hasLayer);
     const source =
       donor === undefined
-        ? await extract(must(newLayers[0], 'a target lacks the layer'), layer, signal)
-        : layerDirectory(donor, await donor.client.createSnapshot('View', chainId));
-    const directories = newLayers.map(({ root, snapshot }) => layerDirectory(root, snapshot));
-    await run(['sh', '-c', linkScript, 'sh', source, ...directories.filter((directory) => directory !== source)]);
+        ? must(newLayers[0], 'a target lacks the layer')
+        : { root: donor, snapshot: await donor.client.createSnapshot('View', chainId) };
+    if (donor === undefined) await extract(source, layer, signal);
+    const emptyLayers = newLayers.filter((newLayer) => newLayer !== source);
+    await run(fillCommand(source, emptyLayers, isTemplate));
     await finishAll(newLayers.map(({ root, snapshot }) => root.client.commitSnapshot(snapshot, chainId)));
   }
 }

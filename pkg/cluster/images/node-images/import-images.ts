@@ -8,6 +8,7 @@ import { ociArchive } from '../oci/image-archives.ts';
 import { layoutImages, type LayoutImage } from '../oci/layout-index.ts';
 import { linkDuplicates } from './link-duplicates.ts';
 import { OciLayout } from '../oci/oci-layout.ts';
+import { snapshotsInRoot } from '../shared-layers/layer-store.ts';
 import { withTemporaryDaemon, type RunBesideDaemon } from './temporary-daemon.ts';
 import { toolboxFor } from '../../host/toolbox.ts';
 import { inParallel } from '../../host/in-parallel.ts';
@@ -20,7 +21,6 @@ export interface ImportOptions {
   readonly originals?: readonly string[];
 }
 
-const snapshots = 'io.containerd.snapshotter.v1.overlayfs/snapshots';
 const state = '/run/coxswain-import';
 const socket = `${state}/containerd.sock`;
 const ctr = ['ctr', '--address', socket, '--namespace', 'k8s.io'];
@@ -103,7 +103,7 @@ export async function importImages(directory: string, options: ImportOptions): P
     }
   });
   await shareBlobs(layout, root);
-  if (originals !== undefined) await linkDuplicates([path.join(root, snapshots)], originals);
+  if (originals !== undefined) await linkDuplicates([path.join(root, snapshotsInRoot)], originals);
   // Nodes get hard links to these files, and never check them.
   await toolboxFor(directory).sync(root);
 }

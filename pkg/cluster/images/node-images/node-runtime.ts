@@ -7,9 +7,11 @@ import { ignoreCriCodes } from '../../../cri/client/cri-error.ts';
 import type { ImageFsInfoResponse, ListContainersResponse, ListImagesResponse } from '../../../generated/grpc/cri.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { poll } from '../../host/poll.ts';
+import { sandboxFiles } from '../../state/layout.ts';
 import { containerdRootOnDisk } from '../store/cluster-images.ts';
 import { ContainerdClient, snapshotter } from '../containerd/client.ts';
 import type { ContainerdRoot } from '../containerd/root.ts';
+import { layerStoreOnNode } from '../shared-layers/layer-store.ts';
 
 /** Where this process reaches the container runtime of a running node. */
 export interface RuntimeAddress {
@@ -85,7 +87,10 @@ export class NodeRuntime {
     const directory = path.join(this.#address.disk, containerdRootOnDisk);
     const isUsual = mountPoint === `${containerdRoot}/io.containerd.snapshotter.v1.${snapshotter}`;
     const isOnDisk = isSameFile(directory, this.#address.rootDirectory + containerdRoot);
-    return this.containerd !== undefined && isUsual && isOnDisk ? { client: this.containerd, directory } : undefined;
+    if (this.containerd === undefined || !isUsual || !isOnDisk) return undefined;
+    const layerStore = sandboxFiles.sharedLayers.pathIn(path.resolve(this.#address.disk, '../..'));
+    const hasStore = isSameFile(layerStore, this.#address.rootDirectory + layerStoreOnNode);
+    return { client: this.containerd, directory, layerStore: hasStore ? layerStore : undefined };
   }
 
   async images(): Promise<readonly NodeImage[]> {

@@ -1,6 +1,6 @@
 /**
- * A new node boots with all of the cluster's images, so that its first pods find them. The built-in ones come from the
- * cache. For the others, the cluster builds a template of its own, with links to the layers that running nodes have.
+ * A new node boots with all of the cluster's images, so that its first pods find them. The built-in ones come from
+ * built-in-template.ts. A second template adds the others, with links to the layers that running nodes have.
  */
 import { readFile, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
@@ -30,6 +30,8 @@ import { withTemporaryContainerd } from './import-images.ts';
 import { imageName, layoutImages, type LayoutImage } from '../oci/layout-index.ts';
 import { NodeRuntime, type RuntimeAddress } from './node-runtime.ts';
 import { digestOf, hasDigest, type Descriptor } from '../oci/oci.ts';
+import { layerStoreOnNode, provideLayerStore } from '../shared-layers/layer-store.ts';
+import { provideBuiltInTemplate } from './built-in-template.ts';
 import { seedImages } from './seed-images.ts';
 
 export interface TemplateOptions {
@@ -88,7 +90,8 @@ async function withDonors(
   const runtimes = nodes.map((node) => new NodeRuntime(node, lease));
   const connect = async (runtime: NodeRuntime): Promise<ContainerdRoot | undefined> => {
     const root = await runtime.waitForRoot();
-    await root?.client.createLease(leaseLifetimeMs);
+    if (root?.layerStore === undefined) return undefined;
+    await root.client.createLease(leaseLifetimeMs);
     return root;
   };
   // Sharing only saves space and time.
@@ -110,12 +113,14 @@ async function fillTemplate(
 ): Promise<void> {
   const stores = clusterBlobStores(places);
   const lease = `node-template-${digestOf(`${process.pid} ${Date.now()}`).slice(-12)}`;
+  const layerStore = await provideLayerStore(path.dirname(places.nodes));
   await withTemporaryContainerd(directory, async ({ run, socket, root }) => {
+    await run(['ln', '-s', path.resolve(layerStore), layerStoreOnNode]);
     const client = new ContainerdClient(socket, lease);
     try {
       await client.createLease(leaseLifetimeMs);
       await withDonors(rows.length === 0 ? [] : runningNodes(), lease, async (donors) => {
-        const sharing = { targets: [{ client, directory: root }], donors, run, progress };
+        const sharing = { targets: [{ client, directory: root, layerStore }], donors, isTemplate: true, run, progress };
         const failedDigests = new Set<string>();
         for (const row of rows) {
           const image = stores.image(row);
@@ -156,12 +161,12 @@ async function buildTemplate(
   const { places, base } = options;
   const target = templateDirectory(places);
   const fresh = `${target}.new`;
-  const digest = digestOf(JSON.stringify([base.digest, rows, aliases]));
+  const digest = digestOf(JSON.stringify([base.root, base.digest, rows, aliases]));
   if (!hasText(path.join(target, 'digest'), digest)) {
     await removePath(fresh);
     await seedImages(base.root, path.join(fresh, 'root'), base.digest);
     await fillTemplate(fresh, rows, aliases, options);
-    // Nodes get hard links to these files, and never check them.
+    // Nodes get links to these files, and never check them.
     await toolboxFor(fresh).sync(fresh);
     await replaceFile(path.join(fresh, 'digest'), digest);
     await discardNodeTemplate(places);
@@ -178,13 +183,15 @@ async function savedManifest({ saved }: ImagePlaces): Promise<ClusterManifest | 
 /** Returns a function that provides a node's initial containerd root. Only the nodes that need images wait for them. */
 export function nodeTemplates(options: TemplateOptions): (node: string) => Promise<string> {
   const { places, base } = options;
+  let builtIn: Promise<string> | undefined;
   let building: Promise<string> | undefined;
   return async (node) => {
+    const root = await (builtIn ??= provideBuiltInTemplate(path.dirname(places.nodes), base.root, base.digest));
     const manifest = await savedManifest(places);
     const aliases = imageAliases(manifest?.builtImages ?? [], layoutImages(base.layout).map(imageName));
     const rows = [...replacedLayouts(places.replaced).flatMap(imagesIfPresent), ...userImages(places)];
     const wasSavedEmpty = manifest?.ownImages[node]?.length === 0 && loadedImages(places.layout).length === 0;
-    if (aliases.length === 0 && (rows.length === 0 || wasSavedEmpty)) return base.root;
-    return (building ??= buildTemplate(rows, aliases, options));
+    if (aliases.length === 0 && (rows.length === 0 || wasSavedEmpty)) return root;
+    return (building ??= buildTemplate(rows, aliases, { ...options, base: { ...base, root } }));
   };
 }

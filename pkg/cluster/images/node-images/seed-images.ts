@@ -25,9 +25,14 @@ export function isSeeded(root: string): boolean {
 
 /**
  * Replaces a node's container runtime root with a copy of a template. Layers and blobs are immutable, so they are hard
- * links. Databases are modified in place, so they are copied.
+ * links. Databases are modified in place, so they are copied. `finish` runs before the root counts as seeded.
  */
-export async function seedImages(template: string, root: string, digest: string): Promise<void> {
+export async function seedImages(
+  template: string,
+  root: string,
+  digest: string,
+  finish?: (root: string) => Promise<void>,
+): Promise<void> {
   const stamp = `${root}.images`;
   await rm(stamp, { force: true });
   const toolbox = toolboxFor(root);
@@ -35,5 +40,6 @@ export async function seedImages(template: string, root: string, digest: string)
   await mkdir(path.dirname(root), { recursive: true });
   await toolbox.mustRun(['cp', '-al', template, root]);
   for (const file of await databases(root)) await replaceFile(file, await readFile(file), { mode: 0o600 });
+  await finish?.(root);
   await replaceFile(stamp, digest);
 }

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { attempt } from '../../../base/errors.ts';
 import { imageName, layoutImages, loadedAnnotation, loadedNames, type LayoutImage } from '../oci/layout-index.ts';
@@ -27,6 +27,8 @@ export interface NodeImageOptions {
   readonly credentials?:
     | { readonly url: string; readonly key: string; readonly encryptionKey?: string | undefined }
     | undefined;
+  /** The path of deploy/node/copy-layers.sh, on a node that shares layers with others. */
+  readonly copyLayers?: string;
   /** The file's current content. A node keeps the images of the release that created it. */
   readonly previous?: string | undefined;
 }
@@ -35,19 +37,36 @@ export interface NodeImageOptions {
 type StoredSettings = { readonly builtIn?: Readonly<Record<string, readonly string[]>> } | null;
 
 /** Returns the text that tells a kubelet which of its node's images are built in. pkg/kubelet/images reads it. */
-export function nodeImageSettings({ layout, offline, credentials, previous = '' }: NodeImageOptions): string {
+export function nodeImageSettings({
+  layout,
+  offline,
+  credentials,
+  copyLayers,
+  previous = '',
+}: NodeImageOptions): string {
   const builtIn = { ...attempt(() => JSON.parse(previous) as StoredSettings)?.builtIn };
   for (const image of layoutImages(layout).filter(builtInTest(layout))) {
     const manifest = parseOciManifest(readFileSync(blobFile(path.join(layout, 'blobs/sha256'), image.digest), 'utf8'));
     const [name, id] = [imageName(image), manifest?.config?.digest];
     if (id !== undefined) builtIn[name] = [...new Set([...(builtIn[name] ?? []), id])];
   }
-  return JSON.stringify({ offline, builtIn, credentials });
+  return JSON.stringify({ offline, builtIn, credentials, copyLayers });
 }
 
 /** Whether an image runs a part of the cluster itself. */
 export function isComponentImage(name: string): boolean {
   return /^(docker\.io\/library\/coxswain(-ingress)?|registry\.k8s\.io\/(coredns\/coredns|pause)):/.test(name);
+}
+
+/** Each layer that rootfs/component-images.ts builds with Node.js or above it has one of these. */
+const componentPaths = ['usr/lib/coxswain', 'usr/local/lib/coxswain', 'usr/local/bin/run-haproxy'];
+
+/**
+ * Whether an unpacked layer has the cluster's own programs. Its files stay hard links to those of the root filesystem,
+ * so that all components share the memory of one Node.js.
+ */
+export function isComponentLayer(directory: string): boolean {
+  return componentPaths.some((name) => existsSync(path.join(directory, name)));
 }
 
 /** Whether Coxswain builds images of this name. */

@@ -1,0 +1,70 @@
+/** The nodes of release 2.3.0 and older share unpacked layers as hard links, which pods can see. */
+import { realpathSync } from 'node:fs';
+import path from 'node:path';
+import { attempt } from '../../base/errors.ts';
+import { toolboxFor } from '../host/toolbox.ts';
+import { discardNodeTemplate } from '../images/node-images/node-template.ts';
+import { mergeLayersCommand } from '../images/shared-layers/layer-commands.ts';
+import { nodeContainerdRoots, provideLayerStore, snapshotDirectories } from '../images/shared-layers/layer-store.ts';
+import { isComponentLayer } from '../images/store/built-in-images.ts';
+import { imagePlaces } from '../images/store/cluster-images.ts';
+import { sandboxFiles } from '../state/layout.ts';
+
+/**
+ * Usage: SNAPSHOT...
+ *
+ * Prints a line for each: the number of trees that have links to its files, and a hash that is equal for the trees of
+ * one layer. Release 2.3.0 copied etc and var/spool, so the inodes there differ.
+ */
+const describeScript = `
+set -euo pipefail
+for snapshot; do
+  cd "$snapshot/fs"
+  find . -type f -printf '%i %n\\n' | awk '
+    { names[$1]++; links[$1] = $2 }
+    END {
+      for (inode in names) if (links[inode] / names[inode] > trees) trees = links[inode] / names[inode]
+      printf "%g ", trees
+    }'
+  find . '(' -type d -o -path './etc/*' -o -path './var/spool/*' ')' -printf '%p\\0' -o -printf '%p %i\\0' |
+    sort --zero-terminated | sha256sum
+done`;
+
+interface LinkedLayer {
+  /** It exceeds the number of snapshots if a cache has links too. */
+  readonly treeCount: number;
+  readonly snapshots: readonly string[];
+}
+
+async function findLinkedLayers(sandbox: string): Promise<readonly LinkedLayer[]> {
+  const isCandidate = (snapshot: string): boolean => {
+    const files = path.join(snapshot, 'fs');
+    return /\/\d+$/.test(snapshot) && attempt(() => realpathSync(files)) === files && !isComponentLayer(files);
+  };
+  const snapshots = nodeContainerdRoots(realpathSync(sandbox)).flatMap(snapshotDirectories).filter(isCandidate);
+  if (snapshots.length === 0) return [];
+  const output = await toolboxFor(sandbox).mustRun(['bash', '-c', describeScript, 'describe-layers', ...snapshots]);
+  const lines = output.split('\n');
+  const layers = new Map<string, LinkedLayer>();
+  for (const [index, snapshot] of snapshots.entries()) {
+    const [count, hash] = lines[index]?.split(' ') ?? [];
+    const treeCount = Number(count);
+    if (hash === undefined || treeCount <= 1) continue;
+    layers.set(hash, { treeCount, snapshots: [...(layers.get(hash)?.snapshots ?? []), snapshot] });
+  }
+  return [...layers.values()];
+}
+
+/** Moves such layers to the layer store, once. No node may be running. After a failure, the images are still usable. */
+export async function convertLinkedLayers(sandbox: string, progress: (detail: string) => void): Promise<void> {
+  if (sandboxFiles.layersConverted.existsIn(sandbox)) return;
+  await discardNodeTemplate(imagePlaces(path.dirname(sandbox)));
+  const store = await provideLayerStore(sandbox);
+  const layers = await findLinkedLayers(sandbox);
+  for (const [index, { treeCount, snapshots }] of layers.entries()) {
+    progress(`converting image layer ${index + 1} of ${layers.length}`);
+    const method = treeCount > snapshots.length ? 'copy' : 'move';
+    await toolboxFor(sandbox).mustRun(mergeLayersCommand(store, method, snapshots));
+  }
+  await sandboxFiles.layersConverted.write(sandbox, 'true');
+}
