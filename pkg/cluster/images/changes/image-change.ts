@@ -26,7 +26,7 @@ import {
   readReplacedBuilds,
   type ReplacedBuild,
 } from '../retention/replaced-builds.ts';
-import type { NodeSet } from './node-set.ts';
+import type { NodeName, NodeSet } from './node-set.ts';
 import { removeUnusedFiles, setLoadedImages } from './set-loaded-images.ts';
 import { journalName } from './work-directory.ts';
 
@@ -36,6 +36,8 @@ interface NamesState {
   readonly loaded: readonly LayoutImage[];
   /** All names of the cluster's snapshot that no longer count. */
   readonly dropped: readonly string[];
+  /** What the nodes had before a change. Only the reversal of that change has it as its goal. */
+  readonly onNodes?: readonly NodeName[];
 }
 
 /** A change that can be repeated after an interruption. The blobs of both states are in its work directory. */
@@ -122,7 +124,9 @@ async function applyJournal(context: ChangeContext, work: string, journal: Journ
     images,
     removedTags.filter((name) => !images.some((image) => image.name === name)),
     stores,
+    after.onNodes,
   );
+  if (after.onNodes !== undefined) await nodes.removeRejected(journal.replaced);
   progress('removing replaced builds');
   await collectReplacedBuilds(context, journal.replaced, stores);
   await removeUnusedFiles(places.layout, before.loaded);
@@ -163,7 +167,11 @@ export async function changeImages(
   const stores = storesWithWork(places, work);
   const onNodes = await nodes.images();
   const dropped = droppedNames(places.saved);
-  const before = { loaded: loadedImages(places.layout).filter((row) => names.includes(imageName(row))), dropped };
+  const before = {
+    loaded: loadedImages(places.layout).filter((row) => names.includes(imageName(row))),
+    dropped,
+    onNodes: await nodes.resolveNames(names, onNodes),
+  };
   for (const image of userImages(places).filter((row) => names.includes(imageName(row)))) {
     const stored = stores.image(image);
     if (stored !== undefined) await holdBlobs(work, stored, stores);

@@ -12,6 +12,8 @@ import type { LayerSharing } from '../containerd/share-layers.ts';
 import { UnpackError } from '../containerd/unpack-error.ts';
 import { importCommand, importedNames, storedArchive } from '../oci/image-archives.ts';
 import { NodeRuntime, type NodeImage, type RuntimeAddress } from '../node-images/node-runtime.ts';
+import type { Descriptor } from '../oci/oci.ts';
+import type { ReplacedBuild } from '../retention/replaced-builds.ts';
 import { isAbandoned } from './work-directory.ts';
 
 /** A running node. */
@@ -19,6 +21,15 @@ export type ImageNode = RuntimeAddress & Pick<ClusterNode, 'exec'>;
 
 export interface NodeSetOptions extends Pick<LayerSharing, 'run' | 'signal'> {
   readonly lease: string;
+}
+
+/** What a name means on one node. A node that has pulled or imported an image differs from the cluster's layout. */
+export interface NodeName {
+  readonly hostname: string;
+  readonly name: string;
+  readonly id: string;
+  /** Undefined if the runtime is Docker. */
+  readonly target?: Descriptor | undefined;
 }
 
 interface Member {
@@ -107,9 +118,47 @@ export class NodeSet {
     });
   }
 
-  /** Gives installed images their names, removes other names, and waits until the nodes list the result. */
-  publish(images: readonly StoredImage[], removedNames: readonly string[], stores: BlobStores): Promise<void> {
+  /** Returns what some names mean on the nodes, given their lists. */
+  async resolveNames(
+    names: readonly string[],
+    lists: ReadonlyMap<string, readonly NodeImage[]>,
+  ): Promise<readonly NodeName[]> {
+    const nodeNames: NodeName[] = [];
+    await this.#onEach(async ({ node: { hostname }, runtime }) => {
+      for (const name of names) {
+        const id = listedId(lists.get(hostname) ?? [], name);
+        if (id === undefined) continue;
+        const target = await runtime.containerd?.imageTarget(name);
+        nodeNames.push({ hostname, name, id, target });
+      }
+    });
+    return nodeNames;
+  }
+
+  /** Removes what containerd has stored of some builds but does not list, because its CRI plugin has rejected it. */
+  removeRejected(builds: readonly ReplacedBuild[]): Promise<void> {
+    const names = builds.flatMap(({ id, digestNames }) => [...digestNames, id]);
+    return this.#onEach(async ({ runtime }) => {
+      const listed = await runtime.images();
+      const listedNames = new Set(listed.flatMap(({ id, digestNames }) => [...digestNames, id]));
+      await runtime.containerd?.removeImages(names.filter((name) => !listedNames.has(name)));
+    });
+  }
+
+  /**
+   * Gives installed images their names, removes other names, and waits until the nodes list the result. On its node,
+   * each of `formerNames` takes precedence over both.
+   */
+  publish(
+    clusterImages: readonly StoredImage[],
+    unusedNames: readonly string[],
+    stores: BlobStores,
+    formerNames: readonly NodeName[] = [],
+  ): Promise<void> {
     return this.#onEach(async (member) => {
+      const restoredIds = await this.#restoreNames(member, formerNames);
+      const images = clusterImages.filter(({ name }) => !restoredIds.has(name));
+      const removedNames = unusedNames.filter((name) => !restoredIds.has(name));
       for (const image of images) await this.#addName(member, image, stores);
       await this.#removeNames(member, removedNames);
       let pending: readonly string[] = [];
@@ -123,11 +172,35 @@ export class NodeSet {
         pending = [
           ...images.filter(lacks).map(({ name }) => name),
           ...removedNames.filter((name) => listedId(listed, name) !== undefined),
+          ...[...restoredIds.keys()].filter((name) => listedId(listed, name) !== restoredIds.get(name)),
         ];
         return pending.length === 0;
       };
       if (!(await poll(isListed, listingMsMax))) throw new Error(`the runtime rejected ${pending.join(', ')}`);
     });
+  }
+
+  /** Returns the image IDs by name. An image outlives its tag under its ID, unless it has been removed since. */
+  async #restoreNames(member: Member, formerNames: readonly NodeName[]): Promise<ReadonlyMap<string, string>> {
+    const { node, runtime } = member;
+    const { containerd } = runtime;
+    const restoredIds = new Map<string, string>();
+    for (const { hostname, name, id, target } of formerNames) {
+      if (hostname !== node.hostname) continue;
+      const listed = await runtime.images();
+      if (!listed.some((image) => image.id === id)) continue;
+      if (containerd !== undefined) {
+        // The ID keeps only one of the manifests that have the same configuration.
+        const hasTarget = target !== undefined && (await containerd.blobLabels(target.digest)) !== undefined;
+        const manifest = hasTarget ? target : await containerd.imageTarget(id);
+        if (manifest === undefined) continue;
+        await containerd.setImage(name, manifest);
+      } else if (listedId(listed, name) !== id) {
+        await mustExec(member, ['docker', 'tag', id, name]);
+      }
+      restoredIds.set(name, id);
+    }
+    return restoredIds;
   }
 
   #addName(member: Member, image: StoredImage, stores: BlobStores): Promise<void> {

@@ -16,6 +16,7 @@ import {
   type Descriptor,
   type OciManifest,
 } from './oci.ts';
+import { preferredManifests } from './platforms.ts';
 
 /** An image for one platform, all of whose blobs are on the disk. */
 export interface StoredImage {
@@ -150,14 +151,4 @@ export function diffIdsOfConfig(config: unknown): readonly string[] | undefined 
   if (!isJsonObject(rootfs)) return undefined;
   const diffIds: unknown = rootfs['diff_ids'] ?? [];
   return Array.isArray(diffIds) && diffIds.every(isDigest) ? diffIds : undefined;
-}
-
-/** Returns the manifests of an index that can run on Linux. An emulator may run another architecture, so those follow. */
-export function preferredManifests(rows: readonly Descriptor[], architecture: string): readonly Descriptor[] {
-  const forLinux = rows.filter(({ platform }) => platform?.os === 'linux');
-  return [
-    ...forLinux.filter(({ platform }) => platform?.architecture === architecture),
-    ...rows.filter(({ platform }) => platform === undefined),
-    ...forLinux.filter(({ platform }) => platform?.architecture !== architecture),
-  ];
 }

@@ -7,7 +7,7 @@ export interface Descriptor {
   readonly mediaType?: string;
   readonly digest: string;
   readonly size?: number;
-  readonly platform?: { readonly architecture?: string; readonly os?: string };
+  readonly platform?: { readonly architecture?: string; readonly os?: string; readonly variant?: string };
   readonly annotations?: Readonly<Record<string, string>>;
   /** Set for a layer that registries do not store. */
   readonly urls?: readonly string[];

@@ -1,7 +1,9 @@
 /** Finds the pods that need an image, and the workloads that will create such pods. */
+import { attempt } from '../../../base/errors.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
 import type { ApiObject, Resource } from '../../../client/resource.ts';
 import {
+  controllerRevisions,
   cronJobs,
   daemonSets,
   deployments,
@@ -11,6 +13,7 @@ import {
   replicationControllers,
   statefulSets,
 } from '../../../client/resources.ts';
+import type { ControllerRevision, StatefulSet } from '../../../generated/types/apps-v1.ts';
 import type { PodSpec } from '../../../generated/types/core-v1.ts';
 
 export interface ImageUser {
@@ -54,6 +57,13 @@ async function usersOfKind<T extends ApiObject>(
   return users;
 }
 
+/** A StatefulSet or a DaemonSet stores a patch with its template. Other controllers can store any value. */
+function revisionPodSpec({ data }: ControllerRevision): PodSpec | undefined {
+  const spec = (data as Partial<StatefulSet> | undefined)?.spec?.template?.spec;
+  const isValid = attempt(() => imagesOfSpec(spec).every((image) => typeof image === 'string'));
+  return isValid === true ? spec : undefined;
+}
+
 /** Workloads count because they can be without a pod for a while, as a CronJob is between its runs. */
 export async function listImageUsers(client: ApiClient): Promise<readonly ImageUser[]> {
   const lists = await Promise.all([
@@ -64,8 +74,9 @@ export async function listImageUsers(client: ApiClient): Promise<readonly ImageU
     usersOfKind(client, statefulSets, ({ spec }) => spec?.template?.spec),
     usersOfKind(client, daemonSets, ({ spec }) => spec?.template?.spec),
     usersOfKind(client, replicationControllers, ({ spec }) => spec?.template?.spec),
-    // A Deployment keeps its former revisions without replicas.
-    usersOfKind(client, replicaSets, ({ spec }) => (spec?.replicas === 0 ? undefined : spec?.template?.spec)),
+    // These two have the former revisions, to which `kubectl rollout undo` returns.
+    usersOfKind(client, replicaSets, ({ spec }) => spec?.template?.spec),
+    usersOfKind(client, controllerRevisions, revisionPodSpec),
     usersOfKind(client, cronJobs, ({ spec }) => spec?.jobTemplate?.spec?.template?.spec),
     usersOfKind(client, jobs, ({ spec, status }) => {
       const hasEnded = status?.conditions?.some(({ type }) => type === 'Complete' || type === 'Failed');

@@ -5,7 +5,7 @@ import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import { isJsonObject, type JsonObject } from '../../../base/json.ts';
 import type { SourceFile, SourceFiles } from './archive-files.ts';
-import { diffIdsOfConfig, preferredManifests } from '../oci/blob-stores.ts';
+import { diffIdsOfConfig } from '../oci/blob-stores.ts';
 import {
   archivePrefix,
   compressionOf,
@@ -30,6 +30,7 @@ import {
   type Descriptor,
   type OciManifest,
 } from '../oci/oci.ts';
+import { isBaselineVariant, preferredManifests, runtimeManifest } from '../oci/platforms.ts';
 import type { StagedBlob } from './staging.ts';
 
 /** An image whose blobs have been staged, except for layers that a cluster in a container has. */
@@ -186,12 +187,21 @@ class SourceReader {
     return candidates[0];
   }
 
+  /** A layout can list the platforms of an image side by side under one name. Of equal ones, the last counts. */
+  async #hasBetterPlatform(row: Descriptor, rows: readonly Descriptor[]): Promise<boolean> {
+    const alternatives = rows.filter((other) => nameOf(other, true) === nameOf(row, true));
+    if (alternatives.length === 1) return false;
+    const best = await this.#chooseManifest(alternatives.reverse());
+    return best !== undefined && best !== row;
+  }
+
   async #ofIndex(rows: readonly Descriptor[]): Promise<readonly StagedImage[]> {
     const images: StagedImage[] = [];
     for (const row of rows) {
       const given = nameOf(row, true);
       // Signatures and attestations refer to their image, and have no name.
       if (given === undefined && row.annotations?.['io.containerd.manifest.subject'] !== undefined) continue;
+      if (given !== undefined && (await this.#hasBetterPlatform(row, rows))) continue;
       const names = given === undefined ? [] : [this.#fullName(given)];
       images.push(...this.#named(await this.#ofDescriptor(row, names[0] ?? this.#source, []), names));
     }
@@ -205,7 +215,10 @@ class SourceReader {
     if (manifest.manifests !== undefined) {
       const child = await this.#chooseManifest(manifest.manifests);
       if (child === undefined || indexes.length >= indexDepthMax) throw sourceError(`${name} is not for Linux`);
-      return this.#ofDescriptor(child, name, [...indexes, own]);
+      const image = await this.#ofDescriptor(child, name, [...indexes, own]);
+      // A runtime rejects an index from which it would take another manifest, or none.
+      const isRuntimeChoice = child === runtimeManifest(manifest.manifests, this.#options.architecture);
+      return isRuntimeChoice ? image : { ...image, indexes: [] };
     }
     const parts = childrenOf(manifest);
     const blobs: StagedBlob[] = [];
@@ -218,8 +231,10 @@ class SourceReader {
       return this.#assemble(configFile, layers, name);
     }
     const { architecture } = config;
-    // A runtime ignores an index that has nothing for its own platform.
-    return { architecture, manifest: own, indexes: architecture === this.#options.architecture ? indexes : [] };
+    // If an index does not state a manifest's platform, a runtime reads it from the configuration.
+    const hasUsableVariant = row.platform !== undefined || isBaselineVariant(config['variant'], architecture);
+    const keepsIndexes = architecture === this.#options.architecture && hasUsableVariant;
+    return { architecture, manifest: own, indexes: keepsIndexes ? indexes : [] };
   }
 
   async #ofDockerSave(file: SourceFile): Promise<readonly StagedImage[]> {
