@@ -35,7 +35,8 @@ class PackageProvisioner < Vagrant.plugin('2', :provisioner)
     system('tar', '-C', ROOT, '-czf', source, *SOURCES, exception: true)
     machine.communicate.upload(source, '/var/tmp/coxswain-source.tar.gz')
     machine.communicate.upload(File.join(__dir__, 'build_package.sh'), '/var/tmp/build_package.sh')
-    mirrors = %w[DEBIAN_MIRROR DEBIAN_SECURITY_MIRROR].map { |name| "#{name}='#{ENV.fetch(name, '')}'" }.join(' ')
+    variables = %w[DEBIAN_MIRROR DEBIAN_SECURITY_MIRROR DEBIAN_SNAPSHOT]
+    mirrors = variables.map { |name| "#{name}='#{ENV.fetch(name, '')}'" }.join(' ')
     machine.communicate.sudo("#{mirrors} bash /var/tmp/build_package.sh") { |_, text| machine.ui.detail(text.chomp, prefix: false) }
     name = "coxswain_build_#{architecture}.deb"
     machine.communicate.download('/var/tmp/coxswain.deb', File.join(ROOT, 'dist/package', name))

@@ -3,12 +3,11 @@ import { chmod, lstat, mkdir, readdir, readFile, rm, symlink, writeFile } from '
 import path from 'node:path';
 import { Channel } from '../../base/collections/channel.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
-import { fetchPackages, missingRelease } from './fetch-packages.ts';
+import { fetchedNames, fetchPackages, missingRelease } from './fetch-packages.ts';
 import { pinnedGroup, type PackageGroup, packageName } from './package-list.ts';
 import { packageSources, withoutRetries, type PackageSources, type SourceOptions } from './package-sources.ts';
 import { nodejsRecipe, prepareNodejs } from './nodejs.ts';
 import { hasRootfs, installRootfs, hasUsableRootfs, selectRootfs } from '../host/rootfs.ts';
-import { finishAll } from '../host/in-parallel.ts';
 import { singleIdFilter } from './single-id-filter.ts';
 import { excludedFiles, missingUnpackTools, unpackPackages } from './unpack-packages.ts';
 import { cacheFiles } from '../state/layout.ts';
@@ -69,6 +68,10 @@ function requireUnpackTools(): void {
     );
 }
 
+function packagesDirectory({ cache }: RootfsBuild, name: string): string {
+  return path.join(cacheFiles.debs.pathIn(cache), name);
+}
+
 /** Downloads a group of packages into the cache, or `only` one of them. */
 export async function fetchGroup(
   group: PackageGroup,
@@ -76,7 +79,7 @@ export async function fetchGroup(
   only?: string,
   onPackage?: (file: string) => void,
 ): Promise<void> {
-  const debs = path.join(cacheFiles.debs.pathIn(build.cache), only ?? group);
+  const debs = packagesDirectory(build, only ?? group);
   const all = pinnedGroup(build.deployDirectory, group);
   const base = pinnedGroup(build.deployDirectory, 'rootfs');
   // A group of another Debian release cannot use the libraries of the root filesystem.
@@ -89,7 +92,7 @@ export async function fetchGroup(
     throw missingRelease(wanted.suite, sources);
 }
 
-/** Extracts a group of packages into `target`, or `only` one of them with the files that nodes usually lack. */
+/** Extracts a group of packages into the new directory `target`, or `only` one of them with the files that nodes usually lack. */
 export async function addPackages(
   group: PackageGroup,
   target: string,
@@ -103,10 +106,24 @@ export async function addPackages(
     // Until then, the download reports its own progress.
     if (arrived.closed) build.progress(`unpacked ${count} packages`);
   };
-  await finishAll([
-    fetchGroup(group, build, only, (file) => arrived.push(file)).finally(() => arrived.close()),
-    unpackPackages(arrived, target, only === undefined ? excludedFiles : [], report),
-  ]);
+  const announced = new Set<string>();
+  const announce = (file: string): void => {
+    announced.add(file);
+    arrived.push(file);
+  };
+  const excluded = only === undefined ? excludedFiles : [];
+  const fetching = fetchGroup(group, build, only, announce).finally(() => arrived.close());
+  const unpacking = unpackPackages(arrived, target, excluded, report);
+  await Promise.allSettled([fetching, unpacking]);
+  await fetching;
+
+  const debs = packagesDirectory(build, only ?? group);
+  const fetched = fetchedNames(debs).map((name) => path.join(debs, name));
+  if (fetched.length === announced.size && fetched.every((file) => announced.has(file))) return unpacking;
+  // The group was replaced after some of its pins had been unpacked.
+  await rm(target, { recursive: true });
+  await mkdir(target);
+  await unpackPackages(fetched, target, excluded, report);
 }
 
 async function configure(rootfs: string): Promise<void> {

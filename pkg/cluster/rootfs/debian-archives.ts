@@ -12,6 +12,11 @@ export type SuitePackage = IndexedPackage & { readonly suite: string };
 const isRefusal = (err: unknown): boolean =>
   err instanceof ClusterError && err.cause instanceof HttpError && !err.cause.isTransient;
 
+/** containerd keeps its API, its configuration and its directories compatible only within a major version. */
+function isSupported(name: string, file: DebianFile): boolean {
+  return name !== 'containerd' || compareVersions(packageVersion(file), '3~') < 0;
+}
+
 /** Finds and downloads the packages of one Debian release and architecture. Each index is fetched at most once. */
 export class DebianArchives {
   readonly #request: ArchiveRequest;
@@ -70,9 +75,20 @@ export class DebianArchives {
     const suites = securitySuite === `${release}-security` ? [release, securitySuite] : [release];
     const versions = await Promise.all(suites.map((suite) => this.#find(name, suite)));
     const next = fromTesting ? await this.#find(name, testingSuite) : undefined;
-    if (next !== undefined && (await this.#runs(next))) versions.push(next);
+    if (next !== undefined && isSupported(name, next) && (await this.#runs(next))) versions.push(next);
     return versions
       .filter((version) => version !== undefined)
       .sort((a, b) => compareVersions(packageVersion(b), packageVersion(a)))[0];
+  }
+
+  /** Like `newest`. If no package has the name any more, it returns one that provides the name. */
+  async successor(name: string, options: { readonly fromTesting: boolean }): Promise<SuitePackage | undefined> {
+    const namesake = await this.newest(name, options);
+    if (namesake !== undefined) return namesake;
+    const index = await this.index(options.fromTesting ? testingSuite : this.#request.release);
+    for (const [providerName, { provides }] of index?.packages ?? []) {
+      if (provides.includes(name)) return this.newest(providerName, options);
+    }
+    return undefined;
   }
 }

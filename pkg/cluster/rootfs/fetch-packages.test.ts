@@ -3,10 +3,10 @@ import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { discardPackages, fetchedNames, fetchPackages, wasDiscarded } from './fetch-packages.ts';
 import { fetchImagePackages } from './image-packages.ts';
-import { debian, MockMirror } from './mirror.fixture.ts';
+import { debian, MockMirror, sha256Of } from './mirror.fixture.ts';
 import { hostArchitecture } from '../host/architecture.ts';
 import type { Environment } from '../host/host-user.ts';
-import { groupSuites, pinnedGroup, type PackageGroup } from './package-list.ts';
+import { groupSuites, pinnedGroup, type DebianFile, type PackageGroup } from './package-list.ts';
 
 const mirror = new MockMirror();
 const directory = (): string => path.join(mirror.home, 'debs');
@@ -34,8 +34,7 @@ test('downloads pinned packages once, repairs a truncated one, and removes other
 });
 
 test('announces each package once, while others are still downloading, and again when the cache has it', async () => {
-  mirror.publish(['a_1', 'b_2']);
-  mirror.publishIndex(['a_1', 'b_2']);
+  mirror.publish(['a_1', 'b_1']);
   const announced: string[] = [];
   let sendA = (): void => undefined;
   const hasB = new Promise<void>((resolve) => (sendA = resolve));
@@ -47,9 +46,9 @@ test('announces each package once, while others are still downloading, and again
   const group = { suite: 'trixie', pinned: ['a_1', 'b_1'].map(debian), publishedMs };
   const run = () => fetchPackages(directory(), group, mirror.sources(), () => undefined, onPackage);
   await run();
-  expect(announced.splice(0)).toEqual(['b_2', 'a_1']);
+  expect(announced.splice(0)).toEqual(['b_1', 'a_1']);
   await run();
-  expect(announced).toEqual(['a_1', 'b_2']);
+  expect(announced).toEqual(['a_1', 'b_1']);
 });
 
 test('completes with a mirror that drops every tenth connection', async () => {
@@ -102,7 +101,7 @@ describe('a package that Debian has replaced', () => {
   test('is taken from the signed index', async () => {
     expect(await fetch(['a_1'])).toBe(true);
     expect(packages()).toEqual(['a_2.deb']);
-    await expect(fetch(['gone_1'])).rejects.toThrow('gone_1.deb: the server responded with 404');
+    await expect(fetch(['gone_1'])).rejects.toThrow('Debian has no usable successor of gone');
   });
 
   test('brings a library that the pinned version did not need', async () => {
@@ -112,6 +111,15 @@ describe('a package that Debian has replaced', () => {
     const group = { suite: 'trixie', pinned: [debian('a_1')], installed: [debian('libold1_1')], publishedMs };
     expect(await fetchPackages(directory(), group, mirror.sources(), () => undefined)).toBe(true);
     expect(packages()).toEqual(['a_2.deb', 'libnew1_1.deb']);
+  });
+
+  test('is found while the mirror is being updated, and if the index exists only as xz', async () => {
+    const signed = mirror.files.get(index) ?? '';
+    mirror.files.set(`${path.dirname(index)}/by-hash/SHA256/${sha256Of(signed)}`, signed).set(index, 'newer');
+    expect(await fetch(['a_1'])).toBe(true);
+    publish(['b_2'], { compression: 'xz' });
+    await fetch(['b_1']);
+    expect(packages()).toEqual(['b_2.deb']);
   });
 
   const edit = (pattern: RegExp, text: string) => () =>
@@ -142,6 +150,75 @@ function publish(names: readonly string[], options: Parameters<MockMirror['publi
   mirror.publish(names, options.where);
   mirror.publishIndex(names, options);
 }
+
+describe('the snapshot archive', () => {
+  const env = (): Environment => ({ DEBIAN_SNAPSHOT: `${mirror.base}/snapshot/` });
+  beforeEach(() => publish(['a_2']));
+
+  test.each([
+    ['trixie', 'debian/20260102T000000Z'],
+    ['forky', 'debian/20260101T000000Z'],
+    ['trixie-security', 'debian-security/20260102T000000Z'],
+  ])('provides a pin that has vanished from %s, so that no index is needed', async (suite, where) => {
+    mirror.publish(['a_1'], `/snapshot/archive/${where}`);
+    expect(await fetchFromSuite('a_1', suite, env())).toEqual([]);
+    expect(packages()).toEqual(['a_1.deb']);
+    expect(mirror.requests.join()).not.toContain('/dists/');
+  });
+
+  test.each([200, 403, 404, 429, 503])(
+    'is replaced by the index if it sends another file with status %d',
+    async (status) => {
+      mirror.fault = ({ url }, response) => url?.startsWith('/snapshot') && response.writeHead(status).end('other');
+      await fetchFromSuite('a_1', 'trixie', env());
+      expect(packages()).toEqual(['a_2.deb']);
+    },
+  );
+
+  test("is Debian's, unless the user has named a mirror", () => {
+    expect(mirror.sources({ DEBIAN_MIRROR: '' }).snapshot).toBe('http://snapshot.debian.org');
+    expect(mirror.sources().snapshot).toBeUndefined();
+  });
+});
+
+describe('a group with a vanished pin', () => {
+  async function resolve(pinned: readonly DebianFile[]): Promise<readonly string[]> {
+    const group = { suite: 'trixie', pinned, installed: pinned, publishedMs };
+    await fetchPackages(directory(), group, mirror.sources(), () => undefined);
+    return packages();
+  }
+
+  test('follows a renamed library, and replaces the pins that the mirror still has', async () => {
+    mirror.publish(['a_1', 'libz1_1']);
+    const fields = { a_2: 'Depends: libid6, libz1 (>= 2)', libid6_2: 'Depends: libnew1' };
+    publish(['a_2', 'libid6_2', 'libnew1_1', 'libz1_2'], { fields });
+    const names = await resolve(['a_1', 'libid5_1', 'libz1_1'].map(debian));
+    expect(names).toEqual(['a_2.deb', 'libid6_2.deb', 'libnew1_1.deb', 'libz1_2.deb']);
+  });
+
+  test('takes the package that provides a former name', async () => {
+    publish(['b_2'], { fields: { b_2: 'Provides: other (= 2), a (= 2)' } });
+    expect(await resolve([debian('a_1')])).toEqual(['b_2.deb']);
+  });
+
+  test('fails if a program still needs a library that is gone', async () => {
+    publish(['a_1'], { depends: 'libid5' });
+    await expect(resolve(['a_1', 'libid5_1'].map(debian))).rejects.toThrow('no usable successor of libid5');
+  });
+
+  test("keeps its pins from Debian's next release while they exist", async () => {
+    publish(['a_2', 'libc6_2.41-12']);
+    publish(['b_2'], { suite: 'forky' });
+    mirror.publish(['b_1']);
+    expect(await resolve([debian('a_1'), { ...debian('b_1'), suite: 'forky' }])).toEqual(['a_2.deb', 'b_1.deb']);
+  });
+
+  test('does not take the next major version of containerd', async () => {
+    publish(['containerd_1.7-1', 'libc6_2.41-12']);
+    publish(['containerd_3.0.0~rc1-1'], { suite: 'forky' });
+    expect(await resolve([{ ...debian('containerd_2.1-1'), suite: 'forky' }])).toEqual(['containerd_1.7-1.deb']);
+  });
+});
 
 describe('a security update', () => {
   const security = { where: '/mirror-security', suite: 'trixie-security' };

@@ -4,14 +4,18 @@ import path from 'node:path';
 import { replaceFile } from '../../base/files/replace-file.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { DebianArchives } from './debian-archives.ts';
-import { compareVersions, packageVersion } from './debian-version.ts';
 import { downloadError } from './download.ts';
 import { inParallel } from '../host/in-parallel.ts';
 import { hostArchitecture } from '../host/architecture.ts';
-import { neededLibraries, packageName, securitySuite, testingSuite } from './package-list.ts';
-import type { DebianFile, IndexedPackage, PinnedGroup } from './package-list.ts';
+import type { DebianFile, PinnedGroup } from './package-list.ts';
 import type { PackageSources } from './package-sources.ts';
+import { resolveGroup } from './resolve-group.ts';
+import { SnapshotArchive } from './snapshot-archive.ts';
 import { hasText } from '../state/stored-file.ts';
+
+const downloadsMax = 8;
+
+const fileName = (file: DebianFile): string => path.basename(file.path);
 
 export function missingRelease(suite: string, { mirror }: PackageSources): ClusterError {
   const fix = 'set DEBIAN_MIRROR to a mirror that has it';
@@ -43,81 +47,84 @@ export async function wasDiscarded(directory: string, { pinned }: PinnedGroup): 
   return (await readFile(complete, 'utf8')).startsWith(await inventory(directory, pinned));
 }
 
-/** Reports that `older` is the newest available version of a pinned package. Throws if that is not acceptable. */
-function reportDowngrade(pinned: DebianFile, older: DebianFile, sources: PackageSources): void {
-  const name = packageName(pinned);
-  if (pinned.suite === testingSuite)
-    return sources.onWarning?.(
-      `the nodes get ${name} ${packageVersion(older)} instead of ${packageVersion(pinned)}, ` +
-        `because ${sources.mirror} has no usable version in Debian ${testingSuite}`,
-    );
-  const fix = "set DEBIAN_SECURITY_MIRROR to a mirror of Debian's security archive";
-  // Otherwise a network that hides the security archive could bring back vulnerable packages.
-  if (!sources.isSecurityGuessed)
-    throw new ClusterError('command-failed', `${sources.security ?? ''} lacks the security update of ${name}`, fix);
-  sources.onWarning?.(`the nodes lack security updates, because ${sources.mirror} has no ${securitySuite}; ${fix}`);
+/** Tries `download` for each file, and returns those that it did not get. */
+async function downloadEach(
+  files: readonly DebianFile[],
+  download: (file: DebianFile) => Promise<boolean>,
+  onFile: (file: DebianFile) => void,
+): Promise<readonly DebianFile[]> {
+  const missing = new Set(files);
+  await inParallel(files, downloadsMax, async (file) => {
+    if (!(await download(file))) return;
+    missing.delete(file);
+    onFile(file);
+  });
+  return [...missing];
+}
+
+/** Returns the group's files, or undefined when no server has the release any more. */
+async function downloadGroup(
+  directory: string,
+  group: PinnedGroup,
+  sources: PackageSources,
+  progress: (detail: string) => void,
+  onPinned: (file: DebianFile) => void,
+): Promise<readonly DebianFile[] | undefined> {
+  const { suite, pinned, publishedMs } = group;
+  const request = { release: suite, architecture: hostArchitecture().debian, publishedMs };
+  const snapshot = new SnapshotArchive(group, sources);
+  let archives = new DebianArchives(request, sources);
+  const fromArchives = (file: DebianFile): Promise<boolean> => archives.download(file, directory);
+  let vanished = await downloadEach(pinned, fromArchives, onPinned);
+  vanished = await downloadEach(vanished, (file) => snapshot.download(file, directory), onPinned);
+  if (vanished.length > 0 && (await archives.index(suite)) === undefined) {
+    archives = new DebianArchives(request, { ...sources, mirror: sources.archive });
+    vanished = await downloadEach(vanished, fromArchives, onPinned);
+  }
+  if (vanished.length === 0) return pinned;
+  if ((await archives.index(suite)) === undefined) return undefined;
+
+  const reason = snapshot.failure?.message ?? 'Debian has replaced pinned ones';
+  progress(`selecting current packages: ${reason}`);
+  const files = await resolveGroup(group, vanished, archives, sources);
+  const [missing] = await downloadEach(files, fromArchives, (file) => progress(`downloaded ${fileName(file)}`));
+  if (missing !== undefined) throw downloadError(archives.urlOf(missing), 'the server responded with 404');
+  return files;
 }
 
 /**
- * Makes `directory` hold exactly the pinned packages, and a file `.complete`. Debian removes a file when it publishes a
- * newer version, which then takes its place. Returns false when no server has the release any more. `onPackage` gets
- * the path of each package once, as soon as the file is verified.
+ * Makes `directory` hold exactly the packages of a group, and a file `.complete`. Debian removes a file when it publishes
+ * a newer version. It then comes from the snapshot archive, or else the whole group is replaced with its current
+ * versions. Returns false when no server has the release any more.
+ *
+ * `onPackage` gets the path of each pinned or cached package as soon as the file is verified. If the group is replaced
+ * afterwards, those differ from `fetchedNames`.
  */
 export async function fetchPackages(
   directory: string,
-  { suite, pinned, publishedMs, installed }: PinnedGroup,
+  group: PinnedGroup,
   sources: PackageSources,
   progress: (detail: string) => void,
   onPackage?: (file: string) => void,
 ): Promise<boolean> {
+  const { pinned } = group;
   const complete = path.join(directory, '.complete');
   await mkdir(directory, { recursive: true });
-  const fetched = new Set<string>();
-  const add = (name: string): void => {
-    if (!fetched.has(name)) onPackage?.(path.join(directory, name));
-    fetched.add(name);
-  };
   if (hasText(complete, await inventory(directory, pinned))) {
-    for (const name of fetchedNames(directory)) add(name);
+    for (const name of fetchedNames(directory)) onPackage?.(path.join(directory, name));
     return true;
   }
   await rm(complete, { force: true });
-  const request = { release: suite, architecture: hostArchitecture().debian, publishedMs };
-  const current = new DebianArchives(request, { ...sources, onRetry: progress });
-  const dropped = new DebianArchives(request, { ...sources, onRetry: progress, mirror: sources.archive });
-  const known = new Set([...pinned, ...(installed ?? [])].map(packageName));
-  const fetchListed = async (archives: DebianArchives, file: IndexedPackage): Promise<void> => {
-    if (!(await archives.download(file, directory)))
-      throw downloadError(archives.urlOf(file), 'the server responded with 404');
-    add(path.basename(file.path));
-    for (const name of installed === undefined ? [] : neededLibraries(file)) {
-      if (known.has(name)) continue;
-      known.add(name);
-      const library = await archives.newest(name, { fromTesting: false });
-      if (library !== undefined) await fetchListed(archives, library);
-    }
-  };
-  /** Returns the file or its successor, or undefined when the server does not have the release. */
-  const fetchFrom = async (archives: DebianArchives, file: DebianFile): Promise<DebianFile | undefined> => {
-    if (await archives.download(file, directory)) return file;
-    if ((await archives.index(suite)) === undefined) return undefined;
-    const successor = await archives.newest(packageName(file), { fromTesting: file.suite === testingSuite });
-    if (successor === undefined) throw downloadError(archives.urlOf(file), 'the server responded with 404');
-    if (file.suite !== undefined && compareVersions(packageVersion(successor), packageVersion(file)) < 0)
-      reportDowngrade(file, successor, sources);
-    await fetchListed(archives, successor);
-    return successor;
-  };
-  let isPublished = true;
-  await inParallel(pinned, 8, async (file) => {
-    if (!isPublished) return;
-    const found = (await fetchFrom(current, file)) ?? (await fetchFrom(dropped, file));
-    if (found === undefined) isPublished = false;
-    else add(path.basename(found.path));
-    progress(`downloaded ${fetched.size} of ${pinned.length} packages`);
+  let count = 0;
+  const files = await downloadGroup(directory, group, { ...sources, onRetry: progress }, progress, (file) => {
+    onPackage?.(path.join(directory, fileName(file)));
+    progress(`downloaded ${++count} of ${pinned.length} packages`);
   });
-  if (!isPublished) return false;
-  for (const name of await readdir(directory)) if (!fetched.has(name)) await rm(path.join(directory, name));
+  if (files === undefined) return false;
+  const names = new Set(files.map(fileName));
+  for (const name of await readdir(directory)) {
+    if (!names.has(name)) await rm(path.join(directory, name));
+  }
   await replaceFile(complete, await inventory(directory, pinned));
   return true;
 }

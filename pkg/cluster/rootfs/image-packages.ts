@@ -8,6 +8,7 @@ import { discardPackages, fetchPackages, missingRelease, wasDiscarded } from './
 import { finishAll } from '../host/in-parallel.ts';
 import { pinnedGroup } from './package-list.ts';
 import { withoutRetries, type PackageSources } from './package-sources.ts';
+import { SnapshotArchive } from './snapshot-archive.ts';
 import { cacheFiles } from '../state/layout.ts';
 
 const [requiredSuite, optionalSuites] = ['trixie', ['bookworm', 'bullseye']] as const;
@@ -62,7 +63,10 @@ export async function fetchImagePackages(
     if (!existsSync(gone) && !(await fetchSuite(suite, optional))) await writeFile(gone, '');
   };
   const fetchBusybox = async (): Promise<void> => {
-    if (process.env['COXSWAIN_BUSYBOX'] !== 'debian') await download(sources.mirror, busyboxSource, debs, optional);
+    if (process.env['COXSWAIN_BUSYBOX'] === 'debian') return;
+    if (await download(sources.mirror, busyboxSource, debs, optional)) return;
+    // Mirrors drop this version together with Debian 12.
+    await new SnapshotArchive(pinnedGroup(deployDirectory, 'bookworm'), optional).download(busyboxSource, debs);
   };
   await finishAll([
     ...optionalSuites.map((suite) =>

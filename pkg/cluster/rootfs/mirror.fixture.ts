@@ -46,6 +46,9 @@ interface IndexOptions {
   readonly date?: string;
   /** The dependencies of each package. */
   readonly depends?: string;
+  /** Further lines for single packages. */
+  readonly fields?: Readonly<Record<string, string>>;
+  readonly compression?: 'gz' | 'xz';
 }
 
 /** Returns true if it has handled the request. `count` numbers the requests from 1. */
@@ -103,14 +106,16 @@ export class MockMirror {
   /** Publishes a signed index. Like Debian's, that of the security archive exists only as xz. */
   publishIndex(names: readonly string[], options: IndexOptions = {}): void {
     const { where = '/mirror', suite = 'trixie', codename = suite, date = '2026-02-01', depends = '' } = options;
+    const checksum = (name: string): string => sha256Of(this.files.get(`${where}/${debian(name).path}`) ?? name);
     const stanza = (name: string): string =>
-      `Package: ${name.split('_')[0]}\nFilename: ${debian(name).path}\nSHA256: ${debian(name).sha256}\n` +
-      (depends && `Depends: ${depends}\n`);
+      `Package: ${name.split('_')[0]}\nFilename: ${debian(name).path}\nSHA256: ${checksum(name)}\n` +
+      (depends && `Depends: ${depends}\n`) +
+      (options.fields?.[name] === undefined ? '' : `${options.fields[name]}\n`);
     const input = names.map(stanza).join('\n');
-    const isSecurity = suite.endsWith('-security');
-    const index = isSecurity ? execFileSync('xz', ['-0'], { input }) : gzipSync(input);
-    const name = `main/binary-${hostArchitecture().debian}/Packages.${isSecurity ? 'xz' : 'gz'}`;
-    const fields = `Codename: ${codename}\nDate: ${new Date(date).toUTCString()}`;
+    const { compression = suite.endsWith('-security') ? 'xz' : 'gz' } = options;
+    const index = compression === 'xz' ? execFileSync('xz', ['-0'], { input }) : gzipSync(input);
+    const name = `main/binary-${hostArchitecture().debian}/Packages.${compression}`;
+    const fields = `Codename: ${codename}\nDate: ${new Date(date).toUTCString()}\nAcquire-By-Hash: yes`;
     const release = `${fields}\nSHA256:\n ${sha256Of(index)} ${index.length} ${name}`;
     this.files.set(`${where}/dists/${suite}/${name}`, index);
     this.files.set(`${where}/dists/${suite}/InRelease`, clearSign(release, this.#key));

@@ -8,7 +8,7 @@ import { createGunzip } from 'node:zlib';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { download, downloadError, downloadUrl } from './download.ts';
 import { signedText } from './openpgp.ts';
-import { parseIndex, securitySuite, type IndexedPackage } from './package-list.ts';
+import { parseIndex, securitySuite, type DebianFile, type IndexedPackage } from './package-list.ts';
 import type { PackageSources } from './package-sources.ts';
 import { readXz } from './unpack-packages.ts';
 
@@ -41,6 +41,40 @@ async function signedRelease(url: string, work: string, sources: PackageSources)
   return release;
 }
 
+/** Prefers gzip, which needs no program on the host. The security archive has its index only as xz. */
+function listedIndex(release: string, architecture: string): DebianFile | undefined {
+  const rows = [...release.matchAll(/^ ([0-9a-f]{64}) +\d+ (.*)$/gm)];
+  for (const extension of ['gz', 'xz']) {
+    const name = `main/binary-${architecture}/Packages.${extension}`;
+    const sha256 = rows.find((row) => row[2] === name)?.[1];
+    if (sha256 !== undefined) return { path: name, sha256 };
+  }
+  return undefined;
+}
+
+/** Returns the downloaded file. While a mirror is updated, only the name with the checksum has the signed content. */
+async function downloadIndex(
+  directory: string,
+  { path: name, sha256 }: DebianFile,
+  isPublishedByHash: boolean,
+  work: string,
+  sources: PackageSources,
+): Promise<string> {
+  const names = isPublishedByHash ? [`${path.posix.dirname(name)}/by-hash/SHA256/${sha256}`, name] : [name];
+  let failure = downloadError(`${directory}/${name}`, 'the server responded with 404');
+  for (const candidate of names) {
+    try {
+      if (await download(directory, { path: candidate, sha256 }, work, sources)) {
+        return path.join(work, path.basename(candidate));
+      }
+    } catch (err) {
+      if (!(err instanceof ClusterError)) throw err;
+      failure = err;
+    }
+  }
+  throw failure;
+}
+
 /** Returns a release's packages as Debian signed them, or undefined when the server does not have that release. */
 export async function fetchIndex(
   base: string,
@@ -50,8 +84,6 @@ export async function fetchIndex(
 ): Promise<PackageIndex | undefined> {
   const directory = `${base}/dists/${suite}`;
   const isSecurity = suite === securitySuite;
-  // The security archive has its index only as xz.
-  const name = `main/binary-${architecture}/Packages.${isSecurity ? 'xz' : 'gz'}`;
   const fix = `set ${isSecurity ? 'DEBIAN_SECURITY_MIRROR' : 'DEBIAN_MIRROR'} to an up-to-date mirror`;
   const rejected = (problem: string): ClusterError =>
     new ClusterError('bad-file', `${directory}/InRelease ${problem}`, fix);
@@ -62,12 +94,11 @@ export async function fetchIndex(
     if (/^Codename: (.*)$/m.exec(release)?.[1] !== suite) throw rejected(`is not the index of Debian ${suite}`);
     const dateMs = Date.parse(/^Date: (.*)$/m.exec(release)?.[1] ?? '');
     if (!(dateMs >= (publishedMs[suite] ?? 0))) throw rejected('is older than the packages that Coxswain needs');
-    const sha256 = [...release.matchAll(/^ ([0-9a-f]{64}) +\d+ (.*)$/gm)].find((row) => row[2] === name)?.[1];
-    if (sha256 === undefined) throw rejected(`does not list ${name}`);
-    if (!(await download(directory, { path: name, sha256 }, work, sources)))
-      throw downloadError(`${directory}/${name}`, 'the server responded with 404');
-    const file = path.join(work, path.basename(name));
-    const index = await (isSecurity ? readXz(file) : pipeline(createReadStream(file), createGunzip(), text));
+    const listed = listedIndex(release, architecture);
+    if (listed === undefined) throw rejected(`does not list the packages for ${architecture}`);
+    const file = await downloadIndex(directory, listed, /^Acquire-By-Hash: yes$/m.test(release), work, sources);
+    const isXz = listed.path.endsWith('.xz');
+    const index = await (isXz ? readXz(file) : pipeline(createReadStream(file), createGunzip(), text));
     return { dateMs, packages: parseIndex(index) };
   } finally {
     await rm(work, { recursive: true, force: true });

@@ -60,6 +60,8 @@ export function packageName(file: DebianFile): string {
 export interface IndexedPackage extends DebianFile {
   /** Only the first of each group of alternatives. */
   readonly depends: readonly string[];
+  /** The other names under which it satisfies a dependency, such as the one that it had before. */
+  readonly provides: readonly string[];
   /** The oldest version of libc6 with which it runs. */
   readonly libcVersion: string;
 }
@@ -67,11 +69,13 @@ export interface IndexedPackage extends DebianFile {
 /** The programs that nodes keep of these packages need only libraries that other packages bring. */
 const withoutLibraries = new Set(['nfs-common', 'kmod']);
 
+export function isLibrary(name: string): boolean {
+  return /^lib|^zlib/.test(name) && !/-(dev|common|base|config|runtime|modules-extra)$/.test(name);
+}
+
 /** Returns the dependencies that nodes need. These are only shared libraries, because no maintainer script runs. */
 export function neededLibraries(file: IndexedPackage): readonly string[] {
   if (withoutLibraries.has(packageName(file))) return [];
-  const isLibrary = (name: string): boolean =>
-    /^lib|^zlib/.test(name) && !/-(dev|common|base|config|runtime|modules-extra)$/.test(name);
   return file.depends.filter(isLibrary);
 }
 
@@ -86,6 +90,7 @@ export function parseIndex(text: string): ReadonlyMap<string, IndexedPackage> {
       path: /^Filename: (.*)$/m.exec(stanza)?.[1] ?? '',
       sha256: /^SHA256: (.*)$/m.exec(stanza)?.[1] ?? '',
       depends: depends.map((entry) => entry.split(/[ :]/)[0] ?? ''),
+      provides: /^Provides: (.*)$/m.exec(stanza)?.[1]?.match(/(?<=^|, )[^ ,]+/g) ?? [],
       libcVersion: /\blibc6 \(>= (.*?)\)/.exec(depends.join())?.[1] ?? '0',
     });
   }

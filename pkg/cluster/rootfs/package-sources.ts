@@ -16,6 +16,8 @@ export interface PackageSources extends DownloadOptions {
   readonly isSecurityGuessed: boolean;
   /** The base URL of the releases that mirrors have dropped. */
   readonly archive: string;
+  /** The base URL of the snapshot archive. A user who names a mirror has to name this too, or it is not asked. */
+  readonly snapshot: string | undefined;
   /** The file with the OpenPGP keys that sign the archives' indexes. */
   readonly keyring: string;
   /** Is told about packages that are older than the pinned ones. */
@@ -46,11 +48,13 @@ export function packageSources(env: Environment, { deployDirectory, caFiles, sig
   const security = env['DEBIAN_SECURITY_MIRROR']?.replace(/\/$/, '');
   // Mirrors have /debian-security next to /debian. If the URL has no path, the suffix would name another host.
   const sibling = /:\/\/[^/]+\/./.test(mirror) ? `${mirror}-security` : undefined;
+  const defaultSnapshot = env['DEBIAN_MIRROR'] ? undefined : new URL(debianUrl('snapshot.debian.org', env)).origin;
   return {
     mirror,
     security: security || sibling,
     isSecurityGuessed: !security && Boolean(env['DEBIAN_MIRROR']),
     archive: base('DEBIAN_ARCHIVE', 'archive.debian.org'),
+    snapshot: env['DEBIAN_SNAPSHOT']?.replace(/\/$/, '') || defaultSnapshot,
     keyring: path.join(deployDirectory, 'images/debian-archive-keyring.asc'),
     get: httpClient(env, () => hostCaBundle(env, caFiles)),
     retry: defaultRetryPolicy,
