@@ -15,7 +15,7 @@ replaceParts({
   'cluster/drivers/docker/container-address': { containerUrl: {} },
   'cluster/drivers/namespaces/forward-uplink': { uplinkForwarder: {} },
   'cluster/drivers/namespaces/host-access': { hostAccess: {} },
-  'cluster/drivers/namespaces/image-host': { sandboxBuildCollector: {} },
+  'cluster/drivers/namespaces/image-host': { sandboxBuildCollector: {}, sandboxLayerCollector: {} },
   'cluster/drivers/namespaces/uplink': { Uplink: {} },
   'cluster/forwarding/api-socket': { apiSocketServer: {} },
   'cluster/forwarding/forward': { socketForwarder: {} },

@@ -10,7 +10,7 @@ import type { Options } from '../../pkg/base/options.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
 import { containerUrl } from '../../pkg/cluster/drivers/docker/container-address.ts';
 import { hostAccess } from '../../pkg/cluster/drivers/namespaces/host-access.ts';
-import { sandboxCollectors } from '../../pkg/cluster/drivers/namespaces/image-host.ts';
+import { sandboxBuildCollector, sandboxLayerCollector } from '../../pkg/cluster/drivers/namespaces/image-host.ts';
 import { Uplink } from '../../pkg/cluster/drivers/namespaces/uplink.ts';
 import { apiSocketServer } from '../../pkg/cluster/forwarding/api-socket.ts';
 import { socketForwarder } from '../../pkg/cluster/forwarding/forward.ts';
@@ -88,7 +88,7 @@ function forwardedRegistries(root: string): readonly Runnable[] {
 
 function imageCollectors(root: string, options: Options, logger: Logger): readonly Runnable[] {
   const deps = { clock: new SystemClock(), random: new SystemRandom(), logger };
-  return sandboxCollectors(root, options.required('kubeconfig'), deps);
+  return [sandboxBuildCollector(root, options.required('kubeconfig'), deps), sandboxLayerCollector(root, deps)];
 }
 
 function servicesOf(name: string, options: Options, logger: Logger): readonly Runnable[] {

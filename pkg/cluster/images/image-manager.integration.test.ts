@@ -7,6 +7,8 @@ import { PassThrough, Readable } from 'node:stream';
 import { gzipSync } from 'node:zlib';
 import { managerWithoutNodes } from '../testing/image-manager.ts';
 import {
+  descriptorOf,
+  sampleArchitecture,
   sampleBlob,
   sampleImage,
   sampleLayer,
@@ -23,7 +25,7 @@ import type { ImageHost } from './image-manager.ts';
 import { archivePrefix, enginePrefix, type ImageSource } from './sources/image-source.ts';
 import { describeLoaded, withStagedImages, type LoadedImage } from './load-images.ts';
 import { layerType, OciLayout } from './oci/oci-layout.ts';
-import { digestOf, hostPlatform, type OciManifest } from './oci/oci.ts';
+import { blobFile, digestOf, hostPlatform, indexType, type OciManifest } from './oci/oci.ts';
 
 let [directory, layout] = ['', ''];
 beforeEach(() => {
@@ -163,6 +165,35 @@ test.each(['manifest', 'index'] as const)('the %s of an image for another archit
   const loaded = await load([write('a.tar', tarOf(sampleLayoutFiles({ 'a:1': image }, top)))]);
   expect(loaded).toMatchObject([{ digest: image.manifest.digest }]);
   expect(describeLoaded(loaded)).toContain('built for riscv64');
+});
+
+describe('an image for several CPU variants', () => {
+  const [baseline, newer, newest] = sampleArchitecture === 'arm64' ? ['v8', 'v8.2', 'v9'] : ['v1', 'v2', 'v3'];
+  const annotations = { 'io.containerd.image.name': 'a:1' };
+
+  // The index is kept only if containerd would take the same manifest from it.
+  test.each([
+    { form: 'nested', variants: [newest, ''], expected: '', keepsIndex: true },
+    { form: 'nested', variants: [newest, baseline], expected: baseline, keepsIndex: true },
+    { form: 'nested', variants: [newest, newer], expected: newer, keepsIndex: false },
+    { form: 'nested', variants: ['', newer], absent: '', expected: newer, keepsIndex: false },
+    { form: 'flat', variants: [newer, '', newest], expected: '', keepsIndex: false },
+  ])('is loaded as $expected from $form $variants', async ({ form, variants, absent, expected, keepsIndex }) => {
+    const manifests = variants.map((variant) => ({
+      ...descriptorOf(sampleImage(variant).manifest),
+      platform: { os: 'linux', architecture: sampleArchitecture, variant },
+    }));
+    const index = sampleBlob({ schemaVersion: 2, mediaType: indexType, manifests }, indexType);
+    const blobs = variants.filter((variant) => variant !== absent).flatMap((variant) => sampleImage(variant).blobs);
+    for (const { digest, bytes } of [index, ...blobs]) write(blobFile('oci/blobs/sha256', digest), bytes);
+    const rows = (form === 'flat' ? manifests : [descriptorOf(index)]).map((row) => ({ ...row, annotations }));
+    write('oci/index.json', JSON.stringify({ schemaVersion: 2, manifests: rows }));
+
+    const { manifest, config } = sampleImage(expected);
+    const { digest } = keepsIndex ? index : manifest;
+    expect(await load([path.join(directory, 'oci')])).toMatchObject([{ digest }]);
+    expect(served('docker.io/library/a:1')?.config?.digest).toBe(config.digest);
+  });
 });
 
 function uncompressedLayer(content: string | Buffer): SampleLayer {

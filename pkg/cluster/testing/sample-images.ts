@@ -55,6 +55,7 @@ export interface SampleOptions {
   readonly below?: readonly SampleLayer[];
   readonly layer?: SampleLayer;
   readonly architecture?: string;
+  readonly created?: string;
   /** The image specification lets an index leave its media type to the Content-Type header. */
   readonly isUntyped?: boolean;
 }
@@ -62,9 +63,10 @@ export interface SampleOptions {
 /** Returns an image whose file /id holds `id`. */
 export function sampleImage(id: string, options: SampleOptions = {}): SampleImage {
   const { below = [], layer = sampleLayer({ id }), architecture = sampleArchitecture, isUntyped } = options;
+  const { created = '2026-01-01T00:00:00Z' } = options;
   const layers = [...below, layer];
   const rootfs = { type: 'layers', diff_ids: layers.map(({ diffId }) => diffId) };
-  const settings = { architecture, os: 'linux', created: '2026-01-01T00:00:00Z', config: { Cmd: ['sh'] }, rootfs };
+  const settings = { architecture, os: 'linux', created, config: { Cmd: ['sh'] }, rootfs };
   const config = sampleBlob(settings, 'application/vnd.oci.image.config.v1+json');
   const parts = { config: descriptorOf(config), layers: layers.map(descriptorOf) };
   const manifest = sampleBlob({ schemaVersion: 2, mediaType: manifestType, ...parts }, manifestType);

@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { ClientDependencies } from '../../../client/api-client.ts';
 import { connectClient } from '../../../client/connect-client.ts';
 import { loadKubeconfig } from '../../../client/kubeconfig.ts';
-import type { Runnable } from '../../../base/lifecycle.ts';
+import type { Runnable, ServiceDependencies } from '../../../base/lifecycle.ts';
 import { hostnameOfNode } from '../../contracts/topology.ts';
 import { readValue } from '../../host/proc.ts';
 import { mustRun } from '../../host/run-command.ts';
@@ -77,13 +77,17 @@ export async function listUsersWith(kubeconfig: string, deps: ClientDependencies
   return listImageUsers(client).finally(() => client.close());
 }
 
-/** Returns the services that remove replaced builds and unused layers, for a process in the sandbox. */
-export function sandboxCollectors(root: string, kubeconfig: string, deps: ClientDependencies): readonly Runnable[] {
+/** Returns the service that removes replaced builds, for a process in the sandbox. */
+export function sandboxBuildCollector(root: string, kubeconfig: string, deps: ClientDependencies): Runnable {
   const options = {
     places: imagePlaces(path.dirname(root)),
     connect: () => runtimesInSandbox(root).map((address) => new NodeRuntime(address)),
     listUsers: () => listUsersWith(kubeconfig, deps),
   };
-  const run = (command: readonly string[]): Promise<string> => mustRun('env', command);
-  return [new BuildCollector(options, deps), layerCollector(root, run, deps)];
+  return new BuildCollector(options, deps);
+}
+
+/** Returns the service that removes unused layers, for a process in the sandbox, which is root of the nodes. */
+export function sandboxLayerCollector(root: string, deps: ServiceDependencies): Runnable {
+  return layerCollector(root, (command) => mustRun('env', command), deps);
 }
