@@ -40,8 +40,8 @@ const archiveWith = (name: string, image: SampleImage): Buffer =>
 function load(name: string, image: SampleImage): Promise<string> {
   const archive = path.join(directory, 'image.tar');
   writeFileSync(archive, archiveWith(name, image));
-  const command = ['cluster', 'image', `--state-dir=${stateDirectory}`, `--load=${archive}`];
-  return mustRun(process.execPath, [path.join(repository, 'dist/coxswain.cjs'), ...command]);
+  const command = ['load', `--state-dir=${stateDirectory}`, archive];
+  return mustRun(process.execPath, [path.join(repository, 'dist/coxswain/start.cjs'), ...command]);
 }
 
 /** Returns an image above busybox with a hard link, a setuid file, another owner and a deleted file. */

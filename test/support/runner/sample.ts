@@ -32,6 +32,7 @@ const clusterFiles = [
   'metrics',
   'reset',
   'schedulers',
+  'shared-layers',
 ].map((name) => `test/e2e/cluster/${name}.test.ts`);
 
 export const pools: Readonly<Record<string, Pool>> = {
