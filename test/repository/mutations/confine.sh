@@ -1,18 +1,18 @@
 #!/bin/bash
-# confine.sh COPY NODE_MODULES COMMAND...
+# confine.sh COPY CACHE COMMAND...
 # Runs a command in COPY, which appears as /mnt. Mutated code can delete or kill the wrong thing, so the command runs as
-# "nobody" in its own namespaces. It can write only to COPY/.cache and to its own temporary directories.
+# "nobody" in its own namespaces. It can write only to CACHE and to its own temporary directories.
 set -euo pipefail
 
 if [ $$ != 1 ]; then
-  exec unshare --mount --pid --net --ipc --fork --kill-child --mount-proc bash "$0" "$@"
+  exec setpriv --pdeathsig KILL unshare --mount --pid --net --ipc --fork --kill-child --mount-proc bash "$0" "$@"
 fi
 
-copy=$1 modules=$2
+copy=$1 cache=$2
 shift 2
 ip link set lo up
-mount --bind "$modules" "$copy/node_modules"
-mount --bind "$copy/.cache" "$copy/.cache"
+for directory in node_modules dist; do mount --bind "$directory" "$copy/$directory"; done
+mount --bind "$cache" "$copy/.cache"
 findmnt --list --noheadings --output TARGET | while read -r target; do
   case $target in
     /proc* | /sys* | /dev* | "$copy/.cache") ;;

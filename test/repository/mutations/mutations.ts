@@ -2,6 +2,8 @@
 import ts from 'typescript';
 
 export interface Mutation {
+  /** The file and the mutation's position among those of the file, as `FILE#INDEX`. */
+  readonly id: string;
   readonly file: string;
   readonly line: number;
   readonly start: number;
@@ -13,8 +15,18 @@ export interface Mutation {
 }
 
 const otherOperators: Readonly<Record<string, string>> = {
-  ...{ '===': '!==', '!==': '===', '&&': '||', '||': '&&' },
-  ...{ '<': '<=', '<=': '<', '>': '>=', '>=': '>', '+': '-', '-': '+', '*': '/', '/': '*' },
+  '===': '!==',
+  '!==': '===',
+  '&&': '||',
+  '||': '&&',
+  '<': '<=',
+  '<=': '<',
+  '>': '>=',
+  '>=': '>',
+  '+': '-',
+  '-': '+',
+  '*': '/',
+  '/': '*',
 };
 
 function isCondition(node: ts.Node): boolean {
@@ -54,7 +66,8 @@ export function possibleMutations(file: string, text: string): readonly Mutation
       const start = node.getStart();
       const line = source.getLineAndCharacterOfPosition(start).line + 1;
       const isInFunction = ts.findAncestor(node, ts.isFunctionLike) !== undefined;
-      mutations.push({ file, line, start, end: node.end, isInFunction, original: node.getText(), replacement });
+      const id = `${file}#${mutations.length}`;
+      mutations.push({ id, file, line, start, end: node.end, isInFunction, original: node.getText(), replacement });
     }
     node.forEachChild(visit);
   };
@@ -75,14 +88,26 @@ export function drawMutations(all: readonly Mutation[], count: number, random: (
   return drawn;
 }
 
-/** Returns the text of a file in which `isMutated(INDEX)` decides whether each of its mutations applies. */
-export function withSwitches(file: string, text: string, mutations: readonly Mutation[]): string {
-  const ofFile = [...mutations.entries()].filter(([, mutation]) => mutation.file === file);
+/** Returns the text of a file in which `isMutated(ID)` decides whether each mutation applies. They must not overlap. */
+export function withSwitches(text: string, mutations: readonly Mutation[]): string {
   let result = text;
-  for (const [index, { start, end, original, replacement }] of ofFile.sort(([, a], [, b]) => b.start - a.start)) {
-    const isOn = `globalThis.isMutated?.(${index})`;
+  for (const { id, start, end, original, replacement } of mutations.toSorted((a, b) => b.start - a.start)) {
+    const isOn = `globalThis.isMutated?.('${id}')`;
     const code = replacement === '' ? `{ if (!${isOn}) ${original} }` : `(${isOn} ? (${replacement}) : (${original}))`;
     result = result.slice(0, start) + code + result.slice(end);
   }
   return result;
+}
+
+/** Returns the text of a file that calls `isMutated(ID)` at the place of each mutation, but behaves as before. */
+export function withProbes(text: string, mutations: readonly Mutation[]): string {
+  const characters = text.split('');
+  // Inner mutations are listed after outer ones, and have to be wrapped first.
+  for (const { id, start, end, replacement } of mutations.toReversed()) {
+    const probe = `globalThis.isMutated?.('${id}')`;
+    const isStatement = replacement === '';
+    characters[start] = (isStatement ? `{ ${probe}; ` : `(${probe}, `) + characters[start];
+    characters[end - 1] += isStatement ? ' }' : ')';
+  }
+  return characters.join('');
 }
