@@ -67,7 +67,9 @@ async function first<T extends ApiObject>(
 
 async function createClaim(name: string, ofClass: JsonObject = {}, spec: JsonObject = {}): Promise<void> {
   await ensure(admin, {
-    ...{ apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass', provisioner: 'rancher.io/local-path' },
+    apiVersion: 'storage.k8s.io/v1',
+    kind: 'StorageClass',
+    provisioner: 'rancher.io/local-path',
     ...ofClass,
     metadata: { name, annotations: ofClass['annotations'] },
   });

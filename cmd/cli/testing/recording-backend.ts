@@ -26,7 +26,13 @@ function recordingNode({ name, hostname, ip }: NodeSpec, note: Note): PoweredNod
     return note(`${name} ${call}`);
   };
   const node: PoweredNode = {
-    ...{ name, hostname, ip, isUp: true, isPaused: false, kubeletLog: '', readyTimeoutMs: 120_000 },
+    name,
+    hostname,
+    ip,
+    isUp: true,
+    isPaused: false,
+    kubeletLog: '',
+    readyTimeoutMs: 120_000,
     async exec(command) {
       await note(`${name} exec ${command.join(' ')}`);
       const [program = ''] = command;
@@ -143,7 +149,9 @@ export class RecordingBackends {
         bootNodes: () => this.#boot(context, request, note),
         recoverEtcd: () => note('recoverEtcd'),
         finish: async () => ({
-          ...{ nodes: nodes(), actual: {}, dashboardUrl },
+          nodes: nodes(),
+          actual: {},
+          dashboardUrl,
           versions: { ...versions.read(), kubernetesVersion: spec.kubernetesVersion },
           notReady: this.#fails('workloads') ? ['pod default/web (Error)'] : undefined,
         }),

@@ -93,7 +93,9 @@ export class SimulatedEngine {
     return [...this.#containers]
       .filter(([id, config]) => passesFilters(config.Labels, filters) && (all === true || this.#running.has(id)))
       .map(([Id, config]) => ({
-        ...{ Id, ImageID: config.Image, HostConfig: config.HostConfig },
+        Id,
+        ImageID: config.Image,
+        HostConfig: config.HostConfig,
         State: this.#running.has(Id) ? 'running' : 'exited',
         Labels: { ...config.Labels, 'io.coxswain.inputs': config.Image?.split('-').at(-1) },
         NetworkSettings: { Networks: { [Id]: {}, 'added-by-user': {} } },

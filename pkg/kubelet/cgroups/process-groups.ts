@@ -141,8 +141,17 @@ export class ProcessGroups implements ManagedCgroups {
   async details(name: string, containerId?: string): Promise<CgroupDetails> {
     const { cpuNs, userNs, rssBytes, memoryBytes, swapBytes } = this.#measure(name, containerId);
     return {
-      ...{ userNs, systemNs: cpuNs - userNs, periods: 0, throttledPeriods: 0, throttledNs: 0 },
-      ...{ cacheBytes: 0, rssBytes, mappedFileBytes: memoryBytes - rssBytes, swapBytes, pressures: {}, devices: [] },
+      userNs,
+      systemNs: cpuNs - userNs,
+      periods: 0,
+      throttledPeriods: 0,
+      throttledNs: 0,
+      cacheBytes: 0,
+      rssBytes,
+      mappedFileBytes: memoryBytes - rssBytes,
+      swapBytes,
+      pressures: {},
+      devices: [],
     };
   }
 

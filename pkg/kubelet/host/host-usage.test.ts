@@ -54,8 +54,17 @@ test.each([1, 2] as const)('cgroup v%i gives the same figures in other units', a
   expect(
     readDetails({ version, cpu: cgroup, cpuacct: cgroup, memory: cgroup, devices: cgroup, unified: undefined }),
   ).toEqual({
-    ...{ userNs: 2e7, systemNs: 3e7, periods: 9, throttledPeriods: 8, throttledNs: 7000 },
-    ...{ cacheBytes: 10, rssBytes: 20, mappedFileBytes: 30, swapBytes: 40, oomKills: 1, pressures: {} },
+    userNs: 2e7,
+    systemNs: 3e7,
+    periods: 9,
+    throttledPeriods: 8,
+    throttledNs: 7000,
+    cacheBytes: 10,
+    rssBytes: 20,
+    mappedFileBytes: 30,
+    swapBytes: 40,
+    oomKills: 1,
+    pressures: {},
     devices: [{ device: '8:0', readBytes: 50, writtenBytes: 60, reads: 5, writes: 6 }],
   });
   expect(readSwap(version, cgroup)).toEqual({ usedBytes: 40 });

@@ -82,7 +82,11 @@ function providerOf(row: JsonObject, binDir: string, fail: (problem: string) => 
   if (!canAccess(program, 'execute')) throw invalid('name', `plugin binary executable ${program} did not exist`);
   const env = (Array.isArray(row['env']) ? (row['env'] as readonly JsonValue[]) : []).filter(isJsonObject);
   return {
-    ...{ name, program, matchImages, defaultCacheMs, apiVersion: apiVersion as string },
+    name,
+    program,
+    matchImages,
+    defaultCacheMs,
+    apiVersion: apiVersion as string,
     args: textsOf(row['args']),
     env: Object.fromEntries(env.map((pair) => [String(pair['name']), String(pair['value'] ?? '')])),
   };

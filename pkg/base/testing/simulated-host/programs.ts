@@ -32,7 +32,12 @@ function spawnProgram(program: Program, argv: readonly string[], options: SpawnO
   const stdio = [0, 1, 2, 3].map((fd) => (modes === 'pipe' || modes[fd] === 'pipe' ? new PassThrough() : null));
   const [stdin, stdout, stderr, ready] = stdio;
   const child = Object.assign(new EventEmitter(), {
-    ...{ stdin, stdout, stderr, stdio, pid: simulatedChildPid, signalCode: null },
+    stdin,
+    stdout,
+    stderr,
+    stdio,
+    pid: simulatedChildPid,
+    signalCode: null,
     exitCode: null as number | null,
     unref: () => undefined,
     kill: () => true,

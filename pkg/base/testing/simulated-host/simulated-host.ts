@@ -98,7 +98,9 @@ export class SimulatedHost {
     files.uid = uid;
     for (const directory of [simulatedHome, '/tmp', '/run/ports']) files.makeDirectory(directory);
     setOnProcess({
-      ...{ arch: 'x64', pid: 4_800_000, execPath: '/usr/bin/node' },
+      arch: 'x64',
+      pid: 4_800_000,
+      execPath: '/usr/bin/node',
       env: { HOME: simulatedHome, PATH: '/usr/bin' },
       cwd: () => files.workingDirectory,
       getuid: () => files.uid,
