@@ -109,6 +109,12 @@ export const servingCertificateLeft = published(
   ),
 );
 
+const hyphenatedPlugins: Readonly<Record<string, string>> = {
+  emptyDir: 'empty-dir',
+  hostPath: 'host-path',
+  downwardAPI: 'downward-api',
+};
+
 const kindsOfContainers = [
   ['initContainerStatuses', 'init_container'],
   ['containerStatuses', 'container'],
@@ -135,7 +141,7 @@ export function countEnded(before: PodStatus | undefined, after: PodStatus): voi
 /** The name of a volume's plugin, as upstream names it. */
 export function volumePluginName(volume: Volume): string {
   const kind = Object.keys(volume).find((key) => key !== 'name') ?? 'unknown';
-  return `kubernetes.io/${kind === 'emptyDir' ? 'empty-dir' : kind === 'hostPath' ? 'host-path' : kind.toLowerCase()}`;
+  return `kubernetes.io/${hyphenatedPlugins[kind] ?? kind.toLowerCase()}`;
 }
 
 /** Returns the metric labels of a storage operation. */

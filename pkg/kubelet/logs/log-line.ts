@@ -42,8 +42,10 @@ const parseCriLine: LogFormat = (line) => {
 
 /** Parses Docker's JSON log format: `{"log":"text\n","stream":"stdout","time":"2026-11-20T14:00:00Z"}`. */
 const parseDockerLine: LogFormat = (line) => {
-  const record = attempt(() => JSON.parse(line.toString()) as Partial<Record<'log' | 'stream' | 'time', unknown>>);
-  if (record === undefined) return undefined;
+  const record = attempt(
+    () => JSON.parse(line.toString()) as Partial<Record<'log' | 'stream' | 'time', unknown>> | null,
+  );
+  if (record === undefined || record === null) return undefined;
   const time = fullTime(String(record.time));
   if (time === undefined || !isStream(record.stream)) return undefined;
   return { time, stream: record.stream, content: Buffer.from(String(record.log ?? '')) };

@@ -2,7 +2,7 @@ import { appendFileSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
-import { readLog, type LogOptions } from './log-reader.ts';
+import { lastLines, type LogOptions, readLog } from './log-reader.ts';
 
 let directory: string;
 let file: string;
@@ -83,4 +83,23 @@ test('follow continues after a rotation and ends after the container', async () 
   expect((await log.next()).value?.bytes.toString()).toBe('three\n');
   running = false;
   expect((await log.next()).done).toBe(true);
+});
+
+test("reads Docker's format, and skips damaged lines", async () => {
+  const line = (log: string, stream = 'stdout'): string => JSON.stringify({ log, stream, time: at(1) });
+  writeFileSync(file, [line('one\n'), '{', 'null', line('other\n', 'stdin'), line('unfinished')].join('\n'));
+  expect(await read({})).toBe('one\nunfinished');
+});
+
+test('the end of a log is limited by lines and by bytes, and is empty without a file', async () => {
+  expect(await lastLines(file, 2, 100)).toBe('');
+  writeFileSync(file, ['one', 'two', 'three'].map((word) => `${at(1)} stdout F ${word}\n`).join(''));
+  expect(await lastLines(file, 2, 100)).toBe('two\nthree\n');
+  expect(await lastLines(file, 2, 4)).toBe('ree\n');
+});
+
+test('a tail can be longer than one read', async () => {
+  const lines = Array.from({ length: 200 }, (_, index) => `${String(index).padEnd(1000)}\n`);
+  writeFileSync(file, lines.map((line) => `${at(1)} stdout F ${line}`).join(''));
+  expect(await read({ tailLines: 100 })).toBe(lines.slice(100).join(''));
 });

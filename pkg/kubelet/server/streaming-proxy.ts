@@ -34,6 +34,7 @@ async function afterEmptyBody(client: Duplex, head: Buffer): Promise<Buffer> {
     const more = await new Promise<Buffer | undefined>((resolve) => {
       client.once('data', resolve);
       client.once('close', () => resolve(undefined));
+      client.resume();
     });
     client.pause();
     if (more === undefined) throw new KubeletError('timeout', 'the client disconnected before completing its request');

@@ -55,7 +55,11 @@ export class LogindWatch implements ShutdownWatch {
         const begins = prepares(line);
         if (begins === undefined) continue;
         // After a cancelled shutdown, the next one must wait, too.
-        if (!begins) lock = await holdShutdown();
+        if (!begins) {
+          // The lock is still held if the shutdown began before this watch.
+          lock.kill();
+          lock = await holdShutdown();
+        }
         await onChange(begins);
         if (begins) lock.kill();
       }
