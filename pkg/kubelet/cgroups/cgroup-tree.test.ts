@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
@@ -248,4 +248,48 @@ test("memory limits are rounded to the kernel's page size", () => {
   expect(new CgroupTree({ logger: silentLogger, mountinfo: '', pageBytes }).kept(limits).memoryBytes).toBe(
     1525 * 65_536,
   );
+});
+
+describe('creating a cgroup', () => {
+  const limits = { cpuQuotaUs: 500, cpuPeriodUs: 1000, memoryBytes: 0, pidsMax: 10, noSwap: true };
+  const valuesIn = (directory: string): object =>
+    Object.fromEntries(
+      readdirSync(`${root}/${directory}`).map((name) => [name, readFileSync(`${root}/${directory}/${name}`, 'utf8')]),
+    );
+
+  test('writes its limits with v1, and finds its processes in every hierarchy', async () => {
+    const v1 = tree(['all', 'cgroup', 'rw,cpu,memory,pids'], ['systemd', 'cgroup', 'rw,name=systemd']);
+    mkdirSync(`${root}/all/pods`);
+    expect(v1.isManaged('/pods')).toBe(false);
+    await v1.ensure('/pods/a', limits);
+    expect(v1.isManaged('/pods')).toBe(true);
+    expect(valuesIn('all/pods/a')).toEqual({
+      'cpu.cfs_period_us': '1000',
+      'cpu.cfs_quota_us': '500',
+      'memory.limit_in_bytes': '-1',
+      'memory.swappiness': '0',
+      'pids.max': '10',
+    });
+    writeFileSync(`${root}/systemd/pods/a/cgroup.procs`, '7\n8\n');
+    expect(await v1.processes('/pods')).toEqual([7, 8]);
+    expect(await v1.remove('/pods')).toBe(false);
+  });
+
+  test("writes its limits with v2, and enables the parent's controllers", async () => {
+    const v2 = tree(['unified', 'cgroup2', 'rw']);
+    writeFileSync(`${root}/unified/cgroup.controllers`, 'memory rdma\n');
+    await v2.ensure('/pods', limits);
+    expect(readFileSync(`${root}/unified/cgroup.subtree_control`, 'utf8')).toBe('+memory');
+    expect(valuesIn('unified/pods')).toEqual({
+      'cpu.max': '500 1000',
+      'memory.max': 'max',
+      'memory.swap.max': '0',
+      'pids.max': '10',
+    });
+  });
+
+  test('needs a mounted hierarchy', () => {
+    expect(tree().present).toBe(false);
+    expect(tree(['unified', 'cgroup2', 'rw']).present).toBe(true);
+  });
 });

@@ -1,5 +1,6 @@
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { VirtualClock } from '../../base/clock.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { ProcessGroups } from './process-groups.ts';
 
@@ -48,4 +49,16 @@ test('usage is the sum over processes, and CPU time does not decrease when one e
   rmSync(path.join(paths.proc, '11'), { recursive: true });
   nowMs += 1000;
   expect(await used('/kubepods/burstable/podx', 'a')).toEqual([3, 1]);
+});
+
+test('remembers groups and their limits, although it cannot enforce them', async () => {
+  const groups = new ProcessGroups(new VirtualClock());
+  await groups.ensure('/kubepods', {});
+  await groups.ensure('/kubepods/poda', { cpuShares: 10 });
+  await groups.set('/kubepods/poda', { memoryBytes: 20 });
+  expect(await groups.read('/kubepods/poda')).toEqual({ cpuShares: 10, cpuQuotaUs: 0, memoryBytes: 20 });
+  expect(await groups.children('/kubepods')).toEqual(['poda']);
+  expect(groups.limitsSwap()).toBe(false);
+  expect(await groups.remove('/kubepods/poda')).toBe(true);
+  expect(groups.exists('/kubepods/poda')).toBe(false);
 });

@@ -162,3 +162,18 @@ test('a deferred resize keeps its place in the queue when the pod is edited', as
   allocations.decideResizes([pod('a', '800m', 3), other]);
   expect(allocations.conditions('a')).toMatchObject([{ observedGeneration: 3, lastTransitionTime: since }]);
 });
+
+test('a resize that stays pending follows the generation, and is reported once for each', () => {
+  const { allocations, events, clock } = node();
+  allocations.grant(pod('a', '500m'), running('a'));
+  for (const observedGeneration of [2, 3]) {
+    const resized = [pod('a', '2', observedGeneration)];
+    expect(allocations.decideResizes(resized)).toEqual(['a']);
+    expect(allocations.decideResizes(resized)).toEqual([]);
+    expect(allocations.conditions('a')).toMatchObject([
+      { observedGeneration, lastTransitionTime: '1970-01-01T00:00:00Z' },
+    ]);
+    clock.advance(5000);
+  }
+  expect(events).toHaveLength(2);
+});

@@ -4,7 +4,7 @@ import type { JsonObject } from '../../base/json.ts';
 import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
 import { AccessReviews } from '../../client/access-reviews.ts';
 import { settingsFrom } from '../settings/config.ts';
-import { RequestAuth } from './request-auth.ts';
+import { RequestAuth, requestedAction } from './request-auth.ts';
 
 jest.mock('../../pki/verify-peer.ts', () => ({ peerCertificate: () => undefined }));
 
@@ -57,4 +57,17 @@ test('without the webhook, a token counts as anonymous', async () => {
   const authentication = { anonymous: { enabled: true }, webhook: { enabled: false } };
   expect(await statusFor('GET /pods', 'get-pods', { authentication })).toBe(403);
   expect(await statusFor('GET /pods', undefined, { authentication, authorization: { mode: 'AlwaysAllow' } })).toBe(200);
+});
+
+test.each([
+  ['/stats/summary', 'stats'],
+  ['/metrics', 'metrics'],
+  ['/logs/', 'log'],
+  ['/checkpoint/a', 'checkpoint'],
+  ['/runningpods/', 'pods'],
+  ['/healthz', 'healthz'],
+  ['/configz', 'configz'],
+  ['/podsx', 'proxy'],
+])('%s is authorized as nodes/%s', (url, subresource) => {
+  expect(requestedAction('POST', url)).toEqual({ verb: 'create', subresource });
 });

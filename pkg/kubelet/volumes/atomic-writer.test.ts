@@ -1,9 +1,9 @@
-import { readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
+import { closeSync, openSync, readdirSync, readFileSync, readlinkSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
 import { linux, testWith } from '../../base/testing/host-features.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
-import { type Payload, writeAtomically } from './atomic-writer.ts';
+import { holdsInMemory, type Payload, writeAtomically } from './atomic-writer.ts';
 import { type BindMounter, bindSubPath } from './sub-path.ts';
 import { symlinkSync, mkdirSync } from 'node:fs';
 import { cleanPath } from './clean-path.ts';
@@ -75,4 +75,28 @@ testWith(linux)('a subPath that leaves its volume through a link is rejected', a
   await bindSubPath(path.join(directory, 'volume'), 'made/here', path.join(directory, 't'), mounter);
   expect(mounted).toEqual([path.join(directory, 't')]);
   expect(statSync(path.join(directory, 'volume', 'made/here')).isDirectory()).toBe(true);
+});
+
+test('completes a write that was interrupted after the switch', async () => {
+  await write(payload({ a: '1' }));
+  const complete = readdirSync(directory);
+  rmSync(`${directory}/a`);
+  mkdirSync(`${directory}/..2020_01_01_00_00_00.1`);
+  expect(await write(payload({ a: '1' }))).toBe(true);
+  expect(readdirSync(directory)).toEqual(complete);
+});
+
+testWith(linux)('a volume with its own file system is current only if names, contents and modes match', async () => {
+  const files = { a: '1', 'x/y': '2' };
+  await write(payload(files));
+  expect(holdsInMemory(directory, payload(files))).toBe(false);
+  // Like a mount point, this path is on another device than its parent.
+  const descriptor = openSync(directory, 'r');
+  const mountPoint = `/proc/self/fd/${descriptor}`;
+  expect(holdsInMemory(mountPoint, payload(files))).toBe(true);
+  expect(holdsInMemory(mountPoint, payload(files, 0o400))).toBe(false);
+  for (const changed of [{ a: '1' }, { ...files, a: '3' }, { ...files, 'x/z': '3' }]) {
+    expect(holdsInMemory(mountPoint, payload(changed))).toBe(false);
+  }
+  closeSync(descriptor);
 });
