@@ -6,7 +6,14 @@ import { componentPod } from '../control-plane/static-pods.ts';
 import { kubeletConfiguration } from '../kubelet/kubelet-files.ts';
 import { testHostDefaults, nodeOf, settingsOf } from '../testing/fixture.ts';
 import { resolveVersion } from './cluster-version.ts';
-import { joinSettings, upgradeSettings, withSkippedAddOns } from './load.ts';
+import {
+  initSettings,
+  joinSettings,
+  resetSettings,
+  storedCluster,
+  upgradeSettings,
+  withSkippedAddOns,
+} from './load.ts';
 import { clusterText, initText } from './print.ts';
 import { readDocuments } from './read-documents.ts';
 
@@ -198,4 +205,14 @@ test.each([
 test('an UpgradeConfiguration is validated', () => {
   const text = `${header}kind: UpgradeConfiguration\napply: {patches: {directory: patches}}\n`;
   expect(() => upgradeSettings(readDocuments(Buffer.from(text), 'x'))).toThrow('path is not absolute');
+});
+
+test.each([
+  ['Init', initSettings],
+  ['Join', joinSettings],
+  ['Reset', resetSettings],
+  ['Upgrade', upgradeSettings],
+  ['Cluster', storedCluster],
+])('names the missing %sConfiguration', (kind, read) => {
+  expect(() => read([], testHostDefaults)).toThrow(`no ${kind}Configuration`);
 });

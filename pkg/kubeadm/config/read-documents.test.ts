@@ -95,3 +95,15 @@ describe('rejects invalid documents', () => {
     expect(() => read(text)).toThrow(message);
   });
 });
+
+test.each([
+  ['kubeadm.k8s.io/v1beta4', 'ClusterConfiguration', 'featureGates: []', /array into .* map\[string\]bool/],
+  ['kubeadm.k8s.io/v1beta4', 'ClusterConfiguration', 'networking: true', /bool into .*\.networking/],
+  ['kubeadm.k8s.io/v1beta4', 'ClusterConfiguration', 'certificateValidityPeriod: 1', /number into .* string/],
+  ['kubeproxy.config.k8s.io/v1alpha1', 'KubeProxyConfiguration', 'iptables: a', /string into .* object/],
+  ['kubeproxy.config.k8s.io/v1alpha1', 'KubeProxyConfiguration', 'nodePortAddresses: a', /string into .* \[\]string/],
+])('%s %s rejects the type of "%s"', (apiVersion, kind, field, message) => {
+  expect(() => readDocuments(Buffer.from(`apiVersion: ${apiVersion}\nkind: ${kind}\n${field}`), 'a.yaml')).toThrow(
+    message,
+  );
+});

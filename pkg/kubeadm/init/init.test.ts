@@ -113,7 +113,9 @@ test('an init that is interrupted at any point resumes and keeps its earlier fil
   for (let faultyRun = 1; ; faultyRun += 3) {
     const before = await filesOf();
     let lines = 0;
-    const context = contextOf(settings, () => {
+    const context = contextOf(settings, (line) => {
+      // The session's dry run prints each object, and writes no file.
+      if (line.startsWith('[dryrun]')) return;
       if (++lines > faultyRun) throw new Killed();
     });
     const finished = await runPhases(initPhases, context, { skip }).then(

@@ -32,7 +32,6 @@ describe('discovery by token', () => {
   let server: Server;
   let ca: KeyPair;
   let info: string;
-  let requested = 0;
   /** The data of the cluster-info ConfigMap. */
   let data: Readonly<Record<string, string>> = {};
   const discovery = (more: Partial<TokenDiscovery> = {}): TokenDiscovery => ({
@@ -53,7 +52,6 @@ describe('discovery by token', () => {
     });
     info = kubeconfig('', 'https://192.168.1.10:6443', ca.certPem, '');
     server = createServer({ cert: certPem, key: keyPem }, (_, response) => {
-      requested++;
       response.end(JSON.stringify({ data }));
     });
     await new Promise<void>((resolve) => {
@@ -105,19 +103,13 @@ describe('discovery by token', () => {
       discovery: { bootstrapToken: discovery() },
       timeouts: defaultTimeouts,
     } as unknown as JoinConfiguration;
-    let failure: unknown;
-    const finding = new Discovery(join, { ...fixture.context, clock }).find().catch((err: unknown) => {
-      failure = err;
+    // Each pause between two requests ends at once, and counts as 30 seconds.
+    jest.spyOn(clock, 'after').mockImplementation((_delayMs, callback) => {
+      clock.advance(30_000);
+      setImmediate(callback);
+      return { cancel: () => undefined };
     });
-    let seen = requested;
-    while (failure === undefined) {
-      // Responses arrive over a real socket. Advance the clock by six seconds after each.
-      await new Promise(setImmediate);
-      const stepMs = requested > seen ? 6000 : 20;
-      seen = requested;
-      await clock.advanceAsync(stepMs);
-    }
-    await finding;
+    const failure = await new Discovery(join, { ...fixture.context, clock }).find().catch((err: unknown) => err);
     expect(failure).toMatchObject({ code: 'discovery', message: expect.stringContaining('does not exist') as unknown });
   });
 });
