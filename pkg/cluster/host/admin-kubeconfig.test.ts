@@ -1,4 +1,5 @@
 import { parse, stringify } from 'yaml';
+import { readYaml } from '../../api/yaml/read-yaml.ts';
 import { refreshedKubeconfig } from './admin-kubeconfig.ts';
 
 const name = 'kubernetes-admin@kubernetes';
@@ -37,4 +38,25 @@ test('the current context points to this cluster, even if the user had selected 
   present['current-context'] = 'other';
   expect((parse(refreshedKubeconfig(stringify(present), written('new'))) as Config)['current-context']).toBe(name);
   expect(refreshedKubeconfig('', written('new'))).toBe(written('new'));
+});
+
+test.each([
+  ['other', ['kubernetes', 'other']],
+  ['embedded', ['kubernetes', 'embedded', 'other']],
+])("drops a quick cluster's entries, except those of a context that uses %s", (used, names) => {
+  const context = (name: string, entry: string): object => ({ name, context: { cluster: entry, user: entry } });
+  const config = (entries: string[], ...contexts: object[]): string =>
+    JSON.stringify({
+      contexts,
+      clusters: entries.map((name) => ({ name, cluster: { server: 'https://127.0.0.1:1' } })),
+      users: entries.map((name) => ({ name })),
+    });
+  const present = config(['embedded', 'other'], context('admin@embedded', 'embedded'), context('mine', used));
+  const fresh = config(['kubernetes'], context('kubernetes-admin@kubernetes', 'kubernetes'));
+  const entries = names.map((name) => ({ name }));
+  expect(readYaml(refreshedKubeconfig(present, fresh))).toMatchObject({
+    clusters: entries,
+    users: entries,
+    contexts: [{ name: 'mine' }, { name: 'kubernetes-admin@kubernetes' }],
+  });
 });

@@ -11,9 +11,18 @@ async function checks(
 ): Promise<readonly HostCheck[]> {
   const settings = { 'user/max_user_namespaces': '100', 'net/bridge/bridge-nf-call-iptables': '0', ...sysctls };
   const facts: HostFacts = {
-    ...{ platform: 'linux', architecture: 'x64', kernel: '6.12.48+deb13-amd64', isRoot: false, user: 'dev' },
-    ...{ packageDirectory: '/my clone', isConfined: false, hasOtherGroup: false },
-    ...{ hasSubordinateIds: true, hasIdMapTools: true, cgroupProblem: undefined, tunProblem: undefined },
+    platform: 'linux',
+    architecture: 'x64',
+    kernel: '6.12.48+deb13-amd64',
+    isRoot: false,
+    user: 'dev',
+    packageDirectory: '/my clone',
+    isConfined: false,
+    hasOtherGroup: false,
+    hasSubordinateIds: true,
+    hasIdMapTools: true,
+    cgroupProblem: undefined,
+    tunProblem: undefined,
     canLoadBridgeFilter: () => false,
     sysctl: (name) => (settings as typeof sysctls)[name],
     ...changes,

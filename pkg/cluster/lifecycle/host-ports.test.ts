@@ -19,7 +19,10 @@ const engine = { docker: {}, address: { url: 'unix:///docker.sock' } } as never;
 /** The port forwarder of an ordinary user. */
 const publishedPorts = (): readonly ForwardedPort[] =>
   (stateFiles.portMappings.read(stateDirectory) ?? []).map(({ hostPort, containerPort, relayPort }) => ({
-    ...{ service: 'm-k8s', servicePort: containerPort, address: '127.0.0.1', wanted: hostPort },
+    service: 'm-k8s',
+    servicePort: containerPort,
+    address: '127.0.0.1',
+    wanted: hostPort,
     protocol: 'TCP',
     kind: 'Mapping',
     ...((relayPort ?? hostPort) >= 1024 && { port: hostPort }),

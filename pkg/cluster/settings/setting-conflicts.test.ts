@@ -1,3 +1,4 @@
+import { stub } from '../../base/testing/stub.ts';
 import type { ClusterSpec } from './cluster-spec.ts';
 import { parseConfig } from './config-file.ts';
 import { checkConflicts } from './setting-conflicts.ts';
@@ -105,4 +106,17 @@ test.each([
 test("a kind cluster's mappings can use the names that kubectl shows, and so does their error", () => {
   const spec = { ...specOf('{workers: 1, ports: ["80:80@dev-worker", "81:80@dev-worker2"]}'), kindName: 'dev' };
   expect(() => checkConflicts(spec)).toThrow('mapped to dev-worker2, but the nodes are dev-control-plane, dev-worker;');
+});
+
+test('the extra volumes of one component need their own names and paths', () => {
+  const volume = { component: 'kube-apiserver', name: 'a', hostPath: '/a', mountPath: '/a' };
+  const check =
+    (other: object, quick = false) =>
+    () =>
+      checkConflicts(stub({ ...specOf('workers: 0'), quick, extraVolumes: [volume, { ...volume, ...other }] }));
+  expect(check({ name: 'b' })).toThrow('two extraVolumes');
+  expect(check({ mountPath: '/b' })).toThrow('two extraVolumes');
+  expect(check({ name: 'b', mountPath: '/b' })).not.toThrow();
+  expect(check({ name: 'b', mountPath: '/b' }, true)).toThrow('a quick cluster has no pod');
+  expect(check({ component: 'kube-scheduler' }, true)).not.toThrow();
 });

@@ -1,0 +1,72 @@
+import { text } from 'node:stream/consumers';
+import type { CommandOptions, CommandResult } from '../contracts/node.ts';
+import { FakeNode } from '../testing/fake-node.ts';
+import { recoverEtcd } from './recover-etcd.ts';
+
+jest.mock('../../kubeadm/control-plane/etcd-plan.ts', () => ({
+  readEtcdPlan: () => ({ members: [{ dataDir: '/data' }], data: { mountPath: '/data', hostPath: '/var/lib/etcd' } }),
+}));
+
+class EtcdNode extends FakeNode {
+  readonly archives: string[] = [];
+
+  constructor(name: string, { failing = /^$/, backups = 'member.replaced' } = {}) {
+    super(name, (command) => {
+      if (failing.test(command)) return { code: 1, stderr: 'disk full' };
+      if (command.startsWith('crictl ps')) return { stdout: 'a\nb\n' };
+      if (command.startsWith('etcdutl')) return { stdout: `Kept ${command.split('=')[1]}\n` };
+      if (command.startsWith('find')) return { stdout: backups };
+      return command.includes('skip=0') ? { stdout: btoa(`from ${name}`) } : {};
+    });
+    this.files.set('/etc/kubernetes/manifests/etcd.yaml', '');
+  }
+
+  override async exec(command: readonly string[], { input }: CommandOptions = {}): Promise<CommandResult> {
+    if (typeof input === 'object') this.archives.push(`${await text(input)} to ${command.at(-1)}`);
+    return super.exec(command);
+  }
+}
+
+test('stops the control plane while it recovers the members of one node', async () => {
+  const node = new EtcdNode('m1');
+  expect(await recoverEtcd([node])).toBe('Kept /var/lib/etcd');
+  const listing: unknown = expect.stringMatching(/^crictl ps/);
+  expect(node.commands).toEqual([
+    listing,
+    'systemctl stop kubelet',
+    listing,
+    'crictl rm --force a b',
+    'etcdutl recover --data-dir=/var/lib/etcd',
+    'systemctl start kubelet',
+  ]);
+});
+
+test('recovers copies of all members on the first node, and then activates them on their own', async () => {
+  const first = new EtcdNode('m1');
+  const second = new EtcdNode('m2');
+  expect(await recoverEtcd([first, second])).toBe('Kept m1:/var/lib/etcd,m2:/var/lib/etcd');
+  expect(first.archives).toContain('from m2 to /var/lib/etcd-recovery/m2/member');
+  expect(second.archives).toEqual(['from m1 to /var/lib/etcd/member.building']);
+  expect(second.commands.join('\n')).toMatch(
+    /^rm -rf .*^mkdir .*^tar -czf .*member\.ready.*^rm -rf .*start kubelet$/ms,
+  );
+});
+
+test('copies nothing back if the members are intact', async () => {
+  const second = new EtcdNode('m2');
+  await recoverEtcd([new EtcdNode('m1', { backups: '' }), second]);
+  expect(second.archives).toEqual([]);
+});
+
+test('activates no member if a copy fails, and starts the kubelets again', async () => {
+  const first = new EtcdNode('m1');
+  await expect(recoverEtcd([first, new EtcdNode('m2', { failing: /-xzf/ })])).rejects.toThrow(
+    "cannot copy etcd's data to m2: disk full",
+  );
+  expect(first.commands.join()).not.toContain('member.ready');
+  expect(first.commands.at(-1)).toBe('systemctl start kubelet');
+});
+
+test('leaves a cluster without etcd alone', async () => {
+  expect(await recoverEtcd([new FakeNode('m1')])).toContain('nothing to recover');
+});

@@ -1,0 +1,28 @@
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { must } from '../../base/assert.ts';
+import { stub } from '../../base/testing/stub.ts';
+import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
+import type { CommandResult } from '../contracts/node.ts';
+import { sandboxLog, sandboxLogs, sandboxOf } from '../state/layout.ts';
+import { FakeNode } from '../testing/fake-node.ts';
+import { exportLogs } from './export-logs.ts';
+
+test('saves both outputs of each command, and lists what it could not get', async () => {
+  const stateDirectory = temporaryDirectory('state-');
+  const directory = `${stateDirectory}/exports/logs`;
+  const hostLog = sandboxLog(sandboxOf(stateDirectory), must(sandboxLogs[0], 'a log'));
+  mkdirSync(path.dirname(hostLog), { recursive: true });
+  writeFileSync(hostLog, '');
+  const listing = { code: 1, stdout: '/var/log/kubelet.log\n/var/log/wtmp\n/var/log/pods/../a/b', stderr: 'denied' };
+  const node = new FakeNode('m', (command) =>
+    command.startsWith('find') ? listing : { stdout: 'out', stderr: 'err' },
+  );
+  const kubectl = async (): Promise<CommandResult> => ({ code: 1, stdout: '', stderr: 'refused' });
+  expect(
+    await exportLogs({ stateDirectory, nodes: [node, stub({ name: 'w1', isUp: false })], kubectl }, directory),
+  ).toEqual(['m: cannot list all logs: denied', 'w1: the node is stopped', 'kubectl describe nodes: refused']);
+  expect(readdirSync(directory)).toEqual(['host', 'm', 'nodes.txt']);
+  expect(readdirSync(`${directory}/m`)).toEqual(['containers.txt', 'kubelet.log']);
+  expect(readFileSync(`${directory}/m/kubelet.log`, 'utf8')).toBe('outerr');
+});
