@@ -167,7 +167,11 @@ export const optionRows: readonly OptionRow[] = [
     type: 'string',
     description: 'PEM file with the client certificate for kubelets.',
   },
-  { name: 'kubelet-client-key', type: 'string', description: 'PEM file with the private key for --etcd-certfile.' },
+  {
+    name: 'kubelet-client-key',
+    type: 'string',
+    description: 'PEM file with the private key for --kubelet-client-certificate.',
+  },
   {
     name: 'kubelet-certificate-authority',
     type: 'string',

@@ -6,8 +6,9 @@ import {
   auditConfig,
   authenticationConfig,
   authorizationConfig,
-  securityWarnings,
   enabledVersions,
+  nodePorts,
+  securityWarnings,
   servingConfig,
 } from './security-config.ts';
 
@@ -158,4 +159,15 @@ test('serving flags are parsed, and errors name the flag', () => {
   expect(() => servingConfig(given(...tls, '--tls-min-version=1'))).toThrow('unknown tls version');
   expect(() => servingConfig(given(...tls, '--goaway-chance=1'))).toThrow('--goaway-chance');
   expect(() => servingConfig(given(...tls, '--tls-sni-cert-key=/a.crt'))).toThrow('--tls-sni-cert-key');
+});
+
+test.each(['30000', '0-1', '2-1', '1-65536'])('rejects the node port range %s', (range) => {
+  expect(() => nodePorts(range)).toThrow('is not a range');
+});
+
+test('--runtime-config distinguishes the group "api" from those that start with it', () => {
+  expect(enabledVersions(given('--runtime-config=apiextensions.k8s.io/v1,api/beta=false,api/alpha=0'))).toEqual(
+    new Set(['apiextensions.k8s.io/v1']),
+  );
+  expect(() => enabledVersions(given('--runtime-config=api/all=false'))).toThrow('cannot be disabled');
 });
