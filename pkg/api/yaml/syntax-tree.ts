@@ -116,7 +116,9 @@ function* parseFirstDocument(
     isPlain = lexeme === CST.SCALAR;
     // A stray bracket gives the document so far, and then an error.
     for (const token of parser.next(source)) if (/^(document|error|directive)$/.test(token.type)) found.push(token);
-    if (found.length > 0 && found.at(-1)?.type !== 'directive') return found;
+    if (found.length > 0 && found.at(-1)?.type !== 'directive') {
+      return lexeme === '\n' ? [...found, ...unclosedQuoteErrors(text, parser.offset)] : found;
+    }
     parser.offset += lexeme.length - source.length;
     // The stack also holds the document and the current scalar.
     if (parser.stack.length > limits.depthMax + 2) throw tooDeep(limits);
@@ -125,6 +127,19 @@ function* parseFirstDocument(
     yield;
   }
   return [...found, ...parser.end()];
+}
+
+/**
+ * An empty line ends a document that is one quoted scalar or flow collection. go-yaml also ignores what follows, but
+ * scans one more token, and so notices a quote that is never closed.
+ */
+function unclosedQuoteErrors(text: string, documentEnd: number): CST.ErrorToken[] {
+  const rest = text.slice(documentEnd);
+  const start = rest.search(/^[ \t]*[^\s#]/m);
+  const next = start < 0 ? '' : rest.slice(start).trimStart();
+  const [quote] = next;
+  if ((quote !== '"' && quote !== "'") || next.includes(quote, 1)) return [];
+  return [{ type: 'error', offset: text.length, source: '', message: `Missing closing ${quote}quote` }];
 }
 
 function lineBreaks(text: string): number {

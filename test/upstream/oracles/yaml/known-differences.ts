@@ -78,7 +78,9 @@ export const knownDifferences: KnownDifferences = [
   {
     reason: 'YAML after JSON without a separator',
     applies: (difference) =>
-      difference.kind === 'stream' && has(/^\W*\{\s*"a":.*\}\s*[^\s{]/)(difference) && onlyCoxswainAccepts(difference),
+      difference.kind === 'stream' &&
+      has(/^\W*\{\s*"a":.*\s*\}\s*[^\s{]/)(difference) &&
+      onlyCoxswainAccepts(difference),
   },
   {
     reason: 'a typing mistake that only one side rejects, without a loss of text',
