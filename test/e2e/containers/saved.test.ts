@@ -174,6 +174,9 @@ test('a new container starts from a saved cluster, with its pods, volumes, image
   expect(await userOf(config, token)).toBe(account);
   const name = await keeperWith(config, 1);
   expect(await until(() => labelOfNew(config, 'first'))).toBe('yes');
+  // A file of release 2.3.0 or older has no address pool. The new one must pass the webhook.
+  const pool = { namespace: 'kube-system', name: 'load-balancer-addresses' };
+  await config.makeApiClient(CoreV1Api).deleteNamespacedConfigMap(pool);
   const leftOut = await cluster.saveTo(file);
   expect(leftOut).toEqual([`volume memory of pod ${namespace}/${name}: it is in memory, and is restored empty`]);
   expect(statSync(file).mode & 0o777).toBe(0o600);
@@ -183,6 +186,7 @@ test('a new container starts from a saved cluster, with its pods, volumes, image
   const opened = configOf(cluster);
   // The webhook must work immediately after the start.
   expect(await labelOfNew(opened, 'second')).toBe('yes');
+  expect(await opened.makeApiClient(CoreV1Api).readNamespacedConfigMap(pool)).toHaveProperty('data.addresses');
   expect(opened.getCurrentCluster()?.caData).toBe(config.getCurrentCluster()?.caData);
   expect(await userOf(opened, token)).toBe(account);
   expect(await keeperWith(opened, 2)).toBe(name);
@@ -207,14 +211,6 @@ test('a file of release 1.36.0 is restored, and its token stays valid', async ()
   expect(await userOf(config, atob(data?.['token'] ?? ''))).toBe(account);
   const { output } = await cluster.exec(['crictl', 'images']);
   expect(output).toContain('1.36.0-1c249d7422');
-  const pool = await cluster.exec([
-    'kubectl',
-    '--namespace=kube-system',
-    'get',
-    'configmap',
-    'load-balancer-addresses',
-  ]);
-  expect(pool).toMatchObject({ exitCode: 0 });
 });
 
 test('an invalid file is rejected before any container is created', async () => {
