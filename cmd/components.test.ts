@@ -34,7 +34,7 @@ replaceParts({
       return client === undefined ? [] : kubeletDeps.alongside(client);
     },
   },
-  'kubelet/node/client-certificate': { certificateRotation: {}, certifiedClientConfig: {} },
+  'kubelet/node/client-certificate': { certificateRotation: {}, certifiedClientConfig: { hasInitialPair: true } },
   'kubelet/node/serving-rotation': { servingRotation: {} },
   'cri/client/cri-client': { CriClient: {} },
   'cri/client/event-client': { EventClient: {} },

@@ -231,6 +231,7 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
     keyAlgorithm: config.serverKeyAlgorithm,
   };
   const isRegistered = (): boolean => kubelet.parts.agent.uid !== '';
+  let hasInitialPair = false;
   const kubelet: Kubelet = new Kubelet({
     ...thisHost(options, config, node.name, logger),
     settings: config,
@@ -261,12 +262,13 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
               deps,
               abort,
             );
+            hasInitialPair = client.hasInitialPair === true;
             const userAgent = `kubelet/${gitVersionOf(config.features.version)} (coxswain)`;
             return connectClient({ ...client, userAgent }, deps);
           },
     alongside: (client): readonly Runnable[] => [
       steps.through(client),
-      ...(config.rotateCertificates ? [certificateRotation(client, certificates, deps)] : []),
+      ...(config.rotateCertificates ? [certificateRotation(client, { ...certificates, hasInitialPair }, deps)] : []),
       ...(config.serverTlsBootstrap && config.tlsCertFile === ''
         ? [servingRotation(client, servedNames, { ...deps, isRegistered })]
         : []),

@@ -4,13 +4,23 @@ import path from 'node:path';
 import { SystemClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
 import { SeededRandom } from '../../base/random.ts';
+import { runDuringTest, VirtualDependencies } from '../../base/testing/service-rig.ts';
+import { stub } from '../../base/testing/stub.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
+import { until } from '../../base/testing/until.ts';
 import { connectClient } from '../../client/connect-client.ts';
 import type { ClientConfig } from '../../client/kubeconfig.ts';
 import { certificateSigningRequests } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
+import { MemoryTransport } from '../../client/testing/memory-transport.ts';
+import { advanceSeconds } from '../../client/testing/virtual-time.ts';
 import { createCa, createCertificate, type KeyPair } from '../../pki/certificates.ts';
-import { certifiedClientConfig, requestCertificate } from './client-certificate.ts';
+import {
+  certificateRotation,
+  certifiedClientConfig,
+  requestCertificate,
+  rotationTimeMs,
+} from './client-certificate.ts';
 
 const day = 24 * 3600_000;
 const deps = { clock: new SystemClock(), random: new SeededRandom(1), logger: silentLogger };
@@ -110,4 +120,74 @@ test('requests a certificate for an RSA key with the usage key encipherment', as
   expect(createPrivateKey(keyPem).asymmetricKeyDetails?.modulusLength).toBe(2048);
   const [stored] = server.all(certificateSigningRequests);
   expect(stored?.spec.usages).toEqual(['digital signature', 'key encipherment', 'server auth']);
+});
+
+describe('rotation', () => {
+  async function firstNode() {
+    const virtual = new VirtualDependencies();
+    const api = new FakeApiServer(virtual);
+    const nodePaths = { ...paths, certDir: temporaryDirectory('pki-'), keyAlgorithm: 'ECDSA-P384' } as const;
+    const initial = await nodePair(virtual.clock.nowMs());
+    writeKubeconfig(paths.kubeconfig, {
+      'client-certificate-data': base64(initial.certPem),
+      'client-key-data': base64(initial.keyPem),
+    });
+    const loadConfig = () => certifiedClientConfig(nodePaths, { rotates: true }, virtual, AbortSignal.abort());
+    const start = async (): Promise<void> => {
+      const { hasInitialPair = false } = await loadConfig();
+      const client = new MemoryTransport(api).client(virtual);
+      runDuringTest(certificateRotation(client, { ...nodePaths, hasInitialPair }, virtual));
+    };
+    const answerRequest = async (status: object): Promise<void> => {
+      const { metadata } = await until(() => api.all(certificateSigningRequests)[0]);
+      const name = metadata.name ?? '';
+      api.change(certificateSigningRequests, name, (request) => ({ ...request, status }));
+      await advanceSeconds(virtual.clock, 1);
+      api.remove(certificateSigningRequests, name);
+    };
+    const currentPem = (): string => readFileSync(`${nodePaths.certDir}/kubelet-client-current.pem`, 'utf8');
+    return { ...virtual, api, loadConfig, start, answerRequest, currentPem };
+  }
+
+  test('replaces the pair from kubeadm init at once, with a key of the configured algorithm', async () => {
+    const node = await firstNode();
+    await node.start();
+    const { certPem } = await nodePair(node.clock.nowMs());
+    await node.answerRequest({ certificate: base64(certPem) });
+    expect(node.currentPem()).toContain(certPem.trim());
+    expect(createPrivateKey(node.currentPem()).asymmetricKeyDetails).toEqual({ namedCurve: 'secp384r1' });
+    expect(node.logged).toEqual(['rotated the client certificate']);
+    await advanceSeconds(node.clock, (6 * day) / 1000);
+    expect(node.api.all(certificateSigningRequests)).toEqual([]);
+    expect(await node.loadConfig()).toMatchObject({ hasInitialPair: false });
+  });
+
+  test('rotates a stored pair before it expires, and asks again after a denial', async () => {
+    const node = await firstNode();
+    await node.loadConfig();
+    await node.start();
+    const storedPem = node.currentPem();
+    node.clock.advance(9 * day);
+    await node.answerRequest({ conditions: [{ type: 'Denied', status: 'True' }] });
+    expect(node.currentPem()).toBe(storedPem);
+    expect(node.logged).toEqual(['failed to rotate the client certificate; retrying']);
+    await advanceSeconds(node.clock, 2);
+    await node.answerRequest({ certificate: base64((await nodePair(node.clock.nowMs())).certPem) });
+    expect(node.currentPem()).not.toBe(storedPem);
+  });
+
+  test.each([
+    [0, 8],
+    [1, 10],
+  ])('is due between 70 and 90 percent of the lifetime, with the random number %d', async (fraction, days) => {
+    const { certPem } = await nodePair(day);
+    expect(rotationTimeMs(certPem, stub({ next: () => fraction })) / day).toBeCloseTo(days);
+  });
+});
+
+test('a kubelet without either kubeconfig names the missing flag', async () => {
+  const missing = { ...paths, kubeconfig: `${directory}/absent`, bootstrapKubeconfig: '' };
+  await expect(certifiedClientConfig(missing, { rotates: true }, deps, AbortSignal.abort())).rejects.toThrow(
+    '--bootstrap-kubeconfig is not set',
+  );
 });

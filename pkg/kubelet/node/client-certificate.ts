@@ -25,6 +25,11 @@ export interface CertificatePaths {
   readonly keyAlgorithm?: KeyAlgorithm;
 }
 
+export interface CertifiedConfig extends ClientConfig {
+  /** Whether the certificate was just copied from the kubeconfig, as on the node of `kubeadm init`. */
+  readonly hasInitialPair?: boolean;
+}
+
 export type SignerName = 'kubernetes.io/kube-apiserver-client-kubelet' | 'kubernetes.io/kubelet-serving';
 
 /** Poll early: client CSRs are approved automatically. Other CSRs need manual approval. */
@@ -130,8 +135,8 @@ export async function certifiedClientConfig(
   { rotates }: { readonly rotates: boolean },
   deps: ClientDependencies,
   signal: AbortSignal,
-): Promise<ClientConfig> {
-  const load = (): ClientConfig => {
+): Promise<CertifiedConfig> {
+  const load = (): CertifiedConfig => {
     const config = loadKubeconfig(paths.kubeconfig);
     return rotates ? withRotatedPair(config, paths.certDir, deps.clock.nowMs()) : config;
   };
@@ -209,7 +214,7 @@ function writeKubeconfig(file: string, server: string, ca: TextSource | undefine
  * Points the client at the certificate directory, where rotation stores new certificates. A pair embedded in the
  * kubeconfig is copied there first, unless the directory has a newer one from the same issuer.
  */
-function withRotatedPair(config: ClientConfig, certDir: string, nowMs: number): ClientConfig {
+function withRotatedPair(config: ClientConfig, certDir: string, nowMs: number): CertifiedConfig {
   const link = path.join(certDir, clientLink);
   if (config.cert === undefined || config.key === undefined) return config;
   if (config.cert.kind === 'file' && config.cert.path === link) return config;
@@ -222,7 +227,7 @@ function withRotatedPair(config: ClientConfig, certDir: string, nowMs: number): 
     stored.notBeforeMs >= given.notBeforeMs &&
     stored.notAfterMs > nowMs;
   if (!later) storePair(certDir, clientStem, own, nowMs);
-  return { ...config, cert: { kind: 'file', path: link }, key: { kind: 'file', path: link } };
+  return { ...config, cert: { kind: 'file', path: link }, key: { kind: 'file', path: link }, hasInitialPair: !later };
 }
 
 function textOf(source: TextSource): string {
@@ -238,8 +243,16 @@ export function rotationTimeMs(certPem: string, random: Random): number {
   return notBeforeMs + (notAfterMs - notBeforeMs) * (0.7 + 0.2 * random.next());
 }
 
-/** Replaces the client certificate before it expires. New connections use the new one. */
-export function certificateRotation(client: ApiClient, paths: CertificatePaths, deps: ClientDependencies): Runnable {
+/**
+ * Replaces the client certificate before it expires. New connections use the new one. Like upstream, it replaces an
+ * initial pair at once, because the kubelet did not generate that key.
+ */
+export function certificateRotation(
+  client: ApiClient,
+  paths: CertificatePaths & Pick<CertifiedConfig, 'hasInitialPair'>,
+  deps: ClientDependencies,
+): Runnable {
+  let isDue = paths.hasInitialPair === true;
   const run = async (signal: AbortSignal): Promise<void> => {
     const { clock, random, logger } = deps;
     const link = path.join(paths.certDir, clientLink);
@@ -248,9 +261,10 @@ export function certificateRotation(client: ApiClient, paths: CertificatePaths, 
       try {
         const current = readFileSync(link, 'utf8');
         clientCertificateLeft.until(firstCertificate(current).notAfterMs, clock);
-        await sleep(clock, Math.max(0, rotationTimeMs(current, random) - clock.nowMs()), { signal });
+        if (!isDue) await sleep(clock, Math.max(0, rotationTimeMs(current, random) - clock.nowMs()), { signal });
         const pair = await requestCertificate(client, clientRequest(paths), deps, signal);
         storePair(paths.certDir, clientStem, pair, clock.nowMs());
+        isDue = false;
         backoff.reset();
         logger.info({}, 'rotated the client certificate');
       } catch (err) {

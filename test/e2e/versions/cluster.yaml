@@ -8,6 +8,8 @@ kubeadmConfigPatches:
     defaultPodSysctls: {net.ipv4.tcp_keepalive_time: "601"}
     serverCertificateKeyAlgorithm: ECDSA-P384
     clientCertificateKeyAlgorithm: RSA-2048
+    memoryThrottlingFactor: 0.9
+    memoryReservationPolicy: TieredReservation
   - |
     kind: KubeProxyConfiguration
     nodePortAddresses: [primary, localhost]

@@ -20,6 +20,7 @@ const field = (object: string, jsonPath: string): Promise<string> =>
   cluster.kubectl('get', object, `--output=jsonpath={${jsonPath}}`);
 const waitFor = (object: string, condition: string): Promise<string> =>
   cluster.kubectl('wait', object, `--for=${condition}`, '--timeout=120s');
+const hasCgroupV2 = async (): Promise<boolean> => (await onNode('stat -f -c %T /sys/fs/cgroup')).trim() === 'cgroup2fs';
 
 async function signPodCertificate(): Promise<void> {
   const text = await until('a request', () => field('podcertificaterequests', '.items[0]'), polling);
@@ -64,6 +65,11 @@ describe('a pod', () => {
     expect(await inPod('files', `stat -L -c %u ${files}`)).toBe('1\n2\n3\n4\n');
   });
 
+  test('runs with the SELinux change policy MountOption', async () => {
+    expect(await field('pod/files', '.spec.securityContext.seLinuxChangePolicy')).toBe('MountOption');
+    expect(await inPod('files', 'cat /secret/file')).toBe('text');
+  });
+
   test("has the new safe sysctls, and the kubelet's default", async () => {
     const names = 'tcp_slow_start_after_idle tcp_notsent_lowat tcp_keepalive_time';
     expect(await inPod('files', `cd /proc/sys/net/ipv4; cat ${names}`)).toBe('0\n16384\n601\n');
@@ -72,7 +78,7 @@ describe('a pod', () => {
   test('resizes an emptyDir in memory, unless the node has cgroup v1', async () => {
     const patch = { spec: { volumes: [{ name: 'memory', emptyDir: { sizeLimit: '2Mi' } }] } };
     await cluster.kubectl('patch', 'pod/files', '--subresource=resize', `--patch=${JSON.stringify(patch)}`);
-    if ((await onNode('stat -f -c %T /sys/fs/cgroup')).trim() === 'cgroup2fs') {
+    if (await hasCgroupV2()) {
       await until('the new size', () => inPod('files', 'grep "/memory .*size=2048k" /proc/mounts'), polling);
     } else {
       await waitFor('pod/files', 'condition=PodResizePending');
@@ -142,9 +148,25 @@ describe('the kubelet', () => {
     expect(await onNode(listPods)).toContain(await field('pod/files', '.metadata.uid'));
   });
 
-  test('has the configured key in its serving certificate', async () => {
-    const certificate = new X509Certificate(await onNode('openssl x509 -in /var/lib/kubelet/pki/kubelet.crt'));
-    expect(certificate.publicKey.asymmetricKeyDetails).toMatchObject({ namedCurve: 'secp384r1' });
+  test.each([
+    ['kubelet.crt', { namedCurve: 'secp384r1' }],
+    ['kubelet-client-current.pem', { modulusLength: 2048 }],
+  ])('has the configured key in %s', async (file, details) => {
+    await until('a rotation', () => onNode('journalctl -u kubelet | grep "rotated the client certificate"'), polling);
+    const certificate = new X509Certificate(await onNode(`openssl x509 -in /var/lib/kubelet/pki/${file}`));
+    expect(certificate.publicKey.asymmetricKeyDetails).toMatchObject(details);
+  });
+
+  test('accepts the settings of Memory QoS, and warns about them on cgroup v1', async () => {
+    const proxy = `/api/v1/nodes/${await field('nodes', '.items[0].metadata.name')}/proxy`;
+    expect(JSON.parse(await cluster.kubectl('get', `--raw=${proxy}/configz`))).toMatchObject({
+      kubeletconfig: { memoryThrottlingFactor: 0.9, memoryReservationPolicy: 'TieredReservation' },
+    });
+    expect(await cluster.kubectl('get', `--raw=${proxy}/metrics`)).toContain(
+      'kubelet_memory_qos_node_memory_low_bytes',
+    );
+    if (await hasCgroupV2()) return;
+    expect(await onNode('journalctl -u kubelet')).toContain('have no effect without cgroup v2');
   });
 
   test('evicts a pod whose sidecar exceeds its ephemeral storage limit', async () => {

@@ -69,6 +69,8 @@ kind: Pod
 metadata: {name: files, labels: {app: files}}
 spec:
   securityContext:
+    seLinuxChangePolicy: MountOption
+    seLinuxOptions: {level: 's0:c1,c2'}
     sysctls:
       - {name: net.ipv4.tcp_slow_start_after_idle, value: '0'}
       - {name: net.ipv4.tcp_notsent_lowat, value: '16384'}
