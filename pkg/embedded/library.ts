@@ -4,6 +4,7 @@ export { diagnose, diagnoseOnFailure, type DiagnoseOptions } from '../recording/
 export type { ControlPlaneOptions, Snapshot } from './control-plane.ts';
 export { startControlPlane, type ControlPlane } from './recorded-control-plane.ts';
 export { recordOnFailure, type FailureOptions, type RecordOptions } from '../recording/record-on-failure.ts';
+export type { ClusterHandle } from '../recording/cluster-handle.ts';
 export type { ExecCall, ExecRule, FakeExec } from './fake-nodes/fake-exec.ts';
 export type {
   ApiRequest,

@@ -7,7 +7,7 @@ import { History } from '../history/history.ts';
 import { readRecording } from '../history/recording.ts';
 import { Steps } from '../history/steps.ts';
 import { decompressRecording } from '../recording/compression.ts';
-import { recordOnFailure, startControlPlane, type ControlPlane } from './library.ts';
+import { diagnoseOnFailure, recordOnFailure, startControlPlane, type ControlPlane } from './library.ts';
 
 let plane: ControlPlane;
 let api: CoreV1Api;
@@ -93,4 +93,21 @@ test('record(file) writes the whole history of a control plane, without Secrets'
   expect(text).not.toContain(Buffer.from('hunter2').toString('base64'));
   // Standard tools must be able to read the file.
   expect(execFileSync('gzip', ['-t', path.join(folder, 'deep/life.json.gz')]).toString()).toBe('');
+});
+
+test('a test that starts and stops its own control plane has evidence too', async () => {
+  let fork: ControlPlane;
+  const failing = async (): Promise<void> => {
+    fork = await plane.fork();
+    const config = new KubeConfig();
+    config.loadFromString(fork.kubeconfig);
+    const spec = { nodeSelector: { disk: 'none' }, containers: [{ name: 'web', image: 'nginx' }] };
+    const body = { metadata: { name: 'stuck' }, spec };
+    await config.makeApiClient(CoreV1Api).createNamespacedPod({ namespace: 'default', body });
+    await fork.stop();
+    throw new Error('failed');
+  };
+  const diagnosed = diagnoseOnFailure(() => fork, failing);
+  await expect(recordOnFailure(diagnosed, { folder, title: 'fork' })()).rejects.toThrow(/stuck[^]*fork-2\.json\.gz/);
+  expect((await open('fork-2.json.gz')).text).toContain('pods/default/stuck');
 });

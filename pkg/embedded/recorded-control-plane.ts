@@ -1,8 +1,11 @@
-import { noteCluster, recordCluster, type RecordOptions } from '../recording/record-on-failure.ts';
+import type { ClusterHandle } from '../recording/cluster-handle.ts';
+import { recordCluster, type RecordOptions } from '../recording/record-on-failure.ts';
+import { noteCluster } from '../recording/running-tests.ts';
 import {
   startControlPlane as start,
   type ControlPlane as UnrecordedControlPlane,
   type ControlPlaneOptions,
+  type Snapshot,
 } from './control-plane.ts';
 
 /** An in-process control plane whose history can be saved as a recording. */
@@ -14,18 +17,23 @@ export interface ControlPlane extends UnrecordedControlPlane {
 
 function withRecording(controlPlane: UnrecordedControlPlane): ControlPlane {
   const { beforeLoss } = noteCluster(controlPlane);
-  const stop = (): Promise<void> => beforeLoss(true).then(() => controlPlane.stop());
+  let stopping: Promise<void> | undefined;
+  const stop = (): Promise<void> => (stopping ??= beforeLoss(true).then(() => controlPlane.stop()));
+  const beforeRestore = async (): Promise<void> => {
+    await beforeLoss(false);
+    if (stopping !== undefined) throw new Error('the control plane was stopped; start another one');
+  };
   const additions: Pick<ControlPlane, 'record' | 'restore' | 'reset' | 'stop' | 'fork' | typeof Symbol.asyncDispose> = {
     record: (file, options) => recordCluster(controlPlane, file, options),
-    restore: (snapshot) => beforeLoss(false).then(() => controlPlane.restore(snapshot)),
-    reset: () => beforeLoss(false).then(() => controlPlane.reset()),
+    restore: (snapshot) => beforeRestore().then(() => controlPlane.restore(snapshot)),
+    reset: () => beforeRestore().then(() => controlPlane.reset()),
     stop,
     [Symbol.asyncDispose]: stop,
     fork: async (options) => withRecording(await controlPlane.fork(options)),
   };
   // A spread would read `kubeconfig`, which generates a key.
   const copy = Object.defineProperties({}, Object.getOwnPropertyDescriptors(controlPlane)) as UnrecordedControlPlane;
-  return Object.assign(copy, additions);
+  return Object.assign(copy, additions) satisfies ClusterHandle<Snapshot>;
 }
 
 /**

@@ -1,6 +1,8 @@
+import { attempt } from '../base/errors.ts';
 import { diagnoseCluster } from '../diagnosis/client/diagnose-cluster.ts';
 import { formatDiagnosis, type RatedDiagnosis } from '../diagnosis/client/findings.ts';
-import { appendToError, withTransport } from './record-on-failure.ts';
+import { withTransport, type FailureOptions } from './record-on-failure.ts';
+import { runWithEvidence, testTitle, type Evidence } from './running-tests.ts';
 
 /** A cluster, control plane or started container, or any object with the content of a kubeconfig. */
 type Target = { readonly kubeconfig: string } | { readonly kubeConfig: string };
@@ -15,28 +17,42 @@ export interface DiagnoseOptions {
   readonly graceMs?: number;
 }
 
+function kubeconfigText(cluster: Target): string {
+  return 'kubeconfig' in cluster ? cluster.kubeconfig : cluster.kubeConfig;
+}
+
 /** Returns the findings that `coxswain diagnose` prints for a cluster. */
 export function diagnose(cluster: Target, options: DiagnoseOptions = {}): Promise<RatedDiagnosis> {
-  const kubeconfig = 'kubeconfig' in cluster ? cluster.kubeconfig : cluster.kubeConfig;
-  return withTransport({ kubeconfig }, (transport) => diagnoseCluster(transport, options));
+  return withTransport({ kubeconfig: kubeconfigText(cluster) }, (transport) => diagnoseCluster(transport, options));
+}
+
+function diagnosisEvidence(cluster: () => Target, options: DiagnoseOptions): Evidence {
+  const preserved = new Map<string | undefined, string>();
+  // The cluster may not have started yet.
+  const currentKubeconfig = (): string | undefined => attempt(() => kubeconfigText(cluster()));
+  const describe = async (): Promise<string> => {
+    try {
+      return formatDiagnosis(await diagnose(cluster(), { graceMs: 0, ...options }));
+    } catch (err) {
+      return `Could not diagnose the cluster: ${String(err)}`;
+    }
+  };
+  return {
+    concerns: ({ kubeconfig }) => kubeconfig === currentKubeconfig(),
+    preserve: async ({ kubeconfig }) => void preserved.set(kubeconfig, await describe()),
+    report: async () => preserved.get(currentKubeconfig()) ?? describe(),
+  };
 }
 
 /**
- * Wraps a test function. If it throws, the findings for the cluster are appended to its error. The cluster is passed as
- * a function, because it usually starts after the tests are defined. A passing test sends no request.
+ * Wraps a test function. If it throws, the findings for the cluster are appended to its error. If it times out, they are
+ * printed before the cluster is reset or stopped. The cluster is passed as a function, because it usually starts after
+ * the tests are defined. A passing test sends no request, unless it stops the cluster.
  */
 export function diagnoseOnFailure<A extends readonly unknown[]>(
   cluster: () => Target,
   test: (...given: A) => unknown,
-  options: DiagnoseOptions = {},
+  { title, ...options }: DiagnoseOptions & Pick<FailureOptions, 'title'> = {},
 ): (...given: A) => Promise<void> {
-  const report = async (): Promise<string> => formatDiagnosis(await diagnose(cluster(), { graceMs: 0, ...options }));
-  return async (...given) => {
-    try {
-      await test(...given);
-    } catch (err) {
-      appendToError(err, await report().catch((cause: unknown) => `Could not diagnose the cluster: ${String(cause)}`));
-      throw err;
-    }
-  };
+  return (...args) => runWithEvidence(testTitle(title, args), diagnosisEvidence(cluster, options), test, args);
 }

@@ -1,3 +1,4 @@
+import type { RunnerGlobals } from '../../recording/running-tests.ts';
 import type * as Library from '../library.ts';
 
 /**
@@ -6,15 +7,13 @@ import type * as Library from '../library.ts';
  */
 const nodeRequire = process.getBuiltinModule('node:module').createRequire(__filename);
 const library = nodeRequire('./testing/load.cjs') as typeof Library;
-export const { startControlPlane, VirtualClock, diagnose, diagnoseOnFailure, formatDiagnosis } = library;
-
-interface Runner {
-  readonly expect?: { readonly getState?: () => { readonly currentTestName?: string } };
-}
+export const { startControlPlane, VirtualClock, diagnose, formatDiagnosis } = library;
 
 /** Reads the test name here, because the runner's globals exist only in the test's context. */
-export const recordOnFailure: typeof Library.recordOnFailure = (test, options = {}) =>
-  library.recordOnFailure(test, {
-    title: () => (globalThis as Runner).expect?.getState?.().currentTestName,
-    ...options,
-  });
+const title = (): string | undefined => (globalThis as RunnerGlobals).expect?.getState?.().currentTestName;
+
+export const recordOnFailure: typeof Library.recordOnFailure = (test, options) =>
+  library.recordOnFailure(test, { title, ...options });
+
+export const diagnoseOnFailure: typeof Library.diagnoseOnFailure = (cluster, test, options) =>
+  library.diagnoseOnFailure(cluster, test, { title, ...options });

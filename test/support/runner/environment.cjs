@@ -51,6 +51,8 @@ module.exports = class Environment extends TestEnvironment {
   async teardown() {
     for (const storage of usedStorages) storage.disable();
     usedStorages.clear();
+    // See pkg/recording/running-tests.ts. A cluster that was never stopped must not reach the next file.
+    delete globalThis[Symbol.for('coxswain.running-tests.v1')];
     for (const directory of this.global.directoriesToRemove) rmSync(directory, { recursive: true, force: true });
     for (const server of this.global.serversToClose) server.close();
     await super.teardown();
