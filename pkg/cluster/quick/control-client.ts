@@ -12,13 +12,16 @@ const textOf = (source: TextSource | undefined): string | undefined =>
 /** The address of a quick cluster's control API. */
 export type ControlAddress = { readonly host: string; readonly port: number } | { readonly socketPath: string };
 
-/** A client for a quick cluster's control API. It keeps its connection alive between calls. */
+/**
+ * A client for a quick cluster's control API. Each call has its own connection. The server or a proxy can close an idle
+ * one while a test blocks the event loop, and a call that has failed cannot safely be repeated.
+ */
 export class ControlClient {
   readonly #agent: Agent;
   readonly #address: ControlAddress;
   constructor(address: ControlAddress, { ca, cert, key }: ClientConfig) {
     this.#address = address;
-    this.#agent = new Agent({ keepAlive: true, ca: textOf(ca), cert: textOf(cert), key: textOf(key) });
+    this.#agent = new Agent({ keepAlive: false, ca: textOf(ca), cert: textOf(cert), key: textOf(key) });
   }
 
   /** Resolves with the response body. Rejects on an error status. */
