@@ -2,7 +2,8 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { YamlError } from '../../api/yaml/errors.ts';
 import { readYamlDocuments, rejectRepeatedKeys } from '../../api/yaml/read-yaml.ts';
-import { errorMessage } from '../../base/errors.ts';
+import { attempt, errorMessage } from '../../base/errors.ts';
+import { decodeText } from '../../base/files/decode-text.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { settingRows, specOf, type ClusterConfig, type ClusterSpec } from './cluster-spec.ts';
 import { Fields } from './config-fields.ts';
@@ -10,6 +11,7 @@ import { kindConfig, type KindOptions } from './kind-config.ts';
 import { decodeKindFile, isKindFile, kindApiVersion } from './kind-file.ts';
 import { otherToolsAdvice } from './other-tools-advice.ts';
 import { choiceOf, hostPathOf, withSource } from './spec-values.ts';
+import { describeUnusualCharacter } from './unusual-characters.ts';
 
 const apiVersion = 'coxswain.io/v1alpha1';
 
@@ -74,7 +76,9 @@ export function readConfigFile(file: string, options: ConfigOptions = {}): Clust
     try {
       return parseConfig(content, path.dirname(path.resolve(file)), process.cwd(), options);
     } catch (cause) {
-      throw cause instanceof YamlError ? new OptionError(cause.message, { cause }) : cause;
+      if (!(cause instanceof YamlError || cause instanceof OptionError)) throw cause;
+      const hint = attempt(() => describeUnusualCharacter(decodeText(content)));
+      throw new OptionError(hint === undefined ? cause.message : `${cause.message}\n${hint}`, { cause });
     }
   });
 }
