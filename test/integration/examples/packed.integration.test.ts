@@ -88,6 +88,20 @@ test.each(['mts', 'cts'])('a strict compiler accepts the types and rejects misus
   expect(node(tool('@typescript/native/bin/tsc'), ...strict, '--module', 'nodenext', `consumer.${extension}`)).toBe('');
 });
 
+test('TypeScript finds the entry points with the resolution of "module": "commonjs", which ignores exports', () => {
+  const script = `const ts = require(${JSON.stringify(tool('typescript'))});
+    for (const name of ['coxswain', 'coxswain/testing', 'coxswain/testcontainers']) {
+      const options = { moduleResolution: ts.ModuleResolutionKind.Node10 };
+      const { resolvedModule } = ts.resolveModuleName(name, process.cwd() + '/consumer.ts', options, ts.sys);
+      console.log(resolvedModule?.resolvedFileName.split('dist/types/')[1]);
+    }`;
+  expect(node('--input-type=commonjs', '-e', script).trim().split('\n')).toEqual([
+    'pkg/cluster/library.d.ts',
+    'pkg/embedded/library.d.ts',
+    'pkg/cluster/testcontainers/library.d.ts',
+  ]);
+});
+
 test('the declarations import only modules that users have', () => {
   const types = inProject('node_modules/coxswain/dist/types');
   const imported = readdirSync(types, { recursive: true, encoding: 'utf8' })
