@@ -76,10 +76,12 @@ function currentRevision(cluster: Recordable): Promise<number | undefined> {
   return withTransport(cluster, (transport) => latestRevision(transport, signal)).catch(() => undefined);
 }
 
-async function recordingEvidence(title: string, folder: string): Promise<Evidence> {
-  const startRevisions = new Map(
-    await Promise.all(sharedClusters().map(async (cluster) => [cluster, await currentRevision(cluster)] as const)),
-  );
+/** `startRevisions` has the clusters of the test. Without a revision, the recording has all that the cluster still has. */
+function recordingEvidence(
+  title: string,
+  folder: string,
+  startRevisions: Map<Recordable, number | undefined>,
+): Evidence {
   const preserved = new Map<Recordable, Promise<string>>();
   const read = (cluster: Recordable): Promise<string> => {
     const since = startRevisions.get(cluster);
@@ -127,6 +129,18 @@ export function recordOnFailure<A extends readonly unknown[]>(
 ): (...given: A) => Promise<void> {
   return async (...args) => {
     const name = testTitle(title, args);
-    await runWithEvidence(name, await recordingEvidence(name, folder), test, args);
+    const clusters = sharedClusters();
+    const startRevisions = new Map<Recordable, number | undefined>(clusters.map((cluster) => [cluster, undefined]));
+    // The runner's timeout can expire during these requests too.
+    const markStartAndRun = async (): Promise<void> => {
+      await Promise.all(clusters.map(async (cluster) => startRevisions.set(cluster, await currentRevision(cluster))));
+      await test(...args);
+    };
+    await runWithEvidence<readonly unknown[]>(
+      name,
+      recordingEvidence(name, folder, startRevisions),
+      markStartAndRun,
+      args,
+    );
   };
 }
