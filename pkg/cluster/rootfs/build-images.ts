@@ -8,6 +8,7 @@ import { claimDirectories } from '../host/state-directory.ts';
 import { toolboxFor } from '../host/toolbox.ts';
 import { OciLayout } from '../images/oci/oci-layout.ts';
 import type { Progress } from '../contracts/progress.ts';
+import { adoptSharedBuild } from './adopt-shared-build.ts';
 import { buildRootfs } from './build-rootfs.ts';
 import { commandFiles, provideNodeCommands } from './bundle-files.ts';
 import { provideBusybox } from './busybox.ts';
@@ -101,6 +102,7 @@ export async function buildImages(build: ImageBuild): Promise<string> {
     await progress.phase('root filesystem and images', () => unpackNodePackage(nodePackage, cache, bundle));
     return layout;
   }
+  await adoptSharedBuild(cache, bundle);
   const downgrades = new Set<string>();
   const sources = { ...packageSources(process.env, build), onWarning: (text: string) => void downgrades.add(text) };
   const earlierRootfs = await readlink(currentRootfs(cache)).catch(() => undefined);

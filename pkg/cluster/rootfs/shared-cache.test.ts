@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
-import { keepSharedCache } from './shared-cache.ts';
+import { keepSharedCache, takeSharedCache } from './shared-cache.ts';
 
 const directory = temporaryDirectory('shared-cache-');
 afterAll(() => {
@@ -27,4 +27,13 @@ test('the copy that a killed process with the same ID has left is replaced', asy
   mkdirSync(path.join(directory, 'cluster/commands-1'), { recursive: true });
   await keepSharedCache(path.join(directory, 'cluster'));
   expect(readdirSync(path.join(user, 'coxswain'))).toEqual(['images']);
+});
+
+test('a new cluster gets a whole build while another cluster replaces it', async () => {
+  jest.replaceProperty(process, 'env', { XDG_CACHE_HOME: path.join(directory, 'parallel') });
+  mkdirSync(path.join(directory, 'large/commands-1', 'a/'.repeat(500)), { recursive: true });
+  mkdirSync(path.join(directory, 'small/commands-2'), { recursive: true });
+  await keepSharedCache(path.join(directory, 'large'));
+  await Promise.all([takeSharedCache(path.join(directory, 'taken')), keepSharedCache(path.join(directory, 'small'))]);
+  expect(readdirSync(path.join(directory, 'taken'))).toEqual(['commands-1', 'debs']);
 });

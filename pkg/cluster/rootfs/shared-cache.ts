@@ -1,15 +1,17 @@
-import { chmodSync, existsSync, linkSync, mkdirSync, readdirSync, statSync } from 'node:fs';
+import { accessSync, chmodSync, constants, existsSync, linkSync, mkdirSync, readdirSync, statSync } from 'node:fs';
 import { copyFile, mkdir, readlink, rename, rm, stat, symlink } from 'node:fs/promises';
 import path from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { attempt, errorCode } from '../../base/errors.ts';
 import { cacheDirectory, type Environment } from '../host/host-user.ts';
-import { isRunning } from '../host/proc.ts';
+import { isRunning, listDirectory } from '../host/proc.ts';
 import { removePath } from '../host/removal.ts';
 import { buildEntries, hasUsableRootfs, currentRootfs } from '../host/rootfs.ts';
+import { bundleRelease } from './bundle-files.ts';
 import { DownloadStore } from './download-store.ts';
 import { cacheFiles, targetOfTemporary, userCacheFiles } from '../state/layout.ts';
 import { fingerprint } from './fingerprint.ts';
+import { withClusterLock, type LockOptions } from '../state/cluster-lock.ts';
 import { contentsFile } from '../state/tree-contents.ts';
 
 const sharedImages = (): string => userCacheFiles.images.pathIn(cacheDirectory(process.env));
@@ -66,6 +68,18 @@ async function replaceWithLinks(from: string, to: string): Promise<void> {
   }
 }
 
+/** A cluster that found the shared build half replaced would build its own. A read-only cache needs no lock. */
+function withCacheLock(work: () => Promise<void>, options: LockOptions): Promise<void> {
+  const directory = cacheDirectory(process.env);
+  try {
+    mkdirSync(directory, { recursive: true, mode: 0o700 });
+    accessSync(directory, constants.W_OK);
+  } catch {
+    return work();
+  }
+  return withClusterLock(directory, () => undefined, work, options);
+}
+
 /** Executables are run from the shared cache, so other users must not be able to write to it. */
 function isPrivate(directory: string): boolean {
   const found = statSync(directory, { throwIfNoEntry: false });
@@ -77,11 +91,24 @@ export function sharedDownloads(env: Environment): DownloadStore {
   return new DownloadStore(userCacheFiles.downloads.pathIn(cache), () => !existsSync(cache) || isPrivate(cache));
 }
 
+/** Whether a cache was last built for the release of this bundle. */
+export async function hasBuildFor(cache: string, bundle: string): Promise<boolean> {
+  const commands = listDirectory(cache).find((name) => /^commands-\w+$/.test(name));
+  if (commands === undefined) return false;
+  // Another process may be replacing the user's cache.
+  const builtRelease = await bundleRelease(path.join(cache, commands, 'coxswain.cjs')).catch(() => undefined);
+  return builtRelease !== undefined && builtRelease === (await bundleRelease(bundle));
+}
+
+export function hasSharedBuild(bundle: string): Promise<boolean> {
+  return hasBuildFor(sharedImages(), bundle);
+}
+
 /** Seeds a new cluster's cache with this user's last build. Each builder then checks its own entries. */
 export async function takeSharedCache(cache: string): Promise<void> {
   const shared = sharedImages();
   if (existsSync(cache) || !isPrivate(path.dirname(shared))) return;
-  await replaceWithLinks(shared, cache);
+  await withCacheLock(() => replaceWithLinks(shared, cache), { isShared: true });
   if (!existsSync(cache)) return;
   // Marks the directory as the cluster's, whatever the shared cache has lost.
   await mkdir(cacheFiles.debs.pathIn(cache), { recursive: true });
@@ -101,5 +128,6 @@ export async function keepSharedCache(cache: string): Promise<void> {
   const shared = sharedImages();
   if (existsSync(path.join(cache, 'layout/loaded'))) return;
   if (existsSync(path.dirname(shared)) && !isPrivate(path.dirname(shared))) return;
-  if ((await buildVersion(cache)) !== (await buildVersion(shared))) await replaceWithLinks(cache, shared);
+  if ((await buildVersion(cache)) === (await buildVersion(shared))) return;
+  await withCacheLock(() => replaceWithLinks(cache, shared), { isShared: false });
 }
