@@ -1,7 +1,9 @@
+import path from 'node:path';
 import { withoutTag } from '../../cri/client/image-name.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
+import { listDirectory } from '../host/proc.ts';
 import { blobsOfImage } from './oci/blob-stores.ts';
-import { isComponentImage } from './store/built-in-images.ts';
+import { builtInIdsOnNode, isComponentImage } from './store/built-in-images.ts';
 import { allImages, clusterBlobStores, loadedImages, savedImages, type ImagePlaces } from './store/cluster-images.ts';
 import { digestName, digestOfName, fullImageName, imageName, isImageId, topDigest } from './oci/layout-index.ts';
 import type { NodeImage } from './node-images/node-runtime.ts';
@@ -64,9 +66,14 @@ export function listImages(
 ): readonly ListedImage[] {
   const replacedIds = new Set(readReplacedBuilds(places.replaced).map(({ id }) => id));
   const listed = new Map(registryImages(places).map((image) => [`${image.name} ${image.id}`, image]));
+  const builtInIds = new Set(
+    listDirectory(places.nodes).flatMap((node) =>
+      Object.values(builtInIdsOnNode(path.join(places.nodes, node))).flat(),
+    ),
+  );
   const sourceOnNode = (name: string, { id, tags }: NodeImage): ImageSourceKind => {
     if (replacedIds.has(id) && !tags.includes(name)) return 'replaced';
-    return isComponentImage(name) ? 'built-in' : 'pulled';
+    return isComponentImage(name) || builtInIds.has(id) ? 'built-in' : 'pulled';
   };
   for (const [hostname, images] of onNodes) {
     for (const image of images) {

@@ -53,6 +53,12 @@ export function nodeImageSettings({
   return JSON.stringify({ offline, builtIn, credentials, copyLayers });
 }
 
+/** Returns the IDs that each built-in name has had on a node, including those of earlier releases. */
+export function builtInIdsOnNode(nodeDirectory: string): Readonly<Record<string, readonly string[]>> {
+  const file = path.join(nodeDirectory, 'etc/upper', nodeImageSettingsFile);
+  return { ...attempt(() => JSON.parse(readFileSync(file, 'utf8')) as StoredSettings)?.builtIn };
+}
+
 /** Whether an image runs a part of the cluster itself. */
 export function isComponentImage(name: string): boolean {
   return /^(docker\.io\/library\/coxswain(-ingress)?|registry\.k8s\.io\/(coredns\/coredns|pause)):/.test(name);
