@@ -25,6 +25,7 @@ import { reportFullDisk, requireSpace } from '../state/disk-full.ts';
 import { sandboxFiles, sandboxOf } from '../state/layout.ts';
 import { extractClusterFile } from '../../snapshot/cluster-directory.ts';
 import { pathExists } from '../state/stored-file.ts';
+import { withKeptCa } from './keep-ca.ts';
 
 /** Reports the SavedFileError of `work` as a ClusterError, which is what the CLI and the library's callers handle. */
 function withClusterErrors<T>(work: () => Promise<T>): Promise<T> {
@@ -102,7 +103,7 @@ export async function openCluster(
 
 /**
  * Stops the nodes and restores their initial disks. The cluster keeps running until the disks are extracted. The nodes
- * of a cluster that was not restored from a snapshot get empty disks, and the result is false.
+ * of a cluster that was not restored from a snapshot get disks with only the CA, and the result is false.
  */
 export async function resetDisks(root: string, halt: () => Promise<void>, progress: Progress): Promise<boolean> {
   const manifest = await openedManifest(root);
@@ -118,8 +119,13 @@ export async function resetDisks(root: string, halt: () => Promise<void>, progre
   await adoptSavedImages(imagePlaces(path.dirname(root)));
   // Swap the directories by renaming: after an interruption, a cluster without disks would start as a new one.
   await removePath(former);
-  if (pathExists(nodes)) await rename(nodes, former);
-  if (manifest !== undefined) {
+  const moveDisksAside = async (): Promise<void> => {
+    if (pathExists(nodes)) await rename(nodes, former);
+  };
+  if (manifest === undefined) {
+    await withKeptCa(root, moveDisksAside);
+  } else {
+    await moveDisksAside();
     await rename(fresh, nodes);
     await sandboxFiles.nodeList.write(root, manifest.machines);
   }

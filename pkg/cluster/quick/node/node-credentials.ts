@@ -5,6 +5,7 @@ import type { Identity } from '../../../embedded/identity.ts';
 import { nodeNetworkRules } from '../../../kubeadm/cluster/node-daemons.ts';
 import { kubeadmPaths } from '../../../kubeadm/config/constants.ts';
 import { NodeFiles } from '../../../kubeadm/node/files.ts';
+import type { KeyPair } from '../../../pki/certificates.ts';
 
 /** The kubeconfig file of each component of a node. */
 export type NodeKubeconfigs = Readonly<Record<'kubelet' | 'kube-proxy' | 'node-network', string>>;
@@ -76,4 +77,11 @@ export async function grantNodeNetwork(client: Pick<ApiClient, 'raw'>): Promise<
   };
   for (const [resource, object] of Object.entries(objects))
     await client.raw('POST', `/apis/${apiGroup}/v1/${resource}`, object).catch(ignoreCodes('alreadyExists'));
+}
+
+/** Returns the CA that `coxswain reset` has left on the node, if there is one. */
+export async function readExistingCa(disk = new NodeFiles()): Promise<KeyPair | undefined> {
+  const certPem = await disk.readIfExists(`${kubeadmPaths.pki}/ca.crt`);
+  const keyPem = await disk.readIfExists(`${kubeadmPaths.pki}/ca.key`);
+  return certPem === undefined || keyPem === undefined ? undefined : { certPem, keyPem };
 }

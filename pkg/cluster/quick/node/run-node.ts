@@ -31,7 +31,7 @@ import { ControlServer, type ControlHandlers } from './control-server.ts';
 import { dnsCorefile, dnsObjects, dnsReadyUrl, extraHostEntries } from './dns.ts';
 import { LocalImages } from './local-images.ts';
 import { nodeRegistry, type NodeRegistry } from './node-registry.ts';
-import { grantNodeNetwork, nodeKubeconfig, splitKubeconfig } from './node-credentials.ts';
+import { grantNodeNetwork, nodeKubeconfig, readExistingCa, splitKubeconfig } from './node-credentials.ts';
 import { waitForExpected } from '../../../snapshot/node/expected-workloads.ts';
 import { StateWriter, reserveRevisions } from '../../../snapshot/node/state-writer.ts';
 import {
@@ -165,7 +165,7 @@ export async function runFirstNode(
   const serviceAccountKeyPem = saved?.keys.serviceAccountKeyPem ?? tokenKeyOf().privateKey;
   const identity = await createIdentity(
     [address, nthAddress(serviceCidr, 1), nodeName, ...options.tlsSans],
-    saved?.keys.authority,
+    saved?.keys.authority ?? (await readExistingCa()),
   );
   const adminKey = awaitedLater(adminCertificateOf(identity.ca).prepare());
   const after = saved === undefined ? undefined : await reserveRevisions(saved.file, stateFile, target);
