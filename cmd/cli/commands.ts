@@ -55,6 +55,11 @@ export const commands = {
       ...requestFlags,
       kubeconfig,
       retain,
+      {
+        name: 'exit-with-parent',
+        description: 'Create a temporary cluster, without a context, and delete it when the standard input closes.',
+      },
+      { ...output('json'), description: 'With --exit-with-parent, print the name and the kubeconfig as json.' },
     ],
   },
   list: { group: clusters, summary: 'List your clusters', argumentsMax: 0, flags: [output('json', 'name')] },

@@ -8,6 +8,9 @@ import { createInterface } from 'node:readline';
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { builtInCommand, builtInKubectl } from '../../pkg/cluster/host/built-in-kubectl.ts';
 import { exportLogs } from '../../pkg/cluster/operations/export-logs.ts';
+import { shellArgument } from '../../pkg/base/shell/quote.ts';
+import { nearestStateDirectory } from '../../pkg/cluster/named/home-directories.ts';
+import { hasCluster } from '../../pkg/cluster/state/cluster-record.ts';
 import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
 import { isNodeName, runningNode, setNodeLink } from '../../pkg/cluster/operations/running-node.ts';
 import { withSource, hostPathOf, choiceOf } from '../../pkg/cluster/settings/spec-values.ts';
@@ -37,8 +40,14 @@ export async function list(line: CommandLine, session: Session): Promise<void> {
   if (format === 'name') return clusters.names().forEach((name) => session.write(`${name}\n`));
   const summaries = await clusters.list();
   if (format === 'json') return session.write(`${JSON.stringify(summaries, undefined, 2)}\n`);
-  if (summaries.length === 0)
-    return void process.stderr.write('No clusters found. Run "coxswain create" to create one.\n');
+  const directory = nearestStateDirectory();
+  if (directory !== undefined && hasCluster(directory)) {
+    const command = `coxswain status --state-dir=${shellArgument(directory)}`;
+    process.stderr.write(`There is an unnamed cluster in ${directory}. Run "${command}" to see it.\n`);
+  } else if (summaries.length === 0) {
+    process.stderr.write('No clusters found. Run "coxswain create" to create one.\n');
+  }
+  if (summaries.length === 0) return;
   const rows = summaries.map(
     ({ name, status, nodes, nodesUp, kubernetesVersion = '-', upgradingTo, driver = '-', server = '-' }) => [
       ...[name, status, nodes === undefined ? '-' : `${nodesUp}/${nodes}`, driver, server],

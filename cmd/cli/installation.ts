@@ -51,6 +51,7 @@ export async function doctor(line: CommandLine, session: Session): Promise<void>
 export async function prune(line: CommandLine, session: Session): Promise<void> {
   const host = session.host();
   const clusters = new NamedClusters(host);
+  for (const name of await clusters.deleteAbandoned()) session.print(`Deleted the cluster "${name}".`);
   for (const name of clusters.names({ leftovers: true }))
     if (line.boolean('all') === true ? await clusters.delete(name) : await clusters.deleteIfIncomplete(name))
       session.print(`Deleted the cluster "${name}".`);

@@ -42,7 +42,7 @@ const pathFlag = (line: CommandLine, flag: string): string | undefined => {
 const forceOf = (line: CommandLine): { readonly force: boolean } => ({ force: line.boolean('force') === true });
 
 /** "coxswain delete cluster" means the default cluster, as it does for kind. */
-function rejectReserved(name: string): void {
+export function rejectReserved(name: string): void {
   if (/^clusters?$/.test(name)) throw new OptionError(`"${name}" is reserved; choose another cluster name`);
 }
 
@@ -111,6 +111,7 @@ export async function checkRequest(request: ClusterConfig, session: Session): Pr
 }
 
 export async function create(line: CommandLine, session: Session): Promise<void> {
+  if (line.text('output') !== undefined) throw new OptionError('--output: needs --exit-with-parent');
   const request = await readRequest(line, session);
   const name = givenName(line, line.args[0]) ?? request.name ?? environmentName() ?? defaultName;
   rejectReserved(name);

@@ -5,6 +5,7 @@ import { withSource, choiceOf } from '../../pkg/cluster/settings/spec-values.ts'
 import { parseCommandLine, type CommandLine } from './command-line.ts';
 import { commands, shells } from './commands.ts';
 import { complete, completionScripts } from './completion.ts';
+import { createTemporary } from './create-temporary.ts';
 import { commandHelp, componentsHelp, imageHelp, overview } from './help.ts';
 import { buildImage } from './image-build.ts';
 import { listImages, load, removeImages, tagImage } from './image-commands.ts';
@@ -30,7 +31,9 @@ function help({ args }: CommandLine, session: Session): void {
 }
 
 const actions: Readonly<Record<CommandName, Action>> = {
-  ...{ create, list, status, stop, start, delete: deleteClusters, save, fork, reset, upgrade },
+  create: (line, session) =>
+    line.boolean('exit-with-parent') === true ? createTemporary(line) : create(line, session),
+  ...{ list, status, stop, start, delete: deleteClusters, save, fork, reset, upgrade },
   ...{ load, kubeconfig, shell, logs, dashboard, disconnect: setLink(false), connect: setLink(true), tunnel },
   ...{ doctor, version, prune, help },
   checkpoint,

@@ -45,7 +45,7 @@ export function selectCluster(
   if (session.directory !== undefined) return { name: undefined, cluster: session.directory.cluster, clusters, host };
   const [given, driverName] = [givenName(line, argument), line.text('driver')];
   const mayGuess =
-    !losesData && !needsName && (given ?? environmentName()) === undefined && clusters.names().length === 0;
+    !losesData && !needsName && (given ?? environmentName()) === undefined && clusters.permanentNames().length === 0;
   const nearest = mayGuess ? nearestStateDirectory() : undefined;
   const hasCluster = nearest !== undefined && new LocalCluster(nearest, host).creation !== 'none';
   const directory = line.text('state-dir') ?? (hasCluster ? nearest : undefined);

@@ -22,6 +22,8 @@ export const internalCommands: Readonly<Record<string, (options: Options) => Pro
   uplink: serve,
   'keep-tunnel': async ({ args: [, plan = ''] }) =>
     (await import('../../pkg/cluster/tunnel/tunnel-process.ts')).runTunnel(JSON.parse(plan) as TunnelPlan),
+  reap: async ({ args: [, stateDirectory = '', owner = ''] }) =>
+    (await import('../../pkg/cluster/named/reaper.ts')).runReaper(stateDirectory, owner),
   agent: async () => (await import('../../pkg/cluster/lifecycle/container-agent.ts')).runAgent(),
   relay: async (options) => (await import('./docker-processes.ts')).relay(options.args.slice(1)),
   'docker-forward': async (options) => (await import('./docker-processes.ts')).forward(options.required('state-dir')),

@@ -15,12 +15,10 @@ export async function buildLibrary() {
   await Promise.all([
     build({
       ...options,
-      entryPoints: {
-        index: 'pkg/cluster/library.ts',
-        testing: 'pkg/embedded/compiled/entry.ts',
-        testcontainers: 'pkg/cluster/testcontainers/library.ts',
-      },
+      inject: ['pkg/cluster/real-timers.ts'],
+      entryPoints: { index: 'pkg/cluster/library.ts', testcontainers: 'pkg/cluster/testcontainers/library.ts' },
     }),
+    build({ ...options, entryPoints: { testing: 'pkg/embedded/compiled/entry.ts' } }),
     build({ ...nodeBundle, entryPoints: { 'testing/load': 'pkg/embedded/compiled/load.ts' } }),
     build({
       ...options,

@@ -1,6 +1,9 @@
 /** The entry point of `import ... from 'coxswain'`. */
 export { formatDiagnosis, type Diagnosis, type Finding } from '../diagnosis/client/findings.ts';
 export { diagnose, diagnoseOnFailure, type DiagnoseOptions } from '../recording/diagnose-on-failure.ts';
+export { recordOnFailure, type FailureOptions, type RecordOptions } from '../recording/record-on-failure.ts';
+export type { ClusterHandle } from '../recording/cluster-handle.ts';
+export type { BuildImageOptions, ClusterState, WorkloadCluster } from './contracts/workload-cluster.ts';
 export {
   ClusterError,
   type ClusterErrorCode,

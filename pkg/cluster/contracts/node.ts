@@ -1,4 +1,5 @@
 import type { Readable } from 'node:stream';
+import type { WorkloadCluster } from './workload-cluster.ts';
 
 /** The result of a command. `code` is the exit code, or 128 + n if signal n terminated it. */
 export interface CommandResult {
@@ -126,15 +127,15 @@ export interface StopOptions {
 }
 
 /** A running cluster. */
-export interface Cluster {
-  /** The content of an administrator's kubeconfig, for clients on the host. */
-  readonly kubeconfig: string;
-  /** The path of that kubeconfig, for the KUBECONFIG variable. */
+export interface Cluster extends WorkloadCluster {
+  /** The path of the kubeconfig, for the KUBECONFIG variable. */
   readonly kubeconfigFile: string;
   /** The nodes, to run commands on or to power off. */
   readonly nodes: readonly ClusterNode[];
   /** @deprecated Use `nodes`. */
   readonly machines: readonly ClusterNode[];
+  /** Saves the cluster to a file for the option `from`, as `coxswain save` does. The file contains private keys. */
+  saveTo(file: string): Promise<void>;
   /**
    * Deletes the cluster: terminates its processes and removes its disks, mounts and network interfaces. If the cluster
    * has a writable mount, its pods are stopped gracefully first.

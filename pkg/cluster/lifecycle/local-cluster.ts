@@ -11,6 +11,7 @@ import { hostnameOfNode } from '../contracts/topology.ts';
 import type { DriverFeature } from '../contracts/driver-features.ts';
 import type { DownOptions, StopOptions } from '../contracts/node.ts';
 import { freePort } from '../host/free-port.ts';
+import { removeGitIgnore } from '../host/git-ignore.ts';
 import { checkRemovable, removeClusterFiles, removeEmpty, removeKubeconfig, removeRecord } from '../host/removal.ts';
 import { driverOfFiles, migrateRecord, recordOfSandbox } from '../migration/records.ts';
 import {
@@ -59,6 +60,7 @@ export type StartOptions = Partial<
     | 'hasImages'
     | 'reservedPorts'
     | 'cleansUp'
+    | 'owner'
     | 'recoversEtcd'
   >
 >;
@@ -257,7 +259,10 @@ export class LocalCluster {
           : stopPodsWithin(podsMsMax, backend, this.#host).catch(warn));
       await this.#host.progress.phase('nodes deleted', () => backend.delete({ purge, keepsSharedImages }));
       await afterNodes?.();
-      if (purge) await removeKubeconfig(stateDirectory);
+      if (purge) {
+        await removeKubeconfig(stateDirectory);
+        await removeGitIgnore(stateDirectory);
+      }
       if (own === undefined || own.spec.driver === spec.driver) await removeRecord(stateDirectory);
     });
     if (purge) await removeEmpty(stateDirectory);

@@ -15,7 +15,7 @@ import {
 import type { Profile } from '../settings/profiles.ts';
 import { completeSpec, resolveSpec, type HostConditions } from '../settings/resolve.ts';
 import { currentSpec } from '../state/cluster-record.ts';
-import type { ClusterRecord } from '../state/formats.ts';
+import type { ClusterOwner, ClusterRecord } from '../state/formats.ts';
 
 export interface ClusterRequest
   extends Pick<StartRequest, 'changes' | 'from' | 'source' | 'hasImages' | 'force' | 'recoversEtcd'> {
@@ -30,6 +30,8 @@ export interface ClusterRequest
   readonly reservedPorts?: readonly number[] | undefined;
   /** Deletes a new cluster if a step fails. Otherwise the next start resumes its creation. */
   readonly cleansUp?: boolean | undefined;
+  /** Makes a new cluster temporary. */
+  readonly owner?: ClusterOwner | undefined;
 }
 
 export interface ObservedState extends Pick<ClusterStatus, 'state' | 'holdsApiPort' | 'unrecorded'> {
@@ -97,7 +99,7 @@ function settledSettings(spec: CompleteSpec): ClusterSpec {
 /** `unfinished` is the record of a creation that this command resumes. */
 function newRecord(
   unfinished: ClusterRecord | undefined,
-  { changes, inherited = {}, fallback, profile, source }: ClusterRequest,
+  { changes, inherited = {}, fallback, profile, source, owner }: ClusterRequest,
   { host, saved, unrecorded = {}, holdsApiPort }: ObservedState,
 ): ClusterRecord {
   const earlier: ClusterSpec = {
@@ -119,6 +121,7 @@ function newRecord(
   const spec = resolveSpec(given, profile, host, { isRestored: saved !== undefined || source !== undefined });
   return {
     ...unfinished,
+    ...(owner !== undefined && { owner }),
     version: 2,
     spec,
     isComplete: false,

@@ -226,7 +226,7 @@ test('the library keeps its former names, and validates the driver before it sta
   expect([error instanceof ClusterError, error.name]).toEqual([true, 'MachineError']);
   const stateDirectory = path.join(home, 'state');
   await expect(startCluster({ stateDirectory, driver: 'vagrant', quick: true })).rejects.toThrow(
-    '--quick: not supported by the vagrant driver',
+    /^quick: not supported by the vagrant driver/,
   );
   expect(existsSync(stateDirectory)).toBe(false);
 });

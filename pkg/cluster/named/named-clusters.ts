@@ -8,6 +8,7 @@ import { ClusterError } from '../contracts/cluster-error.ts';
 import { removeEmpty } from '../host/removal.ts';
 import { namesIn } from '../host/state-directory.ts';
 import { checkSpec, type ClusterSpec, hasSetting } from '../settings/cluster-spec.ts';
+import { hasOwnerExited } from './cluster-owner.ts';
 import { contextServer, isContextServer } from './context-server.ts';
 import { clustersDirectory } from './home-directories.ts';
 import {
@@ -43,6 +44,8 @@ import { requireFreePorts } from '../lifecycle/host-ports.ts';
 export const defaultName = 'default';
 
 const namePattern = /^[a-z0-9]([a-z0-9.-]{0,48}[a-z0-9])?$/;
+/** How long the pods of a temporary cluster with a writable mount get to exit. */
+const temporaryPodsMsMax = 10_000;
 
 export interface CreateOptions extends StartOptions {
   /** The file to add the context to, instead of the user's kubeconfig. */
@@ -76,9 +79,9 @@ const serverOf = (record?: StoredRecord): string | undefined =>
 export class NamedClusters {
   readonly #host: ClusterHost;
   readonly #directory: string;
-  constructor(host: ClusterHost) {
+  constructor(host: ClusterHost, directory = clustersDirectory(host.env)) {
     this.#host = host;
-    this.#directory = clustersDirectory(host.env);
+    this.#directory = directory;
   }
 
   directoryOf(name: string): string {
@@ -97,9 +100,14 @@ export class NamedClusters {
     return names.filter((name) => namePattern.test(name) && isCluster(this.directoryOf(name)));
   }
 
+  /** A test run in another terminal must not change which cluster a command selects. */
+  permanentNames(): readonly string[] {
+    return this.names().filter((name) => this.#readableRecord(name)?.owner === undefined);
+  }
+
   /** Returns the cluster for a command without a name: the only one, that of the current context, or "default". */
   impliedName(): string {
-    const [only, ...others] = this.names();
+    const [only, ...others] = this.permanentNames();
     if (only !== undefined && others.length === 0) return only;
     const context = currentContext(this.#host.env);
     const isCurrent = (name: string): boolean =>
@@ -176,7 +184,8 @@ export class NamedClusters {
   /** Creates a cluster and selects its context. A creation that fails leaves nothing behind, unless `retain` is set. */
   async create(name: string, spec: ClusterSpec, options: CreateOptions = {}): Promise<RunningCluster> {
     checkSpec(spec);
-    const targets = options.kubeconfig === undefined ? kubeconfigTargets(this.#host.env) : [options.kubeconfig];
+    const defaultTargets = options.owner === undefined ? kubeconfigTargets(this.#host.env) : [];
+    const targets = options.kubeconfig === undefined ? defaultTargets : [options.kubeconfig];
     for (const file of targets) checkUpdatable(file);
     const cluster = new LocalCluster(this.directoryOf(name), this.#host);
     const addContext = (): Promise<void> =>
@@ -312,9 +321,32 @@ export class NamedClusters {
     return this.#delete(name, [], isIncomplete);
   }
 
+  /** Deletes a temporary cluster, or what its creation has left. Another cluster may have taken its name meanwhile. */
+  deleteIfOwned(name: string, ownerProcess: string, options?: DeleteOptions): Promise<boolean> {
+    const isOwned = (): boolean =>
+      !hasCluster(this.directoryOf(name)) || this.#readableRecord(name)?.owner?.process === ownerProcess;
+    return this.#delete(name, [], isOwned, { podsMsMax: temporaryPodsMsMax, ...options });
+  }
+
+  /** Deletes the temporary clusters whose reapers have ended with their owners, as in a reboot. Returns their names. */
+  async deleteAbandoned(): Promise<readonly string[]> {
+    const deleted: string[] = [];
+    for (const name of this.names()) {
+      const owner = this.#readableRecord(name)?.owner;
+      if (owner === undefined || !hasOwnerExited(owner)) continue;
+      try {
+        if (await this.deleteIfOwned(name, owner.process)) deleted.push(name);
+      } catch (err) {
+        this.#host.print(`Warning: cannot delete the temporary cluster "${name}": ${errorMessage(err)}`);
+      }
+    }
+    return deleted;
+  }
+
   async #removeContext(name: string, record: StoredRecord | undefined, extra: readonly string[]): Promise<void> {
     const { env, print } = this.#host;
-    const files = new Set([...(record?.kubeconfigs ?? []), ...kubeconfigFiles(env), ...extra]);
+    const userFiles = record?.owner === undefined ? kubeconfigFiles(env) : [];
+    const files = new Set([...(record?.kubeconfigs ?? []), ...userFiles, ...extra]);
     const names = entryNames(name, record?.spec.kindName === name);
     const own = serverOf(record);
     const isOwn = (server: unknown): boolean =>

@@ -35,6 +35,14 @@ export const runtimeFormat: FileFormat<'containerd' | 'docker'> = {
   encode: String,
 };
 
+/** The process with which a temporary cluster ends. */
+export interface ClusterOwner {
+  /** The result of `processName`. */
+  readonly process: string;
+  /** The host and the PID namespace in which that name is valid. */
+  readonly scope: string;
+}
+
 /** The only source of a cluster's settings. */
 export interface ClusterRecord {
   /** Increment this when release 2.3.0 could no longer use the record, and extend migration/records.ts. */
@@ -50,6 +58,8 @@ export interface ClusterRecord {
   readonly followsOfflineVariable?: boolean;
   /** The user's kubeconfig files to which the cluster's context was added. */
   readonly kubeconfigs?: readonly string[];
+  /** Only a temporary cluster has one. */
+  readonly owner?: ClusterOwner;
 }
 
 /** A record of release 2.0.0 to 2.2.0. */

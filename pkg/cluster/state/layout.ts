@@ -39,6 +39,8 @@ export const stateFiles = {
   /** Flags and the URLs of mirrors can contain credentials. */
   record: new StoredFile('coxswain-cluster.json', formats.recordFormat, { isPrivate: true, fix: restoreOrDelete }),
   kubeconfig: new StoredFile('kubeconfig', textFormat, { isPrivate: true }),
+  /** Only the libraries write it. It is removed with the images. */
+  gitIgnore: new StoredPath('.gitignore'),
   /** The port forwarder watches this file, so mappings change without a restart. It is removed with the record. */
   portMappings: new StoredFile('coxswain-ports.json', listFormat<PortMapping>('node')),
   /** Copies of the files that component flags name, under their percent-encoded paths. Removed with the record. */

@@ -14,6 +14,7 @@ if [ "${1:-}" = --smoke ]; then
 else
   # Without these downloads, only the tests that need them fail.
   test/e2e/containers/fetch-prometheus.sh .cache/containers/prometheus || true
+  npm install --prefix .cache/containers/vitest --no-audit --no-fund --loglevel=error vitest@3 > /dev/null || true
   test/e2e/containers/recipes/fetch.sh .cache/containers/recipes || true
   node --import tsx -e "require('./test/support/buildah.ts').fetchBuildah()" || true
   # Tests have a temporary HOME, so Go needs the paths of its caches.

@@ -17,6 +17,8 @@ const networkVariables = Object.entries(process.env)
 export class OrdinaryUser {
   // /tmp can be too small, or unable to hold an overlay.
   readonly home = mkdtempSync('/var/tmp/coxswain-smoke-');
+  /** Where this user can read the repository. */
+  readonly checkout = process.getuid?.() === 0 ? path.join(this.home, 'package') : repository;
 
   /** Returns the command's output. Rejects if it fails. */
   async run(command: readonly string[], input = ''): Promise<string> {

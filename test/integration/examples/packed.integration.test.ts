@@ -6,6 +6,7 @@ import path from 'node:path';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { blockOf, repository } from '../../repository/docs/code-blocks.ts';
 import { packedArchive } from '../../support/packed-archive.ts';
+import { expectContractHolds } from './handles/run-contract.ts';
 
 /** This only ends a program that hangs. Packing takes minutes on a busy host. */
 const timeoutMs = 600_000;
@@ -50,6 +51,11 @@ test("the README's test passes", () => {
 
 test('the command unpacks itself and runs', () => {
   expect(run(inProject('node_modules/.bin/coxswain'), 'kubectl', '--help')).toContain('apply');
+});
+
+// test/e2e/containers/handles.test.ts has the other handles, and Vitest.
+test('the embedded control plane keeps the contract of the handles', () => {
+  expectContractHolds(project, 'jest', 'embedded');
 });
 
 test('coxswain diagnose and the diagnosis functions of each library are included', () => {

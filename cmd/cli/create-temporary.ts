@@ -1,0 +1,87 @@
+/** `coxswain create --exit-with-parent`, which keeps a cluster for as long as its standard input is open. */
+import { OptionError } from '../../pkg/base/option-error.ts';
+import { setVariable } from '../../pkg/base/shell/set-variable.ts';
+import { aborted } from '../../pkg/base/signals.ts';
+import { chooseDriver } from '../../pkg/cluster/backends/drivers.ts';
+import { ClusterError } from '../../pkg/cluster/contracts/cluster-error.ts';
+import { withMountedDirectories } from '../../pkg/cluster/host/host-paths.ts';
+import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
+import { createTemporaryCluster, temporaryClusterName } from '../../pkg/cluster/named/temporary-cluster.ts';
+import { checkRestorable } from '../../pkg/cluster/settings/cluster-spec.ts';
+import { kubeconfigOf } from '../../pkg/cluster/state/layout.ts';
+import type { CommandLine } from './command-line.ts';
+import { outputFormat } from './inspection.ts';
+import { onInterruption } from './interruption.ts';
+import { readRequest, rejectReserved } from './lifecycle.ts';
+import { namedReports, reportDriver } from './reports.ts';
+import { givenName } from './select-cluster.ts';
+import { Session } from './session.ts';
+
+function rejectConflicts(line: CommandLine): void {
+  if (line.text('config') === '-') {
+    throw new OptionError('--config: must be a file, because --exit-with-parent needs the standard input');
+  }
+  if (line.boolean('retain') === true) {
+    throw new OptionError('--retain: cannot be combined with --exit-with-parent, which always deletes the cluster');
+  }
+}
+
+/** Gives `work` a signal that aborts when the standard input closes, or on a termination signal. */
+async function withParentSignal(work: (signal: AbortSignal) => Promise<void>): Promise<void> {
+  const controller = new AbortController();
+  const end = (): void => controller.abort(new Error('interrupted'));
+  // After a second signal, the reaper completes the deletion.
+  const release = onInterruption((exitCode) => (controller.signal.aborted ? process.exit(exitCode) : end()));
+  process.stdin.once('end', end).once('error', end).resume();
+  try {
+    await work(controller.signal);
+  } finally {
+    release();
+    process.stdin.destroy();
+  }
+}
+
+function endedEarlyError(): ClusterError {
+  return new ClusterError(
+    'command-failed',
+    'the command was interrupted, or its standard input closed, before the cluster was ready',
+    'give the command a pipe as its standard input, and keep the pipe open while you use the cluster',
+  );
+}
+
+function readyLine(name: string, kubeconfig: string, isJson: boolean): string {
+  if (isJson) return JSON.stringify({ name, kubeconfig, pid: process.pid });
+  return `${setVariable('KUBECONFIG', kubeconfig)}; ${setVariable('COXSWAIN_CLUSTER', name)}`;
+}
+
+export async function createTemporary(line: CommandLine): Promise<void> {
+  rejectConflicts(line);
+  const isJson = outputFormat(line, ['json']) === 'json';
+  // The parent reads the standard output.
+  const session = new Session(namedReports, 'stderr');
+  const request = await readRequest(line, session);
+  const { spec, from, fallback, kubeconfig } = request;
+  // Parallel test files share their config file and their environment, so the name comes from neither.
+  const name = givenName(line, line.args[0]) ?? temporaryClusterName();
+  rejectReserved(name);
+  if (from !== undefined) checkRestorable({ ...spec, kindName: undefined });
+  const stateDirectory = new NamedClusters(session.host()).directoryOf(name);
+  const choice = await chooseDriver({ ...spec, from }, stateDirectory);
+  session.selector = { name };
+  session.print(`Creating the cluster "${name}"`);
+  reportDriver(session, choice, spec);
+
+  const keepCluster = async (signal: AbortSignal): Promise<void> => {
+    const host = { ...session.host(), signal };
+    const cluster = await withMountedDirectories(request, stateDirectory, () =>
+      createTemporaryCluster(host, stateDirectory, { ...spec, driver: choice.driver }, { from, fallback, kubeconfig }),
+    ).catch((err: unknown) => {
+      throw signal.aborted ? endedEarlyError() : err;
+    });
+    session.reports.running(session, cluster, name);
+    process.stdout.write(`${readyLine(name, kubeconfigOf(stateDirectory), isJson)}\n`);
+    await aborted(signal);
+    await cluster.remove();
+  };
+  await session.reporting(() => withParentSignal(keepCluster));
+}

@@ -1,0 +1,27 @@
+import { OptionError } from '../base/option-error.ts';
+import { ClusterError } from './contracts/cluster-error.ts';
+import { withClusterSelector } from './named/fix-commands.ts';
+import { settingRows } from './settings/cluster-spec.ts';
+
+const optionsByFlag = new Map<unknown, string | false>([
+  ...settingRows.map(({ flag, field }) => [flag, field] as const),
+  ['state-dir', 'stateDirectory'],
+  ['from', 'from'],
+  ['retain', 'temporary: false'],
+]);
+
+/** Turns `--api-port=PORT` into `apiPort: PORT`. Quoted commands keep their flags. */
+function withOptionNames(text: string): string {
+  return text.replaceAll(/"[^"]*"|(?<![\w-])--([a-z][a-z-]*)(=?)/g, (match, flag?: string, equals?: string) => {
+    const option = optionsByFlag.get(flag);
+    if (typeof option !== 'string') return match;
+    return equals === '=' ? `${option}: ` : option;
+  });
+}
+
+/** Makes an error name the options of `startCluster()` instead of flags, and makes its commands select this cluster. */
+export function rewordForLibrary(err: unknown, stateDirectory: string): unknown {
+  if (err instanceof OptionError) return new OptionError(withOptionNames(err.message));
+  if (!(err instanceof ClusterError)) return err;
+  return Object.assign(err, { fix: withClusterSelector({ stateDirectory }, withOptionNames(err.fix)) });
+}
