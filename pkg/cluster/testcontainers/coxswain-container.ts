@@ -22,6 +22,7 @@ import { engineSettings, nodeContainer } from '../drivers/docker/node-container.
 import { nodeSetup } from '../drivers/docker/node-files.ts';
 import { Progress } from '../contracts/progress.ts';
 import type { BuildImageOptions, ClusterState, WorkloadCluster } from '../contracts/workload-cluster.ts';
+import { ignoreInGit } from '../host/git-ignore.ts';
 import { ownInstallation } from '../host/package-directory.ts';
 import { defaultStateDirectory } from '../state/layout.ts';
 import { noteCluster, recordCluster, type RecordOptions } from '../../recording/record-on-failure.ts';
@@ -102,6 +103,7 @@ export class CoxswainContainer extends GenericContainer {
         // This honors TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX.
         baseImage: ImageName.fromString(officialImage).string,
       });
+      await ignoreInGit(defaultStateDirectory);
       // The engine has the image now, so neither that prefix nor a pull policy may lead to a registry.
       Object.assign(this.imageName, { string: image });
       this.createOpts.Image = image;
