@@ -46,7 +46,7 @@ describe('code blocks', () => {
     const tools = 'apt|coxswain|crictl|docker|etcdctl|git|helm|kubeadm|kubectl|make|node|npm|npx|systemctl|vagrant';
     const command = new RegExp(`^(sudo |\\$ ?)?(${tools}) [a-z-]`, 'm');
     const problems = blocks.flatMap(({ document, line, language, text }) => {
-      if (!/^(sh|js|ts|py|go|java|proto|yaml|json|text)$/.test(language))
+      if (!/^(sh|js|ts|py|go|java|proto|dockerfile|yaml|json|text)$/.test(language))
         return [`${document}:${line} has the unknown language "${language}"`];
       // Sample output may start with the command that produced it.
       const output = text.replace(/^\$ .*\n/, '');

@@ -53,7 +53,7 @@ export function nodeImageSettings({
   return JSON.stringify({ offline, builtIn, credentials, copyLayers });
 }
 
-/** Returns the IDs that each built-in name has had on a node, including those of earlier releases. */
+/** Returns the IDs that each built-in name has had on a node. An upgrade adds to them. */
 export function builtInIdsOnNode(nodeDirectory: string): Readonly<Record<string, readonly string[]>> {
   const file = path.join(nodeDirectory, 'etc/upper', nodeImageSettingsFile);
   return { ...attempt(() => JSON.parse(readFileSync(file, 'utf8')) as StoredSettings)?.builtIn };
