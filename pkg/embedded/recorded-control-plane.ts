@@ -19,14 +19,15 @@ function withRecording(controlPlane: UnrecordedControlPlane): ControlPlane {
   const { beforeLoss } = noteCluster(controlPlane);
   let stopping: Promise<void> | undefined;
   const stop = (): Promise<void> => (stopping ??= beforeLoss(true).then(() => controlPlane.stop()));
-  const beforeRestore = async (): Promise<void> => {
+  // A hook may reset a control plane that its test has stopped.
+  const unlessStopped = async (restore: () => Promise<void>): Promise<void> => {
     await beforeLoss(false);
-    if (stopping !== undefined) throw new Error('the control plane was stopped; start another one');
+    if (stopping === undefined) await restore();
   };
   const additions: Pick<ControlPlane, 'record' | 'restore' | 'reset' | 'stop' | 'fork' | typeof Symbol.asyncDispose> = {
     record: (file, options) => recordCluster(controlPlane, file, options),
-    restore: (snapshot) => beforeRestore().then(() => controlPlane.restore(snapshot)),
-    reset: () => beforeRestore().then(() => controlPlane.reset()),
+    restore: (snapshot) => unlessStopped(() => controlPlane.restore(snapshot)),
+    reset: () => unlessStopped(() => controlPlane.reset()),
     stop,
     [Symbol.asyncDispose]: stop,
     fork: async (options) => withRecording(await controlPlane.fork(options)),

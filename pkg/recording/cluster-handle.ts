@@ -19,7 +19,10 @@ export interface ClusterHandle<State = unknown> {
   reset(): Promise<void>;
   /** Writes the recent changes, or those since a revision, to a file. Open it with `coxswain dashboard FILE`. */
   record(file: string, options?: RecordOptions): Promise<void>;
-  /** Ends the cluster. It can be called more than once. Afterward, `restore` and `reset` reject. */
+  /**
+   * Ends the cluster. It can be called more than once. Afterward, `restore` and `reset` reject, except that those of the
+   * embedded control plane do nothing.
+   */
   stop(): Promise<unknown>;
   /** Calls `stop`, to support `await using`. */
   [Symbol.asyncDispose](): PromiseLike<void>;

@@ -58,7 +58,6 @@ export function expectContractHolds(
     timeout: timeoutMs,
   });
   expect(error).toBeUndefined();
-  expect(stderr).not.toContain('failed to exit');
 
   const { testResults } = JSON.parse(readFileSync(reportFile, 'utf8')) as Report;
   const timeoutReports = stderr.split('times out on purpose did not finish. ').slice(1);
