@@ -2,6 +2,7 @@ import { driverNames } from '../../pkg/cluster/contracts/driver-features.ts';
 import type { CommandRow, FlagRow } from './command-line.ts';
 import type { CommandName } from './command-names.ts';
 import { name, output, selection } from './shared-flags.ts';
+import { envShells } from './docker-variables.ts';
 import { imageBuildCommand } from './image-build.ts';
 import { settingFlags } from './spec-of-flags.ts';
 
@@ -248,6 +249,22 @@ export const commands = {
     details: 'An IMAGE is a name, a digest or an ID. The short name is "image rm".',
     usage: 'IMAGE...',
     flags: [...selection, { name: 'force', short: 'f', description: 'Remove an image even if a pod names it.' }],
+  },
+  'docker-env': {
+    group: images,
+    summary: "Point Docker's clients at the cluster's build engine",
+    details: 'Run it as: eval "$(coxswain docker-env)". Every node gets what you then build, load or tag.',
+    ...byName,
+    flags: [
+      ...selection,
+      {
+        name: 'shell',
+        value: 'SHELL',
+        completes: envShells,
+        description: 'Print commands for bash, zsh, sh or fish, or NAME=VALUE lines with "none". Default: from $SHELL.',
+      },
+      { name: 'unset', short: 'u', description: 'Print the commands that restore the earlier variables.' },
+    ],
   },
   doctor: {
     group: installation,

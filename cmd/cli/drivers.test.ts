@@ -63,7 +63,22 @@ replaceExports('cluster/drivers/docker/container-build', { buildInContainer: nod
 replaceExports('cluster/drivers/docker/image-names', {
   nodeImageName: (inputs: string) => `localhost/coxswain:1-${inputs}`,
 });
-replaceExports('cluster/builder/output-layout', { nameBuiltImage: recorded('name', 'sha256:built') });
+// The engine's service is another process, which test/e2e/builds runs.
+replaceExports('cluster/builder/engine-client', {
+  startEngineService: recorded('start the service of the build engine', undefined),
+  stopIdleEngine: recorded('stop the build engine', true),
+  withEngine: (_: unknown, bytesMax: number, work: () => Promise<unknown>) =>
+    work().finally(() => record(`[images] trim the build cache to ${bytesMax} bytes`)),
+});
+replaceExports('cluster/builder/registry-logins', {
+  withLoginServer: (_directory: string, _sources: unknown, work: () => Promise<unknown>) => work(),
+});
+replaceExports('cluster/builder/engine/engine-blobs', {
+  createEngineLayout: async () => undefined,
+  engineBlobs: () => ({ image: () => ({ config: { digest: 'sha256:built' } }) }),
+  loadEngineImages: (_: string, images: readonly { name: string }[], load: (layout: string) => Promise<unknown>) =>
+    load(images.map(({ name }) => name).join()),
+});
 replaceExports('cluster/rootfs/build-images', {
   async buildImages({ stateDirectory }: ImageBuild) {
     const cache = `${stateDirectory}/cache`;
@@ -158,6 +173,7 @@ testTranscripts(path.join(__dirname, 'testdata/drivers'), {
     ['$CLUSTERS/default', '$STATE'],
     [/\S+ld-linux\S+ --library-path \S+ \S+\/usr\/bin\//g, ''],
     [/(?<=coxswain-lab\.)\w+/g, 'ID'],
+    [/image-change-[\w-]+/g, 'WORK'],
     [/(?<![0-9a-f])[0-9a-f]{12,}\b/g, 'HASH'],
     [/(?<=#token=)\S+|(?<=token: )\S+/g, 'TOKEN'],
     [/[\d.]+ MB, cluster paused for \d+ ms/g, 'N MB, cluster paused for N ms'],

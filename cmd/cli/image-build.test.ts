@@ -4,7 +4,7 @@ import { OptionError } from '../../pkg/base/option-error.ts';
 import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import { readBuildRequest } from '../../pkg/cluster/builder/build-options.ts';
 import type { BuildRequest } from '../../pkg/cluster/builder/build-request.ts';
-import { buildCommand } from '../../pkg/cluster/builder/buildah-arguments.ts';
+import { buildxArguments } from '../../pkg/cluster/builder/buildx-arguments.ts';
 import { parseCommandLine } from './command-line.ts';
 import { buildFlagsOf, imageBuildCommand } from './image-build.ts';
 
@@ -81,29 +81,22 @@ test.each([
   expect(request.secrets.map(({ base64 }) => atob(base64))).toEqual([content]);
 });
 
-test('the flags reach Buildah, and those without an effect do not', async () => {
+test('the flags reach Buildx, and those without an effect do not', async () => {
   const flags = [
-    '--target dev --no-cache --pull --label a --platform linux/arm64 --network none --add-host db=[2001:db8::1]',
+    '--target dev --no-cache --label a --platform linux/arm64 --network none --add-host db=[2001:db8::1]',
     '--build-context base=docker-image://alpine --build-context tools=docker',
   ].join(' ');
-  const command = buildCommand(await requestOf(`-t app ${flags} .`), []);
+  const command = buildxArguments(await requestOf(`-t app ${flags} .`));
   expect(command).toEqual(
     expect.arrayContaining([
-      ...[
-        '--target=dev',
-        '--no-cache=true',
-        '--pull=always',
-        '--label=a=',
-        '--platform=linux/arm64',
-        '--runtime=/opt/bin/crun-isolated',
-      ],
+      ...['--target=dev', '--no-cache=true', '--label=a=', '--platform=linux/arm64', '--network=none'],
       '--add-host=db:2001:db8::1',
       '--build-context=base=docker-image://docker.io/library/alpine:latest',
-      '--build-context=tools=/contexts/1',
+      `--build-context=tools=/.host${project}/docker`,
     ]),
   );
   const harmless = '--load --rm --force-rm --provenance=false --cache-from app -o type=docker --push=false';
-  expect(buildCommand(await requestOf(`-t app ${flags} ${harmless} .`), [])).toEqual(command);
+  expect(buildxArguments(await requestOf(`-t app ${flags} ${harmless} .`))).toEqual(command);
 });
 
 test('COXSWAIN_BUILD_CACHE_SIZE sets the limit of the cache', async () => {

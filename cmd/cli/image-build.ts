@@ -47,7 +47,7 @@ const rejectedFlags: readonly FlagRow[] = [
 export const imageBuildCommand: CommandRow = {
   group: 'Manage images',
   summary: 'Build a Dockerfile into the cluster',
-  details: 'DIRECTORY is the build context. The first build downloads Buildah.',
+  details: 'DIRECTORY is the build context. The first build downloads BuildKit.',
   usage: 'DIRECTORY',
   argumentsMax: 1,
   completes: 'file',

@@ -1,7 +1,7 @@
 /** Commands that report on the host and the installation. */
 import { version as coxswainVersion } from '../../package.json';
 import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
-import { pruneBuildCache } from '../../pkg/cluster/builder/build-cache.ts';
+import { pruneBuildCache } from '../../pkg/cluster/builder/prune-cache.ts';
 import { clustersDirectory } from '../../pkg/cluster/named/home-directories.ts';
 import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
 import { pruneCache } from '../../pkg/cluster/host/removal.ts';

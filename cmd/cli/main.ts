@@ -6,6 +6,7 @@ import { parseCommandLine, type CommandLine } from './command-line.ts';
 import { commands, shells } from './commands.ts';
 import { complete, completionScripts } from './completion.ts';
 import { createTemporary } from './create-temporary.ts';
+import { dockerEnv } from './docker-env.ts';
 import { commandHelp, componentsHelp, imageHelp, overview } from './help.ts';
 import { buildImage } from './image-build.ts';
 import { listImages, load, removeImages, tagImage } from './image-commands.ts';
@@ -42,6 +43,7 @@ const actions: Readonly<Record<CommandName, Action>> = {
   'image list': listImages,
   'image tag': tagImage,
   'image remove': removeImages,
+  'docker-env': dockerEnv,
   completion: ({ args: [name = ''] }, session) =>
     session.write(completionScripts[withSource('SHELL', () => choiceOf(name, shells))]),
 };

@@ -2,7 +2,7 @@
 import { otherToolsAdvice } from '../../pkg/cluster/settings/other-tools-advice.ts';
 
 const k3dCommands = 'node registry config edit';
-const minikubeCommands = `addons ip service mount profile docker-env podman-env pause unpause cache cp ssh ssh-key ssh-host
+const minikubeCommands = `addons ip service mount profile podman-env pause unpause cache cp ssh ssh-key ssh-host
   update-context`;
 const k3dFlags = `--agents -a --servers -s --agents-memory --servers-memory --k3s-arg --k3s-node-label --image -i
   --volume --no-lb --registry-create --registry-use --registry-config --gpus --wait --timeout --subnet --env -e

@@ -29,9 +29,11 @@ const wanted: Readonly<Record<PackageGroup, string>> = {
   trixie: `nginx ${nginx} libpcre2-8-0 libssl3t64 libzstd1 busybox-static`,
   bookworm: `nginx ${nginx} libpcre2-8-0 libssl3`,
   bullseye: `nginx-light ${nginx} libpcre3 libssl1.1`,
-  buildah: 'buildah crun busybox-static',
+  buildkit: 'docker.io docker-cli docker-buildx',
 };
-const fromTesting = new Set(['containerd']);
+/** The BuildKit of the nodes' release lacks COPY --exclude, and secrets as variables. */
+const isFromTesting = (group: PackageGroup, name: string): boolean =>
+  name === 'containerd' || (group === 'buildkit' && name.startsWith('docker'));
 /** On arm64, tcc needs GNU's linker to build BusyBox. */
 const arm64Linker = 'binutils-aarch64-linux-gnu';
 
@@ -46,15 +48,15 @@ async function packagesOf(
   const names = new Set(required);
   const packages = new Map<string, SuitePackage>();
   for (const name of names) {
-    const found = await archives.newest(name, { fromTesting: fromTesting.has(name) });
-    if (fromTesting.has(name) && found?.suite !== testingSuite)
+    const found = await archives.newest(name, { fromTesting: isFromTesting(group, name) });
+    if (isFromTesting(group, name) && found?.suite !== testingSuite)
       throw new Error(`${testingSuite} has no ${name} that runs on ${suite}`);
     if (found === undefined && required.includes(name)) throw new Error(`${suite} has no package ${name}`);
     if (found === undefined) continue;
     packages.set(name, found);
     if (group !== suite) for (const library of neededLibraries(found)) names.add(library);
   }
-  if (group === 'docker')
+  if (group === 'docker' || group === 'buildkit')
     for (const name of (await packagesOf('rootfs', archives, architecture)).keys()) packages.delete(name);
   return packages;
 }

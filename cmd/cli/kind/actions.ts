@@ -7,7 +7,9 @@ import { readDuration } from '../../../pkg/base/duration.ts';
 import { OptionError } from '../../../pkg/base/option-error.ts';
 import { ClusterError } from '../../../pkg/cluster/contracts/cluster-error.ts';
 import { apiPort, isControlPlane, kindHostname } from '../../../pkg/cluster/contracts/topology.ts';
-import { archivePrefix, enginePrefix } from '../../../pkg/cluster/images/sources/image-source.ts';
+import { fullImageName } from '../../../pkg/cluster/images/oci/layout-index.ts';
+import { archivePrefix, enginePrefix, inspectEngineImage } from '../../../pkg/cluster/images/sources/image-source.ts';
+import type { LocalCluster } from '../../../pkg/cluster/lifecycle/local-cluster.ts';
 import type { NamedClusters } from '../../../pkg/cluster/named/named-clusters.ts';
 import { readConfigFile } from '../../../pkg/cluster/settings/config-file.ts';
 import { kindConfig } from '../../../pkg/cluster/settings/kind-config.ts';
@@ -122,19 +124,30 @@ async function internalServer(line: CommandLine, name: string, session: Session)
 const forCluster = (name: string, args: readonly string[]): CommandLine =>
   new CommandLine(args, [], new Map([['name', [name]]]));
 
+/** Whether the cluster has an image that no engine has, as after `coxswain image build`. */
+async function isOnlyInCluster(reference: string, cluster: LocalCluster): Promise<boolean> {
+  const name = fullImageName(reference);
+  if (name === undefined || (await inspectEngineImage(reference, process.env)) !== undefined) return false;
+  // The load explains a cluster that cannot list its images.
+  const images = await cluster.listImages().catch(() => []);
+  return images.some((image) => image.name === name && image.source === 'loaded');
+}
+
 async function loadImages(prefix: string, line: CommandLine, session: Session): Promise<void> {
   if (line.args.length === 0) throw new OptionError('a list of images is required');
   const { clusters, name } = existing(line, session);
   const wanted = (line.all('nodes') ?? []).flatMap((text) => text.split(','));
   const unknown = wanted.find((node) => !nodesOf(clusters, name).includes(node));
   if (unknown !== undefined) throw new OptionError(`unknown node: "${unknown}"`);
-  await load(
-    forCluster(
-      name,
-      [...new Set(line.args)].map((source) => prefix + source),
-    ),
-    session,
-  );
+  const sources: string[] = [];
+  for (const source of new Set(line.args)) {
+    if (prefix === enginePrefix && (await isOnlyInCluster(source, clusters.get(name)))) {
+      session.print(`Image "${source}" is already present on all nodes, and no engine has it.`);
+    } else {
+      sources.push(prefix + source);
+    }
+  }
+  if (sources.length > 0) await load(forCluster(name, sources), session);
 }
 
 export const kindActions: Readonly<Record<KindCommand, Action>> = {

@@ -52,7 +52,8 @@ exec "$node" ${shellArgument(command)} kind __docker "$docker" "$@"
 `;
 }
 
-async function isOwnScript(file: string): Promise<boolean> {
+/** Whether `installKind` has written a file. */
+export async function isOwnScript(file: string): Promise<boolean> {
   const handle = await open(file);
   const { buffer } = await handle.read(Buffer.alloc(256)).finally(() => handle.close());
   return buffer.includes(marker);

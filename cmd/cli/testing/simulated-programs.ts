@@ -129,7 +129,7 @@ export class SimulatedPrograms {
     const { files } = this.#host;
     const { argv, input } = call;
     if (argv.includes('tar') || argv.includes('xargs')) return this.#copyDisks(call);
-    if (argv.some((word) => word.endsWith('/buildah.sh'))) return this.#buildah(argv);
+    if (argv.some((word) => word.endsWith('/docker-buildx'))) return this.#buildx(argv);
     switch (argv[0]) {
       case 'cp':
         files.copy(argv.at(-2) ?? '', argv.at(-1) ?? '');
@@ -171,11 +171,12 @@ export class SimulatedPrograms {
     return {};
   }
 
-  #buildah(argv: readonly string[]): ProgramResult {
-    const storage = argv.find((word) => word.endsWith('/builder/storage'))?.replace('/.host', '');
-    const list = `${storage}/overlay-images/images.json`;
-    if (!this.#host.files.exists(list)) this.#host.files.write(list, JSON.stringify([{ id: builtImageId }]));
-    return { stdout: `--> ${builtImageId.slice(0, 12)}\n${builtImageId}\n` };
+  #buildx(argv: readonly string[]): ProgramResult {
+    const [cache = '', build = ''] = argv.slice(argv.findIndex((word) => word.endsWith('/cache/builder')));
+    const directory = build.replace('/run/cache', cache.replace('/.host', ''));
+    const index = { manifests: [{ digest: `sha256:${builtImageId}` }] };
+    this.#host.files.write(`${directory}/output/index.json`, JSON.stringify(index));
+    return { stderr: '#1 DONE\n' };
   }
 
   #vagrant({ argv: [, verb, ...args], env = {} }: ProgramCall): string {

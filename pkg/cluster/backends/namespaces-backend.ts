@@ -1,5 +1,6 @@
 import { assert } from '../../base/assert.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
+import { BuildCache } from '../builder/build-cache.ts';
 import { buildInCluster } from '../builder/build-image.ts';
 import type { BuildRequest, BuiltImage, LoadLayout } from '../builder/build-request.ts';
 import type { CheckpointAction } from '../checkpoint/contracts.ts';
@@ -130,7 +131,10 @@ export class NamespacesBackend implements ClusterBackend {
 
   async stop(force: boolean): Promise<ShutdownResult> {
     const result = await shutDown(this.#options, this.#context.host, force);
-    if (!result.isForced) await syncFiles(this.#context.stateDirectory);
+    if (!result.isForced) {
+      await syncFiles(this.#context.stateDirectory);
+      await new BuildCache(this.#context.stateDirectory).markSynced();
+    }
     return result;
   }
 
@@ -167,10 +171,14 @@ export class NamespacesBackend implements ClusterBackend {
   }
 
   /** Stopped nodes would keep their old images, so a change needs all nodes. */
-  async #imagesForChange(): Promise<ImageManager> {
-    await this.#requireRootfs();
+  #requireAllNodes(): void {
     const stopped = this.driver.nodes().find(({ isUp }) => !isUp);
     if (stopped !== undefined) throw notRunningError(hostnameOfNode(stopped));
+  }
+
+  async #imagesForChange(): Promise<ImageManager> {
+    await this.#requireRootfs();
+    this.#requireAllNodes();
     return this.images;
   }
 
@@ -185,9 +193,13 @@ export class NamespacesBackend implements ClusterBackend {
 
   async build(request: BuildRequest, load: LoadLayout): Promise<BuiltImage> {
     // What would fail the load is reported before the build.
-    await this.#imagesForChange();
+    this.#requireAllNodes();
     const { stateDirectory, host } = this.#context;
-    return buildInCluster(request, { ...host, stateDirectory, nodes: this.driver.nodes(), load });
+    return buildInCluster(request, { ...host, stateDirectory, load }).catch(async (err: unknown) => {
+      // This looks at every file, and the load of a successful build does that anyway.
+      await this.#requireRootfs();
+      throw err;
+    });
   }
 
   listImages(): Promise<readonly ListedImage[]> {

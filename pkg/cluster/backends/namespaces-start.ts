@@ -3,6 +3,7 @@ import { must } from '../../base/assert.ts';
 import { connectAdmin } from '../bootstrap/bring-up.ts';
 import { untaintControlPlanes } from '../bootstrap/control-planes.ts';
 import { removeWorkers } from '../bootstrap/remove-workers.ts';
+import { reopenDockerEndpoint } from '../builder/docker-endpoint.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import { isControlPlane } from '../contracts/topology.ts';
 import { copyFlagFiles } from '../host/host-paths.ts';
@@ -121,6 +122,7 @@ export class NamespacesStart extends NodeStart {
     const started = await super.finish();
     await driver.finishSharing();
     await namespacesImages(this.context, driver).settle();
+    await reopenDockerEndpoint({ ...this.context.host, stateDirectory: this.context.stateDirectory });
     await this.#printNotices(started.nodes);
     await syncFiles(this.context.stateDirectory);
     const { dashboardUrl, notice } = driver.network;

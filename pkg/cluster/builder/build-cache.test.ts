@@ -1,55 +1,50 @@
-import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
-import { BuildCache, cacheParts, pruneBuildCache } from './build-cache.ts';
+import { BuildCache, cacheParts } from './build-cache.ts';
 
-let stateDirectory = '';
 let cache: BuildCache;
-const emptyBuild = (): Promise<void> => cache.withBuild(() => Promise.resolve());
-
-function leaveKilledBuild(): void {
-  mkdirSync(cache.pathOf(cacheParts.builds, 'killed'));
-  writeFileSync(cache.pathOf(cacheParts.builds, 'killed', 'file'), '');
-}
+const has = (name: string): boolean => existsSync(cache.pathOf(name));
 
 beforeEach(async () => {
-  stateDirectory = temporaryDirectory('build-cache-');
-  cache = new BuildCache(stateDirectory);
-  await emptyBuild();
-  writeFileSync(cache.pathOf(cacheParts.storage, 'layer'), '');
+  cache = new BuildCache(temporaryDirectory('build-cache-'));
+  await cache.locked(() => cache.repair());
+  mkdirSync(cache.pathOf(cacheParts.engine));
+  writeFileSync(cache.pathOf(cacheParts.unsynced), '');
 });
 
-test('a build removes the directory of a killed one, and keeps the layers', async () => {
-  leaveKilledBuild();
-  await emptyBuild();
-  expect(readdirSync(cache.pathOf(cacheParts.builds))).toEqual([]);
-  expect(existsSync(cache.pathOf(cacheParts.storage, 'layer'))).toBe(true);
+test("the engine's data survives a kill", async () => {
+  await cache.repair();
+  expect(has(cacheParts.engine)).toBe(true);
 });
 
-test('the layers survive a reboot, unless it interrupted a build', async () => {
+test("the engine's data survives a reboot if it was synced", async () => {
+  await cache.markSynced();
   await cache.updateRecord({ bootId: 'earlier' });
-  await emptyBuild();
-  expect(readdirSync(cache.pathOf(cacheParts.storage))).toEqual(['layer']);
-  await cache.updateRecord({ bootId: 'earlier' });
-  leaveKilledBuild();
-  await emptyBuild();
-  expect(readdirSync(cache.pathOf(cacheParts.storage))).toEqual([]);
+  await cache.repair();
+  expect(has(cacheParts.engine)).toBe(true);
 });
 
-test('the last of two builds finds the cache idle', async () => {
-  await cache.withBuild(async (first) => {
-    await cache.withBuild(async (second) => {
-      await cache.markFinished(second);
-      expect(cache.isIdle).toBe(false);
-      await cache.markFinished(first);
-      expect(cache.isIdle).toBe(true);
-    });
+test("the engine's data is dropped after a power cut, even if the cluster was stopped since then", async () => {
+  await cache.updateRecord({ bootId: 'earlier' });
+  await cache.markSynced();
+  await cache.repair();
+  expect(has(cacheParts.engine)).toBe(false);
+});
+
+test('the cache of release 2.3.0 is removed', async () => {
+  mkdirSync(cache.pathOf('storage'));
+  writeFileSync(cache.pathOf('usage.json'), '{"bootId":"a","images":{},"trees":{},"clusterImages":[]}');
+  await cache.repair();
+  expect(has('storage')).toBe(false);
+  expect(cache.record.contexts).toEqual({});
+});
+
+test('only the directories of killed commands are removed', async () => {
+  const killed = `${cacheParts.builds}/image-change-${process.pid}-earlier-00000000`;
+  await cache.withDirectory(async (directory) => {
+    mkdirSync(cache.pathOf(killed));
+    await cache.repair();
+    expect(existsSync(directory)).toBe(true);
   });
-});
-
-test('prune leaves the cache of a running build', async () => {
-  expect(await cache.withBuild(() => pruneBuildCache(stateDirectory))).toBe(false);
-  expect(existsSync(cache.pathOf(cacheParts.storage, 'layer'))).toBe(true);
-  expect(await pruneBuildCache(stateDirectory)).toBe(true);
-  expect(await pruneBuildCache(stateDirectory)).toBe(false);
-  expect(readdirSync(cache.directory)).toEqual([cacheParts.builds]);
+  expect(cache.entries(cacheParts.builds)).toEqual([]);
 });

@@ -100,7 +100,8 @@ function extraHostOf(text: string): string {
   return `${host}:${address}`;
 }
 
-function cacheBytesMaxOf(env: Environment): number {
+/** Returns the limit of the build cache. Throws OptionError if the variable is invalid. */
+export function buildCacheLimit(env: Environment): number {
   const text = env[cacheSizeVariable] || defaultCacheSize;
   const bytes = attempt(() => Number(parseQuantity(text).nano / nanoScale)) ?? -1;
   if (bytes < 0) {
@@ -225,7 +226,7 @@ export async function readBuildRequest(options: BuildFlags, host: BuildEnvironme
     usesCache: !options.noCache,
     pulls: options.pull,
     hasNetwork: hasNetwork(options.network),
-    cacheBytesMax: cacheBytesMaxOf(host.env),
+    cacheBytesMax: buildCacheLimit(host.env),
     secrets: await Promise.all(options.secrets.map((text) => readSecret(text, host))),
     namedContexts: await Promise.all(options.buildContexts.map((text) => readNamedContext(text, host))),
   };

@@ -1,59 +1,43 @@
-import { buildahError, StepImages } from './build-output.ts';
+import { BuildOutput } from './build-output.ts';
 
-test('the images of steps are found in output that arrives in pieces', () => {
-  const steps = new StepImages();
-  const id = 'c'.repeat(64);
-  for (const text of ['STEP 2/3: RUN x\nno newline--> aaaaaa', `aaaaaa\n--> ${id.slice(0, 12)}\n${id}`, '\n']) {
-    steps.read(text);
+const digest = `sha256:${'a'.repeat(64)}`;
+
+/** Reads the text in small pieces. */
+function read(text: string): BuildOutput {
+  const output = new BuildOutput();
+  for (const piece of text.match(/.{1,7}/gs) ?? []) {
+    output.read(piece);
   }
-  expect([...steps.ids]).toEqual(['a'.repeat(12), 'c'.repeat(12)]);
-  expect(steps.lastImage).toBe(id);
+  return output;
+}
+
+test('only the tags that BuildKit has resolved count as base images', () => {
+  const { baseImages } = read(`#2 [internal] load metadata for docker.io/library/node:22
+#3 [internal] load metadata for docker.io/library/pinned:1@${digest}
+#4 resolve docker.io/library/node:22@${digest} 0.1s done
+#5 resolve docker.io/library/pinned:1@${digest} done
+#6 0.513 #4 resolve docker.io/library/node:22@sha256:${'b'.repeat(64)}
+`);
+  expect(baseImages).toEqual({ 'docker.io/library/node:22': digest });
 });
 
-const pulling =
-  'Error: creating build container: unable to copy from source docker://app:1: initializing source docker://app:1:';
-
 test.each([
-  {
-    output: 'Error: x\nlast wordsError: building at STEP "RUN echo Error: x": while running runtime: exit status 3\n',
-    message: 'building at STEP "RUN echo Error: x": exit status 3',
-    fix: "step's output",
-  },
-  {
-    output:
-      'Error: building at STEP "COPY a /": checking on sources under "/contexts/0": copier: stat: "/a": no such file or directory\n',
-    message: 'building at STEP "COPY a /": "/a": no such file or directory',
-    fix: '.dockerignore',
-  },
-  {
-    output:
-      'Error: building at STEP "FOO ": Build error: Unknown instruction: "FOO" &imagebuilder.Step{Env:[]string{}}\n',
-    message: 'building at STEP "FOO ": Build error: Unknown instruction: "FOO"',
-    fix: 'check the Dockerfile',
-  },
-  {
-    output: `${pulling} (Mirrors also failed: [127.0.0.1:9/docker.io/library/app:1: manifest unknown: image app:1 is not in this cluster, which has nginx; the cluster is offline: load it]): pinging container registry\n`,
-    message: 'image app:1 is not in this cluster, which has nginx',
-    fix: 'the cluster is offline: load it',
-  },
-  {
-    output: `${pulling} (Mirrors also failed: [127.0.0.1:9/docker.io/library/app:1: manifest unknown]): access is denied\n`,
-    message: 'cannot pull app:1: access is denied',
-    fix: 'docker login',
-  },
-  {
-    output:
-      'exec container process `/bin/sh`: Exec format error\nError: building at STEP "RUN x": while running runtime: exit status 1\n',
-    message: 'building at STEP "RUN x": exit status 1',
-    fix: 'emulator',
-  },
-  {
-    output: 'mount: permission denied\n',
-    message: 'the builder exited with code 1: mount: permission denied',
-    fix: 'coxswain doctor',
-  },
-])('$message', ({ output, message, fix }) => {
-  const error = buildahError({ code: 1, output });
-  expect(error.message).toBe(message);
-  expect(error.fix).toContain(fix);
+  ['process "/bin/sh -c false" did not complete successfully: exit code: 1', /^process "/, /step's output/],
+  ['failed to compute cache key: failed to calculate checksum of ref a::b: "/f": not found', /^"\/f"/, /dockerignore/],
+  ['a: failed to resolve source metadata for b: pull access denied', /^cannot pull b: /, /docker login/],
+  ['a: failed to resolve source metadata for b: x509: unknown authority', /^cannot pull b: /, /--ca FILE/],
+  [
+    'a: 403 image a is not in this cluster; the cluster is offline: load it',
+    /^image a is not in this cluster$/,
+    /load it/,
+  ],
+  ['dockerfile parse error on line 1: unknown instruction: FORM', /^dockerfile parse error/, /check the Dockerfile/],
+])('explains "%s"', (cause, message, fix) => {
+  const error = read(`#5 0.1 ERROR: of a step\nERROR: failed to build: failed to solve: ${cause}\n`).failure(1);
+  expect(error.message).toMatch(message);
+  expect(error.fix).toMatch(fix);
+});
+
+test('a builder that was killed reports its exit code', () => {
+  expect(read('#5 RUN make\n').failure(137).message).toBe('the builder exited with code 137: #5 RUN make');
 });

@@ -1,89 +1,83 @@
-/** Interprets what Buildah prints. */
+/** Interprets what Buildx prints. */
+import { normalizeImage } from '../../cri/client/image-name.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
-import type { BuilderResult } from './builder-sandbox.ts';
+import type { ImageDigests } from './build-cache.ts';
 
-const lineCharactersMax = 200;
+const outputCharactersMax = 64 * 1024;
 
-/** Notes the images of the steps that a build has run or found in the cache. */
-export class StepImages {
-  /** The first 12 digits of their IDs. */
-  readonly ids = new Set<string>();
-  /** The full ID with which a successful build ends. With --iidfile, Buildah would not print those of the steps. */
-  lastImage: string | undefined;
-  #partialLine = '';
-
-  read(text: string): void {
-    const lines = (this.#partialLine + text).split('\n');
-    this.#partialLine = (lines.pop() ?? '').slice(-lineCharactersMax);
-    for (const line of lines) {
-      // The output of a step need not end with a newline.
-      const [, id] = /--> ([0-9a-f]{12})$/.exec(line.slice(-lineCharactersMax)) ?? [];
-      if (id !== undefined) {
-        this.ids.add(id);
-      }
-      if (/^[0-9a-f]{64}$/.test(line)) {
-        this.lastImage = line;
-      }
-    }
-  }
-}
-
-/** The first rule whose pattern matches Buildah's error gives the fix. */
+/** The first rule whose pattern matches the error gives the fix. */
 const fixes: readonly (readonly [RegExp, string])[] = [
-  [/exec format error/i, "build for the nodes' platform, or install an emulator such as qemu-user-static on the host"],
-  [/secret should have syntax/, 'Buildah mounts secrets only as files; read /run/secrets/ID in the step'],
-  [/"git": executable file not found/, 'clone the repository in a RUN step, or into the build context'],
+  [/did not complete successfully/, "see the step's output above"],
+  [/"git": executable file not found|git binary/, 'clone the repository in a RUN step, or into the build context'],
   [/the cluster is offline/, 'load the image with "coxswain load IMAGE", or run "coxswain start --offline=false"'],
   [/x509: /, 'trust the CA of the server with "coxswain start --ca FILE"'],
-  [/initializing source .*(unauthorized|denied|authentication)/is, 'check the name, and log in with "docker login"'],
-  [/initializing source /, "check the image's name, and that the host can reach its registry"],
+  [/^cannot pull .*(authoriz|denied|authentication)/is, 'check the name, and log in with "docker login"'],
+  [/no match for platform/, 'use a base image for that platform, or omit --platform'],
+  [/^cannot pull /, "check the image's name, and that the host can reach its registry"],
   [
-    /checking on sources under/,
+    /": not found$|^lstat .*no such file/,
     'check that the build context has the file, and that .dockerignore does not exclude it',
   ],
-  [/while running runtime: exit status/, "see the step's output above"],
+  [/error from sender/, 'make the file readable, or list it in .dockerignore'],
+  [/unknown flag: -*parents/, 'with --parents, a source can have variables only in the directories before a wildcard'],
+  [/no space left on device/, 'free some disk space, for example with "coxswain prune"'],
+  [/code = Unavailable|error reading from server/, 'the build engine has exited; check that the host has free memory'],
   [
-    /\/var\/lib\/storage|layer not known|image not known/,
+    /\/var\/lib\/containerd|snapshot .* not (found|exist)/,
     'the build cache may be damaged; "coxswain prune" removes it',
   ],
 ];
 
-/** Returns the last error in Buildah's output, without the details of its implementation. */
-function lastError(output: string): string | undefined {
-  // The output of a step need not end with a newline, and its command may have the word too.
-  const start = [...output.matchAll(/^Error: |Error: (?=building at STEP)/gm)].at(-1);
-  return (
-    start &&
-    output
-      .slice(start.index + start[0].length)
-      .replace(/ &imagebuilder\.Step\{.*/s, '')
-      .trim()
-  );
-}
+const emulatorFix = "build for the nodes' platform, or install an emulator such as qemu-user-static on the host";
 
-/** Returns the error for a command of Buildah that has failed. */
-export function buildahError({ code, output }: BuilderResult): ClusterError {
-  const cause = lastError(output);
-  if (cause === undefined) {
-    const lastLines = output.trim().split('\n').slice(-3).join('\n');
-    const fix = 'check that the host has free memory, and run "coxswain doctor"';
-    return new ClusterError('command-failed', `the builder exited with code ${code}: ${lastLines}`, fix);
+export class BuildOutput {
+  readonly #requestedTags = new Set<string>();
+  readonly #digests = new Map<string, Set<string>>();
+  #tail = '';
+
+  read(text: string): void {
+    const lines = this.#tail.slice(this.#tail.lastIndexOf('\n') + 1) + text;
+    // The lines that a step prints have a time after their number, so they cannot match.
+    for (const [, name = ''] of lines.matchAll(/^#\d+ \[.*?\] load metadata for (\S+)\n/gm)) {
+      this.#requestedTags.add(normalizeImage(name) ?? name);
+    }
+    for (const [, name = '', digest = ''] of lines.matchAll(/^#\d+ resolve (\S+)@(sha256:\w{64})/gm)) {
+      this.#digests.set(name, (this.#digests.get(name) ?? new Set<string>()).add(digest));
+    }
+    this.#tail = (this.#tail + text).slice(-outputCharactersMax);
   }
-  // The cluster's registry explains a missing image better than the registry that Buildah has tried last.
-  const [, absence, advice] = /manifest unknown: (image .*?); the cluster is offline: (.*?)\]/.exec(cause) ?? [];
-  if (absence !== undefined && advice !== undefined) {
-    return new ClusterError('command-failed', absence, `the cluster is offline: ${advice}`);
+
+  /** What the tags of the base images have resolved to. A digest in the Dockerfile says nothing about its tag. */
+  get baseImages(): ImageDigests {
+    const images: Record<string, string> = {};
+    for (const name of this.#requestedTags) {
+      const [digest, other] = this.#digests.get(name) ?? [];
+      if (digest !== undefined && other === undefined) {
+        images[name] = digest;
+      }
+    }
+    return images;
   }
-  // The runtime reports on the line before.
-  const evidence = /^.*exec format error.*\n(.*\n)?.*Error: building at STEP/im.exec(output)?.[0] ?? cause;
-  const [, fix = 'check the Dockerfile and the flags'] = fixes.find(([pattern]) => pattern.test(evidence)) ?? [];
-  const message = cause
-    .replace(
-      /^creating build container: unable to copy from source \S+ initializing source docker:\/\//,
-      'cannot pull ',
-    )
-    .replace(/\(Mirrors also failed: \[127\.0\.0\.1:[^\]]*manifest unknown\]\): /, '')
-    .replace(/checking on sources under "\/contexts\/\d+": (copier: stat: )?/, '')
-    .replace('while running runtime: ', '');
-  return new ClusterError('command-failed', message, fix);
+
+  /** Returns the error for a build that has failed. */
+  failure(exitCode: number): ClusterError {
+    const [, ...errors] = this.#tail.split(/^ERROR: /m);
+    const cause = errors.at(-1)?.trim();
+    if (cause === undefined) {
+      const lastLines = this.#tail.trim().split('\n').slice(-3).join('\n');
+      const fix = 'check that the host has free memory, and run "coxswain doctor"';
+      return new ClusterError('command-failed', `the builder exited with code ${exitCode}: ${lastLines}`, fix);
+    }
+    const [, absence, advice] = /403 (image .*?); (the cluster is offline: .*)/.exec(cause) ?? [];
+    if (absence !== undefined && advice !== undefined) {
+      return new ClusterError('command-failed', absence, advice);
+    }
+    const message = cause
+      .replace(/^(failed to (build|solve|compute cache key|calculate checksum of ref \S+): )+/, '')
+      .replace(/^(\S+: )?failed to resolve source metadata for /, 'cannot pull ');
+    const [, fix = 'check the Dockerfile and the flags'] = fixes.find(([pattern]) => pattern.test(message)) ?? [];
+    // The runtime reports this as the last output of the step.
+    const needsEmulator = /exec format error\n-{6}\n/i.test(this.#tail);
+    return new ClusterError('command-failed', message, needsEmulator ? emulatorFix : fix);
+  }
 }

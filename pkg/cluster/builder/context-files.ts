@@ -1,7 +1,7 @@
 import { lstatSync, readdirSync, type Stats } from 'node:fs';
 import path from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { errorMessage } from '../../base/errors.ts';
+import { errorMessage, ignoreErrno } from '../../base/errors.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import type { DirectoryContext } from './build-request.ts';
 import { DockerignoreRules } from './dockerignore.ts';
@@ -21,8 +21,19 @@ export function unreadableContextError(cause: unknown): ClusterError {
   return new ClusterError('bad-file', message, 'make the file readable, or list it in .dockerignore', { cause });
 }
 
+export interface ListContextOptions {
+  readonly signal?: AbortSignal | undefined;
+  /** Leaves out the entries of a directory that cannot be read, instead of failing. */
+  readonly skipsUnreadable?: boolean;
+}
+
 /** Lists what .dockerignore leaves of a context. A directory comes before its entries. */
-export async function listContext(context: DirectoryContext, signal?: AbortSignal): Promise<readonly ContextFile[]> {
+export async function listContext(
+  context: DirectoryContext,
+  options: ListContextOptions = {},
+): Promise<readonly ContextFile[]> {
+  const { signal, skipsUnreadable = false } = options;
+  const toleratedErrors = skipsUnreadable ? ['ENOENT', 'EACCES'] : ['ENOENT'];
   const rules = new DockerignoreRules(context.ignorePatterns);
   const files: ContextFile[] = [];
   let visited = 0;
@@ -44,7 +55,7 @@ export async function listContext(context: DirectoryContext, signal?: AbortSigna
       }
       const count = files.push({ name, stats });
       if (stats.isDirectory()) {
-        await visit(name);
+        await visit(name).catch(ignoreErrno(...toleratedErrors));
       }
       if (isExcluded && files.length === count) {
         files.pop();

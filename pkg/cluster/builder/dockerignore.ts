@@ -1,4 +1,4 @@
-/** The rules of .dockerignore files, as Docker applies them. Buildah's differ for exceptions and bind mounts. */
+/** The rules of .dockerignore files, as Docker applies them. */
 import path from 'node:path';
 import { attempt } from '../../base/errors.ts';
 import { OptionError } from '../../base/option-error.ts';

@@ -49,7 +49,7 @@ class ContextUploader {
     const cache = [state, ownedDirectories.cache.path.name, cacheFiles.builder.name].join('/');
     const store = [cache, cacheParts.uploads, randomBytes(6).toString('hex')].join('/');
     const directory = `${store}/files`;
-    const files = await listContext(context, this.#signal);
+    const files = await listContext(context, { signal: this.#signal });
     this.stores.push(store);
     const indexText = await this.run(['sh', '-c', takeCopyScript, 'sh', cache, contextCopyName(context), store]);
     const { outdated, missing, index, bytes } = planCopy(
@@ -84,8 +84,10 @@ export async function withUploadedContexts<T>(
   build: (request: BuildRequest) => Promise<T>,
 ): Promise<T> {
   const uploader = new ContextUploader(cluster, signal);
+  const scripts = `${cluster.installationDirectory}/deploy/images`;
+  // Release 2.3.0 has the second script, and takes the same request.
   await uploader
-    .run(['test', '-e', `${cluster.installationDirectory}/deploy/images/buildah.sh`])
+    .run(['test', '-e', `${scripts}/build-engine.sh`, '-o', '-e', `${scripts}/buildah.sh`])
     .catch((cause: unknown) => {
       const problem = "the cluster's container has an earlier release of Coxswain, which cannot build images";
       throw new ClusterError('command-failed', problem, 'run "coxswain start" to update it', { cause });

@@ -38,7 +38,12 @@ const upgradeByHand =
 
 export const driverTraits: Readonly<Record<DriverName, DriverTraits>> = {
   namespaces: { nodeKind: 'Linux namespaces', hasFeatures: true, isSelfContained: true },
-  docker: { nodeKind: 'in a container', hasFeatures: true, isSelfContained: false },
+  docker: {
+    nodeKind: 'in a container',
+    hasFeatures: true,
+    isSelfContained: false,
+    alternatives: { 'docker-env': 'build with the engine that runs the cluster, and run "coxswain load IMAGE"' },
+  },
   vagrant: {
     nodeKind: 'virtual machines',
     hasFeatures: false,

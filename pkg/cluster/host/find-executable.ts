@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 
 /** Returns the paths of all executables with this name, in the order of PATH. */
-export function findExecutables(name: string): readonly string[] {
-  return (process.env['PATH'] ?? '')
+export function findExecutables(name: string, searchPath = process.env['PATH'] ?? ''): readonly string[] {
+  return searchPath
     .split(path.delimiter)
     .filter((directory) => path.isAbsolute(directory))
     .map((directory) => path.join(directory, name))

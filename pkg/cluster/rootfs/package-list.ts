@@ -18,8 +18,7 @@ export const groupSuites = {
   trixie: 'trixie',
   bookworm: 'bookworm',
   bullseye: 'bullseye',
-  // The Buildah of trixie lacks COPY --link and COPY --parents.
-  buildah: 'forky',
+  buildkit: 'trixie',
 } as const;
 export type PackageGroup = keyof typeof groupSuites;
 

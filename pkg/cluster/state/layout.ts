@@ -152,7 +152,7 @@ export const cacheFiles = {
   dockerImages: new StoredPath('docker-images'),
   nodeImage: new StoredPath('node.tar'),
   packagedImages: new StoredPath('images.new'),
-  /** Buildah and the build cache. builder/build-cache.ts declares its entries. */
+  /** BuildKit and the build cache. builder/build-cache.ts declares its entries. */
   builder: new StoredPath('builder'),
 };
 

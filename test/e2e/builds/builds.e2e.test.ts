@@ -1,12 +1,12 @@
 // `coxswain image build`, for each kind of user. test/e2e/registries has the tests with other registries.
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { chmodSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { BuildCache, cacheParts } from '../../../pkg/cluster/builder/build-cache.ts';
-import { hasContainers, readStorage } from '../../../pkg/cluster/builder/buildah-storage.ts';
 import type { CommandResult } from '../../../pkg/cluster/contracts/node.ts';
 import { allPids, readValue } from '../../../pkg/cluster/host/proc.ts';
 import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
-import { eventually, repository } from '../cluster/cluster.ts';
+import { withoutStepPrefixes } from '../../support/buildkit.ts';
+import { eventually } from '../cluster/cluster.ts';
 import { Developer } from './developer.ts';
 
 jest.setTimeout(600_000);
@@ -28,11 +28,6 @@ USER 1234
 HEALTHCHECK CMD true
 CMD ["httpd", "-f", "-p", "8080", "-h", "/www"]
 `;
-
-beforeAll(async () => {
-  const command = [path.join(repository, 'dist/coxswain/start.cjs'), 'cluster', 'images'];
-  await mustRun(process.execPath, [...command, `--state-dir=${repository}/.coxswain`]);
-});
 
 describe.each([
   { who: 'a user with subordinate IDs', traits: 'user subordinate-ids', flags: ['--workers=1'], downloads: true },
@@ -86,6 +81,15 @@ RUN --mount=type=bind,source=lock,target=/lock,rw --mount=target=/all,rw echo ch
     expect(readFileSync(`${project}/lock`, 'utf8')).toBe('unchanged');
   });
 
+  test('a directory that no step uses need not be readable', async () => {
+    const Dockerfile = 'FROM busybox\nCOPY file /\nRUN tr a-z A-Z < /file';
+    const project = developer.project({ Dockerfile, '.dockerignore': '*.log', 'database/data': '' });
+    chmodSync(`${project}/database`, 0o700);
+    for (const file of ['one', 'another']) {
+      expect(await developer.build('-t', 'app', developer.project({ file }, project))).toContain(file.toUpperCase());
+    }
+  });
+
   test.each(['SIGINT', 'SIGKILL'] as const)('%s leaves nothing running, and no image', async (signal) => {
     const seconds = String(100_000 + process.pid);
     const sleepers = (): readonly number[] =>
@@ -97,7 +101,7 @@ RUN --mount=type=bind,source=lock,target=/lock,rw --mount=target=/all,rw echo ch
     let sleeping = 0;
     const onLine = (line: string): void => {
       pid ||= Number(line);
-      if (line === 'waiting') {
+      if (withoutStepPrefixes(line) === 'waiting') {
         sleeping = sleepers().length;
         process.kill(pid, signal);
       }
@@ -116,7 +120,6 @@ RUN --mount=type=bind,source=lock,target=/lock,rw --mount=target=/all,rw echo ch
       await buildText('FROM busybox');
     }
     expect(readdirSync(cache.pathOf(cacheParts.builds))).toEqual([]);
-    expect(hasContainers(cache.pathOf(cacheParts.storage))).toBe(false);
   });
 
   if (who === 'root') {
@@ -130,7 +133,7 @@ RUN --mount=type=bind,source=lock,target=/lock,rw --mount=target=/all,rw echo ch
       const dockerfile = `FROM base AS wanted
 ARG GIVEN HOME UNSET=default
 COPY --from=extra file /
-RUN --mount=type=secret,id=token cat /file /run/secrets/token && echo "$GIVEN $HOME $UNSET" && grep db /etc/hosts
+RUN --mount=type=secret,id=token cat /file /run/secrets/token && echo "$GIVEN $HOME $UNSET" && grep -w db /etc/hosts
 RUN env && ! ip link show eth0
 FROM wanted
 RUN false`;
@@ -141,7 +144,7 @@ RUN false`;
         ...[`--secret=id=token,src=${project}/token`, '--add-host=db=192.0.2.7', `--iidfile=${project}/id`, project],
       ];
       const { stdout, stderr } = await developer.run(command, { input: dockerfile });
-      expect(stderr).toContain(
+      expect(withoutStepPrefixes(stderr)).toContain(
         `from the other context\nfrom the secret\na=b ${developer.home} default\n192.0.2.7\tdb\n`,
       );
       expect(stderr).not.toMatch(/_proxy/i);
@@ -196,9 +199,49 @@ RUN --mount=target=/mounted echo $(find /copied /mounted -type f | sort)`,
       const project = developer.project({ Dockerfile: 'FROM busybox\nRUN seq 7 8; exit 3' });
       const { code, stderr } = await developer.run(['coxswain', 'image', 'build', '-q', '-t', 'broken', project]);
       expect(code).toBe(1);
-      expect(stderr).toContain('7\n8\n');
-      expect(stderr).toContain('failed: building at STEP "RUN seq 7 8; exit 3": exit status 3');
+      expect(withoutStepPrefixes(stderr)).toContain('7\n8\n');
+      expect(stderr).toContain(
+        'failed: process "/bin/sh -c seq 7 8; exit 3" did not complete successfully: exit code: 3',
+      );
       expect(await clusterImages()).not.toContain('broken');
+    });
+
+    test("a named context never includes the cluster's own files", async () => {
+      const dockerfile = 'FROM busybox\nRUN --mount=from=all,target=/all echo "files: $(ls /all/default | wc -l)"';
+      const flag = `--build-context=all=${path.dirname(developer.stateDirectory)}`;
+      expect(await buildText(dockerfile, flag)).toContain('\nfiles: 0\n');
+    });
+
+    test('COPY --parents keeps the directories of its sources', async () => {
+      const Dockerfile = `# syntax=docker/dockerfile:1-labs
+FROM busybox AS stage
+COPY . /src
+FROM busybox
+ARG NAME=a
+COPY --parents apps/*/package.json /o/wildcard/
+COPY --parents --from=stage --exclude=**/*.md /src/apps/./a /o/pivot/
+COPY --parents ["apps/$NAME/*.md", "apps/b é/package.json", "/o/variable/"]
+RUN cd /o && find * -type f | sort`;
+      const files = { 'apps/a/package.json': '', 'apps/a/notes.md': '', 'apps/b é/package.json': '' };
+      const project = developer.project({ Dockerfile, ...files });
+      const output = await developer.build('-t', 'scratchpad', project);
+      expect(output.match(/^(pivot|variable|wildcard).*/gm)).toEqual([
+        'pivot/a/package.json',
+        'variable/apps/a/notes.md',
+        'variable/apps/b é/package.json',
+        'wildcard/apps/a/package.json',
+        'wildcard/apps/b é/package.json',
+      ]);
+      await expect(developer.build('-t', 'scratchpad', '--build-arg=NAME=*', project)).rejects.toThrow(/no such file/);
+    });
+
+    test('the next build replaces an engine whose service was killed', async () => {
+      const isService = (pid: number): boolean =>
+        readValue(`/proc/${pid}/cmdline`).includes(`build-engine\0--state-dir=${developer.stateDirectory}\0`);
+      const services = allPids().filter(isService);
+      expect(services).toHaveLength(1);
+      services.forEach((pid) => process.kill(pid, 'SIGKILL'));
+      expect(await buildText('FROM busybox\nRUN echo again | tr a-z A-Z')).toContain('AGAIN');
     });
 
     test('two builds run at the same time', async () => {
@@ -213,25 +256,26 @@ RUN --mount=target=/mounted echo $(find /copied /mounted -type f | sort)`,
   }
 
   test('the cache drops the least recently used steps, and all of them if its limit is 0', async () => {
-    const storage = cache.pathOf(cacheParts.storage);
     const buildWithin = async (size: string, name: string): Promise<CommandResult> => {
-      const Dockerfile = `FROM busybox\nRUN head -c 6000000 /dev/urandom > /${name}`;
+      const Dockerfile = `FROM busybox\nRUN head -c 6000000 /dev/urandom > /${name}.large && echo has-run | tr a-z A-Z`;
       const command = ['coxswain', 'image', 'build', '-t', name, developer.project({ Dockerfile })];
       const result = await developer.run(['env', `COXSWAIN_BUILD_CACHE_SIZE=${size}`, ...command]);
       expect(result.stderr).not.toContain('Warning');
       expect(result.code).toBe(0);
       return result;
     };
-    const largeLayers = (): number =>
-      readStorage(storage).layers.filter((layer) => (layer['diff-size'] ?? 0) > 6e6).length;
+    const cachedFiles = async (): Promise<readonly string[]> => {
+      const names = await mustRun('find', [cache.directory, '-name', '*.large', '-printf', '%f\\n']);
+      return names.split('\n').filter(Boolean).sort();
+    };
+    await buildWithin('0', 'first');
+    expect(await cachedFiles()).toEqual([]);
+    // A step counts twice, for its files and for its layer.
     for (const name of ['old', 'middle', 'new']) {
-      await buildWithin('17M', name);
+      await buildWithin('32M', name);
     }
-    expect(largeLayers()).toBe(2);
-    expect((await buildWithin('17M', 'middle')).stderr).toContain('Using cache');
-    await buildWithin('0', 'new');
-    expect(existsSync(storage)).toBe(false);
-    expect(existsSync(cache.pathOf(cacheParts.mounts))).toBe(false);
+    expect(await cachedFiles()).toEqual(['middle.large', 'new.large']);
+    expect((await buildWithin('32M', 'middle')).stderr).not.toContain('HAS-RUN');
   });
 
   test('stop ends a build, and prune and delete remove the cache, whoever owns its files', async () => {
@@ -240,7 +284,7 @@ RUN --mount=target=/mounted echo $(find /copied /mounted -type f | sort)`,
     const endless = developer.project({ Dockerfile: 'FROM busybox\nRUN echo waiting; sleep 1000' });
     let stopping: Promise<string> | undefined;
     const onLine = (line: string): void => {
-      stopping ??= line === 'waiting' ? developer.coxswain('stop', '--force') : undefined;
+      stopping ??= withoutStepPrefixes(line) === 'waiting' ? developer.coxswain('stop', '--force') : undefined;
     };
     const { stdout } = await developer.run(['sh', '-c', 'coxswain image build -t a "$0" 2>&1', endless], { onLine });
     await stopping;
@@ -248,7 +292,8 @@ RUN --mount=target=/mounted echo $(find /copied /mounted -type f | sort)`,
     await expect(developer.build('-t', 'web:dev', project)).rejects.toThrow(/the cluster is not running/);
     if (downloads) {
       expect(await developer.coxswain('prune')).toContain('Removed the build cache');
-      expect(readdirSync(cache.directory, { recursive: true })).toEqual([cacheParts.builds]);
+      expect(existsSync(cache.pathOf(cacheParts.engine))).toBe(false);
+      expect(cache.entries(cacheParts.programs)).toEqual([]);
     }
     await developer.coxswain('delete');
     expect(existsSync(developer.stateDirectory)).toBe(false);

@@ -1,9 +1,11 @@
+import { spawn, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { CommandOptions, CommandResult } from '../../../pkg/cluster/contracts/node.ts';
 import { buildEntries } from '../../../pkg/cluster/host/rootfs.ts';
 import { checkResult, mustRun, runCommand } from '../../../pkg/cluster/host/run-command.ts';
-import { provideBuildah } from '../../support/buildah.ts';
+import { provideBuildKit, withoutStepPrefixes } from '../../support/buildkit.ts';
 import { repository } from '../cluster/cluster.ts';
 
 const simulate = path.join(repository, 'test/platforms/hosts/simulate.sh');
@@ -19,30 +21,52 @@ export class Developer {
   readonly stateDirectory = path.join(this.home, 'state/coxswain/clusters/default');
   readonly #traits: string;
   #projects = 0;
+  #pods = 0;
+  /** Keeps the network namespace of a user who needs no download. */
+  #network: ChildProcess | undefined;
   /** `traits` are those of simulate.sh. */
   constructor(traits: string) {
     this.#traits = traits;
   }
 
-  /** Creates the cluster from the repository's images. Unless `downloads` is set, it has Buildah already. */
+  /** Creates the cluster from the repository's images. Without `downloads`, the host has BuildKit, and no network. */
   async createCluster(flags: readonly string[], downloads: boolean): Promise<void> {
+    await this.#prepare(this.stateDirectory, downloads);
+    await this.coxswain('create', '--driver=namespaces', ...flags);
+  }
+
+  /** Installs the `kind` and `docker` scripts, and creates kind's default cluster. */
+  async createKindCluster(): Promise<void> {
+    await this.#prepare(path.join(this.stateDirectory, '../kind'), false);
+    await mustRun('chown', [`--reference=${this.home}`, path.join(this.home, 'bin')]);
+    await this.coxswain('kind', '--install', path.join(this.home, 'bin'), '--docker');
+    await this.coxswain('kind', 'create', 'cluster');
+  }
+
+  async #prepare(stateDirectory: string, downloads: boolean): Promise<void> {
+    const command = [path.join(repository, 'dist/coxswain/start.cjs'), 'cluster', 'images'];
+    await mustRun(process.execPath, [...command, `--state-dir=${repository}/.coxswain`]);
     const source = path.join(repository, '.coxswain/cache');
-    const cache = path.join(this.stateDirectory, 'cache');
+    const cache = path.join(stateDirectory, 'cache');
     const entries = (await buildEntries(source, 'portable')).map((name) => path.join(source, name));
     chmodSync(this.home, 0o755);
     mkdirSync(cache, { recursive: true });
     await mustRun('cp', ['-a', ...entries, cache]);
     if (!downloads) {
-      await provideBuildah(this.stateDirectory);
+      await provideBuildKit(stateDirectory);
+      this.#network?.kill();
+      const network = spawn('unshare', ['--net', 'sh', '-c', 'echo; exec cat']);
+      await once(network.stdout, 'data');
+      this.#network = network;
     }
     // This makes the user the owner of the home directory.
     await this.run(['true']);
     await mustRun('chown', ['-R', `--reference=${this.home}`, path.join(this.home, 'state')]);
-    await this.coxswain('create', '--driver=namespaces', ...flags);
   }
 
   async remove(): Promise<void> {
     await this.run(['coxswain', 'delete', '--all']);
+    this.#network?.kill();
     rmSync(this.home, { recursive: true, force: true });
   }
 
@@ -57,7 +81,8 @@ export class Developer {
 
   run(command: readonly string[], options: CommandOptions = {}): Promise<CommandResult> {
     const args = [this.home, this.#traits, 'env', ...networkVariables, ...command];
-    return runCommand(simulate, args, { ...options, env: { KEEP_NETWORK: '1' } });
+    const network = `--net=/proc/${this.#network?.pid ?? process.pid}/ns/net`;
+    return runCommand('nsenter', [network, simulate, ...args], { ...options, env: { KEEP_NETWORK: '1' } });
   }
 
   /** Returns the command's output. Rejects if it fails. */
@@ -65,10 +90,29 @@ export class Developer {
     return checkResult(args, await this.run(['coxswain', ...args]));
   }
 
+  /** Runs a script in a shell that has applied `coxswain docker-env`. */
+  withDocker(script: string): Promise<CommandResult> {
+    return this.run(['sh', '-ec', `eval "$(coxswain docker-env)"; ${script}`]);
+  }
+
+  /** Returns what an image prints on a node that must have it already. Without a script, it runs its own command. */
+  async podOutput(image: string, script?: string, nodeName = 'w1-k8s'): Promise<string> {
+    const name = `probe-${++this.#pods}`;
+    const flags = [
+      `--image=${image}`,
+      '--image-pull-policy=Never',
+      `--overrides=${JSON.stringify({ spec: { nodeName } })}`,
+    ];
+    const command = script === undefined ? [] : ['--command', '--', 'sh', '-c', script];
+    await this.coxswain('kubectl', 'run', name, '--restart=Never', ...flags, ...command);
+    await this.coxswain('kubectl', 'wait', '--for=jsonpath={.status.phase}=Succeeded', '--timeout=2m', `pod/${name}`);
+    return this.coxswain('kubectl', 'logs', name);
+  }
+
   /** Returns what the steps of a build have printed. Rejects if it fails. */
   async build(...args: readonly string[]): Promise<string> {
     const result = await this.run(['coxswain', 'image', 'build', ...args]);
     checkResult(args, result);
-    return result.stderr;
+    return withoutStepPrefixes(result.stderr);
   }
 }

@@ -6,7 +6,7 @@ import { BuildCache, cacheParts } from '../../../pkg/cluster/builder/build-cache
 import type { CommandResult } from '../../../pkg/cluster/contracts/node.ts';
 import { clusterDirectory, containerName } from '../../../pkg/cluster/drivers/docker/container-config.ts';
 import { checkResult, mustRun, runCommand } from '../../../pkg/cluster/host/run-command.ts';
-import { fetchBuildah } from '../../support/buildah.ts';
+import { fetchBuildKit, withoutStepPrefixes } from '../../support/buildkit.ts';
 import { nodeImage } from './node-image.ts';
 
 jest.setTimeout(600_000);
@@ -38,7 +38,7 @@ beforeAll(async () => {
   await coxswain('create', '--driver=docker', '--quick');
   // The engine has no network.
   await inContainer('mkdir', '-p', cache.pathOf(cacheParts.programs));
-  await mustRun('docker', ['cp', await fetchBuildah(), `${container}:${cache.pathOf(cacheParts.programs)}`]);
+  await mustRun('docker', ['cp', await fetchBuildKit(), `${container}:${cache.pathOf(cacheParts.programs)}`]);
 });
 afterAll(() => coxswain('delete', '--force'));
 
@@ -72,7 +72,7 @@ RUN --mount=type=secret,id=TOKEN cp /run/secrets/TOKEN /token`;
 test('an interrupted build leaves nothing in the container', async () => {
   write({ Dockerfile: 'FROM busybox\nRUN echo waiting; sleep 4321' });
   const interruption = new AbortController();
-  const onLine = (line: string): void => (line === 'waiting' ? interruption.abort() : undefined);
+  const onLine = (line: string): void => (withoutStepPrefixes(line) === 'waiting' ? interruption.abort() : undefined);
   const command = [process.execPath, 'dist/coxswain/start.cjs', 'image', 'build', '-t', 'interrupted', project];
   const options = { env: { XDG_STATE_HOME: directory }, onLine, interrupt: interruption.signal };
   expect((await runCommand('sh', ['-c', 'exec "$@" 2>&1', 'sh', ...command], options)).code).toBe(130);

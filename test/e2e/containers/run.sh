@@ -16,7 +16,7 @@ else
   test/e2e/containers/fetch-prometheus.sh .cache/containers/prometheus || true
   npm install --prefix .cache/containers/vitest --no-audit --no-fund --loglevel=error vitest@3 > /dev/null || true
   test/e2e/containers/recipes/fetch.sh .cache/containers/recipes || true
-  node --import tsx -e "require('./test/support/buildah.ts').fetchBuildah()" || true
+  node --import tsx -e "require('./test/support/buildkit.ts').fetchBuildKit()" || true
   # Tests have a temporary HOME, so Go needs the paths of its caches.
   if command -v go > /dev/null; then GOMODCACHE=$(go env GOMODCACHE) GOCACHE=$(go env GOCACHE); export GOMODCACHE GOCACHE; fi
   # local-image.ts reads a package of this build.

@@ -1,7 +1,7 @@
 // FROM in `coxswain image build` finds what a pod would.
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { provideBuildah } from '../../support/buildah.ts';
+import { provideBuildKit, withoutStepPrefixes } from '../../support/buildkit.ts';
 import { MockHost } from '../../support/registries/mock-host.ts';
 
 jest.setTimeout(240_000);
@@ -13,7 +13,7 @@ const write = (name: string, text: string): void =>
 async function build(dockerfile: string, ...flags: readonly string[]): Promise<string> {
   const command = [process.execPath, path.resolve(__dirname, '../../../dist/coxswain/start.cjs'), 'image', 'build'];
   const { stderr } = await host.run([...command, '-t', 'built', '-f', '-', ...flags, 'bin'], { input: dockerfile });
-  return stderr;
+  return withoutStepPrefixes(stderr);
 }
 
 /** Returns the name of the image that FROM has found, or the error. */
@@ -33,7 +33,7 @@ beforeAll(async () => {
   const mirrors = ['--mirror=example.org=https://mirror.test', '--mirror=example.net=http://127.0.0.1:5003'];
   const proxy = { HTTPS_PROXY: 'http://user:secret@127.0.0.1:3128', NO_PROXY: 'plain.test' };
   await host.create('builds', ['--quick', `--ca=${host.caFile}`, ...mirrors], proxy);
-  await provideBuildah(path.join(host.directory, 'home/state/coxswain/clusters/builds'));
+  await provideBuildKit(path.join(host.directory, 'home/state/coxswain/clusters/builds'));
 });
 afterAll(() => host.stop());
 
@@ -77,6 +77,6 @@ test('steps have outbound access until the cluster is offline', async () => {
   await host.coxswain(['start', 'builds', '--offline']);
   host.takeRequests();
   expect(await build(dockerfile.replace('nginx:1.26', 'busybox'))).toMatch(/^isolated/m);
-  expect(await baseOf('quay.io/team/app:1')).toContain('the cluster is offline');
+  expect(await build('FROM quay.io/team/app:1')).toMatch(/^failed: image .*\nfix: +the cluster is offline/m);
   expect(host.takeRequests().filter((line) => !/mirror\.test|5003/.test(line))).toEqual([]);
 });

@@ -46,7 +46,7 @@ make_disk() {
   for tree in "$cache/system/files" "$packages/docker"; do cp -alT --remove-destination "$tree" "$root"; done
   cp -al "$packages/coxswain" "$modules/"
   tar -xf "$packages"/coxswain-node-linux-arm64-*.tgz --strip-components=1 -C "$modules/coxswain-node-linux-arm64"
-  cp -al "$packages/buildah" "$root$files/"
+  cp -al "$packages/buildkit" "$root$files/"
   write_image_archive "$root$files" "$root/usr/bin/busybox" arm64
   truncate -s 12G "$work/root.img"; mkfs.ext4 -q -F -m 0 -d "$root" "$work/root.img"
   rm -r "$root"

@@ -108,10 +108,10 @@ async function checkWorkloads(): Promise<void> {
   say("ok: a fork has the volume's files with their owner, and the original still runs");
 }
 
-/** Follows the start of docs/images.md. Buildah comes from a mock of Debian's mirror. */
+/** Follows the start of docs/images.md. BuildKit comes from a mock of Debian's mirror. */
 async function checkBuild(): Promise<void> {
   if (!existsSync('/run/mocks/debian/.complete')) {
-    say("skipped: image build, because Debian's mirror no longer has all pinned packages of Buildah");
+    say("skipped: image build, because Debian's mirror no longer has all pinned packages of BuildKit");
     return;
   }
   const mirror = createServer(({ url = '' }, response) => {

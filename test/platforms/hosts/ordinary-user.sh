@@ -26,15 +26,15 @@ make_bare_root() { # make_bare_root DEBIAN TO: Node.js with npm, a shell, env fo
   echo 'root:x:0:0::/:/bin/sh' > "$2/etc/passwd"; echo 'root:x:0:' > "$2/etc/group"
 }
 
-# Downloads the pinned packages of Buildah for the mock mirror. It writes .complete only if Debian still has them all.
-fetch_buildah() {
+# Downloads the pinned packages of BuildKit for the mock mirror. It writes .complete only if Debian still has them all.
+fetch_buildkit() {
   local file
   mkdir -p "$cache/debian"; rm -f "$cache/debian/.complete"
   while read -r _ _ _ file _; do
     [ -e "$cache/debian/${file##*/}" ] ||
       curl -fsS --remove-on-error -o "$cache/debian/${file##*/}" "${DEBIAN_MIRROR:-http://deb.debian.org/debian}/$file" ||
       return 0
-  done < <(grep "^buildah $(dpkg --print-architecture) " deploy/images/packages.list)
+  done < <(grep "^buildkit $(dpkg --print-architecture) " deploy/images/packages.list)
   touch "$cache/debian/.complete"
 }
 
@@ -96,7 +96,7 @@ trap 'rm -rf --one-file-system "$work"' EXIT; trap 'exit 143' TERM INT
 test/platforms/hosts/make-root.sh user "$cache/user" > "$cache/user-root.log" 2>&1 || { tail "$cache/user-root.log" >&2; exit 1; }
 for host in "$@"; do
   case $host in
-    debian | bare | single-id) network=(--net); fetch_buildah ;;
+    debian | bare | single-id) network=(--net); fetch_buildkit ;;
     # This host needs the npm registry and Debian's mirror. Its cluster is offline.
     clone) network=() ;;
     *) echo "ordinary-user.sh: unknown host $host; choose from debian, bare, single-id and clone" >&2; exit 2 ;;

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Loads and builds an image, and runs each in a pod. The caller provides steps.sh, and the functions as_user and kubectl.
-# $files is a directory of the guest with the outputs of write_image_archive and, in "buildah", of fetchBuildah.
+# $files is a directory of the guest with the outputs of write_image_archive and, in "buildkit", of fetchBuildKit.
 
 loaded_image=example.com/loaded:1
 
@@ -36,20 +36,20 @@ loads_image() { # loads_image [ENGINE]
   pod_prints loaded $loaded_image loaded
 }
 
-# The guest cannot download Buildah, so the cluster gets a copy in its cache.
-provide_buildah() { # provide_buildah [ENGINE]
+# The guest cannot download BuildKit, so the cluster gets a copy in its cache.
+provide_buildkit() { # provide_buildkit [ENGINE]
   local unpack='cd "$0"/clusters/*/"$1" && mkdir -p builder/programs && tar -x --no-same-owner -C builder/programs'
   if [ $# = 0 ]; then
-    as_user "tar -c -C $files/buildah . | sh -c '$unpack' ~/.local/state/coxswain cache"
+    as_user "tar -c -C $files/buildkit . | sh -c '$unpack' ~/.local/state/coxswain cache"
   else
-    as_user "tar -c -C $files/buildah . | $1 exec --interactive \$($1 ps --quiet) sh -c '$unpack' /coxswain state/cache"
+    as_user "tar -c -C $files/buildkit . | $1 exec --interactive \$($1 ps --quiet) sh -c '$unpack' /coxswain state/cache"
   fi
 }
 
 built_image_runs() { pod_prints built built:1 "built on $(as_user uname -m)"; }
 
 builds_image() { # builds_image [ENGINE]
-  provide_buildah "$@"
+  provide_buildkit "$@"
   as_user 'mkdir -p context && printf "built on " > context/message && coxswain image build --tag built:1 --file - context' << 'END'
 FROM busybox
 COPY message /

@@ -41,8 +41,8 @@ if [ "${IN_NETWORK:-}" != yes ]; then
   "$here/make-system.sh" "$cache/system" >"$cache/system.log" 2>&1 || { tail "$cache/system.log" >&2; exit 1; }
   test/platforms/vagrant/fetch-qemu.sh "$cache/qemu"
   [[ $* != *docker* ]] || test/support/docker/fetch-docker.sh "${COXSWAIN_CACHE:-.cache}" >/dev/null
-  [[ $* != *podman* ]] || BUILDAH=$(node --import tsx -e 'require("./test/support/buildah.ts").fetchBuildah().then(console.log)')
-  BUILDAH=${BUILDAH:-} enter_network "$script" "$@"
+  [[ $* != *podman* ]] || BUILDKIT=$(node --import tsx -e 'require("./test/support/buildkit.ts").fetchBuildKit().then(console.log)')
+  BUILDKIT=${BUILDKIT:-} enter_network "$script" "$@"
 fi
 
 as_user() { log_in "$login" "PATH=/home/dev/bin:\$PATH; $*"; }
@@ -72,11 +72,11 @@ make_home() { # make_home PART...
 
 # The guest has no registry and no Debian mirror.
 make_engine_files() { # make_engine_files DIR
-  mkdir -p "$1/buildah"
+  mkdir -p "$1/buildkit"
   node dist/coxswain.cjs cluster node-image
   install -m 644 .coxswain/cache/node.tar "$1/"; rm .coxswain/cache/node.tar
   write_image_archive "$1" .coxswain/cache/rootfs/usr/bin/busybox amd64
-  [ -z "$BUILDAH" ] || cp -a "$BUILDAH" "$1/buildah/"
+  [ -z "$BUILDKIT" ] || cp -a "$BUILDKIT" "$1/buildkit/"
   chmod -R a+rX "$1"
 }
 

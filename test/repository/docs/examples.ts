@@ -46,6 +46,7 @@ export const examples: Readonly<Record<string, string | Readonly<Record<string, 
   },
   'docs/images.md': {
     'coxswain image build': smoke,
+    'coxswain docker-env': 'test/e2e/builds/docker-env.e2e.test.ts',
     'coxswain load app:1': images,
     'coxswain image list': images,
     'docker push': images,

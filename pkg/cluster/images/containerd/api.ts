@@ -67,6 +67,7 @@ const images = version1({
   Images: {
     methods: {
       Get: method('NameRequest', 'ImageMessage'),
+      List: method('Nothing', 'ListResponse'),
       Create: method('ImageMessage'),
       Update: method('ImageMessage'),
       Delete: method('NameRequest'),
@@ -74,6 +75,7 @@ const images = version1({
   },
   Image: { fields: { name: text(1), labels: labels(2), target: one('Descriptor', 3) } },
   ImageMessage: { fields: { image: one('Image', 1) } },
+  ListResponse: { fields: { images: many('Image', 1) } },
   NameRequest: { fields: { name: text(1), sync: flag(2) } },
 });
 

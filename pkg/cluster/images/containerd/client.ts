@@ -154,6 +154,13 @@ export class ContainerdClient {
     return response?.image?.target;
   }
 
+  /** Returns the digests of all images, by their names. */
+  async imageDigests(): Promise<Readonly<Record<string, string>>> {
+    type Response = { readonly images?: readonly { readonly name: string; readonly target: Descriptor }[] };
+    const { images = [] } = await this.#call<Response>('images.v1.Images', 'List', {});
+    return Object.fromEntries(images.map(({ name, target }) => [name, target.digest]));
+  }
+
   async setImage(name: string, target: Descriptor): Promise<void> {
     const current = await this.imageTarget(name);
     if (current?.digest === target.digest) return;

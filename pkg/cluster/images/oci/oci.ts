@@ -55,8 +55,10 @@ export function blobFile(directory: string, digest: string): string {
 
 /** Returns undefined unless the text is a manifest or an index whose descriptors all have a SHA-256 digest. */
 export function parseOciManifest(text: string): OciManifest | undefined {
-  const value = parseJsonObject(text);
-  if (value === undefined) return undefined;
+  const parsed = parseJsonObject(text);
+  if (parsed === undefined) return undefined;
+  // BuildKit writes null for an image without layers.
+  const value: typeof parsed = parsed['layers'] === null ? { ...parsed, layers: [] } : parsed;
   const { manifests, config, layers = [] } = value;
   const parts = manifests ?? (Array.isArray(layers) ? [config, ...(layers as readonly unknown[])] : undefined);
   const isValid = Array.isArray(parts) && parts.every((part) => isJsonObject(part) && isDigest(part['digest']));

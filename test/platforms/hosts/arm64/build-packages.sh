@@ -23,6 +23,6 @@ node "$bundle" cluster node-image --state-dir="$state"
 mv "$state/cache/node.tar" "$out/"
 
 node --import tsx test/support/docker/fetch-node-docker.ts "$out/docker"
-mkdir "$out/buildah"
-cp -a "$(node --import tsx -e 'require("./test/support/buildah.ts").fetchBuildah().then(console.log)')" "$out/buildah/"
+mkdir "$out/buildkit"
+cp -a "$(node --import tsx -e 'require("./test/support/buildkit.ts").fetchBuildKit().then(console.log)')" "$out/buildkit/"
 touch "$out/complete"

@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { rm } from 'node:fs/promises';
-import { canConnect } from '../../base/http/can-connect.ts';
-import { silentLogger } from '../../base/log.ts';
-import { uplinkSocket } from '../drivers/namespaces/registry-config.ts';
-import { Uplink, type UplinkOptions } from '../drivers/namespaces/uplink.ts';
-import { poll } from '../host/poll.ts';
+import { canConnect } from '../../../base/http/can-connect.ts';
+import { silentLogger } from '../../../base/log.ts';
+import { uplinkSocket } from '../../drivers/namespaces/registry-config.ts';
+import { Uplink, type UplinkOptions } from '../../drivers/namespaces/uplink.ts';
+import { poll } from '../../host/poll.ts';
 
 const startMsMax = 20_000;
 

@@ -1,0 +1,69 @@
+/** `coxswain docker-env`. */
+import path from 'node:path';
+import { shellArgument } from '../../pkg/base/shell/quote.ts';
+import { openDockerEndpoint } from '../../pkg/cluster/builder/docker-endpoint.ts';
+import { driverTraits, unsupportedError } from '../../pkg/cluster/contracts/driver-features.ts';
+import { Progress } from '../../pkg/cluster/contracts/progress.ts';
+import { findExecutables } from '../../pkg/cluster/host/find-executable.ts';
+import { runCommand } from '../../pkg/cluster/host/run-command.ts';
+import { choiceOf, withSource } from '../../pkg/cluster/settings/spec-values.ts';
+import type { CommandLine } from './command-line.ts';
+import { activatingVariables, assignment, envShells, restoringVariables, type Variables } from './docker-variables.ts';
+import { isOwnScript } from './kind/install.ts';
+import { selectCluster } from './select-cluster.ts';
+import type { Action, Session } from './session.ts';
+
+/** Returns a PATH in which `docker build` uses BuildKit. The script of `kind --install --docker` keeps its place. */
+async function pathWithClient(searchPath: string, clientDirectory: string, socket: string): Promise<string> {
+  const directories = searchPath.split(path.delimiter);
+  for (const docker of findExecutables('docker', searchPath)) {
+    if (await isOwnScript(docker).catch(() => true)) {
+      continue;
+    }
+    const env = { DOCKER_HOST: `unix://${socket}` };
+    const version = await runCommand(docker, ['buildx', 'version'], { env }).catch(() => undefined);
+    // Podman's docker command has this subcommand too, but does not use DOCKER_HOST.
+    if (version?.code === 0 && version.stdout.includes('buildx')) {
+      return searchPath;
+    }
+    const position = directories.findIndex((directory) => path.join(directory, 'docker') === docker);
+    return directories.toSpliced(position, 0, clientDirectory).join(path.delimiter);
+  }
+  return [...directories, clientDirectory].join(path.delimiter);
+}
+
+async function engineVariables(line: CommandLine, session: Session): Promise<Variables> {
+  const { cluster, host } = selectCluster(line, session, line.args[0]);
+  const { stateDirectory, spec } = cluster;
+  if (!driverTraits[spec.driver].isSelfContained) {
+    throw unsupportedError('docker-env', spec.driver, ['namespaces']);
+  }
+  const progress = new Progress((text) => process.stderr.write(text), undefined, process.stderr.isTTY);
+  const { socket, clientDirectory } = await session.interruptibly(() =>
+    openDockerEndpoint({ ...host, stateDirectory, progress }),
+  );
+  // The shell may have the variables of another cluster.
+  const original = { ...host.env, ...restoringVariables(host.env) };
+  const PATH = await pathWithClient(original['PATH'] ?? '', clientDirectory, socket);
+  return { ...activatingVariables(original, socket), ...(PATH !== host.env['PATH'] && { PATH }) };
+}
+
+export const dockerEnv: Action = async (line, session) => {
+  const userShell = path.basename(process.env['SHELL'] ?? '') === 'fish' ? 'fish' : 'bash';
+  const shell = withSource('--shell', () => choiceOf(line.text('shell') ?? userShell, envShells));
+  // A shell runs the output.
+  session.printsToStandardError = true;
+  const variables =
+    line.boolean('unset') === true ? restoringVariables(process.env) : await engineVariables(line, session);
+  for (const [name, value] of Object.entries(variables)) {
+    session.write(`${assignment(shell, name, value)}\n`);
+  }
+  if (process.stdout.isTTY && shell !== 'none') {
+    const command = ['coxswain', ...process.argv.slice(process.argv.indexOf('docker-env'))]
+      .map(shellArgument)
+      .join(' ');
+    session.write(
+      `# To apply this to your shell, run: ${shell === 'fish' ? `${command} | source` : `eval "$(${command})"`}\n`,
+    );
+  }
+};

@@ -1,0 +1,27 @@
+import { createLogger } from '../../pkg/base/create-logger.ts';
+import { runMain } from '../../pkg/base/main.ts';
+import { openBackend } from '../../pkg/cluster/backends/drivers.ts';
+import { runEngineService } from '../../pkg/cluster/builder/engine/engine-service.ts';
+import { Progress } from '../../pkg/cluster/contracts/progress.ts';
+import { ownInstallation } from '../../pkg/cluster/host/package-directory.ts';
+import { LocalCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
+
+/** Runs the service that keeps the build engine of a cluster. It loads images as `coxswain load` does. */
+export function serveBuildEngine(stateDirectory: string): Promise<void> {
+  const logger = createLogger('build-engine');
+  return runMain(logger, (signal) => {
+    const print = (text: string): void => logger.info({}, text.trim());
+    const host = { ...ownInstallation(), env: process.env, progress: new Progress(print), print, signal };
+    const cluster = new LocalCluster(stateDirectory, { ...host, backendOf: openBackend }, { driver: 'namespaces' });
+    return runEngineService(
+      {
+        ...host,
+        stateDirectory,
+        logger,
+        nodes: async () => (await cluster.status()).nodes,
+        load: (layout) => cluster.load([layout]),
+      },
+      signal,
+    );
+  });
+}

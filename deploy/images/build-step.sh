@@ -1,0 +1,28 @@
+#!/bin/sh
+# Usage: build-step.sh ARG...
+#
+# The runc of the build engine. It runs crun without cgroups, and gives each step a node's network and host names.
+# This is shell because it runs for every step, and Node.js would start too slowly.
+set -eu
+
+adapt_bundle() {
+  # Only a step on Docker's default network has hooks. They would connect a new namespace to the engine's bridge.
+  spec=$(jq --compact-output --arg hosts "$1/hosts" '
+    (.mounts[] | select(.destination == "/etc/hosts" and (.source | test("/hosts[^/]*$"))).source) = $hosts
+    | if .hooks.prestart then del(.hooks, (.linux.namespaces[] | select(.type == "network"))) else . end
+    | del(.linux.resources, .linux.cgroupsPath, .process.oomScoreAdj)' "$1/config.json")
+  hosts=$(jq --raw-output 'first(.mounts[] | select(.destination == "/etc/hosts").source)' "$1/config.json")
+  cat "${hosts:-/dev/null}" /etc/node-hosts > "$1/hosts"
+  chmod 644 "$1/hosts"
+  printf '%s\n' "$spec" | sed -f /etc/spec-edits.sed > "$1/config.json"
+  # With one ID, /dev/pts cannot belong to the group "tty".
+  { read -r _ _ count; read -r more || true; } < /proc/self/uid_map
+  [ "$count$more" != 1 ] || sed -i 's/,"gid=5"//' "$1/config.json"
+}
+
+previous=
+for arg in "$@"; do
+  [ "$previous" != --bundle ] || adapt_bundle "$arg"
+  previous=$arg
+done
+exec nsenter --net=/run/network crun --root=/run/crun --cgroup-manager=disabled "$@"

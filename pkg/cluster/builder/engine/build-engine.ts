@@ -1,0 +1,106 @@
+import { readFile } from 'node:fs/promises';
+import type { Server } from 'node:net';
+import path from 'node:path';
+import { errorMessage } from '../../../base/errors.ts';
+import type { Logger } from '../../../base/log.ts';
+import { notRunningError } from '../../contracts/cluster-error.ts';
+import type { ClusterNode } from '../../contracts/node.ts';
+import { openPortsThrough } from '../../forwarding/forward-listen.ts';
+import { atimeSpecEdits } from '../../host/atime-options.ts';
+import { nodePids } from '../../host/sandbox-process.ts';
+import { Toolbox } from '../../host/toolbox.ts';
+import { hostCaBundle } from '../../images/outbound/host-cas.ts';
+import { sandboxOf } from '../../state/layout.ts';
+import { BuildCache, cacheParts } from '../build-cache.ts';
+import type { LoadLayout } from '../build-request.ts';
+import type { BuildTarget, RunningSandbox } from '../build-target.ts';
+import { writeDockerCommand } from '../docker-command.ts';
+import { prepareBuilder } from '../install-buildkit.ts';
+import { builderSockets } from '../socket-paths.ts';
+import type { BuilderFiles } from '../toolbox-files.ts';
+import { engineFiles } from './engine-config.ts';
+import { startEngineProcess } from './engine-process.ts';
+import { ContainerdImageSides } from './image-sides.ts';
+import { ImageSync } from './image-sync.ts';
+import type { Stoppable } from './on-demand.ts';
+import { RegistryGateway } from './registry-gateway.ts';
+
+export interface EngineCluster extends BuildTarget {
+  readonly nodes: () => Promise<readonly ClusterNode[]>;
+  readonly load: LoadLayout;
+  readonly logger: Logger;
+}
+
+export interface EngineSetup extends EngineCluster, Pick<RunningSandbox, 'config'> {
+  /** A short path of the directory of the sockets. */
+  readonly sockets: string;
+  readonly uplinkSocket: string;
+}
+
+/** A running dockerd that is connected to its cluster. */
+export interface BuildEngine extends Stoppable {
+  readonly socket: string;
+  readonly images: Pick<ImageSync, 'reconcile' | 'beginChange'>;
+  readonly gateway: Pick<RegistryGateway, 'admitRegistry'>;
+}
+
+async function collectFiles({ config, deployDirectory, env }: EngineSetup, node: ClusterNode): Promise<BuilderFiles> {
+  return engineFiles({
+    mirrors: config.network.mirrors,
+    cas: await hostCaBundle(env, config.network.caFiles),
+    resolvConf: await node.readFile('/etc/resolv.conf'),
+    hosts: await node.readFile('/etc/hosts'),
+    specEdits: atimeSpecEdits(),
+    stepScript: await readFile(path.join(deployDirectory, 'images/build-step.sh'), 'utf8'),
+  });
+}
+
+function createGateway({ stateDirectory, config, uplinkSocket }: EngineSetup, enginePid: number): RegistryGateway {
+  const openPort = async (address: string, port: number): Promise<Server> => {
+    const enter = new Toolbox(stateDirectory).enter(enginePid, ['net'], []);
+    const [listener] = await openPortsThrough(enter, [{ protocol: 'TCP', candidates: [port], address }]);
+    if (listener === undefined) {
+      throw new Error(`cannot open port ${port} of ${address} for the build engine`);
+    }
+    return listener.server as Server;
+  };
+  return new RegistryGateway({ uplinkSocket, key: config.key, network: config.network, openPort });
+}
+
+export async function startBuildEngine(setup: EngineSetup): Promise<BuildEngine> {
+  const { stateDirectory, config, sockets, load, logger } = setup;
+  const root = sandboxOf(stateDirectory);
+  const cache = new BuildCache(stateDirectory);
+  const node = (await setup.nodes()).find(({ isUp }) => isUp);
+  const pids = node && nodePids(root, node.name);
+  if (node === undefined || pids === undefined) {
+    throw notRunningError();
+  }
+  const programs = await prepareBuilder(cache, { ...setup, caFiles: config.network.caFiles });
+  // The command may name another version of the programs, which no engine needs now.
+  await writeDockerCommand(stateDirectory, programs);
+  await cache.remove(cache.entries(cacheParts.programs).filter((name) => cache.pathOf(name) !== programs));
+
+  const daemons = await startEngineProcess({ ...setup, programs, pids, files: await collectFiles(setup, node) });
+  const gateway = createGateway(setup, daemons.pid);
+  const sides = new ContainerdImageSides(stateDirectory, path.join(sockets, builderSockets.containerd), load);
+  const stop = async (): Promise<void> => {
+    sides.close();
+    await gateway.close();
+    await daemons.stop().catch((err: unknown) => logger.warn({ cause: errorMessage(err) }, 'cannot sync the cache'));
+  };
+  try {
+    await gateway.start();
+  } catch (err) {
+    await stop();
+    throw err;
+  }
+  return {
+    socket: path.join(sockets, builderSockets.dockerd),
+    images: new ImageSync(sides, cache.pathOf(cacheParts.engine)),
+    gateway,
+    // A node that has restarted has another network namespace.
+    isUsable: () => daemons.isRunning() && nodePids(root, node.name)?.[1] === pids[1],
+    stop,
+  };
+}

@@ -1,0 +1,53 @@
+import { createServer as createHttpServer, request } from 'node:http';
+import { createServer, type Server } from 'node:net';
+import path from 'node:path';
+import { readTextResponse, responseTo, type TextResponse } from '../../../base/http/client-response.ts';
+import { closeServer, listen } from '../../../base/http/listen.ts';
+import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
+import { keyHeader } from '../../images/registry/layout-registry.ts';
+import { gatewayPort, RegistryGateway } from './registry-gateway.ts';
+
+const directory = temporaryDirectory('gateway-');
+const uplinkSocket = path.join(directory, 'uplink');
+const uplink = createHttpServer(({ url, headers }, response) => {
+  response.writeHead(url?.includes('private') === true ? 401 : 200).end(headers[keyHeader]);
+});
+let gateway: RegistryGateway;
+let ports: number[];
+
+async function start(offline: boolean): Promise<void> {
+  ports = [];
+  const openPort = async (_: string, port: number): Promise<Server> => {
+    const server = createServer();
+    ports.push(port);
+    await listen(server, { path: path.join(directory, String(port)) });
+    return server;
+  };
+  gateway = new RegistryGateway({ uplinkSocket, key: 'the key', network: { offline, mirrors: [] }, openPort });
+  await gateway.start();
+}
+
+async function get(url: string): Promise<TextResponse> {
+  const socketPath = path.join(directory, String(gatewayPort));
+  return readTextResponse(await responseTo(request({ socketPath, path: url, agent: false })));
+}
+
+beforeAll(() => listen(uplink, { path: uplinkSocket }));
+afterEach(() => gateway.close());
+afterAll(() => closeServer(uplink));
+
+test("only requests for images get the nodes' key", async () => {
+  await start(false);
+  expect(await get('/v2/app/manifests/1?ns=docker.io')).toEqual({ status: 200, text: 'the key' });
+  expect(await get('http://example.test/file')).toEqual({ status: 200, text: '' });
+  expect((await get('/credentials?registry=docker.io&ns=docker.io')).status).toBe(404);
+});
+
+test.each([
+  { offline: false, status: 307, opened: [gatewayPort, 5003] },
+  { offline: true, status: 404, opened: [gatewayPort] },
+])('with offline=$offline, a private registry on the host gives $status', async ({ offline, status, opened }) => {
+  await start(offline);
+  expect((await get('/v2/private/manifests/1?ns=localhost:5003')).status).toBe(status);
+  expect(ports).toEqual(opened);
+});

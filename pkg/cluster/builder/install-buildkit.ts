@@ -1,0 +1,80 @@
+import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { mkdir, rename } from 'node:fs/promises';
+import path from 'node:path';
+import type { Progress } from '../contracts/progress.ts';
+import { removePath } from '../host/removal.ts';
+import { toolboxFor } from '../host/toolbox.ts';
+import { fetchGroup, type RootfsBuild } from '../rootfs/build-rootfs.ts';
+import { pinnedGroup } from '../rootfs/package-list.ts';
+import { excludedFiles, missingUnpackTools, unpackPackages } from '../rootfs/unpack-packages.ts';
+import { isIntact, recordContents } from '../state/tree-contents.ts';
+import { cacheParts, type BuildCache } from './build-cache.ts';
+
+/** The clients, below the directory of the programs. */
+export const dockerClients = {
+  docker: 'usr/bin/docker',
+  buildx: 'usr/libexec/docker/cli-plugins/docker-buildx',
+} as const;
+
+/** Returns a name for the programs that this release pins. */
+export function buildKitVersion(deployDirectory: string): string {
+  const { pinned } = pinnedGroup(deployDirectory, 'buildkit');
+  return createHash('sha256').update(JSON.stringify(pinned)).digest('hex').slice(0, 12);
+}
+
+/** A host that got its nodes from the node package may have no tar or xz, but the nodes have tools for this. */
+async function unpackWithNodeTools(files: readonly string[], target: string): Promise<void> {
+  const exclusions = excludedFiles.map((pattern) => `--exclude='./usr/${pattern}'`).join(' ');
+  const script = `
+    umask 022
+    for file; do
+      dpkg-deb --fsys-tarfile "$file" | tar -x -C "$0" --no-same-owner --no-same-permissions ${exclusions}
+    done`;
+  await toolboxFor(target).mustRun(['bash', '-e', '-o', 'pipefail', '-c', script, target, ...files]);
+}
+
+/**
+ * Unpacks dockerd, which contains BuildKit, and its clients to `target`. The packages pass through `build.cache`, which
+ * the caller removes. The user's cache keeps them for other clusters.
+ */
+export async function installBuildKit(target: string, build: RootfsBuild): Promise<void> {
+  const arrived = new Set<string>();
+  await fetchGroup('buildkit', build, undefined, (file) => arrived.add(file));
+  // If Debian has replaced a pin, the group's successors replace the packages that came before.
+  const files = [...arrived].filter((file) => existsSync(file));
+
+  const unpacked = path.join(build.cache, 'programs');
+  await mkdir(unpacked, { recursive: true });
+  build.progress('unpacking the packages');
+  if (missingUnpackTools().length === 0) {
+    await unpackPackages(files, unpacked, excludedFiles);
+  } else {
+    await unpackWithNodeTools(files, unpacked);
+  }
+  await recordContents(unpacked);
+  await removePath(target);
+  await rename(unpacked, target);
+}
+
+export interface BuilderSetup extends Pick<RootfsBuild, 'deployDirectory' | 'caFiles' | 'signal'> {
+  readonly progress: Progress;
+}
+
+/** Repairs the cache, and downloads the programs unless it has them. Returns their directory. */
+export function prepareBuilder(cache: BuildCache, setup: BuilderSetup): Promise<string> {
+  const { deployDirectory, caFiles, progress, signal } = setup;
+  const programs = cache.pathOf(cacheParts.programs, buildKitVersion(deployDirectory));
+  const install = (detail: (text: string) => void): Promise<void> =>
+    cache.withDirectory((directory) =>
+      installBuildKit(programs, { cache: directory, deployDirectory, caFiles, signal, progress: detail }),
+    );
+  return cache.locked(async () => {
+    await cache.repair();
+    if (!(await isIntact(programs))) {
+      progress.note('Downloading BuildKit from Debian');
+      await progress.loggedPhase('BuildKit installed', install);
+    }
+    return programs;
+  }, signal);
+}

@@ -1,0 +1,23 @@
+import { existsSync } from 'node:fs';
+import { BuildCache, cacheParts, formerCacheParts } from './build-cache.ts';
+import { stopIdleEngine } from './engine-client.ts';
+
+/** Removes a cluster's build cache, unless a build is running. Returns whether there was one to remove. */
+export async function pruneBuildCache(stateDirectory: string): Promise<boolean> {
+  const cache = new BuildCache(stateDirectory);
+  // A shell may have the client of `coxswain docker-env` in its PATH.
+  const programs = cache.record.dockerEnv === undefined ? cache.entries(cacheParts.programs) : [];
+  const parts = [cacheParts.engine, ...formerCacheParts, ...programs];
+  if (!parts.some((name) => existsSync(cache.pathOf(name)))) {
+    return false;
+  }
+  return cache.locked(async () => {
+    if (!(await stopIdleEngine(cache))) {
+      return false;
+    }
+    await cache.remove([...parts, cacheParts.contexts, cacheParts.uploads]);
+    await cache.updateRecord({ contexts: {}, baseImages: {} });
+    await cache.repair();
+    return true;
+  });
+}

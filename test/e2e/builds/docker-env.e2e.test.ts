@@ -1,0 +1,123 @@
+// `coxswain docker-env`, for an ordinary user whose host has neither an engine nor a network.
+import { copyFileSync, statSync } from 'node:fs';
+import path from 'node:path';
+import { must } from '../../../pkg/base/assert.ts';
+import { installed, testWith } from '../../../pkg/base/testing/host-features.ts';
+import { findExecutable } from '../../../pkg/cluster/host/find-executable.ts';
+import { checkResult, mustRun } from '../../../pkg/cluster/host/run-command.ts';
+import { blockOf } from '../../repository/docs/code-blocks.ts';
+import { Developer } from './developer.ts';
+
+jest.setTimeout(600_000);
+
+const developer = new Developer('user subordinate-ids');
+const Dockerfile = `# syntax=docker/dockerfile:1
+FROM busybox
+COPY --parents text/* /
+RUN ip route | grep 'default via 192.168.213.1 '
+CMD ["cat", "/text/message"]
+`;
+const tiltFiles = {
+  Tiltfile: "docker_build('example-app', '.')\nk8s_yaml('job.yaml')\n",
+  'job.yaml': `apiVersion: batch/v1
+kind: Job
+metadata: {name: tilt}
+spec: {template: {spec: {restartPolicy: Never, containers: [{name: app, image: example-app}]}}}`,
+};
+
+const shell = async (script: string): Promise<string> => checkResult([script], await developer.withDocker(script));
+const project = (message: string): string => developer.project({ Dockerfile, 'text/message': message });
+
+/** The program may be in a directory that the user cannot read. */
+function provide(program: string): void {
+  copyFileSync(must(findExecutable(program), `${program} is installed`), path.join(developer.home, 'bin', program));
+}
+
+async function expectTiltToDeploy(message: string): Promise<void> {
+  provide('tilt');
+  await shell(`cd ${developer.project(tiltFiles, project(message))}; DO_NOT_TRACK=1 tilt ci --port=0 --timeout=3m >&2`);
+  expect(await developer.coxswain('kubectl', 'logs', 'job/tilt')).toBe(message);
+}
+
+afterAll(() => developer.remove());
+
+describe('a cluster of coxswain create', () => {
+  beforeAll(() => developer.createCluster(['--quick', '--workers=1'], false));
+
+  test("the manual's commands build an image that every node has when they return", async () => {
+    const script = `cd ${project('first')}; ${blockOf('docs/images.md', 'coxswain docker-env')}`;
+    checkResult([script], await developer.run(['sh', '-ec', script]));
+    expect(await developer.coxswain('image', 'list')).toMatch(/library\/app:dev .* loaded +all/);
+    expect(await developer.podOutput('app:dev')).toBe('first');
+  });
+
+  test('only the owner can open the socket', async () => {
+    const socket = await shell('printf %s "$DOCKER_HOST"');
+    const { uid, mode } = statSync(new URL(socket).pathname);
+    expect(uid).toBe(statSync(developer.home).uid);
+    expect(mode & 0o777).toBe(0o600);
+  });
+
+  test("the engine follows the cluster's images, and passes on tags and loads", async () => {
+    await developer.build('-t', 'app:dev', project('second'));
+    await shell('docker tag app:dev copy:1; docker save -o copy.tar copy:1; coxswain image remove copy:1');
+    expect(await shell('docker images')).not.toContain('copy');
+    await shell('docker load -i copy.tar; docker rmi copy:1');
+    expect(await developer.podOutput('copy:1')).toBe('second');
+  });
+
+  test('the classic builder works too, and its base image does not become a loaded one', async () => {
+    const context = developer.project({ Dockerfile: 'FROM busybox\nRUN ip route > /routes' });
+    await shell(`DOCKER_BUILDKIT=0 docker --log-level=error build -t classic ${context}`);
+    expect(await developer.podOutput('classic', 'cat /routes')).toContain('default via 192.168.213.1 ');
+    expect(await developer.coxswain('image', 'list')).toMatch(/busybox:latest .* built-in/);
+  });
+
+  test('a failed build reports its step, and a container is refused', async () => {
+    const context = developer.project({ Dockerfile: `FROM busybox\n${'# A long file\n'.repeat(1000)}RUN exit 3` });
+    await expect(shell(`docker build -t broken ${context}`)).rejects.toThrow(/failed to solve: .*exit code: 3/);
+    await expect(shell('docker run app:dev')).rejects.toThrow(/only builds images/);
+  });
+
+  testWith(installed('tilt'))('an unchanged Tiltfile needs no registry', () => expectTiltToDeploy('by Tilt'));
+
+  testWith(installed('ko'), installed('go'))('ko publishes to ko.local', async () => {
+    provide('ko');
+    const goRoot = (await mustRun('go', ['env', 'GOROOT'])).trim();
+    const module = developer.project({
+      'go.mod': 'module example.test/hello\n',
+      'main.go': 'package main\n\nfunc main() { print("by ko") }\n',
+    });
+    const variables = `PATH=${goRoot}/bin:$PATH KO_DOCKER_REPO=ko.local KO_DEFAULTBASEIMAGE=ko.local/base`;
+    const image = await shell(`cd ${module}; docker tag app:dev ko.local/base; ${variables} ko build --sbom=none .`);
+    expect(await developer.podOutput(image.trim())).toBe('by ko');
+  });
+
+  test('the variables outlast a prune and a restart, and a push reaches the local registry', async () => {
+    const name = 'localhost:5001/pushed:1';
+    // A connection that an earlier client has left open would keep the engine in use.
+    await shell(`coxswain prune | grep 'Removed the build cache'; coxswain stop --force; coxswain start --registry
+      docker build -t ${name} ${project('pushed')}; docker push ${name}`);
+    const request = "fetch('http://127.0.0.1:5001/v2/pushed/manifests/1').then(({ status }) => console.log(status))";
+    expect((await developer.run(['node', '-e', request])).stdout).toBe('200\n');
+  });
+});
+
+describe('a cluster of kind', () => {
+  beforeAll(async () => {
+    await developer.coxswain('delete', '--force');
+    await developer.createKindCluster();
+  });
+
+  test('kind load docker-image accepts the result of docker build', async () => {
+    await shell(`docker build -t operator:1 ${project('operator')}; kind load docker-image operator:1`);
+    expect(await developer.podOutput('operator:1', undefined, 'kind-control-plane')).toBe('operator');
+  });
+
+  test('without an engine, it accepts only an image that the cluster has', async () => {
+    expect((await developer.run(['kind', 'load', 'docker-image', 'operator:1'])).code).toBe(0);
+    expect((await developer.run(['kind', 'load', 'docker-image', 'operator:2'])).code).toBe(1);
+  });
+
+  testWith(installed('tilt'))('an unchanged Tiltfile loads through kind', () => expectTiltToDeploy('through kind'));
+});
