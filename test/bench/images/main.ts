@@ -1,7 +1,8 @@
 /**
  * Measures how long a load takes and how much disk space it needs, the first time and after a change of 1 MB. Needs
  * root. CHECKOUT names another built checkout, which is measured in turn with this one. So is kind's method, which
- * imports the whole archive on each node. With DOCKER_HOST, it also loads from that engine.
+ * imports the whole archive on each node. With DOCKER_HOST, it also loads from that engine. The part `edit`
+ * measures the builds of a Node.js application.
  */
 import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
@@ -129,33 +130,30 @@ async function measureRebuilds(cluster: MeasuredCluster, app: SampleApp): Promis
   };
 }
 
-/** The parts that only this checkout runs. */
-async function measureWorkingDay(cluster: MeasuredCluster, app: SampleApp): Promise<Figures> {
-  const figures = parts.includes('rebuilds') ? await measureRebuilds(cluster, app) : {};
-  if (!parts.includes('edit')) return figures;
-  await app.rebuild();
-  await cluster.run(['load', app.layout.directory]);
-  return { ...figures, 'from an edit to its response, s': median(await measureEdits(cluster, Number(BENCH_ROUNDS))) };
-}
-
 async function main(): Promise<void> {
   const app = await SampleApp.create(directory, Number(IMAGE_MB), '.coxswain/cache/rootfs/usr/bin/busybox');
-  const results = new Map<string, readonly Figures[]>();
   const measure = async (title: string, checkout: string, part: typeof measureLoads): Promise<readonly Figures[]> => {
     print(`Measuring ${title}`);
     return [await withCluster(checkout, (cluster) => part(cluster, app))];
   };
-  if (parts.includes('load')) {
+  const compare = async (title: string, part: typeof measureLoads): Promise<void> => {
+    const results = new Map<string, readonly Figures[]>();
     for (const checkout of ['.', ...(CHECKOUT === undefined ? [] : [CHECKOUT])]) {
-      results.set(checkout, await measure(`the loads of ${checkout}`, checkout, measureLoads));
+      results.set(checkout, await measure(`${title} of ${checkout}`, checkout, part));
     }
     printFigures(results);
+  };
+  if (parts.includes('load')) {
+    await compare('the loads', measureLoads);
   }
   if (parts.includes('kind')) {
     printFigures(new Map([["kind's method", await measure("kind's method", '.', measureKindMethod)]]));
   }
-  if (parts.includes('rebuilds') || parts.includes('edit')) {
-    printFigures(new Map([['.', await measure('repeated builds', '.', measureWorkingDay)]]));
+  if (parts.includes('rebuilds')) {
+    printFigures(new Map([['.', await measure('repeated builds', '.', measureRebuilds)]]));
+  }
+  if (parts.includes('edit')) {
+    await compare('the builds', (cluster) => measureEdits(cluster, Number(BENCH_ROUNDS)));
   }
 }
 

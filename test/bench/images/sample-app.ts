@@ -10,7 +10,7 @@ import { tarStream, type TarEntry } from '../../../pkg/cluster/images/oci/tar-st
 type Entries = Iterable<readonly [name: string, entry: TarEntry]>;
 
 export const appName = 'docker.io/library/app:dev';
-export const changeBytes = 1_000_000;
+const changeBytes = 1_000_000;
 const fileCount = 8_000;
 const filesInDirectory = 20;
 
@@ -61,7 +61,7 @@ export class SampleApp {
   }
 }
 
-async function storeLayer(layout: OciLayout, entries: Entries): Promise<StoredLayer> {
+export async function storeLayer(layout: OciLayout, entries: Entries): Promise<StoredLayer> {
   const blob = await writeBlob(layout.blobs, tarStream(entries));
   return { descriptor: { mediaType: layerType, ...blob }, diffId: blob.digest };
 }

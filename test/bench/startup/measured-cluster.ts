@@ -53,6 +53,11 @@ export class MeasuredCluster implements Contender {
     };
   }
 
+  /** Returns the command line of `coxswain WORDS`. */
+  command(words: readonly string[]): readonly string[] {
+    return [process.execPath, this.#program, ...words];
+  }
+
   async #run(words: readonly string[], isMeasured = false): Promise<void> {
     const command = [this.#program, ...words];
     const [program, args] = isMeasured
