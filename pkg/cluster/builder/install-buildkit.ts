@@ -1,13 +1,14 @@
 import { createHash } from 'node:crypto';
-import { existsSync } from 'node:fs';
 import { mkdir, rename } from 'node:fs/promises';
 import path from 'node:path';
 import type { Progress } from '../contracts/progress.ts';
+import { listDirectory } from '../host/proc.ts';
 import { removePath } from '../host/removal.ts';
 import { toolboxFor } from '../host/toolbox.ts';
 import { fetchGroup, type RootfsBuild } from '../rootfs/build-rootfs.ts';
 import { pinnedGroup } from '../rootfs/package-list.ts';
 import { excludedFiles, missingUnpackTools, unpackPackages } from '../rootfs/unpack-packages.ts';
+import { cacheFiles } from '../state/layout.ts';
 import { isIntact, recordContents } from '../state/tree-contents.ts';
 import { cacheParts, type BuildCache } from './build-cache.ts';
 
@@ -39,10 +40,12 @@ async function unpackWithNodeTools(files: readonly string[], target: string): Pr
  * the caller removes. The user's cache keeps them for other clusters.
  */
 export async function installBuildKit(target: string, build: RootfsBuild): Promise<void> {
-  const arrived = new Set<string>();
-  await fetchGroup('buildkit', build, undefined, (file) => arrived.add(file));
-  // If Debian has replaced a pin, the group's successors replace the packages that came before.
-  const files = [...arrived].filter((file) => existsSync(file));
+  await fetchGroup('buildkit', build);
+  // If Debian has replaced the pinned packages, this has their successors.
+  const debs = path.join(cacheFiles.debs.pathIn(build.cache), 'buildkit');
+  const files = listDirectory(debs)
+    .filter((name) => name.endsWith('.deb'))
+    .map((name) => path.join(debs, name));
 
   const unpacked = path.join(build.cache, 'programs');
   await mkdir(unpacked, { recursive: true });
