@@ -16,7 +16,7 @@ import { connectClient } from '../../../client/connect-client.ts';
 import { loadKubeconfig } from '../../../client/kubeconfig.ts';
 import { adminCertificateOf } from '../../../embedded/admin-certificate.ts';
 import { adminKubeconfig } from '../../../embedded/admin-kubeconfig.ts';
-import { startControlPlane } from '../../../embedded/control-plane.ts';
+import { startControlPlane, type ControlPlane, type ControlPlaneOptions } from '../../../embedded/control-plane.ts';
 import { createIdentity, tokenKeyOf } from '../../../embedded/identity.ts';
 import type { Node } from '../../../generated/types/core-v1.ts';
 import { standardClass } from '../../../kubeadm/cluster/local-storage.ts';
@@ -143,6 +143,21 @@ async function prepareHostServices(
   return { services, registry };
 }
 
+async function startWithInternals(
+  options: ControlPlaneOptions,
+  settings: ControlPlaneSettings,
+  logger: Logger,
+): Promise<{ readonly controlPlane: ControlPlane; readonly internals: CoreInternals }> {
+  let internals: CoreInternals | undefined;
+  const controlPlane = await startControlPlane(options, {
+    ...settings,
+    readText: async (file) => decodeText(await readFile(file)),
+    memoryPressure: processMemoryPressure(logger),
+    onStarted: (started) => (internals = started),
+  });
+  return { controlPlane, internals: must(internals, 'the control plane has started') };
+}
+
 /** Runs until `signal` aborts. If a component exits, it ends the process. */
 export async function runFirstNode(
   options: FirstNodeOptions,
@@ -154,23 +169,21 @@ export async function runFirstNode(
   const clock = new SystemClock();
   const bootMs = clock.nowMs();
   const { nodeName, ranges, stateFile, balancerAddresses, kubernetesVersion, isContainer } = options;
-  const [[podNetworkCidr], [serviceCidr]] = [ranges.pods, ranges.services];
   const { controllers, features = featuresOfVersion(kubernetesVersion), ...settings } = options.settings;
   const deps = { clock, random: new SystemRandom(), logger };
   const images = new LocalImages(nodeName, () => listUsersWith(internalKubeconfig, deps));
-  const target = { node: nodeName, address, podNetworkCidr, features, clock, logger };
+  const target = { node: nodeName, address, podNetworkCidr: ranges.pods[0], features, clock, logger };
   const from = options.from ?? (stateFile !== undefined && pathExists(stateFile) ? stateFile : undefined);
   const saved = from === undefined ? undefined : await openSavedNode(from, target, options);
   const disks = saved === undefined ? undefined : awaitedLater(restoreVolumesAndImages(saved, images));
   const serviceAccountKeyPem = saved?.keys.serviceAccountKeyPem ?? tokenKeyOf().privateKey;
   const identity = await createIdentity(
-    [address, nthAddress(serviceCidr, 1), nodeName, ...options.tlsSans],
+    [address, nthAddress(ranges.services[0], 1), nodeName, ...options.tlsSans],
     saved?.keys.authority ?? (await readExistingCa()),
   );
   const adminKey = awaitedLater(adminCertificateOf(identity.ca).prepare());
   const after = saved === undefined ? undefined : await reserveRevisions(saved.file, stateFile, target);
-  let internals: CoreInternals | undefined;
-  const controlPlane = await startControlPlane(
+  const { controlPlane, internals } = await startWithInternals(
     {
       kubernetesVersion,
       port: options.apiPort,
@@ -186,12 +199,8 @@ export async function runFirstNode(
       ...(after !== undefined && { after }),
       ...(controllers !== undefined && { controllers }),
     },
-    {
-      ...settings,
-      readText: async (file) => decodeText(await readFile(file)),
-      memoryPressure: processMemoryPressure(logger),
-      onStarted: (started) => (internals = started),
-    },
+    settings,
+    logger,
   );
   const kubeconfigOf = async (user: string): Promise<string> =>
     adminKubeconfig(controlPlane.url, identity.ca.certPem, await identity.issue(user, 'system:masters'));
@@ -225,7 +234,7 @@ export async function runFirstNode(
   const stopKubelet = (): void => kubelet.abort(new Error('the node is shutting down'));
   const keep = writer === undefined ? undefined : () => writer.write();
   const adminConf = adminKey.then(() => files.write(kubeadmPaths.adminConf, controlPlane.kubeconfig));
-  const states = new SnapshotStore({ ...must(internals, 'the control plane has started'), nodeName, client, clock });
+  const states = new SnapshotStore({ ...internals, nodeName, client, clock });
   const running = [
     runServices([states.agent], signal),
     ...hostServices.services.map((service) => runServices([service], signal)),
