@@ -19,7 +19,9 @@ const podCgroupPattern = /(\/kubepods\/(?:burstable\/|besteffort\/)?pod([\w-]+))
 
 export function listPodProcesses(): readonly PodProcess[] {
   if (!nodeCapabilities().hasCgroups) {
-    return containerProcesses().flatMap(({ id, podUid, pids }) => pids.map((pid) => ({ pid, podUid, containerId: id })));
+    return containerProcesses().flatMap(({ id, podUid, pids }) =>
+      pids.map((pid) => ({ pid, podUid, containerId: id })),
+    );
   }
   return allPids().flatMap((pid) => {
     const [, cgroup, podUid, containerId] = podCgroupPattern.exec(readValue(`/proc/${pid}/cgroup`)) ?? [];
