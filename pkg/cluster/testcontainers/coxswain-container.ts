@@ -32,12 +32,13 @@ import { lastFlagValue } from './container-flags.ts';
 import { exportContainerLogs } from './container-logs.ts';
 import { startFailure, warningsIn } from './container-output.ts';
 import { buildWithEngine } from './engine-build.ts';
-import { ImageLoader, type SaveImage } from './image-loader.ts';
+import { ImageLoader } from './image-loader.ts';
 import { clusterWaitStrategy } from './wait-for-cluster.ts';
 import { openSavedFile } from '../../snapshot/open-saved-file.ts';
 import { describeFailure } from '../../snapshot/saved-file-error.ts';
 import { clusterSettingsOf } from '../settings/cluster-spec.ts';
 import { completeSpec } from '../settings/resolve.ts';
+import type { SaveImage } from './save-image.ts';
 
 const apiPort = 6443;
 const controlPort = 6444;

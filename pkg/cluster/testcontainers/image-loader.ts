@@ -13,9 +13,7 @@ import { fullImageName, isImageId } from '../images/oci/layout-index.ts';
 import { archivePrefix, engineReferenceOf } from '../images/sources/image-source.ts';
 import type { ControlClient } from '../quick/control-client.ts';
 import type { ImageInventory } from '../quick/image-inventory.ts';
-
-/** Returns the result of `docker save`. */
-export type SaveImage = (reference: string) => Promise<NodeJS.ReadableStream>;
+import type { SaveImage } from './save-image.ts';
 
 async function withTemporaryFile(use: (file: string) => Promise<void>): Promise<void> {
   const directory = await mkdtemp(path.join(tmpdir(), 'coxswain-image-'));
