@@ -28,7 +28,7 @@ const commands: Readonly<Record<string, () => Promise<void>>> = {
     const checkout = packageDirectory();
     await sandboxFiles.mounts.write(root, [{ hostPath: checkout, nodePath: checkout, readOnly: true }]);
     await installScripts(paths, path.join(checkout, 'deploy'));
-    await bootSandbox(paths, { gateway: '192.168.1.1', ranges: rangesOf({}) });
+    await bootSandbox(paths, { gateway: '192.168.1.1', ranges: rangesOf({}) }, 'test-sandbox');
   },
   stop: () => killSandbox(root).then(() => cleanUpSandbox(root)),
   sweep: () => sweepCgroups(),

@@ -113,10 +113,13 @@ function interfaceAddresses(address: string, ranges: ClusterRanges): readonly st
 /**
  * Starts a cluster's sandbox: mount, network, PID, UTS, IPC and cgroup namespaces with the bridge lab0, and no route
  * to the outside. Killing its PID 1 stops everything in it.
+ *
+ * A sandbox that will contain others needs its own `mountSource`, because "mount --all" skips what seems to be mounted.
  */
 export async function bootSandbox(
   { root, scripts }: Pick<SandboxPaths, 'root' | 'scripts'>,
   { gateway, ranges }: SandboxAddresses,
+  mountSource = 'lab',
 ): Promise<void> {
   const toolbox = new Toolbox(path.dirname(root));
   const log = sandboxLog(root, 'lab');
@@ -133,7 +136,7 @@ export async function bootSandbox(
 
   const isDelegated = !isRoot() && delegationProblem() === undefined;
   const cgroups: CgroupLayout = isDelegated || canCreateCgroups() ? readCgroupLayout(cgroupRoot) : { version: 'none' };
-  await writeStateFile(sandboxFiles.fstab.pathIn(root), encodeFstab(systemMounts('lab', cgroups)));
+  await writeStateFile(sandboxFiles.fstab.pathIn(root), encodeFstab(systemMounts(mountSource, cgroups)));
   // One busy process per CPU. With a higher weight, the cluster would slow down the kubectl that waits for it.
   const weight = processWeight * availableParallelism();
   const addresses = [...interfaceAddresses(gateway, ranges), `${hostAddressOf(gateway)}/32`];
