@@ -36,16 +36,16 @@ export async function fetchPrograms(): Promise<void> {
 }
 
 /**
- * Returns an OCI layout with upstream's components, and with the pause and nginx images of `cache`. Each component's
+ * Returns an OCI layout with upstream's components, and with pause, nginx and busybox from `cache`. Each component's
  * image is its program on Coxswain's base layer, which has the C library and iptables.
  */
 export async function provideImages(cache: string): Promise<string> {
-  const directory = path.join(upstreamDirectory, 'layout');
+  const directory = path.join(upstreamDirectory, 'image-layout');
   if (existsSync(directory)) return directory;
   const layout = new OciLayout(`${directory}.new`);
   await removePath(layout.directory);
   await mustRun('cp', ['-al', cacheFiles.layout.pathIn(cache), layout.directory]);
-  await layout.removeRefs((image) => !/\/(pause|nginx):/.test(imageName(image)));
+  await layout.removeRefs((image) => !/\/(pause|nginx|busybox):/.test(imageName(image)));
   const base = await layout.addLayerFile(baseLayerFile(cache));
   for (const [program, name] of Object.entries(imageNames)) {
     const layer = new Layer();
