@@ -9,13 +9,14 @@ import { minified, nodeBundle, sourceMap } from './bundle-options.mjs';
 const node = (...args) => promisify(execFile)(process.execPath, args, { maxBuffer: 2 ** 26 });
 // testcontainers is a peer dependency: a process must not have two copies of it.
 const options = { ...nodeBundle, ...sourceMap, external: [...nodeBundle.external, 'testcontainers'] };
+const realTimers = ['pkg/base/real-timers.ts'];
 
 export async function buildLibrary() {
   rmSync('dist/testing', { recursive: true, force: true });
   await Promise.all([
     build({
       ...options,
-      inject: ['pkg/cluster/real-timers.ts'],
+      inject: realTimers,
       entryPoints: { index: 'pkg/cluster/library.ts', testcontainers: 'pkg/cluster/testcontainers/library.ts' },
     }),
     build({ ...options, entryPoints: { testing: 'pkg/embedded/compiled/entry.ts' } }),
@@ -23,6 +24,7 @@ export async function buildLibrary() {
     build({
       ...options,
       ...minified,
+      inject: realTimers,
       entryPoints: { 'testing/library': 'pkg/embedded/library.ts' },
     }),
     buildDeclarations(),

@@ -6,6 +6,7 @@ import { temporaryDirectory } from '../../../pkg/base/testing/temporary-director
 import { clustersDirectory } from '../../../pkg/cluster/named/home-directories.ts';
 import { expectContractHolds } from '../../integration/examples/handles/run-contract.ts';
 import { repository } from '../../repository/docs/code-blocks.ts';
+import { provideBuildKit } from '../../support/buildkit.ts';
 import { packedArchive } from '../../support/packed-archive.ts';
 
 jest.setTimeout(900_000);
@@ -19,6 +20,7 @@ beforeAll(async () => {
   for (const source of ['node_modules/testcontainers', '.cache/containers/vitest/node_modules/vitest']) {
     symlinkSync(path.join(repository, source), path.join(project, 'node_modules', path.basename(source)));
   }
+  await provideBuildKit(path.join(project, 'downloaded'));
   const saveImage = `"$0/deploy/images/docker-archive.sh" "$0/.coxswain/cache/layout" busybox:latest | docker load
     docker tag busybox:latest loaded:test
     docker save --output=loaded.tar loaded:test

@@ -1,6 +1,7 @@
 // One suite for the three handles, as a user would write it. run-contract.ts installs it, and checks its results.
 import { execFile } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
 import { promisify } from 'node:util';
 // The wrappers of any entry point work with the clusters of all three.
 import { diagnoseOnFailure, startCluster } from 'coxswain';
@@ -8,7 +9,13 @@ import { recordOnFailure, startControlPlane } from 'coxswain/testing';
 
 const starts = {
   embedded: () => startControlPlane({ nodes: 1 }),
-  cluster: () => startCluster({ temporary: true, quick: true }),
+  async cluster() {
+    const cluster = await startCluster({ temporary: true, quick: true });
+    // The tests have no network, so the cluster gets the BuildKit that was downloaded in advance.
+    const cache = path.join(path.dirname(cluster.kubeconfigFile), 'cache');
+    await promisify(execFile)('cp', ['-a', 'downloaded/cache/builder', cache]);
+    return cluster;
+  },
   container: async () => new (await import('coxswain/testcontainers')).CoxswainContainer().start(),
 };
 

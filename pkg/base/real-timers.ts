@@ -1,6 +1,6 @@
 /**
- * The build makes `coxswain` and `coxswain/testcontainers` use these instead of the globals of the same names, which a
- * test can replace with fake timers. Jest gives a test its own global object, and Vitest replaces them after the import.
+ * The build makes the package's libraries use these instead of the globals of the same names, which a test can replace
+ * with fake timers. Jest gives a test its own global object, and Vitest replaces them after the import.
  */
 import { runInThisContext } from 'node:vm';
 
