@@ -51,6 +51,7 @@ function normalize(collection: string, object: ApiObject, podsByAddress: Readonl
   const inAnyOrder = (items: unknown[]) => items.map((item) => JSON.stringify(item)).sort();
   return JSON.parse(JSON.stringify(object), (key, value) => {
     if (volatileFields.has(key)) return undefined;
+    if (key === 'annotations' && Object.keys(value).length === 0) return undefined;
     if (key === 'generation' && collection.endsWith('/endpointslices')) return undefined;
     if (key === 'images' && collection.endsWith('/nodes')) return undefined;
     if (['conditions', 'endpoints', 'addresses'].includes(key) && Array.isArray(value)) return inAnyOrder(value);

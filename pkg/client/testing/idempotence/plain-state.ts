@@ -10,6 +10,11 @@ const dropped = new Set(['endpoints.kubernetes.io/last-change-trigger-time', 'la
 /** Signatures are different each time. */
 const regenerated = new Set(['resourceVersion', 'token', 'certificate']);
 
+/** Like `lastScaleTime`, this one is written only right after a rescale. It is false, which is the same as absent. */
+function isLastingCondition(condition: JsonObject): boolean {
+  return condition['reason'] !== 'NotScaledToZero';
+}
+
 export interface PlainState {
   readonly objects: readonly unknown[];
   /** By kind. */
@@ -66,6 +71,7 @@ function plainObject(object: StoredObject, aliases: ReadonlyMap<string, string>)
   for (const [id, alias] of aliases) text = text.replaceAll(id, alias);
   return JSON.parse(text, (key, value: unknown) => {
     if (dropped.has(key)) return undefined;
+    if (key === 'conditions' && Array.isArray(value)) return (value as JsonObject[]).filter(isLastingCondition);
     if (regenerated.has(key)) return 'any';
     if (key === 'observedGeneration' && value === generation) return 'current';
     return key === 'annotations' && Object.keys(value as object).length === 0 ? undefined : value;
