@@ -2,7 +2,7 @@ import type { JsonObject } from '../../base/json.ts';
 import type { ClusterConfiguration } from '../config/kinds.ts';
 import { nthAddress } from '../plan/control-plane-node.ts';
 import { coreDnsImage } from '../plan/images.ts';
-import { controlPlaneLabel, sharedShim } from '../config/constants.ts';
+import { controlPlaneLabel } from '../config/constants.ts';
 import { serviceAccountRbac } from './rbac-objects.ts';
 import { readyProbes } from './readiness-probes.ts';
 
@@ -97,7 +97,7 @@ const deployment = (image: string): JsonObject => ({
     strategy: { type: 'RollingUpdate', rollingUpdate: { maxUnavailable: 1 } },
     selector: { matchLabels: dnsLabels },
     template: {
-      metadata: { labels: dnsLabels, annotations: sharedShim },
+      metadata: { labels: dnsLabels },
       spec: {
         priorityClassName: 'system-cluster-critical',
         serviceAccountName: 'coredns',

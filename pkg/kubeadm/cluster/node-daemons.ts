@@ -8,7 +8,7 @@ import { overDefaults } from '../config/defaults.ts';
 import { unsetProxyFields } from '../config/unset-fields.ts';
 import { commonEndpoint, type ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { controlPlaneImage } from '../plan/images.ts';
-import { defaultNodeTokenGroup, sharedShim } from '../config/constants.ts';
+import { defaultNodeTokenGroup } from '../config/constants.ts';
 import { reader } from './cluster-objects.ts';
 import { bindingObject, boundRole } from './rbac-objects.ts';
 
@@ -112,7 +112,7 @@ function daemon(row: NodeDaemon): readonly JsonObject[] {
         selector: { matchLabels: labels },
         updateStrategy: { type: 'RollingUpdate' },
         template: {
-          metadata: { labels, annotations: sharedShim },
+          metadata: { labels },
           spec: {
             priorityClassName: 'system-node-critical',
             hostNetwork: true,

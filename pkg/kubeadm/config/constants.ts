@@ -58,9 +58,3 @@ export const adminGroup = 'kubeadm:cluster-admins';
 export const controlPlaneLabel = 'node-role.kubernetes.io/control-plane';
 /** The identity that the API server uses to call kubelets. */
 export const kubeletClientUser = 'kube-apiserver-kubelet-client';
-
-/**
- * Pods with this annotation share one containerd shim on each node, if the runtime's `pod_annotations` lists it. A shim
- * for each pod would cost 4 MB, and CPU time while it is idle.
- */
-export const sharedShim = { 'io.containerd.runc.v2.group': 'kube-system' };

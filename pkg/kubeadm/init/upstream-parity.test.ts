@@ -35,11 +35,6 @@ const differences: readonly Difference[] = [
     text: /^ *- --emulated-version=1\.34\n|^ *- name: COXSWAIN_EMULATED_VERSION\n.*\n/gm,
   },
   {
-    reason: 'The pods of kube-system share one containerd shim, which saves memory.',
-    in: workloads,
-    text: /^ *annotations:\n.*runc\.v2\.group.*\n(?= *labels:)|^.*runc\.v2\.group.*\n/gm,
-  },
-  {
     reason: 'Probes run more often during the start, which ends it sooner, and less often afterwards, which saves CPU.',
     in: workloads,
     text: /^ *(failureThreshold|initialDelaySeconds|periodSeconds): .*\n(?! *successThreshold)/gm,

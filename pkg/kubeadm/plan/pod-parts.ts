@@ -3,7 +3,6 @@ import { parseDurationMs } from '../../base/duration.ts';
 import type { Container, Pod, Probe, Volume } from '../../generated/types/core-v1.ts';
 import type { Arg, ComponentSettings, HostPathType } from '../config/kinds.ts';
 import type { ControlPlaneNode } from './control-plane-node.ts';
-import { sharedShim } from '../config/constants.ts';
 
 export interface HostMount {
   readonly name: string;
@@ -135,7 +134,7 @@ function container(row: ControlPlaneContainer): Container {
 export function staticPod(
   name: string,
   rows: readonly ControlPlaneContainer[],
-  annotations: Readonly<Record<string, string>> = {},
+  annotations?: Readonly<Record<string, string>>,
 ): Pod {
   const mounts = new Map(
     rows.flatMap((row) => withExtraVolumes(row.mounts, row.settings)).map((mount) => [mount.name, mount]),
@@ -147,7 +146,7 @@ export function staticPod(
       name,
       namespace: 'kube-system',
       labels: { component: name, tier: 'control-plane' },
-      annotations: { ...annotations, ...sharedShim },
+      ...(annotations && { annotations }),
     },
     spec: {
       hostNetwork: true,

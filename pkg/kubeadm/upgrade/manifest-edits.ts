@@ -136,12 +136,19 @@ const releaseFlags = [
   /^--heartbeat-interval=(300|600)$/,
 ];
 
+/** 2.3.0 and earlier releases made the system pods of a node share one containerd shim. */
+function withoutShimGroup(pod: JsonObject): JsonObject {
+  const { annotations, ...metadata } = objectOrEmpty(pod['metadata']);
+  const { 'io.containerd.runc.v2.group': _group, ...others } = objectOrEmpty(annotations);
+  return { ...pod, metadata: Object.keys(others).length === 0 ? metadata : { ...metadata, annotations: others } };
+}
+
 /**
  * 2.2.0 and earlier releases kept no copy of what they wrote. This removes what differs between releases from their
  * manifests, so that the remaining differences are the user's.
  */
 function withoutReleaseFields(pod: JsonObject): JsonObject {
-  return mapContainers(pod, (container) => {
+  return mapContainers(withoutShimGroup(pod), (container) => {
     const [launcher, ...rest] = wordsOf(container);
     const isComponent = /^(etcd|etcd-\d+|kube-apiserver|kube-controller-manager|kube-scheduler)$/;
     if (!isComponent.test(String(container['name']))) return container;
