@@ -5,14 +5,6 @@ import { ClusterError } from '../contracts/cluster-error.ts';
 /** The checkpoint that the commands use unless the user names another. */
 export const defaultCheckpoint = 'default';
 
-/** The directories in which a node keeps its part of the checkpoints. A saved cluster does not include them. */
-export const checkpointPaths = {
-  objects: '/var/lib/coxswain-checkpoints/objects',
-  volumes: '/var/lib/coxswain-checkpoints/volumes',
-  /** For the snapshots of a quick cluster's control API. */
-  snapshotVolumes: '/var/lib/coxswain-checkpoints/snapshot-volumes',
-} as const;
-
 /** TCP ports by the UID of their pod. */
 export type PodPorts = Readonly<Record<string, readonly number[]>>;
 

@@ -5,7 +5,7 @@ import type { ClusterNode } from '../contracts/node.ts';
 export const defaultNodeName = 'node-1';
 
 /** The file on the node that persists objects and keys between starts. */
-const stateFile = '/var/lib/coxswain/state.tar';
+export const quickStateFile = '/var/lib/coxswain/state.tar';
 export const adminFile = '/etc/kubernetes/admin.conf';
 /** The administrator's kubeconfig for processes outside the node. `adminFile` points to the node's loopback address. */
 export const externalAdminFile = '/etc/kubernetes/lab-admin.conf';
@@ -21,7 +21,7 @@ export function singleNodeService(
   node: Pick<ClusterNode, 'name' | 'ip' | 'ipv6'>,
 ): NodeService {
   const controls = [
-    `--state=${stateFile}`,
+    `--state=${quickStateFile}`,
     `--control-socket=${controlSocket}`,
     `--load-balancer-addresses=${balancerPool(node)}`,
   ];

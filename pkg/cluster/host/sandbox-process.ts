@@ -4,6 +4,7 @@ import { attempt } from '../../base/errors.ts';
 import { sandboxCgroupPrefix } from './cgroups.ts';
 import { allPids, childPids, processState, readValue, signalProcess } from './proc.ts';
 import { sandboxFiles, binFiles, sandboxOf, binOf, nodeDirectory } from '../state/layout.ts';
+import { bootFiles } from '../state/node-disk.ts';
 
 export interface SandboxPaths {
   /** The sandbox's directory, .coxswain/lab. */
@@ -105,7 +106,7 @@ export function continueShells(sandbox: number): void {
 /** Returns the PID 1 of the sandbox, and that of a node in the sandbox's PID namespace, if both are running. */
 export function nodePids(root: string, name: string): readonly [sandbox: number, node: number] | undefined {
   const sandbox = sandboxPid(root);
-  const pid = Number(readValue(path.join(nodeDirectory(root, name), 'pid')));
+  const pid = Number(readValue(bootFiles.pid.pathIn(nodeDirectory(root, name))));
   if (sandbox === undefined || !(pid > 0)) return undefined;
   const processDirectory = `/proc/${sandbox}/root/proc/${pid}`;
   const isInCgroup = enclosingCgroup(processDirectory, `${sandboxCgroup(root)}/${name}`) !== undefined;

@@ -1,7 +1,9 @@
-import { lstatSync } from 'node:fs';
+import { existsSync, lstatSync } from 'node:fs';
+import { appendFile, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { HostMount } from '../config/cluster-settings.ts';
 import { listDirectory } from '../host/proc.ts';
+import { pathOnDisk } from '../state/node-disk.ts';
 
 const mergedDirectories = new Set(['/usr', '/usr/local', '/var', '/opt']);
 const systemDirectories = /^\/(usr\/(s?bin|lib.*|share|local\/bin)|var\/(lib|log|run)|opt\/cni)$/;
@@ -25,4 +27,14 @@ export function legacyDiskPaths(directory: string): readonly HostMount[] {
     ...disks.flatMap((name) => legacyPaths(path.join(directory, 'disk', name, 'upper'), name.replaceAll('%', '/'))),
     ...['/home', '/root'].flatMap((target) => legacyPaths(path.join(directory, target), target)),
   ];
+}
+
+/** Nodes of release 1.36.0 have no eviction thresholds, so a full disk on the host would evict their pods. */
+export async function disableDiskEviction(disk: string): Promise<void> {
+  const kubeletConfig = pathOnDisk(disk, '/var/lib/kubelet/config.yaml');
+  if (!existsSync(kubeletConfig) || /^evictionHard:/m.test(await readFile(kubeletConfig, 'utf8'))) return;
+  await appendFile(
+    kubeletConfig,
+    'evictionHard: {memory.available: 100Mi, nodefs.available: 0%, nodefs.inodesFree: 0%}\n',
+  );
 }

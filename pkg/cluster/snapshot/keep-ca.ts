@@ -1,34 +1,34 @@
 /** Carries a cluster's CA over a reset to empty disks, so that the kubeconfigs of its clients stay valid. */
 import { X509Certificate } from 'node:crypto';
 import { mkdir, readFile, realpath, rename, stat } from 'node:fs/promises';
-import path from 'node:path';
 import { keyPairErrors } from '../../base/crypto/key-pair.ts';
 import { replaceFile } from '../../base/files/replace-file.ts';
 import type { KeyPair } from '../../pki/certificates.ts';
 import { readPart } from '../../snapshot/node-file.ts';
 import type { SavedKeys } from '../../snapshot/node/save-node.ts';
 import { openSavedFile } from '../../snapshot/open-saved-file.ts';
+import { quickStateFile } from '../config/quick-node.ts';
 import { isControlPlane } from '../contracts/topology.ts';
 import { nodeDirectory, sandboxFiles } from '../state/layout.ts';
+import { pathOnDisk } from '../state/node-disk.ts';
 
-// These paths are below a node's directory.
-const pkiOnDisk = 'etc/upper/kubernetes/pki';
-const quickStateOnDisk = 'var-lib/coxswain/state.tar';
+const pkiDirectory = '/etc/kubernetes/pki';
 
 /** Throws for a symbolic link, with which a pod could have the host copy one of its own files to the node. */
-async function plainFile(disk: string, name: string): Promise<string> {
-  const file = path.join(await realpath(disk), name);
+async function plainFile(disk: string, nodePath: string): Promise<string> {
+  const file = pathOnDisk(await realpath(disk), nodePath);
   if ((await realpath(file)) !== file || !(await stat(file)).isFile()) throw new Error(`${file} is not a regular file`);
   return file;
 }
 
 async function readPkiFiles(disk: string): Promise<KeyPair> {
-  const read = async (name: string): Promise<string> => readFile(await plainFile(disk, `${pkiOnDisk}/${name}`), 'utf8');
+  const read = async (name: string): Promise<string> =>
+    readFile(await plainFile(disk, `${pkiDirectory}/${name}`), 'utf8');
   return { certPem: await read('ca.crt'), keyPem: await read('ca.key') };
 }
 
 async function readQuickState(disk: string): Promise<KeyPair> {
-  const state = await openSavedFile(await plainFile(disk, quickStateOnDisk), 'node');
+  const state = await openSavedFile(await plainFile(disk, quickStateFile), 'node');
   return (JSON.parse((await readPart(state, 'keys.json')).toString()) as SavedKeys).authority;
 }
 
@@ -50,7 +50,7 @@ export async function withKeptCa(root: string, emptyDisks: () => Promise<void>):
   const ca = await readUsableCa(disk).catch(() => undefined);
   await emptyDisks();
   if (ca === undefined) return;
-  const pki = path.join(disk, pkiOnDisk);
+  const pki = pathOnDisk(disk, pkiDirectory);
   // kubeadm would reject half of the pair.
   await mkdir(`${pki}.new`, { recursive: true });
   await replaceFile(`${pki}.new/ca.key`, ca.keyPem, { mode: 0o600 });

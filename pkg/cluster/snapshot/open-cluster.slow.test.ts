@@ -7,7 +7,7 @@ import { FaultyRun } from '../../base/testing/faulty-run.ts';
 import { latin1File, makeDeepTree } from '../../base/testing/odd-files.ts';
 import { copyDirectory } from '../../kubelet/volumes/copy-directory.ts';
 import { Progress } from '../contracts/progress.ts';
-import { rejectHostLinks } from '../drivers/namespaces/disk-paths.ts';
+import { rejectHostLinks } from '../drivers/namespaces/host-links.ts';
 import type { ClusterManifest } from '../../snapshot/cluster-file.ts';
 import { openCluster, readManifest } from './open-cluster.ts';
 import { packCopy } from './save-cluster.ts';

@@ -13,7 +13,6 @@ import { toolboxFor } from '../host/toolbox.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { claimDirectories } from '../host/state-directory.ts';
 import type { Progress } from '../contracts/progress.ts';
-import { isUsedByHost } from '../drivers/namespaces/disk-paths.ts';
 import { adoptSavedImages } from '../images/changes/adopt-saved-images.ts';
 import { imagePlaces } from '../images/store/cluster-images.ts';
 import { clusterSchema, type ClusterManifest } from '../../snapshot/cluster-file.ts';
@@ -23,6 +22,7 @@ import { damaged, SavedFileError } from '../../snapshot/saved-file-error.ts';
 import { removeInBackground, removePath, requireUnmounted } from '../host/removal.ts';
 import { reportFullDisk, requireSpace } from '../state/disk-full.ts';
 import { sandboxFiles, sandboxOf } from '../state/layout.ts';
+import { isUsedByHost, pathOnDisk } from '../state/node-disk.ts';
 import { extractClusterFile } from '../../snapshot/cluster-directory.ts';
 import { pathExists } from '../state/stored-file.ts';
 import { withKeptCa } from './keep-ca.ts';
@@ -197,7 +197,7 @@ async function unpackDisks(root: string, manifest: ClusterManifest, origin: stri
       extractTar(unpacked(), fresh, { stripComponents: 1, bytesMax, mustBePlain: isUsedByHost, wrap }),
     );
     for (const { name } of nodes) {
-      const kubelet = path.join(fresh, name, 'var-lib/kubelet');
+      const kubelet = pathOnDisk(path.join(fresh, name), '/var/lib/kubelet');
       await mkdir(kubelet, { recursive: true });
       await replaceFile(path.join(kubelet, savedAtFile), `${savedAt}\n`);
     }

@@ -22,6 +22,7 @@ import { removePath } from '../host/removal.ts';
 import { partialName, writeClusterFile } from '../../snapshot/cluster-directory.ts';
 import { reportFullDisk } from '../state/disk-full.ts';
 import { sandboxFiles, cacheOf } from '../state/layout.ts';
+import { pathOnDisk } from '../state/node-disk.ts';
 import { sandboxPathsOf } from '../host/sandbox-process.ts';
 
 /** A point-in-time copy of a cluster: a directory with `manifest.json`, `nodes` and `images`. */
@@ -43,7 +44,7 @@ export interface SavedSettings {
 /** Removes a node's copies of `rootfs` files that only the boot has changed, because another release has its own. */
 async function dropHostFiles(nodes: string, rootfs: string): Promise<void> {
   for (const node of await readdir(nodes)) {
-    const etc = path.join(nodes, node, 'etc/upper');
+    const etc = pathOnDisk(path.join(nodes, node), '/etc');
     await rm(path.join(etc, 'hostname'), { force: true });
     for (const [name, written] of Object.entries(writtenAtBoot)) {
       const file = path.join(etc, name);

@@ -1,10 +1,10 @@
 import { lstatSync, readFileSync } from 'node:fs';
-import path from 'node:path';
 import { attempt } from '../../base/errors.ts';
 import { lastRangeFlag, rangesOf, type ClusterRanges } from '../config/address-ranges.ts';
 import { nodeDirectory } from './layout.ts';
+import { pathOnDisk } from './node-disk.ts';
 
-const manifestFile = 'etc/upper/kubernetes/manifests/kube-controller-manager.yaml';
+const manifestFile = '/etc/kubernetes/manifests/kube-controller-manager.yaml';
 const manifestBytesMax = 2 ** 20;
 
 function readManifest(file: string): string | undefined {
@@ -17,7 +17,7 @@ function readManifest(file: string): string | undefined {
  * come from a snapshot, and a user can run kubeadm again with other ranges than the cluster's settings.
  */
 export function kubeadmRanges(root: string, node: string): ClusterRanges | undefined {
-  const manifest = readManifest(path.join(nodeDirectory(root, node), manifestFile));
+  const manifest = readManifest(pathOnDisk(nodeDirectory(root, node), manifestFile));
   if (manifest === undefined) return undefined;
   return rangesOf({
     podNetworkCidr: lastRangeFlag(manifest, 'cluster-cidr'),

@@ -21,3 +21,12 @@ test("only one module chooses code by a driver's name", () => {
   const comparison = /(driver|driver\.name) [!=]== '(namespaces|docker|vagrant)'|case '(docker|vagrant)'/;
   expect(filesWith(comparison)).toEqual(['pkg/cluster/backends/drivers.ts']);
 });
+
+test("only one module knows the layout of a node's disk", () => {
+  const directory = /\bvar-(lib|log)\b|\b(etc|cni)\\?\/(upper|work)\b|\bdisk\\?\/%|\/var\/lib\/coxswain-checkpoints/;
+  const bootFile = /('|\}\/)boot\.(env|log)['`]|path\.join\(.*, '(pid|fstab|services)'\)/;
+  const otherEntry = /path\.join\(([\w.#]*\bdisk|nodeDirectory\([^)]*\)), ['`]/;
+  expect(filesWith(directory)).toEqual(['pkg/cluster/state/node-disk.ts']);
+  expect(filesWith(bootFile)).toEqual(['pkg/cluster/state/node-disk.ts']);
+  expect(filesWith(otherEntry)).toEqual([]);
+});

@@ -3,12 +3,10 @@ import path from 'node:path';
 import { claimDirectoriesRoot } from '../../../api/claim-directories.ts';
 import { ignoreErrno } from '../../../base/errors.ts';
 import { mountPoints } from '../../host/mount-points.ts';
+import { kindVolumes } from '../../state/node-disk.ts';
 
 /** The parent directories of the default StorageClass's volumes. The second is that of a kind cluster. */
-const volumeRoots = [claimDirectoriesRoot, '/var/local-path-provisioner'];
-
-/** deploy/node/init-node.sh mounts this directory of the node's disk on the second root. */
-const localPathSource = '/var/lib/local-path-provisioner';
+const volumeRoots = [claimDirectoriesRoot, kindVolumes.mountPoint];
 
 export function isVolumeDirectory(directory: string): boolean {
   return path.posix.resolve(directory) === directory && volumeRoots.includes(path.posix.dirname(directory));
@@ -18,7 +16,7 @@ export function isVolumeDirectory(directory: string): boolean {
 async function isShared(root: string): Promise<boolean> {
   if (!mountPoints().some((mount) => mount.path === root)) return false;
   const mounted = await stat(root);
-  const source = await stat(localPathSource).catch(ignoreErrno('ENOENT'));
+  const source = await stat(kindVolumes.source).catch(ignoreErrno('ENOENT'));
   return mounted.dev !== source?.dev || mounted.ino !== source.ino;
 }
 

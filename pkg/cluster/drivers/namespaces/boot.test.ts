@@ -4,9 +4,9 @@ import path from 'node:path';
 import { unusableImages } from '../../images/ctr-tables.ts';
 import { legacyDiskPaths } from '../../migration/node-disks.ts';
 import { loadBridgeFilter, unloadBridgeFilter, type BridgeFilterHost } from './bridge-filter.ts';
-import { persistentPaths } from './copy-disks.ts';
 import { encodeFstab, readCgroupLayout, systemMounts } from './mount-table.ts';
 import { listDirectory, readValue } from '../../host/proc.ts';
+import { persistentPaths } from '../../state/node-disk.ts';
 
 let directory = '';
 beforeEach(() => {

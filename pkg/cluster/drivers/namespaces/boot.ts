@@ -21,7 +21,6 @@ import {
 } from '../../host/cgroups.ts';
 import { moduleMounts, savedMounts } from './host-mounts.ts';
 import {
-  diskDirectories,
   encodeFstab,
   hostMountPaths,
   nodeMounts,
@@ -49,6 +48,7 @@ import { releaseHostMounts, sandboxNeeds } from './release-mounts.ts';
 import { mountsOfNode, isAtOrBelow } from '../../config/cluster-settings.ts';
 import { shellQuote } from '../../../base/shell/quote.ts';
 import { sandboxFiles, cacheFiles, cacheOf, nodeDirectory, sandboxLog } from '../../state/layout.ts';
+import { bootFiles, diskDirectories } from '../../state/node-disk.ts';
 import { packageDirectory } from '../../host/package-directory.ts';
 
 // This file prepares and supervises a boot. The steps between unshare and the first service are in deploy/node.
@@ -132,7 +132,7 @@ export async function bootSandbox(
   for (const name of ['pid', 'ready', 'uplinkPid', 'ports'] as const)
     await rm(sandboxFiles[name].pathIn(root), { force: true });
   for (const name of listDirectory(sandboxFiles.nodes.pathIn(root)))
-    await rm(path.join(nodeDirectory(root, name), 'pid'), { force: true });
+    await rm(bootFiles.pid.pathIn(nodeDirectory(root, name)), { force: true });
 
   const isDelegated = !isRoot() && delegationProblem() === undefined;
   const cgroups: CgroupLayout = isDelegated || canCreateCgroups() ? readCgroupLayout(cgroupRoot) : { version: 'none' };
@@ -235,8 +235,8 @@ async function writeBootFiles(
     share_options: shared.map(({ readOnly }) => (readOnly ? 'rbind,ro=recursive' : 'rbind')),
   };
   const lines = Object.entries(arrays).map(([key, values]) => `${key}=(${values.map(shellQuote).join(' ')})\n`);
-  await writeStateFile(path.join(directory, 'fstab'), encodeFstab(nodeMounts(disk)));
-  await writeStateFile(path.join(directory, 'boot.env'), lines.join(''));
+  await writeStateFile(bootFiles.fstab.pathIn(directory), encodeFstab(nodeMounts(disk)));
+  await writeStateFile(bootFiles.settings.pathIn(directory), lines.join(''));
 }
 
 /** Boots a node in the sandbox, with its own namespaces and cgroup, and eth0 attached to the sandbox's bridge. */
@@ -245,7 +245,7 @@ export async function bootNode(node: NodeBoot): Promise<void> {
   const directory = nodeDirectory(paths.root, name);
   const sandboxRoot = `/proc/${sandbox}/root`;
   await mkdir(directory, { recursive: true });
-  await rm(path.join(directory, 'pid'), { force: true });
+  await rm(bootFiles.pid.pathIn(directory), { force: true });
   const cgroups: CgroupLayout = sandboxHasCgroups(paths.root)
     ? readCgroupLayout(`${sandboxRoot}${cgroupRoot}`)
     : { version: 'none' };
@@ -255,7 +255,7 @@ export async function bootNode(node: NodeBoot): Promise<void> {
 
   // All nodes share the host's CPUs and depend on the control plane, so it gets a higher weight than the workers.
   const weight = name.startsWith('m') ? 8 * processWeight : processWeight;
-  const log = path.join(directory, 'boot.log');
+  const log = bootFiles.log.pathIn(directory);
   const init = path.join(paths.scripts, 'init-node.sh');
   const command = [path.join(paths.scripts, 'launch.sh'), log, name, `${weight}`, init, paths.root, name];
   const boot = { subject: name, launcher: Number(await runInSandbox(command)), proc: `${sandboxRoot}/proc`, log };
@@ -267,5 +267,5 @@ export async function bootNode(node: NodeBoot): Promise<void> {
   const peer = ['peer', 'name', 'eth0', 'netns', `${pid}`];
   await runInSandbox(['ip', 'link', 'add', link, 'up', 'master', 'lab0', 'type', 'veth', ...peer]);
   await waitDuringBoot(boot, () => existsSync(`${boot.proc}/${pid}/root/run/.ready`));
-  await writeStateFile(path.join(directory, 'pid'), `${pid}\n`);
+  await writeStateFile(bootFiles.pid.pathIn(directory), `${pid}\n`);
 }

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { createReadStream, existsSync, lstatSync, readdirSync } from 'node:fs';
+import { createReadStream, existsSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { extractTar, tarCreateFlags } from '../../../base/archive/extract-tar.ts';
@@ -11,6 +11,7 @@ import { enclosingCgroup, sandboxCgroup, sandboxPid, type SandboxPaths } from '.
 import { toolboxFor } from '../../host/toolbox.ts';
 import { removePath } from '../../host/removal.ts';
 import { sandboxFiles } from '../../state/layout.ts';
+import { persistentPaths } from '../../state/node-disk.ts';
 
 type Paths = Pick<SandboxPaths, 'root' | 'scripts'>;
 
@@ -54,25 +55,6 @@ export async function whilePaused<T>({ root, scripts }: Paths, work: () => Promi
     resumer.stdin.end();
     await exited;
   }
-}
-
-/**
- * Lists the paths below `nodes` that a copy includes. Names are in Latin-1, which preserves bytes that are not UTF-8.
- * containerd's data is left out. So are the IP address allocations of its pods, which nothing would ever release.
- */
-export function persistentPaths(nodes: string): readonly string[] {
-  const onHost = (name: string): Buffer => Buffer.concat([Buffer.from(`${nodes}/`), Buffer.from(name, 'latin1')]);
-  const exists = (name: string): boolean => lstatSync(onHost(name), { throwIfNoEntry: false }) !== undefined;
-  const list = (name: string): readonly string[] =>
-    existsSync(onHost(`${name}/`)) ? readdirSync(onHost(name), 'latin1').map((entry) => path.join(name, entry)) : [];
-  const except = (names: readonly string[], excluded: readonly string[]): readonly string[] =>
-    names.filter((name) => !excluded.includes(path.basename(name)));
-  return list('.').flatMap((node) => [
-    ...[`${node}/etc`, `${node}/cni`, ...list(`${node}/disk`)].map((overlay) => `${overlay}/upper`).filter(exists),
-    ...['mnt', 'srv', 'home', 'root', 'var-log'].map((name) => `${node}/${name}`).filter(exists),
-    ...except(list(`${node}/etc`), ['upper', 'work']),
-    ...except(list(`${node}/var-lib`), ['containerd', 'containerd.images', 'cni', 'coxswain-checkpoints']),
-  ]);
 }
 
 /**

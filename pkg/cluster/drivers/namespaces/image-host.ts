@@ -17,6 +17,7 @@ import { listImageUsers, type ImageUser } from '../../images/retention/image-use
 import { containerdSocket, NodeRuntime, type RuntimeAddress } from '../../images/node-images/node-runtime.ts';
 import { layerCollector } from '../../images/shared-layers/layer-collector.ts';
 import { nodeDirectory, sandboxFiles } from '../../state/layout.ts';
+import { bootFiles } from '../../state/node-disk.ts';
 import { dockerCriSocket } from './docker-engine.ts';
 
 /** `rootDirectory` returns undefined for a node that is left out. */
@@ -44,7 +45,7 @@ export function runningRuntimes(root: string): readonly RuntimeAddress[] {
 
 /** Returns all nodes, for a process in the sandbox. The sockets of stopped ones do not exist. */
 function runtimesInSandbox(root: string): readonly RuntimeAddress[] {
-  return addresses(root, (name) => `/proc/${readValue(path.join(nodeDirectory(root, name), 'pid')) || 0}/root`);
+  return addresses(root, (name) => `/proc/${readValue(bootFiles.pid.pathIn(nodeDirectory(root, name))) || 0}/root`);
 }
 
 /** The sandbox has the root filesystem's tools, and sees the state directory at its path on the host. */

@@ -4,6 +4,7 @@ import type { HostMount } from '../../config/cluster-settings.ts';
 import { atimeOptions } from '../../host/atime-options.ts';
 import { cgroupRoot, isUnified } from '../../host/cgroups.ts';
 import { listDirectory } from '../../host/proc.ts';
+import { diskOverlays, plainDirectories, type DiskOverlay } from '../../state/node-disk.ts';
 
 /** One line of an fstab. */
 export type Mount = readonly [source: string, target: string, type: string, options: string];
@@ -75,38 +76,24 @@ export interface NodeDisk {
   readonly inUserNamespace: boolean;
 }
 
-/** The overlays of a node: mount point, directory in the root filesystem, and directory with the node's changes. */
-const overlays = {
-  root: ['/', '', 'disk/%'],
-  etc: ['/etc', '/etc', 'etc'],
-  // Pod networks such as Flannel add their plugins here.
-  cni: ['/opt/cni/bin', '/usr/lib/cni', 'cni'],
-} as const;
-
-/** These are not overlays, so that the container runtime and pods can create their own overlays in them. */
-const plainDirectories = { 'var-lib': '/var/lib', 'var-log': '/var/log', mnt: '/mnt', srv: '/srv' };
-
-/** The directories below a node's directory that must exist before it boots. */
-export const diskDirectories: readonly string[] = [
-  ...Object.values(overlays).flatMap(([, , changes]) => [`${changes}/upper`, `${changes}/work`]),
-  ...['mnt', 'srv', 'var-lib/kubelet', 'var-lib/cni', 'var-log/pods'],
-];
-
 /** Returns the mounts that assemble a node's file system at `newRoot`. */
 export function nodeMounts({ name, directory, rootfs, cgroups, inUserNamespace }: NodeDisk): readonly Mount[] {
-  const overlay = ([target, lower, changes]: readonly [string, string, string]): Mount => {
-    const upper = `${diskMount}/${changes}`;
-    const options = [`lowerdir=${rootfsMount}${lower}`, `upperdir=${upper}/upper`, `workdir=${upper}/work`];
+  const overlay = ({ target, lower, upper, work }: DiskOverlay): Mount => {
+    const options = [
+      `lowerdir=${rootfsMount}${lower}`,
+      `upperdir=${diskMount}/${upper}`,
+      `workdir=${diskMount}/${work}`,
+    ];
     if (inUserNamespace) options.push('userxattr');
     if (target === '/') options.push('X-mount.mkdir');
     return ['overlay', target, 'overlay', options.join(',')];
   };
   const bind = (source: string, target: string): Mount => [source, target, 'none', 'bind'];
   const inNode: readonly Mount[] = [
-    overlay(overlays.root),
+    overlay(diskOverlays.root),
     ['/dev', '/dev', 'none', 'rbind'],
-    overlay(overlays.etc),
-    overlay(overlays.cni),
+    overlay(diskOverlays.etc),
+    overlay(diskOverlays.cni),
     ...Object.entries(plainDirectories).map(([source, target]) => bind(`${diskMount}/${source}`, target)),
     ...systemMounts(name, cgroups),
   ];

@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
-import path from 'node:path';
 import { errorMessage } from '../../../base/errors.ts';
 import type { KubernetesVersion } from '../../../base/kubernetes-version.ts';
 import { isDualStack, type ClusterRanges } from '../../config/address-ranges.ts';
@@ -52,6 +51,7 @@ import { containerd, prepareBoot, startCommand } from './services.ts';
 import { isRoot } from '../../host/user-namespace.ts';
 import { adminFile, externalAdminFile, singleNodeService } from '../../config/quick-node.ts';
 import { sandboxFiles, cacheFiles, binFiles, cacheOf, nodeDirectory } from '../../state/layout.ts';
+import { pathOnDisk } from '../../state/node-disk.ts';
 import { installScripts, installCommands } from './node-programs.ts';
 import { provideCniPlugins } from './cni-plugins.ts';
 import { type SandboxConfig, sandboxConfigOf } from './sandbox-config.ts';
@@ -186,7 +186,7 @@ export class NamespaceDriver implements NodeDriver {
       const ipv6 = isDualStack(ranges) ? ipv6AddressOf(spec.ip) : undefined;
       const cluster = quick === undefined ? undefined : singleNodeService(quick, { ...spec, ipv6 });
       await prepareBoot(disk, spec, { ...options, cluster });
-      await this.network.configureNode(path.join(disk, 'etc/upper'));
+      await this.network.configureNode(pathOnDisk(disk, '/etc'));
     };
     return this.#specs.map(
       (spec) => new NamespaceNode({ ...spec, ...socket, ranges }, this.#paths, (disk) => prepare(disk, spec)),
@@ -242,7 +242,7 @@ export class NamespaceDriver implements NodeDriver {
     const { runtime } = this;
     if (runtime === 'docker') await installDocker(build, this.#paths.bin);
     const diskOf = ({ name }: Pick<NodeSpec, 'name'>): string =>
-      path.join(nodeDirectory(this.#paths.root, name), 'var-lib', runtime);
+      pathOnDisk(nodeDirectory(this.#paths.root, name), `/var/lib/${runtime}`);
     const store =
       runtime === 'docker'
         ? dockerImageStore(this.#cache, this.#paths.bin)
@@ -359,8 +359,8 @@ export class NamespaceDriver implements NodeDriver {
   /** The administrator's kubeconfig on the control plane node, at a path that processes in the sandbox can read. */
   get #adminFile(): string {
     const control = this.#specs.find(isControlPlane);
-    const file = path.relative('/etc', this.quick === undefined ? adminFile : externalAdminFile);
-    return path.join(nodeDirectory(this.#paths.root, control?.name ?? ''), 'etc/upper', file);
+    const file = this.quick === undefined ? adminFile : externalAdminFile;
+    return pathOnDisk(nodeDirectory(this.#paths.root, control?.name ?? ''), file);
   }
 
   async halt(): Promise<void> {

@@ -1,13 +1,15 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { appendFile, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { readFileSync } from 'node:fs';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { containerdConfig } from '../../config/containerd-config.ts';
 import { keepalivedConfig } from '../../config/keepalived-config.ts';
 import { rootlessKubeletFlags } from '../../config/rootless-kubelet.ts';
-import { rejectHostLinks } from './disk-paths.ts';
+import { rejectHostLinks } from './host-links.ts';
 import { isControlPlane, type NodeService, type NodeSpec } from '../../contracts/topology.ts';
 import { isInUserNamespace, isRoot } from '../../host/user-namespace.ts';
 import { shellQuote } from '../../../base/shell/quote.ts';
+import { disableDiskEviction } from '../../migration/node-disks.ts';
+import { bootFiles, pathOnDisk } from '../../state/node-disk.ts';
 
 /** Go lets a heap double between collections. With the growth that containerd's shims use, a node needs 2 MB less. */
 export const containerd: NodeService = { name: 'containerd', command: ['env', 'GOGC=40', 'containerd'] };
@@ -62,19 +64,7 @@ function runtimeConfig({ hasCgroups }: BootOptions): string {
   });
 }
 
-/** Nodes of release 1.36.0 have no eviction thresholds, so a full disk on the host would evict their pods. */
-async function disableDiskEviction(kubeletConfig: string): Promise<void> {
-  if (!existsSync(kubeletConfig) || /^evictionHard:/m.test(await readFile(kubeletConfig, 'utf8'))) return;
-  await appendFile(
-    kubeletConfig,
-    'evictionHard: {memory.available: 100Mi, nodefs.available: 0%, nodefs.inodesFree: 0%}\n',
-  );
-}
-
-/**
- * Writes a stopped node's configuration and services to its disk. There, the node's /etc is etc/upper and its /var/lib
- * is var-lib.
- */
+/** Writes a stopped node's configuration and services to its disk. */
 export async function prepareBoot(disk: string, node: NodeSpec, options: BootOptions): Promise<void> {
   const { scripts, sharedAddress, runtime, criSocket } = options;
   await rejectHostLinks(disk);
@@ -86,15 +76,15 @@ export async function prepareBoot(disk: string, node: NodeSpec, options: BootOpt
   };
   for (const [name, text] of Object.entries(settings)) {
     if (text === false) continue;
-    const file = path.join(disk, 'etc/upper', name);
+    const file = pathOnDisk(disk, `/etc/${name}`);
     await mkdir(path.dirname(file), { recursive: true });
     // The file may be a symbolic link, which would resolve on the host.
     await rm(file, { force: true });
     await writeFile(file, text, { mode: 0o644 });
   }
-  await disableDiskEviction(path.join(disk, 'var-lib/kubelet/config.yaml'));
+  await disableDiskEviction(disk);
   const programs =
     options.cluster === undefined ? [kubelet(options), ...(shares ? [keepalived] : [])] : [options.cluster];
   const services = [...runtime, ...programs].map((service) => startCommand(scripts, service).map(shellQuote).join(' '));
-  await writeFile(path.join(disk, 'services'), `${services.join('\n')}\n`);
+  await writeFile(bootFiles.services.pathIn(disk), `${services.join('\n')}\n`);
 }

@@ -30,6 +30,7 @@ import { keyHeader, NodeImages, redirectToNextHost } from '../../images/registry
 import { UplinkProxy } from './uplink-proxy.ts';
 import type { RegistryConfig } from '../../state/formats.ts';
 import { nodeDirectory, userCacheFiles } from '../../state/layout.ts';
+import { pathOnDisk } from '../../state/node-disk.ts';
 import type { ContainerLookup } from '../../images/outbound/registry-digest.ts';
 
 export interface UplinkOptions {
@@ -148,7 +149,7 @@ class UplinkRoutes {
       typeof node === 'string'
     ) {
       const disk = nodeDirectory(root, path.basename(node));
-      const store = path.join(disk, 'var-lib/containerd/io.containerd.content.v1.content');
+      const store = pathOnDisk(disk, '/var/lib/containerd/io.containerd.content.v1.content');
       const cached = await this.#cache.get({ ...wanted, registry }, store);
       if (cached !== undefined && kind === 'manifests') await this.#sharePull(disk, reference);
       if (cached !== undefined) return sendContent(request, response, cached).then(() => true);

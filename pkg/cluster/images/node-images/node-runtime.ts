@@ -8,7 +8,7 @@ import type { ImageFsInfoResponse, ListContainersResponse, ListImagesResponse } 
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { poll } from '../../host/poll.ts';
 import { sandboxFiles } from '../../state/layout.ts';
-import { containerdRootOnDisk } from '../store/cluster-images.ts';
+import { containerdRootOnDisk } from '../../state/node-disk.ts';
 import { ContainerdClient, snapshotter } from '../containerd/client.ts';
 import type { ContainerdRoot } from '../containerd/root.ts';
 import { layerStoreOnNode } from '../shared-layers/layer-store.ts';

@@ -6,12 +6,13 @@ import { randomUUID } from 'node:crypto';
 import path from 'node:path';
 import { poll } from '../../host/poll.ts';
 import { blobDirectories, BlobStores, type StoredImage } from '../oci/blob-stores.ts';
-import { containerdRootOnDisk, contentStore } from '../store/cluster-images.ts';
+import { contentStore } from '../store/cluster-images.ts';
 import { installContent } from '../containerd/install-image.ts';
 import type { ContainerdRoot } from '../containerd/root.ts';
 import type { LayerSharing } from '../containerd/share-layers.ts';
 import { NodeRuntime, type RuntimeAddress } from './node-runtime.ts';
 import { chainIds } from '../oci/oci.ts';
+import { containerdRootOnDisk } from '../../state/node-disk.ts';
 
 export interface SharedPull extends Pick<LayerSharing, 'run'> {
   /** The manifest that the registry has allowed the node to pull. */

@@ -11,7 +11,7 @@ import path from 'node:path';
 import { attempt } from '../../../base/errors.ts';
 import { listDirectory } from '../../host/proc.ts';
 import { nodeDirectory, sandboxFiles } from '../../state/layout.ts';
-import { containerdRootOnDisk } from '../store/cluster-images.ts';
+import { containerdRootOnDisk } from '../../state/node-disk.ts';
 
 /** Runs a command that sees the state directory, as root of the nodes. Throws if it fails. */
 export type RunAsNodeRoot = (command: readonly string[]) => Promise<unknown>;

@@ -3,6 +3,7 @@ import path from 'node:path';
 import { attempt } from '../../../base/errors.ts';
 import { imageName, layoutImages, loadedAnnotation, loadedNames, type LayoutImage } from '../oci/layout-index.ts';
 import { blobFile, parseOciManifest } from '../oci/oci.ts';
+import { pathOnDisk } from '../../state/node-disk.ts';
 
 /** Where a kubelet looks for the result of `nodeImageSettings`, below /etc. */
 export const nodeImageSettingsFile = 'coxswain/images.json';
@@ -55,7 +56,7 @@ export function nodeImageSettings({
 
 /** Returns the IDs that each built-in name has had on a node. An upgrade adds to them. */
 export function builtInIdsOnNode(nodeDirectory: string): Readonly<Record<string, readonly string[]>> {
-  const file = path.join(nodeDirectory, 'etc/upper', nodeImageSettingsFile);
+  const file = pathOnDisk(nodeDirectory, `/etc/${nodeImageSettingsFile}`);
   return { ...attempt(() => JSON.parse(readFileSync(file, 'utf8')) as StoredSettings)?.builtIn };
 }
 

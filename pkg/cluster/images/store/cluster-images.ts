@@ -7,6 +7,7 @@ import path from 'node:path';
 import { attempt } from '../../../base/errors.ts';
 import { listDirectory } from '../../host/proc.ts';
 import { layoutOf, sandboxFiles, sandboxOf } from '../../state/layout.ts';
+import { containerdRootOnDisk } from '../../state/node-disk.ts';
 import { blobDirectories, BlobStores } from '../oci/blob-stores.ts';
 import {
   imageName,
@@ -29,8 +30,6 @@ export interface ImagePlaces {
   readonly nodes: string;
 }
 
-/** containerd's root, below a node's directory. */
-export const containerdRootOnDisk = 'var-lib/containerd';
 /** The blobs of containerd, below its root. */
 export const contentStore = 'io.containerd.content.v1.content/blobs/sha256';
 

@@ -19,6 +19,7 @@ import { allImages, clusterBlobStores, type ImagePlaces } from '../../images/sto
 import { imagesToSave } from '../../snapshot/node-images.ts';
 import { pathExists } from '../../state/stored-file.ts';
 import type { ImageInventory } from '../image-inventory.ts';
+import { pathOnDisk } from '../../state/node-disk.ts';
 
 /** In a container, containerd's root is a volume. Hard links to its blobs must be on that volume too. */
 const directory = '/var/lib/containerd/coxswain';
@@ -109,7 +110,7 @@ export class LocalImages implements SavedNodeImages {
     await this.start();
     // The image commands expect each node's /var/lib on a disk in the state directory.
     await mkdir(this.#address.disk, { recursive: true });
-    await symlink('/var/lib', path.join(this.#address.disk, 'var-lib')).catch(ignoreErrno('EEXIST'));
+    await symlink('/var/lib', pathOnDisk(this.#address.disk, '/var/lib')).catch(ignoreErrno('EEXIST'));
     if (pathExists(path.join(layout, 'index.json'))) return;
     const stores = clusterBlobStores(places);
     const completeRows = this.#builtIn.filter((row) => stores.isComplete(row));

@@ -6,7 +6,7 @@ import { defaultCriSocket } from '../../../kubeadm/config/defaults.ts';
 import { KeyedMutex } from '../../../kubelet/contracts/keyed-mutex.ts';
 import { agentServer } from '../../checkpoint/agent/agent-server.ts';
 import { agentSocket } from '../../checkpoint/agent/protocol.ts';
-import { checkpointPaths, type ClusterAgents } from '../../checkpoint/contracts.ts';
+import { type ClusterAgents } from '../../checkpoint/contracts.ts';
 import { NodeSession } from '../../checkpoint/node/node-session.ts';
 import { VolumeCopies } from '../../checkpoint/node/volume-copies.ts';
 import { CheckpointFiles } from '../../checkpoint/objects/checkpoint-files.ts';
@@ -15,6 +15,7 @@ import { MemoryObjectStore } from '../../checkpoint/objects/memory-store.ts';
 import { ObjectSession } from '../../checkpoint/objects/object-session.ts';
 import { rollBack } from '../../checkpoint/roll-back.ts';
 import { deleteCheckpoint, takeCheckpoint } from '../../checkpoint/take-checkpoint.ts';
+import { checkpointPaths } from '../../state/node-disk.ts';
 
 /** The snapshot that a reset restores. */
 const initialState = 'initial';
