@@ -13,7 +13,7 @@ import type { BuildRequest, BuiltImage } from '../builder/build-request.ts';
 import { withUploadedContexts } from '../builder/upload-contexts.ts';
 import { ClusterError, notRunningError } from '../contracts/cluster-error.ts';
 import type { ForwardedPort, DownOptions } from '../contracts/node.ts';
-import { unknownMethodMessage, type AgentCaller, type NodeState } from '../drivers/docker/agent-protocol.ts';
+import { isOlderAgent, type AgentCaller, type NodeState } from '../drivers/docker/agent-protocol.ts';
 import type { ClusterContainer } from '../drivers/docker/cluster-container.ts';
 import { mountsInContainer } from '../drivers/docker/container-config.ts';
 import { downloadFile, uploadFile } from '../drivers/docker/container-files.ts';
@@ -212,7 +212,7 @@ export class DockerBackend implements ClusterBackend {
 
   async checkpoint(action: CheckpointAction, name: string): Promise<void> {
     await this.#call(await this.#running(), 'checkpoint', { action, name }).catch((err: unknown) => {
-      if (!errorMessage(err).includes(unknownMethodMessage)) throw err;
+      if (!isOlderAgent(err)) throw err;
       throw new ClusterError('not-up', 'the cluster runs a release without checkpoints', 'run "coxswain upgrade"');
     });
   }

@@ -1,9 +1,9 @@
-import { readFile } from 'node:fs/promises';
 import { errorMessage } from '../../base/errors.ts';
 import type { BringUpOptions } from '../bootstrap/bring-up.ts';
 import { checkResult } from '../host/run-command.ts';
 import type { ClusterNode, CommandOptions } from '../contracts/node.ts';
 import { hostnameOfNode } from '../contracts/topology.ts';
+import { execWithBundleFallback } from '../migration/node-commands.ts';
 import { graceSecondsMax, parsePodReport } from './pod-report.ts';
 import { withinTime } from './within-time.ts';
 
@@ -15,9 +15,6 @@ export interface StopWorkloadsOptions extends Pick<BringUpOptions, 'bundle' | 'c
 const overheadShare = 1 / 4;
 const noticeAfterMs = 2_000;
 const namesMax = 3;
-/** The exit code for an unknown subcommand. */
-const usageExitCode = 2;
-const copiedBundle = '/run/coxswain-stop-pods.cjs';
 
 function summarize(pods: readonly string[]): string {
   const more = pods.length > namesMax ? ` and ${pods.length - namesMax} more` : '';
@@ -26,16 +23,7 @@ function summarize(pods: readonly string[]): string {
 
 async function runOnNode(node: ClusterNode, bundle: string, options: CommandOptions): Promise<void> {
   const args = ['cluster', 'stop-pods', ...(node.criSocket === undefined ? [] : [node.criSocket])];
-  let result = await node.exec(['coxswain', ...args], options);
-  // The node runs release 2.0.0 or older, so it gets a copy of this one.
-  if (result.code === usageExitCode) {
-    await node.writeFile(copiedBundle, await readFile(bundle, 'utf8'));
-    result = await node.exec(
-      ['env', 'PATH=/usr/lib/coxswain:/usr/local/bin:/usr/bin', 'node', copiedBundle, ...args],
-      options,
-    );
-  }
-  checkResult(args, result);
+  checkResult(args, await execWithBundleFallback(node, args, bundle, options));
 }
 
 /**

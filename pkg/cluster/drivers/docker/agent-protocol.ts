@@ -5,6 +5,7 @@
  */
 import { PassThrough, type Readable } from 'node:stream';
 import type { Container } from 'dockerode';
+import { errorMessage } from '../../../base/errors.ts';
 import { OptionError } from '../../../base/option-error.ts';
 import { ClusterError, type ClusterErrorCode } from '../../contracts/cluster-error.ts';
 import type { ClusterNode } from '../../contracts/node.ts';
@@ -20,6 +21,11 @@ export interface AgentRequest {
 
 /** An agent exits with this message if it lacks a method. */
 export const unknownMethodMessage = 'the host calls a known method';
+
+/** Reports whether a call has failed because the agent lacks the method. */
+export function isOlderAgent(err: unknown): boolean {
+  return errorMessage(err).includes(unknownMethodMessage);
+}
 
 export type AgentEvent =
   | { readonly type: 'progress' | 'print' | 'bad-option'; readonly text: string }

@@ -3,7 +3,6 @@ import { randomUUID } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { Readable } from 'node:stream';
-import { errorMessage } from '../../../base/errors.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { targetOfImage } from '../../images/oci/blob-stores.ts';
 import { namedRow, ociArchive } from '../../images/oci/image-archives.ts';
@@ -11,15 +10,12 @@ import type { RemovedImage } from '../../images/image-manager.ts';
 import type { ListedImage } from '../../images/list-images.ts';
 import { withStagedImages, type LoadedImage, type StageOptions } from '../../images/load-images.ts';
 import type { StoredLayer } from '../../images/oci/oci-layout.ts';
-import { unknownMethodMessage, type AgentCaller } from './agent-protocol.ts';
+import { isOlderAgent, type AgentCaller } from './agent-protocol.ts';
 import type { ClusterContainer } from './cluster-container.ts';
 import { uploadFile } from './container-files.ts';
 
 /** Where the agent's messages go. */
 type Caller = Pick<AgentCaller, 'print' | 'onInterrupt'>;
-
-/** The agent of release 2.2.0 or older knows only `load`. */
-const isOlderAgent = (err: unknown): boolean => errorMessage(err).includes(unknownMethodMessage);
 
 export class ContainerImages {
   readonly #container: ClusterContainer;
@@ -42,6 +38,7 @@ export class ContainerImages {
   }
 
   async load(sources: readonly string[], options: Omit<StageOptions, 'known'>): Promise<readonly LoadedImage[]> {
+    // The agent of release 2.2.0 or older knows only `load`.
     const layers = await this.#container.call('imageLayers', {}).then(
       (result) => result as readonly StoredLayer[],
       (err: unknown) => (isOlderAgent(err) ? undefined : Promise.reject(err as Error)),

@@ -12,9 +12,6 @@ import { checkResult } from '../../host/run-command.ts';
 import type { ClusterNode, NodeDriver } from '../../contracts/node.ts';
 import { checkRemovable, removeClusterFiles, removeEmpty, removePath, requireUnmounted } from '../../host/removal.ts';
 import { claimDirectories } from '../../host/state-directory.ts';
-import { imagePlaces } from '../../images/store/cluster-images.ts';
-import { nodeTemplates } from '../../images/node-images/node-template.ts';
-import { isSeeded, seedImages } from '../../images/node-images/seed-images.ts';
 import { convertLinkedLayers } from '../../migration/linked-layers.ts';
 import { buildRootfs } from '../../rootfs/build-rootfs.ts';
 import { currentRootfs, hasUsableRootfs, removeUnusedRootfs } from '../../host/rootfs.ts';
@@ -32,11 +29,9 @@ import {
 import type { CompleteSpec } from '../../settings/cluster-spec.ts';
 import { kubeadmRanges } from '../../state/kubeadm-ranges.ts';
 import { bootSandbox, cleanUpSandbox, killSandbox, type SandboxAddresses, writeStateFile } from './boot.ts';
-import { dockerCriSocket, dockerImageStore, dockerServices, installDocker, seedDocker } from './docker-engine.ts';
+import { dockerCriSocket, dockerServices, installDocker } from './docker-engine.ts';
 import { requireUsableHost } from '../../host/namespace-checks.ts';
 import { checkedMounts, savedMounts } from './host-mounts.ts';
-import { ImageStore } from '../../images/node-images/image-store.ts';
-import { runningRuntimes } from './image-host.ts';
 import { gatewayRegistryPort } from './registry-config.ts';
 import { NamespaceNode } from './namespace-node.ts';
 import { SandboxNetwork } from './sandbox-network.ts';
@@ -50,7 +45,9 @@ import {
 import { containerd, prepareBoot, startCommand } from './services.ts';
 import { isRoot } from '../../host/user-namespace.ts';
 import { adminFile, externalAdminFile, singleNodeService } from '../../config/quick-node.ts';
-import { sandboxFiles, cacheFiles, binFiles, cacheOf, nodeDirectory } from '../../state/layout.ts';
+import { sandboxFiles, binFiles, cacheOf, nodeDirectory } from '../../state/layout.ts';
+import { prepareNodeSeeder, type NodeSeeder } from './node-seeder.ts';
+import { usesHostTools } from '../../migration/running-sandbox.ts';
 import { pathOnDisk } from '../../state/node-disk.ts';
 import { installScripts, installCommands } from './node-programs.ts';
 import { provideCniPlugins } from './cni-plugins.ts';
@@ -62,6 +59,14 @@ export interface NamespaceDriverOptions extends DriverOptions {
   readonly listenAddress?: string | undefined;
   readonly engineHost?: EngineHost | undefined;
   readonly progress?: Progress;
+}
+
+interface NodeSupplies {
+  /** The cluster's lines for /etc/hosts. */
+  readonly hosts: string;
+  /** The files of the extra CNI plugins. */
+  readonly plugins: readonly string[];
+  readonly seed: NodeSeeder;
 }
 
 /** Runs nodes as Linux namespaces on one host, connected by a bridge in a sandbox. See pkg/cluster/README.md. */
@@ -231,50 +236,65 @@ export class NamespaceDriver implements NodeDriver {
   ): Promise<readonly NamespaceNode[]> {
     this.#rejectUnsupported();
     const mounts = checkedMounts(this.#config.mounts, this.#paths.bin);
-    const { stateDirectory, deployDirectory, bundle } = this.#options;
+    const { stateDirectory } = this.#options;
     await claimDirectories(stateDirectory, 'sandbox', 'bin', 'cache');
     await this.network.check();
+    const plugins = await this.#installPrograms(progress);
+    const seed = await this.#prepareImages(images, progress);
+    if (this.#needsRestart(mounts) && this.hasSandbox) await shutDown();
+    if (this.hasSandbox) await this.network.repair(images, progress);
+    else await this.#startSandbox(images, () => this.#createNamespaces(mounts, seed), progress);
+    await updateTunnel(stateDirectory);
+    const hosts = await this.#recordNodes();
+    const nodes = await this.#startNodes({ hosts, plugins, seed }, progress);
+    this.#startSharing();
+    return nodes;
+  }
+
+  /** Returns the extra CNI plugins, which each node copies after it has booted. */
+  async #installPrograms(progress: (detail: string) => void): Promise<readonly string[]> {
+    const { deployDirectory, bundle } = this.#options;
     const build = { cache: this.#cache, deployDirectory, progress, caFiles: this.#config.network.caFiles };
     // Callers that supply their own images have not built the root filesystem.
     if (!existsSync(currentRootfs(this.#cache))) await buildRootfs(build);
     await finishAll([installCommands(this.#paths, this.#cache, bundle), installScripts(this.#paths, deployDirectory)]);
     const plugins = await provideCniPlugins(this.#config, this.#paths.bin, build);
-    const { runtime } = this;
-    if (runtime === 'docker') await installDocker(build, this.#paths.bin);
-    const diskOf = ({ name }: Pick<NodeSpec, 'name'>): string =>
-      pathOnDisk(nodeDirectory(this.#paths.root, name), `/var/lib/${runtime}`);
-    const store =
-      runtime === 'docker'
-        ? dockerImageStore(this.#cache, this.#paths.bin)
-        : new ImageStore(cacheFiles.containerd.pathIn(this.#cache));
-    const digest = await store.prepareFor(this.#wantedSpecs.map(diskOf), images, progress);
-    const base = { root: store.template, layout: images, digest };
-    const templateOf = nodeTemplates({
-      places: imagePlaces(stateDirectory),
-      base,
-      runningNodes: () => runningRuntimes(this.#paths.root),
+    if (this.runtime === 'docker') await installDocker(build, this.#paths.bin);
+    return plugins;
+  }
+
+  #prepareImages(images: string, progress: (detail: string) => void): Promise<NodeSeeder> {
+    return prepareNodeSeeder({
+      stateDirectory: this.#options.stateDirectory,
+      nodes: this.#wantedSpecs,
+      runtime: this.runtime,
+      images,
       progress,
       warn: (text) => this.#options.progress?.note(`Warning: ${text}`),
     });
-    const seed = async (node: Pick<NodeSpec, 'name'>): Promise<void> => {
-      if (isSeeded(diskOf(node))) return;
-      if (runtime === 'docker') await seedDocker(store.template, diskOf(node), digest);
-      else await seedImages(await templateOf(node.name), diskOf(node), digest);
-    };
-    const seedControlPlanes = (): Promise<void> => finishAll(this.#specs.filter(isControlPlane).map(seed));
-    // Mounts and network settings are applied at boot, so a change restarts the nodes. Their disks are kept.
+  }
+
+  /** Mounts and network settings are applied at boot, so a change restarts the nodes. Their disks are kept. */
+  #needsRestart(mounts: readonly HostMount[]): boolean {
     const hasOtherPort = (sandboxFiles.hostPort.read(this.#paths.root) ?? this.hostPort) !== this.hostPort;
     const hasOtherMounts = JSON.stringify(mounts) !== JSON.stringify(savedMounts(this.#paths.root));
-    const needsRestart = this.network.needsRestart || hasOtherPort || hasOtherMounts || this.#needsNewerSandbox;
-    if (needsRestart && this.#sandboxPid !== undefined) await shutDown();
-    if (this.#sandboxPid === undefined)
-      await this.#startSandbox(images, () => this.#createNamespaces(mounts, seedControlPlanes), progress);
-    else await this.network.repair(images, progress);
-    await updateTunnel(stateDirectory);
+    return this.network.needsRestart || hasOtherPort || hasOtherMounts || this.#needsNewerSandbox;
+  }
+
+  /** Adds the requested nodes to the node list and the hosts file. Returns the text of that file. */
+  async #recordNodes(): Promise<string> {
     await sandboxFiles.nodeList.write(this.#paths.root, this.#wantedSpecs);
     const hostLine = `${hostAddressOf(this.#addresses.gateway)} ${hostNames.join(' ')}\n`;
     const hosts = this.#specs.map((node) => `${node.ip} ${hostnameOfNode(node)}\n`).join('') + hostLine;
     await writeStateFile(sandboxFiles.hosts.pathIn(this.#paths.root), hosts);
+    return hosts;
+  }
+
+  /** Boots or repairs each node. It waits only for the control plane: a command on a worker waits for that worker. */
+  async #startNodes(
+    { hosts, plugins, seed }: NodeSupplies,
+    progress: (detail: string) => void,
+  ): Promise<readonly NamespaceNode[]> {
     const boot = async (node: NamespaceNode): Promise<void> => {
       if (node.isUp) return node.repair(hosts);
       progress(`booting ${hostnameOfNode(node)}`);
@@ -285,9 +305,12 @@ export class NamespaceDriver implements NodeDriver {
     const nodes = this.nodes();
     await Promise.all(nodes.filter(isControlPlane).map(start));
     for (const worker of nodes.filter((node) => !isControlPlane(node))) worker.waitFor(start(worker));
-    if (runtime === 'containerd') this.#sharing = keepSharedCache(this.#cache);
-    this.#sharing?.catch(() => undefined);
     return nodes;
+  }
+
+  #startSharing(): void {
+    if (this.runtime === 'containerd') this.#sharing = keepSharedCache(this.#cache);
+    this.#sharing?.catch(() => undefined);
   }
 
   /** Waits until later clusters can use this one's build. `up` leaves that to run while the control plane starts. */
@@ -295,19 +318,16 @@ export class NamespaceDriver implements NodeDriver {
     await this.#sharing;
   }
 
-  /** A sandbox that release 1.36.0 started uses the host's tools instead of a root filesystem. */
-  get #usesHostTools(): boolean {
-    const pid = this.#sandboxPid;
-    return pid !== undefined && !existsSync(`/proc/${pid}/root/.host`);
-  }
-
   async hasLostRootfs(): Promise<boolean> {
-    return !this.#usesHostTools && !(await hasUsableRootfs(this.#cache));
+    return !usesHostTools(this.#paths.root) && !(await hasUsableRootfs(this.#cache));
   }
 
   /** The host's tools may be too old to boot another node. */
   get #needsNewerSandbox(): boolean {
-    return this.#usesHostTools && this.#wantedSpecs.some(({ name }) => nodePids(this.#paths.root, name) === undefined);
+    return (
+      usesHostTools(this.#paths.root) &&
+      this.#wantedSpecs.some(({ name }) => nodePids(this.#paths.root, name) === undefined)
+    );
   }
 
   #rejectUnsupported(): void {
@@ -346,14 +366,15 @@ export class NamespaceDriver implements NodeDriver {
     });
   }
 
-  /** `meanwhile` may write to the nodes' disks. */
-  async #createNamespaces(mounts: readonly HostMount[], meanwhile: () => Promise<void>): Promise<void> {
+  /** The control plane nodes get their images while the sandbox boots. */
+  async #createNamespaces(mounts: readonly HostMount[], seed: NodeSeeder): Promise<void> {
     const { root } = this.#paths;
     if (!this.exists) await sandboxFiles.creationFlags.write(root, []);
     await this.#writeSettings();
     await sandboxFiles.mounts.write(root, mounts);
     await sandboxFiles.nodeList.write(root, this.#specs);
-    await finishAll([bootSandbox(this.#paths, this.#addresses), meanwhile()]);
+    const controlPlanes = this.#specs.filter(isControlPlane);
+    await finishAll([bootSandbox(this.#paths, this.#addresses), finishAll(controlPlanes.map(seed))]);
   }
 
   /** The administrator's kubeconfig on the control plane node, at a path that processes in the sandbox can read. */

@@ -15,16 +15,11 @@ import { isNodePaused, pauseNode, resumeNode } from './pause-node.ts';
 import { delegatedScope, isBelowUserManager } from '../../host/cgroup-support.ts';
 import { poll } from '../../host/poll.ts';
 import { listDirectory } from '../../host/proc.ts';
-import {
-  nodePids,
-  sandboxHasCgroups,
-  sandboxPid,
-  type SandboxPaths,
-  scriptsOfInit,
-} from '../../host/sandbox-process.ts';
+import { nodePids, sandboxHasCgroups, sandboxPid, type SandboxPaths } from '../../host/sandbox-process.ts';
 import { standardPath, Toolbox, type Command } from '../../host/toolbox.ts';
 import { hasSingleId, isRoot, joinUserNamespaceFlags } from '../../host/user-namespace.ts';
 import { nodeDirectory } from '../../state/layout.ts';
+import { relinkScriptsCommand } from '../../migration/running-sandbox.ts';
 
 const home = '/var/lib/root';
 const adminKubeconfig = '/etc/kubernetes/admin.conf';
@@ -239,17 +234,12 @@ export class NamespaceNode implements ClusterNode {
     if (wanted.length > 0) await this.#run(pids, ['systemctl', 'start', ...wanted]);
   }
 
-  /**
-   * A node that release 2.1.0 or older booted has a mount of that installation, and its services name scripts in it. If
-   * a package manager has emptied that mount, those names get to lead to the cluster's own copy.
-   */
+  /** Makes a running node independent of the installation that booted it. */
   async relinkScripts(): Promise<void> {
     const pids = this.#pids;
-    const former = pids && scriptsOfInit(`/proc/${pids.join('/root/proc/')}`);
-    if (pids === undefined || former === undefined || former === this.#paths.scripts) return;
-    const script =
-      '[ -e "$1/supervise.sh" ] || { umount --lazy "${1%/*/*}"; mkdir -p "${1%/*}" && ln -sfT "$2" "$1"; }';
-    await this.#run(pids, ['sh', '-c', script, 'sh', former, this.#paths.scripts]);
+    if (pids === undefined) return;
+    const command = relinkScriptsCommand(pids, this.#paths.scripts);
+    if (command !== undefined) await this.#run(pids, command);
   }
 
   /** Copies these files to the directory of CNI plugins, unless it has files of the same names. */

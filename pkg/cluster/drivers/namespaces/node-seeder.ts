@@ -1,0 +1,47 @@
+import type { NodeSpec } from '../../contracts/topology.ts';
+import { ImageStore } from '../../images/node-images/image-store.ts';
+import { nodeTemplates } from '../../images/node-images/node-template.ts';
+import { isSeeded, seedImages } from '../../images/node-images/seed-images.ts';
+import { imagePlaces } from '../../images/store/cluster-images.ts';
+import { binOf, cacheFiles, cacheOf, nodeDirectory, sandboxOf } from '../../state/layout.ts';
+import { pathOnDisk } from '../../state/node-disk.ts';
+import { dockerImageStore, seedDocker } from './docker-engine.ts';
+import { runningRuntimes } from './image-host.ts';
+import type { SandboxConfig } from './sandbox-config.ts';
+
+/** Gives the container runtime of a stopped node its first images. Does nothing if the node has them. */
+export type NodeSeeder = (node: Pick<NodeSpec, 'name'>) => Promise<void>;
+
+interface SeederOptions extends Pick<SandboxConfig, 'nodes' | 'runtime'> {
+  readonly stateDirectory: string;
+  /** The OCI layout with the built-in images. */
+  readonly images: string;
+  readonly progress: (detail: string) => void;
+  readonly warn: (text: string) => void;
+}
+
+/** Unpacks the built-in images once for all nodes. */
+export async function prepareNodeSeeder(options: SeederOptions): Promise<NodeSeeder> {
+  const { stateDirectory, nodes, runtime, images, progress, warn } = options;
+  const root = sandboxOf(stateDirectory);
+  const cache = cacheOf(stateDirectory);
+  const runtimeRoot = ({ name }: Pick<NodeSpec, 'name'>): string =>
+    pathOnDisk(nodeDirectory(root, name), `/var/lib/${runtime}`);
+  const store =
+    runtime === 'docker'
+      ? dockerImageStore(cache, binOf(stateDirectory))
+      : new ImageStore(cacheFiles.containerd.pathIn(cache));
+  const digest = await store.prepareFor(nodes.map(runtimeRoot), images, progress);
+  const nodeTemplate = nodeTemplates({
+    places: imagePlaces(stateDirectory),
+    base: { root: store.template, layout: images, digest },
+    runningNodes: () => runningRuntimes(root),
+    progress,
+    warn,
+  });
+  return async (node) => {
+    if (isSeeded(runtimeRoot(node))) return;
+    if (runtime === 'docker') await seedDocker(store.template, runtimeRoot(node), digest);
+    else await seedImages(await nodeTemplate(node.name), runtimeRoot(node), digest);
+  };
+}
