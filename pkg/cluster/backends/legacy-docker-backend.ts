@@ -6,6 +6,7 @@ import { withoutGoneCas } from '../host/host-paths.ts';
 import { specOfNodes } from '../settings/cluster-spec.ts';
 import type { BackendContext, ClusterBackend } from './backend.ts';
 import { checkContainerSettings } from './docker-backend.ts';
+import { kubeadmMode } from './kubeadm-mode.ts';
 import { bringUpOptions, fixedNodeOperations, moveToVersion, repairNodes } from './start-nodes.ts';
 
 /** Runs a Docker cluster of release 1.36.0 or 2.0.0, which has a container for each node. */
@@ -13,7 +14,7 @@ export function legacyDockerBackend(context: BackendContext, objects: EngineObje
   const { spec } = withoutGoneCas(context.spec);
   const driver = new LegacyDriver({ ...context.host, stateDirectory: context.stateDirectory, spec }, objects);
   // The containers have their images.
-  const options = { ...bringUpOptions(context, driver), hasImages: true };
+  const options = { ...bringUpOptions(context, driver, kubeadmMode), hasImages: true };
   const operations = fixedNodeOperations(options, context);
   return {
     ...operations,

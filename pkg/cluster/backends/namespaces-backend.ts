@@ -16,12 +16,12 @@ import type { ImageManager, RemovedImage } from '../images/image-manager.ts';
 import type { ImageSource } from '../images/sources/image-source.ts';
 import type { ListedImage } from '../images/list-images.ts';
 import type { LoadedImage } from '../images/load-images.ts';
-import { type NamespacesOptions } from '../quick/quick-cluster.ts';
 import { clusterSettingsOf, type CompleteSpec } from '../settings/cluster-spec.ts';
 import { shutDown, type ShutdownResult } from '../shutdown/shut-down.ts';
 import { checkSavedVersion } from '../snapshot/open-cluster.ts';
 import { binOf, cacheOf, sandboxFiles, sandboxOf, stateFiles } from '../state/layout.ts';
-import { runsOtherRelease, upgradeNodes } from '../upgrade/upgrade.ts';
+import type { NamespacesOptions } from './cluster-mode.ts';
+import { upgradeNodes } from '../upgrade/upgrade.ts';
 import type {
   BackendContext,
   ClusterBackend,
@@ -31,9 +31,11 @@ import type {
   StartedCluster,
   StartRequest,
 } from './backend.ts';
+import { kubeadmMode } from './kubeadm-mode.ts';
 import { runCheckpointAction } from './namespaces-checkpoints.ts';
 import { namespacesImages } from './namespaces-images.ts';
 import { NamespacesStart } from './namespaces-start.ts';
+import { quickMode } from './quick-mode.ts';
 import { repairFiles, syncFiles } from './sandbox-files.ts';
 import { saveCluster } from './snapshots.ts';
 import { bringUpOptions, moveToVersion, repairNodes } from './start-nodes.ts';
@@ -65,7 +67,8 @@ export class NamespacesBackend implements ClusterBackend {
     const { spec } = this.#usable;
     this.#context = { ...context, spec };
     this.driver = new NamespaceDriver({ ...host, ...container, stateDirectory, spec });
-    this.#options = bringUpOptions(this.#context, this.driver);
+    const mode = spec.quick ? quickMode(this.driver) : kubeadmMode;
+    this.#options = bringUpOptions(this.#context, this.driver, mode);
   }
 
   async status(): Promise<ClusterStatus> {
@@ -154,18 +157,13 @@ export class NamespacesBackend implements ClusterBackend {
 
   async upgrade(version: KubernetesVersion | undefined): Promise<void> {
     const options = this.#options;
-    if (version === undefined && this.driver.quick !== undefined)
-      throw new ClusterError(
-        'command-failed',
-        'a quick cluster cannot be upgraded while it is running',
-        'run "coxswain stop" and "coxswain start": the cluster then runs this release, and its pods restart',
-      );
+    if (version === undefined) options.mode.requireLiveUpgrade();
     if (this.#started === undefined) await repairFiles(options);
     const started =
       this.#started ?? (await repairNodes(options, this.#context).finally(() => this.driver.finishSharing()));
     if (version !== undefined) await moveToVersion(options, this.#context, started, version);
     // A cluster that already had the version may still run another release.
-    if (version === undefined || (this.driver.quick === undefined && (await runsOtherRelease(started.nodes))))
+    if (version === undefined || (await options.mode.needsLiveUpgrade(started.nodes)))
       await upgradeNodes(options, started.nodes);
     await syncFiles(this.#context.stateDirectory);
   }

@@ -9,13 +9,12 @@ import { isControlPlane } from '../contracts/topology.ts';
 import { copyFlagFiles } from '../host/host-paths.ts';
 import { missingBridgeFilter } from '../host/namespace-checks.ts';
 import { unreachableHubWarning } from '../images/outbound/reachability.ts';
-import { flushState, type NamespacesOptions } from '../quick/quick-cluster.ts';
 import { specOfNodes, specOfRanges, withChanges, type ClusterSpec } from '../settings/cluster-spec.ts';
 import { checkConflicts } from '../settings/setting-conflicts.ts';
 import { stopWorkloads } from '../shutdown/stop-workloads.ts';
 import { openedManifest, resetDisks } from '../snapshot/open-cluster.ts';
 import { sandboxOf } from '../state/layout.ts';
-import { runsOtherRelease } from '../upgrade/upgrade.ts';
+import type { NamespacesOptions } from './cluster-mode.ts';
 import { writesToHost, type BackendContext, type StartedCluster, type StartRequest } from './backend.ts';
 import { namespacesImages } from './namespaces-images.ts';
 import { repairFiles, syncFiles } from './sandbox-files.ts';
@@ -106,7 +105,7 @@ export class NamespacesStart extends NodeStart {
     };
     const remove = async (node: ClusterNode): Promise<void> => {
       // Otherwise a power cut could bring its Node object back.
-      if (driver.quick !== undefined) await flushState(cluster);
+      await cluster.mode.objectsInMemory?.flush();
       await driver.remove(node);
     };
     const untaint = (): Promise<void> => {
@@ -132,11 +131,11 @@ export class NamespacesStart extends NodeStart {
   }
 
   async #printNotices(nodes: readonly ClusterNode[]): Promise<void> {
-    const { driver } = this.#cluster;
+    const { driver, mode } = this.#cluster;
     const { plan, changes } = this.#request;
     const { print } = this.context.host;
-    const mayBeOlder = this.#wasRunning && driver.quick === undefined && changes.kubernetesVersion === undefined;
-    if (mayBeOlder && (await runsOtherRelease(nodes))) {
+    const mayBeOlder = this.#wasRunning && changes.kubernetesVersion === undefined;
+    if (mayBeOlder && (await mode.needsLiveUpgrade(nodes))) {
       print('The cluster runs another release of Coxswain. Run "coxswain upgrade" to upgrade it.');
     }
     // The host is checked only for a new cluster, but a reboot unloads the module.

@@ -2,9 +2,9 @@
 import { ensureImages } from '../bootstrap/bring-up.ts';
 import { removeLeftovers } from '../host/removal.ts';
 import { Toolbox } from '../host/toolbox.ts';
-import type { NamespacesOptions } from '../quick/quick-cluster.ts';
 import { finishReset } from '../snapshot/open-cluster.ts';
 import { sandboxOf } from '../state/layout.ts';
+import type { NamespacesOptions } from './cluster-mode.ts';
 
 /** Recovers from interrupted commands and from a damaged root filesystem, which running nodes would keep using. */
 export async function repairFiles(cluster: NamespacesOptions): Promise<void> {

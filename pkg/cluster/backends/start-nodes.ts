@@ -1,49 +1,45 @@
 /** What the back ends share that bootstrap Kubernetes from the host. */
 import { SystemClock } from '../../base/clock.ts';
-import type { Bootstrap, BringUpOptions } from '../bootstrap/bring-up.ts';
-import { KubeadmBootstrap } from '../bootstrap/kubeadm-bootstrap.ts';
+import type { Bootstrap } from '../bootstrap/bring-up.ts';
 import { recoverEtcd } from '../bootstrap/recover-etcd.ts';
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
 import type { ClusterNode, NodeDriver } from '../contracts/node.ts';
 import { isControlPlane } from '../contracts/topology.ts';
-import { isQuick, QuickBootstrap } from '../quick/quick-cluster.ts';
 import { isHalfStopped, shutDown, shutDownFirst } from '../shutdown/shut-down.ts';
-import { changeVersion, runningVersion } from '../upgrade/change-version.ts';
+import { changeVersion } from '../upgrade/change-version.ts';
 import type { BackendContext, ClusterBackend, ClusterStart, StartedCluster, Versions } from './backend.ts';
 import { unrecordedVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
+import type { BackendOptions, ClusterMode } from './cluster-mode.ts';
 
 export function bringUpOptions<Driver extends NodeDriver>(
   { stateDirectory, spec, host }: BackendContext,
   driver: Driver,
-): BringUpOptions & { readonly driver: Driver } {
+  mode: ClusterMode,
+): BackendOptions & { readonly driver: Driver } {
   const { deployDirectory, bundle, progress, signal } = host;
   const options = {
-    ...{ stateDirectory, deployDirectory, bundle, spec, driver, progress, signal },
+    ...{ stateDirectory, deployDirectory, bundle, spec, driver, mode, progress, signal },
     clock: new SystemClock(),
     shutDown: (): Promise<void> => shutDownFirst(options, host),
   };
   return options;
 }
 
-function createBootstrap(options: BringUpOptions): Bootstrap {
-  return isQuick(options) ? new QuickBootstrap(options) : new KubeadmBootstrap(options);
-}
-
 /** The steps that boot the nodes, and complete whatever Kubernetes lacks on them. */
 export class NodeStart implements ClusterStart {
   protected readonly context: BackendContext;
-  protected options: BringUpOptions;
+  protected options: BackendOptions;
   #bootstrap: Bootstrap | undefined;
   #notReady: readonly string[] | undefined;
 
-  constructor(options: BringUpOptions, context: BackendContext) {
+  constructor(options: BackendOptions, context: BackendContext) {
     this.options = options;
     this.context = context;
   }
 
   /** Created on first use, because providing the disks can change the options. */
   protected get bootstrap(): Bootstrap {
-    this.#bootstrap ??= createBootstrap(this.options);
+    this.#bootstrap ??= this.options.mode.createBootstrap(this.options);
     return this.#bootstrap;
   }
 
@@ -87,28 +83,29 @@ export class NodeStart implements ClusterStart {
 }
 
 async function versionsOfNodes(
-  options: BringUpOptions,
+  options: BackendOptions,
   { versions }: BackendContext,
   nodes: readonly ClusterNode[],
 ): Promise<Versions> {
   const stored = versions.read();
-  return stored.upgradingTo === undefined ? { kubernetesVersion: await runningVersion(options, nodes) } : stored;
+  if (stored.upgradingTo !== undefined) return stored;
+  return { kubernetesVersion: await options.mode.runningVersion(options, nodes) };
 }
 
 /** Repairs a running cluster before an upgrade. The upgrade may be what repairs the workloads that are not ready. */
 export async function repairNodes(
-  options: BringUpOptions,
+  options: BackendOptions,
   context: BackendContext,
 ): Promise<Pick<StartedCluster, 'nodes' | 'versions'>> {
   if (isHalfStopped(options.stateDirectory)) await options.shutDown();
-  const bootstrap = createBootstrap(options);
+  const bootstrap = options.mode.createBootstrap(options);
   await workloadsNotReady(bootstrap.run());
   return { nodes: bootstrap.nodes, versions: await versionsOfNodes(options, context, bootstrap.nodes) };
 }
 
 /** Changes the Kubernetes version of a cluster that has started, and records the change before and after. */
 export async function moveToVersion(
-  options: BringUpOptions,
+  options: BackendOptions,
   { versions }: BackendContext,
   started: Pick<StartedCluster, 'nodes' | 'versions'>,
   to: KubernetesVersion,
@@ -148,7 +145,7 @@ class FixedNodeStart extends NodeStart {
 
 /** Returns the operations for a driver that lists its nodes even while they are off, and cannot remove any. */
 export function fixedNodeOperations(
-  options: BringUpOptions,
+  options: BackendOptions,
   context: BackendContext,
 ): Pick<ClusterBackend, 'status' | 'prepareStart' | 'stop'> {
   return {

@@ -1,6 +1,7 @@
 import { missingFeatureError, type DriverFeature } from '../contracts/driver-features.ts';
 import { VagrantDriver } from '../drivers/vagrant/vagrant-driver.ts';
 import type { BackendContext, ClusterBackend } from './backend.ts';
+import { kubeadmMode } from './kubeadm-mode.ts';
 import { bringUpOptions, fixedNodeOperations } from './start-nodes.ts';
 
 /** Runs a cluster on Vagrant's virtual machines. */
@@ -11,7 +12,7 @@ export function vagrantBackend(context: BackendContext): ClusterBackend {
     throw missingFeatureError(spec.driver, feature);
   };
   return {
-    ...fixedNodeOperations(bringUpOptions(context, driver), context),
+    ...fixedNodeOperations(bringUpOptions(context, driver, kubeadmMode), context),
     // The host reaches the nodes directly.
     publishedPorts: () => [],
     require: reject,

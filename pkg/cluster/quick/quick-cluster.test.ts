@@ -5,7 +5,7 @@ import { listen } from '../../base/http/listen.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import { logFile } from '../config/quick-node.ts';
 import { Progress } from '../contracts/progress.ts';
-import { QuickBootstrap, type NamespacesOptions } from './quick-cluster.ts';
+import { QuickBootstrap, type QuickOptions } from './quick-cluster.ts';
 
 const directory = temporaryDirectory('quick-');
 const kubeconfig = JSON.stringify({
@@ -35,7 +35,7 @@ test('a process that closes the control connection long before it exits is repor
   };
   await listen(server, { path: path.join(directory, 'control') });
   const progress = new Progress(() => undefined, Date.now, false);
-  const bootstrap = new BootedBootstrap({ driver: { nodes: () => [node] }, progress } as unknown as NamespacesOptions);
+  const bootstrap = new BootedBootstrap({ driver: { nodes: () => [node] }, progress } as unknown as QuickOptions);
   bootstrap.nodes = [node] as unknown as QuickBootstrap['nodes'];
   const started = bootstrap.startControlPlane().finally(() => server.close());
   await expect(started).rejects.toThrow("the cluster's process exited: failed: ENOSPC");

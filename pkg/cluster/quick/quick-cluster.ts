@@ -5,7 +5,7 @@ import { untilAborted } from '../../base/signals.ts';
 import { canConnect } from '../../base/http/can-connect.ts';
 import { parseKubeconfig } from '../../client/kubeconfig.ts';
 import { Bootstrap, waitForClusterNodes, writeKubeconfig, type BringUpOptions } from '../bootstrap/bring-up.ts';
-import { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
+import type { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
 import type { NamespaceNode } from '../drivers/namespaces/namespace-node.ts';
 import { ClusterError, type ClusterErrorCode } from '../contracts/cluster-error.ts';
 import type { ClusterNode } from '../contracts/node.ts';
@@ -17,12 +17,7 @@ import { ControlClient } from './control-client.ts';
 import { exitReasonFromLog } from '../bootstrap/exit-reason.ts';
 import { adminFile, controlSocket, joinFile, externalAdminFile, logFile } from '../config/quick-node.ts';
 
-export type NamespacesOptions = Omit<BringUpOptions, 'driver'> & { readonly driver: NamespaceDriver };
-
-/** Reports whether a cluster is, or will be, a quick cluster. */
-export function isQuick(options: BringUpOptions): options is BringUpOptions & NamespacesOptions {
-  return options.driver instanceof NamespaceDriver && options.driver.quick !== undefined;
-}
+export type QuickOptions = Omit<BringUpOptions, 'driver'> & { readonly driver: NamespaceDriver };
 
 const pollMs = 10;
 const exitRecordedMs = 10_000;
@@ -54,7 +49,7 @@ async function waitForControl(startedMs: number, node: NamespaceNode, signal?: A
 }
 
 /** Starts a cluster that has one process on each node. */
-export class QuickBootstrap extends Bootstrap<NamespacesOptions> {
+export class QuickBootstrap extends Bootstrap<QuickOptions> {
   #notReady: readonly string[] = [];
 
   /** The process waits for the pods, including those on workers, so this step also admits the workers. */
@@ -113,13 +108,13 @@ async function callControlApi<T>(node: NamespaceNode, use: (client: ControlClien
 }
 
 /** Whether the cluster's process is running. Otherwise its objects are only on disk. */
-export async function hasStateInMemory({ driver }: Pick<NamespacesOptions, 'driver'>): Promise<boolean> {
+export async function hasStateInMemory({ driver }: Pick<QuickOptions, 'driver'>): Promise<boolean> {
   const [node] = driver.nodes();
   return node?.isUp === true && (await canConnect({ path: node.pathFromHere(controlSocket) }));
 }
 
 /** Writes the cluster's in-memory state to the node's disk. Does nothing if the cluster is stopped. */
-export async function flushState({ driver }: Pick<NamespacesOptions, 'driver'>): Promise<void> {
+export async function flushState({ driver }: Pick<QuickOptions, 'driver'>): Promise<void> {
   const [node] = driver.nodes();
   if (node === undefined) return;
   await callControlApi(node, (client) => client.call('POST', '/kept')).catch((cause: unknown) => {

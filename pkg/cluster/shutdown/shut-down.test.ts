@@ -3,11 +3,10 @@ import path from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { VirtualClock } from '../../base/clock.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
-import type { BringUpOptions } from '../bootstrap/bring-up.ts';
 import type { CommandOptions, CommandResult } from '../contracts/node.ts';
 import { Progress } from '../contracts/progress.ts';
 import { FakeNode } from '../testing/fake-node.ts';
-import { isHalfStopped, shutDown, shutDownFirst } from './shut-down.ts';
+import { isHalfStopped, shutDown, shutDownFirst, type ShutdownOptions } from './shut-down.ts';
 
 let stateDirectory = '';
 beforeEach(() => void (stateDirectory = temporaryDirectory('shut-down-')));
@@ -37,7 +36,7 @@ function rig(...nodes: readonly FakeNode[]) {
   const driver = { nodes: () => nodes, halt: (how: unknown) => Promise.resolve(void halts.push(how)) };
   const print = (line: string): void => void output.push(line);
   const progress = new Progress(print, () => 0, true);
-  const options = { driver, clock, progress, stateDirectory, bundle } as unknown as BringUpOptions;
+  const options = { driver, clock, progress, stateDirectory, bundle, mode: {} } as unknown as ShutdownOptions;
   const user = { interrupt: undefined as (() => void) | undefined };
   const onInterrupt = (listener: () => void) => {
     user.interrupt = listener;

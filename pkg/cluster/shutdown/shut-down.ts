@@ -3,7 +3,6 @@ import { errorMessage } from '../../base/errors.ts';
 import type { BringUpOptions } from '../bootstrap/bring-up.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import type { ClusterNode } from '../contracts/node.ts';
-import { flushState, hasStateInMemory, isQuick } from '../quick/quick-cluster.ts';
 import { isControlPlane } from '../contracts/topology.ts';
 import { stopWorkloads } from './stop-workloads.ts';
 import { withinTime } from './within-time.ts';
@@ -15,6 +14,24 @@ export interface ShutdownHost {
   readonly print: (line: string) => void;
   /** Calls `listener` instead of exiting when the user presses Ctrl+C. Returns a function that removes it. */
   readonly onInterrupt?: (listener: () => void) => () => void;
+}
+
+/** The objects of a cluster that acknowledges writes before they are on disk. */
+interface ObjectsInMemory {
+  /** Whether the process that holds them is running. */
+  areLoaded(): Promise<boolean>;
+  flush(): Promise<void>;
+  /** Closes the API server and then writes the objects, so that no acknowledged write is lost. */
+  close(control: ClusterNode): Promise<unknown>;
+}
+
+export interface ShutdownMode {
+  /** Undefined if etcd stores the objects. */
+  readonly objectsInMemory?: ObjectsInMemory;
+}
+
+export interface ShutdownOptions extends BringUpOptions {
+  readonly mode: ShutdownMode;
 }
 
 export interface ShutdownResult {
@@ -38,7 +55,7 @@ export function isHalfStopped(stateDirectory: string): boolean {
  * Stops the pods gracefully and then powers the nodes off. With `force`, or at the second Ctrl+C, it does not wait for
  * the pods. Throws before it stops anything if a quick cluster cannot write its objects, unless it is forced.
  */
-export async function shutDown(options: BringUpOptions, host: ShutdownHost, force = false): Promise<ShutdownResult> {
+export async function shutDown(options: ShutdownOptions, host: ShutdownHost, force = false): Promise<ShutdownResult> {
   const { driver, progress, clock, stateDirectory } = options;
   const marker = transientFiles.stopping.pathIn(stateDirectory);
   const powerCut = new AbortController();
@@ -55,7 +72,7 @@ export async function shutDown(options: BringUpOptions, host: ShutdownHost, forc
     if (nodes.length > 0 && !signal.aborted) {
       await writeFile(marker, '');
       await stopWorkloads(nodes, { ...options, print: host.print }, release && signal);
-      if (isQuick(options) && !signal.aborted) await stopQuickProcess(nodes, options, host, signal);
+      if (!signal.aborted) await closeObjects(nodes, options, host, signal);
     }
     const isForced = force || signal.aborted;
     await progress.phase('nodes stopped', () => driver.halt({ force: isForced }));
@@ -72,21 +89,23 @@ export function throwIfInterrupted({ isInterrupted }: ShutdownResult): void {
 }
 
 /** Like `shutDown`, for a command that continues afterwards. */
-export async function shutDownFirst(options: BringUpOptions, host: ShutdownHost): Promise<void> {
+export async function shutDownFirst(options: ShutdownOptions, host: ShutdownHost): Promise<void> {
   throwIfInterrupted(await shutDown(options, host));
 }
 
 /** Writes a quick cluster's objects first, so that they survive even if the user then cuts the power. */
 async function writeObjects(
-  options: BringUpOptions,
+  options: ShutdownOptions,
   { print }: ShutdownHost,
   force: boolean,
   signal: AbortSignal,
 ): Promise<void> {
+  const { objectsInMemory } = options.mode;
+  if (objectsInMemory === undefined) return;
   const limit = { clock: options.clock, limitMs: force ? flushMs.forced : flushMs.graceful, signal };
   try {
-    if (!isQuick(options) || !(await hasStateInMemory(options))) return;
-    await options.progress.phase('state written', () => withinTime(flushState(options), limit));
+    if (!(await objectsInMemory.areLoaded())) return;
+    await options.progress.phase('state written', () => withinTime(objectsInMemory.flush(), limit));
   } catch (cause) {
     const problem =
       cause instanceof ClusterError ? cause.message : `the cluster cannot write its state: ${errorMessage(cause)}`;
@@ -97,16 +116,16 @@ async function writeObjects(
   }
 }
 
-/** When it is stopped, the process closes its API server and then writes the objects, so no acknowledged write is lost. */
-async function stopQuickProcess(
+/** Writes the objects again, with the changes since the pods began to stop. */
+async function closeObjects(
   nodes: readonly ClusterNode[],
-  { clock }: BringUpOptions,
+  { clock, mode }: ShutdownOptions,
   { print }: ShutdownHost,
   signal: AbortSignal,
 ): Promise<void> {
   const control = nodes.find(isControlPlane);
-  if (control === undefined) return;
-  const stopped = control.exec(['systemctl', 'stop', 'single-node'], { detached: true });
+  if (control === undefined || mode.objectsInMemory === undefined) return;
+  const stopped = mode.objectsInMemory.close(control);
   await withinTime(stopped, { clock, limitMs: flushMs.graceful, signal }).catch((err: unknown) =>
     print(`Warning: changes since the pods began to stop may be lost: ${errorMessage(err)}`),
   );

@@ -9,7 +9,7 @@ import { ClusterError } from '../contracts/cluster-error.ts';
 import { argsOf, componentNames, gateFlagsOfPatches } from '../config/component-settings.ts';
 import { sharedDiskFlags } from '../config/shared-disk.ts';
 import type { ClusterNode } from '../contracts/node.ts';
-import { isQuick, QuickBootstrap, type NamespacesOptions } from '../quick/quick-cluster.ts';
+import { QuickBootstrap, type QuickOptions } from '../quick/quick-cluster.ts';
 import { hostnameOfNode, isControlPlane } from '../contracts/topology.ts';
 import { connectAdmin, installsPodNetwork, waitForClusterNodes, type BringUpOptions } from '../bootstrap/bring-up.ts';
 import { mustExec, readFileIfExists } from '../bootstrap/node-commands.ts';
@@ -26,12 +26,25 @@ export interface VersionChange {
 /** Records the version that the cluster has to start with, while a change is unfinished. */
 type RecordVersion = (version: KubernetesVersion) => Promise<void>;
 
+/** The parts of a version change that depend on how Kubernetes runs on the nodes. */
+export interface VersionMode {
+  runningVersion(options: BringUpOptions, nodes: readonly ClusterNode[]): Promise<KubernetesVersion>;
+  /** The version to start with if the change is interrupted before its next step. */
+  startingVersion(change: VersionChange): KubernetesVersion;
+  /** Moves all nodes by one minor version. */
+  applyVersion(
+    options: BringUpOptions,
+    nodes: readonly ClusterNode[],
+    step: VersionChange,
+    record: RecordVersion,
+  ): Promise<void>;
+}
+
 /** Returns the version that the first API server runs. The user may have changed it with kubeadm. */
-export async function runningVersion(
+export async function runningKubeadmVersion(
   options: BringUpOptions,
   nodes: readonly ClusterNode[],
 ): Promise<KubernetesVersion> {
-  if (isQuick(options)) return options.driver.quickVersion;
   const control = nodes.find(isControlPlane);
   const manifest = control && (await readFileIfExists(control, apiServerManifest));
   return manifest === undefined ? options.spec.kubernetesVersion : emulatedVersionIn(manifest);
@@ -90,7 +103,7 @@ export async function changeKubeadmVersion(
 
 /** Restarts the process of each node. The API server is unavailable meanwhile, and pods are briefly not Ready. */
 async function restartQuickNodes(
-  options: NamespacesOptions,
+  options: QuickOptions,
   nodes: readonly ClusterNode[],
   { from, to }: VersionChange,
   record: RecordVersion,
@@ -103,8 +116,8 @@ async function restartQuickNodes(
   await new QuickBootstrap({ ...options, hasImages: true }).run();
 }
 
-async function changeQuickVersion(
-  options: NamespacesOptions,
+export async function changeQuickVersion(
+  options: QuickOptions,
   nodes: readonly ClusterNode[],
   { from, to }: VersionChange,
   record: RecordVersion,
@@ -128,17 +141,17 @@ export function remainingSteps({ from, to }: VersionChange, running: KubernetesV
 
 /** Checks the change, records that it has begun, and returns when every kubelet reports the new version. */
 export async function changeVersion(
-  options: BringUpOptions,
+  options: BringUpOptions & { readonly mode: VersionMode },
   nodes: readonly ClusterNode[],
   change: VersionChange,
   record: RecordVersion,
 ): Promise<void> {
+  const { mode } = options;
   const client = connectAdmin(options);
   await checkVersionChange(options, change.to, client).finally(() => client.close());
-  await record(isQuick(options) ? options.driver.quickVersion : change.from);
-  for (const step of remainingSteps(change, await runningVersion(options, nodes))) {
-    if (isQuick(options)) await changeQuickVersion(options, nodes, step, record);
-    else await changeKubeadmVersion(options, nodes, step);
+  await record(mode.startingVersion(change));
+  for (const step of remainingSteps(change, await mode.runningVersion(options, nodes))) {
+    await mode.applyVersion(options, nodes, step, record);
     const wait = { needsReady: installsPodNetwork(options), kubeletVersion: gitVersionOf(step.to) };
     await options.progress.phase('nodes ready', async (detail) => {
       await waitForClusterNodes(options, nodes, { ...wait, detail });

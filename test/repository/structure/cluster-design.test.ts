@@ -30,3 +30,11 @@ test("only one module knows the layout of a node's disk", () => {
   expect(filesWith(bootFile)).toEqual(['pkg/cluster/state/node-disk.ts']);
   expect(filesWith(otherEntry)).toEqual([]);
 });
+
+test('the operations on a cluster leave it to the back end to ask whether it is quick', () => {
+  const question = /\bisQuick\b|\bquick(\)| [!=]==| \?| &&| \|\|)|instanceof NamespaceDriver/;
+  const operations =
+    /^pkg\/cluster\/(backends|bootstrap|builder|checkpoint|images|operations|quick|shutdown|upgrade)\//;
+  const askingFiles = filesWith(question).filter((file) => operations.test(file));
+  expect(askingFiles).toEqual(['pkg/cluster/backends/namespaces-backend.ts']);
+});

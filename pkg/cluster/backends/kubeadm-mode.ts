@@ -1,0 +1,14 @@
+import { KubeadmBootstrap } from '../bootstrap/kubeadm-bootstrap.ts';
+import { changeKubeadmVersion, runningKubeadmVersion } from '../upgrade/change-version.ts';
+import { runsOtherRelease } from '../upgrade/upgrade.ts';
+import type { ClusterMode } from './cluster-mode.ts';
+
+/** The control plane runs in static pods, and etcd stores the objects. */
+export const kubeadmMode: ClusterMode = {
+  createBootstrap: (options) => new KubeadmBootstrap(options),
+  runningVersion: runningKubeadmVersion,
+  startingVersion: ({ from }) => from,
+  applyVersion: changeKubeadmVersion,
+  requireLiveUpgrade: () => undefined,
+  needsLiveUpgrade: runsOtherRelease,
+};

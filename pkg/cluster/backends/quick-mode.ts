@@ -1,0 +1,28 @@
+import { ClusterError } from '../contracts/cluster-error.ts';
+import type { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
+import { flushState, hasStateInMemory, QuickBootstrap } from '../quick/quick-cluster.ts';
+import { changeQuickVersion } from '../upgrade/change-version.ts';
+import type { ClusterMode } from './cluster-mode.ts';
+
+/** Each node runs one process, and that of the first node has the objects in its memory. */
+export function quickMode(driver: NamespaceDriver): ClusterMode {
+  return {
+    createBootstrap: (options) => new QuickBootstrap({ ...options, driver }),
+    objectsInMemory: {
+      areLoaded: () => hasStateInMemory({ driver }),
+      flush: () => flushState({ driver }),
+      close: (control) => control.exec(['systemctl', 'stop', 'single-node'], { detached: true }),
+    },
+    runningVersion: async () => driver.quickVersion,
+    startingVersion: () => driver.quickVersion,
+    applyVersion: (options, nodes, step, record) => changeQuickVersion({ ...options, driver }, nodes, step, record),
+    requireLiveUpgrade() {
+      throw new ClusterError(
+        'command-failed',
+        'a quick cluster cannot be upgraded while it is running',
+        'run "coxswain stop" and "coxswain start": the cluster then runs this release, and its pods restart',
+      );
+    },
+    needsLiveUpgrade: async () => false,
+  };
+}
