@@ -43,7 +43,7 @@ test.each([
   ['{kind: KubeletConfiguration, maxPod: 5}', 'unknown field'],
   ['{kind: KubeProxyConfiguration, mode: userspace}', 'is not one of iptables, nftables, ipvs'],
   ['{kind: ClusterConfiguration, apiServer: {extraArgs: {allow-privileged: "false"}}}', 'is not supported'],
-  [apiserver('{enable-admission-plugins: ImagePolicyWebhook}'), 'ImagePolicyWebhook is not supported'],
+  [apiserver('{enable-admission-plugins: ImagePolicyWebhook}'), 'needs --admission-control-config-file'],
   [apiserver('{tls-min-version: TLS13}'), 'unknown tls version'],
 ])('%s is rejected before anything is created', (patch, message) => {
   expect(() => check([patch])).toThrow(message);
@@ -54,6 +54,7 @@ test.each([
     '{runtime-config: admissionregistration.k8s.io/v1alpha1=true}',
     'admissionregistration.k8s.io/v1alpha1 has no effect',
   ],
+  ['{runtime-config: policy/v1=false}', 'policy/v1; the cluster may not start'],
   ['{audit-log-path: /var/log/audit.log}', '--audit-log-path has no effect without --audit-policy-file'],
 ])("the API server's own warning about %s comes before anything is created", (args, warning) => {
   expect(check([apiserver(args)])).toEqual([expect.stringContaining(warning)]);

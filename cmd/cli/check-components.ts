@@ -14,6 +14,7 @@ import { proxySettings } from '../../pkg/proxy/settings.ts';
 import { etcdOptions } from '../etcd/options.ts';
 import { readFeatures } from '../../pkg/api/features/read-features.ts';
 import { optionRows as apiserverOptions } from '../kube-apiserver/options.ts';
+import { apiSelection } from '../kube-apiserver/runtime-config.ts';
 import { featureSettings } from '../kube-apiserver/feature-options.ts';
 import {
   auditConfig,
@@ -41,6 +42,19 @@ interface FlagTable {
   readonly check?: (options: Options, spec: ClusterSpec) => readonly string[] | void;
 }
 
+/** The groups that kubeadm, the kubelet, kube-proxy, the scheduler or the add-ons need in order to start. */
+const essentialApis =
+  /^((apps|policy|(apiextensions|apiregistration|certificates|coordination|discovery|networking|rbac\.authorization|resource|storage)\.k8s\.io)\/)?v1(?=\/)/;
+
+function essentialApiWarnings(options: Options): readonly string[] {
+  const { disabledResources = [] } = apiSelection(options);
+  const versions = new Set([...disabledResources].flatMap((name) => essentialApis.exec(name)?.[0] ?? []));
+  if (versions.size === 0) return [];
+  return [
+    `--runtime-config turns off resources of ${[...versions].join(', ')}; the cluster may not start without them`,
+  ];
+}
+
 function checkApiserver(options: Options): readonly string[] {
   if (!options.bool('allow-privileged'))
     throw new OptionError('--allow-privileged=false is not supported: use Pod Security Admission');
@@ -56,7 +70,11 @@ function checkApiserver(options: Options): readonly string[] {
   } catch (cause) {
     throw new OptionError(errorMessage(cause), { cause });
   }
-  return securityWarnings(options, featureSettings(options).features.version);
+  const usesImagePolicy = options.list('enable-admission-plugins').includes('ImagePolicyWebhook');
+  if (usesImagePolicy && options.optional('admission-control-config-file') === undefined) {
+    throw new OptionError('ImagePolicyWebhook needs --admission-control-config-file');
+  }
+  return [...essentialApiWarnings(options), ...securityWarnings(options, featureSettings(options).features.version)];
 }
 
 const versionOf = (spec: ClusterSpec): KubernetesVersion => spec.kubernetesVersion ?? defaultKubernetesVersion;

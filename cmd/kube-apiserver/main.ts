@@ -28,12 +28,12 @@ import { openStorage } from '../../pkg/apiserver/storage/open-storage.ts';
 import { loadDashboardFiles } from '../../pkg/dashboard/server/static-files.ts';
 import { StoreMembers } from '../../pkg/etcd/client/store-members.ts';
 import { optionRows } from './options.ts';
+import { apiSelection } from './runtime-config.ts';
 import {
   auditConfig,
   authenticationConfig,
   authorizationConfig,
   securityWarnings,
-  enabledVersions,
   nodePorts,
   proxyClient,
   servingConfig,
@@ -140,7 +140,7 @@ async function readConfig(options: Options, features: Features, nowMs: number): 
       notReady: options.int('default-not-ready-toleration-seconds'),
       unreachable: options.int('default-unreachable-toleration-seconds'),
     },
-    enabledVersions: enabledVersions(options),
+    ...apiSelection(options),
     features,
   };
 }

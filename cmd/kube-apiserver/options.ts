@@ -199,7 +199,8 @@ export const optionRows: readonly OptionRow[] = [
   {
     name: 'runtime-config',
     type: 'map',
-    description: 'API versions to serve in addition to the default ones: resource.k8s.io/v1beta1=true.',
+    description:
+      'Turn built-in APIs on or off, as KEY=true|false. A key is GROUP/VERSION, GROUP/VERSION/RESOURCE, api/all, api/ga, api/beta or api/alpha.',
   },
   { name: 'event-ttl', type: 'duration', default: '1h', description: 'How long events are kept.' },
   {

@@ -6,7 +6,6 @@ import {
   auditConfig,
   authenticationConfig,
   authorizationConfig,
-  enabledVersions,
   nodePorts,
   securityWarnings,
   servingConfig,
@@ -38,19 +37,6 @@ describe('feature gates', () => {
     );
     expect(() => check('APIServerTracing=maybe')).toThrow('invalid value of APIServerTracing=maybe');
   });
-});
-
-test('versions are enabled by name or by stability; default versions cannot be disabled', () => {
-  const versions = (text: string): readonly string[] => [...enabledVersions(given(`--runtime-config=${text}`))];
-  expect(versions('resource.k8s.io/v1beta1=true')).toEqual(['resource.k8s.io/v1beta1']);
-  expect(versions('resource.k8s.io/v1beta1=false')).toEqual([]);
-  expect(versions('api/beta=true')).toContain('networking.k8s.io/v1beta1');
-  expect(() => versions('foo.example.com/v1=true')).toThrow('unknown api groups foo.example.com');
-  expect(() => versions('apps/v1=false')).toThrow('apps/v1=false is not supported');
-  expect(() => versions('resource.k8s.io/v1beta2/devicetaintrules=true')).toThrow(
-    'devicetaintrules can only be enabled with its version, resource.k8s.io/v1beta2',
-  );
-  expect(() => versions('api/some=true')).toThrow('unknown key api/some');
 });
 
 test.each([
@@ -163,11 +149,4 @@ test('serving flags are parsed, and errors name the flag', () => {
 
 test.each(['30000', '0-1', '2-1', '1-65536'])('rejects the node port range %s', (range) => {
   expect(() => nodePorts(range)).toThrow('is not a range');
-});
-
-test('--runtime-config distinguishes the group "api" from those that start with it', () => {
-  expect(enabledVersions(given('--runtime-config=apiextensions.k8s.io/v1,api/beta=false,api/alpha=0'))).toEqual(
-    new Set(['apiextensions.k8s.io/v1']),
-  );
-  expect(() => enabledVersions(given('--runtime-config=api/all=false'))).toThrow('cannot be disabled');
 });

@@ -1,13 +1,12 @@
 import { readFile } from 'node:fs/promises';
 import { requestHeaderNames } from '../../pkg/base/flags/control-plane-flags.ts';
 import type { KubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
-import { rowsIn } from '../../pkg/generated/versioned-schema.ts';
-import { kinds } from '../../pkg/generated/schema.ts';
 import { OptionError, type Options } from '../../pkg/base/options.ts';
 import type { AuditConfig } from '../../pkg/apiserver/audit/audit.ts';
 import type { AuditMode } from '../../pkg/apiserver/audit/batch.ts';
 import type { ApiServerConfig, ServingConfig } from '../../pkg/apiserver/config.ts';
 import { tlsLimits } from '../../pkg/base/crypto/tls-limits.ts';
+import { runtimeConfigWarnings } from './runtime-config.ts';
 
 type Present<T> = { [K in keyof T]?: NonNullable<T[K]> };
 
@@ -120,17 +119,8 @@ export function securityWarnings(options: Options, version: KubernetesVersion): 
           .filter((name) => options.optional(name) !== undefined)
           .map((name) => `--${name} has no effect without --audit-policy-file: no events will be recorded`)
       : []),
-    ...unservedVersionWarnings(options, version),
+    ...runtimeConfigWarnings(options, version),
   ];
-}
-
-function unservedVersionWarnings(options: Options, version: KubernetesVersion): readonly string[] {
-  const served = new Set(rowsIn(kinds, version).map((row) => `${row.group}/${row.version}`));
-  return [...enabledVersions(options)]
-    .filter((name) => name.includes('/') && !served.has(name) && options.map('runtime-config').has(name))
-    .map(
-      (name) => `--runtime-config=${name} has no effect: this server does not have that API in Kubernetes ${version}`,
-    );
 }
 
 const dayMs = 86_400_000;
@@ -246,47 +236,6 @@ function namedCertificates(options: Options): NonNullable<ServingConfig['named']
   if (certFile !== undefined)
     throw new OptionError('--tls-sni-cert-key: expected comma separated certificate and key file paths');
   return pairs;
-}
-
-/**
- * Returns the enabled versions that are off by default. Throws for unknown versions, and for those that cannot be
- * disabled here.
- */
-export function enabledVersions(options: Options): ReadonlySet<string> {
-  const off = kinds
-    .filter((row) => row.notServedByDefault === true)
-    .map(({ group, version }) => (group === '' ? version : `${group}/${version}`));
-  const known = new Set(kinds.map(({ group }) => group));
-  const enabled = new Set<string>();
-  // A key without a value enables its version.
-  const settings = options.list('runtime-config').map((pair) => pair.split('='));
-  for (const [key, value] of new Map(settings.map(([name = '', text]) => [name, text]))) {
-    const on = value !== 'false' && value !== '0';
-    const [group = '', version = '', resource] = key.includes('/') ? key.split('/') : ['', key];
-    if (resource !== undefined)
-      throw new OptionError(
-        `--runtime-config: ${key} is not supported: ${resource} can only be enabled with its version, ${group}/${version}`,
-      );
-    if (group === 'api') {
-      if (!['all', 'ga', 'beta', 'alpha'].includes(version))
-        throw new OptionError(
-          `--runtime-config: unknown key ${key}; known are api/all, api/ga, api/beta, api/alpha and group/version`,
-        );
-      if (!on && version !== 'beta' && version !== 'alpha')
-        throw new OptionError(
-          `--runtime-config: ${key}=false is not supported: versions that are on by default cannot be disabled`,
-        );
-      for (const one of on ? off : []) if (version === 'all' || one.includes(version)) enabled.add(one);
-      continue;
-    }
-    if (!known.has(group)) throw new OptionError(`--runtime-config: unknown api groups ${group}`);
-    if (!on && !off.includes(key))
-      throw new OptionError(
-        `--runtime-config: ${key}=false is not supported: versions that are on by default cannot be disabled`,
-      );
-    if (on) enabled.add(key);
-  }
-  return enabled;
 }
 
 export async function proxyClient(options: Options): Promise<Pick<ApiServerConfig, 'proxyClient'>> {

@@ -9,11 +9,11 @@ import { optionsOfArgs } from '../cli/component-options.ts';
 import { etcdOptions } from '../etcd/options.ts';
 import { featureSettings } from '../kube-apiserver/feature-options.ts';
 import { optionRows as apiserverRows } from '../kube-apiserver/options.ts';
+import { apiSelection } from '../kube-apiserver/runtime-config.ts';
 import {
   auditConfig,
   authenticationConfig,
   authorizationConfig,
-  enabledVersions,
   nodePorts,
 } from '../kube-apiserver/security-config.ts';
 import { tuningOfFlags, tuningRows } from '../kube-controller-manager/tuning-options.ts';
@@ -30,7 +30,7 @@ const apiserverParts: readonly (readonly [
   (options: Options, own: ApiServerConfig) => Partial<ApiServerConfig>,
 ])[] = [
   [/^feature-gates$/, (options) => ({ features: featuresOf(options) })],
-  [/^runtime-config$/, (options) => ({ enabledVersions: enabledVersions(options) })],
+  [/^runtime-config$/, apiSelection],
   [/^service-node-port-range$/, (options) => ({ nodePorts: nodePorts(options.string('service-node-port-range')) })],
   [/^event-ttl$/, (options) => ({ eventTtlSeconds: options.durationMs('event-ttl') / 1000 })],
   [/^min-request-timeout$/, (options) => ({ minRequestTimeoutMs: options.int('min-request-timeout') * 1000 })],

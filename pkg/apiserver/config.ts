@@ -6,12 +6,13 @@ import type { AuthorizationConfig } from './authorization/authorization.ts';
 import type { TlsLimits } from '../base/crypto/tls-limits.ts';
 import type { PublicHandler } from './request/public-handler.ts';
 import type { StorageMediaType } from './storage/value-codec.ts';
+import type { ApiSelection } from './resources/api-selection.ts';
 
 /**
  * The complete configuration from the command line, parsed. Where a part needs the contents of a PEM file, the field
  * contains the text.
  */
-export interface ApiServerConfig {
+export interface ApiServerConfig extends ApiSelection {
   readonly bindAddress: string;
   /** All flags with their values, for /flagz. */
   readonly flags?: Readonly<Record<string, string>>;
@@ -60,8 +61,6 @@ export interface ApiServerConfig {
   readonly eventTtlSeconds: number;
   readonly minRequestTimeoutMs: number;
   readonly tolerationSeconds: { readonly notReady: number; readonly unreachable: number };
-  /** Enabled versions that are off by default: --runtime-config=resource.k8s.io/v1beta1=true. */
-  readonly enabledVersions: ReadonlySet<string>;
   /** The Kubernetes version and the feature gates. */
   readonly features: Features;
   readonly hostname: string;

@@ -52,6 +52,7 @@ import { certificateRequestHooks } from './objects/certificate-request-hooks.ts'
 import { deviceClaimHooks } from './objects/device-claim-hooks.ts';
 import { apiServiceHooks, definitionHooks } from './custom/placeholder-hooks.ts';
 import type { KindHooks } from './objects/kind-hooks.ts';
+import { validationMetrics } from './objects/validation-metrics.ts';
 import { ServiceHooks } from './services/service-hooks.ts';
 import { discoveryEndpoints } from './routes/discovery.ts';
 import { healthEndpoints } from './routes/health.ts';
@@ -147,8 +148,11 @@ export async function buildApiServer(config: ApiServerConfig, deps: ApiServerDep
     { modes: config.authorizationModes, nodeRules: nodeRules(features), ...config.authorization },
     parts,
   );
-  const table = new ResourceTable(withCertificateRules(deps.behaviors, clock, config), features, (version) =>
-    config.enabledVersions.has(version),
+  const table = new ResourceTable(
+    withCertificateRules(deps.behaviors, clock, config),
+    features,
+    (version) => config.enabledVersions.has(version),
+    config.disabledResources,
   );
   const aggregation = await buildAggregation(
     {
@@ -276,7 +280,7 @@ export async function buildApiServer(config: ApiServerConfig, deps: ApiServerDep
         {
           ...authorization,
           paramAuthorization: new ParamAuthorization({ storage, table, authorizer: authorization.authorizer }),
-          dynamic: dynamic.plugins,
+          dynamic: [...dynamic.plugins, ...(await imagePolicyPlugins(config, settings, parts))],
         },
         parts,
       ),
@@ -319,7 +323,7 @@ export async function buildApiServer(config: ApiServerConfig, deps: ApiServerDep
     eventTtlSeconds: config.eventTtlSeconds,
     minRequestTimeoutMs: config.minRequestTimeoutMs,
   };
-  deps.registry.register(...storageMetrics(deps.storage, () => table.stored()));
+  deps.registry.register(...storageMetrics(deps.storage, () => table.stored()), ...validationMetrics);
   const metrics = new RequestMetrics(deps.registry, () => inFlight.peaks(clock.monotonicMs()));
   return {
     services: (...entrances) => [
@@ -392,6 +396,16 @@ async function readAdmissionFiles(
   return { settings, manifests: await loadManifests(settings.manifestDirectories, deps, registry) };
 }
 
+async function imagePolicyPlugins(
+  config: ApiServerConfig,
+  settings: AdmissionSettings,
+  deps: ServerDeps,
+): Promise<readonly AdmissionPlugin[]> {
+  if (!config.admission.enabled.includes('ImagePolicyWebhook')) return [];
+  const { imagePolicyWebhook } = await import('./admission/image-policy/image-policy-webhook.ts');
+  return [await imagePolicyWebhook(settings, deps)];
+}
+
 async function bootstrapConfig(config: ApiServerConfig, { readText }: ApiServerDeps): Promise<BootstrapConfig> {
   const { clientCaFile, requestHeader } = config.authentication;
   return {
@@ -400,6 +414,7 @@ async function bootstrapConfig(config: ApiServerConfig, { readText }: ApiServerD
     serviceRanges: config.serviceRanges,
     hostname: config.hostname,
     enabledVersions: config.enabledVersions,
+    disabledResources: config.disabledResources,
     features: config.features,
     ...(clientCaFile === undefined ? {} : { clientCa: await readText(clientCaFile) }),
     ...(requestHeader === undefined

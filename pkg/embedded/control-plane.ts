@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Server } from 'node:net';
 import { Registry } from '../base/metrics/registry.ts';
+import { featureMetrics } from '../api/features/feature-metrics.ts';
 import { loadMetricsFormat } from '../api/features/metrics-format.ts';
 import { behaviorsWith } from '../api/kinds/behaviors.ts';
 import type { ApiServerConfig } from '../apiserver/config.ts';
@@ -109,7 +110,8 @@ export async function startControlPlane(
   };
   const local = extensions.apiserver?.(defaults) ?? defaults;
   const { features } = local;
-  const metricsFormat = await loadMetricsFormat(features);
+  const registry = new Registry(await loadMetricsFormat(features));
+  registry.register(...featureMetrics(features));
   const sources =
     features.atLeast('1.37') && options.containers !== undefined
       ? await import('../kubelet/certificates/certificate-sources.ts')
@@ -128,7 +130,7 @@ export async function startControlPlane(
       memoryPressure: extensions.memoryPressure,
       random,
       readText,
-      registry: new Registry(metricsFormat),
+      registry,
       outgoing: access === undefined ? fakeNodeOutgoing(network, exec) : network,
       simulator: new SimulatedCluster(joinStreams, sources?.CertificateSources),
       behaviors: behaviorsWith(keyPairErrors),

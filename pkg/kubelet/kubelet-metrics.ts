@@ -1,6 +1,6 @@
+import { featureMetrics } from '../api/features/feature-metrics.ts';
 import { isPodTerminal } from '../api/pod.ts';
 import { reading, tally, type Instrument, type Reading } from '../base/metrics/instruments.ts';
-import { gitVersionOf } from '../base/kubernetes-version.ts';
 import { createRegistry } from '../base/metrics/metrics.ts';
 import type { Registry } from '../base/metrics/registry.ts';
 import type { Kubelet } from './kubelet.ts';
@@ -11,7 +11,7 @@ import type { ClaimUsage } from './volumes/volume-usage.ts';
 
 /** The metrics of /metrics, with upstream's names if they exist there. */
 export function kubeletMetrics(kubelet: Kubelet, claims: () => Promise<readonly ClaimUsage[]>): Registry {
-  const registry = createRegistry([], kubelet.deps.metricsFormat);
+  const registry = createRegistry(featureMetrics(kubelet.deps.settings.features), kubelet.deps.metricsFormat);
   const one = (labels: Reading['labels']) => (): readonly Reading[] => [{ labels, value: 1 }];
   const containers = (): readonly string[] =>
     kubelet.parts.cache
@@ -19,11 +19,6 @@ export function kubeletMetrics(kubelet: Kubelet, claims: () => Promise<readonly 
       .flatMap((pod) => pod.containers)
       .map(({ state }) => state.replace('CONTAINER_', '').toLowerCase());
   registry.register(
-    gauge(
-      'kubernetes_build_info',
-      'Version of this kubelet.',
-      one({ git_version: gitVersionOf(kubelet.deps.settings.features.version) }),
-    ),
     gauge(
       'kubelet_running_pods',
       'Number of pods with a running sandbox.',

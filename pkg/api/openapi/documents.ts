@@ -3,7 +3,7 @@ import { rowsIn } from '../../generated/versioned-schema.ts';
 import type { JsonObject, JsonValue } from '../../base/json.ts';
 import { schemaDocs } from '../../generated/schema-docs.ts';
 import { kinds, schemaHash } from '../../generated/schema.ts';
-import type { GroupRow } from '../../generated/schema-types.ts';
+import type { GroupRow, KindRow } from '../../generated/schema-types.ts';
 import { type Dialect, schemaOfType, withKindInGroups } from './definitions.ts';
 import { type Operation, operationsOfKind } from './operations.ts';
 import type { CustomDefinitions } from './custom-kinds.ts';
@@ -18,10 +18,14 @@ const security = {
 export interface ServedApis {
   readonly version: KubernetesVersion;
   readonly groups: readonly GroupRow[];
+  /** The resources that are turned off, and a short hash of their names. */
+  readonly disabled?: { readonly has: (kind: KindRow) => boolean; readonly hash: string };
 }
 
 function operationsOfVersion(group: string, version: string, served: ServedApis): readonly Operation[] {
-  const own = rowsIn(kinds, served.version).filter((kind) => kind.group === group && kind.version === version);
+  const own = rowsIn(kinds, served.version).filter(
+    (kind) => kind.group === group && kind.version === version && !served.disabled?.has(kind),
+  );
   return [resourcesOperation(group, version), ...own.flatMap((kind) => operationsOfKind(kind))];
 }
 
@@ -55,10 +59,10 @@ export function openApiV3DocumentPaths(served: ServedApis): readonly string[] {
 
 /**
  * Returns the response to GET /openapi/v3. `custom` has the hashes of additional documents by path. The hash changes
- * with the tables and the Kubernetes version, so a URL with the current hash may be cached indefinitely.
+ * with the tables and the served APIs, so a URL with the current hash may be cached indefinitely.
  */
 export function openApiV3Paths(custom: ReadonlyMap<string, string>, served: ServedApis): JsonObject {
-  const ownHash = `${minorOf(served.version)}${schemaHash}`.slice(0, schemaHash.length);
+  const ownHash = `${minorOf(served.version)}${served.disabled?.hash ?? ''}${schemaHash}`.slice(0, schemaHash.length);
   const hashes = new Map([...openApiV3DocumentPaths(served).map((path) => [path, ownHash] as const), ...custom]);
   return {
     paths: Object.fromEntries(

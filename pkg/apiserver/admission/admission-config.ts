@@ -14,6 +14,8 @@ export interface AdmissionSettings {
   readonly tolerations?: TolerationRestriction;
   readonly nodeSelectors?: Readonly<Record<string, string>>;
   readonly eventLimits?: readonly EventLimit[];
+  /** Called only if ImagePolicyWebhook is enabled, so that a prepared configuration may be incomplete. */
+  readonly readImagePolicy?: () => Promise<JsonObject>;
   readonly podSecurity?: PodSecuritySettings;
   readonly limitedResources?: readonly LimitedResource[];
   /** The credentials for calling webhooks: by plugin, then by server. */
@@ -55,6 +57,8 @@ interface Reader {
   readonly resolve: (directoryOf: string, path: string) => string;
 }
 
+const configVersions = ['apiserver.config.k8s.io/v1', 'apiserver.k8s.io/v1alpha1'];
+
 const fail = (plugin: string, why: string): never => {
   throw new AdmissionConfigError('invalid', `--admission-control-config-file: configuration of ${plugin}: ${why}`);
 };
@@ -65,11 +69,8 @@ const fail = (plugin: string, why: string): never => {
  */
 export async function readAdmissionConfig(file: string, reader: Reader): Promise<AdmissionSettings> {
   const top = await readYaml(file, reader, 'unable to read admission control configuration from');
-  if ('podNodeSelectorPluginConfig' in top) {
-    checkShape('PodNodeSelector', top);
-    return { nodeSelectors: nodeSelectors(top) };
-  }
-  if (top['kind'] !== 'AdmissionConfiguration' || top['apiVersion'] !== 'apiserver.config.k8s.io/v1') {
+  if (top['kind'] !== 'AdmissionConfiguration' || !configVersions.includes(String(top['apiVersion']))) {
+    if ('podNodeSelectorPluginConfig' in top || 'imagePolicy' in top) return unversionedSettings(top);
     throw new AdmissionConfigError(
       'invalid',
       `--admission-control-config-file: ${file} is kind ${String(top['kind'])} of ${String(top['apiVersion'])}; it must be AdmissionConfiguration of apiserver.config.k8s.io/v1`,
@@ -85,9 +86,15 @@ export async function readAdmissionConfig(file: string, reader: Reader): Promise
         ? reader.resolve(file, path)
         : undefined;
     if (from === undefined) continue;
-    const value = isJsonObject(configuration)
-      ? configuration
-      : await readYaml(from, reader, `configuration of ${plugin}: unable to read`);
+    const read = async (): Promise<JsonObject> =>
+      isJsonObject(configuration)
+        ? configuration
+        : readYaml(from, reader, `configuration of ${plugin}: unable to read`);
+    if (plugin === 'ImagePolicyWebhook') {
+      settings = { readImagePolicy: read, ...settings };
+      continue;
+    }
+    const value = await read();
     checkShape(plugin, value);
     if (plugin === 'MutatingAdmissionWebhook' || plugin === 'ValidatingAdmissionWebhook')
       settings = {
@@ -102,6 +109,15 @@ export async function readAdmissionConfig(file: string, reader: Reader): Promise
     if (order !== undefined) settings = { ...settings, staticOrders: { ...settings.staticOrders, [plugin]: order } };
   }
   return settings;
+}
+
+/** Two plugins are older than AdmissionConfiguration, and can have their fields at the top of the file. */
+function unversionedSettings(top: JsonObject): AdmissionSettings {
+  checkShape('PodNodeSelector', top);
+  return {
+    nodeSelectors: nodeSelectors(top),
+    ...('imagePolicy' in top && { readImagePolicy: () => Promise.resolve(top) }),
+  };
 }
 
 function manifestDirectory(plugin: string, { staticManifestsDir: directory }: JsonObject): string | undefined {
@@ -156,11 +172,6 @@ function settingsOf(plugin: string, value: JsonObject): AdmissionSettings {
     case 'ValidatingAdmissionPolicy':
       checkKind(plugin, value, `${plugin}Configuration`, 'apiserver.config.k8s.io/v1');
       return {};
-    case 'ImagePolicyWebhook':
-      throw new AdmissionConfigError(
-        'notBuilt',
-        '--admission-control-config-file: ImagePolicyWebhook is not supported: check images with a ValidatingWebhookConfiguration or a ValidatingAdmissionPolicy; remove its entry',
-      );
     default:
       throw new AdmissionConfigError(
         'notBuilt',

@@ -470,9 +470,6 @@ describe('the plugin list', () => {
     expect(names.indexOf('NamespaceLifecycle')).toBe(0);
     expect(names.indexOf('ResourceQuota')).toBe(names.length - 1);
     expect(names).not.toContain('AlwaysPullImages');
-    expect(() =>
-      buildAdmission({ ...config, enable: ['ImagePolicyWebhook'] }, { authorizer: allow }, testDeps()),
-    ).toThrow('admission plugin ImagePolicyWebhook is not supported');
     expect(() => buildAdmission({ ...config, enable: ['EventRateLimit'] }, { authorizer: allow }, testDeps())).toThrow(
       'admission plugin EventRateLimit needs its limits',
     );

@@ -127,9 +127,7 @@ export function buildAdmission(
   ];
 }
 
-const unsupportedPlugins = ['ImagePolicyWebhook'];
-
-/** Throws for a plugin that does not exist, that this server lacks, or that is both enabled and disabled. */
+/** Throws for a plugin that does not exist, or that is both enabled and disabled. */
 export function checkPluginNames({ enable, disable }: Pick<AdmissionConfig, 'enable' | 'disable'>): void {
   for (const [flag, names] of [
     ['enable', enable],
@@ -143,9 +141,6 @@ export function checkPluginNames({ enable, disable }: Pick<AdmissionConfig, 'ena
     throw new Error(
       `[${[...new Set(both)].sort().join(' ')}] in enable-admission-plugins and disable-admission-plugins overlapped`,
     );
-  const unsupported = enable.find((name) => unsupportedPlugins.includes(name));
-  if (unsupported !== undefined)
-    throw new Error(`admission plugin ${unsupported} is not supported; remove it from --enable-admission-plugins`);
 }
 
 function checkNames({ enable, disable, settings }: AdmissionConfig, built: ReadonlyMap<string, AdmissionPlugin>): void {

@@ -416,12 +416,6 @@ describe('the file', () => {
       message: 'unable to read admission control configuration from "/c/main" [no such file]',
     });
     await expect(read({ '/c/main': 'kind: Pod' })).rejects.toMatchObject({ code: 'invalid' });
-    await expect(
-      read({ '/c/main': main('- {name: ImagePolicyWebhook, configuration: {imagePolicy: {}}}') }),
-    ).rejects.toMatchObject({
-      code: 'notBuilt',
-      message: expect.stringContaining('ImagePolicyWebhook is not supported'),
-    });
     await expect(read({ '/c/main': main('- {name: LimitRanger, configuration: {a: 1}}') })).rejects.toMatchObject({
       code: 'notBuilt',
     });

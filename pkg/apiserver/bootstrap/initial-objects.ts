@@ -4,16 +4,15 @@ import type { ClusterRole } from '../../generated/types/rbac-v1.ts';
 import { keepExisting, type ReconcileObject } from '../objects/object-writer.ts';
 import { namespaces, priorityClasses } from './cluster-objects.ts';
 import { flowSchemas, priorityLevels } from './flow-control.ts';
+import type { ApiSelection } from '../resources/api-selection.ts';
 import { localApiServices } from './local-versions.ts';
 import { reconcileBinding, reconcileFlowControl, reconcileRole } from './reconcile.ts';
 import { bootstrapBindings, bootstrapRoles, rbacGroup } from './roles.ts';
 import { aggregateRules } from '../../api/aggregate-rules.ts';
 
-export interface InitialObjectsConfig {
+export interface InitialObjectsConfig extends ApiSelection {
   /** The Kubernetes version and the feature gates. */
   readonly features: Features;
-  /** Versions that are off by default and have been enabled, such as "networking.k8s.io/v1beta1". */
-  readonly enabledVersions: ReadonlySet<string>;
 }
 
 /** Initial objects of one resource. */
@@ -44,7 +43,7 @@ const clusterRoles = perFeatures((features): readonly JsonObject[] => {
  * order: within a group, later objects refer to earlier ones.
  */
 export function initialObjects(
-  { features, enabledVersions }: InitialObjectsConfig,
+  { features, ...selection }: InitialObjectsConfig,
   now: string,
 ): readonly InitialObjects[] {
   const bindings = bootstrapBindings(features);
@@ -81,7 +80,7 @@ export function initialObjects(
       part: 'API services',
       group: 'apiregistration.k8s.io',
       plural: 'apiservices',
-      objects: localApiServices(enabledVersions, now, features.version),
+      objects: localApiServices(selection, now, features.version),
       reconcile: keepExisting,
     },
   ];

@@ -7,6 +7,7 @@ import { kinds } from '../../generated/schema.ts';
 import { existsIn } from '../../generated/versioned-schema.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { localApiService, managedLabel } from '../objects/local-api-service.ts';
+import { versionedResourceName, type ApiSelection } from '../resources/api-selection.ts';
 
 /** Group, version, minimum priority of the group, priority of the version within it. */
 type VersionRow = readonly [string, string, number, number];
@@ -55,16 +56,16 @@ const versionsOffByDefault: readonly VersionRow[] = [
 
 /** Returns the APIServices of the versions of this server, without those of custom resources. */
 export function localApiServices(
-  enabled: ReadonlySet<string>,
+  { enabledVersions, disabledResources }: ApiSelection,
   now: string,
   kubernetesVersion: KubernetesVersion,
 ): readonly JsonObject[] {
-  const exists = ([group, version]: VersionRow): boolean => {
+  const isServed = ([group, version]: VersionRow): boolean => {
     const rows = kinds.filter((row) => row.group === group && row.version === version);
-    return rows.length === 0 || rows.some((row) => existsIn(row, kubernetesVersion));
+    return rows.some((row) => existsIn(row, kubernetesVersion) && !disabledResources?.has(versionedResourceName(row)));
   };
-  return [...versions, ...versionsOffByDefault.filter(([group, version]) => enabled.has(`${group}/${version}`))]
-    .filter(exists)
+  return [...versions, ...versionsOffByDefault.filter(([group, version]) => enabledVersions.has(`${group}/${version}`))]
+    .filter(isServed)
     .map(([group, version, groupPriorityMinimum, versionPriority]) =>
       localApiService({ group, version, groupPriorityMinimum, versionPriority }, 'onstart', now),
     );

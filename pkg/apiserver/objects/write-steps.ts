@@ -5,11 +5,12 @@ import type { AdmissionAttributes, MutationRounds } from '../contracts/admission
 import type { ServedResource } from '../resources/served-resource.ts';
 import { checksMetadata, newMetaErrors, partMetaErrors, repeatedMetaErrors } from './validate-meta.ts';
 import { startStep, endStep, pluginPassed, type RunningStep } from './admission-metrics.ts';
+import { countValidationCrash } from './validation-metrics.ts';
 import type { FieldError } from '../../api/behavior.ts';
 import { withoutNulls } from '../../api/without-nulls.ts';
 import { toServed } from '../resources/conversion.ts';
 import { metaText, setMeta } from '../contracts/object-meta.ts';
-import { invalidObject } from '../contracts/api-error.ts';
+import { ApiError, invalidObject } from '../contracts/api-error.ts';
 import { WorkLimitError, type Sliced } from '../../base/work.ts';
 import { inSlice, inSlices, type Workload } from '../responses/slices.ts';
 import { fieldErrorsMax, noteErrors } from '../../api/field-errors.ts';
@@ -118,6 +119,8 @@ export async function runValidation(
   try {
     await inSlices(load, noting());
   } catch (err) {
+    const isExpected = err instanceof ApiError || err instanceof WorkLimitError || load.cancellation?.aborted === true;
+    if (!isExpected) countValidationCrash();
     if (!(err instanceof WorkLimitError) || errors.length < fieldErrorsMax) throw err;
     // The last error indicates that validation was cut short.
     reject(served, object, [...errors, errors[0] as FieldError]);

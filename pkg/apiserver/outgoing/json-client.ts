@@ -80,8 +80,9 @@ export class JsonClient {
       return { status: response.status, headers: response.headers, body: parsed(text) };
     } catch (cause) {
       if (cause instanceof OutgoingError) throw cause;
-      const why = link.signal.aborted ? errorMessage(link.signal.reason) : errorMessage(cause);
-      throw new OutgoingError('unreachable', `${method} ${this.#url.origin}${path ?? this.#url.pathname}: ${why}`);
+      const reason: unknown = link.signal.aborted ? link.signal.reason : cause;
+      const url = `${this.#url.origin}${path ?? this.#url.pathname}`;
+      throw new OutgoingError('unreachable', `${method} ${url}: ${errorMessage(reason)}`, { networkError: reason });
     } finally {
       timer.cancel();
       link.unlink();

@@ -24,10 +24,17 @@ export class OutgoingError extends Error {
    */
   readonly code: 'badConfig' | 'unreachable' | 'status' | 'badAnswer';
   readonly status: number | undefined;
-  constructor(code: OutgoingError['code'], message: string, options?: ErrorOptions & { readonly status?: number }) {
+  /** Why the server is unreachable. The message already includes it. */
+  readonly networkError: unknown;
+  constructor(
+    code: OutgoingError['code'],
+    message: string,
+    options?: ErrorOptions & { readonly status?: number; readonly networkError?: unknown },
+  ) {
     super(message, options);
     this.code = code;
     this.status = options?.status;
+    this.networkError = options?.networkError;
   }
 }
 

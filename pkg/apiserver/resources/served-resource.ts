@@ -7,6 +7,7 @@ import type { KindBehavior } from '../../api/behavior.ts';
 import type { ScalePaths } from '../../api/structural/scale.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { StorageResource } from '../storage/storage.ts';
+import { versionedResourceName } from './api-selection.ts';
 import { deprecationOf, type Deprecation } from './deprecation.ts';
 import { builtInSchema, type KindSchema } from './kind-schema.ts';
 import { typeNameOf } from '../../api/codec/find-type.ts';
@@ -139,6 +140,8 @@ export interface ServedGroup {
  */
 export class ResourceTable {
   readonly features: Features;
+  /** The built-in resources that --runtime-config has turned off. */
+  readonly disabledResources: ReadonlySet<string>;
   readonly #resources = new Map<string, ServedResource>();
   readonly #versions = new Map<string, readonly ServedResource[]>();
   #custom: CustomResources = { resources: new Map(), versions: new Map(), groups: [] };
@@ -147,10 +150,17 @@ export class ResourceTable {
   readonly builtInGroups: readonly ServedGroup[];
   #revision = 0;
   /** `enabled`: whether a version that is off by default is served. */
-  constructor(behaviors: BehaviorLookup, features: Features, enabled: (groupVersion: string) => boolean = () => false) {
+  constructor(
+    behaviors: BehaviorLookup,
+    features: Features,
+    enabled: (groupVersion: string) => boolean = () => false,
+    disabledResources: ReadonlySet<string> = new Set(),
+  ) {
+    this.disabledResources = disabledResources;
     this.features = features;
     for (const row of rowsIn(kinds, features.version)) {
       if (row.notServedByDefault === true && !enabled(groupVersion(row.group, row.version))) continue;
+      if (disabledResources.has(versionedResourceName(row))) continue;
       const served = serve(row, behaviors, features);
       this.#resources.set(`${served.apiVersion}/${served.resource}`, served);
       this.#groups.add(served.group);

@@ -1,3 +1,4 @@
+import type { ServedApis } from '../../api/openapi/documents.ts';
 import { sha512Hex } from '../../base/digest.ts';
 import { must } from '../../base/assert.ts';
 import { httpDateAfter } from '../../base/http/http-date.ts';
@@ -5,6 +6,7 @@ import type { JsonObject } from '../../base/json.ts';
 import { parseAccept } from '../../base/http/accept-header.ts';
 import type { ApiResponse, Exchange } from '../responses/exchange.ts';
 import { customDocument, customHashes, resourcesAt } from '../custom/open-api.ts';
+import { versionedResourceName } from '../resources/api-selection.ts';
 import type { ResourceTable } from '../resources/served-resource.ts';
 import { customBytesMax, dropOldest } from './document-limit.ts';
 import type { RouteHandler } from './routes.ts';
@@ -54,6 +56,18 @@ function emptyBody(status: number, headers: Readonly<Record<string, string>> = {
   return { kind: 'bytes', status, contentType: '', body: '', headers };
 }
 
+function servedApis({ features, builtInGroups, disabledResources }: ResourceTable): ServedApis {
+  const served = { version: features.version, groups: builtInGroups };
+  if (disabledResources.size === 0) return served;
+  return {
+    ...served,
+    disabled: {
+      has: (row) => disabledResources.has(versionedResourceName(row)),
+      hash: sha512Hex([...disabledResources].join()).slice(0, 8),
+    },
+  };
+}
+
 function documentCache(table: ResourceTable) {
   const made = new Map<string, Document>();
   let revision = table.revision;
@@ -93,7 +107,7 @@ function documentCache(table: ResourceTable) {
  */
 export function openApiEndpoints(table: ResourceTable): readonly RouteHandler[] {
   const { refresh, keep } = documentCache(table);
-  const served = { version: table.features.version, groups: table.builtInGroups };
+  const served = servedApis(table);
   return [
     {
       path: '/openapi/v2',

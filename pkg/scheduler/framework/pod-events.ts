@@ -2,9 +2,9 @@ import { formatMicroTime } from '../../api/meta/time.ts';
 import { checkQualifiedName } from '../../api/names.ts';
 import { sleep } from '../../base/clock.ts';
 import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
-import { readOrUndefined } from '../../client/client-error.ts';
+import { ClientError, readOrUndefined } from '../../client/client-error.ts';
 import { EventQueue } from '../../client/event-queue.ts';
-import { referenceTo } from '../../client/event-recorder.ts';
+import { recordersOf, referenceTo, type EventRecorder } from '../../client/event-recorder.ts';
 import type { Resource } from '../../client/resource.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { Event } from '../../generated/types/events-v1.ts';
@@ -53,7 +53,8 @@ interface Series {
 /**
  * Writes the scheduler's events in the events.k8s.io/v1 format: with one timestamp instead of a first and a last one,
  * and as a series if an event repeats for the same version of the pod. A series is written when it starts, every 30
- * minutes, and when it ends. `record` never waits and never fails. See `EventQueue` for retries.
+ * minutes, and when it ends. `record` never waits and never fails. See `EventQueue` for retries. If that API is
+ * turned off, the events go to the core API.
  */
 export class PodEvents {
   readonly #client: ApiClient;
@@ -61,12 +62,14 @@ export class PodEvents {
   readonly #deps: ClientDependencies;
   readonly #series = new Map<string, Series>();
   readonly #queue: EventQueue;
+  readonly #coreRecorder: (component: string) => EventRecorder;
   #isFinishing = false;
   constructor(client: ApiClient, hostname: string, deps: ClientDependencies) {
     this.#client = client;
     this.#hostname = hostname;
     this.#deps = deps;
     this.#queue = new EventQueue(client, deps, writersMax);
+    this.#coreRecorder = recordersOf(client, deps);
   }
 
   record(pod: Pod, event: PodEvent): void {
@@ -130,7 +133,24 @@ export class PodEvents {
     const update = (): Promise<Event> =>
       this.#client.patch(seriesEvents, { namespace, name }, { type: 'strategic', body });
     if (mayExist && (await readOrUndefined(update())) !== undefined) return;
-    await this.#client.create(seriesEvents, { ...event, ...body });
+    try {
+      await this.#client.create(seriesEvents, { ...event, ...body });
+    } catch (err) {
+      if (!isUnservedApi(err)) throw err;
+      await this.#writeCoreEvent(event);
+    }
+  }
+
+  async #writeCoreEvent({
+    regarding = {},
+    reportingController = '',
+    type,
+    reason = '',
+    note = '',
+  }: Event): Promise<void> {
+    const recorder = this.#coreRecorder(reportingController);
+    recorder.record(regarding, { type: type as PodEvent['type'], reason, message: note });
+    await recorder.flush();
   }
 
   #eventOf(pod: Pod, event: PodEvent): Event {
@@ -151,6 +171,11 @@ export class PodEvents {
       type: event.type,
     };
   }
+}
+
+/** The error for a missing namespace names it. */
+function isUnservedApi(err: unknown): boolean {
+  return err instanceof ClientError && err.code === 'notFound' && err.details?.name === undefined;
 }
 
 /** A reporter must be a qualified name, but the name of a profile can be any text. */
