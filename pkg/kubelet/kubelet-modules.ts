@@ -273,9 +273,12 @@ function makeFiles(deps: KubeletDeps, below: WithGrants): WithFiles {
     nodeName,
     connect: (endpoint) => new SocketCsiDriver(endpoint, clock),
     client: () => api.client,
-    onRegistered: triggers.syncAllSoon,
+    onRegistered: () => {
+      csi.reconcileAll();
+      triggers.syncAllSoon();
+    },
   });
-  const csi = new CsiVolumes({
+  const csi: CsiVolumes = new CsiVolumes({
     rootDir,
     nodeName,
     drivers: csiDrivers,

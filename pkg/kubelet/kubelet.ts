@@ -75,6 +75,7 @@ export class Kubelet implements Runnable {
     snapshots.close();
     runtimeEvents?.close();
     this.parts.devices.close();
+    this.parts.csiDrivers.close();
   }
 
   /** Returns all services in start order. */
@@ -89,6 +90,8 @@ export class Kubelet implements Runnable {
       ...devices.services,
       devices.podResources(placement),
       placement,
+      this.parts.csi,
+      this.parts.volumes,
       workers,
       housekeeping,
       ...guard.services,

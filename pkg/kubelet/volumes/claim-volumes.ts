@@ -5,6 +5,9 @@ import { isDirectoryVolume } from '../../api/claim-directories.ts';
 import type { Features } from '../../api/features/features.ts';
 import { matchesNodeSelector, type NamedNode } from '../../api/selectors/node-affinity.ts';
 import { isNotFound } from '../../base/errors.ts';
+import type { Logger } from '../../base/log.ts';
+import { untilAborted } from '../../base/signals.ts';
+import { WorkQueue } from '../../base/workqueue.ts';
 import type {
   LocalVolumeSource,
   NFSVolumeSource,
@@ -22,15 +25,18 @@ import { linkDevice } from './device-links.ts';
 import { prepareHostPath } from './host-path.ts';
 import { localVolumeDirectory, mountedLocalDevices, mountLocalDevice, releaseLocalDevice } from './local-device.ts';
 import type { LocalSizes } from './local-sizes.ts';
+import { MountStepError } from './mount-step.ts';
 import type { Mounter } from './mounts.ts';
 import { type OwnershipReporter, ownVolume } from './ownership.ts';
 import { isSetUpForAny, markSetUp } from './ready-markers.ts';
 import type { SeLinuxLabels } from './selinux-labels.ts';
 import { SinglePodVolumes } from './single-pod-volumes.ts';
+import { unmountBackoff } from './volume-backoff.ts';
 import { KeyedMutex } from '../contracts/keyed-mutex.ts';
 
 export interface ClaimVolumesDeps extends OwnershipReporter {
   readonly rootDir: string;
+  readonly logger: Logger;
   readonly objects: ClusterObjects;
   readonly mounter: Mounter;
   readonly csi: CsiVolumes;
@@ -52,10 +58,9 @@ export interface ClaimUse {
   readonly isEphemeral: boolean;
   /** Whether the volume was already fully set up for this pod. */
   readonly isSetUp: boolean;
+  /** Ends the wait for a CSI driver. */
+  readonly signal?: AbortSignal | undefined;
 }
-
-/** A failure that upstream reports under another step than SetUp. The message is used for the event. */
-export class MountStepError extends Error {}
 
 const localPlugin = 'kubernetes.io/local-volume';
 
@@ -64,6 +69,8 @@ export class ClaimVolumes {
   readonly #deps: ClaimVolumesDeps;
   readonly #turns = new KeyedMutex();
   readonly #singles: SinglePodVolumes;
+  /** The local devices that may have lost their last pod. */
+  readonly #devices: WorkQueue;
   /** The groups that the annotations of each pod's PersistentVolumes grant, by pod UID. */
   readonly #groups = new Map<string, readonly number[]>();
   /** The PersistentVolume behind each of a pod's volumes, by pod UID. */
@@ -71,6 +78,21 @@ export class ClaimVolumes {
   constructor(deps: ClaimVolumesDeps) {
     this.#deps = deps;
     this.#singles = new SinglePodVolumes(deps.rootDir);
+    const { clock, logger } = deps;
+    this.#devices = new WorkQueue({ name: 'local-devices', clock, logger, workers: Infinity, backoff: unmountBackoff });
+  }
+
+  /** Unmounts the local devices that no pod uses, including those that a previous kubelet left. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { mounter, rootDir } = this.#deps;
+    const release = (name: string): Promise<void> =>
+      this.#turns.take(`mounts of ${name}`, () => releaseLocalDevice(mounter, rootDir, name));
+    await this.#queueDevices();
+    await this.#devices.run((name) => untilAborted(release(name), signal), signal);
+  }
+
+  async #queueDevices(): Promise<void> {
+    for (const name of await mountedLocalDevices(this.#deps.rootDir)) this.#devices.add(name);
   }
 
   /** Returns the path of the directory, or of the device for a block volume. */
@@ -110,7 +132,7 @@ export class ClaimVolumes {
     }
     if (nfs !== undefined) return this.nfs(pod, name, { ...nfs, readOnly: nfs.readOnly || use.readOnly }, mountOptions);
     const source = persistentSource(volume, claim, use.readOnly);
-    if (source !== undefined) return this.#deps.csi.setUp(pod, { ...source, seLinuxLabel }, use.isSetUp);
+    if (source !== undefined) return this.#deps.csi.setUp(pod, { ...source, seLinuxLabel }, use);
     throw new KubeletError(
       'unsupported',
       `persistent volume "${name}" is of kind ${kindOf(volume)}, which this kubelet does not support`,
@@ -124,11 +146,9 @@ export class ClaimVolumes {
     return this.#names.get(uid) ?? new Map();
   }
 
-  /** Call this after the pod's directory was removed. Unmounts the local devices that no pod uses. */
+  /** Call this after the pod's directory was removed. */
   async release(uid: string): Promise<void> {
-    const { mounter, rootDir } = this.#deps;
-    for (const name of await mountedLocalDevices(rootDir))
-      await this.#turns.take(`mounts of ${name}`, async () => releaseLocalDevice(mounter, rootDir, name));
+    await this.#queueDevices();
     this.#groups.delete(uid);
     this.#names.delete(uid);
   }

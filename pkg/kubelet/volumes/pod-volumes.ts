@@ -2,6 +2,7 @@ import { mkdir, readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { ifMissing } from '../../base/errors.ts';
 import { removeTree } from '../../base/files/file-tree.ts';
+import type { Runnable } from '../../base/lifecycle.ts';
 import type { Pod, Volume } from '../../generated/types/core-v1.ts';
 import { objectAgeMsMax, objectFreshMs } from '../cluster/cluster-objects.ts';
 import { errorText } from '../contracts/error-text.ts';
@@ -10,13 +11,14 @@ import { KubeletError } from '../contracts/kubelet-error.ts';
 import type { NodeFacts } from '../pod/downward.ts';
 import { podName, podNamespace, podUid } from '../contracts/labels.ts';
 import { isWritten } from './atomic-writer.ts';
-import { ClaimVolumes, type ClaimVolumesDeps, MountStepError } from './claim-volumes.ts';
+import { ClaimVolumes, type ClaimVolumesDeps } from './claim-volumes.ts';
 import { inlineSource } from './csi/csi-source.ts';
 import { isMountedDevice, unlinkLocalDevices } from './device-links.ts';
 import { setUpEmptyDir } from './empty-dir.ts';
 import { prepareHostPath } from './host-path.ts';
 import { ImageVolumes } from './image-volumes.ts';
 import { livePlugin, LiveVolumes, type LiveVolumesDeps } from './live-volumes.ts';
+import { MountStepError } from './mount-step.ts';
 import { fitFileMountPoints } from './nested-mounts.ts';
 import { isOlderThanMarks, isSetUp, markSetUp } from './ready-markers.ts';
 import type { MountedClaim, OwnVolume } from './volume-usage.ts';
@@ -25,6 +27,14 @@ export interface PodVolumesDeps extends ClaimVolumesDeps, LiveVolumesDeps {
   readonly images: ImageVolumes;
   /** Called when a pod's directory has been removed. */
   readonly onRemoved: (uid: string) => void;
+}
+
+interface SetUpAttempt {
+  /** The maximum age of cached API objects. */
+  readonly ageMs: number;
+  /** Whether the volume was already fully set up for this pod. */
+  readonly isAgain: boolean;
+  readonly signal?: AbortSignal | undefined;
 }
 
 export class VolumeSetUpError extends KubeletError {
@@ -62,7 +72,8 @@ function isTheirs({ emptyDir, persistentVolumeClaim, ephemeral, csi }: Volume): 
 }
 
 /** Manages the pod directories under the kubelet's root directory, and the volumes in them. */
-export class PodVolumes {
+export class PodVolumes implements Runnable {
+  readonly name = 'pod volumes';
   readonly #deps: PodVolumesDeps;
   readonly #claims: ClaimVolumes;
   readonly #live: LiveVolumes;
@@ -73,15 +84,19 @@ export class PodVolumes {
     this.#live = new LiveVolumes(deps);
   }
 
+  async run(signal: AbortSignal): Promise<void> {
+    await this.#claims.run(signal);
+  }
+
   podDir(uid: string): string {
     return path.join(this.#deps.rootDir, 'pods', uid);
   }
 
   /**
    * Sets up all volumes that containers of the pod use and that are not ready yet. Returns their paths on the node. Tries
-   * all volumes; then rejects with VolumeSetUpError if any has failed.
+   * all volumes; then rejects with VolumeSetUpError if any has failed. The signal ends the wait for CSI drivers.
    */
-  async setUp(pod: Pod, facts: NodeFacts): Promise<ReadonlyMap<string, string>> {
+  async setUp(pod: Pod, facts: NodeFacts, signal?: AbortSignal): Promise<ReadonlyMap<string, string>> {
     const uid = podUid(pod);
     const ready = this.#ready.get(uid) ?? new Map<string, string>();
     this.#ready.set(uid, ready);
@@ -96,7 +111,7 @@ export class PodVolumes {
         const isAgain = isTheirs(volume) && (areOld || (await isSetUp(directory, plugin, volume.name)));
         const found = await storageWork
           .time(this.#deps.clock, storageLabels('volume_mount', plugin), () =>
-            this.#setUpOne(pod, volume, facts, { ageMs: objectFreshMs, isAgain }),
+            this.#setUpOne(pod, volume, facts, { ageMs: objectFreshMs, isAgain, signal }),
           )
           .catch(async (err: unknown) => this.#reuseWritten(pod, volume, err));
         if (isTheirs(volume)) await markSetUp(directory, plugin, volume.name);
@@ -117,7 +132,9 @@ export class PodVolumes {
     const problems = await this.#forEachVolume(pod, usedVolumes(pod).filter(isLive), async (volume) => {
       await this.#setUpOne(pod, volume, facts, { ageMs: objectAgeMsMax, isAgain: true });
     });
-    return [...problems, ...(await this.#deps.csi.refresh(pod)), ...(await this.#deps.sizes.refresh(pod))];
+    // A slow driver must not keep the pod's containers from being restarted or stopped.
+    void this.#deps.csi.refresh(pod);
+    return [...problems, ...(await this.#deps.sizes.refresh(pod))];
   }
 
   async #forEachVolume(
@@ -166,7 +183,7 @@ export class PodVolumes {
     pod: Pod,
     volume: Volume,
     facts: NodeFacts,
-    { ageMs, isAgain }: { readonly ageMs: number; readonly isAgain: boolean },
+    { ageMs, isAgain, signal }: SetUpAttempt,
   ): Promise<string> {
     if (volume.hostPath !== undefined) return prepareHostPath(volume.hostPath, this.#deps.features);
     if (volume.emptyDir !== undefined) return this.#emptyDir(pod, volume, facts, isAgain);
@@ -177,7 +194,9 @@ export class PodVolumes {
       return directory;
     }
     if (volume.nfs !== undefined) return this.#claims.nfs(pod, volume.name, volume.nfs);
-    if (volume.csi !== undefined) return this.#deps.csi.setUp(pod, inlineSource(pod, volume.name, volume.csi), isAgain);
+    if (volume.csi !== undefined) {
+      return this.#deps.csi.setUp(pod, inlineSource(pod, volume.name, volume.csi), { isSetUp: isAgain, signal });
+    }
     // Mounted when the first container that uses it starts: the image is not pulled earlier.
     if (volume.image !== undefined) return ImageVolumes.directory(this.podDir(podUid(pod)), volume.name);
     if (volume.persistentVolumeClaim !== undefined) {
@@ -188,6 +207,7 @@ export class PodVolumes {
         readOnly,
         isEphemeral: false,
         isSetUp: isAgain,
+        signal,
       });
     }
     if (volume.ephemeral !== undefined) {
@@ -198,6 +218,7 @@ export class PodVolumes {
         readOnly: false,
         isEphemeral: true,
         isSetUp: isAgain,
+        signal,
       });
     }
     const kind = Object.keys(volume).find((key) => key !== 'name') ?? 'nothing';

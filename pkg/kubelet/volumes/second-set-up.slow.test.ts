@@ -2,6 +2,7 @@ import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, st
 import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
+import { silentLogger } from '../../base/log.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { testIdempotence } from '../../base/testing/idempotence.ts';
 import { FaultyRun, never } from '../../base/testing/faulty-run.ts';
@@ -82,11 +83,12 @@ const claims = ({ rootDir }: World): Readonly<Record<string, PersistentVolume>> 
 
 interface Started {
   readonly volumes: PodVolumes;
+  readonly csi: CsiVolumes;
   readonly pod: Pod;
 }
 
 /** The volumes of a kubelet that has just started, and a pod with this one. */
-function start(world: World, faultyRun: FaultyRun, volume: object): Started {
+async function start(world: World, faultyRun: FaultyRun, volume: object): Promise<Started> {
   const { rootDir } = world;
   const mounter = mounterOf(world, faultyRun);
   const driver = driverOf(world, mounter);
@@ -111,7 +113,14 @@ function start(world: World, faultyRun: FaultyRun, volume: object): Started {
   const drivers = new CsiDrivers({ nodeName: 'w1', connect: () => driver, client: () => undefined });
   drivers.get = () => driver;
   drivers.need = () => driver;
-  const deps = { rootDir, clock, mounter, objects, random: new SeededRandom(Math.random() * 1e6) };
+  const deps = {
+    rootDir,
+    clock,
+    logger: silentLogger,
+    mounter,
+    objects,
+    random: new SeededRandom(Math.random() * 1e6),
+  };
   const csi = new CsiVolumes({
     ...deps,
     nodeName: 'w1',
@@ -134,11 +143,23 @@ function start(world: World, faultyRun: FaultyRun, volume: object): Started {
       securityContext: { fsGroup: group },
     },
   } as unknown as Pod;
-  return { volumes, pod };
+  await csi.start();
+  return { volumes, csi, pod };
+}
+
+/** Removes the pod, and makes one attempt to unstage its volume. */
+async function tearDown(world: World, faultyRun: FaultyRun): Promise<void> {
+  const { volumes, csi } = await start(world, faultyRun, {});
+  await volumes.tearDown('u');
+  const stopping = new AbortController();
+  const running = csi.run(stopping.signal);
+  stopping.abort();
+  await running;
+  if (csi.inUse().length > 0) throw new Error('the volume is still staged');
 }
 
 async function setUp(world: World, faultyRun: FaultyRun, volume: object): Promise<void> {
-  const { volumes, pod } = start(world, faultyRun, placed(world, volume));
+  const { volumes, pod } = await start(world, faultyRun, placed(world, volume));
   const facts = { nodeName: 'w1', hostIps: [], podIps: [], allocatable: { memory: '1Gi' } };
   world.directory = (await volumes.setUp(pod, facts)).get('v') ?? '';
 }
@@ -215,7 +236,7 @@ describe.each([...writable, ...written])('%s', (kind, source) => {
       return node;
     },
     directory: ({ rootDir }) => rootDir,
-    run: async (node, faultyRun) => start(node, faultyRun, source).volumes.tearDown('u'),
+    run: tearDown,
     outcome: ({ rootDir, mounts }) => ({
       pods: readdirSync(path.join(rootDir, 'pods')),
       // Files that outlive the pod.
@@ -258,7 +279,7 @@ test('a pod is removed regardless of the file names and depths that its containe
   await setUp(node, new FaultyRun(node.rootDir), { emptyDir: {} });
   writeFileSync(latin1File(node.directory), '');
   makeDeepTree(node.directory);
-  await start(node, new FaultyRun(node.rootDir), {}).volumes.tearDown('u');
+  await tearDown(node, new FaultyRun(node.rootDir));
   expect(readdirSync(path.join(node.rootDir, 'pods'))).toEqual([]);
   end(node);
 });

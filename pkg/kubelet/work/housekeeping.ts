@@ -52,7 +52,7 @@ export class Housekeeping implements Runnable {
   /** -Infinity until this kubelet has removed leftovers for the first time. */
   #leftoversAtMs = -Infinity;
   #isBusy = true;
-  /** Pods that are being stopped, each within its own grace period. */
+  /** Pods that are being stopped, each within its own grace period, or whose volumes are being removed. */
   readonly #leaving = new Map<string, Promise<void>>();
   constructor(deps: HousekeepingDeps) {
     this.#deps = deps;
@@ -141,11 +141,20 @@ export class Housekeeping implements Runnable {
     await cache.refresh(state.uid);
   }
 
+  /** Runs concurrently, so that a CSI driver that hangs blocks no other work. */
+  #removeDirectory(uid: string): void {
+    if (this.#leaving.has(uid)) return;
+    const removed = this.#guarded(`directory of pod ${uid}`, async () => this.#deps.volumes.tearDown(uid));
+    this.#leaving.set(
+      uid,
+      removed.finally(() => this.#leaving.delete(uid)),
+    );
+  }
+
   async #leftovers(): Promise<void> {
     const { cache, volumes, cgroups, known } = this.#deps;
     const isLeft = (uid: string): boolean => !known(uid) && cache.lacks(uid);
-    for (const uid of (await volumes.uids()).filter(isLeft))
-      await this.#guarded(`directory of pod ${uid}`, async () => volumes.tearDown(uid));
+    for (const uid of (await volumes.uids()).filter(isLeft)) this.#removeDirectory(uid);
     for (const uid of (await cgroups.uids()).filter(isLeft))
       await this.#guarded(`cgroup of pod ${uid}`, async () => void (await cgroups.remove(uid)));
     const { podLogsDir } = this.#deps.settings;

@@ -17,6 +17,7 @@ import type { PodEvents } from '../contracts/events.ts';
 import type { PodRuntime } from '../runtime/pod-runtime.ts';
 import type { RuntimeCache } from '../observed/runtime-cache.ts';
 import type { StatusWriter } from '../cluster/status-writer.ts';
+import type { CsiVolumes } from '../volumes/csi/csi-volumes.ts';
 import type { PodVolumes } from '../volumes/pod-volumes.ts';
 
 export interface PodCleanupDeps {
@@ -25,6 +26,7 @@ export interface PodCleanupDeps {
   readonly runtime: PodRuntime;
   readonly prober: Prober;
   readonly volumes: PodVolumes;
+  readonly csi: Pick<CsiVolumes, 'isPublishing'>;
   readonly cgroups: PodCgroups;
   readonly placement: Pick<PodPlacement, 'release'>;
   readonly allocations: PodAllocations;
@@ -94,6 +96,8 @@ export class PodCleanup {
     const { uid, pod } = record;
     const { volumes, cgroups, statuses, runtime } = this.#deps;
     if (!record.cleaned) {
+      // As upstream, the API object does not wait for a volume that the pod never got. The pod's directory does.
+      if (!record.removed && this.#deps.csi.isPublishing(uid)) await this.#reportEnd(record);
       await volumes.tearDown(uid).catch((err: unknown) => {
         throw new KubeletError('volume', 'failed to tear down the volumes', { cause: err });
       });
@@ -101,9 +105,7 @@ export class PodCleanup {
       record.cleaned = true;
     }
     if (!record.removed) {
-      await statuses.flushLast(uid);
-      record.reported = true;
-      if (pod.metadata.deletionTimestamp !== undefined && !isMirrorPod(pod)) await this.#deps.api.deleteNow(pod);
+      await this.#reportEnd(record);
       return false;
     }
     await this.removeContainers(record);
@@ -113,6 +115,14 @@ export class PodCleanup {
     this.#deps.images.forgetPod(uid);
     this.#deps.objects.forgetPod(uid);
     return true;
+  }
+
+  /** Writes the final status, and removes the API object of a deleted pod. */
+  async #reportEnd(record: WorkRecord): Promise<void> {
+    const { uid, pod } = record;
+    await this.#deps.statuses.flushLast(uid);
+    record.reported = true;
+    if (pod.metadata.deletionTimestamp !== undefined && !isMirrorPod(pod)) await this.#deps.api.deleteNow(pod);
   }
 
   /** Removes a pod's exited containers and their logs. */

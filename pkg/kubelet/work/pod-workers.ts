@@ -393,7 +393,8 @@ export class PodWorkers implements Runnable, TriggerReceiver {
         events.pod(pod, 'Warning', 'FailedToCreatePodContainer', message);
         throw err;
       }),
-      volumes.setUp(pod, node.facts(state.sandboxes[0]?.ips ?? [])).catch((err: unknown) => {
+      volumes.setUp(pod, node.facts(state.sandboxes[0]?.ips ?? []), record.ending.signal).catch((err: unknown) => {
+        record.ending.signal.throwIfAborted();
         const problems = err instanceof VolumeSetUpError ? err.problems : [errorText(err)];
         for (const problem of problems) events.pod(pod, 'Warning', 'FailedMount', problem);
         throw err;

@@ -355,12 +355,12 @@ spec:
     );
     expect(await read('on-disk', '/v/.driver/expand')).toContain('"required_bytes":"2147483648"');
     await kubectl('delete', 'pod', 'on-disk');
-    expect((await clusterNode('w1-k8s').exec(['cat', '/var/lib/csi-test/disk/.driver/unstage'])).stdout).toBe('{}');
     await eventually(
       'it is detached',
       () => kubectl('get', 'volumeattachments', '-o', 'name'),
       (names) => !names.includes(attachment),
     );
+    expect((await clusterNode('w1-k8s').exec(['cat', '/var/lib/csi-test/disk/.driver/unstage'])).stdout).toBe('{}');
   });
 
   test('a volume with volumeMode Block is a device in the container', async () => {

@@ -67,6 +67,11 @@ export class CsiDrivers implements PluginHandler {
     this.#deps.onRegistered?.();
   }
 
+  /** Cancels all calls to drivers. */
+  close(): void {
+    for (const driver of this.#drivers.values()) driver.close();
+  }
+
   /** Refreshes the driver's volume limit for this node. Does nothing while the driver is unregistered. */
   async updateLimit(name: string, signal?: AbortSignal): Promise<void> {
     const info = await this.#drivers.get(name)?.info(signal === undefined ? {} : { signal });

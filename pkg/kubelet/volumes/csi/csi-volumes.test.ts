@@ -3,6 +3,9 @@ import { mkdir, readdir, readlink, rename, rm, stat, writeFile } from 'node:fs/p
 import path from 'node:path';
 import { Features } from '../../../api/features/features.ts';
 import { type Clock, SystemClock, VirtualClock } from '../../../base/clock.ts';
+import { silentLogger } from '../../../base/log.ts';
+import { runDuringTest } from '../../../base/testing/service-rig.ts';
+import { until } from '../../../base/testing/until.ts';
 import { temporaryDirectory } from '../../../base/testing/temporary-directory.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
 import type { NodePublishVolumeRequest, NodeServiceCapability_RPC_Type } from '../../../generated/grpc/csi.ts';
@@ -125,6 +128,7 @@ function volumes(
     rootDir,
     nodeName: 'w1',
     clock,
+    logger: silentLogger,
     drivers: new Drivers({ nodeName: 'w1', connect: () => driver, client: () => undefined }),
     objects,
     // The driver's directories count as mounted.
@@ -134,6 +138,19 @@ function volumes(
     reject: ({ metadata }, { reason }) => void rejected.push(`${metadata.name ?? ''} ${reason}`),
     ...more,
   });
+}
+
+/** Returns the volumes of a kubelet that has taken over the root directory. */
+async function restart(more: Partial<CsiVolumesDeps> = {}): Promise<CsiVolumes> {
+  const csi = volumes(undefined, undefined, more);
+  await csi.start();
+  runDuringTest(csi);
+  return csi;
+}
+
+async function tearDownLastPod(csi: CsiVolumes, uid: string): Promise<void> {
+  await csi.tearDown(uid);
+  await until(() => csi.inUse().length === 0);
 }
 
 const source = (spec: object = {}): CsiSource => {
@@ -173,12 +190,11 @@ test('a volume stays staged until the last pod on the node is gone, even across 
     volume_capability: { access_mode: { mode: 'SINGLE_NODE_WRITER' }, mount: { fs_type: '' } },
   });
   expect(first.inUse()).toEqual(['kubernetes.io/csi/d^h']);
-  const later = volumes();
-  await later.start();
+  const later = await restart();
   expect(later.inUse()).toEqual(['kubernetes.io/csi/d^h']);
   await later.tearDown('a');
-  expect(calls).toEqual(['stage', 'publish', 'stage', 'publish', 'unpublish']);
-  await later.tearDown('b');
+  expect(calls).toEqual(['stage', 'publish', 'publish', 'unpublish']);
+  await tearDownLastPod(later, 'b');
   expect(calls.slice(-2)).toEqual(['unpublish', 'unstage']);
   expect(later.inUse()).toEqual([]);
   expect(existsSync(target)).toBe(false);
@@ -191,39 +207,32 @@ test('a block volume is linked in the pod directory, and released even if an ear
   const target = await all.setUp(pod('a'), source({ volumeMode: 'Block' }));
   expect(target).toBe(path.join(devices, 'publish/v/a'));
   expect([await readlink(link('a')), await readlink(path.join(devices, 'v/dev/a'))]).toEqual([target, target]);
-  await volumes().tearDown('a');
+  await tearDownLastPod(await restart(), 'a');
   expect(calls.slice(-2)).toEqual(['unpublish', 'unstage']);
   expect([await readdir(path.dirname(link('a'))), await readdir(devices)]).toEqual([[], ['publish']]);
 
-  await all.setUp(pod('b'), source({ volumeMode: 'Block' }));
+  await volumes().setUp(pod('b'), source({ volumeMode: 'Block' }));
   await rm(link('b'));
   await mkdir(link('b'));
   await rename(path.join(devices, 'v/data/vol_data.json'), path.join(link('b'), 'vol_data.json'));
-  await volumes().tearDown('b');
+  await tearDownLastPod(await restart(), 'b');
   expect(calls.slice(-2)).toEqual(['unpublish', 'unstage']);
   expect(await readdir(path.dirname(link('b')))).toEqual([]);
 });
 
 test.each([
-  ['invalidArgument', []],
-  ['deadline', ['unstage']],
-] as const)('after NodeStageVolume returns %s, the volume is unstaged: %j', async (code, requested) => {
-  stageProblem = new CriError(code, 'no');
-  const all = volumes();
-  await expect(all.setUp(pod('a'), source())).rejects.toThrow('no');
-  await expect(all.setUp(pod('a'), source())).rejects.toThrow('no');
-  await all.tearDown('a');
-  expect(calls).toEqual(['stage', 'stage', 'unpublish', ...requested]);
+  ['Filesystem', 'MountVolume.MountDevice'],
+  ['Block', 'MapVolume.SetUpDevice'],
+])('a failure to stage a %s volume names the step %s', async (volumeMode, step) => {
+  stageProblem = new CriError('invalidArgument', 'no');
+  await expect(volumes().setUp(pod('a'), source({ volumeMode }))).rejects.toThrow(`${step} failed for volume "v" : no`);
 });
 
-test('a volume staged for one pod is unstaged after it, even if staging failed for another pod', async () => {
-  const all = volumes();
-  await all.setUp(pod('a'), source());
-  stageProblem = new CriError('invalidArgument', 'no');
-  await expect(all.setUp(pod('b'), source())).rejects.toThrow('no');
-  await all.tearDown('b');
-  await all.tearDown('a');
-  expect(calls.at(-1)).toBe('unstage');
+test('a volume that needs no attachment is not listed as in use', async () => {
+  known = { attachRequired: false };
+  const csi = volumes();
+  await csi.setUp(pod('a'), source());
+  expect(csi.inUse()).toEqual([]);
 });
 
 test('expands a grown volume and updates its PVC', async () => {
@@ -231,7 +240,7 @@ test('expands a grown volume and updates its PVC', async () => {
   await all.setUp(pod('a'), source());
   expect(written).toBeUndefined();
   capacity = '2Gi';
-  expect(await all.refresh(pod('a'))).toEqual([]);
+  await all.refresh(pod('a'));
   expect(calls.at(-1)).toBe('expand 2147483648');
   expect(written?.status).toEqual({ phase: 'Bound', capacity: { storage: '2Gi' }, conditions: [] });
   expect(events).toEqual([
@@ -246,7 +255,7 @@ test('a volume that was expanded on another node is also expanded here', async (
   capacity = '2Gi';
   claim = { ...claimOf1Gi, status: { ...claimOf1Gi.status, capacity: { storage: '2Gi' } } };
   calls = [];
-  for (const uid of ['a', 'b', 'a']) expect(await all.refresh(pod(uid))).toEqual([]);
+  for (const uid of ['a', 'b', 'a']) await all.refresh(pod(uid));
   expect([calls, written]).toEqual([['expand 2147483648'], undefined]);
 });
 
@@ -260,7 +269,9 @@ test('a volume that the resizer has expanded without the nodes is not expanded h
   };
   claim = { ...claimOf1Gi, metadata, status: { ...claimOf1Gi.status, capacity: { storage: '2Gi' } } };
   calls = [];
-  expect([await all.refresh(pod('a')), calls]).toEqual([[], []]);
+  await all.refresh(pod('a'));
+  expect(calls).toEqual([]);
+  expect(events).toEqual([]);
 });
 
 const pending = (wanted: string): PersistentVolumeClaim => ({
@@ -392,8 +403,8 @@ test('the error names a missing driver', async () => {
 test('a running pod keeps its volume while the driver is down', async () => {
   const target = await volumes().setUp(pod('a'), source());
   isRegistered = false;
-  const later = volumes();
-  expect(await later.setUp(pod('a'), source())).toBe(target);
+  const later = await restart();
+  expect(await later.setUp(pod('a'), source(), { isSetUp: true })).toBe(target);
   await expect(later.setUp(pod('b'), source())).rejects.toThrow('driver name d not found');
   await expect(later.tearDown('a')).rejects.toThrow('driver name d not found');
 });
@@ -401,22 +412,23 @@ test('a running pod keeps its volume while the driver is down', async () => {
 test('after a reboot, a volume is released by its driver, unless that has been uninstalled', async () => {
   known = {};
   for (const uid of ['a', 'b']) await volumes().setUp(pod(uid), source());
-  const rebooted = volumes(undefined, undefined, { mounter: { below: async () => Promise.resolve([]) } });
+  const rebooted = await restart({ mounter: { below: async () => Promise.resolve([]) } });
   [isRegistered, calls] = [false, []];
   await expect(rebooted.tearDown('a')).rejects.toThrow('driver name d not found');
   isRegistered = true;
   await rebooted.tearDown('a');
   [isRegistered, known] = [false, undefined];
-  await rebooted.tearDown('b');
+  await tearDownLastPod(rebooted, 'b');
   expect(calls).toEqual(['unpublish']);
 });
 
 test("a volume that cannot be released does not block the pod's other volumes", async () => {
-  const all = volumes();
+  const all = await restart();
   const other: CsiSource = { ...source(), name: 'z', handle: 'other' };
   for (const each of [source(), other]) await all.setUp(pod('a'), each);
   stuck = 'h';
   await expect(all.tearDown('a')).rejects.toThrow('the server does not answer');
+  await until(() => all.inUse().length === 1);
   expect(calls.slice(-2)).toEqual(['unpublish', 'unstage']);
   expect(await readdir(path.join(rootDir, 'pods/a/volumes/kubernetes.io~csi'))).toEqual(['v']);
   stuck = undefined;
@@ -431,21 +443,10 @@ test('a volume is not unstaged while its users cannot be determined', async () =
   const records = path.join(rootDir, 'pods/b/volumes/kubernetes.io~csi');
   await rename(records, path.join(rootDir, 'aside'));
   await writeFile(records, 'not a directory');
-  await expect(all.tearDown('a')).rejects.toThrow('ENOTDIR');
+  runDuringTest(all);
+  await all.tearDown('a');
   await expect(volumes().start()).rejects.toThrow('ENOTDIR');
   expect(calls).not.toContain('unstage');
-});
-
-test.each(['Filesystem', 'Block'])('a %s volume stays in use until NodeUnstageVolume succeeds', async (volumeMode) => {
-  const first = volumes();
-  await first.setUp(pod('a'), source({ volumeMode }));
-  jest.spyOn(driver, 'unstage').mockRejectedValueOnce(new CriError('failed', 'target is busy'));
-  await expect(first.tearDown('a')).rejects.toThrow('target is busy');
-  const restarted = volumes();
-  await restarted.start();
-  expect([first.inUse(), restarted.inUse()]).toEqual([['kubernetes.io/csi/d^h'], ['kubernetes.io/csi/d^h']]);
-  await restarted.tearDown('a');
-  expect([calls.at(-1), restarted.inUse()]).toEqual(['unstage', []]);
 });
 
 test.each(['', '{"driverName":', 'null', '{}'])(
@@ -456,10 +457,9 @@ test.each(['', '{"driverName":', 'null', '{}'])(
       if (name.endsWith('vol_data.json')) await writeFile(path.join(rootDir, name), text);
     await writeFile(path.join(rootDir, 'pods/stray-file'), '');
     const warn = jest.fn();
-    const restarted = volumes(undefined, undefined, { logger: { warn } });
-    await restarted.start();
-    expect(warn.mock.calls).toEqual([[{ file: expect.stringContaining('pods/a/') as string }, expect.any(String)]]);
-    await restarted.tearDown('a');
+    const restarted = await restart({ logger: { ...silentLogger, warn } });
+    expect(warn).toHaveBeenCalledWith({ file: expect.stringContaining('pods/a/') as string }, expect.any(String));
+    await tearDownLastPod(restarted, 'a');
     expect(calls.slice(-2)).toEqual(['unpublish', 'unstage']);
   },
 );
@@ -497,6 +497,7 @@ describe('on a node with SELinux', () => {
     await restarted.tearDown('a');
     labels.forget('a');
     const other = await restarted.setUp(pod('b'), labeled(''));
+    expect(calls.slice(-3)).toEqual(['unstage', 'stage', 'publish']);
     expect([flags(), labels.needsRelabel('b', other)]).toEqual([['noatime'], true]);
   });
 
@@ -526,6 +527,6 @@ test.each([true, false])('a refresh follows requiresRepublish: %s', async (requi
   known = { requiresRepublish };
   const all = volumes();
   await all.setUp(pod('a'), source());
-  expect(await all.refresh(pod('a'))).toEqual([]);
+  await all.refresh(pod('a'));
   expect(published.slice(1)).toEqual(requiresRepublish ? [published[0]] : []);
 });
