@@ -74,6 +74,74 @@ describe.each(['e91122d6', 'dfcad222'])('release %s', (release) => {
     expect(await nodeSettings()).toMatch(settings);
     await expectSavedNote();
   });
+});
+
+describe('release b3a5255f', () => {
+  const restore = (file: string): Promise<string> =>
+    run(`coxswain create sample --from "$SAMPLES/../b3a5255f/${file}"`);
+  const kubectl = (args: string): Promise<string> => run(`coxswain kubectl -n sample ${args}`);
+  const get = (objects: string, fields: string): Promise<string> => kubectl(`get ${objects} -o jsonpath='${fields}'`);
+
+  /** Returns the name, first address, version and readiness of each node. */
+  async function nodeRows(): Promise<readonly string[]> {
+    const fields = [
+      '{.metadata.name}',
+      '{.status.addresses[0].address}',
+      '{.status.nodeInfo.kubeletVersion}',
+      'Ready={.status.conditions[?(@.type=="Ready")].status}',
+    ];
+    return (await get('nodes', `{range .items[*]}${fields.join(' ')}{"\\n"}{end}`)).trim().split('\n');
+  }
+
+  async function expectSampleObjects(clusterIp: string): Promise<void> {
+    await expectSavedNote();
+    expect(await get('service web', '{.spec.clusterIP}')).toBe(clusterIp);
+    expect(await get('pvc data', '{.status.phase}')).toBe('Bound');
+    expect(await get('configmap settings', '{.data.greeting} {.data.answer} {.binaryData.bytes}')).toBe(
+      'Grüße, 안녕 42 /u3+7QAB/w==',
+    );
+    // kube-proxy learns of a ready pod a moment after the API server.
+    const request = 'for attempt in $(seq 30); do wget -qO- -T 2 http://web/note.txt && exit; sleep 1; done; exit 1';
+    expect(await kubectl(`exec deploy/web -- sh -c '${request}'`)).toMatch(/^written before the save\s*$/);
+  }
+
+  test("cluster.tar keeps its nodes, objects, volumes, kubeadm's files and a loaded image", async () => {
+    await restore('cluster.tar');
+    expect(await nodeRows()).toEqual([
+      'm-k8s 192.168.213.10 v1.38.0 Ready=True',
+      'w1-k8s 192.168.213.101 v1.38.0 Ready=True',
+    ]);
+    await expectSampleObjects('10.100.191.160');
+    expect(await run('coxswain kubectl -n kube-system get pods -l component=etcd -o name')).toBe('pod/etcd-m-k8s\n');
+    expect(await get('deploy tiny', '{..containers[0].image} {..containers[0].imagePullPolicy}')).toBe('tiny:1 Never');
+    expect(await kubectl('logs deploy/tiny')).toBe('loaded before the save\n');
+    expect(await run('coxswain image list')).toMatch(/tiny:1 +1be60b1749e5 +10\.8 kB +restored +all$/m);
+    for (const node of ['m-k8s', 'w1-k8s']) {
+      expect(await run(`coxswain shell ${node} -- ls /etc/kubernetes/generated`)).toContain('config.yaml.orig');
+      expect(await run(`coxswain shell ${node} -- cat /var/lib/kubelet/emulated-version`)).toContain('1.38');
+    }
+  });
+
+  test("kind-cluster-1.34.tar keeps its objects, volumes, both IP families and kind's settings", async () => {
+    await restore('kind-cluster-1.34.tar');
+    expect(await nodeRows()).toEqual(['sample-control-plane 192.168.213.10 v1.34.3 Ready=True']);
+    await expectSampleObjects('10.96.56.11');
+    expect(await get('nodes', '{..spec.podCIDRs[*]}')).toBe('10.244.0.0/24 fd00:10:244::/64');
+    expect(await get('nodes', '{..capacity.pods}')).toBe('50');
+    expect(await get('nodes', '{..labels.ingress-ready}')).toBe('true');
+    expect(await get('storageclass standard', '{.provisioner}')).toBe('rancher.io/local-path');
+  });
+
+  test('quick-cluster-1.35.tar keeps its objects, volumes and Service range', async () => {
+    await restore('quick-cluster-1.35.tar');
+    expect(await nodeRows()).toEqual(['m-k8s 192.168.213.10 v1.35.6 Ready=True']);
+    await expectSampleObjects('10.200.2.225');
+    expect(await get('servicecidr kubernetes', '{.spec.cidrs[*]}')).toBe('10.200.0.0/20');
+  });
+});
+
+describe.each(['e91122d6', 'dfcad222', 'b3a5255f'])('the settings of release %s', (release) => {
+  const directory = `$SAMPLES/../${release}`;
 
   test.each([
     ['create --config', 'cluster-config.yaml', 'coxswain-cluster.json', /sample +Running +2\/2/],
