@@ -182,7 +182,7 @@ contract: node_modules dist/coxswain.cjs ## Test the requests and stored data of
 
 clients: node_modules dist/coxswain.cjs ## Test kubectl, Helm and the JavaScript, Python and Java clients
 
-examples: build ## Run the README's examples with Jest and Vitest (CONTROL_PLANES)
+examples: build ## Run the library's examples with Jest and Vitest (CONTROL_PLANES)
 	@CONTROL_PLANES=$(or $(CONTROL_PLANES),24) npx jest --selectProjects examples
 
 containers: build ## Test the node image, the Docker driver and Testcontainers in four languages (ENGINE=newest)

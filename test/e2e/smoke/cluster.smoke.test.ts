@@ -125,17 +125,30 @@ test('delete leaves no cluster and no context', async () => {
   expect(await kubectl(['config', 'get-contexts', '-o', 'name'])).toBe('');
 });
 
-test(
-  'the suite of docs/testing.md passes, and leaves nothing behind',
-  async () => {
-    const files = { Dockerfile: 'FROM busybox', 'app.yaml': 'kind: Deployment', 'app.test.js': 'temporary: true' };
-    await type('mkdir suite; echo {} > suite/package.json; ln -s ../.local/lib/node_modules suite');
+interface Suite {
+  readonly document: string;
+  readonly tests: number;
+  /** A marker in the code block of each file. */
+  readonly files: Readonly<Record<string, string>>;
+}
+
+test.each<Suite>([
+  { document: 'README.md', tests: 2, files: { 'web.test.cjs': 'startCluster' } },
+  {
+    document: 'docs/testing.md',
+    tests: 3,
+    files: { Dockerfile: 'FROM busybox', 'app.yaml': 'kind: Deployment', 'app.test.js': 'temporary: true' },
+  },
+])(
+  'the suite of $document passes, and leaves nothing behind',
+  async ({ document, tests, files }) => {
+    await type('rm -rf suite; mkdir suite; echo {} > suite/package.json; ln -s ../.local/lib/node_modules suite');
     for (const [name, marker] of Object.entries(files)) {
-      await user.run(['tee', `${user.home}/suite/${name}`], blockOf('docs/testing.md', marker));
+      await user.run(['tee', `${user.home}/suite/${name}`], blockOf(document, marker));
     }
     const jest = `node '${user.checkout}/node_modules/jest/bin/jest.js' --cacheDirectory="$HOME/jest"`;
     const output = await type(`cd suite; ${jest} --testTimeout=60000 --no-color 2>&1 || echo "exit code $?"`);
-    expect(output).toMatch(/^Tests: +3 passed, 3 total$/m);
+    expect(output).toMatch(new RegExp(`^Tests: +${tests} passed, ${tests} total$`, 'm'));
     expect(output).not.toContain('exit code');
     expect(readdirSync(`${user.home}/suite`)).toEqual([...Object.keys(files), 'node_modules', 'package.json'].sort());
     expect(readdirSync(`${user.home}/state/coxswain/clusters`)).toEqual([]);

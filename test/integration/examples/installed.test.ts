@@ -10,7 +10,7 @@ import { packedArchive } from '../../support/packed-archive.ts';
 const examples = path.join(__dirname, 'project');
 const testTimeoutMs = 120_000;
 const directory = temporaryDirectory('coxswain-projects-');
-/** The packages that the README recommends: the latest versions, and the last ones that support Node.js 20. */
+/** The packages that the manual recommends: the latest versions, and the last ones that support Node.js 20. */
 const projects = {
   'the newest packages, with Node 24': ['jest', 'vitest', '@kubernetes/client-node', 'typescript', '@types/node'],
   'packages for Node 20': ['jest@30', 'vitest@3', '@kubernetes/client-node@1'],
@@ -48,7 +48,7 @@ beforeAll(async () => {
 });
 
 const hasPython = existsSync('/usr/lib/python3/dist-packages/kubernetes/__init__.py');
-const files = ['readme', 'controller', ...(hasPython ? ['python'] : [])];
+const files = ['pod', 'controller', ...(hasPython ? ['python'] : [])];
 
 describe.each(Object.entries(projects))('%s', (name, packages) => {
   const project = path.join(directory, name.replaceAll(/\W+/g, '-'));
@@ -63,7 +63,6 @@ describe.each(Object.entries(projects))('%s', (name, packages) => {
       throw new Error('Node.js 24 is missing: set NODE24_BIN, or install micromamba');
     searchPath = `${isNewest ? `${node24}:` : ''}${process.env['PATH']}`;
     await run(project, 'npm', ...install, archive, ...packages);
-    writeFileSync(path.join(project, 'readme.test.mjs'), blockOf('README.md', "from 'coxswain/testing'"));
     for (const file of readdirSync(examples)) copyFileSync(path.join(examples, file), path.join(project, file));
   });
 
@@ -103,9 +102,9 @@ describe.each(Object.entries(projects))('%s', (name, packages) => {
       const commands = blockOf('README.md', '--install-links');
       const own = path.join(directory, 'beside');
       mkdirSync(own);
-      copyFileSync(path.join(project, 'readme.test.mjs'), path.join(own, 'pod.test.mjs'));
-      expect(await run(own, 'bash', '-ec', commands)).toMatch(/^Tests: +1 passed, 1 total$/m);
-    });
+      writeFileSync(path.join(own, 'web.test.cjs'), blockOf('README.md', 'startCluster'));
+      expect(await run(own, 'bash', '-ec', commands)).toMatch(/^Tests: +2 passed, 2 total$/m);
+    }, 1_200_000);
 
     test('the type declarations pass a strict compiler', async () => {
       const imports = ['coxswain', 'coxswain/testing'].map((from, index) => `import * as part${index} from '${from}';`);

@@ -1,10 +1,10 @@
 // Installs the packed archive and uses it with this checkout's Jest, client and compiler, so nothing is downloaded.
 // installed.test.ts does the same with the registry's newest packages.
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
-import { blockOf, repository } from '../../repository/docs/code-blocks.ts';
+import { repository } from '../../repository/docs/code-blocks.ts';
 import { packedArchive } from '../../support/packed-archive.ts';
 import { expectContractHolds } from './handles/run-contract.ts';
 
@@ -43,10 +43,10 @@ test('the archive installs no other packages, and includes the notices of bundle
   expect(readFileSync(inProject('node_modules/coxswain/dist/THIRD-PARTY-NOTICES.txt'), 'utf8')).toMatch(/^yaml \d/m);
 });
 
-test("the README's test passes", () => {
-  writeFileSync(inProject('readme.test.mjs'), blockOf('README.md', "from 'coxswain/testing'"));
+test("the manual's test with fake nodes passes", () => {
+  copyFileSync(path.join(__dirname, 'project/pod.test.mjs'), inProject('pod.test.mjs'));
   const jest = ['--experimental-vm-modules', tool('jest/bin/jest.js'), '--runInBand', '--testTimeout=120000'];
-  expect(node(...jest, 'readme.test.mjs')).toMatch(/^Tests: +1 passed, 1 total$/m);
+  expect(node(...jest, 'pod.test.mjs')).toMatch(/^Tests: +1 passed, 1 total$/m);
 });
 
 test('the command unpacks itself and runs', () => {

@@ -17,7 +17,7 @@ run_other_commands() { # the README's commands after the quick start
   coxswain kind --install ~/.local/bin
   kind get clusters
   mkdir ../project; cd ../project
-  block 'beforeAll' > pod.test.mjs
+  block 'beforeAll' > web.test.cjs
   eval "$(block 'install-links')"
   cd ../coxswain
 }
