@@ -32,6 +32,8 @@ import { hostCredentials } from '../../pkg/cluster/images/outbound/host-credenti
 import { HostImages } from '../../pkg/kubelet/images/host-images.ts';
 import { nodeCredentials } from '../../pkg/kubelet/images/node-credentials.ts';
 import { readProviderConfig } from '../../pkg/kubelet/images/provider-config.ts';
+import type { PullingPod } from '../../pkg/kubelet/images/pull-identity.ts';
+import type { PullCredential } from '../../pkg/kubelet/images/pull-secrets.ts';
 import { Kubelet } from '../../pkg/kubelet/kubelet.ts';
 import { certificateRotation, certifiedClientConfig } from '../../pkg/kubelet/node/client-certificate.ts';
 import {
@@ -113,7 +115,7 @@ function identity(options: Options, config: KubeletSettings): NodeIdentity {
 function registryCredentials(
   options: Options,
   deps: ServiceDependencies,
-): (image: string) => Promise<readonly AuthConfig[]> {
+): (image: string, pulling: PullingPod) => Promise<readonly PullCredential[]> {
   const [config, binDir] = ['config', 'bin-dir'].map((name) => options.string(`image-credential-provider-${name}`));
   if ((config === '') !== (binDir === ''))
     throw new OptionError(
@@ -128,12 +130,13 @@ function registryCredentials(
     const login = await hostCredentials(server, { home: homedir(), env: process.env }, { onlyHelpers: true });
     return keyringEntries(login && { [server]: { ...login } }).map(({ auth }) => auth);
   };
-  return async (image) => {
+  const nodeWide = (auths: readonly AuthConfig[]): readonly PullCredential[] => auths.map((auth) => ({ auth }));
+  return async (image, pulling) => {
     const sources = [
-      nodeCredentials(directories, image),
-      providers.credentials(image),
-      host.credentials(image),
-      ofHelpers(image),
+      nodeCredentials(directories, image).then(nodeWide),
+      providers.credentials(image, pulling),
+      host.credentials(image).then(nodeWide),
+      ofHelpers(image).then(nodeWide),
     ];
     return (await Promise.all(sources)).flat();
   };

@@ -257,7 +257,13 @@ function makeFiles(deps: KubeletDeps, below: WithGrants): WithFiles {
   const nodeName = identity.name;
   const pullRecords = new PullRecords(rootDir, settings.imageVerification, deps);
   const images = new ImagePuller(
-    { ...deps, events, onPulled: () => agent.imagesChanged(), records: pullRecords },
+    {
+      ...deps,
+      events,
+      onPulled: () => agent.imagesChanged(),
+      records: pullRecords,
+      nodeCredentials: async (image, pod) => deps.nodeCredentials?.(image, { pod, objects }) ?? [],
+    },
     { parallelMax: settings.parallelImagePulls },
   );
   const imageCollector = new ImageCollector({

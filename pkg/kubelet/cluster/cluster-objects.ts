@@ -20,6 +20,7 @@ import type {
   Pod,
   Secret,
   Service,
+  ServiceAccount,
 } from '../../generated/types/core-v1.ts';
 import type { ResourceClaim } from '../../generated/types/resource-v1.ts';
 import type { RuntimeClass } from '../../generated/types/node-v1.ts';
@@ -113,6 +114,9 @@ export class ClusterObjects {
   claim(namespace: string, name: string): Promise<PersistentVolumeClaim | undefined> {
     return this.#get(persistentVolumeClaims, { namespace, name }, objectFreshMs);
   }
+  serviceAccount(namespace: string, name: string): Promise<ServiceAccount | undefined> {
+    return this.#get(serviceAccounts, { namespace, name }, objectFreshMs);
+  }
   volume(name: string): Promise<PersistentVolume | undefined> {
     return this.#get(persistentVolumes, { name }, objectFreshMs);
   }
@@ -175,18 +179,23 @@ export class ClusterObjects {
 
   /**
    * Returns a token of the pod's service account, bound to the pod. It is renewed after 80 % of its lifetime, or after
-   * a day.
+   * a day. With `accountUid`, the token is not that of an earlier or a later account with the same name.
    */
-  async token(pod: Pod, audience: string | undefined, expirationSeconds: number): Promise<string> {
-    return (await this.tokenUntil(pod, audience, expirationSeconds)).text;
+  async token(pod: Pod, audience: string | undefined, expirationSeconds: number, accountUid?: string): Promise<string> {
+    return (await this.tokenUntil(pod, audience, expirationSeconds, accountUid)).text;
   }
 
   /** Returns a bound token with its expiration time. */
-  async tokenUntil(pod: Pod, audience: string | undefined, expirationSeconds: number): Promise<ServiceAccountToken> {
+  async tokenUntil(
+    pod: Pod,
+    audience: string | undefined,
+    expirationSeconds: number,
+    accountUid?: string,
+  ): Promise<ServiceAccountToken> {
     const client = this.#client;
     if (client === undefined) throw new KubeletError('volume', 'no API server is configured');
     const account = pod.spec.serviceAccountName ?? 'default';
-    const key = `${podUid(pod)}/${account}/${audience ?? ''}/${expirationSeconds}`;
+    const key = `${podUid(pod)}/${accountUid ?? account}/${audience ?? ''}/${expirationSeconds}`;
     const nowMs = this.#clock.nowMs();
     const old = this.#tokens.get(key);
     if (
@@ -202,7 +211,7 @@ export class ClusterObjects {
         {
           apiVersion: 'authentication.k8s.io/v1',
           kind: 'TokenRequest',
-          metadata: { namespace: podNamespace(pod) },
+          metadata: { namespace: podNamespace(pod), uid: accountUid },
           spec: {
             audiences: audience === undefined || audience === '' ? [] : [audience],
             expirationSeconds,

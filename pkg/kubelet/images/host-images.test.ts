@@ -84,7 +84,7 @@ test("a rejected login of the host is followed by an anonymous pull, but a pod's
       return auth === undefined ? Promise.resolve('id') : Promise.reject(new Error('403 Forbidden'));
     };
     const cri = { imageStatus: () => Promise.resolve(undefined), pullImage };
-    const nodeCredentials = (): Promise<AuthConfig[]> => Promise.resolve([{ password: 'expired' }]);
+    const nodeCredentials = () => Promise.resolve([{ auth: { password: 'expired' } }]);
     const container = { name: 'app', image: 'r.test/public:1' } as Container;
     const pod = { metadata: { uid: 'u' }, spec: { containers: [container] } } as unknown as Pod;
     await new ImagePuller({ clock, events: new PodEvents(clock), cri, hostImages, nodeCredentials }, { parallelMax: 1 })

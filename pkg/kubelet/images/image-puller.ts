@@ -2,7 +2,6 @@ import type { Clock, Timer } from '../../base/clock.ts';
 import { formatGoDurationMs } from '../../base/duration.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { untilAborted } from '../../base/signals.ts';
-import type { AuthConfig } from '../../generated/grpc/cri.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import { CriError } from '../../cri/client/cri-error.ts';
 import { imageNameError, normalizeImage } from '../../cri/client/image-name.ts';
@@ -17,6 +16,7 @@ import type { PullRecords } from './pull-records.ts';
 import type { PullCredential } from './pull-secrets.ts';
 
 type Runtime = Pick<ContainerRuntime, 'imageStatus' | 'pullImage'>;
+type CredentialLookup = (image: string, pod: Pod) => Promise<readonly PullCredential[]>;
 
 export type ImageFailureReason =
   | 'ErrImagePull'
@@ -103,7 +103,7 @@ export class ImagePuller {
   readonly #onPulled: () => void;
   readonly #progress: PullClient['progress'];
   readonly #records: PullRecords | undefined;
-  readonly #nodeCredentials: (image: string) => Promise<readonly AuthConfig[]>;
+  readonly #nodeCredentials: CredentialLookup;
   readonly #hostImages: Pick<HostImages, 'builtIn' | 'isPresent'> | undefined;
   constructor(
     deps: {
@@ -114,8 +114,8 @@ export class ImagePuller {
       readonly onPulled?: () => void;
       /** Without records, every pod may use any image on the node. */
       readonly records?: PullRecords;
-      /** Credentials of the node, which all of its pods may use. */
-      readonly nodeCredentials?: ((image: string) => Promise<readonly AuthConfig[]>) | undefined;
+      /** The node's own credentials, and those that its providers return for the pod. */
+      readonly nodeCredentials?: CredentialLookup | undefined;
       readonly hostImages?: Pick<HostImages, 'builtIn' | 'isPresent'> | undefined;
     },
     options: ImagePullerOptions,
@@ -151,8 +151,10 @@ export class ImagePuller {
     }
     const present = await this.#inspect(pod, container, full);
     const policy = container.imagePullPolicy ?? (full.endsWith(':latest') ? 'Always' : 'IfNotPresent');
+    let lookup: ReturnType<CredentialLookup> | undefined;
+    const nodeCredentials = (): ReturnType<CredentialLookup> => (lookup ??= this.#nodeCredentials(full, pod));
     const mayUse = async ({ id }: Image): Promise<boolean> =>
-      this.#records === undefined || this.#records.mayUse(image, id, credentials);
+      this.#records === undefined || this.#records.mayUse(image, id, credentials, nodeCredentials);
     // Unless the cluster is offline, treat a built-in image as absent: only a pull shows whether the registry is
     // reachable.
     const builtIn = present && (await this.#hostImages?.builtIn(full, present.id));
@@ -174,7 +176,7 @@ export class ImagePuller {
     }
     const key = `${podUid(pod)}/${image}`;
     this.#assertNoBackoff(pod, container, key, image);
-    const ofNode = (await this.#nodeCredentials(full)).map((auth) => ({ auth }));
+    const ofNode = await nodeCredentials();
     // An expired login of the host must not block a public image, which the pod would get on any other cluster.
     const endsAnonymously = credentials.length === 0 && ofNode.length > 0 && (await this.#hostImages?.isPresent());
     const attempts = [...credentials, ...ofNode, ...(endsAnonymously === true ? [undefined] : [])];

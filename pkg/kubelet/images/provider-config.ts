@@ -6,6 +6,7 @@ import { canAccess } from '../../base/files/can-access.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { parseDurationMs } from '../../base/duration.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
+import { readTokenAttributes, type TokenAttributes } from './token-attributes.ts';
 
 /** A plugin that provides credentials for some registries. */
 export interface CredentialProvider {
@@ -16,6 +17,7 @@ export interface CredentialProvider {
   readonly apiVersion: string;
   readonly matchImages: readonly string[];
   readonly defaultCacheMs: number;
+  readonly tokenAttributes?: TokenAttributes | undefined;
 }
 
 const versions = ['v1', 'v1beta1', 'v1alpha1'];
@@ -69,8 +71,6 @@ function providerOf(row: JsonObject, binDir: string, fail: (problem: string) => 
     throw fail(`providers.name: ${JSON.stringify(name)} must be a binary name without "/" or spaces`);
   const invalid = (field: string, problem: string): KubeletError => fail(`providers.${field} of ${name}: ${problem}`);
   for (const field of Object.keys(row)) if (!fields.has(field)) throw invalid(field, 'unknown field');
-  if (row['tokenAttributes'] !== undefined && row['tokenAttributes'] !== null)
-    throw invalid('tokenAttributes', 'service account tokens are not supported by this kubelet');
   if (!versions.some((version) => apiVersion === `credentialprovider.kubelet.k8s.io/${version}`))
     throw invalid('apiVersion', `${JSON.stringify(apiVersion)} must be credentialprovider.kubelet.k8s.io/v1`);
   const matchImages = textsOf(row['matchImages']);
@@ -87,6 +87,7 @@ function providerOf(row: JsonObject, binDir: string, fail: (problem: string) => 
     matchImages,
     defaultCacheMs,
     apiVersion: apiVersion as string,
+    tokenAttributes: readTokenAttributes(row['tokenAttributes'], apiVersion as string, fail),
     args: textsOf(row['args']),
     env: Object.fromEntries(env.map((pair) => [String(pair['name']), String(pair['value'] ?? '')])),
   };

@@ -98,3 +98,14 @@ test('pods that pull the same image together may all use it', async () => {
   const later = records();
   for (const name of names) expect(await later.mayUse(image, 'id', [from(name, `password of ${name}`)])).toBe(true);
 });
+
+test('an image pulled with a service account is available to that account, and not to its successor', async () => {
+  const account = (uid: string): PullCredential => ({ auth: {}, serviceAccount: { uid, namespace: 'a', name: 'ci' } });
+  await pull(records(), 'id', account('1'));
+  await pull(records(), 'id', from('a', 'right'));
+  await pull(records(), 'id', account('2'));
+  expect(await records().mayUse(image, 'id', [], async () => [account('1')])).toBe(true);
+  expect(await records().mayUse(image, 'id', [], async () => [account('3')])).toBe(false);
+  expect(await records().mayUse(image, 'id', [], async () => [])).toBe(false);
+  expect(await records().mayUse(image, 'id', [from('a', 'right')])).toBe(true);
+});

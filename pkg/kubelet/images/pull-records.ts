@@ -12,7 +12,7 @@ import type { Image } from '../../cri/client/messages.ts';
 import type { AuthConfig } from '../../generated/grpc/cri.ts';
 import { readStateFile, writeStateFile } from '../contracts/state-file.ts';
 import { KeyedMutex } from '../contracts/keyed-mutex.ts';
-import type { PullCredential } from './pull-secrets.ts';
+import type { CredentialSource, PullCredential } from './pull-secrets.ts';
 
 export interface VerificationRules {
   readonly policy: string;
@@ -20,15 +20,13 @@ export interface VerificationRules {
   readonly allowed: readonly string[];
 }
 
-interface SecretRecord {
-  readonly uid: string;
-  readonly namespace: string;
-  readonly name: string;
+interface SecretRecord extends CredentialSource {
   readonly credentialHash: string;
 }
 interface Access {
   readonly nodePodsAccessible?: boolean;
   readonly kubernetesSecrets?: readonly SecretRecord[];
+  readonly kubernetesServiceAccounts?: readonly CredentialSource[];
 }
 interface PulledRecord {
   readonly lastUpdatedTime: string;
@@ -83,8 +81,16 @@ export class PullRecords {
     });
   }
 
-  /** Whether the pod may use an image that is on the node; if not, it has to be pulled with the pod's credentials. */
-  async mayUse(image: string, imageId: string, credentials: readonly PullCredential[]): Promise<boolean> {
+  /**
+   * Whether the pod may use an image that is on the node; if not, it has to be pulled with the pod's credentials.
+   * `fromProviders` is called only if the pod's service account can decide that.
+   */
+  async mayUse(
+    image: string,
+    imageId: string,
+    credentials: readonly PullCredential[],
+    fromProviders?: () => Promise<readonly PullCredential[]>,
+  ): Promise<boolean> {
     const record = await this.#read(imageId);
     const isOurs = record !== undefined || (await readStateFile(this.#file('pulling', image))) !== undefined;
     if (!this.#isVerified(image, isOurs)) return true;
@@ -95,13 +101,16 @@ export class PullRecords {
     for (const { auth, secret } of credentials) {
       if (secret === undefined) continue;
       const credentialHash = hashOf(auth);
-      const same = known.find(({ uid, namespace, name }) => isSecret(secret, { uid, namespace, name }));
+      const same = known.find((row) => isSameSource(secret, row));
       if (same === undefined && !known.some((row) => row.credentialHash === credentialHash)) continue;
       if (same?.credentialHash !== credentialHash && known.length < secretsMax)
         await this.#turns.take(imageId, () => this.#grant(image, imageId, { auth, secret }));
       return true;
     }
-    return false;
+    const accounts = access.kubernetesServiceAccounts ?? [];
+    if (accounts.length === 0 || fromProviders === undefined) return false;
+    const podAccounts = (await fromProviders()).flatMap(({ serviceAccount }) => serviceAccount ?? []);
+    return podAccounts.some((account) => accounts.some((row) => isSameSource(account, row)));
   }
 
   async begun(image: string): Promise<void> {
@@ -136,14 +145,14 @@ export class PullRecords {
     }
   }
 
-  /** Grants access to the image: to holders of the credential if it came from a Secret, otherwise to all pods. */
+  /** Grants access to the image: to the Secret or the service account of the credential, or else to all pods. */
   async #grant(image: string, imageId: string, used: PullCredential | undefined): Promise<void> {
     const known = await this.#read(imageId);
     const record = known === undefined || known === 'unreadable' ? this.#stamp(imageId) : known;
     const name = withoutTag(image);
     const before = record.credentialMapping?.[name];
     if (before?.nodePodsAccessible === true) return;
-    const access = used?.secret === undefined ? { nodePodsAccessible: true } : withSecret(before, used);
+    const access = used === undefined ? { nodePodsAccessible: true } : withCredential(before, used);
     const credentialMapping = { ...record.credentialMapping, [name]: access };
     await this.#write({ ...this.#stamp(imageId), credentialMapping });
   }
@@ -216,15 +225,17 @@ function hashOf({ username, password, identity_token: identitytoken }: AuthConfi
   return sha256(JSON.stringify(Object.fromEntries(fields)));
 }
 
-type SecretName = NonNullable<PullCredential['secret']>;
-
-const isSecret = (a: SecretName, b: SecretName): boolean =>
+const isSameSource = (a: CredentialSource, b: CredentialSource): boolean =>
   a.uid === b.uid && a.namespace === b.namespace && a.name === b.name;
 
-function withSecret(before: Access | undefined, { auth, secret }: PullCredential): Access {
+function withCredential(before: Access | undefined, { auth, secret, serviceAccount }: PullCredential): Access {
+  if (serviceAccount !== undefined) {
+    const accounts = (before?.kubernetesServiceAccounts ?? []).filter((row) => !isSameSource(serviceAccount, row));
+    return { ...before, kubernetesServiceAccounts: [...accounts, serviceAccount] };
+  }
   if (secret === undefined) return { nodePodsAccessible: true };
-  const others = (before?.kubernetesSecrets ?? []).filter((row) => !isSecret(secret, row));
-  return { kubernetesSecrets: [...others, { ...secret, credentialHash: hashOf(auth) }] };
+  const others = (before?.kubernetesSecrets ?? []).filter((row) => !isSameSource(secret, row));
+  return { ...before, kubernetesSecrets: [...others, { ...secret, credentialHash: hashOf(auth) }] };
 }
 
 function isSameImage(full: string, requested: string): boolean {

@@ -7,10 +7,18 @@ import type { PodEvents } from '../contracts/events.ts';
 import { podNamespace } from '../contracts/labels.ts';
 import { dockerConfigEntries, lookUp, type KeyringEntry } from './docker-config.ts';
 
-/** Registry credentials and the pod's Secret that they came from. Without a Secret, they are node-wide. */
+/** Identifies a Secret or a service account. */
+export interface CredentialSource {
+  readonly uid: string;
+  readonly namespace: string;
+  readonly name: string;
+}
+
+/** Registry credentials and the pod's Secret or service account that they came from. Otherwise they are node-wide. */
 export interface PullCredential {
   readonly auth: AuthConfig;
-  readonly secret?: { readonly uid: string; readonly namespace: string; readonly name: string };
+  readonly secret?: CredentialSource;
+  readonly serviceAccount?: CredentialSource | undefined;
 }
 
 /**

@@ -5,7 +5,6 @@ import type { Random } from '../../base/random.ts';
 import type { MetricsFormat } from '../../base/metrics/registry.ts';
 import type { StepRecorder } from '../../base/tracing/step.ts';
 import type { ApiClient } from '../../client/api-client.ts';
-import type { AuthConfig } from '../../generated/grpc/cri.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import type { EventClient } from '../../cri/client/event-client.ts';
 import type { PullClient } from '../../cri/client/pull-client.ts';
@@ -20,6 +19,8 @@ import type { LogicalCpu } from '../pinning/cpu.ts';
 import type { IdRange } from '../runtime/id-ranges.ts';
 import type { ShutdownWatch } from '../shutdown/shutdown-manager.ts';
 import type { HostImages } from '../images/host-images.ts';
+import type { PullingPod } from '../images/pull-identity.ts';
+import type { PullCredential } from '../images/pull-secrets.ts';
 import type { Mounter } from '../volumes/mounts.ts';
 import type { SeLinuxLabels } from '../volumes/selinux-labels.ts';
 
@@ -55,8 +56,8 @@ export interface KubeletDeps extends ServiceDependencies {
   readonly runtimeEvents?: Pick<EventClient, 'follow' | 'close'>;
   /** Without it, pull progress events are not recorded. */
   readonly pulls?: Pick<PullClient, 'progress'>;
-  /** Returns the node's own registry credentials, if it has any. */
-  readonly nodeCredentials?: (image: string) => Promise<readonly AuthConfig[]>;
+  /** Returns the node's own registry credentials, and those that its providers return for the pod. */
+  readonly nodeCredentials?: (image: string, pulling: PullingPod) => Promise<readonly PullCredential[]>;
   /** Identifies the built-in images of a local cluster. */
   readonly hostImages?: Pick<HostImages, 'builtIn' | 'isPresent' | 'prepareForUserNamespace'>;
   readonly mounter: Mounter;
