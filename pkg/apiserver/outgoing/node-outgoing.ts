@@ -9,6 +9,7 @@ import {
 import { request as requestTls, type Agent, type RequestOptions } from 'node:https';
 import { isIP } from 'node:net';
 import { Readable } from 'node:stream';
+import { tolerantRequest } from '../../base/http/tolerant-request.ts';
 import { verifyingAgent } from '../../pki/verify-peer.ts';
 import type {
   KeptConnections,
@@ -22,8 +23,6 @@ import type {
 import { systemCas } from './system-cas.ts';
 
 const idleMs = 90_000;
-/** The default of Node.js, 16 KiB, is too little for the cookies and policies of some proxied pages. */
-export const responseHeaderBytesMax = 1024 * 1024;
 
 interface Agents {
   readonly plain: PlainAgent;
@@ -82,13 +81,16 @@ function begin({ tls, host, port, method, path, headers, signal }: OutgoingReque
     port,
     method,
     path,
-    maxHeaderSize: responseHeaderBytesMax,
     headers: headers as OutgoingHttpHeaders,
     ...(signal === undefined ? {} : { signal }),
   };
   return tls === 'none'
-    ? requestPlain({ ...options, agent: agents?.plain ?? false })
-    : requestTls({ ...options, ...tlsOptions(host, tls), agent: agents?.secure ?? verifyingAgent() });
+    ? tolerantRequest(requestPlain, { ...options, agent: agents?.plain ?? false })
+    : tolerantRequest<RequestOptions>(requestTls, {
+        ...options,
+        ...tlsOptions(host, tls),
+        agent: agents?.secure ?? verifyingAgent(),
+      });
 }
 
 /**

@@ -5,8 +5,9 @@ import { connect as connectTls, type TLSSocket } from 'node:tls';
 import { insecureTlsOptions } from '../../base/crypto/insecure-tls.ts';
 import type { Clock } from '../../base/clock.ts';
 import { errorCode, errorMessage } from '../../base/errors.ts';
+import { NotHttp1Error } from '../../base/http/response-syntax.ts';
 import type { HTTPGetAction, HTTPHeader } from '../../generated/types/core-v1.ts';
-import { bodyBytesMax, ByteReader, type ProbeResponse, NotHttp1Error, readResponse, utf8Of } from './http-response.ts';
+import { bodyBytesMax, ByteReader, type ProbeResponse, readResponse, utf8Of } from './http-response.ts';
 
 export interface HttpGet {
   /** The result of `httpTarget`, whose path and query are sent as they are. */

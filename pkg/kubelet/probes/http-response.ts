@@ -1,4 +1,12 @@
 import type { Readable } from 'node:stream';
+import {
+  declaredBodyLength,
+  isInterimStatus,
+  NotHttp1Error,
+  parseHeaderName,
+  parseStatusLine,
+  type HeaderValues,
+} from '../../base/http/response-syntax.ts';
 
 /** The status and headers of an HTTP response. */
 export interface ProbeResponse {
@@ -14,9 +22,6 @@ const headerBytesMax = 10 * 2 ** 20;
 const chunkLineBytesMax = 4096;
 /** Other headers are checked and dropped. */
 const usedHeaders = new Set(['content-length', 'location', 'transfer-encoding']);
-
-/** The server sent something other than an HTTP/1 status line, or nothing. */
-export class NotHttp1Error extends Error {}
 
 /** Reads lines and bytes from a stream. Text is Latin-1, so that one character is one byte. */
 export class ByteReader {
@@ -60,12 +65,8 @@ export class ByteReader {
 }
 
 export const utf8Of = (bytes: string): string => Buffer.from(bytes, 'latin1').toString('utf8');
-const quoted = (text: string): string => JSON.stringify(text.slice(0, 100));
 
-/**
- * Reads a response by the rules of Go's client, which probe handlers are written for. Node's parser rejects much that
- * Go accepts: bare LF line endings, folded headers, large headers, and Content-Length together with Transfer-Encoding.
- */
+/** Reads a response by the rules of Go's client, which probe handlers are written for. */
 export async function readResponse(stream: Readable): Promise<ProbeResponse> {
   const reader = new ByteReader(stream);
   let left = headerBytesMax;
@@ -78,12 +79,11 @@ export async function readResponse(stream: Readable): Promise<ProbeResponse> {
   for (;;) {
     const first = await nextLine();
     if (first === undefined) throw new NotHttp1Error('EOF');
-    const [, version = '', code] = /^HTTP\/(\d\.\d) +(\d{3})(?: |$)/.exec(first) ?? [];
-    if (code === undefined) throw new NotHttp1Error(`malformed HTTP response ${quoted(first)}`);
-    const status = Number(code);
+    const { version, status } = parseStatusLine(first);
     const headers = await readHeaders(nextLine);
-    if (status >= 100 && status < 200 && status !== 101) continue;
-    const length = bodyLength(status, version, headers);
+    if (isInterimStatus(status)) continue;
+    const declaredLength = declaredBodyLength(version, headers);
+    const length = status < 200 || status === 204 || status === 304 ? 0 : declaredLength;
     const location = headers.get('location')?.[0];
     return {
       status,
@@ -93,9 +93,7 @@ export async function readResponse(stream: Readable): Promise<ProbeResponse> {
   }
 }
 
-type Headers = ReadonlyMap<string, readonly string[]>;
-
-async function readHeaders(nextLine: () => Promise<string | undefined>): Promise<Headers> {
+async function readHeaders(nextLine: () => Promise<string | undefined>): Promise<HeaderValues> {
   const headers = new Map<string, string[]>();
   /** The values of the last header, which a folded line continues. */
   let values: string[] | undefined;
@@ -105,10 +103,7 @@ async function readHeaders(nextLine: () => Promise<string | undefined>): Promise
     if (line === '') return headers;
     // Buffered lines resolve without a turn of the event loop.
     if (count % 4096 === 0) await new Promise(setImmediate);
-    const isFolded = line.startsWith(' ') || line.startsWith('\t');
-    const name = isFolded ? undefined : /^[\w!#$%&'*+.^`|~ -]+(?=:)/.exec(line)?.[0].toLowerCase();
-    if ((isFolded ? values : name) === undefined || /[^\t\x20-\x7e\x80-\xff]/.test(line))
-      throw new Error(`malformed MIME header line: ${quoted(line)}`);
+    const name = parseHeaderName(line, count === 1)?.toLowerCase();
     if (name === undefined) {
       values?.push(`${values.pop() ?? ''} ${line.trim()}`);
       continue;
@@ -117,19 +112,6 @@ async function readHeaders(nextLine: () => Promise<string | undefined>): Promise
     values.push(line.slice(name.length + 1).trim());
     if (usedHeaders.has(name)) headers.set(name, values);
   }
-}
-
-/** Returns Infinity if the body ends when the connection closes. */
-function bodyLength(status: number, version: string, headers: Headers): number | 'chunked' {
-  const valuesOf = (name: string): readonly string[] => (headers.get(name) ?? []).map((value) => value.trim());
-  const encodings = version >= '1.1' ? valuesOf('transfer-encoding') : [];
-  if (encodings.length > 0 && encodings.join().toLowerCase() !== 'chunked')
-    throw new Error(`unsupported transfer encoding: ${quoted(encodings.join())}`);
-  const lengths = [...new Set(valuesOf('content-length'))];
-  if (lengths.length > 0 && !/^\d+$/.test(lengths.join()))
-    throw new Error(`bad Content-Length ${quoted(lengths.join())}`);
-  if (status < 200 || status === 204 || status === 304) return 0;
-  return encodings.length > 0 ? 'chunked' : Number(lengths[0] ?? Infinity);
 }
 
 async function readBytes(reader: ByteReader, length: number, bytesMax = bodyBytesMax): Promise<string> {
