@@ -88,6 +88,10 @@ snapshot=/usr/lib/coxswain/js/main.blob
 [ -e $snapshot ] || snapshot=''
 program=${bundle%.cjs}/start.cjs
 [ -e "$program" ] || program=$bundle
+# ps and kube-bench expect a command line that starts with the component's name. BusyBox's shell can set it; dash cannot.
+rename=''
+# shellcheck disable=SC3013 # Both shells have -ef.
+if [ -n "$1" ] && [ /proc/self/exe -ef /usr/bin/busybox ]; then rename="-a $1"; fi
 # shellcheck disable=SC2086 # An empty variable must not become an argument.
-exec node ${snapshot:+--snapshot-blob=$snapshot} $collector $ca_store $builtins $reducer $semi \
+exec $rename node ${snapshot:+--snapshot-blob=$snapshot} $collector $ca_store $builtins $reducer $semi \
   --heap-growing-percent=$growth $heap "$program" "$@"

@@ -23,6 +23,7 @@ const wanted: Readonly<Record<PackageGroup, string>> = {
     openssl tini containerd crun runc containernetworking-plugins kubectl iptables nftables iproute2 conntrack ipset
     ipvsadm slirp4netns keepalived haproxy libjemalloc2 libstdc++6 libatomic1
     kmod keyutils ethtool nfs-common rpcbind libtirpc-common tzdata
+    bash-completion lsof nano net-tools strace
     dpkg tcc musl-dev linux-libc-dev make bzip2
     nodejs node-acorn node-cjs-module-lexer node-minimatch node-brace-expansion node-balanced-match node-undici`,
   docker: 'docker.io docker-cli',
@@ -33,7 +34,7 @@ const wanted: Readonly<Record<PackageGroup, string>> = {
 };
 /** The BuildKit of the nodes' release lacks COPY --exclude, and secrets as variables. */
 const isFromTesting = (group: PackageGroup, name: string): boolean =>
-  name === 'containerd' || (group === 'buildkit' && name.startsWith('docker'));
+  name === 'containerd' || name === 'kubectl' || (group === 'buildkit' && name.startsWith('docker'));
 /** On arm64, tcc needs GNU's linker to build BusyBox. */
 const arm64Linker = 'binutils-aarch64-linux-gnu';
 

@@ -8,6 +8,7 @@ import { pinnedGroup, type PackageGroup, packageName } from './package-list.ts';
 import { packageSources, withoutRetries, type PackageSources, type SourceOptions } from './package-sources.ts';
 import { nodejsRecipe, prepareNodejs } from './nodejs.ts';
 import { hasRootfs, installRootfs, hasUsableRootfs, selectRootfs } from '../host/rootfs.ts';
+import { shellFiles } from './shell-files.ts';
 import { singleIdFilter } from './single-id-filter.ts';
 import { excludedFiles, missingUnpackTools, unpackPackages } from './unpack-packages.ts';
 import { cacheFiles } from '../state/layout.ts';
@@ -40,13 +41,18 @@ mkdir -p /var/lib/nfs/sm /var/lib/nfs/sm.bak
 rpcinfo -p 127.0.0.1 > /dev/null 2>&1 || rpcbind 9>&-
 rpcinfo -T udp 127.0.0.1 status > /dev/null 2>&1 || rpc.statd 9>&-
 `,
+  ...shellFiles,
 };
 
 const iptablesNames = ['iptables', 'ip6tables'].flatMap((name) => [name, `${name}-save`, `${name}-restore`]);
-const busyboxNames = 'killall less nc netstat nslookup ping run-parts traceroute unzip wget which xxd'.split(' ');
+const busyboxNames = 'killall less nc nslookup ping run-parts strings telnet traceroute unzip wget which xxd'.split(
+  ' ',
+);
 const links: Readonly<Record<string, string>> = {
   'usr/bin/awk': 'mawk',
+  'usr/bin/editor': 'vim.tiny',
   'usr/bin/vi': 'vim.tiny',
+  'usr/bin/view': 'vim.tiny',
   'usr/bin/vim': 'vim.tiny',
   'var/run': '../run',
   'var/lock': '../run/lock',
@@ -130,7 +136,7 @@ async function configure(rootfs: string): Promise<void> {
   const inside = (name: string): string => path.join(rootfs, name);
   const write = async (name: string, content: string | Buffer): Promise<void> => {
     await writeFile(inside(name), content);
-    await chmod(inside(name), name.startsWith('usr/sbin/') ? 0o755 : 0o644);
+    await chmod(inside(name), /^usr\/s?bin\//.test(name) ? 0o755 : 0o644);
   };
   for (const name of ['.', ...directories]) {
     await mkdir(inside(name), { recursive: true });

@@ -21,3 +21,9 @@ test("nodes have containerd 2, and the programs of kind's nodes that pods call",
   );
   expect(await shell('TZ=Asia/Seoul date +%z')).toBe('+0900\n');
 });
+
+test('nodes have the tools of administration courses, or say what to use instead', async () => {
+  await shell('nano --version; strace -V; lsof -v; route -n; arp -n');
+  expect(await shell('netstat -nplt')).toContain('PID/Program name');
+  await expect(shell('ssh')).rejects.toThrow('coxswain shell NODE');
+});

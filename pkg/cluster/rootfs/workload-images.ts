@@ -3,6 +3,8 @@ import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { Layer } from '../images/oci/layer.ts';
+import { imageName } from '../images/oci/layout-index.ts';
+import type { StoredLayer } from '../images/oci/oci-layout.ts';
 import {
   addBusybox,
   addMergedUsr,
@@ -16,7 +18,8 @@ import { fetchedNames, fetchPackages, missingRelease } from './fetch-packages.ts
 import { finishAll } from '../host/in-parallel.ts';
 import { hostArchitecture } from '../host/architecture.ts';
 import { pinnedGroup, type PackageGroup } from './package-list.ts';
-import { libraryDirectory, resolveInRoot } from './rootfs-files.ts';
+import { copyFromRoot, librariesOf, libraryDirectory, resolveInRoot } from './rootfs-files.ts';
+import { withoutRetries } from './package-sources.ts';
 import { unpackPackages } from './unpack-packages.ts';
 import { cacheFiles } from '../state/layout.ts';
 
@@ -86,10 +89,30 @@ function nginxLayer(packages: string, config: Readonly<Record<string, Buffer>>, 
   return layer;
 }
 
+/**
+ * Tutorials run curl in nginx pods. It is that of the nodes, with its own loader and libraries, so that one layer serves
+ * the images of all Debian releases.
+ */
+async function buildCurlLayer({ rootfs, layout }: ImageBuildContext): Promise<StoredLayer> {
+  const directory = 'usr/lib/curl';
+  const program = 'usr/bin/curl';
+  const { loader } = hostArchitecture();
+  const layer = new Layer();
+  for (const name of [program, `${libraryDirectory()}/${loader}`, ...(await librariesOf(rootfs, [program]))]) {
+    const source = resolveInRoot(rootfs, name);
+    layer.addCopy(`${directory}/${path.basename(name)}`, source, (statSync(source).mode & 0o100) === 0 ? 0o644 : 0o755);
+  }
+  const script = `#!/bin/sh\nexec /${directory}/${loader} --library-path /${directory} /${directory}/curl "$@"\n`;
+  layer.addFile(program, script, 0o755);
+  copyFromRoot(layer, rootfs, ['etc/ssl/certs/ca-certificates.crt']);
+  return layout.addLayer(layer);
+}
+
 async function buildNginxImage(
   context: ImageBuildContext,
   suite: PackageGroup,
   aliases: readonly string[],
+  curlLayer: () => Promise<StoredLayer>,
 ): Promise<void> {
   const { cache, deployDirectory, layout, work, sources } = context;
   const debs = path.join(cacheFiles.debs.pathIn(cache), suite);
@@ -102,10 +125,14 @@ async function buildNginxImage(
     'etc/nginx/nginx.conf': readFileSync(path.join(deployDirectory, 'images/nginx.conf')),
     'etc/nginx/conf.d/default.conf': readFileSync(path.join(deployDirectory, 'images/nginx-default.conf')),
   };
-  await buildIfChanged(context, `nginx-${version}`, [...tags, ...files, ...Object.values(config)], async () => {
+  const names = tags.map((tag) => `docker.io/library/nginx:${tag}`);
+  const wasBuilt = (await layout.refs()).some((image) => imageName(image) === names[0]);
+  const inputs = [...tags, ...files, ...Object.values(config), path.basename(context.rootfs)];
+  const building = buildIfChanged(context, `nginx-${version}`, inputs, async () => {
     // The packages may have been discarded.
     const group = pinnedGroup(deployDirectory, suite);
-    if (!(await fetchPackages(debs, group, sources, () => undefined))) throw missingRelease(suite, sources);
+    if (!(await fetchPackages(debs, group, wasBuilt ? withoutRetries(sources) : sources, () => undefined)))
+      throw missingRelease(suite, sources);
     const packages = path.join(work, suite);
     await mkdir(packages);
     await unpackPackages(
@@ -115,19 +142,26 @@ async function buildNginxImage(
     const layer = nginxLayer(packages, config, context);
     await tryInLayer(context, layer, ['/usr/sbin/nginx', '-v'], fix);
     await layout.addImage(
-      tags.map((tag) => `docker.io/library/nginx:${tag}`),
+      names,
       {
         Cmd: ['nginx', '-g', 'daemon off;'],
         ExposedPorts: { '80/tcp': {} },
         StopSignal: 'SIGQUIT',
         Env: [pathVariable, `NGINX_VERSION=${version}`],
       },
-      [await layout.addLayer(layer)],
+      [await layout.addLayer(layer), await curlLayer()],
     );
+  });
+  await building.catch((err: unknown) => {
+    // A host that cannot reach Debian's mirror keeps the image of an earlier release.
+    if (!wasBuilt || !(err instanceof ClusterError) || err.code !== 'command-failed') throw err;
+    context.progress(`nginx ${version} is not updated: ${err.message}`);
   });
 }
 
 export async function buildNginxImages(context: ImageBuildContext): Promise<void> {
   const tags = nginxTags((suite) => existsSync(path.join(cacheFiles.debs.pathIn(context.cache), suite, '.complete')));
-  await finishAll([...tags].map(([suite, aliases]) => buildNginxImage(context, suite, aliases)));
+  let curl: Promise<StoredLayer> | undefined;
+  const curlLayer = (): Promise<StoredLayer> => (curl ??= buildCurlLayer(context));
+  await finishAll([...tags].map(([suite, aliases]) => buildNginxImage(context, suite, aliases, curlLayer)));
 }
