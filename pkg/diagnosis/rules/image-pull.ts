@@ -69,7 +69,7 @@ const failures: readonly (readonly [RegExp, Failure])[] = [
     },
   ],
   [/^RegistryUnavailable/, unreachable],
-  // The registry of an offline cluster responds with 403, so that the runtime tries no other registry.
+  // The registry of an offline cluster responds with 403, so that the runtime reports its message.
   [/is not in this cluster/, notFound],
   [
     /toomanyrequests|too many requests|rate limit/i,

@@ -46,6 +46,12 @@ export class HostImages {
     return Object.keys(await this.#settings()).length > 0;
   }
 
+  /** Returns a sentence for a pull that got no connection, if the cluster's settings can be the cause. */
+  async connectionAdvice(): Promise<string | undefined> {
+    if ((await this.#settings()).offline !== true) return undefined;
+    return 'the cluster is offline, so it reaches only registries that run in it: use "coxswain load IMAGE", or run "coxswain start --offline=false"';
+  }
+
   /** Returns a result if the image is one that Coxswain builds under the name of a public image. */
   async builtIn(fullName: string, id: string): Promise<{ readonly offline: boolean } | undefined> {
     const { builtIn, offline = false } = await this.#settings();

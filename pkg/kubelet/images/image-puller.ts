@@ -104,7 +104,7 @@ export class ImagePuller {
   readonly #progress: PullClient['progress'];
   readonly #records: PullRecords | undefined;
   readonly #nodeCredentials: CredentialLookup;
-  readonly #hostImages: Pick<HostImages, 'builtIn' | 'isPresent'> | undefined;
+  readonly #hostImages: Pick<HostImages, 'builtIn' | 'connectionAdvice' | 'isPresent'> | undefined;
   constructor(
     deps: {
       readonly pulls?: Pick<PullClient, 'progress'>;
@@ -116,7 +116,7 @@ export class ImagePuller {
       readonly records?: PullRecords;
       /** The node's own credentials, and those that its providers return for the pod. */
       readonly nodeCredentials?: CredentialLookup | undefined;
-      readonly hostImages?: Pick<HostImages, 'builtIn' | 'isPresent'> | undefined;
+      readonly hostImages?: Pick<HostImages, 'builtIn' | 'connectionAdvice' | 'isPresent'> | undefined;
     },
     options: ImagePullerOptions,
   ) {
@@ -262,9 +262,11 @@ export class ImagePuller {
       if (pulled === undefined && credentials.length > 0) await this.#restrictLeftover(full, what.formerId);
       signal.throwIfAborted();
       const nowMs = this.#clock.nowMs();
-      const text = (err instanceof CriError ? err.message : errorMessage(err)).replace(unknownStatus, '');
-      const substitute = what.substitute(text);
+      const cause = (err instanceof CriError ? err.message : errorMessage(err)).replace(unknownStatus, '');
+      const substitute = what.substitute(cause);
       if (substitute !== undefined) return pullable(substitute);
+      const advice = noConnection.test(cause) ? await this.#hostImages?.connectionAdvice() : undefined;
+      const text = advice === undefined ? cause : `${cause}; ${advice}`;
       const [reason, message] = pullFailure(image, text);
       this.#backoff.next(key, nowMs, nowMs);
       this.#failedAt.set(key, { atMs: nowMs, message: `${reason}: ${message}` });

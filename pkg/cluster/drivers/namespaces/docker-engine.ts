@@ -103,7 +103,13 @@ export function dockerServices(registry: string): readonly NodeService[] {
     {
       name: 'cri-docker',
       condition: socket,
-      command: ['coxswain', 'cri-docker', `--pod-infra-container-image=${pauseImage}`, `--image-mirror=${registry}`],
+      command: [
+        'coxswain',
+        'cri-docker',
+        `--pod-infra-container-image=${pauseImage}`,
+        `--image-mirror=${registry}`,
+        '--image-mirror-optional',
+      ],
     },
   ];
 }

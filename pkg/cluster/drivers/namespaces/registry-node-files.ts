@@ -2,7 +2,7 @@ import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { replaceFile } from '../../../base/files/replace-file.ts';
 import { allRanges } from '../../config/address-ranges.ts';
-import { hostNames, networkOf, type NodeService } from '../../contracts/topology.ts';
+import { hostNames, ipv6NetworkOf, networkOf, type NodeService } from '../../contracts/topology.ts';
 import { uplinkNetwork } from './uplink-firewall.ts';
 import type { NetworkSettings } from '../../config/cluster-settings.ts';
 import { nodeImageSettings, nodeImageSettingsFile } from '../../images/store/built-in-images.ts';
@@ -22,6 +22,8 @@ import type { RegistryConfig } from '../../state/formats.ts';
 
 /** Below a node's /etc. It holds the node's key, so it is not part of a command line. */
 const proxyFile = 'coxswain/proxy.env';
+/** deploy/node/init-node.sh looks for it. */
+const offlineFile = 'coxswain/offline';
 /** Go programs trust every file in this directory. */
 const caFile = 'ssl/certs/coxswain-host.pem';
 const hostsDirectory = 'containerd/certs.d';
@@ -59,7 +61,7 @@ export function withUplink(
     return [`--registry-mirror=${href.replace(/\/v2$/, '')}`, ...insecure];
   });
   return services.map((service) => {
-    if (service.name === 'cri-docker') return { ...service, command: [...service.command, '--image-mirror-optional'] };
+    if (service.name === 'cri-docker') return service;
     const command = [...service.command, ...(service.name === 'docker' ? mirrorFlags : [])];
     return { ...service, command: [path.join(scripts, 'with-env.sh'), `/etc/${proxyFile}`, ...command] };
   });
@@ -94,13 +96,14 @@ export async function writeRegistryFiles(
   const own: Pick<HostsOptions, 'own' | 'headers'> = isPulling
     ? { own: proxiedRegistry, headers: { Cookie: `node=${node}` } }
     : { own: registryUrl, headers: { [keyHeader]: key } };
-  const hosts =
-    runtime === 'docker' ? {} : hostsFiles({ ...own, mirrors: mirrorsForNodes(network), offline: network.offline });
+  // The runtime of an offline cluster also tries an image's own registry, which may run in the cluster.
+  const hosts = runtime === 'docker' ? {} : hostsFiles({ ...own, mirrors: mirrorsForNodes(network), offline: false });
+  const directHosts = [networkOf(gateway), ipv6NetworkOf(gateway), ...allRanges(ranges), ...hostNames];
   const files: Readonly<Record<string, string | false>> = {
     ...Object.fromEntries(Object.entries(hosts).map(([name, text]) => [`${hostsDirectory}/${name}`, generated + text])),
     'resolv.conf': `nameserver ${uplinkNetwork.resolver}\n`,
-    [proxyFile]:
-      isPulling && proxyEnvironment(registryUrl, key, [networkOf(gateway), ...allRanges(ranges), ...hostNames]),
+    [offlineFile]: network.offline && '',
+    [proxyFile]: isPulling && proxyEnvironment(registryUrl, key, directHosts),
     [caFile]: (isPulling || network.caFiles.length > 0) && (await hostCaBundle(process.env, network.caFiles)),
     [nodeImageSettingsFile]: nodeImageSettings({
       layout,

@@ -8,7 +8,7 @@ export interface HostsOptions {
   /** Sent to `own`, and to mirrors whose URL begins with it. */
   readonly headers?: Readonly<Record<string, string>>;
   readonly mirrors: readonly RegistryMirror[];
-  /** If true, the registry that an image names is never contacted. */
+  /** If true, the registry that an image names is contacted only when `own` redirects to it. */
   readonly offline: boolean;
 }
 

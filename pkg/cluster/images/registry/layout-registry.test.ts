@@ -114,3 +114,17 @@ test('containerd is redirected to the registry of a missing image, whose error i
     404,
   ]);
 });
+
+test.each([
+  ['localhost:5000', 'http://localhost:5000/v2/app/manifests/1'],
+  ['[::1]:30500', 'http://[::1]:30500/v2/app/manifests/1'],
+  ['10.96.0.9', 'https://10.96.0.9/v2/app/manifests/1'],
+  ['w1-k8s:5000', 'https://w1-k8s:5000/v2/app/manifests/1'],
+  ['images.default.svc', 'https://images.default.svc/v2/app/manifests/1'],
+  ['localhost', null],
+  ['localhost:99999', null],
+  ['quay.io', null],
+])('an offline cluster redirects a pull from %s to %s', async (registry, location) => {
+  const response = await fetch(`http://127.0.0.1:${port}/v2/app/manifests/1?ns=${registry}`, { redirect: 'manual' });
+  expect(response.headers.get('location')).toBe(location);
+});

@@ -1,8 +1,10 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import { isIP } from 'node:net';
 import { serveInOrder } from '../../../base/http/http-order.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
 import type { RegistryMirror } from '../../config/cluster-settings.ts';
 import { serveUntil, type ListenAddress } from '../../host/serve-until.ts';
+import { hostnameOf, isLoopback } from '../outbound/host-proxy.ts';
 import { mirrorApi, registryApi } from '../outbound/hosts-files.ts';
 import { ImageCatalog } from './image-catalog.ts';
 import { isDigest } from '../oci/oci.ts';
@@ -56,9 +58,19 @@ function parseRequest({ method, url = '/' }: IncomingMessage): ContentRequest | 
 }
 
 /**
+ * Whether a registry's name suggests a node or a Service. localhost without a port does not, because Podman gives that
+ * name to every image that it builds.
+ */
+function mayBeInCluster(registry: string): boolean {
+  if (registry === 'localhost' || !URL.canParse(`https://${registry}`)) return false;
+  const hostname = hostnameOf(registryApi(registry));
+  return isIP(hostname) !== 0 || isLoopback(hostname) || /^[^.]+$|\.svc(\.|$)/.test(hostname);
+}
+
+/**
  * Redirects containerd to the host that it would try next: the registry's first mirror, or else the registry. When all
  * hosts fail, containerd reports the error of the first, so a 404 would hide a rate limit or a bad certificate. Returns
- * false for another client.
+ * false for another client, and for a registry that an offline cluster cannot reach.
  */
 export function redirectToNextHost(
   { url = '/' }: IncomingMessage,
@@ -68,7 +80,8 @@ export function redirectToNextHost(
   const { pathname, search, searchParams } = new URL(url, 'http://registry');
   const registry = searchParams.get('ns');
   const mirror = mirrors.find((each) => each.registry === registry);
-  if (registry === null || (offline && mirror === undefined)) return false;
+  if (registry === null) return false;
+  if (offline && mirror === undefined && !mayBeInCluster(registry)) return false;
   const rest = pathname.slice('/v2'.length);
   const location = mirror === undefined ? registryApi(registry).href + rest : mirrorApi(mirror).href + rest + search;
   response.writeHead(307, { location, 'content-length': 0 }).end();
@@ -143,7 +156,7 @@ export class NodeImages {
 }
 
 export interface LayoutRegistryOptions extends NodeImagesOptions {
-  /** Whether a request for a missing image is redirected to that image's registry. */
+  /** Whether a request for a missing image is redirected to any registry, and not only to one in the cluster. */
   readonly redirects?: boolean;
 }
 
