@@ -1,4 +1,4 @@
-import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
+import { installedGitVersion } from '../../pkg/base/installed-version.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
 import { createRegistry } from '../../pkg/base/metrics/metrics.ts';
@@ -79,7 +79,7 @@ export async function main(argv: readonly string[]): Promise<void> {
   const description =
     "Run the cloud provider's controllers. kube-controller-manager runs them itself unless it has --cloud-provider=external.";
   const options = parseOptions(
-    { name: componentName, version: `Kubernetes ${defaultGitVersion}`, description, rows: optionRows },
+    { name: componentName, version: `Kubernetes ${installedGitVersion()}`, description, rows: optionRows },
     argv,
   );
   const logger = createLogger(componentName, options.int('v') >= 4 ? 'debug' : 'info');

@@ -4,7 +4,7 @@ import { featureMetrics } from '../../pkg/api/features/feature-metrics.ts';
 import type { Features } from '../../pkg/api/features/features.ts';
 import { loadMetricsFormat } from '../../pkg/api/features/metrics-format.ts';
 import { adoptWhenAvailable, versionRecorder } from '../../pkg/apiserver/downgrade/stored-version.ts';
-import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
+import { installedGitVersion } from '../../pkg/base/installed-version.ts';
 import { featureSettings } from './feature-options.ts';
 import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
@@ -167,7 +167,7 @@ export async function main(argv: readonly string[]): Promise<void> {
   const options = parseOptions(
     {
       name: 'kube-apiserver',
-      version: `Kubernetes ${defaultGitVersion}`,
+      version: `Kubernetes ${installedGitVersion()}`,
       description: 'Serve the Kubernetes API, backed by etcd.',
       rows: optionRows,
     },

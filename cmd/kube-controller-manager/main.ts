@@ -2,7 +2,8 @@ import { connect } from 'node:net';
 import { featureMetrics } from '../../pkg/api/features/feature-metrics.ts';
 import { loadMetricsFormat } from '../../pkg/api/features/metrics-format.ts';
 import { createRegistry } from '../../pkg/base/metrics/metrics.ts';
-import { defaultGitVersion, gitVersionOf } from '../../pkg/base/kubernetes-version.ts';
+import { installedGitVersion } from '../../pkg/base/installed-version.ts';
+import { gitVersionOf } from '../../pkg/base/kubernetes-version.ts';
 import { featureSettings } from '../kube-apiserver/feature-options.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
@@ -28,7 +29,7 @@ import { checkServingFlags } from './serving-options.ts';
 
 const table = {
   name: 'kube-controller-manager',
-  version: `Kubernetes ${defaultGitVersion}`,
+  version: `Kubernetes ${installedGitVersion()}`,
   rows: optionRows,
   description:
     'Run the controllers that move the cluster toward its desired state. Upstream controllers that are not implemented are listed in a warning at startup.',

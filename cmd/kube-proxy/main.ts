@@ -11,6 +11,7 @@ import { emulatedVersionVariable } from '../../pkg/base/flags/emulated-version-f
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { errorMessage } from '../../pkg/base/errors.ts';
 import { HealthServer } from '../../pkg/base/http/health-server.ts';
+import { installedGitVersion } from '../../pkg/base/installed-version.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { runServices } from '../../pkg/base/lifecycle.ts';
 import { createLogger } from '../../pkg/base/create-logger.ts';
@@ -164,7 +165,12 @@ function answerText(pages: TextPages, request: IncomingMessage, response: Server
 
 export async function main(argv: readonly string[]): Promise<void> {
   const options = parseOptions(
-    { name: 'kube-proxy', description: 'Route Service traffic on one node.', rows: optionRows },
+    {
+      name: 'kube-proxy',
+      version: `Kubernetes ${installedGitVersion()}`,
+      description: 'Route Service traffic on one node.',
+      rows: optionRows,
+    },
     argv,
   );
   await runMain(createLogger('kube-proxy'), (signal) => run(options, signal));

@@ -5,6 +5,7 @@ import { loadMetricsFormat } from '../../pkg/api/features/metrics-format.ts';
 import { featureSettings } from '../kube-apiserver/feature-options.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { checkFlags } from '../../pkg/base/flags/check-flags.ts';
+import { installedGitVersion } from '../../pkg/base/installed-version.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { runServices, startAfter } from '../../pkg/base/lifecycle.ts';
 import { createLogger } from '../../pkg/base/create-logger.ts';
@@ -108,7 +109,12 @@ async function run(options: Options, signal: AbortSignal): Promise<void> {
 
 export async function main(argv: readonly string[]): Promise<void> {
   const options = parseOptions(
-    { name: 'kube-scheduler', description: 'Assigns unscheduled pods to nodes.', rows: optionRows },
+    {
+      name: 'kube-scheduler',
+      version: `Kubernetes ${installedGitVersion()}`,
+      description: 'Assigns unscheduled pods to nodes.',
+      rows: optionRows,
+    },
     argv,
   );
   await runMain(createLogger('kube-scheduler'), (signal) => run(options, signal));

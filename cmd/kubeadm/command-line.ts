@@ -1,5 +1,5 @@
 import { OptionError, parseOptions, type OptionRow } from '../../pkg/base/options.ts';
-import { kubernetesVersion } from '../../pkg/kubeadm/config/constants.ts';
+import { installedGitVersion } from '../../pkg/base/installed-version.ts';
 import { allRows, commonRows, rowsOf, type OptionName } from '../../pkg/kubeadm/commands/options.ts';
 import type { Invocation } from '../../pkg/kubeadm/commands/invocation.ts';
 
@@ -112,7 +112,7 @@ export function findKubeadmCommand(commands: readonly KubeadmCommand[], argv: re
   const options = parseOptions(
     {
       name: path,
-      version: kubernetesVersion,
+      version: installedGitVersion(),
       description: command.description,
       rows,
       argumentsMax: command.argsMax,

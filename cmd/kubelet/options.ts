@@ -1,6 +1,6 @@
 import { emulatedVersionFile } from '../../pkg/base/flags/emulated-version-flag.ts';
 import { unrecordedVersion, versionRangeText } from '../../pkg/base/kubernetes-version.ts';
-import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
+import { installedGitVersion } from '../../pkg/base/installed-version.ts';
 import { acceptedRows } from '../../pkg/base/flags/accepted-flags.ts';
 import { loggingRows } from '../../pkg/base/flags/logging-flags.ts';
 import type { OptionRow, OptionTable } from '../../pkg/base/options.ts';
@@ -21,7 +21,7 @@ function fieldRow([name, syntax, field, description, limits]: FieldFlag): Option
 /** The flags are upstream's unless their description says otherwise. */
 export const kubeletOptions: OptionTable = {
   name: 'kubelet',
-  version: `Kubernetes ${defaultGitVersion}`,
+  version: `Kubernetes ${installedGitVersion()}`,
   description: 'Run the pods of one node: those assigned by the API server, and static pods from a local directory.',
   rows: [
     {

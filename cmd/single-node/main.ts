@@ -10,7 +10,7 @@ import { main as dns } from '../cluster-dns/main.ts';
 import { main as proxy } from '../kube-proxy/main.ts';
 import { main as kubelet } from '../kubelet/main.ts';
 import { main as network } from '../node-network/main.ts';
-import { nodeVersion } from './node-version.ts';
+import { nodeVersion, recordNodeVersion } from './node-version.ts';
 import { extraArgsOf, rangesOfOptions, singleNodeOptions } from './options.ts';
 
 const mains = { kubelet, proxy, network, dns, cloud };
@@ -29,6 +29,7 @@ export async function main(argv: readonly string[]): Promise<void> {
     };
     const isContainer = options.bool('in-container');
     if (isContainer) await prepareContainer(nodeAddress(), node.ranges);
+    await recordNodeVersion(kubernetesVersion);
     const kubeconfig = options.optional('join');
     if (kubeconfig !== undefined) return runWorker(kubeconfig, node, mains, signal);
     const defaultPool = isContainer ? containerBalancerPool(node.ranges) : undefined;

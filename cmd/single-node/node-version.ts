@@ -1,4 +1,7 @@
 import { existsSync } from 'node:fs';
+import { mkdir, writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import { nodeVersionFile } from '../../pkg/base/flags/emulated-version-flag.ts';
 import {
   defaultKubernetesVersion,
   unrecordedVersion,
@@ -30,4 +33,10 @@ export async function nodeVersion(options: Options, warn: (text: string) => void
   if (savedFile === undefined) return versionOfNewNode(options, warn);
   const { manifest } = await openNodeFile(savedFile);
   return manifest.kubernetesVersion ?? unrecordedVersion;
+}
+
+/** Lets `kubelet --version` and the node's other programs report this version. */
+export async function recordNodeVersion(version: KubernetesVersion): Promise<void> {
+  await mkdir(path.dirname(nodeVersionFile), { recursive: true });
+  await writeFile(nodeVersionFile, `${version}\n`);
 }

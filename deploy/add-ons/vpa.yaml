@@ -354,7 +354,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: admission-controller
-          image: docker.io/library/coxswain:1.36.0
+          image: docker.io/library/coxswain:current
           imagePullPolicy: IfNotPresent
           command: [coxswain, vpa]
           ports:

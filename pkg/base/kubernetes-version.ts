@@ -36,8 +36,11 @@ export function gitVersionOf(version: KubernetesVersion): string {
 
 export const defaultGitVersion: string = gitVersionOf(defaultKubernetesVersion);
 
-/** The tag of Coxswain's own images and packages. They run every supported version, and existing manifests name it. */
-export const imageTag = '1.36.0';
+/** The tag of Coxswain's own images for what does not depend on the Kubernetes version, such as the VPA add-on. */
+export const unversionedImageTag = 'current';
+
+/** Releases up to 2.3.0 gave this tag to their images for every version, and existing manifests name it. */
+export const formerImageTag = '1.36.0';
 
 /** Returns the minor number of any `MAJOR.MINOR` version. */
 export function minorOf(version: string): number {

@@ -1,4 +1,4 @@
-import { defaultKubernetesVersion } from '../base/kubernetes-version.ts';
+import { installedVersion } from '../base/installed-version.ts';
 import { OptionError, parseOptions, type Options } from '../base/options.ts';
 import { isCriError } from '../cri/client/cri-error.ts';
 import {
@@ -17,7 +17,7 @@ import { globalRows, optionRows } from './options.ts';
 import { RuntimeConnection } from './runtime.ts';
 import { attach, execute, showLogs } from './streams.ts';
 
-const version = `${defaultKubernetesVersion}.0`;
+const version = `${installedVersion()}.0`;
 
 interface Verb extends VerbFlags {
   readonly description: string;

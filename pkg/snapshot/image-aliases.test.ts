@@ -14,3 +14,9 @@ test("pods from another release find this release's images under their old names
     [{ from: 'docker.io/library/coxswain:1.37.0', to: 'docker.io/library/coxswain:1.36.0' }],
   );
 });
+
+test('the tag of 2.3.0, which ran every version, gets the image that selects none', () => {
+  const present = ['coxswain:current', 'coxswain:v1.38.0-bbbbbbbbbb'];
+  const former = 'coxswain:1.36.0-aaaaaaaaaa';
+  expect(imageAliases([former], present)).toEqual([{ from: 'coxswain:current', to: former }]);
+});

@@ -1,3 +1,5 @@
+import { unversionedImageTag } from '../base/kubernetes-version.ts';
+
 /** An additional name for an image. */
 export interface Alias {
   readonly from: string;
@@ -6,7 +8,7 @@ export interface Alias {
 
 /**
  * Maps the image names in a snapshot to the images that this release builds. The tags of the cluster's own components
- * end with the release, as in 1.36.0-7b74a416f0.
+ * end with the release, as in v1.38.0-7b74a416f0.
  */
 export function imageAliases(wanted: readonly string[], present: readonly string[]): readonly Alias[] {
   const parts = (name: string): readonly [repository: string, version: string] => {
@@ -17,7 +19,8 @@ export function imageAliases(wanted: readonly string[], present: readonly string
     if (present.includes(name)) return [];
     const [repository, version] = parts(name);
     const alike = present.filter((other) => parts(other)[0] === repository);
-    const from = alike.find((other) => parts(other)[1] === version) ?? alike.at(-1);
+    const withTag = (tag: string): string | undefined => alike.find((other) => parts(other)[1] === tag);
+    const from = withTag(version) ?? withTag(unversionedImageTag) ?? alike.at(-1);
     return from === undefined ? [] : [{ from, to: name }];
   });
 }

@@ -7,6 +7,9 @@ import { findKubernetesVersion, unrecordedVersion, type KubernetesVersion } from
 export const emulatedVersionFile = 'emulated-version';
 export const emulatedVersionVariable = 'COXSWAIN_EMULATED_VERSION';
 
+/** Has the version of a node whose kubelet has no such file: after `kubeadm reset`, and in a quick cluster. */
+export const nodeVersionFile = '/var/lib/coxswain/kubernetes-version';
+
 /** Returns the flags that make a component run as this version. */
 export function emulatedVersionFlags(version: KubernetesVersion): readonly string[] {
   return [`--emulated-version=${version}`];

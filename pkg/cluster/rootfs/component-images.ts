@@ -1,11 +1,18 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
-import { imageTag } from '../../base/kubernetes-version.ts';
+import { emulatedVersionVariable } from '../../base/flags/emulated-version-flag.ts';
+import {
+  formerImageTag,
+  gitVersionOf,
+  kubernetesVersions,
+  unversionedImageTag,
+} from '../../base/kubernetes-version.ts';
 import { Layer } from '../images/oci/layer.ts';
-import { imageName, loadedAnnotation } from '../images/oci/layout-index.ts';
+import { imageName, loadedAnnotation, type LayoutImage } from '../images/oci/layout-index.ts';
 import { linkOrCopy, type ContainerConfig, type StoredLayer } from '../images/oci/oci-layout.ts';
 import { blobFile } from '../images/oci/oci.ts';
+import { isComponentImage } from '../images/store/built-in-images.ts';
 import { pauseImage } from '../contracts/topology.ts';
 import { addCoxswainCommand, bundleRelease, provideNodeCommands } from './bundle-files.ts';
 import {
@@ -40,7 +47,7 @@ export function baseLayerFile(cache: string): string {
 }
 
 export function componentVersion(): string {
-  return process.env['COXSWAIN_VERSION'] || imageTag;
+  return process.env['COXSWAIN_VERSION'] || unversionedImageTag;
 }
 
 export function buildPauseImage(context: ImageBuildContext): Promise<void> {
@@ -109,17 +116,21 @@ async function ingressLayer({ rootfs, deployDirectory }: ImageBuildContext): Pro
   return layer;
 }
 
+function isOfEarlierBuild(image: LayoutImage): boolean {
+  const name = imageName(image);
+  if (!isComponentImage(name) || image.annotations?.[loadedAnnotation] !== undefined) return false;
+  return /-[0-9a-f]{10}$/.test(name) || name.endsWith(`:${formerImageTag}`);
+}
+
 /** Compresses the upper layers while the base layer is built. */
 async function buildOnBaseLayer(context: ImageBuildContext, newBase: Promise<StoredLayer | undefined>): Promise<void> {
   const { cache, bundle, deployDirectory, layout } = context;
   const compiled = await provideNodeCommands(cache, bundle);
   const [version, release] = [componentVersion(), await bundleRelease(bundle)];
-  // kubeadm asks for the tag with its own release. The tags of earlier builds are removed.
+  // kubeadm asks for the tag with its own release.
+  const suffix = release === undefined ? '' : `-${release}`;
   const addImage = async (name: string, config: ContainerConfig, layers: readonly StoredLayer[]): Promise<void> => {
-    await layout.removeRefs(
-      (image) => imageName(image).startsWith(`${name}-`) && !image.annotations?.[loadedAnnotation],
-    );
-    const names = [name, ...(release === undefined ? [] : [`${name}-${release}`])];
+    const names = [...new Set([name, name + suffix])];
     await layout.addImage(names, { ...config, Env: [pathVariable] }, layers);
   };
   const files = compiled.files.filter((file) => !nodeOnlyCommands.has(path.parse(file).name));
@@ -134,7 +145,15 @@ async function buildOnBaseLayer(context: ImageBuildContext, newBase: Promise<Sto
     addCoxswainCommand(commands, deployDirectory, { ...compiled, files });
     const [upper, ingress] = [await layout.addLayer(commands), await layout.addLayer(await ingressLayer(context))];
     const layers = [(await newBase) ?? (await layout.addLayerFile(baseLayerFile(cache))), upper];
-    await addImage(`docker.io/library/coxswain:${version}`, { Entrypoint: ['coxswain'] }, layers);
+    await layout.removeRefs(isOfEarlierBuild);
+    const config = { Entrypoint: ['coxswain'], Env: [pathVariable] };
+    await layout.addImage([`docker.io/library/coxswain:${version}`], config, layers);
+    // Nodes have the image of each version, so that an upgrade does not depend on their registry configuration.
+    for (const kubernetesVersion of kubernetesVersions) {
+      const name = `docker.io/library/coxswain:${gitVersionOf(kubernetesVersion)}${suffix}`;
+      const variables = [pathVariable, `${emulatedVersionVariable}=${kubernetesVersion}`];
+      await layout.addImage([name], { ...config, Env: variables }, layers);
+    }
     await addImage(
       'registry.k8s.io/coredns/coredns:v1.14.2',
       { Entrypoint: ['coxswain', 'cluster-dns'], WorkingDir: '/', ExposedPorts: { '53/tcp': {}, '53/udp': {} } },

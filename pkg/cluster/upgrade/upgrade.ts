@@ -40,6 +40,8 @@ export async function runsOtherRelease(nodes: readonly ClusterNode[]): Promise<b
   const images = await mustExec(control, ['kubeadm', 'config', 'images', 'list'], {
     fix: 'run "coxswain start" again',
   });
-  const [image] = images.split('\n');
-  return !manifest.split('\n').some((line) => line.endsWith(`image: ${image}`));
+  // During a version change, the API server's version differs from the node's.
+  const withoutVersion = (text: string): string => text.replaceAll(/:v\d+\.\d+\.\d+/g, ':');
+  const [image] = withoutVersion(images).split('\n');
+  return !manifest.split('\n').some((line) => withoutVersion(line).endsWith(`image: ${image}`));
 }

@@ -1,4 +1,5 @@
 import { writeFileSync } from 'node:fs';
+import { installedGitVersion } from '../../base/installed-version.ts';
 import { OptionError } from '../../base/options.ts';
 import { kubeProxyConfiguration } from '../cluster/node-daemons.ts';
 import {
@@ -125,7 +126,7 @@ export async function pullImages(invocation: Invocation): Promise<void> {
 export function printInitDefaults(invocation: Invocation): void {
   print([
     initText(completeInit({}, placeholders)),
-    clusterText(completeCluster({})),
+    clusterText(completeCluster({ kubernetesVersion: installedGitVersion() })),
     ...componentTexts(new GivenOptions(invocation)),
   ]);
 }

@@ -2,6 +2,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
+import { installedGitVersion } from '../../base/installed-version.ts';
 import { SystemClock } from '../../base/clock.ts';
 import { SystemRandom } from '../../base/random.ts';
 import { randomToken } from '../cluster/tokens.ts';
@@ -26,7 +27,12 @@ export function printWarning(line: string): void {
 }
 
 export function hostDefaults(token?: string): HostDefaults {
-  return { hostname: host.hostname, address: () => host.address(), randomToken: () => token ?? randomToken(random) };
+  return {
+    hostname: host.hostname,
+    address: () => host.address(),
+    randomToken: () => token ?? randomToken(random),
+    kubernetesVersion: installedGitVersion(),
+  };
 }
 
 /** `name` becomes part of the name of a dry run's output directory. */

@@ -163,9 +163,10 @@ export async function runUpgradePhase(
 }
 
 export async function plan(invocation: Invocation): Promise<void> {
-  const { context, clusterVersion } = await open('plan', invocation.args[0], invocation);
+  const { context, configuration, clusterVersion } = await open('plan', invocation.args[0], invocation);
+  const offersNext = isVersionLabel(invocation.args[0] ?? configuration.plan.kubernetesVersion ?? '');
   try {
-    const { text, availableUpgrades } = await upgradePlan(context, clusterVersion);
+    const { text, availableUpgrades } = await upgradePlan(context, clusterVersion, { offersNext });
     const object = { kind: 'UpgradePlan', apiVersion: outputVersion, availableUpgrades };
     printOutput(
       new GivenOptions(invocation),

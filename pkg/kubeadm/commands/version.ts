@@ -1,11 +1,12 @@
 import { yamlText } from '../../api/yaml/yaml-text.ts';
+import { installedGitVersion } from '../../base/installed-version.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { OptionError } from '../../base/options.ts';
-import { kubernetesVersion } from '../config/constants.ts';
 import type { Invocation } from './invocation.ts';
 import { printLine } from './environment.ts';
 
 export function version({ options }: Invocation): void {
+  const kubernetesVersion = installedGitVersion();
   const [major = '', minor = ''] = kubernetesVersion.slice(1).split('.');
   const architecture = process.arch === 'x64' ? 'amd64' : process.arch;
   const clientVersion = { major, minor, gitVersion: kubernetesVersion, platform: `linux/${architecture}` };

@@ -1,5 +1,10 @@
 import { emulatedVersionFile } from '../../base/flags/emulated-version-flag.ts';
-import { defaultGitVersion, imageTag } from '../../base/kubernetes-version.ts';
+import {
+  defaultGitVersion,
+  gitVersionOf,
+  unversionedImageTag,
+  type KubernetesVersion,
+} from '../../base/kubernetes-version.ts';
 
 /** Files and directories on a node, at the same paths as with upstream's kubeadm. */
 export const kubeadmPaths = {
@@ -38,18 +43,16 @@ export const kubeadmPaths = {
   podLogs: '/var/log/pods',
 } as const;
 
-/** The version that kubeadm reports, and deploys unless the configuration selects another. */
+/** The version that kubeadm deploys unless the node or the configuration selects another. */
 export const kubernetesVersion: string = defaultGitVersion;
 /** Defined by deploy/build/build.mjs in the bundle. Undefined when running from source, as tests do. */
 declare const coxswainRelease: string | undefined;
-/**
- * A suffix for image tags. Without it, a node that has one release's image would not pull the next. The images are also
- * tagged without the suffix.
- */
+/** A suffix for image tags. Without it, a node that has one release's image would not pull the next. */
 const release = typeof coxswainRelease === 'undefined' ? '' : `-${coxswainRelease}`;
-export const image = `docker.io/library/coxswain:${imageTag}${release}`;
+export const componentImage = (version: KubernetesVersion): string =>
+  `docker.io/library/coxswain:${gitVersionOf(version)}${release}`;
 /** The control plane image with HAProxy added. */
-export const ingressImage = `docker.io/library/coxswain-ingress:${imageTag}${release}`;
+export const ingressImage = `docker.io/library/coxswain-ingress:${unversionedImageTag}${release}`;
 /** Our DNS server, tagged as the CoreDNS image that this Kubernetes version installs. */
 export const dnsImage = `registry.k8s.io/coredns/coredns:v1.14.2${release}`;
 export const pauseImage = 'registry.k8s.io/pause:3.10.1';

@@ -19,6 +19,8 @@ export interface HostDefaults {
   /** Throws if the host has no address. */
   readonly address: () => string;
   readonly randomToken: () => string;
+  /** The version that kubeadm reports on this host. */
+  readonly kubernetesVersion?: string;
 }
 
 export const defaultCriSocket = 'unix:///run/containerd/containerd.sock';

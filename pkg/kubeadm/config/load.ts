@@ -78,10 +78,10 @@ export function initSettings(given: readonly ConfigDocument[], hostValues: HostD
     );
   const completeInitConfiguration = completeInit(init ?? {}, hostValues);
   const defaulted = completeCluster(cluster ?? {}, completeInitConfiguration.localAPIEndpoint.bindPort);
-  const requested = { ...defaulted, kubernetesVersion: resolveVersion(defaulted.kubernetesVersion) };
-  const choice = isDefaultLabel(String(cluster?.['kubernetesVersion'] ?? ''))
-    ? versionFor(given, requested)
-    : undefined;
+  const isVersionOpen = isDefaultLabel(String(cluster?.['kubernetesVersion'] ?? ''));
+  const hostVersion = isVersionOpen ? hostValues.kubernetesVersion : undefined;
+  const requested = { ...defaulted, kubernetesVersion: resolveVersion(hostVersion ?? defaulted.kubernetesVersion) };
+  const choice = isVersionOpen ? versionFor(given, requested) : undefined;
   const complete = choice === undefined ? requested : { ...requested, kubernetesVersion: gitVersionOf(choice.version) };
   rejectOldApi(given, versionOf(complete));
   throwFieldErrors([...checkInit(completeInitConfiguration), ...checkCluster(complete)]);

@@ -1,5 +1,6 @@
 import type { ClusterConfiguration } from '../config/kinds.ts';
-import { dnsImage, image, ingressImage, pauseImage } from '../config/constants.ts';
+import { versionOf } from '../config/cluster-version.ts';
+import { componentImage, dnsImage, ingressImage, pauseImage } from '../config/constants.ts';
 
 const upstreamRepository = 'registry.k8s.io';
 
@@ -11,8 +12,8 @@ function moved(name: string, repository: string, tag?: string): string {
 }
 
 /** One image contains all control plane components and the add-ons that run on every node. */
-export function controlPlaneImage({ imageRepository }: ClusterConfiguration): string {
-  return moved(image, imageRepository);
+export function controlPlaneImage(cluster: ClusterConfiguration): string {
+  return moved(componentImage(versionOf(cluster)), cluster.imageRepository);
 }
 
 /** This image is pulled on demand, not when the cluster is created. */

@@ -1,4 +1,5 @@
 import { readYaml } from '../../api/yaml/read-yaml.ts';
+import { nodeVersionFile } from '../../base/flags/emulated-version-flag.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { ResetConfiguration } from '../config/kinds.ts';
 import { dataVolume } from '../control-plane/etcd-plan.ts';
@@ -55,6 +56,9 @@ async function cleanUp(context: ResetContext): Promise<void> {
   printLine(`[reset] Deleting files: [${removed.join(' ')}]`);
   const manifest = await files.readIfExists(manifestFile('etcd'));
   if (manifest !== undefined) await files.write(kubeadmPaths.resetEtcd, manifest);
+  // A reset does not change the version of the node's programs.
+  const version = await files.readIfExists(kubeadmPaths.kubeletVersion);
+  if (version !== undefined) await files.write(nodeVersionFile, version, 0o644);
   // Remove the manifests before stopping the kubelet, or it would restart the control plane pods.
   await emptyDirectory(kubeadmPaths.manifests, context);
   for (const file of removed) await files.remove(file);

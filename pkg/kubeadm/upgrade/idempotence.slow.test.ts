@@ -35,7 +35,7 @@ import { upgradeApplyPhases, upgradeNodePhases } from './upgrade-phases.ts';
 
 async function useOlderImage({ files }: SimulatedNode, component: Component): Promise<void> {
   const file = manifestFile(component);
-  const manifest = (await files.read(file)).replaceAll('coxswain:1.36.0', 'coxswain:1.35.0');
+  const manifest = (await files.read(file)).replaceAll(/coxswain:v[\d.]+/g, 'coxswain:1.35.0');
   await files.write(file, manifest);
   await recordGenerated(files, file, manifest);
 }

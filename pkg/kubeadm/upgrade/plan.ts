@@ -1,13 +1,16 @@
 import { unifiedDiff } from '../../api/line-diff.ts';
+import { installedGitVersion } from '../../base/installed-version.ts';
 import type { JsonObject } from '../../base/json.ts';
+import { gitVersionOf, newestKubernetesVersion, versionSteps } from '../../base/kubernetes-version.ts';
 import { paddedColumns } from '../../base/padded-columns.ts';
 import { nodes } from '../../client/resources.ts';
 import { currentEtcdPlan } from '../control-plane/manifests.ts';
 import { components, manifestFile, type Component } from '../control-plane/static-pods.ts';
-import { dnsImage, image, kubernetesVersion } from '../config/constants.ts';
+import { versionOf } from '../config/cluster-version.ts';
+import { dnsImage } from '../config/constants.ts';
+import { controlPlaneImage, customEtcdImage } from '../plan/images.ts';
 import type { UpgradeContext } from './upgrade-context.ts';
 import { upgradedManifest } from './manifest-edits.ts';
-import { newestVersion } from './version-policy.ts';
 
 export interface ManifestChange {
   readonly component: Component;
@@ -47,20 +50,14 @@ export interface UpgradePlan {
   readonly availableUpgrades: readonly JsonObject[];
 }
 
-/** Returns the output of `kubeadm upgrade plan`: the current and target versions. */
-export async function upgradePlan(context: UpgradeContext, clusterVersion: string): Promise<UpgradePlan> {
+/** Returns undefined if the cluster has the context's version, and nothing would change. */
+async function planForTarget(context: UpgradeContext, clusterVersion: string): Promise<UpgradePlan | undefined> {
   const { session, node, files } = context;
   const target = node.cluster.kubernetesVersion;
   const changes = await manifestChanges(context);
   const { items } = await session.read('the nodes', (client) => client.list(nodes));
-  const newer =
-    target === newestVersion
-      ? ''
-      : `[upgrade/versions] Also available: ${newestVersion}; see "kubeadm upgrade plan ${newestVersion}"\n`;
-  const head = `[upgrade/versions] Cluster version: ${clusterVersion}\n[upgrade/versions] kubeadm version: ${kubernetesVersion}\n${newer}\n`;
   const late = items.filter(({ status }) => status?.nodeInfo?.kubeletVersion !== target);
-  if (changes.length === 0 && clusterVersion === target && late.length === 0)
-    return { text: `${head}Awesome, you're up-to-date! Enjoy!\n`, availableUpgrades: [] };
+  if (changes.length === 0 && clusterVersion === target && late.length === 0) return undefined;
   const rows: (readonly string[])[] = [];
   for (const component of components) {
     const before = (await files.readIfExists(manifestFile(component))) ?? '';
@@ -68,8 +65,8 @@ export async function upgradePlan(context: UpgradeContext, clusterVersion: strin
     rows.push([
       component,
       node.nodeName,
-      `${clusterVersion} (${currentTag({ before })})`,
-      `${target} (${tagOf(image)})`,
+      currentTag({ before }),
+      tagOf((component === 'etcd' && customEtcdImage(node.cluster)) || controlPlaneImage(node.cluster)),
       changed ? 'yes' : 'no',
     ]);
   }
@@ -100,7 +97,7 @@ export async function upgradePlan(context: UpgradeContext, clusterVersion: strin
     `\tkubeadm upgrade apply ${target}\n`,
     '"kubeadm upgrade diff" shows what changes in the static pods.\n',
   ];
-  const text = head + lines.join('\n');
+  const text = lines.join('\n');
   const versions = [
     ...late.map(({ metadata, status }) => ({
       name: 'kubelet',
@@ -113,4 +110,34 @@ export async function upgradePlan(context: UpgradeContext, clusterVersion: strin
     { name: 'kube-proxy', currentVersion: clusterVersion },
   ].map((version) => ({ ...version, newVersion: target }));
   return { text, availableUpgrades: [{ description: `version ${target}`, components: versions }] };
+}
+
+/** Returns the context for an upgrade to the next minor version, if there is one. */
+function withNextVersion(context: UpgradeContext): UpgradeContext | undefined {
+  const { cluster } = context.node;
+  const [next] = versionSteps(versionOf(cluster), newestKubernetesVersion);
+  if (next === undefined || next === versionOf(cluster)) return undefined;
+  return { ...context, node: { ...context.node, cluster: { ...cluster, kubernetesVersion: gitVersionOf(next) } } };
+}
+
+/** Returns the output of `kubeadm upgrade plan`. With `offersNext`, it also has the next minor version. */
+export async function upgradePlan(
+  context: UpgradeContext,
+  clusterVersion: string,
+  { offersNext = false } = {},
+): Promise<UpgradePlan> {
+  // An interrupted upgrade must be finished first.
+  const keepsVersion = versionOf(context.node.cluster) === versionOf({ kubernetesVersion: clusterVersion });
+  const next = offersNext && keepsVersion ? withNextVersion(context) : undefined;
+  const candidates = [
+    await planForTarget(context, clusterVersion),
+    next && (await planForTarget(next, clusterVersion)),
+  ];
+  const plans = candidates.filter((plan) => plan !== undefined);
+  const lines = [
+    `[upgrade/versions] Cluster version: ${clusterVersion}`,
+    `[upgrade/versions] kubeadm version: ${installedGitVersion()}\n`,
+    ...(plans.length === 0 ? ["Awesome, you're up-to-date! Enjoy!\n"] : plans.map(({ text }) => text)),
+  ];
+  return { text: lines.join('\n'), availableUpgrades: plans.flatMap(({ availableUpgrades }) => availableUpgrades) };
 }

@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { image } from '../../../pkg/kubeadm/config/constants.ts';
 import { apply, createNamespace, eventually, kubectl, readyPods, tryKubectl } from './cluster.ts';
 import { useCluster } from './use-cluster.ts';
 
@@ -34,7 +33,7 @@ metadata: { name: client, namespace: ${namespace}, labels: { app: client } }
 spec:
   terminationGracePeriodSeconds: 0
   containers:
-  - { name: client, image: ${image}, command: [sleep, infinity] }
+  - { name: client, image: coxswain:current, command: [sleep, infinity] }
 ---
 apiVersion: v1
 kind: Service

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { imageTag } from '../../../pkg/base/kubernetes-version.ts';
+import { unversionedImageTag } from '../../../pkg/base/kubernetes-version.ts';
 import { MockHost } from '../../support/registries/mock-host.ts';
 
 jest.setTimeout(900_000);
@@ -67,7 +67,7 @@ async function deploy(): Promise<void> {
   });
   const items = [
     pod('server', 'w1-k8s', {
-      image: `coxswain:${imageTag}`,
+      image: `coxswain:${unversionedImageTag}`,
       command: ['node', '-e', servers, ':::7000'],
       ports: ports(() => ({ containerPort: 7000, hostPort: 7001 })),
     }),

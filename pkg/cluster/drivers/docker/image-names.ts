@@ -3,14 +3,14 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import type Docker from 'dockerode';
 import manifest from '../../../../package.json';
-import { imageTag } from '../../../base/kubernetes-version.ts';
+import { formerImageTag } from '../../../base/kubernetes-version.ts';
 import type { Installation } from '../../host/package-directory.ts';
 import { bundleRelease } from '../../rootfs/bundle-files.ts';
 
 /** The image that was built last. No public registry can serve this name. */
 export const localImage = 'localhost/coxswain:latest';
 /** Its name in release 2.1.0. It is never pulled, because Coxswain does not own that namespace of Docker Hub. */
-export const formerImage = `coxswain/node:${imageTag}`;
+export const formerImage = `coxswain/node:${formerImageTag}`;
 /** The image and its containers have this label. Its value is the result of `imageInputs`. */
 export const inputsLabel = 'io.coxswain.inputs';
 
@@ -54,6 +54,6 @@ export async function removeNodeImages(docker: Pick<Docker, 'getImage' | 'listIm
     const tags = RepoTags?.filter((tag) => tag !== '<none>:<none>') ?? [];
     return tags.length === 0 ? [Id] : tags.filter((tag) => own.includes(repositoryOf(tag)));
   });
-  for (const image of [...names, `coxswain/base:${imageTag}`].map((name) => docker.getImage(name)))
+  for (const image of [...names, `coxswain/base:${formerImageTag}`].map((name) => docker.getImage(name)))
     await image.remove().catch(() => undefined);
 }

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { formerImageTag, unversionedImageTag } from '../../../base/kubernetes-version.ts';
 import { withoutTag } from '../../../cri/client/image-name.ts';
 import {
   imageName,
@@ -109,7 +110,9 @@ export class ImageCatalog {
     const name = `${registry}/${repository}`;
     for (const { layout, image, origin } of this.#entries()) {
       if (withoutTag(imageName(image)) !== name) continue;
-      const isTagged = kind === 'manifests' && imageName(image) === `${name}:${reference}`;
+      const isRenamed = origin === 'component' && reference === formerImageTag;
+      const tags = isRenamed ? [reference, unversionedImageTag] : [reference];
+      const isTagged = kind === 'manifests' && tags.some((tag) => imageName(image) === `${name}:${tag}`);
       if (!isTagged && !isDigest(reference)) continue;
       const top = topDigest(image);
       const found = findBelow(layout, top, isTagged ? top : reference);

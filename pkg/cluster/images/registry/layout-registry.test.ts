@@ -16,7 +16,7 @@ const hub = (name: string): string => `docker.io/library/${name}`;
 const here = [
   hub('nginx:1'),
   hub('busybox:1'),
-  hub('coxswain:1'),
+  hub('coxswain:current'),
   hub('app:2'),
   'localhost/nginx:1',
   'r.test/my_app:1',
@@ -81,7 +81,7 @@ test('Docker names the registry in the path', async () => {
 
 test('a built-in image is not served while its registry is reachable, but loaded images and components are', async () => {
   isReachable = true;
-  const names = ['nginx:1', 'coxswain:1', 'app:2'].map(hub);
+  const names = ['nginx:1', 'coxswain:current', 'app:2'].map(hub);
   expect(await Promise.all(names.map((name) => originOf(name)))).toEqual([404, 'here', 'here']);
 });
 
@@ -127,4 +127,9 @@ test.each([
 ])('an offline cluster redirects a pull from %s to %s', async (registry, location) => {
   const response = await fetch(`http://127.0.0.1:${port}/v2/app/manifests/1?ns=${registry}`, { redirect: 'manual' });
   expect(response.headers.get('location')).toBe(location);
+});
+
+test("the tag that 2.3.0 gave to the components' image still resolves", async () => {
+  const { headers } = await send('library/coxswain/manifests/1.36.0?ns=docker.io');
+  expect(headers.get('docker-content-digest')).toBe(imageOf('here', hub('coxswain:current')).manifest.digest);
 });
