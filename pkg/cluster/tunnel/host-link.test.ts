@@ -14,6 +14,9 @@ const conflictingRoute = jest.fn();
 replaceExports('cluster/tunnel/tunnel-plan', { conflictingRoute, tunnelLinkOf: () => 'link0' });
 replaceExports('cluster/host/host-networks', { hostRoutes: () => [] });
 
+const rules = (verb: string): string[] =>
+  ['-4', '-6'].map((family) => `ip ${family} rule ${verb} iif link0 priority 1 protocol kernel prohibit`);
+
 async function addLink({ routed = '', failing = /^$/ } = {}): Promise<void> {
   host.boot(0);
   for (const family of ['ipv4', 'ipv6']) host.files.makeDirectory(`/proc/sys/net/${family}/conf/link0`);
@@ -31,6 +34,7 @@ test("connects the host to the nodes' bridge, without routing for them", async (
   await addLink();
   expect(commands).toEqual([
     'ip link add link0 type veth peer name tunnel0 address fe:ff:ff:ff:ff:ff netns 7',
+    ...rules('add'),
     'nsenter --net=/proc/7/ns/net ip link set tunnel0 master lab0 up',
     'ip address add 198.51.100.2/24 dev link0',
     'ip link set link0 up',
@@ -49,5 +53,5 @@ test('takes over no route of the host', async () => {
 
 test('removes a link that it could not complete', async () => {
   await expect(addLink({ failing: /address add/ })).rejects.toThrow('ip address add');
-  expect(commands.at(-1)).toBe('ip link del link0');
+  expect(commands.slice(-3)).toEqual(['ip link del link0', ...rules('del')]);
 });

@@ -33,11 +33,40 @@ export function requireUnusedNetwork({ network }: TunnelPlan): void {
   );
 }
 
+/**
+ * A routing rule that directly follows the one for the host's own addresses. The link's `forwarding` is not enough:
+ * Linux overwrites it when net.ipv4.ip_forward changes, and ignores it for IPv6. systemd-networkd removes the rules of
+ * other programs, unless they have the protocol `kernel`.
+ */
+const forwardingRule = (link: string): readonly string[] => [
+  'iif',
+  link,
+  'priority',
+  '1',
+  'protocol',
+  'kernel',
+  'prohibit',
+];
+
+/** Also removes the link's routing rules, which outlive it. */
 export async function removeHostLink(link: string): Promise<void> {
-  if (!hasLink(link)) return;
-  await run('ip', 'link', 'del', link).catch((err: unknown) => {
-    // The kernel may have been removing it too.
-    if (hasLink(link)) throw err;
+  if (hasLink(link)) {
+    await run('ip', 'link', 'del', link).catch((err: unknown) => {
+      // The kernel may have been removing it too.
+      if (hasLink(link)) throw err;
+    });
+  }
+  for (const family of ['-4', '-6']) {
+    // This fails if there is no such rule.
+    await run('ip', family, 'rule', 'del', ...forwardingRule(link)).catch(() => undefined);
+  }
+}
+
+async function prohibitForwarding(link: string, hasIpv6: boolean): Promise<void> {
+  await run('ip', '-4', 'rule', 'add', ...forwardingRule(link));
+  // A change of net.ipv6.conf.all.disable_ipv6 gives IPv6 to any link, unless the kernel has none.
+  await run('ip', '-6', 'rule', 'add', ...forwardingRule(link)).catch((err: unknown) => {
+    if (hasIpv6) throw err;
   });
 }
 
@@ -65,6 +94,7 @@ export async function addHostLink(plan: TunnelPlan, sandbox: number): Promise<vo
   await run('ip', 'link', 'add', link, 'type', 'veth', ...peer);
   try {
     restrictLink(link, addresses.some(isIpv6));
+    await prohibitForwarding(link, addresses.some(isIpv6));
     await run('nsenter', `--net=/proc/${sandbox}/ns/net`, 'ip', 'link', 'set', sandboxEnd, 'master', 'lab0', 'up');
     for (const address of addresses) await run('ip', 'address', 'add', address, 'dev', link);
     await run('ip', 'link', 'set', link, 'up');

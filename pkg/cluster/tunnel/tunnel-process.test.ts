@@ -9,6 +9,9 @@ let failingCommand: string | undefined;
 
 replaceExports('cluster/host/sandbox-process', { sandboxPid: () => sandbox });
 
+const rules = (verb: string): string[] =>
+  ['-4', '-6'].map((family) => `ip ${family} rule ${verb} iif LINK priority 1 protocol kernel prohibit`);
+
 function startSandbox(pid: number, uid = 0): void {
   sandbox = pid;
   host.files.write(`/proc/${pid}/status`, `Uid:\t${uid}`);
@@ -40,7 +43,9 @@ beforeEach(async () => {
 
 test('the host gets one link to the sandbox, which forwards nothing', async () => {
   expect(await update()).toEqual([
+    ...rules('del'),
     'ip link add LINK type veth peer name tunnel0 address fe:ff:ff:ff:ff:ff netns 5000001',
+    ...rules('add'),
     'nsenter --net=/proc/5000001/ns/net ip link set tunnel0 master lab0 up',
     'ip address add 10.9.8.3/24 dev LINK',
     'ip address add fd63:10:9:8::3/64 dev LINK',
@@ -56,17 +61,26 @@ test('the host gets one link to the sandbox, which forwards nothing', async () =
 test("the link follows a restarted sandbox, but not another user's process", async () => {
   await update();
   startSandbox(5_000_002);
-  expect((await update()).slice(0, 2)).toEqual(['ip link del LINK', expect.stringContaining('netns 5000002')]);
+  expect((await update()).slice(0, 4)).toEqual([
+    'ip link del LINK',
+    ...rules('del'),
+    expect.stringContaining('netns 5000002'),
+  ]);
   startSandbox(5_000_003, 1000);
-  expect(await update()).toEqual(['ip link del LINK', 'running']);
+  expect(await update()).toEqual(['ip link del LINK', ...rules('del'), 'running']);
+  expect(await update()).toEqual(['running']);
 });
 
 test('a link that cannot be completed is removed', async () => {
   failingCommand = 'nsenter';
-  expect((await update()).slice(-2)).toEqual(['ip link del LINK', expect.stringContaining('the tunnel is down')]);
+  expect((await update()).slice(-4)).toEqual([
+    'ip link del LINK',
+    ...rules('del'),
+    expect.stringContaining('the tunnel is down'),
+  ]);
 });
 
 test('a network that the host uses is not taken over', async () => {
   host.files.write('/proc/net/fib_trie', '  |-- 10.9.0.0\n     /16 link UNICAST');
-  expect(await update()).toEqual([expect.stringContaining('this host already uses 10.9.0.0/16')]);
+  expect(await update()).toEqual([...rules('del'), expect.stringContaining('this host already uses 10.9.0.0/16')]);
 });

@@ -56,7 +56,8 @@ class Tunnel {
     }
     const pid = sandboxPid(this.#root);
     const sandbox = pid !== undefined && ownerOfProcess(pid) === this.#owner ? pid : undefined;
-    if (sandbox !== undefined && sandbox === this.#linkedSandbox && hasLink(this.#link)) return;
+    const needsLink = sandbox !== undefined;
+    if (sandbox === this.#linkedSandbox && hasLink(this.#link) === needsLink) return;
     this.#linkedSandbox = undefined;
     await removeHostLink(this.#link);
     if (sandbox === undefined) return;

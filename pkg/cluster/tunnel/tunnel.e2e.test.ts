@@ -8,7 +8,7 @@ import { isRoot } from '../host/user-namespace.ts';
 const script = String.raw`
 coxswain() { node "$START" "$@"; }
 reach() { curl -sk --noproxy '*' --max-time 20 https://192.168.213.10:6443/readyz; echo; }
-links() { echo "links: $(ip -o link show | grep -c ': cox')"; }
+links() { echo "links: $( (ip -o link show; ip rule; ip -6 rule) | grep -c ' cox')"; }
 trap 'coxswain delete --all --force > /dev/null' EXIT
 ip link set lo up
 coxswain create --quick --node-network 192.168.213.0/24 > /dev/null
