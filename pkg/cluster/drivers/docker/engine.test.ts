@@ -74,6 +74,10 @@ test.each([
   [{}, 'unix:///a', []],
   [{ OSType: 'windows' }, 'unix:///a', ['Linux containers: failed']],
   [{ SecurityOptions: ['name=rootless'], CgroupVersion: '1' }, 'unix:///a', ['cgroups: failed']],
+  [{ SecurityOptions: ['name=rootless'], CPUShares: false }, 'unix:///a', ['cgroups: failed']],
+  [{ SecurityOptions: ['name=rootless'], CpuCfsQuota: false }, 'unix:///a', ['cgroups: failed']],
+  [{ SecurityOptions: ['name=rootless'], PidsLimit: false }, 'unix:///a', ['cgroups: failed']],
+  [{ MemoryLimit: false }, 'unix:///a', ['cgroups: warning']],
   [{ MemTotal: 2 ** 30 }, 'ssh://me@builder.example', ['engine address: warning', 'memory: warning']],
 ])('an engine with %j at %s has the problems %j', async (info, url, expected) => {
   const checks = engineChecks(await factsOf('Engine', info), { url, origin: '', options: {} });
@@ -82,8 +86,8 @@ test.each([
 
 test('rootless Podman has cgroups only if its user has the controllers', async () => {
   const info = { SecurityOptions: ['name=rootless'], MemoryLimit: true };
-  expect((await factsOf('Podman Engine', info, ['memory', 'pids'])).hasCgroups).toBe(false);
-  expect((await factsOf('Podman Engine', info, ['cpu', 'memory', 'pids'])).hasCgroups).toBe(true);
+  expect((await factsOf('Podman Engine', info, ['memory', 'pids'])).missingControllers).toEqual(['cpu']);
+  expect((await factsOf('Podman Engine', info, ['cpu', 'memory', 'pids'])).missingControllers).toEqual([]);
 });
 
 test('on macOS, a Podman machine of any name is tried', () => {

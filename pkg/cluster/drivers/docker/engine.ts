@@ -15,8 +15,8 @@ export interface EngineFacts {
   readonly architecture: string;
   readonly isRootless: boolean;
   readonly cgroupVersion: string;
-  /** Whether it can limit CPU and memory, which it cannot without a delegated cgroup. */
-  readonly hasCgroups: boolean;
+  /** Those of the cgroup controllers cpu, memory and pids that its containers lack. */
+  readonly missingControllers: readonly string[];
   readonly memoryBytes: number;
   /** Whether host.docker.internal leads to the host's loopback, as it does for an engine in a virtual machine. */
   readonly reachesHostLoopback: boolean;
@@ -31,6 +31,9 @@ interface EngineInfo {
   readonly SecurityOptions?: readonly string[] | null;
   readonly CgroupVersion?: string;
   readonly MemoryLimit?: boolean;
+  readonly PidsLimit?: boolean;
+  readonly CPUShares?: boolean;
+  readonly CpuCfsQuota?: boolean;
   readonly MemTotal?: number;
 }
 
@@ -46,12 +49,25 @@ function podmanControllers({ modem }: Docker): Promise<readonly string[] | undef
   });
 }
 
+async function missingControllers(
+  docker: Docker,
+  info: EngineInfo,
+  { isPodman, isRootless }: { readonly isPodman: boolean; readonly isRootless: boolean },
+): Promise<readonly string[]> {
+  const delegated = isPodman && isRootless ? await podmanControllers(docker) : undefined;
+  // Only Docker's own fields for these two controllers describe what its containers get.
+  const dockerFields = { cpu: info.CPUShares !== false && info.CpuCfsQuota !== false, pids: info.PidsLimit };
+  const reported: Readonly<Record<string, boolean | undefined>> = {
+    memory: info.MemoryLimit,
+    ...(!isPodman && dockerFields),
+  };
+  return ['cpu', 'memory', 'pids'].filter((name) => reported[name] === false || delegated?.includes(name) === false);
+}
+
 export async function engineFacts(docker: Docker): Promise<EngineFacts> {
   const [info, version] = await Promise.all([docker.info() as Promise<EngineInfo>, docker.version()]);
   const isPodman = version.Components?.some(({ Name }) => Name.includes('Podman')) === true;
   const isRootless = info.SecurityOptions?.includes('name=rootless') === true;
-  const controllers = isPodman && isRootless ? await podmanControllers(docker) : undefined;
-  const lacksController = ['cpu', 'memory', 'pids'].some((name) => controllers?.includes(name) === false);
   return {
     product: isPodman ? 'Podman' : 'Docker',
     version: version.Version,
@@ -59,7 +75,7 @@ export async function engineFacts(docker: Docker): Promise<EngineFacts> {
     architecture: version.Arch,
     isRootless,
     cgroupVersion: info.CgroupVersion ?? '1',
-    hasCgroups: info.MemoryLimit !== false && !lacksController,
+    missingControllers: await missingControllers(docker, info, { isPodman, isRootless }),
     memoryBytes: info.MemTotal ?? 0,
     reachesHostLoopback: process.platform !== 'linux' || /Desktop/.test(info.OperatingSystem ?? ''),
     sharesKernel: info.KernelVersion === undefined ? process.platform === 'linux' : info.KernelVersion === release(),

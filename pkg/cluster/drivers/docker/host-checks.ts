@@ -14,7 +14,7 @@ const majorMin = { Docker: 20, Podman: 4 } as const;
 /** `hasBridgeFilter` describes this kernel. The cluster's container checks any other when it starts. */
 export function engineChecks(facts: EngineFacts, address: EngineAddress, hasBridgeFilter = true): readonly HostCheck[] {
   const { url, origin } = address;
-  const { product, version, osType, isRootless, cgroupVersion, hasCgroups, memoryBytes } = facts;
+  const { product, version, osType, isRootless, cgroupVersion, missingControllers, memoryBytes } = facts;
   const host = remoteHostOf(address);
   const problems: readonly (HostCheck | false)[] = [
     Number.parseInt(version, 10) < majorMin[product] && {
@@ -30,11 +30,19 @@ export function engineChecks(facts: EngineFacts, address: EngineAddress, hasBrid
       fix: 'choose "Switch to Linux containers" in the menu of Docker Desktop',
     },
     isRootless &&
-      (cgroupVersion !== '2' || !hasCgroups) && {
+      (cgroupVersion !== '2' || missingControllers.length > 0) && {
         name: 'cgroups',
         status: 'failed',
         detail: `rootless ${product} has no delegated cgroup v2 subtree with the cpu, memory and pids controllers`,
         fix: 'set Delegate=yes for user@.service (https://rootlesscontaine.rs/getting-started/common/cgroup2/)',
+      },
+    !isRootless &&
+      osType === 'linux' &&
+      missingControllers.length > 0 && {
+        name: 'cgroups',
+        status: 'warning',
+        detail: `${product} lacks these cgroup controllers, which nodes need: ${missingControllers.join(', ')}`,
+        fix: "enable them on the engine's host, for example with cgroup_enable=memory on the kernel command line",
       },
     host !== undefined && {
       name: 'engine address',
