@@ -23,6 +23,7 @@ import { rejectionCause } from './rejections.ts';
 import { rootlessCause } from './rootless.ts';
 import { absentValueCause, unsetInScript } from './script-variables.ts';
 import { ownMistake } from './spec-mistakes.ts';
+import { staticPodCause } from './static-pods.ts';
 import { storageCause, volumeRoot } from './storage.ts';
 import { tlsCause } from './tls.ts';
 import { lastWords, symptomsOf, type Symptom } from './symptoms.ts';
@@ -31,6 +32,7 @@ import { lastWords, symptomsOf, type Symptom } from './symptoms.ts';
 const joins: readonly Join[] = [
   hostLimitCause,
   rootlessCause,
+  staticPodCause,
   permissionCause,
   environmentCause,
   absentValueCause,

@@ -163,19 +163,25 @@ function otherAudience({ view }: Failure): Cause | undefined {
     : { details: `Its token has \`audience: ${audience}\`, which is not the API server. Remove \`audience\`.` };
 }
 
-const inCluster: Cause = {
-  details:
-    "A pod has no kubeconfig. Use the client's in-cluster configuration, which reads the token of the ServiceAccount.",
-  mayBeIntended: true,
-};
+function missingKubeconfig(line: string, paths: readonly string[], { view }: Failure): Cause | undefined {
+  if (!/kube-?config.*(no configuration|no such file)|\.kube\/config.*no such file/i.test(line)) return undefined;
+  // The pod is meant to have that file, so its volume is the cause.
+  const volumes = paths.map((path) => mountAt(view, path)?.volume);
+  if (volumes.some((volume) => volume !== undefined && volume.emptyDir === undefined)) return undefined;
+  return {
+    details:
+      "A pod has no kubeconfig. Use the client's in-cluster configuration, which reads the token of the ServiceAccount.",
+    mayBeIntended: true,
+  };
+}
 
 /** Joins a failed request to the API server with the pod's ServiceAccount and its bindings. */
-export const permissionCause: Join = ({ kind, line }, failure) =>
+export const permissionCause: Join = ({ kind, line, paths }, failure) =>
   (/kubernetes\.io\/serviceaccount|in-?cluster config|system:anonymous|localhost:8080( was refused|\/(api|version))|service token file/i.test(
     line,
   )
     ? missingToken(failure)
     : undefined) ??
-  (/kube-?config.*(no configuration|no such file)|\.kube\/config.*no such file/i.test(line) ? inCluster : undefined) ??
+  missingKubeconfig(line, paths, failure) ??
   (kind === 'credentials' && /unauthorized/i.test(line) ? otherAudience(failure) : undefined) ??
   (kind === 'forbidden' ? deniedRequest(line, failure) : undefined);

@@ -10,6 +10,7 @@ import { RecordedServer } from './recorded-server.ts';
 export interface Part {
   readonly container?: Fields;
   readonly spec?: Fields;
+  readonly annotations?: Fields;
   /** The container's status. By default, it crashes. */
   readonly status?: Fields;
   readonly podStatus?: Fields;
@@ -79,7 +80,7 @@ export function serverWith(log: string, ...parts: readonly Part[]): RecordedServ
       },
       ...Object.fromEntries(others),
       'pods/shop/app': {
-        metadata: { labels: { app: 'app' } },
+        metadata: { labels: { app: 'app' }, annotations: parts.find((part) => part.annotations)?.annotations },
         spec: merged({ nodeName: 'a', restartPolicy: 'Always', ...containers }, spec ?? {}),
         status: {
           ...readiness(status?.['ready'] === true),
