@@ -9,7 +9,7 @@ import { ClusterError } from '../contracts/cluster-error.ts';
 import type { ClusterNode, NodeDriver } from '../contracts/node.ts';
 import type { Progress } from '../contracts/progress.ts';
 import { isControlPlane } from '../contracts/topology.ts';
-import { refreshedKubeconfig, withServer } from '../host/admin-kubeconfig.ts';
+import { refreshedKubeconfig, withServer, withTlsServerName } from '../host/admin-kubeconfig.ts';
 import type { DriverOptions } from '../host/driver-options.ts';
 import { isOwnKubeconfig } from '../host/state-directory.ts';
 import { buildImages } from '../rootfs/build-images.ts';
@@ -173,8 +173,10 @@ export abstract class Bootstrap<Options extends BringUpOptions = BringUpOptions>
 export async function writeKubeconfig(
   control: Pick<ClusterNode, 'readFile'>,
   { stateDirectory, driver }: { readonly stateDirectory: string; readonly driver: Pick<NodeDriver, 'apiServer'> },
+  serverName?: string,
 ): Promise<string> {
-  const inside = await control.readFile('/etc/kubernetes/admin.conf');
+  const adminConf = await control.readFile('/etc/kubernetes/admin.conf');
+  const inside = serverName === undefined ? adminConf : withTlsServerName(adminConf, serverName);
   const file = kubeconfigOf(stateDirectory);
   const server = driver.apiServer;
   const text = server === undefined ? inside : withServer(inside, server);

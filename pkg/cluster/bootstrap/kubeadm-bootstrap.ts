@@ -15,6 +15,7 @@ import { hasFile } from './node-commands.ts';
 import { releaseLeases } from './release-leases.ts';
 import { renewControlPlanes, renewKubelets } from './renew-certificates.ts';
 import { initControlPlane, join, resumeHint } from './run-kubeadm.ts';
+import { requireForwardedPort, requireSameCluster, tlsServerName } from './user-control-plane.ts';
 import { waitForNodes } from './wait-for-nodes.ts';
 import { isFailingSystemPod, waitForPods, WorkloadsNotReadyError } from './wait-for-pods.ts';
 import { ComponentFailedError, requireRunningComponents, whileComponentsRun } from './watch-components.ts';
@@ -67,7 +68,7 @@ export class KubeadmBootstrap extends Bootstrap {
           renewControlPlanes(this.#otherControlPlanes),
           renewKubelets(nodes, control, options.clock.nowMs()),
         ]);
-      this.#connected = this.dependencies.api(await writeKubeconfig(control, options), options.clock);
+      this.#connected = this.dependencies.api(await this.#writeKubeconfig(), options.clock);
       await this.#watching([control], apiComponents, (signal) => this.#waitForApi(signal));
     });
     await token.revokeEarlier(this.#client, options.clock);
@@ -81,6 +82,7 @@ export class KubeadmBootstrap extends Bootstrap {
   async joinNodes(): Promise<void> {
     const { options, control } = this;
     const token = must(this.#token, 'the control plane starts first');
+    await requireSameCluster(control, [...this.#otherControlPlanes, ...this.workers]);
     const credentials = { endpoint: this.#endpoint, token };
     if (this.#otherControlPlanes.length > 0)
       await options.progress.phase('control planes (kubeadm join --control-plane)', (detail) =>
@@ -118,6 +120,14 @@ export class KubeadmBootstrap extends Bootstrap {
 
   override close(): void {
     this.#connected?.close();
+  }
+
+  async #writeKubeconfig(): Promise<string> {
+    const { control, options } = this;
+    const isForwarded = options.driver.apiServer !== undefined;
+    if (!isForwarded) return writeKubeconfig(control, options);
+    await requireForwardedPort(control);
+    return writeKubeconfig(control, options, await tlsServerName(control));
   }
 
   #watching<T>(

@@ -1,6 +1,7 @@
 import { existsSync, unwatchFile, watchFile } from 'node:fs';
 import { rename, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { sleep } from '../../base/clock.ts';
 import { attempt } from '../../base/errors.ts';
 import { type Runnable, runServices } from '../../base/lifecycle.ts';
@@ -93,13 +94,37 @@ export class ServiceForwarder implements Runnable {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const { clock, logger } = this.#deps;
-    let config = this.#config();
-    while (config === undefined) {
-      await sleep(clock, lookAgainMs, { signal }).catch(() => undefined);
-      if (signal.aborted) return;
-      config = this.#config();
+    try {
+      while (!signal.aborted) {
+        const config = this.#config();
+        if (config === undefined) await sleep(this.#deps.clock, lookAgainMs, { signal }).catch(() => undefined);
+        else await this.#followUntilReplaced(config, signal);
+      }
+    } finally {
+      for (const { listener } of this.#open.values()) listener?.server.close();
     }
+  }
+
+  /** After `kubeadm reset` and `kubeadm init`, the cluster has another CA, and rejects the former client. */
+  async #followUntilReplaced(config: ClientConfig, signal: AbortSignal): Promise<void> {
+    const { kubeconfig } = this.#options;
+    const stop = new AbortController();
+    const abort = (): void => stop.abort();
+    const onChange = (): void => {
+      if (!isDeepStrictEqual(this.#config()?.ca, config.ca)) abort();
+    };
+    signal.addEventListener('abort', abort);
+    watchFile(kubeconfig, { persistent: false }, onChange);
+    try {
+      await this.#follow(config, stop.signal);
+    } finally {
+      unwatchFile(kubeconfig, onChange);
+      signal.removeEventListener('abort', abort);
+    }
+  }
+
+  async #follow(config: ClientConfig, signal: AbortSignal): Promise<void> {
+    const { clock, logger } = this.#deps;
     const client = connectClient(config, this.#deps);
     const informer = new Informer(client, services, {}, this.#deps);
     const queue = new WorkQueue({ name: this.name, clock, logger, workers: 1 });
@@ -130,7 +155,6 @@ export class ServiceForwarder implements Runnable {
       await runServices([informer, classes, slices, follow], signal);
     } finally {
       if (file !== undefined) unwatchFile(file, onMappings);
-      for (const { listener } of this.#open.values()) listener?.server.close();
       client.close();
     }
   }

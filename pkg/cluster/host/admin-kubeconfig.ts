@@ -15,6 +15,12 @@ export function withServer(kubeconfig: string, url: string): string {
   return kubeconfig.replace(/server: .*/, `server: ${url}`);
 }
 
+/** Returns the kubeconfig with the name that the server's certificate must have. */
+export function withTlsServerName(kubeconfig: string, name: string): string {
+  if (kubeconfig.includes('tls-server-name:')) return kubeconfig;
+  return kubeconfig.replace(/^( +)server: .*/m, `$&\n$1tls-server-name: ${name}`);
+}
+
 /** The contexts that kubeadm and a quick cluster write. */
 const ownContexts = ['kubernetes-admin@kubernetes', 'admin@embedded'];
 

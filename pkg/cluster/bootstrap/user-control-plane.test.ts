@@ -1,0 +1,35 @@
+import { createCa, createServingChain } from '../../pki/certificates.ts';
+import { FakeNode } from '../testing/fake-node.ts';
+import { requireForwardedPort, requireSameCluster, tlsServerName } from './user-control-plane.ts';
+
+function nodeWith(name: string, file: string, text: string): FakeNode {
+  const node = new FakeNode(name);
+  node.files.set(`/etc/kubernetes/${file}`, text);
+  return node;
+}
+
+test.each([
+  ['127.0.0.1', undefined],
+  ['10.96.0.1', 'kubernetes'],
+])('with a certificate for %s, the host expects the name %s', async (address, name) => {
+  const names = { commonName: 'kube-apiserver', dnsNames: ['kubernetes'], ipAddresses: [address] };
+  const { certPem } = await createServingChain('ca', names, Date.now());
+  expect(await tlsServerName(nodeWith('m-k8s', 'pki/apiserver.crt', certPem))).toBe(name);
+});
+
+test('an API server on another port is reported', async () => {
+  const control = nodeWith('m-k8s', 'manifests/kube-apiserver.yaml', '    - --secure-port=8443\n');
+  await expect(requireForwardedPort(control)).rejects.toThrow('listens on port 8443');
+});
+
+test('only the nodes that trust none of the current CAs are reported', async () => {
+  const former = await createCa('kubernetes', 0, Date.now());
+  const current = await createCa('kubernetes', 0, Date.now());
+  const workers = [
+    nodeWith('w1-k8s', 'pki/ca.crt', `${former.certPem}\n${current.certPem}`),
+    nodeWith('w2-k8s', 'pki/ca.crt', former.certPem),
+    new FakeNode('w3-k8s'),
+  ];
+  const control = nodeWith('m-k8s', 'pki/ca.crt', current.certPem);
+  await expect(requireSameCluster(control, workers)).rejects.toThrow(/former cluster: w2-k8s$/);
+});
