@@ -56,13 +56,14 @@ export async function resolveGroup(
   sources: PackageSources,
 ): Promise<readonly DebianFile[]> {
   // The successors in Debian's next release are new upstream versions, so they are taken only if necessary.
-  const replacesTesting = vanished.some(({ suite }) => suite === testingSuite);
+  // No other package has to match kubectl.
+  const replacesTesting = vanished.some((file) => file.suite === testingSuite && packageName(file) !== 'kubectl');
   const successors = new Map<string, SuitePackage>();
   const keptPins: DebianFile[] = [];
   const unlistedPins: DebianFile[] = [];
   for (const file of pinned) {
     const fromTesting = file.suite === testingSuite;
-    if (fromTesting && !replacesTesting) {
+    if (fromTesting && !replacesTesting && !vanished.includes(file)) {
       keptPins.push(file);
       continue;
     }
