@@ -75,7 +75,8 @@ export class SystemHost implements Host {
         resolve(found);
       };
       socket.once('error', () => end(this.address()));
-      socket.connect(port, address, () => end(socket.address().address));
+      socket.once('connect', () => end(socket.address().address));
+      socket.connect(port, address);
     });
   }
 

@@ -82,12 +82,14 @@ const overUdp: Send = ({ address, port }, message, accept, fail) => {
   socket.on('error', (err) => {
     if (state !== 'closed') fail(err);
   });
-  // A connected socket receives only messages from this address, and errors when the port is closed.
-  socket.connect(port, address, () => {
+  // A callback passed to `connect` would also be called after a failure, such as a missing route.
+  socket.once('connect', () => {
     if (state === 'closed') return;
     state = 'connected';
     socket.send(message);
   });
+  // A connected socket receives only messages from this address, and errors when the port is closed.
+  socket.connect(port, address);
   return {
     repeat: () => {
       if (state === 'connected') socket.send(message);
