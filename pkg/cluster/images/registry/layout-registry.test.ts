@@ -125,7 +125,10 @@ test.each([
   ['localhost:99999', null],
   ['quay.io', null],
 ])('an offline cluster redirects a pull from %s to %s', async (registry, location) => {
-  const response = await fetch(`http://127.0.0.1:${port}/v2/app/manifests/1?ns=${registry}`, { redirect: 'manual' });
+  const response = await fetch(`http://127.0.0.1:${port}/v2/app/manifests/1?ns=${registry}`, {
+    redirect: 'manual',
+    headers: { 'x-coxswain-machine': 'k1' },
+  });
   expect(response.headers.get('location')).toBe(location);
 });
 
