@@ -103,6 +103,7 @@ for (const name of ['cloud-controller-manager', 'cluster-dns', 'kube-proxy', 'ku
   jest.doMock(`../${name}/main.ts`, () => ({ main: async (args: string[]) => host.record([name, ...args].join(' ')) }));
 }
 jest.doMock('./node-version.ts', () => ({
+  ...jest.requireActual<object>('./node-version.ts'),
   nodeVersion: (options: { optional: (name: string) => unknown }) => options.optional('kubernetes-version') ?? '1.34',
 }));
 

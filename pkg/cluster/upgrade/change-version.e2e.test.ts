@@ -87,6 +87,8 @@ test.each([
   await coxswain('upgrade');
   expect(await versions()).toEqual(['v1.37.0']);
   expect(await runningContainers()).toEqual(containers);
+  const kubelet = await mustRun(process.execPath, [cli, 'shell', stateFlag(), '--', 'kubelet', '--version']);
+  expect(kubelet).toContain('Kubernetes v1.37.0');
   expect(await coxswain('status')).toContain('Kubernetes: v1.37.0');
 
   await kubectl(['create', '-f', '-'], taintRule);

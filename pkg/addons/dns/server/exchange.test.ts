@@ -71,3 +71,8 @@ test('a closed port fails immediately, not after the timeout', async () => {
     exchange({ address: '127.0.0.1', port }, message, 'tcp', { timeoutMs: 20_000, signal: never }),
   ).rejects.toThrow('ECONNREFUSED');
 });
+
+test('an address that the kernel refuses fails the query, and not the process', async () => {
+  const broadcast = { address: '127.255.255.255', port: 53 };
+  await expect(exchange(broadcast, message, 'udp', { timeoutMs: 5000, signal: never })).rejects.toThrow('EACCES');
+});
