@@ -88,10 +88,11 @@ snapshot=/usr/lib/coxswain/js/main.blob
 [ -e $snapshot ] || snapshot=''
 program=${bundle%.cjs}/start.cjs
 [ -e "$program" ] || program=$bundle
-# ps and kube-bench expect a command line that starts with the component's name. BusyBox's shell can set it; dash cannot.
-rename=''
+# ps and kube-bench expect a command line that starts with the component's name. dash cannot set it. BusyBox's shell
+# can, but then needs the program's directory, because it would search the PATH for the new name.
+prefix=''
 # shellcheck disable=SC3013 # Both shells have -ef.
-if [ -n "$1" ] && [ /proc/self/exe -ef /usr/bin/busybox ]; then rename="-a $1"; fi
+if [ -n "$1" ] && [ /proc/self/exe -ef /usr/bin/busybox ]; then prefix="-a $1 /usr/local/bin/"; fi
 # shellcheck disable=SC2086 # An empty variable must not become an argument.
-exec $rename node ${snapshot:+--snapshot-blob=$snapshot} $collector $ca_store $builtins $reducer $semi \
+exec ${prefix}node ${snapshot:+--snapshot-blob=$snapshot} $collector $ca_store $builtins $reducer $semi \
   --heap-growing-percent=$growth $heap "$program" "$@"
