@@ -3,7 +3,7 @@ import { compareVersions, packageVersion } from './debian-version.ts';
 import { download } from './download.ts';
 import { HttpError } from './http-get.ts';
 import { fetchIndex, type ArchiveRequest, type PackageIndex } from './package-index.ts';
-import { securitySuite, testingSuite, type DebianFile, type IndexedPackage } from './package-list.ts';
+import { isLibrary, securitySuite, testingSuite, type DebianFile, type IndexedPackage } from './package-list.ts';
 import type { PackageSources } from './package-sources.ts';
 
 /** A package, with the suite that lists it. */
@@ -62,11 +62,15 @@ export class DebianArchives {
     return found && { ...found, suite };
   }
 
-  /** A package of a later release runs if the only library that it needs is a version of libc that this release has. */
-  async #runs({ depends, libcVersion }: IndexedPackage): Promise<boolean> {
-    const libc = await this.#find('libc6', this.#request.release);
-    if (libc === undefined || depends.some((name) => /^lib(?!c6$)/.test(name))) return false;
-    return compareVersions(libcVersion, packageVersion(libc)) <= 0;
+  /** A package of a later release runs if this release has each library that it needs, in a sufficient version. */
+  async #runs({ depends, minimumVersions }: IndexedPackage): Promise<boolean> {
+    for (const name of depends.filter(isLibrary)) {
+      const library = await this.#find(name, this.#request.release);
+      if (library === undefined || compareVersions(minimumVersions.get(name) ?? '0', packageVersion(library)) > 0) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Returns the newest version in the release and its security updates, and optionally in Debian's next release. */

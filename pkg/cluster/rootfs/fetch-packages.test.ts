@@ -283,12 +283,14 @@ describe('a security update', () => {
 
 describe("a package of Debian's next release that has been replaced", () => {
   const fallback = [[expect.stringContaining('the nodes get a 1.7-1 instead of 2.1-1')], ['a_1.7-1.deb']];
-  beforeEach(() => publish(['a_1.7-1', 'libc6_2.41-12']));
+  beforeEach(() => publish(['a_1.7-1', 'libc6_2.41-12', 'libsystemd0_257-1']));
 
   test.each([
     ['runc, libc6 (>= 2.41)', [[], ['a_2.2-1.deb']]],
     ['runc, libc6 (>= 2.42)', fallback],
     ['libc6 (>= 2.34), libbtrfs0', fallback],
+    ['libc6 (>= 2.34), libsystemd0', [[], ['a_2.2-1.deb']]],
+    ['libc6 (>= 2.34), libsystemd0 (>= 258)', fallback],
   ])('has a successor only if nodes can run it: %s', async (depends, expected) => {
     publish(['a_2.2-1'], { suite: 'forky', depends });
     expect([await fetchFromSuite('a_2.1-1', 'forky'), packages()]).toEqual(expected);

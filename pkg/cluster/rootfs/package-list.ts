@@ -61,8 +61,8 @@ export interface IndexedPackage extends DebianFile {
   readonly depends: readonly string[];
   /** The other names under which it satisfies a dependency, such as the one that it had before. */
   readonly provides: readonly string[];
-  /** The oldest version of libc6 with which it runs. */
-  readonly libcVersion: string;
+  /** For those of `depends` that have one. */
+  readonly minimumVersions: ReadonlyMap<string, string>;
 }
 
 /** The programs that nodes keep of these packages need only libraries that other packages bring. */
@@ -78,6 +78,17 @@ export function neededLibraries(file: IndexedPackage): readonly string[] {
   return file.depends.filter(isLibrary);
 }
 
+function minimumVersions(relations: readonly string[]): ReadonlyMap<string, string> {
+  const versions = new Map<string, string>();
+  for (const relation of relations) {
+    const [, name, version] = /^([^\s:]+)\S* \((?:>=|>>|=) (.*?)\)/.exec(relation) ?? [];
+    if (name !== undefined && version !== undefined) {
+      versions.set(name, version);
+    }
+  }
+  return versions;
+}
+
 /** Parses an archive's Packages index. */
 export function parseIndex(text: string): ReadonlyMap<string, IndexedPackage> {
   const packages = new Map<string, IndexedPackage>();
@@ -90,7 +101,7 @@ export function parseIndex(text: string): ReadonlyMap<string, IndexedPackage> {
       sha256: /^SHA256: (.*)$/m.exec(stanza)?.[1] ?? '',
       depends: depends.map((entry) => entry.split(/[ :]/)[0] ?? ''),
       provides: /^Provides: (.*)$/m.exec(stanza)?.[1]?.match(/(?<=^|, )[^ ,]+/g) ?? [],
-      libcVersion: /\blibc6 \(>= (.*?)\)/.exec(depends.join())?.[1] ?? '0',
+      minimumVersions: minimumVersions(depends),
     });
   }
   return packages;
