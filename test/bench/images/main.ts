@@ -37,10 +37,9 @@ async function secondsAfterChange(prepare: () => Promise<unknown>, load: () => P
   return median(seconds);
 }
 
-async function withCluster(
-  checkout: string,
-  measure: (cluster: MeasuredCluster) => Promise<Figures>,
-): Promise<Figures> {
+type Part = (cluster: MeasuredCluster) => Promise<Figures>;
+
+async function withCluster(checkout: string, measure: Part): Promise<Figures> {
   const cluster = new MeasuredCluster(checkout, 'create', false);
   try {
     await cluster.warmCache();
@@ -131,12 +130,18 @@ async function measureRebuilds(cluster: MeasuredCluster, app: SampleApp): Promis
 }
 
 async function main(): Promise<void> {
-  const app = await SampleApp.create(directory, Number(IMAGE_MB), '.coxswain/cache/rootfs/usr/bin/busybox');
-  const measure = async (title: string, checkout: string, part: typeof measureLoads): Promise<readonly Figures[]> => {
+  let app: Promise<SampleApp> | undefined;
+  const withApp =
+    (part: typeof measureLoads): Part =>
+    async (cluster) => {
+      app ??= SampleApp.create(directory, Number(IMAGE_MB), '.coxswain/cache/rootfs/usr/bin/busybox');
+      return part(cluster, await app);
+    };
+  const measure = async (title: string, checkout: string, part: Part): Promise<readonly Figures[]> => {
     print(`Measuring ${title}`);
-    return [await withCluster(checkout, (cluster) => part(cluster, app))];
+    return [await withCluster(checkout, part)];
   };
-  const compare = async (title: string, part: typeof measureLoads): Promise<void> => {
+  const compare = async (title: string, part: Part): Promise<void> => {
     const results = new Map<string, readonly Figures[]>();
     for (const checkout of ['.', ...(CHECKOUT === undefined ? [] : [CHECKOUT])]) {
       results.set(checkout, await measure(`${title} of ${checkout}`, checkout, part));
@@ -144,13 +149,13 @@ async function main(): Promise<void> {
     printFigures(results);
   };
   if (parts.includes('load')) {
-    await compare('the loads', measureLoads);
+    await compare('the loads', withApp(measureLoads));
   }
   if (parts.includes('kind')) {
-    printFigures(new Map([["kind's method", await measure("kind's method", '.', measureKindMethod)]]));
+    printFigures(new Map([["kind's method", await measure("kind's method", '.', withApp(measureKindMethod))]]));
   }
   if (parts.includes('rebuilds')) {
-    printFigures(new Map([['.', await measure('repeated builds', '.', measureRebuilds)]]));
+    printFigures(new Map([['.', await measure('repeated builds', '.', withApp(measureRebuilds))]]));
   }
   if (parts.includes('edit')) {
     await compare('the builds', (cluster) => measureEdits(cluster, Number(BENCH_ROUNDS)));
