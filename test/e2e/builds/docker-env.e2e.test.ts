@@ -74,7 +74,7 @@ describe('a cluster of coxswain create', () => {
   });
 
   test('a failed build reports its step, and a container is refused', async () => {
-    const context = developer.project({ Dockerfile: `FROM busybox\n${'# A long file\n'.repeat(1000)}RUN exit 3` });
+    const context = developer.project({ Dockerfile: `FROM busybox\n${'# A long file\n'.repeat(20_000)}RUN exit 3` });
     await expect(shell(`docker build -t broken ${context}`)).rejects.toThrow(/failed to solve: .*exit code: 3/);
     await expect(shell('docker run app:dev')).rejects.toThrow(/only builds images/);
   });

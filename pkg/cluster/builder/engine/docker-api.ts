@@ -1,6 +1,7 @@
 /** Passes Docker's API to the engine. A request that names an image ends only when all nodes have that image. */
 import { request as httpRequest, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { IncomingHttpHeaders } from 'node:http2';
+import { dirname } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { errorMessage } from '../../../base/errors.ts';
@@ -9,6 +10,7 @@ import { ClusterError } from '../../contracts/cluster-error.ts';
 import type { BuildEngine } from './build-engine.ts';
 import { editTransferredFiles } from './file-transfer.ts';
 import { relayGrpc, type CallHooks } from './grpc-relay.ts';
+import { withoutLongHeaders } from './long-headers.ts';
 
 export interface DockerApiOptions {
   readonly useEngine: (work: (engine: BuildEngine) => Promise<void>) => Promise<void>;
@@ -164,7 +166,8 @@ export async function serveDockerUpgrade(
     if (route === 'POST /grpc') {
       await engine.images.reconcile();
     }
-    const daemon = await upgradeAtEngine(engine, request);
+    const upgraded = await upgradeAtEngine(engine, request);
+    const daemon = route === 'POST /grpc' ? await withoutLongHeaders(upgraded, dirname(engine.socket)) : upgraded;
     if (!client.readable) {
       daemon.destroy();
       client.destroy();

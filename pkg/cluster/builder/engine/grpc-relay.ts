@@ -14,7 +14,7 @@ const unknownErrorStatus = '2';
 /** The trailers of a failed build have its Dockerfile and its steps. */
 const headerBytesMax = 2 ** 24;
 const windowBytes = 2 ** 22;
-const sessionOptions = {
+export const buildKitSessionOptions = {
   maxSessionMemory: 256,
   maxSendHeaderBlockLength: headerBytesMax,
   settings: { maxHeaderListSize: headerBytesMax, initialWindowSize: windowBytes },
@@ -81,9 +81,9 @@ export async function relayGrpc(
   callee: Duplex,
   hooksFor: (headers: IncomingHttpHeaders) => CallHooks,
 ): Promise<void> {
-  const client = connect('http://localhost', { ...sessionOptions, createConnection: () => callee });
+  const client = connect('http://localhost', { ...buildKitSessionOptions, createConnection: () => callee });
   client.on('connect', () => client.setLocalWindowSize(windowBytes));
-  const server = createServer(sessionOptions);
+  const server = createServer(buildKitSessionOptions);
   server.on('stream', (call: ServerHttp2Stream, headers: IncomingHttpHeaders, _: number, rawHeaders: string[]) => {
     call.on('error', () => undefined);
     const upstream = attempt(() => client.request(distinctHeaders(rawHeaders)));
