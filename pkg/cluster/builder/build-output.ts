@@ -19,7 +19,7 @@ const fixes: readonly (readonly [RegExp, string])[] = [
     'check that the build context has the file, and that .dockerignore does not exclude it',
   ],
   [/error from sender/, 'make the file readable, or list it in .dockerignore'],
-  [/unknown flag: -*parents/, 'with --parents, a source can have variables only in the directories before a wildcard'],
+  [/unknown flag: -*parents/, 'move COPY --parents from the ONBUILD instruction to the Dockerfile that needs it'],
   [/no space left on device/, 'free some disk space, for example with "coxswain prune"'],
   [/code = Unavailable|error reading from server/, 'the build engine has exited; check that the host has free memory'],
   [

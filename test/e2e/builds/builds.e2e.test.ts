@@ -216,23 +216,60 @@ RUN --mount=target=/mounted echo $(find /copied /mounted -type f | sort)`,
       const Dockerfile = `# syntax=docker/dockerfile:1-labs
 FROM busybox AS stage
 COPY . /src
-FROM busybox
-ARG NAME=a
-COPY --parents apps/*/package.json /o/wildcard/
+RUN ln -s nowhere /dangling
+FROM variables
+ARG NAME=a PATTERN
+COPY --parents apps/*/package.json optional* /o/wildcard/
 COPY --parents --from=stage --exclude=**/*.md /src/apps/./a /o/pivot/
-COPY --parents ["apps/$NAME/*.md", "apps/b é/package.json", "/o/variable/"]
-RUN cd /o && find * -type f | sort`;
+COPY --parents --from=stage /dangling /links/
+COPY --parents ["apps/$NAME/*.md", "apps/./b é/package.json", "/o/variable/"]
+COPY --parents --link --chown=7:7 apps/*/$INHERITED */*é/ /o/after/
+COPY --parents --chmod=700 $PATTERN <<note /o/argument/
+note
+RUN test -L /links/dangling && cd /o && find * -type f | sort && stat -c 'owner %u' after/apps/a/* && stat -c 'mode %a' argument/a/*`;
       const files = { 'apps/a/package.json': '', 'apps/a/notes.md': '', 'apps/b é/package.json': '' };
       const project = developer.project({ Dockerfile, ...files });
-      const output = await developer.build('-t', 'scratchpad', project);
-      expect(output.match(/^(pivot|variable|wildcard).*/gm)).toEqual([
-        'pivot/a/package.json',
-        'variable/apps/a/notes.md',
-        'variable/apps/b é/package.json',
-        'wildcard/apps/a/package.json',
-        'wildcard/apps/b é/package.json',
+      const build = (): Promise<string> =>
+        developer.build('-t', 'parents', '--build-arg=PATTERN=apps/./**/*.md', project);
+      await buildText('FROM busybox\nENV INHERITED=notes.md', '-t', 'variables');
+      const output = await build();
+      expect(output).toContain('--parents apps/*/notes.md */*é/ /o/after/');
+      expect(output).toContain(`
+after/apps/a/notes.md
+after/apps/b é/package.json
+argument/a/notes.md
+argument/note
+pivot/a/package.json
+variable/apps/a/notes.md
+variable/b é/package.json
+wildcard/apps/a/package.json
+wildcard/apps/b é/package.json
+owner 7
+mode 700
+`);
+      developer.project({ 'apps/c/unused.txt': '' }, project);
+      expect(await build()).not.toContain('owner 7');
+      developer.project({ 'apps/c/package.json': '' }, project);
+      expect(await build()).toContain('\nwildcard/apps/c/package.json\n');
+    });
+
+    test.each([
+      ['COPY --parents Dockerfile a/missing /', /a\/missing.*(no such file|not found)/],
+      ['COPY --parents --from=0 /link/sh /', /link\/sh.*(no such file|not found)/],
+      ['RUN exit 3', /exit code: 3/],
+      ['CPOY a b', /unknown instruction: CPOY/],
+    ])('after COPY --parents, %j fails with its line', async (instruction, cause) => {
+      const Dockerfile = `# syntax=docker/dockerfile:1\nFROM busybox\nRUN ln -s bin link\nFROM busybox\nCOPY --parents Dockerfile /\n${instruction}`;
+      const { stderr } = await developer.run([
+        'coxswain',
+        'image',
+        'build',
+        '-t',
+        'a',
+        developer.project({ Dockerfile }),
       ]);
-      await expect(developer.build('-t', 'scratchpad', '--build-arg=NAME=*', project)).rejects.toThrow(/no such file/);
+      expect(stderr).toMatch(cause);
+      expect(stderr).toContain('Dockerfile:6\n');
     });
 
     test('the next build replaces an engine whose service was killed', async () => {

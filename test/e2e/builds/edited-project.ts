@@ -11,7 +11,7 @@ const instructions: readonly (readonly string[])[] = [
   ['FROM busybox AS app'],
   ['ARG MODE=release', 'ARG MODE=test'],
   ['WORKDIR /app', 'USER 1000\nWORKDIR /app\nUSER 0'],
-  ['COPY --parents src/*/c parents/', 'COPY --parents src/./sub parents/', 'COPY --parents **/a parents/'],
+  ['COPY --parents src/*/c parents/', 'COPY --parents src/./s* parents/', 'COPY --parents **/a parents/'],
   ['RUN --mount=from=sources,target=/s ! grep -q bad /s/a && cp -a /s staged'],
   ['RUN --mount=target=/s cp -a /s/src mounted', 'RUN --mount=source=src/a,target=/s cp /s mounted'],
   ['COPY src copied', 'COPY --chmod=700 src copied', 'COPY --link --chown=7:8 src copied', 'ADD src/* copied/'],

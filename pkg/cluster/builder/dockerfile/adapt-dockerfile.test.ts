@@ -1,5 +1,8 @@
 // test/e2e/builds checks what BuildKit makes of these instructions.
-import { adaptDockerfile } from './adapt-dockerfile.ts';
+import { adaptDockerfile, frontendImage } from './adapt-dockerfile.ts';
+
+const syntax = `# syntax=${frontendImage}`;
+const marker = '--exclude=coxswain:parents';
 
 const adapt = (text: string, isOffline = false): string => adaptDockerfile(text, { isOffline });
 
@@ -18,26 +21,31 @@ test('the other directives still apply', () => {
 test('another frontend gets its file unchanged, unless the cluster is offline', () => {
   const text = '# syntax=example.test/frontend\nCOPY --parents a b';
   expect(adapt(text)).toBe(text);
-  expect(adapt(text, true)).toBe('\nCOPY --exclude=** --exclude=!a ["/","b"]');
+  expect(adapt(text, true)).toBe(`${syntax}\nCOPY ${marker}\ta\tb`);
 });
 
 test.each([
-  ['COPY --parents ./a/*.txt b/ /o/', 'COPY --exclude=** --exclude=!a/*.txt --exclude=!b ["/","/o/"]'],
-  ['copy --from=s --parents=true /x/./y .', 'copy --exclude=** --exclude=!y --from=s ["/x","."]'],
-  ['COPY --exclude=a/b --parents a .', 'COPY --exclude=** --exclude=!a --exclude=a/b ["/","."]'],
-  ['COPY --parents ["a b", "/o p/"]', 'COPY --exclude=** --exclude=!a\\ b ["/","/o p/"]'],
-  ['ONBUILD COPY --parents . /o', 'ONBUILD COPY ["/","/o"]'],
-  ['COPY --parents=false a/b /o/', 'COPY a/b /o/'],
-  ['COPY --parents é/* /o/', 'COPY --exclude=** --exclude=!* ["/é","/o/é"]'],
-  [
-    'COPY --parents x/./a y/./b .',
-    'COPY --exclude=** --exclude=!a ["x","."]\nCOPY --exclude=** --exclude=!b ["y","."]',
-  ],
-  ['COPY --parents \\\r\n# why\r\n a .\r\nRUN b', 'COPY --exclude=** --exclude=!a ["/","."]\n\n\nRUN b'],
-  ['RUN echo "<<A"\nCOPY --parents . .', 'RUN echo "<<A"\nCOPY ["/","."]'],
-  ['RUN <<-"A"\n\tA\nCOPY --parents . .', 'RUN <<-"A"\n\tA\nCOPY ["/","."]'],
+  ['copy --parents=true --from=s */$A .', `${syntax}\ncopy --from=s ${marker}\t*/$A\t.`],
+  ['COPY --parents ["a b", "/o/"]', `${syntax}\nCOPY ${marker}\t[\t"a b"\t,\t"/o/"\t]`],
+  ['#!/bin/build\nCOPY --parents a .', `#!/bin/build\n${syntax}\nCOPY ${marker}\ta\t.`],
+  ['COPY --parents=false a/b /o/', 'COPY a/b\t/o/'],
+  ['COPY --parents \\\r\n# why\r\n a .\r\nRUN b', `${syntax}\nCOPY ${marker}\ta\t.\n\n\nRUN b`],
+  ['RUN echo "<<A"\nCOPY --parents . .', `${syntax}\nRUN echo "<<A"\nCOPY ${marker}\t.\t.`],
+  ['RUN <<-"A"\n\tA\nCOPY --parents . .', `${syntax}\nRUN <<-"A"\n\tA\nCOPY ${marker}\t.\t.`],
 ])('%j becomes %j', (text, adapted) => {
   expect(adapt(text)).toBe(adapted);
+});
+
+test.each([
+  ['./a/*.txt b/ /o/', '--exclude=** --exclude=!a/*.txt --exclude=!b ["/","/o/"]'],
+  ['--from=s /x/./y .', '--exclude=** --exclude=!y --from=s ["/x","."]'],
+  ['--exclude=a/b a .', '--exclude=** --exclude=!a --exclude=a/b ["/","."]'],
+  ['["a b", "/o p/"]', '--exclude=** --exclude=!a\\ b ["/","/o p/"]'],
+  ['. /o', '["/","/o"]'],
+  ['é/* /o/', '--exclude=** --exclude=!* ["/é","/o/é"]'],
+  ['x/./a y/./b .', '--exclude=** --exclude=!a ["x","."]\nONBUILD COPY --exclude=** --exclude=!b ["y","."]'],
+])('ONBUILD COPY --parents %s needs no frontend', (text, adapted) => {
+  expect(adapt(`ONBUILD COPY --parents ${text}`)).toBe(`ONBUILD COPY ${adapted}`);
 });
 
 test.each([
@@ -46,7 +54,7 @@ test.each([
   'RUN echo \\\nCOPY --parents a b',
   'COPY <<A <<B /o/\nA\nCOPY --parents a b\nB',
   'COPY a --parents b',
-  'COPY --parents */$NAME /o/',
+  'ONBUILD COPY --parents */$NAME /o/',
 ])('%j stays as it is', (text) => {
   expect(adapt(text)).toBe(text);
 });

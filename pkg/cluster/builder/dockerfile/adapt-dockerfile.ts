@@ -1,6 +1,11 @@
 /** Adapts a Dockerfile to the frontend that is built into Debian's BuildKit. */
-import { withoutParentsFlag } from './copy-parents.ts';
+import { markedCopy, parentsMarker, parseParentsCopy } from './copy-parents.ts';
 import { readInstructions } from './instructions.ts';
+import { withoutParentsFlag } from './onbuild-parents.ts';
+
+/** The engine's service is the registry of Coxswain's frontend, which adds `COPY --parents` to the built-in one. */
+export const frontendRegistry = 'coxswain.invalid';
+export const frontendImage = `${frontendRegistry}/dockerfile:parents`;
 
 /** In UTF-8, and as the bytes of that encoding. */
 const byteOrderMark = /^(\uFEFF|\xEF\xBB\xBF)/;
@@ -27,28 +32,41 @@ function readDirectives(lines: readonly string[]): ReadonlyMap<string, Directive
   return directives;
 }
 
+/** Returns undefined if the instruction stays as it is. */
+function adaptInstruction(text: string, escape: string): string | undefined {
+  const copy = parseParentsCopy(text);
+  if (copy?.keepsParents === true && /^ONBUILD/i.test(copy.command)) {
+    return withoutParentsFlag(copy, escape)?.join('\n');
+  }
+  return copy && markedCopy(copy);
+}
+
 /** A Dockerfile for a frontend other than Docker's stays as it is, unless the cluster cannot pull that frontend. */
 export function adaptDockerfile(text: string, { isOffline }: { readonly isOffline: boolean }): string {
   const lines = text.replace(byteOrderMark, '').split('\n');
   const directives = readDirectives(lines);
   const syntax = directives.get('syntax');
-  if (syntax !== undefined) {
-    if (!isOffline && !standardFrontend.test(syntax.value)) {
-      return text;
-    }
-    // An empty line in its place would turn the following directives into comments.
-    const lastDirective = Math.max(...[...directives.values()].map(({ index }) => index));
-    lines.splice(syntax.index, 1);
-    lines.splice(lastDirective, 0, '');
+  if (syntax !== undefined && !isOffline && !standardFrontend.test(syntax.value)) {
+    return text;
   }
 
   const escape = directives.get('escape')?.value ?? '\\';
   for (const instruction of readInstructions(lines, escape)) {
-    const replacement = withoutParentsFlag(instruction.text, escape);
+    const replacement = adaptInstruction(instruction.text, escape);
     if (replacement !== undefined) {
       lines.fill('', instruction.start, instruction.end);
-      lines[instruction.start] = replacement.join('\n');
+      lines[instruction.start] = replacement;
     }
+  }
+
+  if (lines.some((line) => line.includes(parentsMarker))) {
+    const top = lines[0]?.startsWith('#!') === true ? 1 : 0;
+    lines.splice(syntax?.index ?? top, syntax === undefined ? 0 : 1, `# syntax=${frontendImage}`);
+  } else if (syntax !== undefined) {
+    // An empty line in its place would turn the following directives into comments.
+    const lastDirective = Math.max(...[...directives.values()].map(({ index }) => index));
+    lines.splice(syntax.index, 1);
+    lines.splice(lastDirective, 0, '');
   }
   return lines.join('\n');
 }

@@ -1,25 +1,28 @@
 import { readFile } from 'node:fs/promises';
 import type { Server } from 'node:net';
 import path from 'node:path';
+import { must } from '../../../base/assert.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import type { Logger } from '../../../base/log.ts';
 import { notRunningError } from '../../contracts/cluster-error.ts';
 import type { ClusterNode } from '../../contracts/node.ts';
 import { openPortsThrough } from '../../forwarding/forward-listen.ts';
 import { atimeSpecEdits } from '../../host/atime-options.ts';
-import { nodePids } from '../../host/sandbox-process.ts';
+import { currentRootfs } from '../../host/rootfs.ts';
+import { hostPidOfNode, nodePids } from '../../host/sandbox-process.ts';
 import { Toolbox } from '../../host/toolbox.ts';
 import { hostCaBundle } from '../../images/outbound/host-cas.ts';
-import { sandboxOf } from '../../state/layout.ts';
+import { cacheOf, sandboxOf } from '../../state/layout.ts';
 import { BuildCache, cacheParts } from '../build-cache.ts';
 import type { LoadLayout } from '../build-request.ts';
 import type { BuildTarget, RunningSandbox } from '../build-target.ts';
 import { writeDockerCommand } from '../docker-command.ts';
+import { FrontendServer } from '../frontend/frontend-server.ts';
 import { prepareBuilder } from '../install-buildkit.ts';
 import { builderSockets } from '../socket-paths.ts';
 import type { BuilderFiles } from '../toolbox-files.ts';
 import { engineFiles } from './engine-config.ts';
-import { startEngineProcess } from './engine-process.ts';
+import { startEngineProcess, type EngineLaunch } from './engine-process.ts';
 import { ContainerdImageSides } from './image-sides.ts';
 import { ImageSync } from './image-sync.ts';
 import type { Stoppable } from './on-demand.ts';
@@ -55,16 +58,24 @@ async function collectFiles({ config, deployDirectory, env }: EngineSetup, node:
   });
 }
 
-function createGateway({ stateDirectory, config, uplinkSocket }: EngineSetup, enginePid: number): RegistryGateway {
-  const openPort = async (address: string, port: number): Promise<Server> => {
-    const enter = new Toolbox(stateDirectory).enter(enginePid, ['net'], []);
-    const [listener] = await openPortsThrough(enter, [{ protocol: 'TCP', candidates: [port], address }]);
-    if (listener === undefined) {
-      throw new Error(`cannot open port ${port} of ${address} for the build engine`);
-    }
-    return listener.server as Server;
-  };
-  return new RegistryGateway({ uplinkSocket, key: config.key, network: config.network, openPort });
+/** Listens in the network namespace of a process. */
+async function openPortBeside(stateDirectory: string, pid: number, address: string, port: number): Promise<Server> {
+  const enter = new Toolbox(stateDirectory).enter(pid, ['net'], []);
+  const [listener] = await openPortsThrough(enter, [{ protocol: 'TCP', candidates: [port], address }]);
+  if (listener === undefined) {
+    throw new Error(`cannot open port ${port} of ${address} for the build engine`);
+  }
+  return listener.server as Server;
+}
+
+function createFrontend({ stateDirectory, sockets, logger }: EngineSetup, pids: EngineLaunch['pids']): FrontendServer {
+  return new FrontendServer({
+    directory: new BuildCache(stateDirectory).pathOf(cacheParts.engine, 'frontend'),
+    sockets,
+    busybox: path.join(currentRootfs(cacheOf(stateDirectory)), 'usr/bin/busybox'),
+    openPort: () => openPortBeside(stateDirectory, must(hostPidOfNode(pids), 'the node is running'), '127.0.0.1', 0),
+    logger,
+  });
 }
 
 export async function startBuildEngine(setup: EngineSetup): Promise<BuildEngine> {
@@ -82,11 +93,19 @@ export async function startBuildEngine(setup: EngineSetup): Promise<BuildEngine>
   await cache.remove(cache.entries(cacheParts.programs).filter((name) => cache.pathOf(name) !== programs));
 
   const daemons = await startEngineProcess({ ...setup, programs, pids, files: await collectFiles(setup, node) });
-  const gateway = createGateway(setup, daemons.pid);
+  const frontend = createFrontend(setup, pids);
+  const gateway = new RegistryGateway({
+    uplinkSocket: setup.uplinkSocket,
+    key: config.key,
+    network: config.network,
+    openPort: (address, port) => openPortBeside(stateDirectory, daemons.pid, address, port),
+    frontend,
+  });
   const sides = new ContainerdImageSides(stateDirectory, path.join(sockets, builderSockets.containerd), load);
   const stop = async (): Promise<void> => {
     sides.close();
     await gateway.close();
+    await frontend.close();
     await daemons.stop().catch((err: unknown) => logger.warn({ cause: errorMessage(err) }, 'cannot sync the cache'));
   };
   try {

@@ -23,7 +23,14 @@ async function start(offline: boolean): Promise<void> {
     await listen(server, { path: path.join(directory, String(port)) });
     return server;
   };
-  gateway = new RegistryGateway({ uplinkSocket, key: 'the key', network: { offline, mirrors: [] }, openPort });
+  const frontend = { serveImage: jest.fn() };
+  gateway = new RegistryGateway({
+    uplinkSocket,
+    key: 'the key',
+    network: { offline, mirrors: [] },
+    openPort,
+    frontend,
+  });
   await gateway.start();
 }
 

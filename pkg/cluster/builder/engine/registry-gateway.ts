@@ -10,6 +10,8 @@ import { hostnameOf, isLoopback, portOf } from '../../images/outbound/host-proxy
 import { mirrorApi, registryApi } from '../../images/outbound/hosts-files.ts';
 import { keyHeader, redirectToNextHost } from '../../images/registry/layout-registry.ts';
 import { RegistryError, registryListener } from '../../images/registry/registry-api.ts';
+import { frontendRegistry } from '../dockerfile/adapt-dockerfile.ts';
+import type { FrontendServer } from '../frontend/frontend-server.ts';
 
 /** On the engine's loopback interface. No registry of the host is expected to have this port. */
 export const gatewayPort = 2;
@@ -21,6 +23,7 @@ export interface GatewayOptions {
   readonly network: Pick<NetworkSettings, 'offline' | 'mirrors' | 'localRegistryPort'>;
   /** Listens in the engine's network namespace. */
   readonly openPort: (address: string, port: number) => Promise<Server>;
+  readonly frontend: Pick<FrontendServer, 'serveImage'>;
 }
 
 /**
@@ -96,6 +99,9 @@ export class RegistryGateway {
 
   async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const isProxied = request.url?.startsWith('http://') === true;
+    if (!isProxied && request.url?.endsWith(`?ns=${frontendRegistry}`) === true) {
+      return this.#options.frontend.serveImage(request, response);
+    }
     const upstream = isProxied
       ? await this.#askUplink(request, { 'proxy-authorization': this.#proxyAuthorization })
       : await this.#askClusterRegistry(request);
