@@ -1,6 +1,7 @@
 /** Requests whose result differs between 1.37 and 1.38. */
 import { at } from '../api/behavior.ts';
 import { featuresOfVersion } from '../api/features/features-of-version.ts';
+import { Features } from '../api/features/features.ts';
 import type { JsonObject, JsonValue } from '../base/json.ts';
 import { type Reply, TestServer } from './testdata/api-server.ts';
 import { HttpsPeer } from './testdata/https-peer.ts';
@@ -11,7 +12,7 @@ const admission = { enabled: [], disabled: ['ServiceAccount'] };
 
 beforeAll(async () => {
   await older.start({ features: featuresOfVersion('1.37'), admission });
-  await newer.start({ features: featuresOfVersion('1.38'), admission });
+  await newer.start({ features: new Features('1.38', { DRANodeAllocatableResources: true }), admission });
 });
 afterAll(() => Promise.all([older.end(), newer.end()]));
 
@@ -154,6 +155,33 @@ test("a pod's extra resources are validated, and kept for a client that does not
   );
   await write(extra);
   expect(field(await write(null), 'status', 'extraNodeAllocatableResources')).toEqual(extra);
+});
+
+test("a quota counts and limits the resources that a pod's devices add", async () => {
+  const namespace = '/api/v1/namespaces/devices';
+  await post(newer, '/api/v1/namespaces', { metadata: { name: 'devices' } });
+  await post(newer, `${namespace}/pods`, { metadata: { name: 'gpu' }, spec: { containers: [container] } });
+  await post(newer, `${namespace}/resourcequotas`, { metadata: { name: 'cpu' }, spec: { hard: { cpu: '2' } } });
+  const add = (cpu: string): Promise<Reply> =>
+    patch(newer, `${namespace}/pods/gpu/status`, {
+      status: { extraNodeAllocatableResources: [{ containerName: '', requests: { cpu }, limits: { cpu } }] },
+    });
+  expect(field(await add('3'), 'message')).toContain('exceeded quota');
+  expect((await add('2')).status).toBe(200);
+  expect(field(await newer.send('GET', `${namespace}/resourcequotas/cpu`), 'status', 'used')).toEqual({ cpu: '2' });
+});
+
+test.each([{ memory: '-1' }, { 'a b': '1' }])('the capacity request %j is rejected only in 1.38', async (requests) => {
+  const path = '/apis/resource.k8s.io/v1/namespaces/default/resourceclaimtemplates?dryRun=All';
+  const device = { deviceClassName: 'gpu', capacity: { requests } };
+  for (const request of [{ exactly: device }, { firstAvailable: [{ name: 'b', ...device }] }]) {
+    const template = {
+      metadata: { name: 't' },
+      spec: { spec: { devices: { requests: [{ name: 'a', ...request }] } } },
+    };
+    expect((await post(older, path, template)).status).toBe(201);
+    expect(field(await post(newer, path, template), 'message')).toContain('capacity.requests');
+  }
 });
 
 test('a limit of 0 in a container gives the pod no limit in 1.38', async () => {

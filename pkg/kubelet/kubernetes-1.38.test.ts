@@ -137,6 +137,7 @@ describe('a running kubelet', () => {
   });
 
   test('declares the new features, and needs no driver for devices that skip its calls', async () => {
+    rig.settings = { featureGates: { DRANodeAllocatableResources: true } };
     await start('1.38');
     rig.run('web', { resourceClaims: [{ name: 'licence', resourceClaimName: 'licence' }] });
     const results = [{ request: 'r', driver: 'licences.test', pool: 'all', device: 'a', skipNodeOperations: ['*'] }];

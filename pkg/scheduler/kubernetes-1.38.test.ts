@@ -1,4 +1,4 @@
-import { featuresOfVersion } from '../api/features/features-of-version.ts';
+import { Features } from '../api/features/features.ts';
 import type { KubernetesVersion } from '../base/kubernetes-version.ts';
 import { nodes, podDisruptionBudgets, pods, resourceSlices } from '../client/resources.ts';
 import type { Container, PodSpec } from '../generated/types/core-v1.ts';
@@ -22,7 +22,7 @@ test('a configuration of 1.38 can have the settings for pod groups', () => {
 describe('a running scheduler', () => {
   let rig: SchedulerRig;
   function start(version: KubernetesVersion): void {
-    rig = new SchedulerRig({ features: featuresOfVersion(version) });
+    rig = new SchedulerRig({ features: new Features(version, {}, version) });
   }
   afterEach(() => rig.end());
 

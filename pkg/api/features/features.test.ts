@@ -112,3 +112,11 @@ test('metrics report the version and the gates that it has', async () => {
   expect(text).toContain('kubernetes_feature_enabled{name="HostnameOverride",stage=""} 1');
   expect(text).not.toContain('SidecarContainers');
 });
+
+test('the default of DRANodeAllocatableResources follows the minimum compatibility version', () => {
+  const gate = 'DRANodeAllocatableResources';
+  expect(new Features('1.38').enabled(gate)).toBe(false);
+  expect(new Features('1.38', {}, '1.38').enabled(gate)).toBe(true);
+  expect(readFeatures(new Map([[gate, 'true']]), '1.38').features.enabled(gate)).toBe(true);
+  expect(readFeatures(new Map([[gate, 'false']]), '1.38', '1.38').features.enabled(gate)).toBe(false);
+});

@@ -23,9 +23,14 @@ export class Features {
       minCompatibilityVersion ?? kubernetesVersions[kubernetesVersions.indexOf(version) - 1];
     this.version = version;
     this.overrides = overrides;
-    const isOn = (gate: GateName): boolean =>
-      overrides[gate] ?? isOnByDefault(gateStateIn(switchableGates[gate].history, version));
+    const isOn = (gate: GateName): boolean => overrides[gate] ?? this.#isOnByDefault(gate);
     this.#enabled = new Set(switchableGateNames.filter(isOn));
+  }
+  #isOnByDefault(gate: GateName): boolean {
+    const { history, onWithCompatibility } = switchableGates[gate];
+    if (isOnByDefault(gateStateIn(history, this.version))) return true;
+    const oldest = this.minCompatibilityVersion;
+    return onWithCompatibility !== undefined && oldest !== undefined && isAtLeast(oldest, onWithCompatibility);
   }
   enabled(gate: GateName): boolean {
     return this.#enabled.has(gate);

@@ -23,6 +23,8 @@ export interface Gate {
   readonly history: GateHistory;
   /** Earlier versions have the gate with another API, which is not implemented. It cannot be enabled in them. */
   readonly implementedSince?: KubernetesVersion;
+  /** The gate is also on by default if --min-compatibility-version is at least this version. */
+  readonly onWithCompatibility?: KubernetesVersion;
   /** The components whose behavior the gate changes. All others accept it, and ignore it. */
   readonly components: readonly GateComponent[];
   /** The API version that the feature needs, which is not served by default. */

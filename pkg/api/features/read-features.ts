@@ -34,6 +34,7 @@ export function readFeatures(
 ): FeatureSettings {
   const overrides: Partial<Record<GateName, boolean>> = {};
   const warnings: string[] = [];
+  const defaults = new Features(version, {}, minCompatibilityVersion);
   for (const [key, text] of gates) {
     const name = key.replace(/^kube:/, '');
     const invalid = (reason: string): OptionError =>
@@ -51,7 +52,8 @@ export function readFeatures(
     }
     const state = knownGateState(name, version);
     if (state === undefined) throw invalid(`unrecognized feature gate: ${name}`);
-    if (isOnByDefault(state) === value) continue;
+    const defaultValue = isSwitchable(name) ? defaults.enabled(name) : isOnByDefault(state);
+    if (defaultValue === value) continue;
     if (isLocked(state)) throw invalid(`cannot set feature gate ${name} to ${value}, feature is locked to ${!value}`);
     if (isImplemented(name, version)) overrides[name] = value;
     else warnings.push(`--feature-gates=${name}=${text} has no effect: this server is built with ${name}=${!value}`);

@@ -44,8 +44,9 @@ const rows = {
   DRAExtendedResource: { history: { '1.34': 'alpha', '1.36': 'beta', '1.37': 'ga' }, components: [apiserver] },
   DRAListTypeAttributes: { history: { '1.36': 'alpha', '1.38': 'beta' }, components: [apiserver] },
   DRANodeAllocatableResources: {
-    history: { '1.36': 'alpha', '1.38': 'beta' },
+    history: { '1.36': 'alpha', '1.38': 'betaOff' },
     implementedSince: '1.38',
+    onWithCompatibility: '1.38',
     components: [apiserver, scheduler, kubelet],
     isDeclared: true,
     declaredAs: 'DRAExtraNodeAllocatableResources',

@@ -9,6 +9,7 @@ import {
 } from '../../api/kinds/core/quota-usage.ts';
 import { compareQuantities, isZeroQuantity, subtractQuantities } from '../../api/quantity.ts';
 import type { ResourceList } from '../../api/resources.ts';
+import { sameMeaning } from '../../api/same-meaning.ts';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
 import type { ResourceQuota } from '../../generated/types/core-v1.ts';
 import type { DeviceClass } from '../../generated/types/resource-v1.ts';
@@ -40,6 +41,9 @@ export class ResourceQuotaPlugin implements AdmissionPlugin {
     { group, resource, subresource }: Pick<AdmissionAttributes, 'group' | 'resource' | 'subresource'>,
   ): boolean {
     if (operation === 'CREATE') return subresource === '';
+    if (operation === 'UPDATE' && group === '' && resource === 'pods' && subresource === 'status') {
+      return this.#deps.features.enabled('DRANodeAllocatableResources');
+    }
     return (
       operation === 'UPDATE' &&
       group === '' &&
@@ -167,6 +171,11 @@ export class ResourceQuotaPlugin implements AdmissionPlugin {
 
 /** A plain pod update can only change whether the pod has a deadline, which moves it to the Terminating scope. */
 function keepsUsage({ operation, resource, subresource, object, oldObject }: AdmissionAttributes): boolean {
+  if (subresource === 'status') {
+    // The scheduler records the CPU and memory of a pod's devices here, before it binds the pod.
+    const path = ['status', 'extraNodeAllocatableResources'];
+    return sameMeaning(at(object, ...path), at(oldObject, ...path));
+  }
   if (operation !== 'UPDATE' || resource !== 'pods' || subresource !== '') return false;
   const hasDeadline = (pod: JsonObject | undefined): boolean =>
     pod !== undefined && at(pod, 'spec', 'activeDeadlineSeconds') !== undefined;

@@ -1,5 +1,5 @@
 import { claimFinalizer } from '../../api/devices/resource-claims.ts';
-import { featuresOfVersion } from '../../api/features/features-of-version.ts';
+import { Features } from '../../api/features/features.ts';
 import { defaultKubernetesVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { runServices } from '../../base/lifecycle.ts';
 import {
@@ -20,7 +20,7 @@ import { buildScheduler } from '../scheduler-parts.ts';
 
 export function schedulerOfVersion(version: KubernetesVersion): Component {
   return (client, deps, signal) => {
-    const parts = buildScheduler(client, 'host', deps, { features: featuresOfVersion(version) });
+    const parts = buildScheduler(client, 'host', deps, { features: new Features(version, {}, version) });
     return runServices([...parts.informers, parts.scheduler], signal);
   };
 }

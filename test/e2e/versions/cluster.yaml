@@ -1,5 +1,7 @@
 kind: Cluster
 apiVersion: kind.x-k8s.io/v1alpha4
+featureGates:
+  DRANodeAllocatableResources: true
 networking:
   kubeProxyMode: nftables
 kubeadmConfigPatches:

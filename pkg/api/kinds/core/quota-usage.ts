@@ -88,9 +88,7 @@ function podUsage(pod: Pod, { nowMs, features }: UsageContext): ResourceList {
   )
     return {};
   const options = { withStatusAs: features.version };
-  // The resources of devices are not known when a pod is admitted, so they do not count.
-  const counted = { spec: pod.spec, status: { ...pod.status, extraNodeAllocatableResources: [] } };
-  return { pods: '1', ...computeUsage(podRequests(counted, options), podLimits(counted, options)) };
+  return { pods: '1', ...computeUsage(podRequests(pod, options), podLimits(pod, options)) };
 }
 
 /** Returns requests under their name and requests.NAME, and limits under limits.NAME. */

@@ -15,7 +15,7 @@ import { configurationErrors, listErrors, listMax, objectsOf } from './checks.ts
 import { resourceClaimStatusErrors, withoutReleasedDevices } from './claim-status.ts';
 import { claimSpecErrors } from './claim-validation.ts';
 import { selectorErrors } from './device-selectors.ts';
-import { laterConstraintErrors, laterDeviceErrors } from './later-rules.ts';
+import { laterClaimErrors, laterDeviceErrors } from './later-rules.ts';
 import { deviceTaintErrors, sliceSpecErrors, sliceUpdateErrors } from './slice-validation.ts';
 import { taintSelectorErrors, taintSelectorOf, taintSelectorWarnings } from './taint-selector.ts';
 import { sameMeaning } from '../../same-meaning.ts';
@@ -61,10 +61,9 @@ function newDeviceErrors(slice: JsonObject, features: Features): readonly FieldE
   return devices.flatMap((device, index) => laterDeviceErrors(device as Device, `spec.devices[${index}]`));
 }
 
-function newConstraintErrors(spec: JsonValue | undefined, field: string, features: Features): readonly FieldError[] {
+function newClaimErrors(spec: JsonValue | undefined, field: string, features: Features): readonly FieldError[] {
   if (!features.atLeast('1.38')) return [];
-  const constraints = objectsOf(at(spec, 'devices', 'constraints'));
-  return constraints.flatMap((each, index) => laterConstraintErrors(each, `${field}.devices.constraints[${index}]`));
+  return [...laterClaimErrors((at(spec, 'devices') ?? {}) as JsonObject, `${field}.devices`)];
 }
 
 function classErrors(object: JsonObject, features: Features): readonly FieldError[] {
@@ -111,7 +110,7 @@ export const resourceClaim = perFeatures(
     defaults: (object) => mapMember(object, 'spec', claimSpecDefaults),
     validate: (object) => [
       ...claimSpecErrors(specAt(object), 'spec', features),
-      ...newConstraintErrors(object['spec'], 'spec', features),
+      ...newClaimErrors(object['spec'], 'spec', features),
     ],
     validateUpdate: immutableSpec('ResourceClaimSpec'),
     validateStatusUpdate: resourceClaimStatusErrors,
@@ -132,7 +131,7 @@ export const resourceClaimTemplate = perFeatures(
     defaults: (object) => mapMember(object, 'spec', (spec) => mapMember(spec, 'spec', claimSpecDefaults)),
     validate: (object) => [
       ...templateErrors(object, features),
-      ...newConstraintErrors(at(object, 'spec', 'spec'), 'spec.spec', features),
+      ...newClaimErrors(at(object, 'spec', 'spec'), 'spec.spec', features),
     ],
     validateUpdate: (object, old) => [...templateErrors(object, features), ...immutableTemplate(object, old)],
     ...tableOf([], () => []),

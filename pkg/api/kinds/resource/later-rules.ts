@@ -1,7 +1,14 @@
-/** The rules that 1.38 added for devices and constraints. They do not apply to a field that an update leaves as it is. */
-import type { Device, DeviceConstraint } from '../../../generated/types/resource-v1.ts';
+/** The rules that 1.38 added for devices and claims. They do not apply to a field that an update leaves as it is. */
+import type {
+  CapacityRequirements,
+  Device,
+  DeviceClaim,
+  DeviceConstraint,
+} from '../../../generated/types/resource-v1.ts';
 import type { FieldError } from '../../behavior.ts';
 import { invalid } from '../../field-errors.ts';
+import { isNegativeQuantity } from '../../quantity.ts';
+import { qualifiedNameErrors } from './checks.ts';
 import { parseSemanticVersion } from '../../../base/semantic-version.ts';
 
 const int64Max = 2n ** 63n - 1n;
@@ -36,9 +43,33 @@ export function laterDeviceErrors(
   return errors;
 }
 
-export function laterConstraintErrors(constraint: DeviceConstraint, field: string): readonly FieldError[] {
+function constraintErrors(constraint: DeviceConstraint, field: string): readonly FieldError[] {
   return [
     ...slashErrors(constraint.matchAttribute ?? '', `${field}.matchAttribute`),
     ...slashErrors(constraint.distinctAttribute ?? '', `${field}.distinctAttribute`),
   ];
+}
+
+function* capacityErrors(capacity: CapacityRequirements | undefined, requestField: string): Iterable<FieldError> {
+  const field = `${requestField}.capacity.requests`;
+  for (const [name, amount] of Object.entries(capacity?.requests ?? {})) {
+    yield* qualifiedNameErrors(name, field);
+    yield* slashErrors(name, field);
+    if (isNegativeQuantity(amount)) yield invalid(`${field}[${name}]`, amount, 'must be greater than or equal to 0');
+  }
+}
+
+export function* laterClaimErrors(
+  { requests = [], constraints = [] }: DeviceClaim,
+  field: string,
+): Iterable<FieldError> {
+  for (const [index, { exactly, firstAvailable = [] }] of requests.entries()) {
+    yield* capacityErrors(exactly?.capacity, `${field}.requests[${index}].exactly`);
+    for (const [choice, { capacity }] of firstAvailable.entries()) {
+      yield* capacityErrors(capacity, `${field}.requests[${index}].firstAvailable[${choice}]`);
+    }
+  }
+  for (const [index, constraint] of constraints.entries()) {
+    yield* constraintErrors(constraint, `${field}.constraints[${index}]`);
+  }
 }
