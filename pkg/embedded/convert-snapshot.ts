@@ -1,3 +1,5 @@
+import { featuresOfVersion } from '../api/features/features-of-version.ts';
+import { declaredFeatures } from '../api/features/kubelet-features.ts';
 import { adoptStoredObjects, type ServerVersion } from '../apiserver/downgrade/stored-version.ts';
 import { storedAt } from '../apiserver/contracts/stored-resources.ts';
 import { versionOfSnapshot } from '../apiserver/storage/data-version.ts';
@@ -16,7 +18,15 @@ function withKubeletVersion(node: JsonObject, version: KubernetesVersion): JsonO
   const nodeInfo = fieldsOf(status['nodeInfo']);
   const isFake = jsonObjects(status['conditions']).some(({ message }) => message === fakeReadyMessage);
   if (!isFake && nodeInfo['osImage'] !== simulatorOsImage) return node;
-  return { ...node, status: { ...status, nodeInfo: { ...nodeInfo, kubeletVersion: gitVersionOf(version) } } };
+  const declared = isFake ? declaredFeatures(featuresOfVersion(version)) : undefined;
+  return {
+    ...node,
+    status: {
+      ...status,
+      ...(declared && { declaredFeatures: declared }),
+      nodeInfo: { ...nodeInfo, kubeletVersion: gitVersionOf(version) },
+    },
+  };
 }
 
 /** Upgrades or downgrades a snapshot to the target's Kubernetes version. Throws DowngradeError if it would lose data. */

@@ -1,3 +1,5 @@
+import { featuresOfVersion } from '../api/features/features-of-version.ts';
+import { declaredFeatures } from '../api/features/kubelet-features.ts';
 import { formatTime } from '../api/meta/time.ts';
 import { gitVersionOf, type KubernetesVersion } from '../base/kubernetes-version.ts';
 import type { NodeCondition, NodeStatus } from '../generated/types/core-v1.ts';
@@ -7,6 +9,9 @@ export const simulatorOsImage = 'Coxswain simulator';
 
 /** Large enough for typical experiments, and small enough to demonstrate a full node. */
 const amounts = { cpu: '8', memory: '32Gi', pods: '110', 'ephemeral-storage': '100Gi' };
+
+/** The only declared feature that simulated containers implement. */
+const simulatedFeature = 'RestartAllContainersOnContainerExits';
 
 export interface NodeIdentity {
   readonly name: string;
@@ -42,6 +47,7 @@ export function readyNodeStatus({ name, ip }: NodeIdentity, nowMs: number, versi
       { type: 'InternalIP', address: ip },
       { type: 'Hostname', address: name },
     ],
+    declaredFeatures: declaredFeatures(featuresOfVersion(version))?.filter((name) => name === simulatedFeature),
     daemonEndpoints: { kubeletEndpoint: { Port: 10_250 } },
     conditions: [
       condition('MemoryPressure', 'False', 'KubeletHasSufficientMemory', 'kubelet has sufficient memory available'),

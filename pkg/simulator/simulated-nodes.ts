@@ -17,6 +17,7 @@ import { PodEvents } from '../kubelet/contracts/events.ts';
 import { podKey, podUid } from '../kubelet/contracts/labels.ts';
 import { ImagePuller } from '../kubelet/images/image-puller.ts';
 import { Prober } from '../kubelet/probes/prober.ts';
+import { followCapacity } from './allocatable.ts';
 import { serviceBackend, type ClusterView, nameServer, podNetwork } from './cluster-network.ts';
 import type { Volume } from './files.ts';
 import { type Endpoint, isConnectionAllowed } from './network-policy.ts';
@@ -79,6 +80,7 @@ export class SimulatedNodes implements Runnable {
     this.#objects = new ClusterObjects(clock);
     this.#informers = {
       pods: new Informer(client, pods, { fieldSelector: 'spec.nodeName!=' }, deps),
+      nodes: new Informer(client, nodes, {}, deps),
       services: new Informer(client, services, {}, deps),
       slices: new Informer(client, endpointSlices, {}, deps),
       policies: new Informer(client, networkPolicies, {}, deps),
@@ -95,6 +97,8 @@ export class SimulatedNodes implements Runnable {
       return copy !== undefined && podUid(copy) === podUid(pod) ? copy : undefined;
     });
     known.onChange(({ kind, object }) => (kind === 'deleted' ? this.#forget(object) : this.#addOrUpdate(object)));
+    const isSimulated = (name: string): boolean => this.#contexts.has(name);
+    followCapacity(this.#informers.nodes, isSimulated, { ...this.#deps, client: this.#client }, signal);
     await Promise.all(this.#nodes.map((node) => this.#register(node)));
     for (const [path, object] of metricsObjects(this.#options.version)) await this.#createIfMissing(path, object);
     signal.addEventListener('abort', () => this.#stop(), { once: true });

@@ -10,9 +10,11 @@ import { Informer } from '../../client/informer.ts';
 import { microTime } from '../../client/leader-election.ts';
 import { leases, nodes, pods } from '../../client/resources.ts';
 import type { Lease } from '../../generated/types/coordination-v1.ts';
-import type { Node, Pod } from '../../generated/types/core-v1.ts';
-import { fakeNode, fakePodAddress } from './fake-node.ts';
+import type { Node, Pod, PodStatus } from '../../generated/types/core-v1.ts';
+import { followCapacity } from '../../simulator/allocatable.ts';
+import { fakeNode, fakeNodeAddress, fakePodAddress } from './fake-node.ts';
 import { fakePodStatus } from './pod-status.ts';
+import { runningPodUpdate } from './pod-updates.ts';
 
 const heartbeatMs = 10_000;
 
@@ -81,6 +83,7 @@ export class FakeKubelet implements Runnable {
     const { register = [], informers } = this.#options;
     this.#pods.onChange(({ kind, object }) => void (kind === 'deleted' || this.#syncPod(object, signal)));
     this.#nodes.onChange(({ kind, object }) => this.#syncNode(object, kind === 'deleted', signal));
+    followCapacity(this.#nodes, (name) => this.#served.has(name), { ...this.#deps, client: this.#client }, signal);
     await Promise.all([...register].map(([name, index]) => this.#register(name, index)));
     const heartbeats = { name: 'heartbeats', run: (stop: AbortSignal) => this.#renewLeases(stop) };
     await runServices([...(informers === undefined ? [this.#pods, this.#nodes] : []), heartbeats], signal);
@@ -149,7 +152,9 @@ export class FakeKubelet implements Runnable {
     const isStopping = deletionTimestamp !== undefined;
     const isStarting = (pod.status?.phase ?? 'Pending') === 'Pending' && canStart?.(pod) !== false;
     const task = `${uid} ${isStopping ? 'stop' : 'start'}`;
-    if (!this.#served.has(pod.spec.nodeName ?? '') || !(isStopping || isStarting) || this.#tasks.has(task)) return;
+    if (!this.#served.has(pod.spec.nodeName ?? '')) return;
+    if (!isStopping && pod.status?.phase === 'Running') this.#update(pod, signal);
+    if (!(isStopping || isStarting) || this.#tasks.has(task)) return;
     this.#tasks.add(task);
     try {
       const delayMs = isStopping ? stopDelayMs : startDelayMs;
@@ -178,8 +183,30 @@ export class FakeKubelet implements Runnable {
     if (reportsCreating) await report(fakePodStatus(pod, 'Pending', nowMs));
     const phase = keepsPodsReady || pod.spec.restartPolicy === 'Always' ? 'Running' : 'Succeeded';
     const gates = keepsPodsReady ? pod.spec.readinessGates?.map(({ conditionType }) => conditionType) : [];
-    const podIP = this.#freeAddress();
-    await report({ ...fakePodStatus(pod, phase, nowMs, gates), podIP, podIPs: [{ ip: podIP }] });
+    await report({ ...fakePodStatus(pod, phase, nowMs, gates), ...this.#assignAddresses(pod) });
+  }
+
+  /** A conflict means that a newer version of the pod is about to arrive. */
+  #update(pod: Pod, signal: AbortSignal): void {
+    const status = runningPodUpdate(pod, this.#deps.clock.nowMs());
+    if (status === undefined) return;
+    const { namespace, name = '', resourceVersion } = pod.metadata;
+    const patch = { type: 'merge', subresource: 'status', body: { metadata: { resourceVersion }, status } } as const;
+    this.#client.patch(pods, { namespace, name }, patch, { signal }).catch(this.#logFailure(signal));
+  }
+
+  #assignAddresses({ spec: { nodeName = '', hostNetwork } }: Pod): PodStatus {
+    const hostIP = this.#nodeAddress(nodeName);
+    const podIP = hostNetwork === true && hostIP !== undefined ? hostIP : this.#freeAddress();
+    return { podIP, podIPs: [{ ip: podIP }], ...(hostIP !== undefined && { hostIP, hostIPs: [{ ip: hostIP }] }) };
+  }
+
+  /** A pod can arrive before the node that this kubelet has just registered. */
+  #nodeAddress(name: string): string | undefined {
+    const node = this.#nodes.get(name);
+    const index = this.#options.register?.get(name);
+    if (node === undefined && index !== undefined) return fakeNodeAddress(index);
+    return node?.status?.addresses?.find(({ type }) => type === 'InternalIP')?.address;
   }
 
   /** Skips addresses that are in use, since a restored state has pods that got theirs earlier. */

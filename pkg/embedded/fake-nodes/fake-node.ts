@@ -1,3 +1,5 @@
+import { featuresOfVersion } from '../../api/features/features-of-version.ts';
+import { declaredFeatures } from '../../api/features/kubelet-features.ts';
 import { formatTime } from '../../api/meta/time.ts';
 import { gitVersionOf, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
@@ -10,17 +12,23 @@ export const hasFakeNodeLabel = ({ metadata }: Node): boolean =>
 
 const podsPerNodeMax = 250;
 
-const emptyNodeInfo = {
+const nodeInfo = {
   machineID: '',
   systemUUID: '',
   bootID: '',
-  architecture: '',
-  operatingSystem: '',
+  architecture: 'amd64',
+  operatingSystem: 'linux',
   osImage: '',
   kernelVersion: '',
   containerRuntimeVersion: '',
   kubeProxyVersion: '',
 };
+
+const noPressure = [
+  { type: 'MemoryPressure', status: 'False', reason: 'KubeletHasSufficientMemory' },
+  { type: 'DiskPressure', status: 'False', reason: 'KubeletHasNoDiskPressure' },
+  { type: 'PIDPressure', status: 'False', reason: 'KubeletHasSufficientPID' },
+] as const;
 
 /** Fake nodes and their pods use 198.18.0.0/15, which RFC 2544 reserves for benchmarks. */
 export const isFakeAddress = (host: string): boolean => /^198\.1[89]\.\d+\.\d+$/.test(host);
@@ -52,7 +60,8 @@ export function fakeNode(name: string, index: number, nowMs: number, version: Ku
         { type: 'InternalIP', address: fakeNodeAddress(index) },
         { type: 'Hostname', address: name },
       ],
-      nodeInfo: { ...emptyNodeInfo, kubeletVersion: gitVersionOf(version) },
+      nodeInfo: { ...nodeInfo, kubeletVersion: gitVersionOf(version) },
+      declaredFeatures: declaredFeatures(featuresOfVersion(version)),
       conditions: [
         {
           type: 'Ready',
@@ -62,6 +71,7 @@ export function fakeNode(name: string, index: number, nowMs: number, version: Ku
           lastHeartbeatTime: now,
           lastTransitionTime: now,
         },
+        ...noPressure.map((condition) => ({ ...condition, lastHeartbeatTime: now, lastTransitionTime: now })),
       ],
     },
   };

@@ -8,8 +8,7 @@ import type { HostInfo } from '../host/host-info.ts';
 import type { ExternalCloud } from './external-cloud.ts';
 import type { Pressure } from './node-pressure.ts';
 import { type Signal, thresholdAmount } from './thresholds.ts';
-import type { Features } from '../../api/features/features.ts';
-import { declaredName, switchableGateNames, switchableGates } from '../../api/features/switchable-gates.ts';
+import { declaredFeatures } from '../../api/features/kubelet-features.ts';
 
 export interface NodeStatusInputs {
   readonly settings: NodeSettings;
@@ -96,17 +95,6 @@ export function networkProblem(conditions: readonly RuntimeCondition[]): string 
   const found = conditions.find(({ type }) => type === 'NetworkReady');
   if (found?.status === true) return undefined;
   return `container runtime network not ready: NetworkReady=false reason:${found?.reason ?? ''} message:${found?.message ?? ''}`;
-}
-
-/**
- * The features that this kubelet can declare. ExtendWebSocketsToKubelet is missing because streams are
- * forwarded to the runtime, which supports only SPDY and version 4 of the WebSocket protocol.
- */
-const declarable = switchableGateNames.filter((gate) => switchableGates[gate].isDeclared);
-
-function declaredFeatures(features: Features): readonly string[] | undefined {
-  const names = features.enabled('NodeDeclaredFeatures') ? declarable.filter((gate) => features.enabled(gate)) : [];
-  return names.length === 0 ? undefined : names.map(declaredName).sort();
 }
 
 /** The handlers of a runtime that does not report them. */
