@@ -26,6 +26,7 @@ export interface PodRequest {
   readonly image: string;
   readonly imagePullPolicy?: 'Always' | 'IfNotPresent' | 'Never';
   readonly secret?: string;
+  readonly serviceAccountName?: string;
   readonly nodeName?: string;
   readonly hostNetwork?: boolean;
   /** Its output is the result. The default prints /id. */
