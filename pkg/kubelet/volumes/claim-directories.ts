@@ -117,7 +117,8 @@ export class ClaimDirectories {
       await copyDirectory(from, to, signal);
       return { kind: 'done', atMs: (await stat(to)).ctimeMs };
     } catch (err) {
-      return { kind: 'failed', message: errorMessage(err) };
+      // The error can have a line for each file.
+      return { kind: 'failed', message: errorMessage(err).replace(/\n.*/s, '') };
     }
   }
 }

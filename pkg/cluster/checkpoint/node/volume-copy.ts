@@ -1,28 +1,14 @@
 import { mkdir, open, rename, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import {
-  extractTar,
-  outputOf,
-  tarCreateFlags,
-  tarEnvironment,
-  tarExtractFlags,
-} from '../../../base/archive/extract-tar.ts';
+import { copyTree } from '../../../base/archive/copy-tree.ts';
+import { tarCreateFlags, tarEnvironment, tarExtractFlags } from '../../../base/archive/extract-tar.ts';
 import { removeTree } from '../../../base/files/file-tree.ts';
 import { exists } from '../../../kubelet/contracts/directory-entries.ts';
 import { inParallel } from '../../host/in-parallel.ts';
-import { mustRun, runCommand } from '../../host/run-command.ts';
+import { mustRun } from '../../host/run-command.ts';
 import { areListingsEqual, compareListings, writeListing, type VolumeDifference } from './volume-listing.ts';
 
 const parallelRemovals = 16;
-
-async function copyTree(source: string, target: string): Promise<void> {
-  const flags = ['--archive', '--one-file-system', '--reflink=auto', '--no-target-directory'];
-  if ((await runCommand('cp', [...flags, source, target])).code === 0) return;
-  // cp fails on the very deep trees that pods can create. tar copes with those, and reports any other problem.
-  await removeTree(target);
-  await mkdir(target);
-  await extractTar(outputOf(['tar', '-C', source, ...tarCreateFlags, '--one-file-system', '.']), target);
-}
 
 /** One volume in one checkpoint. Its methods are safe to repeat after an interruption. */
 export class VolumeCopy {
@@ -53,7 +39,7 @@ export class VolumeCopy {
       await mustRun('find', [this.#volume, '-type', 'f', '(', '-false', ...tests, ')', '-exec', 'sync', '{}', '+']);
     }
     await this.#markClean();
-    await copyTree(this.#volume, this.#data);
+    await copyTree(this.#volume, this.#data, { skipsMounts: true });
   }
 
   async hasChanged(): Promise<boolean> {
@@ -67,7 +53,7 @@ export class VolumeCopy {
     if (difference === undefined) {
       await removeTree(this.#volume);
       await mkdir(path.dirname(this.#volume), { recursive: true });
-      await copyTree(this.#data, this.#volume);
+      await copyTree(this.#data, this.#volume, { skipsMounts: true });
     } else {
       await this.#undo(difference);
     }
