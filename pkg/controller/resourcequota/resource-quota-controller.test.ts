@@ -1,11 +1,20 @@
 import { inScope } from '../../api/kinds/core/quota-usage.ts';
 import { defaultFeatures } from '../../api/testing/default-features.ts';
+import { VirtualClock } from '../../base/clock.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { configMaps, deployments, pods, replicaSets, resourceQuotas } from '../../client/resources.ts';
+import { stub } from '../../base/testing/stub.ts';
+import {
+  configMaps,
+  deployments,
+  persistentVolumeClaims,
+  pods,
+  replicaSets,
+  resourceQuotas,
+} from '../../client/resources.ts';
 import type { Deployment, ReplicaSet } from '../../generated/types/apps-v1.ts';
 import type { ConfigMap, Pod, ResourceQuota } from '../../generated/types/core-v1.ts';
 import type { DeviceClass } from '../../generated/types/resource-v1.ts';
-import type { ApiObject } from '../../client/resource.ts';
+import type { ApiObject, Resource } from '../../client/resource.ts';
 import { replicaSetController } from '../replicaset/replicaset-controller.ts';
 import { withRig, type ControllerRig } from '../testing/rig.ts';
 import { resourceQuotaController } from './resource-quota-controller.ts';
@@ -275,4 +284,26 @@ test('parses resource names and compares amounts', () => {
     sameQuantities({ cpu: '1' }, {}),
     sameQuantities(undefined, {}),
   ]).toEqual([true, false, false]);
+});
+
+const expandedClaim = (storage: string): object => ({
+  spec: { resources: { requests: { storage: '5' } } },
+  status: { allocatedResources: { storage } },
+});
+const resizedPod = (cpu: string): object => ({
+  spec: pod('x', '5').spec,
+  status: { containerStatuses: [{ name: 'c', resources: { requests: { cpu } } }] },
+});
+
+test.each([
+  ['requests.storage', persistentVolumeClaims as Resource, expandedClaim],
+  ['requests.cpu', pods as Resource, resizedPod],
+])('%s follows a change of status without a timer', async (name, resource, fields) => {
+  await withRig([(context) => resourceQuotaController({ ...context, clock: new VirtualClock() })], async (rig) => {
+    rig.server.seed(resource, stub<ApiObject>({ metadata: { namespace: 'a', name: 'x' }, ...fields('9') }));
+    rig.server.seed(resourceQuotas, quota('q', { [name]: '10' }));
+    await settles(rig, 'q', { [name]: '9' });
+    rig.server.change(resource, 'a/x', (stored) => ({ ...stored, ...fields('5') }));
+    await settles(rig, 'q', { [name]: '5' });
+  });
 });

@@ -4,7 +4,7 @@ import type { Runnable } from '../../base/lifecycle.ts';
 import { linkSignal } from '../../base/signals.ts';
 import type { ReconcileResult } from '../../base/workqueue.ts';
 import { ignoreCodes } from '../../client/client-error.ts';
-import type { Informer, InformerEvent } from '../../client/informer.ts';
+import type { Informer } from '../../client/informer.ts';
 import type { ApiObject, Resource, Persisted } from '../../client/resource.ts';
 import {
   configMaps,
@@ -16,7 +16,7 @@ import {
   secrets,
   services,
 } from '../../client/resources.ts';
-import type { PersistentVolumeClaim, Pod, ResourceQuota, Service } from '../../generated/types/core-v1.ts';
+import type { ResourceQuota } from '../../generated/types/core-v1.ts';
 import type { DeviceClass } from '../../generated/types/resource-v1.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
 import { ControllerLoop } from '../loop.ts';
@@ -26,51 +26,9 @@ import { countedResource, deviceClaims, quotaStatus, sameQuantities, type Counte
 const listWaitMs = 5_000;
 const recheckMs = 1_000;
 
-const finished = (pod: Pod): boolean => pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed';
-
-/** Returns the mutable pod fields that affect quota usage or scopes. */
-const counted = ({ containers, initContainers, resources, activeDeadlineSeconds }: Pod['spec']): readonly unknown[] => [
-  containers,
-  initContainers,
-  resources,
-  activeDeadlineSeconds,
-];
-
-/** Returns the fields that determine the size of a claim and the quota scopes it belongs to. */
-const claimed = ({ spec, status }: PersistentVolumeClaim): readonly unknown[] => [
-  spec.resources,
-  spec.volumeAttributesClassName,
-  status?.currentVolumeAttributesClassName,
-  status?.modifyVolumeStatus?.targetVolumeAttributesClassName,
-];
-
-/**
- * Returns whether a change may have released usage. Increases need no recount: the API server charges them in the write
- * itself.
- */
-function releasesUsage<T extends ApiObject>(event: InformerEvent<T>): boolean {
-  if (event.kind !== 'updated') return event.kind === 'deleted';
-  const [object, previous] = [event.object as unknown, event.previous as unknown];
-  switch (event.object.kind) {
-    case 'Pod':
-      return (
-        finished(object as Pod) !== finished(previous as Pod) ||
-        jsonText(counted((object as Pod).spec)) !== jsonText(counted((previous as Pod).spec))
-      );
-    case 'Service':
-      return jsonText((object as Service).spec) !== jsonText((previous as Service).spec);
-    case 'PersistentVolumeClaim':
-      return (
-        jsonText(claimed(object as PersistentVolumeClaim)) !== jsonText(claimed(previous as PersistentVolumeClaim))
-      );
-    default:
-      return false;
-  }
-}
-
 /**
  * Keeps status.hard and status.used of every ResourceQuota up to date: when a quota is created or its limits change,
- * when a counted object is deleted, and every five minutes.
+ * when a counted object is deleted or its usage changes, and every five minutes.
  */
 export const resourceQuotaController: ControllerFactory = (context) => new ResourceQuotaController(context);
 
@@ -123,8 +81,10 @@ class ResourceQuotaController implements Runnable {
   }
 
   readonly #follow = (informer: Informer<ApiObject>): void => {
-    informer.onChange((event) => {
-      if (releasesUsage(event)) this.#recount(informer.resource, event.object);
+    // The API server charges a new object in the write itself.
+    informer.onChange(({ kind, object, previous }) => {
+      if (kind === 'deleted') this.#recount(informer.resource, object);
+      else if (previous !== undefined) this.#recountIfChanged(informer.resource, previous, object);
     });
   };
 
@@ -136,11 +96,25 @@ class ResourceQuotaController implements Runnable {
     }
   }
 
-  /** Queues the quotas of the object's namespace that limit its resource. */
-  #recount({ group, plural }: Omit<Counted, 'objects'>, object: ApiObject): void {
-    for (const quota of this.#quotas.list(object.metadata.namespace ?? '')) {
-      const names = Object.keys(quota.spec?.hard ?? {});
-      if (names.some((name) => canUse(group, plural, name))) this.#loop.queue.add(keyOf(quota));
+  /** Returns the quotas of the object's namespace that limit its resource. */
+  #limitingQuotas({ group, plural }: Omit<Counted, 'objects'>, object: ApiObject): readonly Persisted<ResourceQuota>[] {
+    return this.#quotas
+      .list(object.metadata.namespace ?? '')
+      .filter((quota) => Object.keys(quota.spec?.hard ?? {}).some((name) => canUse(group, plural, name)));
+  }
+
+  #recount(resource: Omit<Counted, 'objects'>, object: ApiObject): void {
+    for (const quota of this.#limitingQuotas(resource, object)) this.#loop.queue.add(keyOf(quota));
+  }
+
+  /** Compares the usage itself, so that every field that affects it or a scope is covered. */
+  #recountIfChanged(resource: Omit<Counted, 'objects'>, previous: ApiObject, object: ApiObject): void {
+    const { clock, features } = this.#context;
+    for (const quota of this.#limitingQuotas(resource, object)) {
+      // Without a time, the previous pod counts even if its grace period has ended since the last recount.
+      const before = quotaStatus(quota, [{ ...resource, objects: [previous] }], { features });
+      const after = quotaStatus(quota, [{ ...resource, objects: [object] }], { features, nowMs: clock.nowMs() });
+      if (!sameQuantities(before.used, after.used)) this.#loop.queue.add(keyOf(quota));
     }
   }
 
