@@ -262,7 +262,7 @@ function actionOf({ status, remove, end, create }: JobPlan): JobSyncAction {
 
 function jobPod(job: Persisted<Job>, index: number | undefined, annotations: JobPlan['annotations']): NewObject<Pod> {
   const pod = podFromTemplate(job.spec.template, job);
-  const finalizers = [...(pod.metadata.finalizers ?? []), trackingFinalizer];
+  const finalizers = [...new Set([...(pod.metadata.finalizers ?? []), trackingFinalizer])];
   if (index === undefined) return { ...pod, metadata: { ...pod.metadata, finalizers } };
   const name = `${job.metadata.name}-${index}`;
   const suffix = `-${index}-`;

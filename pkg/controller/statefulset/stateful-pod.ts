@@ -31,18 +31,26 @@ export function isClaimOf(set: StatefulSet, claim: PersistentVolumeClaim): boole
 /** Returns the claims of one ordinal. They are kept when the pod is deleted and used by its replacement. */
 export function volumeClaimsOf(set: StatefulSet, ordinal: number): readonly NewObject<PersistentVolumeClaim>[] {
   const owner = claimOwner(set, ordinal, undefined);
-  return (set.spec.volumeClaimTemplates ?? []).map((template) => ({
-    apiVersion: 'v1',
-    kind: 'PersistentVolumeClaim',
-    metadata: {
-      namespace: set.metadata.namespace,
-      name: claimName(template, set, ordinal),
-      labels: { ...template.metadata.labels, ...set.spec.selector.matchLabels },
-      ...(template.metadata.annotations === undefined ? {} : { annotations: template.metadata.annotations }),
-      ...(owner === undefined ? {} : { ownerReferences: [owner] }),
-    },
-    spec: template.spec,
-  }));
+  return (set.spec.volumeClaimTemplates ?? []).map((template) => {
+    // The API server sets the remaining fields.
+    const { generateName, labels, annotations, finalizers, ownerReferences = [] } = template.metadata;
+    const hasController = ownerReferences.some(({ controller }) => controller === true);
+    const owners = owner === undefined || hasController ? ownerReferences : [...ownerReferences, owner];
+    return {
+      apiVersion: 'v1',
+      kind: 'PersistentVolumeClaim',
+      metadata: {
+        namespace: set.metadata.namespace,
+        name: claimName(template, set, ordinal),
+        labels: { ...labels, ...set.spec.selector.matchLabels },
+        ...(generateName !== undefined && { generateName }),
+        ...(annotations !== undefined && { annotations }),
+        ...(finalizers !== undefined && { finalizers }),
+        ...(owners.length > 0 && { ownerReferences: owners }),
+      },
+      spec: template.spec,
+    };
+  });
 }
 
 /** Builds the pod of one ordinal, with its name, host name, labels and volumes. */

@@ -3,6 +3,7 @@ import type { StatefulSet } from '../../generated/types/apps-v1.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { revisionHash, templatePatch } from '../history/revision-data.ts';
 import { withRig, type ControllerRig } from '../testing/rig.ts';
+import { volumeClaimsOf } from './stateful-pod.ts';
 import { statefulSetController } from './statefulset-controller.ts';
 
 const db = (image: string, extra: object = {}): StatefulSet =>
@@ -249,4 +250,19 @@ test('a set that is being deleted does not report a revision that is gone', asyn
     rig.server.seed(statefulSets, { ...db('v2'), metadata, status });
     await rig.until('the status', () => rig.server.get(statefulSets, 'x/db')?.status.currentRevision === 'db-new');
   });
+});
+
+test.each([
+  [false, ['Backup', 'StatefulSet']],
+  [true, ['Backup']],
+])('a claim gets the metadata of its template, whose owner has controller=%s', (controller, ownerKinds) => {
+  const copied = { annotations: { note: 'a' }, finalizers: ['example.test/backup'] };
+  const metadata = { ...copied, name: 'data', ownerReferences: [{ kind: 'Backup', name: 'b', uid: 'u', controller }] };
+  const set = db('v1', {
+    volumeClaimTemplates: [{ metadata, spec: {} }],
+    persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Delete' },
+  });
+  const [claim] = volumeClaimsOf({ ...set, metadata: { ...set.metadata, uid: 'db' } }, 0);
+  expect(claim?.metadata).toMatchObject({ ...copied, name: 'data-db-0' });
+  expect(claim?.metadata.ownerReferences?.map(({ kind }) => kind)).toEqual(ownerKinds);
 });
