@@ -1,4 +1,5 @@
 import { volumeClaimKeys } from '../../api/volumes.ts';
+import { errorMessage } from '../../base/errors.ts';
 import { sameJson } from '../../base/same-json.ts';
 import { hasCode } from '../../client/client-error.ts';
 import type { EventRecorder } from '../../client/event-recorder.ts';
@@ -24,6 +25,8 @@ const claimIndex = 'attach-detach: claims';
 const handleIndex = 'attach-detach: driver and handle';
 /** How long a newly created attachment is assumed to exist while it is missing from the informer. */
 const expectedMs = 30_000;
+/** Upstream's time limit for one attempt to attach a volume. */
+const attachTimeoutMs = 120_000;
 
 /**
  * Creates VolumeAttachments for the nodes of the pods that use a volume. The driver's external-attacher attaches it,
@@ -41,6 +44,8 @@ class AttachDetach {
   readonly #unneededAtMs = new Map<string, number>();
   /** Attachments that the informer has yet to report, by name. Until then no other node may get the volume. */
   readonly #expected = new Map<string, { readonly volume: string; readonly untilMs: number }>();
+  /** When the pods that wait for an attachment get their next event, by its name. */
+  readonly #overdueAtMs = new Map<string, number>();
   readonly informers: readonly AnyInformer[];
   constructor(context: ControllerContext) {
     this.#context = context;
@@ -69,7 +74,7 @@ class AttachDetach {
     volumes: readonly Persisted<PersistentVolume>[],
     driver: string,
     handle: string,
-  ): readonly VolumeAttachment[] {
+  ): readonly Persisted<VolumeAttachment>[] {
     return this.#attachments.list().filter(({ metadata, spec }) => {
       const source = spec.source.persistentVolumeName;
       if (source === undefined) return false;
@@ -124,7 +129,38 @@ class AttachDetach {
       () => tryEach(plan.detach, (attachment) => this.#detach(attachment, signal)),
       () => tryEach(plan.attach, (node) => this.#attach(volumeFor(node), driver, node, signal)),
     );
-    return plan.waiting.length > 0 ? unmountWaitMs : undefined;
+    const delaysMs = attachments.flatMap(
+      (each) => this.#reportIfOverdue(each, volumeFor(each.spec.nodeName), users) ?? [],
+    );
+    if (plan.waiting.length > 0) delaysMs.push(unmountWaitMs);
+    return delaysMs.length > 0 ? Math.min(...delaysMs) : undefined;
+  }
+
+  /** Keeps telling pods why their volume is not attached. Returns the milliseconds until the next event, if any. */
+  #reportIfOverdue(
+    attachment: Persisted<VolumeAttachment>,
+    volume: Persisted<PersistentVolume>,
+    users: readonly Pod[],
+  ): number | undefined {
+    const { metadata, spec } = attachment;
+    const cause = unattachedCause(attachment, volume);
+    if (cause === undefined || !users.some((pod) => pod.spec.nodeName === spec.nodeName && !isTerminated(pod))) {
+      this.#overdueAtMs.delete(metadata.name);
+      return undefined;
+    }
+    const nowMs = this.#context.clock.monotonicMs();
+    const overdueAtMs = this.#overdueAtMs.get(metadata.name);
+    if (overdueAtMs !== undefined) {
+      if (nowMs < overdueAtMs) return overdueAtMs - nowMs;
+      this.#reportFailure(volume, spec.nodeName, cause, users);
+    }
+    this.#overdueAtMs.set(metadata.name, nowMs + attachTimeoutMs);
+    return attachTimeoutMs;
+  }
+
+  #reportFailure(volume: Persisted<PersistentVolume>, node: string, cause: string, users = this.#users(volume)): void {
+    const message = `AttachVolume.Attach failed for volume "${volume.metadata.name}" : ${cause}`;
+    this.#notify(users, node, 'Warning', 'FailedAttachVolume', message);
   }
 
   async #detach({ metadata: { name = '', uid } }: VolumeAttachment, signal: AbortSignal): Promise<void> {
@@ -155,12 +191,16 @@ class AttachDetach {
       .catch((err: unknown) => {
         if (hasCode(err, 'alreadyExists')) return;
         this.#expected.delete(name);
+        const cause = `kubernetes.io/csi: attacher.Attach failed: ${errorMessage(err)}`;
+        if (!signal.aborted) this.#reportFailure(volume, nodeName, cause);
         throw err;
       });
   }
 
   #notify(users: readonly Pod[], node: string, type: 'Normal' | 'Warning', reason: string, message: string): void {
-    for (const pod of users) if (pod.spec.nodeName === node) this.#events.record(pod, { type, reason, message });
+    for (const pod of users) {
+      if (pod.spec.nodeName === node && !isTerminated(pod)) this.#events.record(pod, { type, reason, message });
+    }
   }
 
   /** Updates the node's volumesAttached status, which upstream's kubelet waits for. */
@@ -198,14 +238,9 @@ class AttachDetach {
         'SuccessfulAttachVolume',
         `AttachVolume.Attach succeeded for volume "${name}" `,
       );
-    else if (problem !== undefined && problem !== before?.status?.attachError?.message)
-      this.#notify(
-        this.#users(volume),
-        nodeName,
-        'Warning',
-        'FailedAttachVolume',
-        `AttachVolume.Attach failed for volume "${name}" : ${problem}`,
-      );
+    else if (problem !== undefined && problem !== before?.status?.attachError?.message) {
+      this.#reportFailure(volume, nodeName, problem);
+    }
   }
 
   watch(add: (kind: 'volume' | 'node', key: string) => void): void {
@@ -237,7 +272,8 @@ class AttachDetach {
       this.#expected.delete(object.metadata.name);
       attachmentQueue(object);
       add('node', object.spec.nodeName);
-      if (kind !== 'deleted') this.#report(object, previous);
+      if (kind === 'deleted') this.#overdueAtMs.delete(object.metadata.name);
+      else this.#report(object, previous);
     });
     this.#nodes.onChange(({ object, previous, kind }) => {
       // An earlier leader may have stopped between deleting an attachment and updating the status.
@@ -254,6 +290,17 @@ class AttachDetach {
         if (attachment.spec.nodeName === object.metadata.name) attachmentQueue(attachment);
     });
   }
+}
+
+/** Returns undefined if the volume is attached. */
+function unattachedCause({ metadata, spec, status }: VolumeAttachment, volume: PersistentVolume): string | undefined {
+  if (metadata.deletionTimestamp !== undefined) return 'volume attachment is being deleted';
+  if (status?.attached === true) return undefined;
+  const handle = volume.spec.csi?.volumeHandle;
+  return (
+    status?.attachError?.message ??
+    `timed out waiting for external-attacher of ${spec.attacher} CSI driver to attach volume ${handle}`
+  );
 }
 
 /** Pods of other namespaces are counted, not named: the event's readers may not be allowed to see them. */

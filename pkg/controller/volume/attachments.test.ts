@@ -1,3 +1,5 @@
+import { VirtualClock } from '../../base/clock.ts';
+import { stub } from '../../base/testing/stub.ts';
 import { csiDrivers, nodes, persistentVolumes, pods, volumeAttachments } from '../../client/resources.ts';
 import type { Node, PersistentVolume, Pod } from '../../generated/types/core-v1.ts';
 import type { VolumeAttachment } from '../../generated/types/storage-v1.ts';
@@ -190,4 +192,40 @@ test('two ReadWriteOnce PersistentVolumes with one handle are attached to one no
     rig.server.remove(pods, 'ns/p');
     await rig.until('it has moved', () => attached() === 'twin w2');
   });
+});
+
+test.each([
+  ['timed out waiting for external-attacher of d CSI driver to attach volume h', false, { attached: false }],
+  ['no such disk', false, { attached: false, attachError: { message: 'no such disk' } }],
+  ['volume attachment is being deleted', true, { attached: true }],
+])('pods that wait for an attachment keep getting the event: %s', async (cause, isDeleted, status) => {
+  const clock = new VirtualClock();
+  const record = jest.fn();
+  await withRig(
+    [(context) => attachDetachController({ ...context, clock, recorder: () => stub({ record }) })],
+    async (rig) => {
+      rig.server.seed(nodes, node('w1'));
+      rig.server.seed(persistentVolumes, volume);
+      rig.server.seed(pods, user('p', 'w1', 'Pending'));
+      await rig.until('the attachment', () => rig.server.all(volumeAttachments).length === 1);
+      rig.server.change(volumeAttachments, attachmentName('h', 'd', 'w1'), (stored) => ({
+        ...stored,
+        metadata: { ...stored.metadata, finalizers: ['example.test/attacher'] },
+        status,
+      }));
+      if (isDeleted) rig.server.remove(volumeAttachments, attachmentName('h', 'd', 'w1'));
+      const message = `AttachVolume.Attach failed for volume "v" : ${cause}`;
+      await rig.until('two events', () => {
+        clock.advance(60_000);
+        return (
+          record.mock.calls.filter(([, event]: readonly { message: string }[]) => event?.message === message).length > 1
+        );
+      });
+      expect(record).toHaveBeenLastCalledWith(expect.anything(), {
+        type: 'Warning',
+        reason: 'FailedAttachVolume',
+        message,
+      });
+    },
+  );
 });
