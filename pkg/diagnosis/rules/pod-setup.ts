@@ -13,6 +13,7 @@ const failuresMin = 3;
 
 const steps: Readonly<Record<string, Text>> = {
   FailedMount: text('cannot mount a volume', '볼륨을 마운트하지 못합니다'),
+  FailedMapVolume: text('cannot map a block volume', '블록 볼륨을 매핑하지 못합니다'),
   FailedAttachVolume: text('cannot attach a volume', '볼륨을 연결하지 못합니다'),
   FailedCreatePodSandBox: text('cannot create the pod sandbox', '파드 샌드박스를 만들지 못합니다'),
   NetworkNotReady: text('has no pod network', '파드 네트워크를 준비하지 못했습니다'),

@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
-import type { ObjectReference, Pod } from '../../generated/types/core-v1.ts';
+import type { ObjectReference, PersistentVolumeClaim, Pod } from '../../generated/types/core-v1.ts';
 import {
   configMirrorAnnotation,
   configHashAnnotation,
@@ -74,6 +74,11 @@ export class PodEvents {
     if (this.#lastSent.size >= lastSentMax) this.#lastSent.clear();
     this.#lastSent.set(key, nowMs);
     this.container(pod, container, type, reason, message);
+  }
+  claim({ metadata }: PersistentVolumeClaim, type: 'Normal' | 'Warning', reason: string, message: string): void {
+    const { namespace, name, uid } = metadata;
+    const reference = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', namespace, name, uid };
+    this.#sink?.record(reference, { type, reason, message });
   }
   node(name: string, type: 'Normal' | 'Warning', reason: string, message: string): void {
     this.#sink?.record({ apiVersion: 'v1', kind: 'Node', name, uid: this.nodeUid ?? name }, { type, reason, message });

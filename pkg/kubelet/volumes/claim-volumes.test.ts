@@ -1,6 +1,10 @@
+import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp } from 'node:fs/promises';
 import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
+import { runDuringTest, VirtualDependencies } from '../../base/testing/service-rig.ts';
+import { stub } from '../../base/testing/stub.ts';
+import { until } from '../../base/testing/until.ts';
 import { temporaryDirectory } from '../../base/testing/temporary-directory.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { type ClaimVolumesDeps, ClaimVolumes, localFileSystem } from './claim-volumes.ts';
@@ -77,4 +81,23 @@ test('a pod is warned if another pod uses its local volume with a different fsGr
     await volumes.setUp(pod, { name: 'data', claimName: 'c', readOnly: false, isEphemeral: false, isSetUp: false });
   }
   expect(warned).toEqual(['c AlreadyMountedVolume']);
+});
+
+test('a local device that cannot be unmounted holds up no pod, and is retried', async () => {
+  const rootDir = temporaryDirectory('claims-');
+  const mountPoint = path.join(rootDir, 'plugins/kubernetes.io/local-volume/mounts/v');
+  await mkdir(mountPoint, { recursive: true });
+  const { clock, logger } = new VirtualDependencies();
+  const unmount = jest.fn().mockRejectedValue(new Error('target is busy'));
+  const volumes = new ClaimVolumes(
+    stub({ clock, logger, rootDir, mounter: { below: async () => [mountPoint], unmount } }),
+  );
+  await volumes.release('a');
+  runDuringTest(volumes);
+  await until(() => {
+    clock.advance(1000);
+    if (unmount.mock.calls.length > 2) unmount.mockResolvedValue(undefined);
+    return !existsSync(mountPoint);
+  });
+  expect(unmount).toHaveBeenLastCalledWith(mountPoint);
 });

@@ -108,9 +108,7 @@ export class ClaimVolumes {
     const required = volume.spec.nodeAffinity?.required;
     // Pods with nodeName bypass the scheduler. A pod that already has the volume keeps it when labels change.
     if (required !== undefined && !use.isSetUp && !matchesNodeSelector(required, this.#deps.node()))
-      throw new MountStepError(
-        `MountVolume.NodeAffinity check failed for volume "${name}" : no matching NodeSelectorTerms`,
-      );
+      throw new MountStepError('MountVolume.NodeAffinity check', name, 'no matching NodeSelectorTerms');
     const seLinuxLabel = this.#deps.seLinux?.mountLabel(pod, use.name, volume);
     await this.#singles.take(pod, volume);
     this.#names.set(podUid(pod), new Map([...this.names(podUid(pod)), [use.name, name]]));
@@ -183,9 +181,7 @@ export class ClaimVolumes {
     if (isDirectoryVolume(volume)) await this.#turns.take(source, async () => makeClaimDirectory(source));
     const found = await stat(source).catch((err: unknown) => {
       if (!isNotFound(err)) throw err;
-      throw new MountStepError(
-        `MountVolume.NewMounter initialization failed for volume "${name}" : path "${source}" does not exist`,
-      );
+      throw new MountStepError('MountVolume.NewMounter initialization', name, `path "${source}" does not exist`);
     });
     if (volume.spec.volumeMode === 'Block') {
       const device = await prepareHostPath({ path: source, type: 'BlockDevice' }, this.#deps.features);

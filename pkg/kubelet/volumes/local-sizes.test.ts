@@ -34,7 +34,10 @@ test('the file system of a local device grows while the pod runs, once the volum
     clock,
     objects: new Objects(clock),
     mounter: { grow: async (...paths) => Promise.resolve(void calls.push(paths.join(' '))) },
-    events: { pod: (_, type, reason) => void events.push(`${type} ${reason}`) },
+    events: {
+      pod: (_, type, reason) => void events.push(`${type} ${reason}`),
+      claim: (_, __, reason) => void events.push(`claim ${reason}`),
+    },
   });
   const pod = { metadata: { uid: 'a' } } as unknown as Pod;
   await sizes.add(pod, { claim, path: '/mnt', device: '/dev/sdb' });
@@ -45,7 +48,7 @@ test('the file system of a local device grows while the pod runs, once the volum
   expect(await sizes.refresh(pod)).toEqual([]);
   expect(calls).toEqual(['/dev/sdb /mnt']);
   expect(claim.status.capacity).toEqual({ storage: '2Gi' });
-  expect(events).toEqual(['Normal FileSystemResizeSuccessful']);
+  expect(events).toEqual(['Normal FileSystemResizeSuccessful', 'claim FileSystemResizeSuccessful']);
 });
 
 test("a grown directory volume updates its claim's size", async () => {
@@ -55,7 +58,7 @@ test("a grown directory volume updates its claim's size", async () => {
     clock,
     objects: new Objects(clock),
     mounter: { grow: async () => Promise.reject(new Error('there is no device')) },
-    events: { pod: () => undefined },
+    events: { pod: () => undefined, claim: () => undefined },
   });
   size = '2Gi';
   await sizes.add({ metadata: { uid: 'a' } } as unknown as Pod, { claim, path: '/srv/data' });

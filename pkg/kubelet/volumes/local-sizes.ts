@@ -1,10 +1,10 @@
 import type { Clock } from '../../base/clock.ts';
 import type { PersistentVolumeClaim, Pod } from '../../generated/types/core-v1.ts';
 import type { ClusterObjects } from '../cluster/cluster-objects.ts';
-import { errorText } from '../contracts/error-text.ts';
 import { podUid } from '../contracts/labels.ts';
 import type { PodEvents } from '../contracts/events.ts';
 import { expandClaim } from './csi/expand-claim.ts';
+import { mountStepError, type VolumeProblem } from './mount-step.ts';
 import type { Mounter } from './mounts.ts';
 
 export interface LocalSizesDeps {
@@ -12,7 +12,7 @@ export interface LocalSizesDeps {
   readonly objects: ClusterObjects;
   readonly mounter: Pick<Mounter, 'grow'>;
   readonly clock: Clock;
-  readonly events: Pick<PodEvents, 'pod'>;
+  readonly events: Pick<PodEvents, 'pod' | 'claim'>;
 }
 
 /** A local volume as used by one pod. */
@@ -42,11 +42,11 @@ export class LocalSizes {
   }
 
   /** Returns the errors. */
-  async refresh(pod: Pod): Promise<readonly string[]> {
-    const problems: string[] = [];
+  async refresh(pod: Pod): Promise<readonly VolumeProblem[]> {
+    const problems: VolumeProblem[] = [];
     for (const volume of this.#volumes.get(podUid(pod))?.values() ?? [])
       await this.#expand(pod, volume).catch((err: unknown) => {
-        problems.push(`NodeExpandVolume failed for volume "${nameOf(volume)}" : ${errorText(err)}`);
+        problems.push(mountStepError('NodeExpandVolume.NodeExpandVolume', nameOf(volume), err));
       });
     return problems;
   }
@@ -65,6 +65,7 @@ export class LocalSizes {
     if (!isDone) return;
     const message = `MountVolume.NodeExpandVolume succeeded for volume "${nameOf(volume)}" ${nodeName}`;
     events.pod(pod, 'Normal', 'FileSystemResizeSuccessful', message);
+    events.claim(volume.claim, 'Normal', 'FileSystemResizeSuccessful', message);
   }
 }
 

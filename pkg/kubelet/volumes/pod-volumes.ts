@@ -5,7 +5,6 @@ import { removeTree } from '../../base/files/file-tree.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { Pod, Volume } from '../../generated/types/core-v1.ts';
 import { objectAgeMsMax, objectFreshMs } from '../cluster/cluster-objects.ts';
-import { errorText } from '../contracts/error-text.ts';
 import { storageLabels, storageWork, volumePluginName } from '../contracts/instruments.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 import type { NodeFacts } from '../pod/downward.ts';
@@ -18,7 +17,7 @@ import { setUpEmptyDir } from './empty-dir.ts';
 import { prepareHostPath } from './host-path.ts';
 import { ImageVolumes } from './image-volumes.ts';
 import { livePlugin, LiveVolumes, type LiveVolumesDeps } from './live-volumes.ts';
-import { MountStepError } from './mount-step.ts';
+import { mountStepError, type VolumeProblem } from './mount-step.ts';
 import { fitFileMountPoints } from './nested-mounts.ts';
 import { isOlderThanMarks, isSetUp, markSetUp } from './ready-markers.ts';
 import type { MountedClaim, OwnVolume } from './volume-usage.ts';
@@ -38,10 +37,10 @@ interface SetUpAttempt {
 }
 
 export class VolumeSetUpError extends KubeletError {
-  /** An event's message for each volume that failed. */
-  readonly problems: readonly string[];
-  constructor(problems: readonly string[]) {
-    super('volume', problems.join('; '));
+  /** An event for each volume that failed. */
+  readonly problems: readonly VolumeProblem[];
+  constructor(problems: readonly VolumeProblem[]) {
+    super('volume', problems.map(({ message }) => message).join('; '));
     this.problems = problems;
   }
 }
@@ -128,7 +127,7 @@ export class PodVolumes implements Runnable {
    * Updates live volumes from their objects, and CSI and local volumes from their claims. A volume that cannot be
    * updated keeps its contents. Returns the errors.
    */
-  async refresh(pod: Pod, facts: NodeFacts): Promise<readonly string[]> {
+  async refresh(pod: Pod, facts: NodeFacts): Promise<readonly VolumeProblem[]> {
     const problems = await this.#forEachVolume(pod, usedVolumes(pod).filter(isLive), async (volume) => {
       await this.#setUpOne(pod, volume, facts, { ageMs: objectAgeMsMax, isAgain: true });
     });
@@ -141,15 +140,12 @@ export class PodVolumes implements Runnable {
     pod: Pod,
     volumes: readonly Volume[],
     work: (volume: Volume) => Promise<void>,
-  ): Promise<readonly string[]> {
+  ): Promise<readonly VolumeProblem[]> {
     const outcomes = await Promise.all(
       volumes.map(async (volume) =>
         work(volume).then(
           () => undefined,
-          async (err: unknown) =>
-            err instanceof MountStepError
-              ? err.message
-              : `MountVolume.SetUp failed for volume "${await this.#nameOf(pod, volume)}" : ${errorText(err)}`,
+          async (err: unknown) => mountStepError('MountVolume.SetUp', await this.#nameOf(pod, volume), err),
         ),
       ),
     );

@@ -395,8 +395,9 @@ export class PodWorkers implements Runnable, TriggerReceiver {
       }),
       volumes.setUp(pod, node.facts(state.sandboxes[0]?.ips ?? []), record.ending.signal).catch((err: unknown) => {
         record.ending.signal.throwIfAborted();
-        const problems = err instanceof VolumeSetUpError ? err.problems : [errorText(err)];
-        for (const problem of problems) events.pod(pod, 'Warning', 'FailedMount', problem);
+        const problems =
+          err instanceof VolumeSetUpError ? err.problems : [{ reason: 'FailedMount', message: errorText(err) }];
+        for (const { reason, message } of problems) events.pod(pod, 'Warning', reason, message);
         throw err;
       }),
     ] as const;
@@ -432,7 +433,7 @@ export class PodWorkers implements Runnable, TriggerReceiver {
     if (nowMs < record.volumesDueMs) return;
     record.volumesDueMs = nowMs + resyncMs * (0.75 + 0.5 * random.next());
     const problems = await volumes.refresh(record.pod, node.facts(cache.get(record.uid).sandboxes[0]?.ips ?? []));
-    for (const problem of problems) events.pod(record.pod, 'Warning', 'FailedMount', problem);
+    for (const { reason, message } of problems) events.pod(record.pod, 'Warning', reason, message);
   }
 
   #publish(record: WorkRecord, state: PodRuntimeState): void {

@@ -7,6 +7,7 @@ const notableReasons = new Set([
   'Pulling',
   'Unhealthy',
   'FailedMount',
+  'FailedMapVolume',
   'FailedAttachVolume',
   'ProvisioningFailed',
   'FailedBinding',

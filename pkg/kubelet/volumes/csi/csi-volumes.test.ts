@@ -134,7 +134,10 @@ function volumes(
     // The driver's directories count as mounted.
     mounter: { below: async (directory) => Promise.resolve(existsSync(directory) ? [directory] : []) },
     onChange: () => undefined,
-    events: { pod: (_, type, reason, message) => void events.push(`${type} ${reason}: ${message}`) },
+    events: {
+      pod: (_, type, reason, message) => void events.push(`${type} ${reason}: ${message}`),
+      claim: (_, __, reason) => void events.push(`claim ${reason}`),
+    },
     reject: ({ metadata }, { reason }) => void rejected.push(`${metadata.name ?? ''} ${reason}`),
     ...more,
   });
@@ -221,11 +224,14 @@ test('a block volume is linked in the pod directory, and released even if an ear
 });
 
 test.each([
-  ['Filesystem', 'MountVolume.MountDevice'],
-  ['Block', 'MapVolume.SetUpDevice'],
-])('a failure to stage a %s volume names the step %s', async (volumeMode, step) => {
+  ['Filesystem', 'MountVolume.MountDevice', 'FailedMount'],
+  ['Block', 'MapVolume.SetUpDevice', 'FailedMapVolume'],
+])('a failure to stage a %s volume names the step %s', async (volumeMode, step, reason) => {
   stageProblem = new CriError('invalidArgument', 'no');
-  await expect(volumes().setUp(pod('a'), source({ volumeMode }))).rejects.toThrow(`${step} failed for volume "v" : no`);
+  await expect(volumes().setUp(pod('a'), source({ volumeMode }))).rejects.toMatchObject({
+    reason,
+    message: `${step} failed for volume "v" : no`,
+  });
 });
 
 test('a volume that needs no attachment is not listed as in use', async () => {
@@ -245,7 +251,17 @@ test('expands a grown volume and updates its PVC', async () => {
   expect(written?.status).toEqual({ phase: 'Bound', capacity: { storage: '2Gi' }, conditions: [] });
   expect(events).toEqual([
     'Normal FileSystemResizeSuccessful: MountVolume.NodeExpandVolume succeeded for volume "v" w1',
+    'claim FileSystemResizeSuccessful',
   ]);
+});
+
+test('a running pod gets an event if its volume cannot be expanded', async () => {
+  const csi = volumes();
+  await csi.setUp(pod('a'), source());
+  capacity = '2Gi';
+  expandProblem = new CriError('failed', 'no');
+  await csi.refresh(pod('a'));
+  expect(events).toEqual(['Warning VolumeResizeFailed: NodeExpandVolume.NodeExpandVolume failed for volume "v" : no']);
 });
 
 test('a volume that was expanded on another node is also expanded here', async () => {

@@ -3,11 +3,11 @@ import { untilAborted } from '../../../base/signals.ts';
 import { WorkQueue } from '../../../base/workqueue.ts';
 import type { Pod } from '../../../generated/types/core-v1.ts';
 import { objectFreshMs } from '../../cluster/cluster-objects.ts';
-import { errorText } from '../../contracts/error-text.ts';
+import type { PodEvents } from '../../contracts/events.ts';
 import { KeyedMutex } from '../../contracts/keyed-mutex.ts';
 import { KubeletError } from '../../contracts/kubelet-error.ts';
 import { podUid } from '../../contracts/labels.ts';
-import { MountStepError, runMountStep } from '../mount-step.ts';
+import { type MountStep, mountStepError, runMountStep } from '../mount-step.ts';
 import type { Mounter } from '../mounts.ts';
 import { ownVolume } from '../ownership.ts';
 import { unmountBackoff } from '../volume-backoff.ts';
@@ -22,6 +22,7 @@ import { type Publication, volumeKey, VolumeStates, type VolumeStatesDeps } from
 import { attachmentId, type AttachmentWaitDeps, waitForAttachment } from './wait-for-attachment.ts';
 
 export interface CsiVolumesDeps extends AttachmentWaitDeps, VolumeStatesDeps {
+  readonly events: Pick<PodEvents, 'pod' | 'claim'>;
   readonly mounter: Pick<Mounter, 'below'>;
   /** Called with `inUse()` when it changed, for the Node's status. */
   readonly onChange: (inUse: readonly string[]) => void;
@@ -35,9 +36,10 @@ interface SetUpOptions {
 }
 
 /** Returns upstream's names of the steps, for events. */
-function stepNames({ isBlock, isInline }: CsiSource): Readonly<Record<'attach' | 'stage' | 'publish', string>> {
-  if (isBlock)
+function stepNames({ isBlock, isInline }: CsiSource): Readonly<Record<'attach' | 'stage' | 'publish', MountStep>> {
+  if (isBlock) {
     return { attach: 'MapVolume.WaitForAttach', stage: 'MapVolume.SetUpDevice', publish: 'MapVolume.MapPodDevice' };
+  }
   const publish = 'MountVolume.SetUp';
   return { attach: 'MountVolume.WaitForAttach', stage: isInline ? publish : 'MountVolume.MountDevice', publish };
 }
@@ -171,7 +173,8 @@ export class CsiVolumes implements Runnable {
       );
       if (!isWanted()) return;
       if (!isSetUp && givesToGroup(source, driverObject, capabilities)) await ownVolume(pod, paths.target, this.#deps);
-      await this.#expand(inputs);
+      // A volume that cannot be expanded holds up only a pod that does not have it yet.
+      if (!isSetUp) await this.#expand(inputs);
     });
   }
 
@@ -179,8 +182,8 @@ export class CsiVolumes implements Runnable {
     const { volume } = inputs.publication;
     const { seLinuxLabel = '' } = inputs.source;
     // The label of a staged volume cannot change.
-    if (volume.label !== seLinuxLabel && this.#states.mounts(volume).length === 0)
-      await this.#operations.unstage(volume);
+    const hasOtherLabel = volume.label !== seLinuxLabel;
+    if (hasOtherLabel && this.#states.mounts(volume).length === 0) await this.#operations.unstage(volume);
     if (volume.state === 'mounted') return;
     await this.#operations.stage(volume, seLinuxLabel, await stageRequest(this.#deps.objects, inputs, publishContext));
   }
@@ -212,6 +215,7 @@ export class CsiVolumes implements Runnable {
     if (!isDone) return;
     const message = `MountVolume.NodeExpandVolume succeeded for volume "${source.name}" ${nodeName}`;
     events.pod(pod, 'Normal', 'FileSystemResizeSuccessful', message);
+    events.claim(source.claim, 'Normal', 'FileSystemResizeSuccessful', message);
   }
 
   /**
@@ -232,13 +236,12 @@ export class CsiVolumes implements Runnable {
       const inputs = await this.#readInputs(pod, source, publication);
       const needsPublishing = publication.state !== 'mounted' || inputs.driverObject?.spec.requiresRepublish === true;
       if (needsPublishing) await this.#mount(inputs, { isSetUp: true });
-      else await this.#turns.take(volume.key, () => this.#expand(inputs));
+      await runMountStep('NodeExpandVolume.NodeExpandVolume', source.name, () =>
+        this.#turns.take(volume.key, () => this.#expand(inputs)),
+      );
     } catch (err) {
-      const message =
-        err instanceof MountStepError
-          ? err.message
-          : `MountVolume.SetUp failed for volume "${source.name}" : ${errorText(err)}`;
-      if (this.#states.has(publication)) this.#deps.events.pod(pod, 'Warning', 'FailedMount', message);
+      const { reason, message } = mountStepError(stepNames(source).publish, source.name, err);
+      if (this.#states.has(publication)) this.#deps.events.pod(pod, 'Warning', reason, message);
     } finally {
       this.#refreshing.delete(publication);
     }

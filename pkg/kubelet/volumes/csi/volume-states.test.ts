@@ -36,7 +36,7 @@ async function startKubelet(): Promise<void> {
       attachment: async () => ({ metadata: {}, status: { attached: true } }),
     }),
     mounter: { below: async (directory) => driver.mountsBelow(directory) },
-    events: { pod: () => undefined },
+    events: { pod: () => undefined, claim: () => undefined },
     reject: () => undefined,
     onChange: (inUse) => {
       reportedInUse = inUse;
