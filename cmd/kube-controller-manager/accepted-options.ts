@@ -1,7 +1,6 @@
 import type { AcceptedFlags } from '../../pkg/base/flags/accepted-flags.ts';
 
 const noBatches = 'changes of endpoints are written immediately';
-const noRecycling = 'volumes with the Recycle policy are not recycled';
 const noMigration = 'leader migration is not implemented, so two managers could run the same controller';
 const localCloud = 'the built-in provider has no configuration';
 const attachments = 'attachments are synced when they change';
@@ -38,12 +37,6 @@ export const acceptedFlags: AcceptedFlags = {
       '/usr/libexec/kubernetes/kubelet-plugins/volume/exec/',
       'flexVolumes are not supported; use a CSI driver',
     ],
-    ['pv-recycler-increment-timeout-nfs', 'int', '30', noRecycling],
-    ['pv-recycler-minimum-timeout-hostpath', 'int', '60', noRecycling],
-    ['pv-recycler-minimum-timeout-nfs', 'int', '300', noRecycling],
-    ['pv-recycler-pod-template-filepath-hostpath', 'string', '', noRecycling],
-    ['pv-recycler-pod-template-filepath-nfs', 'string', '', noRecycling],
-    ['pv-recycler-timeout-increment-hostpath', 'int', '30', noRecycling],
   ],
   refused: [
     ['cidr-allocator-type', 'string', 'RangeAllocator', 'nodes get their blocks from --cluster-cidr only'],

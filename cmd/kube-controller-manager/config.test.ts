@@ -1,4 +1,7 @@
+import { writeFileSync } from 'node:fs';
+import path from 'node:path';
 import { parseOptions } from '../../pkg/base/options.ts';
+import { temporaryDirectory } from '../../pkg/base/testing/temporary-directory.ts';
 import type { ApiClient } from '../../pkg/client/api-client.ts';
 import { podDisruptionBudgets } from '../../pkg/client/resources.ts';
 import type { ControllerFactory } from '../../pkg/controller/contracts.ts';
@@ -61,4 +64,15 @@ test('--concurrent-disruption-syncs is the number of budgets that are synced at 
     );
     expect(most).toBe(2);
   });
+});
+
+test('the template of a recycler pod needs a volume', () => {
+  const file = path.join(temporaryDirectory('recycler-'), 'pod.yaml');
+  const load = (text: string): unknown => {
+    writeFileSync(file, text);
+    return optionsOf(`--pv-recycler-pod-template-filepath-nfs=${file}`).nfsRecyclerTemplate;
+  };
+  expect(load('spec: {volumes: [{name: v}]}')).toEqual({ spec: { volumes: [{ name: 'v' }] } });
+  expect(() => load('spec: {}')).toThrow('does not contain any volume(s)');
+  expect(() => load('spec: {')).toThrow('is not valid YAML or JSON');
 });

@@ -5,6 +5,7 @@ import { inClusterConfig, loadKubeconfig, withServer, type ClientConfig } from '
 import { defaultOptions } from '../../pkg/controller/default-options.ts';
 import type { ControllerOptions } from '../../pkg/controller/registry.ts';
 import { read } from './read-file.ts';
+import { readRecyclerTemplate } from './recycler-template.ts';
 import { tuningOfFlags } from './tuning-options.ts';
 
 export function clientConfig(options: Options, environment: NodeJS.ProcessEnv): ClientConfig {
@@ -17,6 +18,8 @@ export function controllerOptions(options: Options, client: ClientConfig): Contr
   return {
     ...defaultOptions,
     ...tuningOfFlags(options),
+    hostPathRecyclerTemplate: readRecyclerTemplate(options, 'pv-recycler-pod-template-filepath-hostpath'),
+    nfsRecyclerTemplate: readRecyclerTemplate(options, 'pv-recycler-pod-template-filepath-nfs'),
     clusterCidrs: options.list('cluster-cidr'),
     serviceCidrs: options.list('service-cluster-ip-range'),
     allocateNodeCidrs: options.bool('allocate-node-cidrs'),

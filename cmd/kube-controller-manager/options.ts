@@ -68,6 +68,16 @@ export const optionRows: readonly OptionRow[] = [
     description:
       'Private key (PEM) that signs tokens for Secrets of type kubernetes.io/service-account-token; without it these Secrets stay empty.',
   },
+  {
+    name: 'pv-recycler-pod-template-filepath-hostpath',
+    type: 'string',
+    description: 'Recycle hostPath volumes with the pod in this file.',
+  },
+  {
+    name: 'pv-recycler-pod-template-filepath-nfs',
+    type: 'string',
+    description: 'Recycle NFS volumes with the pod in this file.',
+  },
   ...tuningRows,
   ...featureRows,
   ...servingRows('kube-controller-manager', 10_257),

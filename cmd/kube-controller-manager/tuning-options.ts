@@ -127,6 +127,30 @@ const fieldFlags: readonly (readonly [name: string, type: Type, field: Field, de
     'Ask provisioners for the volumes of unbound PersistentVolumeClaims.',
   ],
   [
+    'pv-recycler-minimum-timeout-hostpath',
+    'int',
+    'hostPathRecyclerSecondsMin',
+    'Minimum time in seconds that a pod gets to recycle a hostPath volume.',
+  ],
+  [
+    'pv-recycler-timeout-increment-hostpath',
+    'int',
+    'hostPathRecyclerSecondsPerGibibyte',
+    'Time in seconds that a pod gets to recycle each GiB of a hostPath volume.',
+  ],
+  [
+    'pv-recycler-minimum-timeout-nfs',
+    'int',
+    'nfsRecyclerSecondsMin',
+    'Minimum time in seconds that a pod gets to recycle an NFS volume.',
+  ],
+  [
+    'pv-recycler-increment-timeout-nfs',
+    'int',
+    'nfsRecyclerSecondsPerGibibyte',
+    'Time in seconds that a pod gets to recycle each GiB of an NFS volume.',
+  ],
+  [
     'disable-force-detach-on-timeout',
     'bool',
     'neverForcesDetach',

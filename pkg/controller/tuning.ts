@@ -1,3 +1,11 @@
+import type { Pod } from '../generated/types/core-v1.ts';
+
+/** A pod that empties a released volume, which takes the place of the pod's first volume. */
+export interface RecyclerTemplate {
+  readonly metadata?: Pod['metadata'] | undefined;
+  readonly spec: Pod['spec'];
+}
+
 /** The periods and limits that controllers read from their context. Flags of kube-controller-manager override them. */
 export interface Tuning {
   readonly autoscalerPeriodMs: number;
@@ -16,6 +24,13 @@ export interface Tuning {
   /** The interval at which a claim without a volume is retried. Changes of volumes trigger a sync too. */
   readonly binderPeriodMs: number;
   readonly provisionsVolumes: boolean;
+  readonly hostPathRecyclerTemplate: RecyclerTemplate | undefined;
+  /** A recycler pod's deadline is proportional to the size of its volume, but is at least this long. */
+  readonly hostPathRecyclerSecondsMin: number;
+  readonly hostPathRecyclerSecondsPerGibibyte: number;
+  readonly nfsRecyclerTemplate: RecyclerTemplate | undefined;
+  readonly nfsRecyclerSecondsMin: number;
+  readonly nfsRecyclerSecondsPerGibibyte: number;
   /** Whether a volume stays attached to a node that is not ready, however long that lasts. */
   readonly neverForcesDetach: boolean;
   /** The number of addresses that are mirrored from one subset of an Endpoints. The rest is left out. */
@@ -32,6 +47,12 @@ export const defaultTuning: Tuning = {
   quotaPeriodMs: 300_000,
   binderPeriodMs: 15_000,
   provisionsVolumes: true,
+  hostPathRecyclerTemplate: undefined,
+  hostPathRecyclerSecondsMin: 60,
+  hostPathRecyclerSecondsPerGibibyte: 30,
+  nfsRecyclerTemplate: undefined,
+  nfsRecyclerSecondsMin: 300,
+  nfsRecyclerSecondsPerGibibyte: 30,
   neverForcesDetach: false,
   mirroredAddressesMax: 1000,
 };

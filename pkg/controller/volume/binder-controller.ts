@@ -21,6 +21,7 @@ import type { StorageClass } from '../../generated/types/storage-v1.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
 import { kindsLoop } from '../kinds-loop.ts';
 import type { ControllerLoop } from '../loop.ts';
+import { VolumeRecycler } from './volume-recycler.ts';
 import { VolumeWriter } from './volume-writer.ts';
 import { isTerminated } from './is-terminated.ts';
 
@@ -43,6 +44,7 @@ class Binder {
   readonly #pods: Informer<Pod>;
   readonly #recorder: EventRecorder;
   readonly #writer: VolumeWriter;
+  readonly #recycler: VolumeRecycler;
   readonly informers: readonly AnyInformer[];
   constructor(context: ControllerContext) {
     this.#context = context;
@@ -52,6 +54,7 @@ class Binder {
     this.#pods = context.informers.informer(pods);
     this.#recorder = context.recorder('persistentvolume-controller');
     this.#writer = new VolumeWriter(context);
+    this.#recycler = new VolumeRecycler(context, this.#recorder);
     this.informers = [this.#volumes, this.#claims, this.#classes, this.#pods];
   }
 
@@ -215,21 +218,31 @@ class Binder {
     return this.#bind(claim, volume, signal);
   }
 
-  async syncVolume(name: string, enqueueClaim: (key: string) => void, signal: AbortSignal): Promise<void> {
+  /** Returns the milliseconds until the next sync; undefined when only a change can make progress. */
+  async syncVolume(
+    name: string,
+    enqueueClaim: (key: string) => void,
+    signal: AbortSignal,
+  ): Promise<number | undefined> {
     const volume = this.#volumes.get(name);
-    if (volume === undefined) return;
+    await this.#recycler.cancel(name, volume, signal);
+    if (volume === undefined) return undefined;
     const { claimRef } = volume.spec;
     if (claimRef === undefined || (claimRef.uid ?? '') === '') {
       await this.#writer.setPhase(volume, 'Available', '', signal);
       if (claimRef !== undefined) enqueueClaim(`${claimRef.namespace ?? ''}/${claimRef.name ?? ''}`);
-      return;
+      return undefined;
     }
     const claim = await this.#claimOf(claimRef, signal);
+    if (claim === undefined && volume.spec.persistentVolumeReclaimPolicy === 'Recycle') {
+      return this.#recycler.recycle(volume, signal);
+    }
     if (claim === undefined) await this.#reclaim(volume, signal);
     else if (claim.spec.volumeName === volume.metadata.name) await this.#writer.setPhase(volume, 'Bound', '', signal);
     else if ((claim.spec.volumeName ?? '') === '') this.#finishLater(volume, claim, enqueueClaim);
     else if (wasMadeForClaim(volume)) await this.#reclaim(volume, signal);
     else await this.#writer.setPhase(await this.#writer.release(volume, signal), 'Available', '', signal);
+    return undefined;
   }
 
   #finishLater(volume: PersistentVolume, claim: PersistentVolumeClaim, enqueueClaim: (key: string) => void): void {
@@ -270,25 +283,21 @@ class Binder {
   async #reclaim(volume: PersistentVolume, signal: AbortSignal): Promise<void> {
     const policy = volume.spec.persistentVolumeReclaimPolicy ?? 'Retain';
     const isExternal = volume.spec.csi !== undefined || volume.metadata.annotations?.[provisionedBy] !== undefined;
-    if (policy === 'Retain' || (policy === 'Delete' && isExternal)) {
+    if (policy === 'Retain' || isExternal) {
       await this.#writer.setPhase(volume, 'Released', '', signal);
       return;
     }
     if (volume.status.phase === 'Failed') return;
-    const [reason, message] =
-      policy === 'Delete'
-        ? [
-            'VolumeFailedDelete',
-            volume.spec.hostPath !== undefined && !/\/tmp\/.+/.test(volume.spec.hostPath.path)
-              ? `host_path deleter only supports /tmp/.+ but received provided ${volume.spec.hostPath.path}`
-              : `error getting deleter volume plugin for volume "${volume.metadata.name ?? ''}": no deletable volume plugin matched`,
-          ]
-        : ['VolumeFailedRecycle', 'No recycler plugin found for the volume!'];
-    this.#recorder.record(volume, { type: 'Warning', reason, message });
+    const message =
+      volume.spec.hostPath !== undefined && !/\/tmp\/.+/.test(volume.spec.hostPath.path)
+        ? `host_path deleter only supports /tmp/.+ but received provided ${volume.spec.hostPath.path}`
+        : `error getting deleter volume plugin for volume "${volume.metadata.name ?? ''}": no deletable volume plugin matched`;
+    this.#recorder.record(volume, { type: 'Warning', reason: 'VolumeFailedDelete', message });
     await this.#writer.setPhase(volume, 'Failed', message, signal);
   }
 
   watch(add: (kind: 'claim' | 'volume', key: string) => void): void {
+    this.#recycler.watch((name) => add('volume', name));
     this.#claims.onChange(({ object, kind }) => {
       add('claim', keyOf(object));
       const volume = object.spec.volumeName ?? '';
@@ -327,7 +336,9 @@ export const volumeBinderController: ControllerFactory = (context) => {
     retryMaxMs: 60_000,
     waitFor: binder.informers,
     syncs: {
-      volume: (name, signal) => binder.syncVolume(name, (claim) => loop.queue.add(`claim:${claim}`), signal),
+      volume: async (name, signal) => ({
+        requeueAfterMs: await binder.syncVolume(name, (claim) => loop.queue.add(`claim:${claim}`), signal),
+      }),
       claim: async (key, signal) => ({ requeueAfterMs: await binder.syncClaim(key, signal) }),
     },
     watch: (add) => binder.watch(add),

@@ -102,6 +102,32 @@ spec:
     expect((await node.exec(['test', '-e', folder])).code).toBe(1);
   });
 
+  test('a hostPath volume with the policy Recycle is emptied and becomes available again', async () => {
+    const node = clusterNode('w1-k8s');
+    await node.exec(['sh', '-c', 'mkdir -p /srv/recycled/.hidden && touch /srv/recycled/.hidden/file']);
+    await apply(`apiVersion: v1
+kind: PersistentVolume
+metadata: {name: recycled}
+spec:
+  capacity: {storage: 1Gi}
+  accessModes: [ReadWriteOnce]
+  persistentVolumeReclaimPolicy: Recycle
+  hostPath: {path: /srv/recycled}
+  nodeAffinity:
+    required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [w1-k8s]}]}]}
+---
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: recycled}
+spec: {storageClassName: "", volumeName: recycled, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+`);
+    await kubectl('wait', 'pv/recycled', '--for=jsonpath={.status.phase}=Bound');
+    await kubectl('delete', 'pvc', 'recycled');
+    await kubectl('wait', 'pv/recycled', '--for=jsonpath={.status.phase}=Available', '--timeout=90s');
+    expect((await node.exec(['find', '/srv/recycled'])).stdout).toBe('/srv/recycled\n');
+    await kubectl('delete', 'pv', 'recycled');
+  });
+
   test('a PVC that a directory cannot satisfy reports the reason', async () => {
     await apply(`apiVersion: v1
 kind: PersistentVolumeClaim
