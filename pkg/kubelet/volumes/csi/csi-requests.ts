@@ -18,7 +18,7 @@ const tokenSecondsDefault = 3600;
 type Strings = Readonly<Record<string, string>>;
 
 /** The inputs of the driver calls for one volume of one pod. */
-export interface MountInputs {
+export interface CsiCallInputs {
   readonly pod: Pod;
   readonly source: CsiSource;
   readonly publication: Publication;
@@ -26,18 +26,18 @@ export interface MountInputs {
   readonly capabilities: ReadonlySet<Capability>;
 }
 
-export function needsStaging({ source, capabilities }: MountInputs): boolean {
+export function needsStaging({ source, capabilities }: CsiCallInputs): boolean {
   return !source.isInline && capabilities.has('STAGE_UNSTAGE_VOLUME');
 }
 
-function volumeFields(inputs: MountInputs): Pick<NodeStageVolumeRequest, 'volume_id' | 'staging_target_path'> {
+function volumeFields(inputs: CsiCallInputs): Pick<NodeStageVolumeRequest, 'volume_id' | 'staging_target_path'> {
   const { handle, stagingPath } = inputs.publication.volume;
   return { volume_id: handle, ...(needsStaging(inputs) && { staging_target_path: stagingPath }) };
 }
 
 export async function stageRequest(
   objects: ClusterObjects,
-  inputs: MountInputs,
+  inputs: CsiCallInputs,
   publishContext: Strings,
 ): Promise<NodeStageVolumeRequest> {
   const { pod, source, capabilities } = inputs;
@@ -52,7 +52,7 @@ export async function stageRequest(
 
 export async function publishRequest(
   objects: ClusterObjects,
-  inputs: MountInputs,
+  inputs: CsiCallInputs,
   publishContext: Strings,
 ): Promise<NodePublishVolumeRequest> {
   const { pod, source, capabilities, driverObject, publication } = inputs;
@@ -75,7 +75,7 @@ export async function publishRequest(
 
 export async function expandRequest(
   objects: ClusterObjects,
-  inputs: MountInputs,
+  inputs: CsiCallInputs,
   bytes: number,
 ): Promise<NodeExpandVolumeRequest> {
   const { source, capabilities, publication } = inputs;
@@ -89,7 +89,7 @@ export async function expandRequest(
 }
 
 /** Returns the service account tokens that the driver requests. */
-async function requestTokens(objects: ClusterObjects, { pod, driverObject }: MountInputs): Promise<Strings> {
+async function requestTokens(objects: ClusterObjects, { pod, driverObject }: CsiCallInputs): Promise<Strings> {
   const requests = driverObject?.spec.tokenRequests ?? [];
   if (requests.length === 0) return {};
   const rows = await Promise.all(

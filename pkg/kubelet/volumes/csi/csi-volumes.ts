@@ -12,7 +12,7 @@ import type { Mounter } from '../mounts.ts';
 import { ownVolume } from '../ownership.ts';
 import { unmountBackoff } from '../volume-backoff.ts';
 import type { FileSystemUsage } from '../volume-usage.ts';
-import { expandRequest, type MountInputs, needsStaging, publishRequest, stageRequest } from './csi-requests.ts';
+import { expandRequest, type CsiCallInputs, needsStaging, publishRequest, stageRequest } from './csi-requests.ts';
 import { assertLifecycle, type CsiSource, givesToGroup } from './csi-source.ts';
 import { reportedUsage } from './csi-usage.ts';
 import { expandClaim } from './expand-claim.ts';
@@ -141,7 +141,7 @@ export class CsiVolumes implements Runnable {
     return { ...source, seLinuxLabel: label };
   }
 
-  async #readInputs(pod: Pod, source: CsiSource, publication: Publication, ageMs?: number): Promise<MountInputs> {
+  async #readInputs(pod: Pod, source: CsiSource, publication: Publication, ageMs?: number): Promise<CsiCallInputs> {
     const { objects, drivers } = this.#deps;
     const capabilities = await runMountStep(stepNames(source).stage, source.name, () =>
       drivers.need(source.driver).capabilities(),
@@ -150,7 +150,7 @@ export class CsiVolumes implements Runnable {
     return { pod, source, publication, driverObject, capabilities };
   }
 
-  async #mount(inputs: MountInputs, { isSetUp, signal }: SetUpOptions): Promise<void> {
+  async #mount(inputs: CsiCallInputs, { isSetUp, signal }: SetUpOptions): Promise<void> {
     const { pod, source, publication, driverObject, capabilities } = inputs;
     const { volume, paths } = publication;
     const steps = stepNames(source);
@@ -178,7 +178,7 @@ export class CsiVolumes implements Runnable {
     });
   }
 
-  async #stage(inputs: MountInputs, publishContext: Readonly<Record<string, string>>): Promise<void> {
+  async #stage(inputs: CsiCallInputs, publishContext: Readonly<Record<string, string>>): Promise<void> {
     const { volume } = inputs.publication;
     const { seLinuxLabel = '' } = inputs.source;
     // The label of a staged volume cannot change.
@@ -202,7 +202,7 @@ export class CsiVolumes implements Runnable {
     };
   }
 
-  async #expand(inputs: MountInputs): Promise<void> {
+  async #expand(inputs: CsiCallInputs): Promise<void> {
     const { pod, source, capabilities, publication } = inputs;
     if (publication.state !== 'mounted') return;
     if (source.claim === undefined || source.readOnly || !capabilities.has('EXPAND_VOLUME')) return;

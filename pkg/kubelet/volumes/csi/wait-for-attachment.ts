@@ -6,7 +6,7 @@ import type { PodEvents } from '../../contracts/events.ts';
 import { KubeletError } from '../../contracts/kubelet-error.ts';
 import type { PodRejection } from '../../pod/admission.ts';
 import type { CsiDrivers } from './csi-drivers.ts';
-import type { MountInputs } from './csi-requests.ts';
+import type { CsiCallInputs } from './csi-requests.ts';
 import type { CsiSource } from './csi-source.ts';
 
 const attachWaitMs = 20_000;
@@ -35,7 +35,7 @@ export function attachmentId({ handle, driver }: CsiSource, nodeName: string): s
 /** Returns the publish context of the attachment, which is empty for drivers that do not attach. */
 export async function waitForAttachment(
   deps: AttachmentWaitDeps,
-  { pod, source, driverObject, publication }: MountInputs,
+  { pod, source, driverObject, publication }: CsiCallInputs,
   signal: AbortSignal | undefined,
 ): Promise<Readonly<Record<string, string>>> {
   if (!publication.volume.isAttachable) return {};
