@@ -1,8 +1,8 @@
 #!/bin/sh
 # Usage: kubelet.sh [FLAG...]
 #
-# Starts the kubelet as kubeadm's systemd drop-in does. This is shell because kubeadm-flags.env is a shell fragment that
-# must be read again before each start.
+# Starts the kubelet on a node that release 2.3.0 or older booted, and whose supervisor still names this script. Other
+# nodes use units/kubelet.service.
 # shellcheck source=/dev/null
 . /var/lib/kubelet/kubeadm-flags.env
 # In systemd's format, a value with spaces needs no quotes.

@@ -1,82 +1,182 @@
 #!/bin/bash
-# Usage: supervise.sh LOG CONDITION-FILE COMMAND...
+# Usage: UNIT=NAME supervise.sh
 #
-# A minimal service manager. Starts COMMAND once CONDITION-FILE exists ("-" means at once), appends its output to LOG,
-# which it rotates, and restarts it half a second after it exits. SIGTERM stops both. The service is named after its
-# log, and tools/systemctl reads its state from /run/services/NAME.
+# Runs one service as its unit says, and rotates its log, which must be the standard output. SIGTERM stops both the
+# service and this script. The name is not an argument, so that "pkill -f kubelet" ends only the kubelet.
+# services/state.sh starts this script, and describes the files that it writes.
 #
 # This is shell because a node runs one supervisor per service, and a Node.js process would use ten times the memory.
-log=$1 condition=$2
-name=${log##*/}
-name=${name%.log}
-state=/run/services/$name
-mkdir -p "$state"
-rm -f "$state/stopped"
-printf '%q ' "$0" "$@" > "$state/command"
-shift 2
+# shellcheck disable=SC2154 # the files in services/ set these variables
+. "${0%/*}/services/state.sh"
+. "$scripts/services/execute.sh"
+. "$scripts/cgroups.sh"
+. "$scripts/rotate-log.sh"
+select_unit "$UNIT"
+unset UNIT
+umask 022
 
-# Sets $started to the start time of a process, which tells it from a later process with the same PID.
-read_start_time() {
-  local line fields
-  started=
-  read -r line 2> /dev/null < "/proc/$1/stat" || return
-  read -r -a fields <<< "${line##*) }"
-  started=${fields[19]}
-}
-read_start_time $$
-echo "$$ $EPOCHSECONDS $started" > "$state/supervisor"
+# A service must not hold the locks and pipes of the command that started it. Bash reads this script from 255.
+for descriptor in /proc/$$/fd/*; do
+  descriptor=${descriptor##*/}
+  ((descriptor <= 2 || descriptor == 255)) || exec {descriptor}<&-
+done
 
 # As under systemd, the service has its own cgroup, so that all its processes together weigh as much as /kubepods.
-. "${0%/*}/cgroups.sh"
 make_cgroup "system.slice/$name.service"
 join_cgroup "system.slice/$name.service"
-exec < /dev/null >> "$log" 2>&1
 
-. "${0%/*}/rotate-log.sh"
 keep_log_rotated "$log" &
 rotation=$!
+disown
 
 # On a rootless node, containers inherit the runtime's session keyring, as tools/crun-rootless explains. It must not be
 # the user's, so the service gets its own, as under systemd.
 in_own_keyring=()
 unset COXSWAIN_OWN_KEYRING
-read -r _ _ mapped_ids < /proc/self/uid_map
-if [ "$mapped_ids" != 4294967295 ] && keyctl session - true &> /dev/null; then
+if in_user_namespace && keyctl session - true &> /dev/null; then
   in_own_keyring=(keyctl session -)
   export COXSWAIN_OWN_KEYRING=1
 fi
 
-child=
-stop() {
-  trap - TERM
+child='' restarts=0 starts_in_interval=0 interval_start_ms=0
+
+# finish SUBSTATE RESULT
+finish() {
   kill $rotation
-  [ -n "$child" ] && kill -TERM "$child" && wait "$child"
+  [ "$1" != failed ] || echo "has failed with the result '$2'" > "$state/obstacle"
+  set_phase "$1" "$2"
+  finish_job "$2"
   rm -f "$state/pid" "$state/supervisor"
-  echo "0 $EPOCHSECONDS" > "$state/ended"
   exit 0
 }
-trap stop TERM
 
-# A read from an idle pipe sleeps without starting a process. Polling with "sleep" cost 3 s of CPU time per cluster.
-exec {idle}<> <(:)
-pause() { read -r -t "$1" -u "$idle" || true; }
+finish_job() { [ -s "$state/job" ] || echo "$1" > "$state/job"; }
 
-# The service may still be running if its previous supervisor was killed.
-if read -r previous _ since && read_start_time "$previous" && [ "$started" = "$since" ]; then
-  kill -TERM "$previous"
-  while [ -d "/proc/$previous" ]; do pause 0.1; done
-fi 2> /dev/null < "$state/pid"
-
-[ "$condition" = - ] || until [ -e "$condition" ]; do pause 0.05; done
-while :; do
-  "${in_own_keyring[@]}" "$@" {idle}<&- &
-  child=$!
-  read_start_time $child
-  echo "$child $EPOCHSECONDS $started" > "$state/pid"
-  wait $child
+# Sets $code.
+wait_for_child() {
+  wait "$child"
   code=$?
+  [ "${unit[KillMode]}" = process ] || kill -KILL -- "-$child"
+  child=''
+} 2> /dev/null
+
+stop() {
+  trap '' TERM
+  set_phase stop-sigterm success
+  # The signal may have arrived just before $child was set.
+  [ -n "$child" ] || child=$(jobs -pr)
+  if [ -n "$child" ]; then
+    signal_service TERM "$child"
+    signal_service CONT "$child"
+    wait_for_child
+  fi
+  echo "0 $EPOCHSECONDS" > "$state/ended"
+  log_event "Stopped $name.service - ${unit[Description]}."
+  finish_job canceled
+  finish dead success
+}
+
+# run_command SUBSTATE LINE: sets $code and $result, and fails if the command does.
+run_command() {
+  local role=Main key=ExecStart
+  [ "$1" != start-pre ] || role=Control key=ExecStartPre
+  parse_command "$2"
+  [ "$1" != running ] || log_event "Started $name.service - ${unit[Description]}."
+  exec_command "$2" "${in_own_keyring[@]}" &
+  child=$!
+  record_process pid $child
+  echo "$child $key=$2" > "$state/process"
+  set_phase "$1" success
+  if [ "$1" = running ] && find_program "${words[0]}"; then finish_job success; fi
+  wait_for_child
+  # As under systemd, the start of a simple service succeeds even if its program is missing.
+  [[ $1.${unit[Type]} != running.simple ]] || job_result=success
+  describe_exit $code
+  # For a daemon, SIGHUP, SIGINT, SIGPIPE and SIGTERM are a clean end.
+  [[ $code != 0 && $prefixes != *-* && ! $1.$code =~ ^running\.(129|130|141|143)$ ]] || return 0
+  if [[ $exit_text == code=killed* ]]; then result=signal; else result=exit-code; fi
+  log_event "$name.service: $role process exited, $exit_text"
+  return 1
+}
+
+# run_commands KEY SUBSTATE
+run_commands() {
+  local line
+  read_list "$1"
+  for line in "${entries[@]}"; do
+    if ! read_environment; then
+      code=1 result=resources
+      return 1
+    fi
+    run_command "$2" "$line" || return
+  done
+}
+
+# Runs the service until it exits. Sets $result.
+run_once() {
+  local substate=running
+  [ "${unit[Type]}" != oneshot ] || substate=start
+  result=success job_result=''
+  if run_commands ExecStartPre start-pre && run_commands ExecStart $substate; then
+    log_event "$name.service: Deactivated successfully."
+  else
+    log_event "$name.service: Failed with result '$result'."
+  fi
   rm -f "$state/pid"
   echo "$code $EPOCHSECONDS" > "$state/ended"
-  echo "supervise: $name exited with code $code"
-  pause 0.5
+}
+
+should_restart() {
+  case ${unit[Restart]} in
+    always) true ;;
+    on-success) [ $result = success ] ;;
+    on-failure) [ $result != success ] ;;
+    on-abnormal | on-abort) [ $result = signal ] ;;
+    no) false ;;
+  esac
+}
+
+# Counts a start, and fails if it exceeds the unit's limit.
+count_start() {
+  local now_ms=$((${EPOCHREALTIME/[.,]/} / 1000)) burst=${unit[StartLimitBurst]}
+  parse_time_span "${unit[StartLimitIntervalSec]}"
+  ((now_ms - interval_start_ms < span_ms)) || interval_start_ms=$now_ms starts_in_interval=0
+  ((burst == 0 || ++starts_in_interval <= burst))
+}
+
+wait_for_restart() {
+  local seconds
+  set_phase auto-restart $result
+  finish_job "${job_result:-$result}"
+  parse_time_span "${unit[RestartSec]}"
+  printf -v seconds %d.%03d $((span_ms / 1000)) $((span_ms % 1000))
+  # Unlike "pause", a signal always interrupts "wait".
+  sleep "$seconds" &
+  child=$!
+  wait_for_child
+  restarts=$((restarts + 1))
+  log_event "$name.service: Scheduled restart job, restart counter is at $restarts."
+}
+
+read_saved_unit
+trap stop TERM
+until [ -e "${unit[X-WaitForPath]:-/}" ]; do
+  finish_job waiting
+  pause 0.05
 done
+while count_start; do
+  run_once
+  # "systemctl daemon-reload" may have changed the settings.
+  read_saved_unit
+  if [[ $result == success && ${unit[RemainAfterExit]} =~ yes|true ]]; then finish exited success; fi
+  if ! should_restart; then
+    finish_job "${job_result:-$result}"
+    if [ $result = success ]; then finish dead success; else finish failed $result; fi
+  fi
+  wait_for_restart
+  read_saved_unit
+  [ "${unit[LoadState]}" = loaded ] || finish failed resources
+  meets_conditions || finish dead success
+done
+log_event "$name.service: Start request repeated too quickly."
+finish failed "${result/success/start-limit-hit}"

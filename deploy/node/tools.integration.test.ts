@@ -1,16 +1,40 @@
 import { spawnSync } from 'node:child_process';
 import { rootNamespaces, testWith } from '../../pkg/base/testing/host-features.ts';
+import { shellQuote } from '../../pkg/base/shell/quote.ts';
+import { serviceUnitText } from '../../pkg/cluster/config/service-unit.ts';
+import { blockOf } from '../../test/repository/docs/code-blocks.ts';
 
-/** Runs a script in private namespaces that have a service named kubelet. */
+/**
+ * Runs a script in private namespaces that have booted with the kubelet's unit. The kubelet records its arguments. The
+ * script can use these functions:
+ *
+ *     unit FILE LINE...  writes a [Service] section below /etc/systemd/system
+ *     reach UNIT STATE   waits for a substate
+ *     flags              restarts the kubelet, and prints its arguments
+ *     boot               kills the processes of this PID namespace, and boots again
+ */
 function run(script: string): string {
-  const setUp = `mount -t tmpfs t /run && mount -t tmpfs t /var/log && mount -t tmpfs t /sys/fs/cgroup
-export PATH=${__dirname}/tools:$PATH
-hello='while :; do echo "{\\"time\\":\\"$(date -u +%FT%T.000Z)\\",\\"msg\\":\\"hello\\"}"; echo more; sleep 0.2; done'
-setsid -f ${__dirname}/supervise.sh /var/log/kubelet.log - bash -c "$hello"
-until [ -s /var/log/kubelet.log ] && [ -s /run/services/kubelet/pid ]; do sleep 0.05; done
+  const setUp = `exec 2>&1; set -e; [ $$ = 1 ]
+for directory in /run /var/log /var/lib /sys/fs/cgroup; do mount -t tmpfs t $directory; done
+for directory in /etc /usr/lib /usr/bin; do
+  mkdir -p /run/disk$directory/{upper,work}
+  mount -t overlay t -o lowerdir=$directory,upperdir=/run/disk$directory/upper,workdir=/run/disk$directory/work $directory
+done
+for directory in /etc/systemd /etc/default /usr/lib/systemd; do mkdir -p $directory; mount -t tmpfs t $directory; done
+set +e
+scripts=${__dirname}; PATH=$scripts/tools:$PATH
+program() { rm -f /usr/bin/$1; printf '#!/bin/bash\\n%s\\n' "$2" > /usr/bin/$1; chmod +x /usr/bin/$1; }
+unit() { printf '%s\\n' '[Service]' "\${@:2}" | install -D /dev/stdin /etc/systemd/system/$1; }
+reach() { until [ "$(systemctl show -P SubState $1)" = $2 ]; do sleep 0.02; done; }
+written() { until [ -s $1 ]; do sleep 0.02; done; }
+flags() { rm /run/flags; systemctl restart kubelet && written /run/flags && cat /run/flags; }
+boot() { kill -KILL -1 2> /dev/null; rm -rf /run/{services,systemd,flags}; $scripts/services/boot.sh kubelet '' "$@"; }
+program kubelet 'echo hello; { printf "<%s>" "$@"; echo; } > /run/new; mv /run/new /run/flags; while sleep 0.2; do echo more; done'
+mkdir /var/lib/kubelet; echo 'KUBELET_KUBEADM_ARGS="--own"' > /var/lib/kubelet/kubeadm-flags.env
+boot; written /run/flags; written /run/services/kubelet/job
 `;
   const flags = ['-m', '-p', '-f', '-n', '-u', '--kill-child', '--mount-proc', 'bash', '-c', `${setUp}${script}`];
-  const { stdout, stderr } = spawnSync('unshare', flags);
+  const { stdout, stderr } = spawnSync('unshare', flags, { timeout: 60_000, killSignal: 'SIGKILL' });
   return `${stdout.toString()}${stderr.toString()}`;
 }
 
@@ -18,9 +42,9 @@ const asRoot = testWith(rootNamespaces);
 
 asRoot('systemctl and service stop, start and show a service', () => {
   const output = run(`systemctl is-active kubelet; systemctl stop kubelet; systemctl status kubelet; echo "code $?"
-service kubelet start; service kubelet status | sed -n 3,4p; systemctl restart kubelet.service && systemctl is-active kubelet`);
+service kubelet start; service kubelet status | grep -E 'Active|PID'; systemctl restart kubelet.service && systemctl is-active kubelet`);
   expect(output).toMatch(
-    /^active\n● kubelet\.service\n[^]*Active: inactive \(dead\)[^]*code 3\n *Active: active \(running\) since .*\n *Main PID: \d+ \(kubelet\)\nactive\n$/,
+    /^active\n○ kubelet\.service - [^]*Active: inactive \(dead\)[^]*code 3\n *Active: active \(running\) since .*\n *Main PID: \d+ \(\S*\)\nactive\n$/,
   );
 });
 
@@ -35,11 +59,11 @@ systemctl show nothing -p LoadState`);
 
 asRoot('systemctl takes the flags and verbs that scripts use', () => {
   const output = run(`systemctl is-active --quiet kubelet && systemctl is-system-running && systemctl daemon-reexec
-systemctl list-unit-files -t service; systemctl is-failed kubelet || echo not failed
-systemctl kill -s KILL kubelet; until grep -o 'exited with code 137' /var/log/kubelet.log; do sleep 0.05; done
+systemctl list-unit-files -t service --no-legend 'kube*'; systemctl is-failed kubelet || echo not failed
+systemctl kill -s KILL kubelet; until grep -o 'code=killed, status=9/KILL' /var/log/kubelet.log; do sleep 0.05; done
 systemctl stop kubelet; systemctl try-restart kubelet; systemctl is-active kubelet`);
   expect(output).toMatch(
-    /^running\nkubelet.service +enabled enabled\nactive\nnot failed\nexited with code 137\ninactive\n$/,
+    /^running\nkubelet.service +enabled\nactive\nnot failed\ncode=killed, status=9\/KILL\ninactive\n$/,
   );
 });
 
@@ -50,40 +74,20 @@ for name in mnt net; do [ /proc/$pid/ns/$name -ef /proc/1/ns/$name ] && echo sam
 });
 
 asRoot('a start of containerd lasts until it responds, and fails if it exits', () => {
-  const output = run(`mkdir /run/bin; PATH=/run/bin:$PATH
-printf '#!/bin/sh\\ntest -e /run/serving' > /run/bin/crictl; chmod +x /run/bin/crictl
-setsid -f ${__dirname}/supervise.sh /var/log/containerd.log - sh -c 'sleep 0.5; [ ! -e /run/broken ] && touch /run/serving && exec sleep 99'
+  const output = run(`program crictl false
+program containerd 'sleep 0.3; [ ! -e /run/broken ] && touch /run/serving && echo containerd successfully booted && sleep 99'
+boot containerd ''
 until [ -e /run/serving ]; do sleep 0.05; done; rm /run/serving; systemctl restart containerd && ls /run/serving
 rm /run/serving; touch /run/broken; systemctl restart containerd 2>&1; echo $?`);
-  expect(output).toMatch(/^\/run\/serving\nJob for containerd.service failed.*\n1\n$/);
-});
-
-asRoot('the kubelet gets the flags in /etc/default/kubelet', () => {
-  const output = run(`mount -t tmpfs t /var/lib; mount -t tmpfs t /etc/default; mkdir /var/lib/kubelet /run/bin
-echo 'KUBELET_KUBEADM_ARGS="--own"' > /var/lib/kubelet/kubeadm-flags.env; ln -s /bin/echo /run/bin/kubelet
-for value in '--a --b=c<1' '"--a --b=c<1"'; do
-  echo "KUBELET_EXTRA_ARGS=$value" > /etc/default/kubelet; PATH=/run/bin:$PATH ${__dirname}/kubelet.sh | grep -o -- '--own.*'
-done`);
-  expect(output).toBe('--own --a --b=c<1\n'.repeat(2));
-});
-
-asRoot('systemctl status explains why a service is activating', () => {
-  // At first neither service is known, and the broken one is "activating (start)" or active until it exits.
-  const status = (unit: string, why: string): string =>
-    `until systemctl status ${unit} 2> /dev/null | sed -n 3p | grep 'activating (${why}'; do :; done`;
-  const output = run(`setsid -f ${__dirname}/supervise.sh /var/log/early.log /run/never true
-setsid -f ${__dirname}/supervise.sh /var/log/broken.log - bash -c 'exit 7'
-${status('early', 'waiting')}; ${status('broken', 'auto-restart')}`);
-  expect(output).toMatch(
-    /^ *Active: activating \(waiting for its configuration\)\n *Active: activating \(auto-restart; exited with code 7 \d+s ago\)\n$/,
-  );
+  expect(output).toMatch(/^\/run\/serving\nJob for containerd.service failed.*\nSee .*\n1\n$/);
 });
 
 asRoot('journalctl prints, follows and filters logs, and rejects invalid flags', () => {
   const line = /^\w{3} \d\d \d\d:\d\d:\d\d \S+ kubelet: /;
   expect(run('journalctl -u kubelet -n 1 --no-pager')).toMatch(line);
-  expect(run('timeout 4 journalctl -fu kubelet -n 1').split('\n').length).toBeGreaterThan(3);
-  expect(run('journalctl -xeu kubelet --since "1 hour ago" --until "10 min ago"')).toBe('');
+  expect(run('head -n 2 <(journalctl -fu kubelet -n 0 -o cat)')).toBe('more\nmore\n');
+  expect(run('sed -i "1i earlier hello" /var/log/kubelet.log; journalctl -b -o cat -g hello')).toBe('hello\n');
+  expect(run('journalctl -xeu kubelet --since "1 hour ago" --until "10 min ago"')).toBe('-- No entries --\n');
   expect(run('journalctl -n kube-apiserver')).toContain("Failed to parse lines 'kube-apiserver'");
 });
 
@@ -109,7 +113,7 @@ asRoot('systemctl does not signal a process that reuses the PID of a killed serv
   const output = run(`read -r supervisor _ < /run/services/kubelet/supervisor; read -r pid _ < /run/services/kubelet/pid
 kill -KILL $supervisor $pid; while [ -d /proc/$supervisor ] || [ -d /proc/$pid ]; do sleep 0.01; done
 sleep 50 & for file in supervisor pid; do sed -i "s/^[0-9]*/$!/" /run/services/kubelet/$file; done
-systemctl is-active kubelet; systemctl stop kubelet; systemctl kill kubelet; kill -0 $! && echo "still running"`);
+systemctl is-active kubelet; systemctl stop kubelet; systemctl kill kubelet 2> /dev/null; kill -0 $! && echo "still running"`);
   expect(output).toBe('inactive\nstill running\n');
 });
 
@@ -135,18 +139,165 @@ systemctl start kubelet; until [ "$(cut -d' ' -f1 /run/services/kubelet/pid)" !=
   expect(output).toBe('active\nreplaced\nactive\n');
 });
 
-asRoot('systemctl restarts a service whose supervisor script has moved', () => {
-  const output = run(`sed -i 's,/supervise.sh,/gone/supervise.sh,' /run/services/kubelet/command
-systemctl restart kubelet && systemctl is-active kubelet`);
-  expect(output).toBe('active\n');
+asRoot.each([
+  'systemctl --user restart kubelet',
+  'systemctl --dry-run stop kubelet',
+  'systemctl --now start kubelet',
+  'systemctl reload kubelet',
+  'systemctl reboot',
+  'systemctl daemon-reload kubelet',
+  'systemctl show -p MemoryMax kubelet',
+  'systemctl kill -s NOTHING kubelet',
+  'systemctl enable nothing',
+  'systemctl start kubelet.socket',
+  'service kubelet stop --nothing',
+  'journalctl -k',
+  'journalctl -b -1',
+  'journalctl kubelet',
+])('"%s" fails with a message, and leaves the kubelet running', (command) => {
+  expect(run(`${command} || systemctl is-active kubelet`)).toMatch(/.\nactive\n$/);
 });
 
 asRoot("a service's log is rotated, and journalctl also reads the earlier lines", () => {
   const service =
     'yes $(printf %01000d 0) | head -c 11M; echo; echo before; until [ -e /run/go ]; do sleep 0.1; done; echo after';
   const output = run(`log=/var/log/noisy.log
-setsid -f ${__dirname}/supervise.sh $log - bash -c '${service}; sleep 100'
+program noisy '${service}; sleep 100'; unit noisy.service ExecStart=noisy; systemctl start noisy
 until grep -qs earlier $log; do sleep 0.1; done; touch /run/go; until grep -q after $log; do sleep 0.1; done
 stat -c %s $log.1; cat $log; journalctl -u noisy -o cat -g 'before|after'`);
   expect(output).toBe('10485760\nearlier lines are in /var/log/noisy.log.1\nafter\nbefore\nafter\n');
+});
+
+describe('unit files', () => {
+  const extraFlags = "flags | sed 's/.*<--own>//'";
+
+  asRoot('a drop-in takes effect after daemon-reload, and until then there is a warning', () => {
+    const output = run(`unit kubelet.service.d/20.conf 'Environment="KUBELET_EXTRA_ARGS=--a --b"'
+${extraFlags}; systemctl show -P NeedDaemonReload kubelet; systemctl daemon-reload; ${extraFlags}
+systemctl cat kubelet | grep '^# /'`);
+    expect(output.split('\n')).toEqual([
+      expect.stringMatching(/^Warning: .* changed on disk. Run 'systemctl daemon-reload'/),
+      '',
+      'yes',
+      '<--a><--b>',
+      '# /usr/lib/systemd/system/kubelet.service',
+      '# /usr/lib/systemd/system/kubelet.service.d/10-kubeadm.conf',
+      '# /etc/systemd/system/kubelet.service.d/20.conf',
+      '',
+    ]);
+  });
+
+  asRoot("the manual's drop-in adds a flag", () => {
+    const example = blockOf('docs/node-services.md', 'systemctl daemon-reload');
+    expect(run(`rm /run/flags; ${example}\nwritten /run/flags; cat /run/flags`)).toMatch(/^<.*<--max-pods=42>\n$/);
+  });
+
+  asRoot('drop-ins apply in the order of their names, and one in /etc hides its namesake', () => {
+    const output =
+      run(`unit kubelet.service.d/05.conf ExecStart= 'ExecStart=/usr/bin/kubelet early $KUBELET_CONFIG_ARGS'
+systemctl daemon-reload; flags | grep -c early
+echo '[Service]' | systemctl edit -q --stdin --drop-in=10-kubeadm kubelet; flags
+systemctl revert -q kubelet; flags | grep -c own`);
+    expect(output).toBe('0\n<early>\n1\n');
+  });
+
+  asRoot('an environment file overrides Environment=, and needs no reload', () => {
+    const output = run(`unit kubelet.service.d/20.conf Environment=KUBELET_EXTRA_ARGS=--unit; systemctl daemon-reload
+for value in '--a --b=c<1%' '"--a --b=c<1%"' $'--a \\\\\\n --b="c<1%"' $'"--a\\n--b=c<1%"\\n# KUBELET_EXTRA_ARGS='; do
+  echo "KUBELET_EXTRA_ARGS=$value" > /etc/default/kubelet; ${extraFlags}
+done
+echo 'export KUBELET_EXTRA_ARGS=--a' > /etc/default/kubelet; ${extraFlags}`);
+    expect(output).toMatch(/^(<--a><--b=c<1%>\n){4}Ignoring invalid environment assignment 'export .*\n<--unit>\n$/);
+  });
+
+  asRoot('a command line is expanded as by systemd, and not by a shell', () => {
+    const lines = [
+      `Environment="TWO='a b' c" ONE=1`,
+      'ExecStart=',
+      'ExecStart=kubelet $TWO ${TWO} x${ONE}y x$ONE $NONE ${NONE} \\',
+      '# a comment',
+      '  $$ONE "d e" * %n 5%% >f',
+    ];
+    const output = run(`unit kubelet.service.d/20.conf ${lines.map(shellQuote).join(' ')}
+systemctl daemon-reload; NONE=caller flags`);
+    expect(output).toBe("<a b><c><'a b' c><x1y><x$ONE><><$ONE><d e><*><kubelet.service><5%><>f>\n");
+  });
+
+  asRoot('a generated unit passes on any argument, once its file exists', () => {
+    const words = ['', 'a b', '{"c":"\\n"}', "'", '$HOME', '${HOME}', '%n', 'd\ne', ';', 'é', '\\'];
+    const text = serviceUnitText({ name: 'single-node', condition: '/run/go', command: ['kubelet', ...words] });
+    const output = run(`rm /run/flags; $scripts/services/replace.sh single-node ${shellQuote(text)}
+touch /run/go; written /run/flags; cat /run/flags`);
+    expect(output).toBe(`single-node.service will start once /run/go exists.\n<${words.join('><')}>\n`);
+  });
+
+  asRoot('a wrong program is reported as 203/EXEC, and a start does not wait for RestartSec', () => {
+    const output = run(`unit kubelet.service.d/20.conf ExecStart= ExecStart=/usr/bin/kubelett RestartSec=1h
+systemctl daemon-reload; systemctl restart kubelet; echo "restart $?"; systemctl status kubelet; echo "status $?"
+cp /usr/bin/kubelet{,t}; systemctl start kubelet; systemctl is-active kubelet`);
+    expect(output).toMatch(/^restart 0\n[^]*status 3\nactive\n$/);
+    expect(output).toContain('Active: activating (auto-restart) (Result: exit-code)');
+    expect(output).toContain('ExecStart=/usr/bin/kubelett (code=exited, status=203/EXEC)');
+    expect(output).toContain('Failed at step EXEC spawning /usr/bin/kubelett: No such file or directory');
+  });
+
+  asRoot.each([
+    ['ExecStart=/bin/true', /more than one ExecStart=[^]*has a bad unit file setting.\n1\nactive\n$/],
+    ['EnvironmentFile=/nothing', /unavailable resources[^]*\n1\nactivating\n$/],
+    ['ExecStartPre=/bin/false', /control process exited[^]*\n1\nactivating\n$/],
+    ['ExecStartPre=-/bin/false', /^0\nactive\n$/],
+    ['MemoryMax=1G', /20.conf:2: MemoryMax= in section \[Service\] is not supported.*\n0\nactive\n$/],
+    ['Restart=sometimes', /Restart=sometimes is invalid.*\n0\nactive\n$/],
+    ['Environment=A=--a --b=1', /Invalid environment assignment, ignoring: --b=1\n0\nactive\n$/],
+  ])('a restart with %s', (line, expected) => {
+    const output = run(`unit kubelet.service.d/20.conf '${line}' RestartSec=1h; systemctl daemon-reload 2> /dev/null
+systemctl restart kubelet; echo $?; systemctl is-active kubelet`);
+    expect(output).toMatch(expected);
+  });
+
+  asRoot.each([
+    ['ExecStart=false', 'failed', 0],
+    ['ExecStart=false Restart=on-failure RestartSec=0 StartLimitInterval=1h', 'failed', 5],
+    ['ExecStart=true Restart=on-failure', 'dead', 0],
+    ['ExecStart=true ExecStart=true Type=oneshot RemainAfterExit=yes', 'exited', 0],
+  ])('a new unit with %s ends as %s', (lines, substate, restarts) => {
+    const output = run(`unit new.service ${lines}; systemctl start new; reach new ${substate}
+systemctl show -P NRestarts new; systemctl is-system-running; systemctl reset-failed; systemctl is-system-running`);
+    expect(output).toBe(`${restarts}\n${substate === 'failed' ? 'degraded' : 'running'}\nrunning\n`);
+  });
+
+  asRoot('a service that ignores SIGTERM is killed with its children', () => {
+    const output = run(`program deaf 'trap "" TERM; sleep 99 & echo $! > /run/child; wait'
+unit deaf.service ExecStart=deaf TimeoutStopSec=100ms; systemctl start deaf; written /run/child; systemctl stop deaf
+while [ -d /proc/$(< /run/child) ]; do sleep 0.02; done; systemctl show -P Result deaf`);
+    expect(output).toBe('timeout\n');
+  });
+
+  asRoot('disable, mask and enable last beyond a boot', () => {
+    const output = run(`unit new.service 'ExecStart=sleep 99' [Install] WantedBy=multi-user.target
+systemctl -q enable new; systemctl -q disable kubelet; boot; reach new running
+systemctl is-active kubelet; systemctl is-enabled kubelet; echo $?
+systemctl -q enable kubelet; systemctl -q mask kubelet; boot; systemctl start kubelet
+systemctl -q unmask kubelet; boot; reach kubelet running; systemctl is-enabled kubelet`);
+    expect(output).toBe(
+      'inactive\ndisabled\n1\nFailed to start kubelet.service: Unit kubelet.service is masked.\nenabled\n',
+    );
+  });
+
+  asRoot("a boot updates an earlier release's files, unless they were edited", () => {
+    const output = run(`cd /usr/lib; drop_in=kubelet.service.d/10-kubeadm.conf
+echo '# earlier' | tee -a {systemd/system,coxswain/units}/{kubelet.service,$drop_in} > /dev/null
+echo '# edited' >> systemd/system/$drop_in; boot; grep -rl earlier systemd/system`);
+    expect(output).toBe('systemd/system/kubelet.service.d/10-kubeadm.conf\n');
+  });
+
+  asRoot('the services of a node that 2.3.0 booted get units', () => {
+    const output =
+      run(`mkdir /run/programs /run/services/single-node; rm -r /usr/lib/systemd/* /run/services/kubelet/{unit,phase}
+echo /gone/supervise.sh log - /gone/kubelet.sh --a --b > /run/services/kubelet/command
+printf '%q ' /gone/supervise.sh log - kubelet '"a" $b %c' > /run/services/single-node/command
+systemctl is-active kubelet; systemctl cat kubelet | grep ROOTLESS; flags | grep -c own
+rm /run/flags; systemctl start single-node; written /run/flags; cat /run/flags`);
+    expect(output).toBe('active\nEnvironment="KUBELET_ROOTLESS_ARGS=--a --b"\n1\n<"a" $b %c>\n');
+  });
 });

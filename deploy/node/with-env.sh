@@ -1,8 +1,8 @@
 #!/bin/sh
 # Usage: with-env.sh FILE COMMAND...
 #
-# Runs a service with the variables that FILE exports, like systemd's EnvironmentFile. They include a key, which must
-# not appear on a command line. This is shell because it replaces itself with the service, which Node.js cannot do.
+# Runs a service with the variables that FILE exports, on a node that release 2.3.0 or older booted, and whose
+# supervisor still names this script. Other nodes use the directive X-EnvironmentScript.
 # shellcheck source=/dev/null
 . "$1"
 shift

@@ -16,15 +16,15 @@ export interface ComponentFailure {
   readonly component: string;
   /** Names the component, its node and its own error. */
   readonly message: string;
-  /** The file on the node to read or correct. */
+  /** The file on the node to read or correct, or else the command to run there. */
   readonly file: string;
   readonly node: ClusterNode;
 }
 
 const podLogs = '/var/log/pods';
-const services = ['containerd', 'kubelet', 'single-node'];
-/** The supervisor restarts a service twice a second, and a kubelet may start before all its files exist. */
-const serviceExitsMin = 4;
+const services = ['containerd', 'kubelet', 'single-node'] as const;
+/** The first two restart after 5 and 10 seconds, and the last one twice a second. */
+const serviceExitsMin = { containerd: 2, kubelet: 2, 'single-node': 4 };
 /** A container that exits without an error of its own, as when it is killed, gets this many runs. */
 const silentExitsMin = 3;
 /** A run that fails later may have timed out on a busy host, and the next one can succeed. */
@@ -102,14 +102,22 @@ export class NodeInspector {
     return { component, node, file, message: `${component} on ${hostnameOfNode(node)} ${problem}` };
   }
 
-  /** Returns a service, such as the kubelet, that has exited again and again between the looks. */
+  /** Returns why a service will not run by itself, as when its unit is disabled. */
+  async #serviceObstacle(service: string): Promise<ComponentFailure | undefined> {
+    const obstacle = (await this.#read(`/run/services/${service}/obstacle`)).trim();
+    return obstacle === '' ? undefined : this.#failure(service, obstacle, `"systemctl status ${service}"`);
+  }
+
+  /** Returns a service, such as the kubelet, that cannot start or has exited again and again between the looks. */
   async exitingService(): Promise<ComponentFailure | undefined> {
     for (const service of services) {
+      const obstacle = await this.#serviceObstacle(service);
+      if (obstacle !== undefined) return obstacle;
       const ended = (await this.#read(`/run/services/${service}/ended`)).trim();
       if (ended === '' || ended.startsWith('0 ')) continue;
       const exits = (this.#serviceExits.get(service) ?? new Set<string>()).add(ended);
       this.#serviceExits.set(service, exits);
-      if (exits.size >= serviceExitsMin) return this.#serviceFailure(service, 'keeps exiting');
+      if (exits.size >= serviceExitsMin[service]) return this.#serviceFailure(service, 'keeps exiting');
     }
     return undefined;
   }
@@ -119,7 +127,10 @@ export class NodeInspector {
     const failures: ComponentFailure[] = [];
     for (const service of services) {
       const [code, seconds] = (await this.#read(`/run/services/${service}/ended`)).split(' ');
-      if (code !== '0' && Number(seconds) * 1000 >= sinceMs) {
+      const obstacle = await this.#serviceObstacle(service);
+      if (obstacle !== undefined) {
+        failures.push(obstacle);
+      } else if (code !== '0' && Number(seconds) * 1000 >= sinceMs) {
         failures.push(await this.#serviceFailure(service, 'has just exited'));
       }
     }

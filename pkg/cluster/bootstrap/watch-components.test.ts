@@ -125,12 +125,20 @@ test('a kubelet that keeps exiting ends the wait with the error of its last comp
   const stdout = 'error: maxPods is negative\nsupervise: kubelet exited with code 2\n{"msg":"starting"}\n';
   const { clock, node, watch } = rig((command) => (command.endsWith('/kubelet.log') ? { stdout } : undefined));
   const outcome = watch();
-  for (const seconds of [1, 2, 3, 4]) {
+  for (const seconds of [1, 11]) {
     expect(outcome.error).toBeUndefined();
     node.files.set('/run/services/kubelet/ended', `2 ${seconds}\n`);
     await clock.advanceAsync(1_000);
   }
   expect(outcome.error?.message).toBe('kubelet on m-k8s keeps exiting: maxPods is negative');
+});
+
+test('a disabled kubelet ends the wait', async () => {
+  const { clock, node, watch } = rig();
+  const outcome = watch();
+  node.files.set('/run/services/kubelet/obstacle', 'was disabled when the node booted\n');
+  await clock.advanceAsync(1_000);
+  expect(outcome.error?.message).toBe('kubelet on m-k8s was disabled when the node booted');
 });
 
 const volume = '{name: audit, hostPath: {path: /audit.yaml, type: File}}';

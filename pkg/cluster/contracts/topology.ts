@@ -6,12 +6,20 @@ export interface NodeSpec {
   readonly role: 'control-plane' | 'worker';
 }
 
+/** Coxswain's own services. A node has some of them, and the user can add others. */
+export const nodeServiceNames = ['containerd', 'docker', 'cri-docker', 'kubelet', 'keepalived', 'single-node'] as const;
+
 /** A process that runs for as long as its node is on. */
 export interface NodeService {
-  readonly name: string;
+  readonly name: (typeof nodeServiceNames)[number];
   /** Started once this file exists. */
   readonly condition?: string;
-  readonly command: readonly string[];
+  /** Undefined for a service whose unit is in deploy/node/units. */
+  readonly command?: readonly string[];
+  /** As NAME=VALUE. */
+  readonly environment?: readonly string[];
+  /** A shell script that exports further variables before each start. */
+  readonly environmentScript?: string;
 }
 
 /** Control-plane nodes are named m-k8s, m2-k8s, m3-k8s and so on. */

@@ -88,7 +88,7 @@ in_sandbox() { nsenter -t "$(< "$work/pid")" -m -n -p -u -i -- "$@"; }
 on_node() { in_sandbox nsenter -t "$(< "$work/nodes/w1-k8s/pid")" -m -n -p -u -i -- "$here/join.sh" "$@"; }
 boot() { sandbox boot-node w1-k8s 192.168.1.101; }
 boot
-on_node setsid -f "$here/supervise.sh" /var/log/hello.log - sleep 100
+on_node "$here/services/boot.sh" hello $'[Service]\\nExecStart=sleep 100'
 until on_node test -s /run/services/hello/pid; do :; done
 on_node sh -c 'cd /sys/fs/cgroup; find . -type d | sort | xargs; grep -h ^0: /proc/1/cgroup /proc/$(cut -d" " -f1 /run/services/hello/pid)/cgroup'
 pid=$(< "$work/nodes/w1-k8s/pid"); in_sandbox kill -KILL $pid; while in_sandbox test -e /proc/$pid; do :; done; boot

@@ -26,7 +26,7 @@ test('a kubelet that started too early is restarted until it has its flags', asy
   expect(fixture.lines).toEqual([]);
 });
 
-test('under systemd, the kubelet is managed as a unit', async () => {
+test.each(['/run/systemd/system', '/run/services/kubelet'])('with %s, the kubelet is a unit', async (directory) => {
   const calls: string[] = [];
   fixture = createFixture({
     hasCommand: () => true,
@@ -39,7 +39,7 @@ test('under systemd, the kubelet is managed as a unit', async () => {
       });
     },
   });
-  await fixture.files.write('/run/systemd/system/x', '');
+  await fixture.files.write(`${directory}/x`, '');
   await runKubelet(fixture.context, flags);
   await stopKubelet(fixture.context);
   expect(calls).toEqual(['systemctl daemon-reload', 'systemctl restart kubelet', 'systemctl stop kubelet']);

@@ -6,10 +6,12 @@ import type { RunContext } from './run-context.ts';
 type ServiceContext = Pick<RunContext, 'files' | 'host' | 'clock' | 'warn'>;
 
 /**
- * Under systemd, kubeadm starts and stops the kubelet. Otherwise a supervisor restarts the kubelet whenever it exits.
+ * Under systemd, and on a node of a local cluster, whose `systemctl` stands in for it, kubeadm starts and stops the
+ * kubelet. Otherwise a supervisor restarts the kubelet whenever it exits.
  */
 export function hasSystemd({ files, host }: Pick<ServiceContext, 'files' | 'host'>): boolean {
-  return files.exists('/run/systemd/system') && host.hasCommand('systemctl');
+  const hasUnits = files.exists('/run/systemd/system') || files.exists('/run/services/kubelet');
+  return hasUnits && host.hasCommand('systemctl');
 }
 
 function kubelets({ host }: Pick<ServiceContext, 'host'>): readonly HostProcess[] {

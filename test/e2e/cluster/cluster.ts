@@ -176,13 +176,7 @@ async function pidsOf(node: string, pattern: string): Promise<readonly string[]>
   ]);
   return stdout
     .split('\n')
-    .filter(
-      (line) =>
-        line !== '' &&
-        !line.includes('sh -c for p in') &&
-        !line.includes('supervise.sh') &&
-        /\.cjs |(containerd|dockerd) /.test(line),
-    )
+    .filter((line) => line !== '' && !line.includes('sh -c for p in') && /\.cjs |(containerd|dockerd) /.test(line))
     .map((line) => line.split(' ')[0] as string);
 }
 

@@ -25,7 +25,7 @@ test('a node does not inherit the environment of the user who started it', async
   delete process.env['HTTPS_PROXY'];
   expect(variables.filter((line) => line === 'HOME=/var/lib/root')).toHaveLength(2);
   const known =
-    /^(PATH|HOME|KUBECONFIG|TERM|TZ|LANG|LC_\w+|PWD|OLDPWD|SHLVL|_|COXSWAIN_\w+|MALLOC_(ARENA_MAX|(TRIM|MMAP)_THRESHOLD_))=|^$/;
+    /^(PATH|HOME|KUBECONFIG|TERM|TZ|LANG|LC_\w+|PWD|OLDPWD|SHLVL|_|COXSWAIN_\w+|KUBELET_\w+_ARGS|MALLOC_(ARENA_MAX|(TRIM|MMAP)_THRESHOLD_))=|^$/;
   expect(variables.filter((line) => !known.test(line))).toEqual([]);
 });
 
@@ -38,7 +38,7 @@ test('a stopped kubelet makes the node NotReady, systemctl and journalctl show w
   expect(await kubectl('describe', 'node', 'w1-k8s')).toContain('Kubelet stopped posting node status.');
   await shell('w1-k8s', 'systemctl start kubelet');
   expect(await shell('w1-k8s', 'journalctl -u kubelet -n 3 --no-pager')).toMatch(
-    /^\w{3} \d\d [\d:]{8} w1-k8s kubelet: /,
+    /^\w{3} \d\d [\d:]{8} w1-k8s (kubelet|supervise): /,
   );
   await ready('w1-k8s', 'Ready');
 }, 300_000);

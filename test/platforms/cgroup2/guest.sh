@@ -24,7 +24,7 @@ start_bare_node() {
   sandbox start && boot_node
 }
 one_container() {
-  on_bare_node setsid -f "$PWD/deploy/node/supervise.sh" /var/log/containerd.log - containerd
+  on_bare_node "$PWD/deploy/node/services/boot.sh" containerd ''
   for _ in $(seq 600); do on_bare_node ctr version && break; sleep 1; done
   on_bare_node ctr -n k8s.io run -d --net-host --memory-limit 67108864 --cgroup /kubepods/web docker.io/library/nginx:1.22.1 web || return 1
   local folder; folder=$(echo /sys/fs/cgroup/coxswain-lab.*/m-k8s/kubepods/web)

@@ -32,6 +32,7 @@ export const examples: Readonly<Record<string, string | Readonly<Record<string, 
     startCluster: smoke,
   },
   'docs/checkpoints.md': { 'coxswain checkpoint': smoke },
+  'docs/node-services.md': { 'systemctl daemon-reload': 'deploy/node/tools.integration.test.ts' },
   'docs/installation.md': { 'npm install --global': 'test/platforms/hosts/first-cluster.ts' },
   'docs/development/releasing.md': { 'publish-npm.ts': 'test/platforms/release/rehearse.sh' },
   'docs/docker.md': {

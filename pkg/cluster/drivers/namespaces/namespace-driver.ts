@@ -42,7 +42,7 @@ import {
   type SandboxPaths,
   sandboxPathsOf,
 } from '../../host/sandbox-process.ts';
-import { containerd, prepareBoot, startCommand } from './services.ts';
+import { containerd, prepareBoot, replaceServiceCommand } from './services.ts';
 import { isRoot } from '../../host/user-namespace.ts';
 import { adminFile, externalAdminFile, singleNodeService } from '../../config/quick-node.ts';
 import { sandboxFiles, binFiles, cacheOf, nodeDirectory } from '../../state/layout.ts';
@@ -166,9 +166,7 @@ export class NamespaceDriver implements NodeDriver {
   /** Restarts the process of a quick cluster's node with the current flags. Its containers keep running. */
   async restartQuickProcess(node: ClusterNode): Promise<void> {
     const service = singleNodeService(this.quick ?? [], node);
-    // One command, so that an interruption cannot leave the service stopped.
-    const script = `systemctl stop ${service.name} && exec "$@"`;
-    const command = ['setsid', '-w', 'sh', '-c', script, 'sh', ...startCommand(this.#paths.scripts, service)];
+    const command = replaceServiceCommand(this.#paths.scripts, service);
     checkResult(command, await node.exec(command));
   }
 

@@ -9,12 +9,11 @@ import { ClusterError, notRunningError } from '../../contracts/cluster-error.ts'
 import type { CommandOptions, CommandResult, ClusterNode } from '../../contracts/node.ts';
 import { writeFileCommand } from '../../host/remote-node.ts';
 import { checkResult, exitCodeOf, runCommand } from '../../host/run-command.ts';
-import { hostnameOfNode, ipv6AddressOf, type NodeSpec } from '../../contracts/topology.ts';
+import { hostnameOfNode, ipv6AddressOf, type NodeSpec, nodeServiceNames } from '../../contracts/topology.ts';
 import { bootNode, killNode } from './boot.ts';
 import { isNodePaused, pauseNode, resumeNode } from './pause-node.ts';
 import { delegatedScope, isBelowUserManager } from '../../host/cgroup-support.ts';
 import { poll } from '../../host/poll.ts';
-import { listDirectory } from '../../host/proc.ts';
 import { nodePids, sandboxHasCgroups, sandboxPid, type SandboxPaths } from '../../host/sandbox-process.ts';
 import { standardPath, Toolbox, type Command } from '../../host/toolbox.ts';
 import { hasSingleId, isRoot, joinUserNamespaceFlags } from '../../host/user-namespace.ts';
@@ -216,9 +215,9 @@ export class NamespaceNode implements ClusterNode {
   }
 
   /**
-   * Restarts services whose supervisor was killed, as by "pkill -f kubelet", but not those that "systemctl stop" has
-   * stopped. Also adds the lines of `hosts` that /etc/hosts lacks, for nodes that have joined since this one booted,
-   * and resumes a paused node.
+   * Starts Coxswain's services if they are not running, but not those that the user has stopped or disabled. Also adds
+   * the lines of `hosts` that /etc/hosts lacks, for nodes that have joined since this one booted, and resumes a paused
+   * node.
    */
   async repair(hosts: string): Promise<void> {
     // `exec` and `readFile` would deadlock here, because the driver passes this call to `waitFor`.
@@ -230,7 +229,9 @@ export class NamespaceNode implements ClusterNode {
     if (missing.length > 0)
       await this.#run(pids, ['tee', '--append', '/etc/hosts'], { input: `${missing.join('\n')}\n` });
     const services = this.pathFromHere('/run/services');
-    const wanted = listDirectory(services).filter((name) => !existsSync(path.join(services, name, 'stopped')));
+    const wanted = nodeServiceNames.filter(
+      (name) => existsSync(path.join(services, name)) && !existsSync(path.join(services, name, 'stopped')),
+    );
     if (wanted.length > 0) await this.#run(pids, ['systemctl', 'start', ...wanted]);
   }
 

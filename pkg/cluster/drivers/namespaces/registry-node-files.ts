@@ -49,11 +49,7 @@ export async function checkNetworkSettings(
 }
 
 /** Returns a container runtime's services, changed so that they pull through the uplink process. */
-export function withUplink(
-  services: readonly NodeService[],
-  network: NetworkSettings,
-  scripts: string,
-): readonly NodeService[] {
+export function withUplink(services: readonly NodeService[], network: NetworkSettings): readonly NodeService[] {
   if (!pullsFromOutside(network)) return services;
   const mirrorFlags = network.mirrors.flatMap((mirror) => {
     const { protocol, host, href } = mirrorApi(mirror);
@@ -61,9 +57,10 @@ export function withUplink(
     return [`--registry-mirror=${href.replace(/\/v2$/, '')}`, ...insecure];
   });
   return services.map((service) => {
-    if (service.name === 'cri-docker') return service;
-    const command = [...service.command, ...(service.name === 'docker' ? mirrorFlags : [])];
-    return { ...service, command: [path.join(scripts, 'with-env.sh'), `/etc/${proxyFile}`, ...command] };
+    const { name, command = [] } = service;
+    if (name === 'cri-docker') return service;
+    const proxied = { ...service, environmentScript: `/etc/${proxyFile}` };
+    return name === 'docker' ? { ...proxied, command: [...command, ...mirrorFlags] } : proxied;
   });
 }
 

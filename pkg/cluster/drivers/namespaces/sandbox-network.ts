@@ -133,7 +133,7 @@ export class SandboxNetwork {
   /** Returns the container runtime's services, with the environment that they need to pull images. */
   runtimeServices(services: readonly NodeService[]): readonly NodeService[] {
     const config = readRegistryConfig(this.#paths.root);
-    return config === undefined ? services : withUplink(services, config.network, this.#paths.scripts);
+    return config === undefined ? services : withUplink(services, config.network);
   }
 
   /**

@@ -4,6 +4,7 @@ import path from 'node:path';
 import { containerdConfig } from '../../config/containerd-config.ts';
 import { keepalivedConfig } from '../../config/keepalived-config.ts';
 import { rootlessKubeletFlags } from '../../config/rootless-kubelet.ts';
+import { serviceUnitText } from '../../config/service-unit.ts';
 import { rejectHostLinks } from './host-links.ts';
 import { isControlPlane, type NodeService, type NodeSpec } from '../../contracts/topology.ts';
 import { isInUserNamespace, isRoot } from '../../host/user-namespace.ts';
@@ -11,16 +12,12 @@ import { shellQuote } from '../../../base/shell/quote.ts';
 import { disableDiskEviction } from '../../migration/node-disks.ts';
 import { bootFiles, pathOnDisk } from '../../state/node-disk.ts';
 
-/** Go lets a heap double between collections. With the growth that containerd's shims use, a node needs 2 MB less. */
-export const containerd: NodeService = { name: 'containerd', command: ['env', 'GOGC=40', 'containerd'] };
-/** Starts once kubeadm has configured it. */
-function kubelet({ hasCgroups, scripts }: BootOptions): NodeService {
+export const containerd: NodeService = { name: 'containerd' };
+
+/** The kubelet's start script adds these flags, so that they also apply if the user replaces ExecStart. */
+function kubelet({ hasCgroups }: BootOptions): NodeService {
   const flags = rootlessKubeletFlags({ inUserNamespace: !isRoot(), hasCgroups });
-  return {
-    name: 'kubelet',
-    condition: '/var/lib/kubelet/kubeadm-flags.env',
-    command: [path.join(scripts, 'kubelet.sh'), ...flags],
-  };
+  return { name: 'kubelet', environment: flags.length === 0 ? [] : [`KUBELET_ROOTLESS_ARGS=${flags.join(' ')}`] };
 }
 
 /** Only a node with an API server may hold the control plane's shared address. */
@@ -43,9 +40,10 @@ export interface BootOptions {
   readonly hasCgroups: boolean;
 }
 
-/** Returns the command that starts a service under its supervisor, on the node. */
-export function startCommand(scripts: string, { name, condition = '-', command }: NodeService): readonly string[] {
-  return ['setsid', '-f', path.join(scripts, 'supervise.sh'), `/var/log/${name}.log`, condition, ...command];
+/** Returns the command that gives a running node a new unit for a service, and restarts the service. */
+export function replaceServiceCommand(scripts: string, service: NodeService): readonly string[] {
+  // In its own session, so that an interruption cannot leave the service stopped.
+  return ['setsid', '-w', path.join(scripts, 'services/replace.sh'), service.name, serviceUnitText(service)];
 }
 
 /** Whether a process with this /proc/PID/status has CAP_SYS_RESOURCE, without which no OOM score can be lowered. */
@@ -85,6 +83,7 @@ export async function prepareBoot(disk: string, node: NodeSpec, options: BootOpt
   await disableDiskEviction(disk);
   const programs =
     options.cluster === undefined ? [kubelet(options), ...(shares ? [keepalived] : [])] : [options.cluster];
-  const services = [...runtime, ...programs].map((service) => startCommand(scripts, service).map(shellQuote).join(' '));
-  await writeFile(bootFiles.services.pathIn(disk), `${services.join('\n')}\n`);
+  const units = [...runtime, ...programs].flatMap((service) => [service.name, serviceUnitText(service)]);
+  const command = [path.join(scripts, 'services/boot.sh'), ...units];
+  await writeFile(bootFiles.services.pathIn(disk), `${command.map(shellQuote).join(' ')}\n`);
 }

@@ -14,9 +14,11 @@ export function startScript(bin: string, name: string): string {
           ' --no-short-builtin-calls --no-memory-reducer --use-openssl-ca',
         ]
       : ['', ''];
+  // A drop-in of services.ts sets this variable.
+  const nodeFlags = name === 'kubelet' ? ' $KUBELET_ROOTLESS_ARGS' : '';
   return `#!/bin/bash
 export MALLOC_ARENA_MAX=1${malloc}
-${name === 'coxswain' ? '' : `set -- ${name} "$@"\n`}program=${shellQuote(`${bin}/programs/start.cjs`)}
+${name === 'coxswain' ? '' : `set -- ${name} "$@"${nodeFlags}\n`}program=${shellQuote(`${bin}/programs/start.cjs`)}
 [ -e "$program" ] || program=${shellQuote(`${bin}/coxswain.cjs`)}
 node=/usr/lib/coxswain/node snapshot=/usr/lib/coxswain/js/main.blob
 [ -e $snapshot ] || snapshot=
