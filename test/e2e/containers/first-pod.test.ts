@@ -40,6 +40,8 @@ test('a built image runs in a cluster of Testcontainers, behind a published load
     writeFileSync(path.join(context, 'Dockerfile'), dockerfile);
     await cluster.buildImage({ tag: 'web:1', context });
     expect(await pageThroughService('web:1')).toContain('built here');
+    const linkedFiles = ['find', '/', '-xdev', '-type', 'f', '-links', '+1'];
+    expect(await coxswain('kubectl', 'exec', 'deployment/web', '--', ...linkedFiles)).toBe('');
     await coxswain('kubectl', 'patch', 'service', 'web', '--patch={"spec":{"type":"LoadBalancer"}}');
     const response = await until(() => fetch(`http://${cluster.getHost()}:${cluster.getMappedPort(80)}/`));
     expect(await response.text()).toContain('built here');

@@ -11,12 +11,13 @@ import { imagePackagesDirectory, imageScriptsDirectory } from '../../config/node
 import { removePath } from '../../host/removal.ts';
 import { currentRootfs } from '../../host/rootfs.ts';
 import { toolboxFor } from '../../host/toolbox.ts';
-import { nodeImageSettings, nodeImageSettingsFile } from '../../images/store/built-in-images.ts';
+import { isComponentLayer, nodeImageSettings, nodeImageSettingsFile } from '../../images/store/built-in-images.ts';
 import { hostsFiles } from '../../images/outbound/hosts-files.ts';
 import { dockerArchive } from '../../images/oci/image-archives.ts';
 import { ImageStore } from '../../images/node-images/image-store.ts';
 import { Layer } from '../../images/oci/layer.ts';
 import { OciLayout } from '../../images/oci/oci-layout.ts';
+import { snapshotDirectories } from '../../images/shared-layers/layer-store.ts';
 import { buildImages, unpackImages, type ImageBuild } from '../../rootfs/build-images.ts';
 import { bundleRelease, provideNodeCommands } from '../../rootfs/bundle-files.ts';
 import { pathVariable } from '../../rootfs/image-build.ts';
@@ -27,6 +28,14 @@ import { formerImage, imageInputs, inputsLabel, localImage, nodeImageName } from
 export const imageScript = `${imageScriptsDirectory}/docker/cluster-container.sh`;
 const nodePackage = `${imagePackagesDirectory.slice(1)}/${nodePackageName}`;
 const secondNs = 1e9;
+
+/** Gives each file below the directories an inode of its own. */
+const unlinkScript = `
+  for directory; do
+    mv "$directory" "$directory.linked"
+    cp --archive --no-preserve=links -T "$directory.linked" "$directory"
+    rm -r "$directory.linked"
+  done`;
 
 const imageConfig = {
   Entrypoint: ['tini-static', '-g', '--', imageScript, 'node'],
@@ -78,6 +87,9 @@ async function writeImage(build: ImageBuild, work: string): Promise<OciLayout> {
   await mkdir(work, { recursive: true });
   for (const [target, source] of Object.entries(sources))
     await run('sh', '-c', 'umask 022 && mkdir -p "$1" && cp -alT "$0" "$1"', source, path.join(root, target));
+  // Pods on a node that is a container mount these layers, and would see the links.
+  const unpackedLayers = snapshotDirectories(path.join(root, nodePackage, 'containerd')).map((each) => `${each}/fs`);
+  await run('sh', '-ec', unlinkScript, 'sh', ...unpackedLayers.filter((files) => !isComponentLayer(files)));
   await run('tar', '--sort=name', '--mtime=@0', '--numeric-owner', '-C', root, '-cf', layer, '.');
 
   const manifest: NodePackageManifest = {
