@@ -41,12 +41,6 @@ replaceExports('cluster/rootfs/build-images', {
 replaceExports('cluster/drivers/docker/image-recipe', {
   buildNodeImage: (build: ImageBuild, use: (archive: string) => Promise<void>) => use(describeBuild(build)),
 });
-replaceExports('cluster/builder/docker-endpoint', {
-  openDockerEndpoint: async ({ stateDirectory }: BackendContext) => ({
-    socket: `${stateDirectory}/docker.sock`,
-    clientDirectory: `${stateDirectory}/cache/builder/bin`,
-  }),
-});
 jest.doMock('../../pkg/client/connect-client.ts', () => ({
   connectClient: () => ({
     patch: async (_resource: unknown, _key: unknown, patch: unknown) => host.record(`patch ${JSON.stringify(patch)}`),

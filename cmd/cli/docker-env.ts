@@ -1,8 +1,8 @@
 /** `coxswain docker-env`. */
 import path from 'node:path';
+import { must } from '../../pkg/base/assert.ts';
 import { shellArgument } from '../../pkg/base/shell/quote.ts';
-import { openDockerEndpoint } from '../../pkg/cluster/builder/docker-endpoint.ts';
-import { driverTraits, unsupportedError } from '../../pkg/cluster/contracts/driver-features.ts';
+import { buildCacheLimit } from '../../pkg/cluster/builder/build-options.ts';
 import { Progress } from '../../pkg/cluster/contracts/progress.ts';
 import { findExecutables } from '../../pkg/cluster/host/find-executable.ts';
 import { runCommand } from '../../pkg/cluster/host/run-command.ts';
@@ -34,17 +34,17 @@ async function pathWithClient(searchPath: string, clientDirectory: string, socke
 
 async function engineVariables(line: CommandLine, session: Session): Promise<Variables> {
   const { cluster, host } = selectCluster(line, session, line.args[0]);
-  const { stateDirectory, spec } = cluster;
-  if (!driverTraits[spec.driver].isSelfContained) {
-    throw unsupportedError('docker-env', spec.driver, ['namespaces']);
-  }
+  const cacheBytesMax = buildCacheLimit(host.env);
+  const backend = await cluster.open();
+  backend.require('docker-env');
   const progress = new Progress((text) => process.stderr.write(text), undefined, process.stderr.isTTY);
   const { socket, clientDirectory } = await session.interruptibly(() =>
-    openDockerEndpoint({ ...host, stateDirectory, progress }),
+    must(backend.openBuildEngine?.(cacheBytesMax, progress), 'a back end with this feature has a build engine'),
   );
   // The shell may have the variables of another cluster.
   const original = { ...host.env, ...restoringVariables(host.env) };
-  const PATH = await pathWithClient(original['PATH'] ?? '', clientDirectory, socket);
+  const searchPath = original['PATH'] ?? '';
+  const PATH = clientDirectory === undefined ? searchPath : await pathWithClient(searchPath, clientDirectory, socket);
   return { ...activatingVariables(original, socket), ...(PATH !== host.env['PATH'] && { PATH }) };
 }
 

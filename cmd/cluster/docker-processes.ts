@@ -1,8 +1,12 @@
 import { Duplex } from 'node:stream';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { createLogger } from '../../pkg/base/create-logger.ts';
+import { errorMessage } from '../../pkg/base/errors.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
+import { BuildCache } from '../../pkg/cluster/builder/build-cache.ts';
+import { withServiceSocket } from '../../pkg/cluster/builder/engine-client.ts';
+import { forwardBuildEngine, serveBuildRelay } from '../../pkg/cluster/drivers/docker/build-relay.ts';
 import { loopbackLabel } from '../../pkg/cluster/drivers/docker/container-config.ts';
 import { openCommand } from '../../pkg/cluster/drivers/docker/container-exec.ts';
 import { listenForHost, serveLoopback } from '../../pkg/cluster/drivers/docker/loopback-relay.ts';
@@ -23,6 +27,13 @@ export async function relay(ports: readonly string[]): Promise<void> {
   const link = Duplex.from({ readable: process.stdin, writable: process.stdout });
   await (ports.length === 0 ? serveRelay(link) : listenForHost(link, ports.map(Number), createLogger('relay')));
   // Connections may still be open.
+  process.exit(0);
+}
+
+/** Runs in a cluster's container, started by `forward`, and connects the host to the build engine. */
+export async function relayBuilds(stateDirectory: string): Promise<void> {
+  const link = Duplex.from({ readable: process.stdin, writable: process.stdout });
+  await serveBuildRelay(link, (use) => withServiceSocket(new BuildCache(stateDirectory), use));
   process.exit(0);
 }
 
@@ -52,6 +63,10 @@ export function forward(stateDirectory: string): Promise<void> {
       ),
       logRotation(forwarderFiles.log.pathIn(stateDirectory), new SystemClock(), logger).run(signal),
       cluster && serveLoopback(() => cluster.open('cluster', 'relay', ...ports), ports.map(Number), signal),
+      cluster &&
+        forwardBuildEngine(stateDirectory, () => cluster.openBuildRelay(), signal).catch((err: unknown) => {
+          logger.warn({ cause: errorMessage(err) }, 'cannot open the socket for docker-env');
+        }),
     ]);
   });
 }

@@ -27,6 +27,7 @@ export const internalCommands: Readonly<Record<string, (options: Options) => Pro
   agent: async () => (await import('../../pkg/cluster/lifecycle/container-agent.ts')).runAgent(),
   'build-engine': async (options) =>
     (await import('./build-engine.ts')).serveBuildEngine(options.required('state-dir')),
+  'build-relay': async (options) => (await import('./docker-processes.ts')).relayBuilds(options.required('state-dir')),
   relay: async (options) => (await import('./docker-processes.ts')).relay(options.args.slice(1)),
   'docker-forward': async (options) => (await import('./docker-processes.ts')).forward(options.required('state-dir')),
 };

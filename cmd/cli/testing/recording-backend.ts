@@ -49,9 +49,12 @@ function recordingNode({ name, hostname, ip }: NodeSpec, note: Note): PoweredNod
   return node;
 }
 
-type ImageMethods = Pick<ClusterBackend, 'load' | 'build' | 'listImages' | 'tagImage' | 'removeImages'>;
+type ImageMethods = Pick<
+  ClusterBackend,
+  'load' | 'build' | 'openBuildEngine' | 'listImages' | 'tagImage' | 'removeImages'
+>;
 
-function imageMethods({ host }: BackendContext, note: Note): ImageMethods {
+function imageMethods({ host, spec, stateDirectory }: BackendContext, note: Note): ImageMethods {
   const loaded = (name: string) => ({ name, digest, replacedOn: name.includes('used') ? ['m-k8s'] : [] });
   const listed = { id: digest, digest, bytes: 3_000_000, source: 'loaded' } as const;
   return {
@@ -61,6 +64,10 @@ function imageMethods({ host }: BackendContext, note: Note): ImageMethods {
       await note('build', request);
       return { id: digest, loaded: await load('built-layout') };
     },
+    openBuildEngine: async () => ({
+      socket: `${stateDirectory}/docker.sock`,
+      ...(spec.driver === 'namespaces' && { clientDirectory: `${stateDirectory}/cache/builder/bin` }),
+    }),
     listImages: async () => [
       { ...listed, name: 'app:1', nodes: ['m-k8s', 'w1-k8s'] },
       { ...listed, name: 'app:1', nodes: ['w1-k8s'] },

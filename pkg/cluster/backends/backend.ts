@@ -1,5 +1,6 @@
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import type { BuildRequest, BuiltImage, LoadLayout } from '../builder/build-request.ts';
+import type { DockerEndpoint } from '../builder/docker-endpoint.ts';
 import type { CheckpointAction } from '../checkpoint/contracts.ts';
 import type { DriverFeature } from '../contracts/driver-features.ts';
 import type { ClusterNode, DownOptions, ForwardedPort } from '../contracts/node.ts';
@@ -136,6 +137,8 @@ export interface ClusterBackend {
   load(sources: readonly string[], progress: (detail: string) => void): Promise<readonly LoadedImage[]>;
   /** Builds a Dockerfile into a running cluster. The caller holds no lock, and `load` takes it. */
   build?(request: BuildRequest, load: LoadLayout): Promise<BuiltImage>;
+  /** Opens the build engine of a running cluster to Docker's clients. */
+  openBuildEngine?(cacheBytesMax: number, progress: Progress): Promise<DockerEndpoint>;
   listImages(): Promise<readonly ListedImage[]>;
   /** Gives an image another name, on all nodes. */
   tagImage(reference: string, newName: string, progress: (detail: string) => void): Promise<LoadedImage>;

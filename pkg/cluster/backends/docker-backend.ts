@@ -10,10 +10,13 @@ import { partialName } from '../../snapshot/cluster-directory.ts';
 import { writeKubeconfig } from '../bootstrap/bring-up.ts';
 import type { CheckpointAction } from '../checkpoint/contracts.ts';
 import type { BuildRequest, BuiltImage } from '../builder/build-request.ts';
+import type { DockerEndpoint } from '../builder/docker-endpoint.ts';
 import { withUploadedContexts } from '../builder/upload-contexts.ts';
 import { ClusterError, notRunningError } from '../contracts/cluster-error.ts';
 import type { ForwardedPort, DownOptions } from '../contracts/node.ts';
+import type { Progress } from '../contracts/progress.ts';
 import { isOlderAgent, type AgentCaller, type NodeState } from '../drivers/docker/agent-protocol.ts';
+import { requireBuildSocket } from '../drivers/docker/build-relay.ts';
 import type { ClusterContainer } from '../drivers/docker/cluster-container.ts';
 import { mountsInContainer } from '../drivers/docker/container-config.ts';
 import { downloadFile, uploadFile } from '../drivers/docker/container-files.ts';
@@ -78,6 +81,7 @@ export interface AgentMethods {
   save(params: { readonly file: string }): Promise<SaveResult>;
   checkpoint(params: { readonly action: CheckpointAction; readonly name: string }): Promise<void>;
   build(params: BuildRequest): Promise<BuiltImage>;
+  openBuildEngine(params: { readonly cacheBytesMax: number }): Promise<unknown>;
   remove(params: { readonly file: string }): Promise<void>;
 }
 
@@ -256,6 +260,15 @@ export class DockerBackend implements ClusterBackend {
     const container = await this.#running();
     const build = (uploaded: BuildRequest): Promise<BuiltImage> => this.#call(container, 'build', uploaded);
     return withUploadedContexts(container, request, this.#context.host, build);
+  }
+
+  async openBuildEngine(cacheBytesMax: number, progress: Progress): Promise<DockerEndpoint> {
+    const container = await this.#running();
+    const socket = await requireBuildSocket(this.#context.stateDirectory);
+    const { print, signal } = this.#context.host;
+    const onInterrupt: AgentCaller['onInterrupt'] = signal && ((listener) => onAbort(signal, listener));
+    await container.call('openBuildEngine', { cacheBytesMax }, { progress, print, onInterrupt });
+    return { socket };
   }
 
   async load(sources: readonly string[], progress: (detail: string) => void): Promise<readonly LoadedImage[]> {

@@ -3,6 +3,8 @@ import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { BuildCache } from '../builder/build-cache.ts';
 import { buildInCluster } from '../builder/build-image.ts';
 import type { BuildRequest, BuiltImage, LoadLayout } from '../builder/build-request.ts';
+import { openDockerEndpoint, type DockerEndpoint } from '../builder/docker-endpoint.ts';
+import type { Progress } from '../contracts/progress.ts';
 import type { CheckpointAction } from '../checkpoint/contracts.ts';
 import { ClusterError, notRunningError } from '../contracts/cluster-error.ts';
 import type { DriverFeature } from '../contracts/driver-features.ts';
@@ -198,6 +200,11 @@ export class NamespacesBackend implements ClusterBackend {
       await this.#requireRootfs();
       throw err;
     });
+  }
+
+  openBuildEngine(cacheBytesMax: number, progress: Progress): Promise<DockerEndpoint> {
+    const { stateDirectory, host } = this.#context;
+    return openDockerEndpoint({ ...host, stateDirectory, progress }, cacheBytesMax);
   }
 
   listImages(): Promise<readonly ListedImage[]> {

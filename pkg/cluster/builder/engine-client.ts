@@ -28,7 +28,7 @@ export const serviceRoutes = {
 
 const startMsMax = 60_000;
 
-function withServiceSocket<T>(cache: BuildCache, work: (socketPath: string) => Promise<T>): Promise<T> {
+export function withServiceSocket<T>(cache: BuildCache, work: (socketPath: string) => Promise<T>): Promise<T> {
   return withShortPath(cache.pathOf(cacheParts.sockets), (sockets) => work(path.join(sockets, builderSockets.service)));
 }
 

@@ -16,6 +16,7 @@ export type DriverFeature =
   | 'load'
   | 'image'
   | 'image build'
+  | 'docker-env'
   | 'upgrade'
   | 'upgrade --kubernetes-version'
   | 'disconnect';
@@ -38,12 +39,7 @@ const upgradeByHand =
 
 export const driverTraits: Readonly<Record<DriverName, DriverTraits>> = {
   namespaces: { nodeKind: 'Linux namespaces', hasFeatures: true, isSelfContained: true },
-  docker: {
-    nodeKind: 'in a container',
-    hasFeatures: true,
-    isSelfContained: false,
-    alternatives: { 'docker-env': 'build with the engine that runs the cluster, and run "coxswain load IMAGE"' },
-  },
+  docker: { nodeKind: 'in a container', hasFeatures: true, isSelfContained: false },
   vagrant: {
     nodeKind: 'virtual machines',
     hasFeatures: false,

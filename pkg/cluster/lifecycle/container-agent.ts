@@ -122,6 +122,8 @@ function methodsOf(
     save: ({ file }) => cluster.save(file),
     checkpoint: async ({ action, name }) => (await cluster.open()).checkpoint?.(action, name),
     build: (request) => cluster.build(request),
+    openBuildEngine: async ({ cacheBytesMax }) =>
+      (await cluster.open()).openBuildEngine?.(cacheBytesMax, host.progress),
     remove: ({ file }) => rm(file, { force: true }),
     nodes: async () => nodeStates((await cluster.status()).nodes),
     pause: async ({ name, isPaused }: { readonly name: string; readonly isPaused: boolean }) => {

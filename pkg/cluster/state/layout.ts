@@ -32,6 +32,7 @@ export const forwarderFiles = {
   ports: new StoredFile('docker-forward.ports.json', listFormat<ForwardedPort>('kind')),
   kubeconfig: new StoredFile('docker-forward.kubeconfig', textFormat, { isPrivate: true }),
   addresses: new StoredFile('docker-forward.nodes', textFormat),
+  buildSocket: new StoredPath('docker-forward.sock'),
 };
 
 /** The files that outlive the nodes. The prefix keeps them from colliding with the user's. */

@@ -1,11 +1,13 @@
-// `coxswain image build` with the docker driver. test/e2e/builds covers what happens in the container.
-import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+// `coxswain image build` and `docker-env` with the docker driver. test/e2e/builds covers what happens in the container.
+import { mkdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { temporaryDirectory } from '../../../pkg/base/testing/temporary-directory.ts';
 import { BuildCache, cacheParts } from '../../../pkg/cluster/builder/build-cache.ts';
+import { dockerClients } from '../../../pkg/cluster/builder/install-buildkit.ts';
 import type { CommandResult } from '../../../pkg/cluster/contracts/node.ts';
 import { clusterDirectory, containerName } from '../../../pkg/cluster/drivers/docker/container-config.ts';
 import { checkResult, mustRun, runCommand } from '../../../pkg/cluster/host/run-command.ts';
+import { forwarderFiles } from '../../../pkg/cluster/state/layout.ts';
 import { fetchBuildKit, withoutStepPrefixes } from '../../support/buildkit.ts';
 import { nodeImage } from './node-image.ts';
 
@@ -81,4 +83,23 @@ test('an interrupted build leaves nothing in the container', async () => {
     await inContainer('find', cache.pathOf(cacheParts.builds), cache.pathOf(cacheParts.uploads), '-mindepth', '1'),
   ).toBe('');
   expect(await coxswain('image', 'list')).not.toContain('interrupted');
+});
+
+test("docker-env points the host's client at the cluster's build engine, also after a restart", async () => {
+  const variables = await coxswain('docker-env', '--shell=sh');
+  expect(statSync(forwarderFiles.buildSocket.pathIn(label)).mode & 0o777).toBe(0o600);
+  await coxswain('stop', '--force');
+  await coxswain('start');
+
+  write({ Dockerfile: 'FROM busybox\nCOPY --parents text/* /', 'text/large': 'x'.repeat(5e6) });
+  const buildx = path.join(await fetchBuildKit(), dockerClients.buildx);
+  await mustRun('sh', [
+    '-ec',
+    `${variables} "$0" build -t direct:1 "$1"; docker tag direct:1 tagged:1`,
+    buildx,
+    project,
+  ]);
+  await coxswain('kubectl', 'run', 'direct', '--image=tagged:1', '--restart=Never', '--', 'wc', '-c', '/text/large');
+  await coxswain('kubectl', 'wait', '--for=jsonpath={.status.phase}=Succeeded', '--timeout=120s', 'pod/direct');
+  expect(await coxswain('kubectl', 'logs', 'direct')).toBe('5000000 /text/large\n');
 });

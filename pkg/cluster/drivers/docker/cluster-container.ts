@@ -66,6 +66,10 @@ export class ClusterContainer {
     return openCommand(this.container, containerCommand(this.#label, ...args));
   }
 
+  openBuildRelay(): Promise<Duplex> {
+    return this.open('cluster', 'build-relay', `--state-dir=${this.#directory}/state`);
+  }
+
   nodesOf(states: readonly NodeState[]): readonly NestedNode[] {
     const shell = containerCommand(this.#label, 'shell', `--state-dir=${this.#directory}/state`);
     return states.map((state) => {

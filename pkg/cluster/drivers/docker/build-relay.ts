@@ -1,0 +1,64 @@
+/** Connects a socket on the host to the build engine in a cluster's container, over one `docker exec`. */
+import { chmod, rm } from 'node:fs/promises';
+import { connect, createServer } from 'node:net';
+import path from 'node:path';
+import type { Duplex } from 'node:stream';
+import { canConnect } from '../../../base/http/can-connect.ts';
+import { listen } from '../../../base/http/listen.ts';
+import { aborted } from '../../../base/signals.ts';
+import { splice } from '../../../base/splice.ts';
+import { usableSocketPath } from '../../host/usable-socket-path.ts';
+import { ClusterError } from '../../contracts/cluster-error.ts';
+import { forwarderFiles } from '../../state/layout.ts';
+import { Multiplexer } from './multiplexer.ts';
+import { RelayClient } from './relay.ts';
+
+function relaySocket(stateDirectory: string): Promise<string> {
+  if (process.platform === 'win32') {
+    const fix = 'use "coxswain image build", or run Coxswain in WSL';
+    throw new ClusterError('command-failed', 'docker-env needs a Unix socket, which Node.js lacks on Windows', fix);
+  }
+  return usableSocketPath(path.resolve(forwarderFiles.buildSocket.pathIn(stateDirectory)));
+}
+
+/** Runs in the container. Resolves when the link ends. */
+export function serveBuildRelay(
+  link: Duplex,
+  withEngineSocket: (use: (socket: string) => Promise<void>) => Promise<void>,
+): Promise<void> {
+  return new Multiplexer(link, (stream) => {
+    withEngineSocket((socket) => splice(connect(socket), stream)).catch(() => stream.destroy());
+  }).closed;
+}
+
+/** Runs on the host until `signal` aborts. The first client starts the relay. */
+export async function forwardBuildEngine(
+  stateDirectory: string,
+  startRelay: () => Promise<Duplex>,
+  signal: AbortSignal,
+): Promise<void> {
+  const socket = await relaySocket(stateDirectory);
+  const relay = new RelayClient(startRelay);
+  const server = createServer();
+  await rm(socket, { force: true });
+  await listen(server, { path: socket });
+  try {
+    await chmod(socket, 0o600);
+    relay.pass(server, () => []);
+    await aborted(signal);
+  } finally {
+    server.close();
+    relay.close();
+  }
+}
+
+/** Returns the socket on the host. Throws unless the cluster's forwarder is listening there. */
+export async function requireBuildSocket(stateDirectory: string): Promise<string> {
+  const socket = await relaySocket(stateDirectory);
+  if (!(await canConnect({ path: socket }))) {
+    const log = forwarderFiles.log.pathIn(stateDirectory);
+    const fix = `run "coxswain stop" and "coxswain start"; if that does not help, see ${log}`;
+    throw new ClusterError('not-up', "the cluster's port forwarder has no socket for the build engine", fix);
+  }
+  return socket;
+}
