@@ -198,7 +198,7 @@ hosts: ## Run the quick start on Debian and Ubuntu root filesystems (HOSTS; need
 simulated-hosts: node_modules cached-images ## Run a cluster on simulations of Fedora, WSL 2 and macOS (SIMULATE; needs root)
 	@test/platforms/hosts/simulated.sh $(SIMULATE)
 
-kernel: node_modules cached-images ## Create clusters on Debian's kernel in QEMU (DRIVERS, PROJECTS, IMAGES, MANIFESTS; needs root)
+kernel: node_modules cached-images ## Create clusters on Debian's kernel in QEMU (DRIVERS, PROJECTS, E2E_TEST, IMAGES, MANIFESTS; needs root)
 	@test/platforms/kernel/run.sh $(DRIVERS)
 
 cgroup2: cached-images ## Start a cluster on a cgroup v2 kernel in User-Mode Linux (needs root)
@@ -236,7 +236,7 @@ soak: node_modules cached-images ## Run clusters under faults and daily use, and
 	@npx tsx test/robustness/soak/main.ts --minutes=$(or $(MINUTES),20) --seed=$(or $(SEED),$(shell date +%s)) \
 	  $(call value_flag,PORT,port) $(call value_flag,ONLY,only)
 
-conformance: node_modules dist/coxswain.cjs ## Run upstream's E2E_TEST on a new cluster (FOCUS, SKIP, IMAGES, KUBERNETES_VERSION)
+conformance: node_modules dist/coxswain.cjs ## Run upstream's E2E_TEST on a new cluster (SUITE=kind, FOCUS, SKIP, LABELS, IMAGES, KUBERNETES_VERSION)
 	@# The tsx command kills a process that does not acknowledge a signal within milliseconds, which loses the results.
 	@KUBERNETES_VERSION=$(if $(VERSION_FLAG),$(KUBERNETES_VERSION)) exec node --import tsx test/upstream/conformance/main.ts
 

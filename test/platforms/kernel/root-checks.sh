@@ -107,3 +107,28 @@ run_ecosystem() {
   in_root_home "PROJECTS=${PROJECTS@Q} IMAGES=IMAGES MANIFESTS=MANIFESTS CREATE_FLAGS=${flags@Q}" \
     node /home/dev/node_modules/coxswain/test/upstream/ecosystem.cjs 2>&1 | tee "${cache:?}/ecosystem.log"
 }
+
+# Copies the runner of "make conformance" to an installed package, and the suite and its images to root's home.
+install_conformance() { # install_conformance PACKAGE HOME
+  local image
+  npx esbuild test/upstream/conformance/main.ts --bundle --platform=node --log-level=error \
+    "--outfile=$1/test/upstream/conformance.cjs"
+  install -D "$E2E_TEST" "$2/e2e/e2e.test"
+  install .cache/clients/kubectl "$2/e2e/"
+  mkdir "$2/e2e-images"
+  for image in ${IMAGES:-}; do cp -rL "$image" "$2/e2e-images/"; done
+}
+
+run_conformance() {
+  local flags="--offline ${CREATE_FLAGS:---workers=0 --disable=$idle_add_ons}" name value
+  # The guest has no Git repository from which the runner could read the commit.
+  local variables=(E2E_TEST=e2e/e2e.test "CREATE_FLAGS=${flags@Q}" "CONFORMANCE_COMMIT=$(git rev-parse --short=12 HEAD)")
+  for name in SUITE FOCUS SKIP LABELS FEATURE_GATES; do
+    value=${!name:-}
+    variables+=("$name=${value@Q}")
+  done
+  # The specs run their NFS server in a pod.
+  in_root_home modprobe nfsd
+  in_root_home "${variables[@]}" 'IMAGES=$(find e2e-images -mindepth 1 -maxdepth 1)' \
+    node /home/dev/node_modules/coxswain/test/upstream/conformance.cjs 2>&1 | tee "${cache:?}/conformance.log"
+}

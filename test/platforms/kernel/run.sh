@@ -10,8 +10,10 @@
 #   podman               The same as root.
 #   nfs                  Root creates two nodes, whose pods share NFS volumes.
 #   ecosystem            Root runs "make ecosystem" for PROJECTS, with the substitutes in IMAGES and MANIFESTS.
+#   conformance          Root runs "make conformance" with E2E_TEST, FOCUS and that target's other variables.
 #
-# The default is "ecosystem" if PROJECTS is set, and otherwise all others. virtual-machine.sh describes KEEP and RESUME.
+# The default is "ecosystem" if PROJECTS is set, and otherwise the first five. virtual-machine.sh describes KEEP and
+# RESUME.
 set -euo pipefail
 script=$(readlink -f "$0"); cd "${script%/*}/../../.."
 here=$PWD/test/platforms/kernel cache=$PWD/.cache/kernel work=$PWD/.cache/kernel/run flags=${CREATE_FLAGS---quick}
@@ -19,10 +21,12 @@ key=$cache/system/key files=/home/files login=dev
 [ $# -gt 0 ] || [ -z "${PROJECTS:-}" ] || set -- ecosystem
 [ $# -gt 0 ] || set -- namespaces docker rootless-podman podman nfs
 for part in "$@"; do
-  [[ $part =~ ^(namespaces|docker|rootless-podman|podman|nfs|ecosystem)$ ]] ||
-    { echo "run.sh: unknown part $part; use namespaces, docker, rootless-podman, podman, nfs or ecosystem" >&2; exit 2; }
+  [[ $part =~ ^(namespaces|docker|rootless-podman|podman|nfs|ecosystem|conformance)$ ]] ||
+    { echo "run.sh: unknown part $part; use namespaces, docker, rootless-podman, podman, nfs, ecosystem or conformance" >&2; exit 2; }
 done
 [[ $* != *ecosystem* || -n ${PROJECTS:-} ]] || { echo 'run.sh: set PROJECTS to the projects to run' >&2; exit 2; }
+[[ $* != *conformance* || ( -x ${E2E_TEST:-} && -n ${FOCUS:-} ) ]] ||
+  { echo 'run.sh: set E2E_TEST to the path of e2e.test, and FOCUS to a few specs' >&2; exit 2; }
 for directory in ${IMAGES:-} ${MANIFESTS:-}; do
   [[ $* != *ecosystem* || -d $directory ]] || { echo "run.sh: $directory does not exist" >&2; exit 2; }
 done
@@ -55,14 +59,15 @@ make_home() { # make_home PART...
   local home=$work/home/dev modules=$work/home/dev/node_modules archive
   mkdir -p "$home/bin" "$modules/coxswain/dist"
   cp -a deploy package.json "$modules/coxswain/"; cp -a dist/{coxswain,coxswain.cjs,package.json} "$modules/coxswain/dist/"
-  if [[ $* =~ namespaces|nfs|ecosystem ]]; then
+  if [[ $* =~ namespaces|nfs|ecosystem|conformance ]]; then
     archive=$(npx tsx deploy/package/build-node-package.ts .coxswain/cache dist/coxswain.cjs "$work" --fast)
     mkdir "$modules/coxswain-node-linux-x64"; tar -xf "$archive" --strip-components=1 -C "$modules/coxswain-node-linux-x64"
   fi
   install "$(readlink -f "$(command -v node)")" .cache/clients/kubectl "$home/bin/"
   printf '#!/bin/sh\nexec node /home/dev/node_modules/coxswain/dist/coxswain/start.cjs "$@"\n' | install /dev/stdin "$home/bin/coxswain"
-  if [[ $* = *nfs* || $* = *ecosystem* ]]; then make_root_home "$work/home/root" "$modules/coxswain"; fi
+  if [[ $* =~ nfs|ecosystem|conformance ]]; then make_root_home "$work/home/root" "$modules/coxswain"; fi
   if [[ $* = *ecosystem* ]]; then install_ecosystem "$modules/coxswain" "$work/home/root"; fi
+  if [[ $* = *conformance* ]]; then install_conformance "$modules/coxswain" "$work/home/root"; fi
   if [[ $* =~ docker|podman ]]; then make_engine_files "$work$files"; fi
   chown -R 1000:1000 "$home"
   [[ $* != *docker* ]] || "$here/make-docker-disk.sh" "$work/docker.img" "$work$files/node.tar"
@@ -150,6 +155,8 @@ test_docker() {
 
 test_rootless-podman() { boot; check_podman "$flags"; }
 test_podman() { local login=root; boot; check_podman "$flags"; }
+
+test_conformance() { boot; step 'make conformance' run_conformance; }
 
 # These two share a boot.
 boot_for_root() { [ -n "$vm" ] || boot; }

@@ -13,9 +13,10 @@ import path from 'node:path';
 import { errorMessage } from '../../../pkg/base/errors.ts';
 import { OptionError } from '../../../pkg/base/option-error.ts';
 import { repository, type TemporaryCluster, withTemporaryCluster } from '../../support/temporary-cluster.ts';
-import { type Results, resultsOf, type SuiteReport } from './results.ts';
+import { combineResults, type Results, resultsOf, type SuiteReport } from './results.ts';
+import { type Selection, type SelectionVariables, selectSpecs } from './selections.ts';
 
-const reportFile = 'report.json';
+const reportFile = (selection: Selection): string => `${selection.reportPrefix}report.json`;
 
 /** Reads a variable of `make conformance`. They come from the environment, because patterns contain shell syntax. */
 function variable(name: string): string | undefined {
@@ -24,8 +25,8 @@ function variable(name: string): string | undefined {
 
 interface Settings {
   readonly e2eTest: string;
-  readonly focus: string;
-  readonly skip: string | undefined;
+  readonly variables: SelectionVariables;
+  readonly selections: readonly Selection[];
   readonly parallel: number;
   readonly images: readonly string[];
   readonly clusterFlags: readonly string[];
@@ -54,10 +55,18 @@ function readSettings(): Settings {
   const missing = words('IMAGES').find((file) => !existsSync(file));
   if (missing !== undefined) throw new OptionError(`IMAGES: ${missing} does not exist`);
   const flag = (name: string, option: string): readonly string[] => words(name).map((value) => `--${option}=${value}`);
+  const suite = variable('SUITE') ?? 'conformance';
+  const defaultFocus = suite === 'conformance' ? String.raw`\[Conformance\]` : undefined;
+  const variables = {
+    suite,
+    focus: variable('FOCUS') ?? defaultFocus,
+    skip: variable('SKIP'),
+    labels: variable('LABELS'),
+  };
   return {
     e2eTest,
-    focus: variable('FOCUS') ?? String.raw`\[Conformance\]`,
-    skip: variable('SKIP'),
+    variables,
+    selections: selectSpecs(variables),
     parallel,
     images: words('IMAGES').map((file) => path.resolve(file)),
     clusterFlags: [
@@ -76,34 +85,29 @@ function currentCommit(): string {
 }
 
 /** Ginkgo runs the serial specs last, in one process, after the other processes have finished. */
-function suiteCommand({ e2eTest, focus, skip, parallel }: Settings): readonly string[] {
-  const ginkgoFlags = [
-    `focus=${focus}`,
-    ...(skip === undefined ? [] : [`skip=${skip}`]),
-    'timeout=24h',
-    'no-color',
-    'silence-skips',
-  ];
+function suiteCommand({ e2eTest, parallel }: Settings, selection: Selection): readonly string[] {
+  const ginkgoFlags = [...selection.filters, 'timeout=24h', 'no-color', 'silence-skips'];
   const binary = `/e2e/${path.basename(e2eTest)}`;
   const suiteFlags = [
     '--provider=skeleton',
     '--kubeconfig=/etc/kubernetes/admin.conf',
     ...(isExecutable(path.join(path.dirname(e2eTest), 'kubectl')) ? ['--kubectl-path=/e2e/kubectl'] : []),
     '--report-dir=/results',
+    `--report-prefix=${selection.reportPrefix}`,
     // The dump needs a script from the Kubernetes repository.
     '--disable-log-dump',
   ];
   if (parallel === 1)
     return [
       binary,
-      ...[...ginkgoFlags, `json-report=/results/${reportFile}`].map((flag) => `--ginkgo.${flag}`),
+      ...[...ginkgoFlags, `json-report=/results/${reportFile(selection)}`].map((flag) => `--ginkgo.${flag}`),
       ...suiteFlags,
     ];
   return [
     '/e2e/ginkgo',
     `--procs=${parallel}`,
     '--output-dir=/results',
-    `--json-report=${reportFile}`,
+    `--json-report=${reportFile(selection)}`,
     ...ginkgoFlags.map((flag) => `--${flag}`),
     binary,
     '--',
@@ -113,19 +117,26 @@ function suiteCommand({ e2eTest, focus, skip, parallel }: Settings): readonly st
 
 async function runSuite(cluster: TemporaryCluster, settings: Settings, output: string): Promise<Results> {
   if (settings.images.length > 0) await cluster.run('load', ...settings.images);
-  // The suite runs on a node, because some specs connect to pods and nodes directly.
-  const exitCode = await cluster.runOnNode('m-k8s', suiteCommand(settings));
-  const file = path.join(output, reportFile);
-  const [report] = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as readonly SuiteReport[]) : [];
-  return resultsOf(exitCode, report);
+  const runs: Results[] = [];
+  for (const selection of settings.selections) {
+    // The suite runs on a node, because some specs connect to pods and nodes directly.
+    const exitCode = await cluster.runOnNode('m-k8s', suiteCommand(settings, selection));
+    const file = path.join(output, reportFile(selection));
+    const [report] = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as readonly SuiteReport[]) : [];
+    const results = resultsOf(exitCode, report);
+    runs.push(results);
+    const stoppedEarly = report === undefined || results.interrupted.length + results.notRun > 0;
+    if (stoppedEarly) break;
+  }
+  return combineResults(runs);
 }
 
 async function main(): Promise<number> {
   const settings = readSettings();
-  const { e2eTest, focus, skip, parallel, images, clusterFlags } = settings;
-  const [commit, started] = [currentCommit(), new Date().toISOString()];
+  const { e2eTest, variables, parallel, images, clusterFlags } = settings;
+  const [commit, started] = [variable('CONFORMANCE_COMMIT') ?? currentCommit(), new Date().toISOString()];
   const suiteVersion = execFileSync(e2eTest, ['--version'], { encoding: 'utf8' }).trim();
-  const run = { commit, started, suiteVersion, focus, skip, parallel, clusterFlags, substituteImages: images };
+  const run = { commit, started, suiteVersion, ...variables, parallel, clusterFlags, substituteImages: images };
   const output = path.join(repository, '.cache/conformance', `${started.replace(/\W|\d+Z$/g, '')}-${commit}`);
   mkdirSync(output, { recursive: true });
   const mounts = [`--mount=${path.dirname(e2eTest)}:/e2e:ro`, `--mount=${output}:/results`];

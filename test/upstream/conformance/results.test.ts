@@ -1,4 +1,4 @@
-import { resultsOf, type SuiteReport } from './results.ts';
+import { combineResults, resultsOf, type SuiteReport } from './results.ts';
 
 type Node = readonly [type: string, state: string, attempts: number];
 
@@ -58,4 +58,20 @@ test.each<[number, SuiteReport | undefined, string]>([
   [1, report(false, 1, ['SynchronizedBeforeSuite', 'failed', 0]), 'SynchronizedBeforeSuite failed'],
 ])('a run without a failed spec can still fail: %#', (exitCode, suite, error) => {
   expect(resultsOf(exitCode, suite)).toMatchObject({ succeeded: false, errors: [error] });
+});
+
+describe('combineResults', () => {
+  const passed = resultsOf(0, report(true, 1, ...passing));
+  const empty = resultsOf(0, report(true, 0));
+
+  it('accepts a run without specs only beside one that has some', () => {
+    expect(combineResults([passed, empty])).toMatchObject({ succeeded: true, selected: 1 });
+    expect(combineResults([empty, empty]).errors).toEqual(['no spec ran; check FOCUS and SKIP']);
+  });
+
+  it('fails if any run has failed', () => {
+    const failed = resultsOf(1, report(false, 1, ['It', 'failed', 1]));
+    expect(combineResults([failed, passed])).toMatchObject({ succeeded: false, selected: 2 });
+    expect(combineResults([passed, resultsOf(1, undefined)]).succeeded).toBe(false);
+  });
 });

@@ -30,6 +30,8 @@ export interface Results {
   readonly errors: readonly string[];
 }
 
+const noSpecRan = 'no spec ran; check FOCUS and SKIP';
+
 /** `report` is undefined if e2e.test wrote none. */
 export function resultsOf(exitCode: number, report: SuiteReport | undefined): Results {
   const nodes = report?.SpecReports ?? [];
@@ -45,10 +47,28 @@ export function resultsOf(exitCode: number, report: SuiteReport | undefined): Re
   if (failed.length + errors.length === 0) {
     if (report === undefined) errors.push(`e2e.test wrote no report (exit code ${exitCode})`);
     else if (exitCode !== 0 || !report.SuiteSucceeded) errors.push(`e2e.test failed (exit code ${exitCode})`);
-    else if (passed.length === 0) errors.push('no spec ran; check FOCUS and SKIP');
+    else if (passed.length === 0) errors.push(noSpecRan);
   }
   const succeeded = failed.length + errors.length === 0;
   return { succeeded, selected, passed, failed, skipped, interrupted, notRun: selected - started.length, errors };
+}
+
+/** Adds up several runs. The filters may leave some of them without specs, but not all. */
+export function combineResults(runs: readonly Results[]): Results {
+  const passed = runs.flatMap((run) => run.passed);
+  const failed = runs.flatMap((run) => run.failed);
+  const errors = runs.flatMap((run) => run.errors).filter((error) => error !== noSpecRan);
+  if (passed.length + failed.length + errors.length === 0) errors.push(noSpecRan);
+  return {
+    succeeded: failed.length + errors.length === 0,
+    selected: runs.reduce((sum, run) => sum + run.selected, 0),
+    passed,
+    failed,
+    skipped: runs.flatMap((run) => run.skipped),
+    interrupted: runs.flatMap((run) => run.interrupted),
+    notRun: runs.reduce((sum, run) => sum + run.notRun, 0),
+    errors,
+  };
 }
 
 function hasFailed({ State: state }: SpecReport): boolean {
