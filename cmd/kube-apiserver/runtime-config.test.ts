@@ -15,6 +15,11 @@ test.each([
   expect(apiSelection(flag(value)).disabledResources ?? new Set()).toEqual(new Set(resources));
 });
 
+test.each(['yes', 'On', 'enabled'])('the value %s still enables a version', (value) => {
+  const { enabledVersions } = apiSelection(flag(`resource.k8s.io/v1beta1=${value}`));
+  expect(enabledVersions).toEqual(new Set(['resource.k8s.io/v1beta1']));
+});
+
 test('a more specific key overrides a general one, in any order', () => {
   expect(apiSelection(flag('api/ga=true,api/all=false'))).toEqual({ enabledVersions: new Set() });
   const { enabledVersions } = apiSelection(flag('resource.k8s.io/v1beta1=false,api/beta=true'));
