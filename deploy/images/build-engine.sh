@@ -39,6 +39,10 @@ ip link set lo up
 pivot_root . .
 umount --lazy /
 cd /
+# The successor of a pinned dockerd may bring a newer C library, which works only with its own loader.
+for loader in /opt/docker/lib/*/ld-linux-*; do
+  [ ! -e "$loader" ] || mount --bind "$loader" "/usr${loader#/opt/docker}"
+done
 # shellcheck source=/dev/null
 . /etc/environment
 ulimit -S -n hard

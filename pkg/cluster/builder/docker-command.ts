@@ -2,11 +2,11 @@ import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import { replaceFile } from '../../base/files/replace-file.ts';
 import { shellQuote } from '../../base/shell/quote.ts';
-import { hostArchitecture } from '../host/architecture.ts';
 import { currentRootfs } from '../host/rootfs.ts';
 import { cacheOf } from '../state/layout.ts';
 import { hasText } from '../state/stored-file.ts';
 import { BuildCache, cacheParts } from './build-cache.ts';
+import { clientLoader } from './client-loader.ts';
 import { dockerClients } from './install-buildkit.ts';
 
 /**
@@ -14,10 +14,8 @@ import { dockerClients } from './install-buildkit.ts';
  * in the system's and the user's directories, so the script runs that itself.
  */
 export async function writeDockerCommand(stateDirectory: string, programs: string): Promise<void> {
-  const { triplet, loader } = hostArchitecture();
-  const libraries = path.resolve(currentRootfs(cacheOf(stateDirectory)), 'usr/lib', triplet);
+  const loader = clientLoader(currentRootfs(cacheOf(stateDirectory)), programs);
   const script = `#!/bin/sh
-libraries=${shellQuote(libraries)}
 programs=${shellQuote(path.resolve(programs))}
 program=${dockerClients.buildx}
 case "$1 $2" in
@@ -25,7 +23,7 @@ case "$1 $2" in
   'buildx '* | 'builder '* | 'image build') shift ;;
   *) program=${dockerClients.docker} ;;
 esac
-exec "$libraries/${loader}" --library-path "$libraries" "$programs/$program" "$@"
+exec ${loader.map(shellQuote).join(' ')} "$programs/$program" "$@"
 `;
   const file = new BuildCache(stateDirectory).pathOf(cacheParts.bin, 'docker');
   if (!hasText(file, script)) {

@@ -9,6 +9,7 @@ import { sourcePolicy } from './base-images.ts';
 import { BuildCache, cacheParts, type ImageDigests } from './build-cache.ts';
 import type { BuildRequest } from './build-request.ts';
 import { buildxArguments, buildxPaths } from './buildx-arguments.ts';
+import { clientLoader } from './client-loader.ts';
 import { dockerClients } from './install-buildkit.ts';
 import { loginSocket } from './registry-logins.ts';
 import { builderSockets } from './socket-paths.ts';
@@ -84,6 +85,7 @@ function buildxCommand(request: BuildRequest, { stateDirectory, programs, direct
   );
   return [
     ...['busybox', 'sh', '-ec', startScript, 'sh', pathInToolbox(cache), inCache(directory), hidesState ? state : ''],
+    ...clientLoader('/', programs, inCache(programs)),
     inCache(path.join(programs, dockerClients.buildx)),
     ...buildxArguments(request),
   ];

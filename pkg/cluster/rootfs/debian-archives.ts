@@ -85,14 +85,26 @@ export class DebianArchives {
       .sort((a, b) => compareVersions(packageVersion(b), packageVersion(a)))[0];
   }
 
+  /** Returns the package of Debian's next release that has or provides this name, whatever libraries it needs. */
+  async inTesting(name: string): Promise<SuitePackage | undefined> {
+    const namesake = await this.#find(name, testingSuite);
+    if (namesake !== undefined) return namesake;
+    const providerName = await this.#providerName(name, testingSuite);
+    return providerName === undefined ? undefined : this.#find(providerName, testingSuite);
+  }
+
+  async #providerName(name: string, suite: string): Promise<string | undefined> {
+    for (const [providerName, { provides }] of (await this.index(suite))?.packages ?? []) {
+      if (provides.includes(name)) return providerName;
+    }
+    return undefined;
+  }
+
   /** Like `newest`. If no package has the name any more, it returns one that provides the name. */
   async successor(name: string, options: { readonly fromTesting: boolean }): Promise<SuitePackage | undefined> {
     const namesake = await this.newest(name, options);
     if (namesake !== undefined) return namesake;
-    const index = await this.index(options.fromTesting ? testingSuite : this.#request.release);
-    for (const [providerName, { provides }] of index?.packages ?? []) {
-      if (provides.includes(name)) return this.newest(providerName, options);
-    }
-    return undefined;
+    const providerName = await this.#providerName(name, options.fromTesting ? testingSuite : this.#request.release);
+    return providerName === undefined ? undefined : this.newest(providerName, options);
   }
 }

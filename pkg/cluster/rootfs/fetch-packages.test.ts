@@ -301,6 +301,33 @@ describe("a package of Debian's next release that has been replaced", () => {
   });
 });
 
+describe('a group with its own libraries whose pin has vanished', () => {
+  const pinned = [{ ...debian('a_2.1-1'), suite: 'forky' }];
+  const group = { suite: 'trixie', pinned, installed: [debian('libc6_2.41')], hasOwnLibraries: true, publishedMs };
+  const fetchGroup = () => fetchPackages(directory(), group, mirror.sources(), () => undefined);
+  beforeEach(() => publish(['a_1.7-1', 'libc6_2.41']));
+
+  test.each([
+    ['libc6 (>= 2.41)', []],
+    ['libc6 (>= 2.42)', ['libc6_2.43.deb']],
+    ['libnew1', ['libc6_2.43.deb', 'libnew1_1.deb']],
+    ['libformer1', ['librenamed1_1.deb']],
+  ])("takes what the nodes lack from Debian's next release: %s", async (depends, libraries) => {
+    const fields = {
+      'a_2.2-1': `Depends: ${depends}`,
+      libnew1_1: 'Depends: libc6 (>= 2.43)',
+      librenamed1_1: 'Provides: libformer1',
+    };
+    publish(['libc6_2.43', ...Object.keys(fields)], { suite: 'forky', fields });
+    await fetchGroup();
+    expect(packages()).toEqual(['a_2.2-1.deb', ...libraries]);
+  });
+
+  test("does not fall back to the nodes' release", async () => {
+    await expect(fetchGroup()).rejects.toThrow('no usable successor of a');
+  });
+});
+
 test('the package list has a date for each suite', () => {
   for (const group of Object.keys(groupSuites) as PackageGroup[]) {
     const listed = pinnedGroup(path.resolve(__dirname, '../../../deploy'), group);

@@ -34,6 +34,8 @@ export interface PinnedGroup {
   readonly pinned: readonly DebianFile[];
   /** If set, the successor of a pinned package gets the libraries that it needs, unless they are among these. */
   readonly installed?: readonly DebianFile[];
+  /** The group is unpacked apart from the root filesystem, so it can have libraries of Debian's next release. */
+  readonly hasOwnLibraries?: boolean;
 }
 
 /** Reads a group from the list, whose lines are "GROUP ARCHITECTURE SHA256 PATH [SUITE]" or "published SUITE DATE". */
@@ -45,6 +47,7 @@ export function pinnedGroup(deployDirectory: string, group: PackageGroup): Pinne
   const published = rows.filter(([name]) => name === 'published');
   return {
     suite: groupSuites[group],
+    ...(group === 'buildkit' && { hasOwnLibraries: true }),
     publishedMs: Object.fromEntries(published.map(([, suite = '', date = '']) => [suite, Date.parse(date)])),
     pinned: rows
       .filter(([name, architecture]) => name === group && architecture === debian)

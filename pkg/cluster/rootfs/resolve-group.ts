@@ -46,15 +46,50 @@ async function addLibraries(
 }
 
 /**
+ * Takes a group from Debian's next release, with each library that the nodes lack or have in too old a version. The
+ * nodes' release is no substitute, because its dockerd cannot use the cluster's images.
+ */
+async function resolveWithOwnLibraries(
+  { pinned, installed = [] }: PinnedGroup,
+  vanished: readonly DebianFile[],
+  archives: DebianArchives,
+): Promise<readonly DebianFile[]> {
+  const packages = new Map<string, SuitePackage>();
+  const keptPins: DebianFile[] = [];
+  for (const file of pinned.filter((pin) => !isLibrary(packageName(pin)))) {
+    const successor = await archives.inTesting(packageName(file));
+    if (successor !== undefined) packages.set(packageName(successor), successor);
+    else if (vanished.includes(file)) throw missingPackageError(file, archives);
+    else keptPins.push(file);
+  }
+
+  const installedVersions = new Map(installed.map((file) => [packageName(file), packageVersion(file)]));
+  for (const file of packages.values()) {
+    for (const name of neededLibraries(file)) {
+      const installedVersion = installedVersions.get(name);
+      // The name of a package's file lacks the epoch.
+      const minimumVersion = file.minimumVersions.get(name)?.replace(/^\d+:/, '') ?? '0';
+      if (installedVersion !== undefined && compareVersions(installedVersion, minimumVersion) >= 0) continue;
+      const library = (await archives.inTesting(name)) ?? (await archives.successor(name, { fromTesting: false }));
+      if (library !== undefined) packages.set(packageName(library), library);
+    }
+  }
+  return [...keptPins, ...packages.values()];
+}
+
+/**
  * Returns the files that take the place of a group's pins, of which `vanished` cannot be downloaded. The other pins are
  * replaced too, because a new program can need a newer version of a library.
  */
 export async function resolveGroup(
-  { pinned, installed }: PinnedGroup,
+  group: PinnedGroup,
   vanished: readonly DebianFile[],
   archives: DebianArchives,
   sources: PackageSources,
 ): Promise<readonly DebianFile[]> {
+  if (group.hasOwnLibraries === true) return resolveWithOwnLibraries(group, vanished, archives);
+
+  const { pinned, installed } = group;
   // The successors in Debian's next release are new upstream versions, so they are taken only if necessary.
   // No other package has to match kubectl.
   const replacesTesting = vanished.some((file) => file.suite === testingSuite && packageName(file) !== 'kubectl');
