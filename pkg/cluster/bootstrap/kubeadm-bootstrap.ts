@@ -15,7 +15,7 @@ import { hasFile } from './node-commands.ts';
 import { releaseLeases } from './release-leases.ts';
 import { renewControlPlanes, renewKubelets } from './renew-certificates.ts';
 import { initControlPlane, join, resumeHint } from './run-kubeadm.ts';
-import { requireForwardedPort, requireSameCluster, tlsServerName } from './user-control-plane.ts';
+import { requireForwardedPort, requireNoStaleNodes, tlsServerName } from './user-control-plane.ts';
 import { waitForNodes } from './wait-for-nodes.ts';
 import { isFailingSystemPod, waitForPods, WorkloadsNotReadyError } from './wait-for-pods.ts';
 import { ComponentFailedError, requireRunningComponents, whileComponentsRun } from './watch-components.ts';
@@ -82,7 +82,7 @@ export class KubeadmBootstrap extends Bootstrap {
   async joinNodes(): Promise<void> {
     const { options, control } = this;
     const token = must(this.#token, 'the control plane starts first');
-    await requireSameCluster(control, [...this.#otherControlPlanes, ...this.workers]);
+    await requireNoStaleNodes(control, [...this.#otherControlPlanes, ...this.workers]);
     const credentials = { endpoint: this.#endpoint, token };
     if (this.#otherControlPlanes.length > 0)
       await options.progress.phase('control planes (kubeadm join --control-plane)', (detail) =>

@@ -1,6 +1,6 @@
 import { createCa, createServingChain } from '../../pki/certificates.ts';
 import { FakeNode } from '../testing/fake-node.ts';
-import { requireForwardedPort, requireSameCluster, tlsServerName } from './user-control-plane.ts';
+import { requireForwardedPort, requireNoStaleNodes, tlsServerName } from './user-control-plane.ts';
 
 function nodeWith(name: string, file: string, text: string): FakeNode {
   const node = new FakeNode(name);
@@ -31,5 +31,5 @@ test('only the nodes that trust none of the current CAs are reported', async () 
     new FakeNode('w3-k8s'),
   ];
   const control = nodeWith('m-k8s', 'pki/ca.crt', current.certPem);
-  await expect(requireSameCluster(control, workers)).rejects.toThrow(/former cluster: w2-k8s$/);
+  await expect(requireNoStaleNodes(control, workers)).rejects.toThrow(/former cluster: w2-k8s$/);
 });

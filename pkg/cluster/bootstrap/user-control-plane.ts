@@ -40,7 +40,7 @@ async function trustedAuthorities(node: ClusterNode): Promise<readonly string[]>
 }
 
 /** Throws if nodes have joined a control plane that no longer exists. They would never register. */
-export async function requireSameCluster(control: ClusterNode, others: readonly ClusterNode[]): Promise<void> {
+export async function requireNoStaleNodes(control: ClusterNode, others: readonly ClusterNode[]): Promise<void> {
   if (others.length === 0) return;
   const clusterKeys = await trustedAuthorities(control);
   if (clusterKeys.length === 0) return;

@@ -153,7 +153,7 @@ async function buildNginxImage(
     );
   });
   await building.catch((err: unknown) => {
-    // A host that cannot reach Debian's mirror keeps the image of an earlier release.
+    // A host that cannot reach Debian's mirror keeps the image that it has.
     if (!wasBuilt || !(err instanceof ClusterError) || err.code !== 'command-failed') throw err;
     context.progress(`nginx ${version} is not updated: ${err.message}`);
   });

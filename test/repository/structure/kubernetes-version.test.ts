@@ -31,12 +31,12 @@ test('only programs and the entry points of libraries know the default version',
   );
   expect(users.map(({ file }) => file).sort()).toEqual([
     // --version and --help.
+    'pkg/base/installed-version.ts',
     'pkg/base/options.ts',
     'pkg/base/parse-kubernetes-version.ts',
     // startCluster(), and the commands that create clusters.
     'pkg/cluster/settings/resolve.ts',
     'pkg/cluster/settings/settings.ts',
-    'pkg/crictl/crictl.ts',
     // startControlPlane(), and envtest's programs.
     'pkg/embedded/core.ts',
     'pkg/embedded/envtest/asset-scripts.ts',
