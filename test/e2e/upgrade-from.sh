@@ -93,6 +93,8 @@ check_cluster() {
   local type=$1 flags=(--workers=0) before had
   [ "$type" != quick ] || flags+=(--quick)
   [ "$type" != docker ] || flags+=(--driver=docker)
+  # Since 2.3.0, the default is a later version.
+  grep -Eq '"version": "(1\.|2\.[0-2]\.)' "$release/package.json" || flags+=(--kubernetes-version=1.36)
   install_package "$release"
   cx create "${flags[@]}"
   cx kubectl apply -f test/repository/releases/stores/29933703/sample.yaml
