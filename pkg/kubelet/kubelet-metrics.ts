@@ -29,7 +29,7 @@ export function kubeletMetrics(kubelet: Kubelet, claims: () => Promise<readonly 
     gauge('kubelet_running_containers', 'Number of containers, by state.', () =>
       tally(containers(), (state) => ({ container_state: state })),
     ),
-    gauge('kubelet_desired_pods', 'Number of pods in all sources.', () => kubelet.parts.workers.pods().length),
+    gauge('kubelet_desired_pods', 'Number of pods in all sources.', () => kubelet.parts.workers.desiredPods().length),
     // A kubelet whose configuration has an error does not start.
     gauge('kubelet_node_config_error', 'Whether the configuration has an error.', () => 0),
     gauge('volume_manager_total_volumes', 'Volumes that pods need, and those that are set up, by plugin.', () =>

@@ -171,3 +171,14 @@ test('reports when a container started, and when its usage cannot be read', asyn
   jest.spyOn(rig.runtime, 'listContainerStats').mockRejectedValue(new Error('unavailable'));
   expect(await send('/metrics/resource')).toContain('scrape_error 1');
 });
+
+test('does not list a deleted pod whose containers it has yet to remove', async () => {
+  rig.run('short-lived');
+  await rig.until('the pod is ready', () => rig.isReady('short-lived'));
+  expect(await send('/pods')).toContain('short-lived');
+
+  const removeContainer = jest.spyOn(rig.runtime, 'removeContainer').mockRejectedValue(new Error('busy'));
+  await rig.delete('short-lived');
+  await rig.until('the removal has failed', () => removeContainer.mock.calls.length > 0);
+  expect(await send('/pods')).not.toContain('short-lived');
+});

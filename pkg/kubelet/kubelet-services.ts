@@ -8,7 +8,8 @@ import type { Random } from '../base/random.ts';
 import type { Registry } from '../base/metrics/registry.ts';
 import type { Kubelet } from './kubelet.ts';
 import { signedPair } from './node/serving-rotation.ts';
-import type { RuntimeContainer } from './pod/runtime-state.ts';
+import { podUid } from './contracts/labels.ts';
+import { isRunning, type RuntimeContainer } from './pod/runtime-state.ts';
 import { containerMetrics, probeMetrics } from './server/container-metrics.ts';
 import { KubeletUsage } from './kubelet-usage.ts';
 import { KubeletServer, type ServerView } from './server/kubelet-server.ts';
@@ -92,7 +93,8 @@ function serverView(kubelet: Kubelet, { clock, logger }: ServerPaths, counts: He
   const startedMs = (): ReadonlyMap<string, number> =>
     new Map(containers().map(({ id, startedAtNs }) => [id, startedAtNs / 1e6]));
   return {
-    pods: () => workers.pods(),
+    pods: () => workers.desiredPods(),
+    runningPods: () => workers.pods().filter((pod) => cache.get(podUid(pod)).containers.some(isRunning)),
     find: (namespace, name) => workers.find(namespace, name),
     cache,
     logsDir: kubelet.deps.settings.podLogsDir,

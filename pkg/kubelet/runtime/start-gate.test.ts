@@ -76,8 +76,10 @@ test('a started pod is finished before another one starts', async () => {
 
 test('hanging calls block others only for a limited time, and release their slot once', async () => {
   const calls = new Calls();
-  const all = ['stuck-1', 'stuck-2', 'web-1', 'web-2', 'web-3'].map((name) => calls.start(podOf(name)));
-  await calls.clock.advanceAsync(9_999);
+  const all = ['stuck-1', 'stuck-2'].map((name) => calls.start(podOf(name)));
+  await calls.clock.advanceAsync(9_000);
+  all.push(...['web-1', 'web-2', 'web-3'].map((name) => calls.start(podOf(name))));
+  await calls.clock.advanceAsync(999);
   expect(calls.begun).toEqual(['stuck-1', 'stuck-2']);
   await calls.clock.advanceAsync(1);
   expect(calls.begun).toEqual(['stuck-1', 'stuck-2', 'web-1', 'web-2']);
@@ -85,6 +87,21 @@ test('hanging calls block others only for a limited time, and release their slot
   expect(calls.begun).toHaveLength(4);
   for (const name of ['web-1', 'web-2', 'web-3', 'stuck-2']) await calls.end(name);
   await Promise.all(all);
+});
+
+test('a stream of other calls does not starve a removal, a new pod or one of low priority', async () => {
+  const clock = new VirtualClock();
+  const gate = new StartGate(clock, 1);
+  const stream = Array.from({ length: 60 }, () => gate.run(podOf('busy'), () => sleep(clock, 1_000)));
+  const call = jest.fn(() => Promise.resolve());
+  const delayed = [gate.run(undefined, call), gate.begin(podOf('new'), call), gate.run(podOf('low', -1), call)];
+
+  await clock.advanceAsync(5_000);
+  expect(call).toHaveBeenCalledTimes(3);
+
+  await clock.advanceAsync(1_000);
+  await Promise.all([...stream, ...delayed]);
+  expect(clock.pendingTimers).toBe(0);
 });
 
 test('a failed call releases its slot and propagates its error', async () => {

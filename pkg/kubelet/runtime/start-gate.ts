@@ -4,6 +4,8 @@ import type { Pod } from '../../generated/types/core-v1.ts';
 
 /** A call that takes longer is assumed not to be using the CPU, and releases its slot. */
 const heldMsMax = 10_000;
+/** After this time, a call runs without a free slot. On a busy node, those of a low priority would never get one. */
+const waitMsMax = 5_000;
 
 interface Waiting {
   readonly rank: number;
@@ -15,7 +17,7 @@ interface Waiting {
 
 /**
  * Limits parallel runtime calls that create processes, ordered by pod priority. At equal priority, pods that have
- * already begun starting go first, then first come, first served. Otherwise a hundred pods that arrive together would
+ * already begun starting go first, then first come, first served. Otherwise the pods that arrive together would
  * compete for the CPUs, and all would be ready late. Static pods go by their names, so etcd and the API server start
  * before the components that would only wait for them.
  *
@@ -25,7 +27,7 @@ interface Waiting {
 export class StartGate {
   readonly #clock: Clock;
   readonly #atOnceMax: number;
-  #waiting: Waiting[] = [];
+  readonly #waiting = new Set<Waiting>();
   #active = 0;
   #order = 0;
   constructor(clock: Clock, atOnceMax: number) {
@@ -62,17 +64,23 @@ export class StartGate {
 
   #turn(pod: Pod | undefined, begins: boolean): Promise<void> {
     const staticName = pod !== undefined && isStaticPod(pod) ? pod.metadata.name : undefined;
-    return new Promise((enter) => {
-      this.#waiting.push({ rank: rankOf(pod), staticName, begins, order: this.#order++, enter });
+    return new Promise((resolve) => {
+      const enter = (): void => {
+        deadline.cancel();
+        this.#waiting.delete(waiting);
+        this.#active++;
+        resolve();
+      };
+      const waiting = { rank: rankOf(pod), staticName, begins, order: this.#order++, enter };
+      const deadline = this.#clock.after(waitMsMax, enter);
+      this.#waiting.add(waiting);
       this.#next();
     });
   }
 
   #next(): void {
-    if (this.#active >= this.#atOnceMax || this.#waiting.length === 0) return;
-    const first = this.#waiting.reduce((best, each) => (isBefore(each, best) ? each : best));
-    this.#waiting = this.#waiting.filter((each) => each !== first);
-    this.#active++;
+    if (this.#active >= this.#atOnceMax || this.#waiting.size === 0) return;
+    const first = [...this.#waiting].reduce((best, each) => (isBefore(each, best) ? each : best));
     first.enter();
   }
 }

@@ -17,7 +17,7 @@ import { isCriError } from '../../cri/client/cri-error.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
 import { podName, podUid } from '../contracts/labels.ts';
-import { isRunning, latestContainer, readySandbox } from '../pod/runtime-state.ts';
+import { latestContainer, readySandbox } from '../pod/runtime-state.ts';
 import type { RuntimeCache } from '../observed/runtime-cache.ts';
 import { BadRequest, chooseLog, logOptions, sendLog } from './log-request.ts';
 import type { RequestAuth } from './request-auth.ts';
@@ -39,6 +39,8 @@ type Runtime = Pick<ContainerRuntime, 'attach' | 'exec' | 'execSync' | 'portForw
 
 /** The parts of the kubelet that the server exposes. */
 export interface ServerView extends StatusView {
+  /** Includes the deleted pods whose containers are still stopping. */
+  runningPods(): readonly Pod[];
   find(namespace: string, name: string): Pod | undefined;
   readonly cache: RuntimeCache;
   /** The directory with the logs of all pods. */
@@ -209,9 +211,7 @@ export class KubeletServer implements Runnable {
     if (known !== undefined) return send(known);
     switch (page) {
       case 'runningpods':
-        return send(
-          podList(this.#view.pods().filter((pod) => this.#view.cache.get(podUid(pod)).containers.some(isRunning))),
-        );
+        return send(podList(this.#view.runningPods()));
       case 'configz':
         return send(jsonResponse({ kubeletconfig: this.#view.configz }));
       case 'containerLogs':

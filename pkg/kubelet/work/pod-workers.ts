@@ -232,6 +232,10 @@ export class PodWorkers implements Runnable, TriggerReceiver {
   pods(): readonly Pod[] {
     return this.#records.pods();
   }
+  /** Omits the pods that no longer exist in their source, and are only being cleaned up. */
+  desiredPods(): readonly Pod[] {
+    return this.pods().filter((pod) => this.#records.get(podUid(pod))?.removed === false);
+  }
   /** Returns the newest pod with this name. A force-deleted predecessor may still be terminating. */
   find(namespace: string, name: string): Pod | undefined {
     return this.#records.find(namespace, name);
