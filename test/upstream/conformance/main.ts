@@ -12,7 +12,7 @@ import {
 import path from 'node:path';
 import { errorMessage } from '../../../pkg/base/errors.ts';
 import { OptionError } from '../../../pkg/base/option-error.ts';
-import { repository, type TemporaryCluster, withTemporaryCluster } from '../../support/temporary-cluster.ts';
+import { cli, repository, type TemporaryCluster, withTemporaryCluster } from '../../support/temporary-cluster.ts';
 import { combineResults, type Results, resultsOf, type SuiteReport } from './results.ts';
 import { type Selection, type SelectionVariables, selectSpecs } from './selections.ts';
 
@@ -84,14 +84,23 @@ function currentCommit(): string {
   return git('rev-parse', '--short=12', 'HEAD') + (git('status', '--porcelain') === '' ? '' : '-dirty');
 }
 
+/** Returns the number of nodes that run the specs' pods. */
+function countWorkers({ env }: TemporaryCluster): number {
+  const args = ['kubectl', 'get', 'nodes', '--selector=!node-role.kubernetes.io/control-plane', '--output=name'];
+  const names = execFileSync(process.execPath, [cli, ...args], { env, encoding: 'utf8' }).match(/\S+/g);
+  return names?.length ?? 1;
+}
+
 /** Ginkgo runs the serial specs last, in one process, after the other processes have finished. */
-function suiteCommand({ e2eTest, parallel }: Settings, selection: Selection): readonly string[] {
+function suiteCommand({ e2eTest, parallel }: Settings, selection: Selection, workerCount: number): readonly string[] {
   const ginkgoFlags = [...selection.filters, 'timeout=24h', 'no-color', 'silence-skips'];
   const binary = `/e2e/${path.basename(e2eTest)}`;
   const suiteFlags = [
     '--provider=skeleton',
     '--kubeconfig=/etc/kubernetes/admin.conf',
     ...(isExecutable(path.join(path.dirname(e2eTest), 'kubectl')) ? ['--kubectl-path=/e2e/kubectl'] : []),
+    // Otherwise only Ginkgo's first process counts the nodes, and the others skip the specs that need several.
+    `--num-nodes=${workerCount}`,
     '--report-dir=/results',
     `--report-prefix=${selection.reportPrefix}`,
     // The dump needs a script from the Kubernetes repository.
@@ -117,10 +126,11 @@ function suiteCommand({ e2eTest, parallel }: Settings, selection: Selection): re
 
 async function runSuite(cluster: TemporaryCluster, settings: Settings, output: string): Promise<Results> {
   if (settings.images.length > 0) await cluster.run('load', ...settings.images);
+  const workerCount = countWorkers(cluster);
   const runs: Results[] = [];
   for (const selection of settings.selections) {
     // The suite runs on a node, because some specs connect to pods and nodes directly.
-    const exitCode = await cluster.runOnNode('m-k8s', suiteCommand(settings, selection));
+    const exitCode = await cluster.runOnNode('m-k8s', suiteCommand(settings, selection, workerCount));
     const file = path.join(output, reportFile(selection));
     const [report] = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as readonly SuiteReport[]) : [];
     const results = resultsOf(exitCode, report);
