@@ -23,7 +23,7 @@ EOF
 FROM busybox
 SHELL ["/bin/sh", "-ec"]
 COPY --from=tools /private /private
-COPY --link --chown=1234:1234 --chmod=640 index.html /www/
+COPY --link --chown=1234:1234 --chmod=750 index.html /www/
 USER 1234
 HEALTHCHECK CMD true
 CMD ["httpd", "-f", "-p", "8080", "-h", "/www"]
@@ -67,7 +67,7 @@ describe.each([
     await responds('second');
     const owner = traits.includes('user') && !traits.includes('subordinate') ? 0 : 1234;
     const stat = await kubectl('exec', 'deployment/web', '--', 'stat', '-c', '%u %a', '/www/index.html');
-    expect(stat).toBe(`${owner} 640\n`);
+    expect(stat).toBe(`${owner} 750\n`);
   });
 
   test('a step can mount a file of the context, and cannot change the context', async () => {
