@@ -66,7 +66,10 @@ export class ContainerdImageSides implements ImageSides {
     const client = new ContainerdClient(this.#socket, randomUUID());
     try {
       await client.createLease(leaseMs);
-      await linkBlobs({ client, directory: engineContainerdRoot(this.#cache) }, image, stores);
+      // Only the build cache may keep the unpacked layers. Otherwise they would escape its limit.
+      await linkBlobs({ client, directory: engineContainerdRoot(this.#cache) }, image, stores, {
+        keepsSnapshots: false,
+      });
       await client.setImage(name, targetOfImage(image));
       return targetOfImage(image).digest;
     } catch (err) {

@@ -13,7 +13,7 @@ const attemptsMax = 5;
 const referencePrefix = 'containerd.io/gc.ref';
 
 /** Returns the labels through which each blob keeps its children from being collected, by digest. */
-function referenceLabels(image: StoredImage, stores: BlobStores): ReadonlyMap<string, Labels> {
+function referenceLabels(image: StoredImage, stores: BlobStores, keepsSnapshots: boolean): ReadonlyMap<string, Labels> {
   const { indexes, manifest, config, layers } = image;
   const labels = new Map<string, Labels>();
   for (const [depth, index] of indexes.entries()) {
@@ -27,7 +27,9 @@ function referenceLabels(image: StoredImage, stores: BlobStores): ReadonlyMap<st
   }
   labels.set(manifest.digest, ofManifest);
   const topLayer = chainIds(layers.map(({ diffId }) => diffId)).at(-1);
-  if (topLayer !== undefined) labels.set(config.digest, { [`${referencePrefix}.snapshot.${snapshotter}`]: topLayer });
+  if (keepsSnapshots && topLayer !== undefined) {
+    labels.set(config.digest, { [`${referencePrefix}.snapshot.${snapshotter}`]: topLayer });
+  }
   return labels;
 }
 
@@ -55,8 +57,13 @@ async function addBlob(root: ContainerdRoot, blob: Descriptor, source: string, l
 }
 
 /** Adds the blobs that a containerd lacks. Its client's lease then keeps all blobs of the image. */
-export async function linkBlobs(root: ContainerdRoot, image: StoredImage, stores: BlobStores): Promise<void> {
-  const labels = referenceLabels(image, stores);
+export async function linkBlobs(
+  root: ContainerdRoot,
+  image: StoredImage,
+  stores: BlobStores,
+  { keepsSnapshots = true }: { readonly keepsSnapshots?: boolean } = {},
+): Promise<void> {
+  const labels = referenceLabels(image, stores, keepsSnapshots);
   const blobs = blobsOfImage(image);
   await root.client.keep('content', blobs[0]?.digest ?? '');
   for (const blob of blobs) {
