@@ -108,9 +108,16 @@ export class RegistryGateway {
     if (upstream !== undefined) {
       response.writeHead(upstream.statusCode ?? 502, upstream.statusMessage, upstream.headers);
       await pipeline(upstream, response);
-    } else if (!redirectToNextHost(request, response, this.#options.network)) {
+    } else if (!this.#reachesNextHost(request) || !redirectToNextHost(request, response, this.#options.network)) {
       throw new RegistryError(404, 'MANIFEST_UNKNOWN', 'not found');
     }
+  }
+
+  /** Unlike a node, the engine of an offline cluster reaches only mirrors, and no registry that runs in the cluster. */
+  #reachesNextHost({ url = '/' }: IncomingMessage): boolean {
+    const { offline, mirrors } = this.#options.network;
+    const registry = new URL(url, 'http://gateway').searchParams.get('ns');
+    return !offline || mirrors.some((mirror) => mirror.registry === registry);
   }
 
   /** Returns undefined if the engine must ask the next host. */
