@@ -57,7 +57,7 @@ function heapFlag(name: string, files: Readonly<Record<string, string>>, env: No
     writeFileSync(path.join(folder, file), text);
   }
   const [shell = '', flag = '', script = '', ...args] = launch(bundle, name, []);
-  const redirected = script.replace(/\/(proc|sys)\//g, `${folder}$&`).replace(`exec ${process.execPath}`, 'echo');
+  const redirected = script.replace(/\/(proc|sys)\//g, `${folder}$&`).replace(/^exec \S+/m, 'echo');
   const { stdout, stderr } = spawnSync(shell, [flag, redirected, ...args], {
     encoding: 'utf8',
     env: { PATH: process.env['PATH'], ...env },
