@@ -291,6 +291,8 @@ describe("a package of Debian's next release that has been replaced", () => {
     ['libc6 (>= 2.34), libbtrfs0', fallback],
     ['libc6 (>= 2.34), libsystemd0', [[], ['a_2.2-1.deb']]],
     ['libc6 (>= 2.34), libsystemd0 (>= 258)', fallback],
+    ['libsystemd0 (>= 1:257)', [[], ['a_2.2-1.deb']]],
+    ['libsystemd0 (>= 1:258)', fallback],
   ])('has a successor only if nodes can run it: %s', async (depends, expected) => {
     publish(['a_2.2-1'], { suite: 'forky', depends });
     expect([await fetchFromSuite('a_2.1-1', 'forky'), packages()]).toEqual(expected);

@@ -64,7 +64,7 @@ export interface IndexedPackage extends DebianFile {
   readonly depends: readonly string[];
   /** The other names under which it satisfies a dependency, such as the one that it had before. */
   readonly provides: readonly string[];
-  /** For those of `depends` that have one. */
+  /** For those of `depends` that have one. They lack the epoch, like the version in the name of a file. */
   readonly minimumVersions: ReadonlyMap<string, string>;
 }
 
@@ -84,7 +84,7 @@ export function neededLibraries(file: IndexedPackage): readonly string[] {
 function minimumVersions(relations: readonly string[]): ReadonlyMap<string, string> {
   const versions = new Map<string, string>();
   for (const relation of relations) {
-    const [, name, version] = /^([^\s:]+)\S* \((?:>=|>>|=) (.*?)\)/.exec(relation) ?? [];
+    const [, name, version] = /^([^\s:]+)\S* \((?:>=|>>|=) (?:\d+:)?(.*?)\)/.exec(relation) ?? [];
     if (name !== undefined && version !== undefined) {
       versions.set(name, version);
     }

@@ -67,8 +67,7 @@ async function resolveWithOwnLibraries(
   for (const file of packages.values()) {
     for (const name of neededLibraries(file)) {
       const installedVersion = installedVersions.get(name);
-      // The name of a package's file lacks the epoch.
-      const minimumVersion = file.minimumVersions.get(name)?.replace(/^\d+:/, '') ?? '0';
+      const minimumVersion = file.minimumVersions.get(name) ?? '0';
       if (installedVersion !== undefined && compareVersions(installedVersion, minimumVersion) >= 0) continue;
       const library = (await archives.inTesting(name)) ?? (await archives.successor(name, { fromTesting: false }));
       if (library !== undefined) packages.set(packageName(library), library);
