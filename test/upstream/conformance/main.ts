@@ -144,7 +144,8 @@ async function runSuite(cluster: TemporaryCluster, settings: Settings, output: s
 async function main(): Promise<number> {
   const settings = readSettings();
   const { e2eTest, variables, parallel, images, clusterFlags } = settings;
-  const [commit, started] = [variable('CONFORMANCE_COMMIT') ?? currentCommit(), new Date().toISOString()];
+  const commit = variable('CONFORMANCE_COMMIT') ?? currentCommit();
+  const started = new Date().toISOString();
   const suiteVersion = execFileSync(e2eTest, ['--version'], { encoding: 'utf8' }).trim();
   const run = { commit, started, suiteVersion, ...variables, parallel, clusterFlags, substituteImages: images };
   const output = path.join(repository, '.cache/conformance', `${started.replace(/\W|\d+Z$/g, '')}-${commit}`);
