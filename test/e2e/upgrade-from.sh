@@ -6,6 +6,9 @@
 # images and CNI plugins through a start, an upgrade, a new worker, a restart and the changes to Kubernetes 1.37 and
 # 1.38. RELEASE must then restore its snapshot whole, or reject it.
 #
+# Since 2.3.0, RELEASE also builds an image, except with docker. This checkout builds on that image before and after the
+# upgrade. Both download their builder from Debian.
+#
 # The same rule holds for the other saved files, if RELEASE is 2.1.0 or later. The TYPE "files" checks control-plane
 # state, recordings and the reports of check-operator, and "testcontainers" checks the snapshots of that module. The
 # types docker and testcontainers need root.
@@ -46,6 +49,32 @@ load_image() {
   cx load "$home/image.tar"
 }
 
+is_before_2_3() { grep -Eq '"version": "(1\.|2\.[0-2]\.)' "$release/package.json"; }
+
+# The sandbox of the Docker Engine has no network from which to download a builder.
+can_build() { ! is_before_2_3 && [ "$type" != docker ]; }
+
+# build_image TAG BASE: builds the image built:TAG, which adds its tag to the file /builds of BASE.
+build_image() {
+  can_build || return 0
+  mkdir -p "$home/context"
+  echo "$1" > "$home/context/tag"
+  printf 'FROM %s\nCOPY tag /\nRUN cat /tag >> /builds\n' "$2" > "$home/context/Dockerfile"
+  cx image build --tag "built:$1" "$home/context"
+}
+
+# check_built_images NODE TAG...: each image must have its own tag and the earlier ones in /builds.
+check_built_images() {
+  can_build || return 0
+  local tag expected=''
+  for tag in "${@:2}"; do
+    expected+="$tag "
+    cx kubectl run "built-$tag" --image="built:$tag" --image-pull-policy=Never \
+      --overrides="{\"spec\":{\"nodeName\":\"$1\"}}" --rm -i --restart=Never -- \
+      sh -c 'tr "\n" " " < /builds | grep -x "$0"' "$expected" || fail "built:$tag is missing or wrong on $1"
+  done
+}
+
 # A Docker cluster of 2.0.0 has a container for each node. It cannot be saved, and a new node pulls the loaded images
 # from the control plane.
 has_container_per_node() { [ "$type" = docker ] && grep -q '"version": "2\.0\.0"' "$release/package.json"; }
@@ -80,6 +109,7 @@ check_snapshot_in_release() {
   if cx create --from "$home/saved.tar" 2> "$home/errors"; then
     check_data 'after the earlier release has restored it'
     check_images w1-k8s
+    check_built_images w1-k8s released installed upgraded restarted
     cx delete
   else
     grep -q 'saved by a newer release' "$home/errors" || fail "the earlier release says: $(< "$home/errors")"
@@ -94,7 +124,7 @@ check_cluster() {
   [ "$type" != quick ] || flags+=(--quick)
   [ "$type" != docker ] || flags+=(--driver=docker)
   # Since 2.3.0, the default is a later version.
-  grep -Eq '"version": "(1\.|2\.[0-2]\.)' "$release/package.json" || flags+=(--kubernetes-version=1.36)
+  is_before_2_3 || flags+=(--kubernetes-version=1.36)
   install_package "$release"
   cx create "${flags[@]}"
   cx kubectl apply -f test/repository/releases/stores/29933703/sample.yaml
@@ -102,9 +132,11 @@ check_cluster() {
   cx kubectl -n sample exec deploy/web -- sh -c 'echo kept > /data/note.txt'
   before=$(containers) had=$(plugins m-k8s)
   load_image before:1
+  build_image released busybox
 
   install_package .
   load_image after:1
+  build_image installed built:released
   cx start
   check_data 'after the start'
   check_version 1.36 'after the start'
@@ -116,6 +148,8 @@ check_cluster() {
   fi
   # The nodes of a Docker cluster of 2.0.0 restart once, to get the settings that were added since.
   [ "$type" = docker ] || [ "$(containers)" = "$before" ] || fail 'the containers have restarted'
+  build_image upgraded built:installed
+  check_built_images m-k8s released installed upgraded
   cx upgrade --kubernetes-version=1.37
   check_version 1.37 'after the change'
   cx start --workers=1
@@ -123,7 +157,9 @@ check_cluster() {
   cx stop
   cx start
   check_data 'after a restart'
+  build_image restarted built:upgraded
   for node in m-k8s w1-k8s; do
+    check_built_images $node released installed upgraded restarted
     if grep -vxF "$(plugins $node)" <<< "$had"; then fail "$node lacks these CNI plugins"; fi
   done
   if has_container_per_node; then
