@@ -92,6 +92,8 @@ async function main(): Promise<void> {
   if (!(COMMAND in createCommands)) throw new Error('COMMAND must be "create", "kind" or "up"');
   if (OPERATOR !== undefined) return compareInstallationWithRestore();
   if (BASELINE !== undefined) return compareWithUpstream();
+  // Otherwise the times would include a pull from Docker Hub. The kind command has no flag for this.
+  process.env['COXSWAIN_OFFLINE'] ??= '1';
   const sides: Record<string, Side> = {};
   for (const checkout of ['.', ...wordsOf(CHECKOUT)]) {
     sides[checkout] = (round) => measureCheckout(checkout, round);
