@@ -92,13 +92,13 @@ describe('kill -9 each process in turn', () => {
     ['m-k8s', 'kube-apiserver --'],
     ['m-k8s', 'kube-scheduler --'],
     ['m-k8s', 'kube-controller-manager --'],
-    ['w1-k8s', 'kubelet --config'],
+    ['w1-k8s', 'kubelet --'],
     ['w1-k8s', 'kube-proxy --config'],
     ['w1-k8s', 'node-network --'],
     ...(process.env['RUNTIME'] === 'docker' ? ['dockerd --host', 'cri-docker'] : ['containerd ']).map(
       (runtime) => ['w1-k8s', runtime] as const,
     ),
-    ['m-k8s', 'kubelet --config'],
+    ['m-k8s', 'kubelet --'],
   ] as const;
 
   test.each(victims)('%s: %s', async (node, pattern) => {

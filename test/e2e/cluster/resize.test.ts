@@ -264,7 +264,7 @@ describe('in-place resize of running pods', () => {
         message: expect.stringContaining("Node didn't have enough resource: cpu"),
       },
     ]);
-    await killOne(nodeName, 'kubelet --config');
+    await killOne(nodeName, 'kubelet --');
     await eventually(
       'the restarted kubelet is ready and has changed nothing',
       () => expectHeld('waits', { main: same('20m', '20Mi') }),

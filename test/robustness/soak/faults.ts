@@ -32,8 +32,8 @@ const powerCycle = (node: string): Fault => ({
 
 const controlPlane = ['etcd-0', 'etcd-1', 'etcd-2']
   .map((name) => `--name=${name} `)
-  .concat('kube-apiserver --', 'kube-scheduler --', 'kube-controller-manager --', 'kubelet --config');
-const worker = ['kubelet --config', 'kube-proxy --config', 'node-network --', 'containerd '];
+  .concat('kube-apiserver --', 'kube-scheduler --', 'kube-controller-manager --', 'kubelet --');
+const worker = ['kubelet --', 'kube-proxy --config', 'node-network --', 'containerd '];
 
 /** w1-k8s is never powered off, because that would remove the mounts and rules that a killed process has leaked. */
 const faults: readonly Fault[] = [
