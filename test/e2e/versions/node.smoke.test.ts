@@ -6,7 +6,7 @@ import { defaultGitVersion } from '../../../pkg/base/kubernetes-version.ts';
 import { until } from '../../../pkg/base/testing/until.ts';
 import { issuedStatus } from '../../../pkg/client/testing/issue-pod-certificate.ts';
 import type { PodCertificateRequest } from '../../../pkg/generated/types/certificates-v1.ts';
-import { createCa } from '../../../pkg/pki/certificates.ts';
+import { createCa, type KeyPair } from '../../../pkg/pki/certificates.ts';
 import { UserCluster } from '../../support/user-cluster.ts';
 
 const cluster = new UserCluster();
@@ -22,12 +22,28 @@ const waitFor = (object: string, condition: string): Promise<string> =>
   cluster.kubectl('wait', object, `--for=${condition}`, '--timeout=120s');
 const hasCgroupV2 = async (): Promise<boolean> => (await onNode('stat -f -c %T /sys/fs/cgroup')).trim() === 'cgroup2fs';
 
-async function signPodCertificate(): Promise<void> {
-  const text = await until('a request', () => field('podcertificaterequests', '.items[0]'), polling);
-  const { metadata, spec } = JSON.parse(text) as PodCertificateRequest;
-  const status = issuedStatus(await createCa('signer', 0, Date.UTC(2100, 0)), spec, Date.now());
-  const flags = ['--subresource=status', '--type=merge', `--patch=${JSON.stringify({ status })}`];
-  await cluster.kubectl('patch', `podcertificaterequest/${metadata.name}`, ...flags);
+async function signPendingRequests(ca: KeyPair): Promise<void> {
+  const requests = JSON.parse(await field('podcertificaterequests', '.items')) as PodCertificateRequest[];
+  for (const { metadata, spec } of requests.filter(({ status }) => status?.conditions === undefined)) {
+    const status = issuedStatus(ca, spec, Date.now());
+    const flags = ['--subresource=status', '--type=merge', `--patch=${JSON.stringify({ status })}`];
+    await cluster.kubectl('patch', `podcertificaterequest/${metadata.name}`, ...flags);
+  }
+}
+
+/**
+ * One pod can have several requests. A new node's kubelet closes its connections when it rotates its client
+ * certificate, and replaces a request whose response it has lost.
+ */
+async function signUntilMounted(): Promise<void> {
+  const ca = await createCa('signer', 0, Date.UTC(2100, 0));
+  const hasSandbox = async (): Promise<boolean> => {
+    await signPendingRequests(ca);
+    return (await field('pod/web', '.status.podIP')) !== '';
+  };
+  await until('the pod web to mount its certificate', hasSandbox, polling).catch(async (cause: unknown) => {
+    throw new Error(await cluster.kubectl('get', 'podcertificaterequests,events'), { cause });
+  });
 }
 
 beforeAll(async () => {
@@ -35,7 +51,7 @@ beforeAll(async () => {
   copyFileSync(path.join(__dirname, 'cluster.yaml'), configFile);
   await cluster.create(`--config=${configFile}`, '--disable=coredns,ingress,local-storage,volume-snapshots');
   await cluster.apply(readFileSync(path.join(__dirname, 'objects.yaml'), 'utf8'));
-  await signPodCertificate();
+  await signUntilMounted();
   await waitFor('pod/files', 'condition=Ready');
 }, 900_000);
 
