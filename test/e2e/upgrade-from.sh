@@ -6,12 +6,12 @@
 # images and CNI plugins through a start, an upgrade, a new worker, a restart and the changes to Kubernetes 1.37 and
 # 1.38. RELEASE must then restore its snapshot whole, or reject it.
 #
-# Since 2.3.0, RELEASE also builds an image, except with docker. This checkout builds on that image before and after the
-# upgrade. Both download their builder from Debian.
-#
 # The same rule holds for the other saved files, if RELEASE is 2.1.0 or later. The TYPE "files" checks control-plane
 # state, recordings and the reports of check-operator, and "testcontainers" checks the snapshots of that module. The
 # types docker and testcontainers need root.
+#
+# Since 2.3.0, RELEASE also builds an image, except with docker. This checkout builds on that image before and after the
+# upgrade. Both download their builder from Debian.
 set -euo pipefail
 release=${1:?usage: upgrade-from.sh RELEASE [TYPE...]}
 [ ! -d "$release" ] || release=$(readlink -f "$release")
