@@ -124,6 +124,22 @@ const [, groupSnapshots] = extend(
   ),
 );
 
+const recycling: ControllerTrial = {
+  start: create(persistentVolumes, 'used', {
+    spec: {
+      capacity: { storage: '1Gi' },
+      hostPath: { path: '/data' },
+      persistentVolumeReclaimPolicy: 'Recycle',
+      claimRef: { namespace: 'default', name: 'gone', uid: 'gone' },
+    },
+    status: { phase: 'Bound' },
+  }),
+  others: (cluster) => {
+    for (const { metadata, status } of cluster.server.all(pods))
+      if (status?.phase !== 'Succeeded') change(pods, metadata.name ?? '', { status: { phase: 'Succeeded' } })(cluster);
+  },
+};
+
 /** Scenarios for the writes that the usual trials do not reach, by controller. */
 export const conflictTrials: readonly (readonly [string, ControllerTrial])[] = [
   extend('deployment-controller', { 'waits longer': change(deployments, 'web', { spec: { minReadySeconds: 1 } }) }),
@@ -198,6 +214,7 @@ export const conflictTrials: readonly (readonly [string, ControllerTrial])[] = [
       }),
     ),
   ),
+  ['persistentvolume-binder-controller', recycling],
   extend('folder-provisioner-controller', {
     'the claim is cloned': (cluster) => {
       const { metadata, spec } = cluster.server.get(persistentVolumeClaims, 'default/data') ?? {};
