@@ -96,13 +96,16 @@ export class VolumeRecycler {
   async #follow(volume: StoredVolume, pod: Persisted<Pod>, signal: AbortSignal): Promise<number> {
     const isCurrent = pod.metadata.annotations?.[recycledClaimAnnotation] === volume.spec.claimRef?.uid;
     if (isCurrent && !isPodTerminal(pod)) return this.#retryMs;
-    await this.#deletePod(pod, signal);
-    if (!isCurrent) return this.#retryMs;
-    if (pod.status.phase === 'Succeeded') {
+    if (!isCurrent) {
+      await this.#deletePod(pod, signal);
+    } else if (pod.status.phase === 'Succeeded') {
+      // The pod stays until the volume is unbound. Otherwise each failed update would start another pod.
       const unbound = await this.#writer.release(volume, signal);
       this.#recorder.record(volume, { type: 'Normal', reason: 'VolumeRecycled', message: 'Volume recycled' });
+      await this.#deletePod(pod, signal);
       await this.#writer.setPhase(unbound, 'Available', '', signal);
     } else {
+      await this.#deletePod(pod, signal);
       const cause = pod.status.message ?? 'pod failed, pod.Status.Message unknown';
       await this.#failAttempt(volume, `failed to recycle volume: ${cause}`, signal);
     }
