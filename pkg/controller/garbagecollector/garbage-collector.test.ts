@@ -129,6 +129,18 @@ describe('garbage collector', () => {
     });
   });
 
+  test('only the first invalid reference of each change is reported', () => {
+    const graph = new OwnerGraph();
+    const owners = ['a', 'b', 'c'].map((name) => map(name, [], { uid: name }));
+    for (const owner of owners) graph.observe(owner);
+    const reportedOwners = (count: number) => {
+      const { misplaced } = graph.observe(map('far', owners.slice(0, count), { namespace: 'y', uid: 'far' }));
+      return misplaced?.map(({ reference }) => reference.name);
+    };
+    expect(reportedOwners(2)).toEqual(['a']);
+    expect(reportedOwners(3)).toEqual(['c']);
+  });
+
   test('a deleted namespace is emptied, reports remaining content in conditions, and is removed', async () => {
     await withRig([namespaceController], async (rig) => {
       addNamespace(rig);

@@ -146,17 +146,25 @@ export class OwnerGraph {
       this.#unlink(owner, node.uid);
       if (this.#nodes.get(owner)?.awaitsDependents === true) check.add(owner);
     }
+    let hasInvalidReference = false;
     for (const reference of node.owners) {
       const dependents = this.#dependents.get(reference.uid) ?? new Set<string>();
       const known = dependents.has(node.uid);
       this.#dependents.set(reference.uid, dependents.add(node.uid));
       const owner = this.#nodes.get(reference.uid);
-      if (owner === undefined) this.#addVirtual(reference, node.namespace);
+      if (owner === undefined) {
+        this.#addVirtual(reference, node.namespace);
+        check.add(reference.uid);
+        continue;
+      }
+      if (known) continue;
+      if (owner.awaitsDependents) check.add(node.uid);
+      // As in upstream, only the first invalid reference of a change can cause an event.
+      if (hasInvalidReference || sameIdentity(owner, reference, node.namespace)) continue;
+      hasInvalidReference = true;
       // A reference with a wrong kind, name or namespace is dangling even if its uid exists.
-      if (owner === undefined) check.add(reference.uid);
-      if (owner !== undefined && !known && !sameIdentity(owner, reference, node.namespace)) check.add(node.uid);
-      if (owner?.awaitsDependents === true && !known) check.add(node.uid);
-      if (owner?.virtual === false && !known) misplaced.push(...misplacedIn(node, owner));
+      check.add(node.uid);
+      if (!owner.virtual) misplaced.push(...misplacedIn(node, owner));
     }
     return misplaced;
   }
