@@ -106,7 +106,14 @@ export const knownDifferences: KnownDifferences = [
       has(/ (\+|==|!=|in) |indexOf|distinct|sets\./i),
       hasSchema(/"format"|"number"/),
       hasSchema(/"array"/),
-      anyOf(onlyUpstreamFails(/invalid data/), areOpposite, values(isUnconverted), values(hasDuplicates)),
+      anyOf(
+        onlyUpstreamFails(/invalid data/),
+        // sort() hides the conversion error of a joined list's first item behind its own.
+        allOf(has(/ \+ .*\)\.sort\(\)/), onlyUpstreamFails(/list elements must be comparable/)),
+        areOpposite,
+        values(isUnconverted),
+        values(hasDuplicates),
+      ),
     ),
   },
   {
@@ -118,6 +125,12 @@ export const knownDifferences: KnownDifferences = [
         areOpposite,
         values(
           (upstream, coxswain) => valueKind(upstream) === 'optional' && isDeepStrictEqual(coxswain, { optional: [] }),
+        ),
+        // Only upstream has a list or map, so only upstream evaluates the index.
+        allOf(
+          has(/ofNonZeroValue\((self|oldSelf)[\w.]*\)\[/),
+          onlyUpstreamFails(/no such key/),
+          values((_, coxswain) => isDeepStrictEqual(coxswain, { optional: [] })),
         ),
       ),
     ),
