@@ -11,6 +11,8 @@ export function hasValidPolicies(chain: readonly CertificateDetails[]): boolean 
   let untilExplicit = chain.length;
   let untilNoMapping = chain.length;
   let untilNoAny = chain.length;
+  // From the first certificate without policies on, Go ignores all mappings, including invalid ones.
+  let hasPolicyTree = true;
   for (let index = chain.length - 2; index >= 0; index--) {
     const { policyRules: rules, rawIssuer, rawSubject } = chain[index] as CertificateDetails;
     const isSelfIssuedCa = index > 0 && rawIssuer.equals(rawSubject);
@@ -18,7 +20,8 @@ export function hasValidPolicies(chain: readonly CertificateDetails[]): boolean 
     const own = rules.policies.filter((each) => each !== anyPolicy && (expected.has(each) || expected.has(anyPolicy)));
     const valid = new Set([...own, ...inherited]);
     if (index === 0) return valid.size > 0 || (untilExplicit > 1 && rules.requireExplicitPolicy > 0);
-    const mappings = untilNoMapping > 0 && rules.policies.length > 0 ? rules.mappings : [];
+    if (rules.policies.length === 0) hasPolicyTree = false;
+    const mappings = untilNoMapping > 0 && hasPolicyTree ? rules.mappings : [];
     if (mappings.some(({ from, to }) => from === anyPolicy || to === anyPolicy)) return false;
     const mapped = mappings.filter(({ from }) => valid.has(from) || valid.has(anyPolicy)).map(({ to }) => to);
     for (const { from } of rules.mappings) valid.delete(from);
