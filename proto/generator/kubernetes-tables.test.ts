@@ -92,6 +92,7 @@ describe('tables read from proto/kubernetes', () => {
       amend('core.v1.NodeAllocatableResourceClaimStatus', name, { gate: ['DRANodeAllocatableResources'] });
     // Optional here, so that 1.36 does not write an empty status.
     amend('storage.v1.CSINode', 'status', { gate: ['CSIVolumeHealth'], pointer: true });
+    amend('storage.v1beta1.CSINode', 'status', { gate: ['CSIVolumeHealth'], pointer: true });
     const own = tablesIn(version);
     expect(own.types).toEqual(facts.types);
     expect(own.aliases).toEqual(facts.aliases);

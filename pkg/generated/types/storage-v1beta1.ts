@@ -43,6 +43,7 @@ export type CSINode = {
   readonly metadata: ObjectMeta;
   /** Desired state, as users write it. */
   readonly spec: CSINodeSpec;
+  readonly status?: CSINodeStatus | undefined;
 };
 
 export type CSINodeDriver = {
@@ -71,6 +72,10 @@ export type CSINodeSpec = {
   readonly drivers: readonly CSINodeDriver[];
   /** Drivers that have registered on the node. */
   readonly driverRegistrations?: readonly CSINodeDriverRegistration[] | undefined;
+};
+
+export type CSINodeStatus = {
+  readonly storageHealth?: readonly StorageHealth[] | undefined;
 };
 
 export type CSIStorageCapacity = {
@@ -116,6 +121,20 @@ export type StorageClassList = {
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly StorageClass[];
+};
+
+export type StorageHealth = {
+  readonly name: string;
+  readonly healthConditions?: readonly StorageHealthCondition[] | undefined;
+};
+
+export type StorageHealthCondition = {
+  readonly status: 'StorageDegraded' | 'StorageHealthUnknown' | 'StorageHealthy' | 'StorageUnreachable';
+  readonly reason: string;
+  readonly message?: string | undefined;
+  readonly accessMode?: 'ReadOnlyMany' | 'ReadWriteMany' | 'ReadWriteOnce' | 'ReadWriteOncePod' | undefined;
+  readonly volumeMode?: 'Block' | 'Filesystem' | undefined;
+  readonly lastTransitionTime?: Time | undefined;
 };
 
 export type TokenRequest = {
