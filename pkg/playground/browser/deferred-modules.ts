@@ -64,6 +64,7 @@ export const deferredModules: readonly string[] = [
   'pkg/api/yaml/yaml-text.ts',
   'pkg/apiserver/admission/admission-config.ts',
   'pkg/apiserver/admission/evaluation.ts',
+  'pkg/apiserver/admission/image-policy/image-policy-webhook.ts',
   'pkg/apiserver/admission/limited-resources.ts',
   'pkg/apiserver/admission/manifests/load-manifests.ts',
   'pkg/apiserver/admission/match-conditions.ts',
