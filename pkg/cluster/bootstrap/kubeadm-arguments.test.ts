@@ -2,6 +2,8 @@ import { readDocuments } from '../../kubeadm/config/read-documents.ts';
 import { initArguments, joinArguments } from './kubeadm-arguments.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import { completeSpec } from '../settings/resolve.ts';
+import { FakeNode } from '../testing/fake-node.ts';
+import { kubeadmConfigFile } from './join-token.ts';
 
 function fakeNode(name: string): { readonly node: ClusterNode; readonly fieldsOf: (kind: string) => unknown } {
   let config = '';
@@ -68,4 +70,21 @@ test('init gets extra volumes instead of the mounts that they cover, and the Ser
     networking: { serviceSubnet: '10.200.0.0/16' },
     apiServer: { extraVolumes: [volume] },
   });
+});
+
+test.each([
+  ['by default', undefined, '0%'],
+  ["with the user's threshold", { maxPods: 9, evictionHard: { 'nodefs.available': '1%' } }, '1%'],
+])("the cluster's configuration and a node's patch agree on a shared disk %s", async (_, fields, threshold) => {
+  const node = Object.assign(new FakeNode('m-k8s'), { sharesDisk: true });
+  const kubeadmPatches = fields === undefined ? [] : [{ kind: 'KubeletConfiguration', node: 'm-k8s', fields }];
+  await initArguments(node, undefined, { ...settings, kubeadmPatches }, token);
+  const expected = {
+    imageGCHighThresholdPercent: 100,
+    evictionHard: { 'memory.available': '100Mi', 'nodefs.available': threshold, 'nodefs.inodesFree': '0%' },
+  };
+  const documents = readDocuments(Buffer.from(String(node.files.get(kubeadmConfigFile))), 'config');
+  expect(documents.filter(({ kind }) => kind === 'KubeletConfiguration')).toMatchObject([{ fields: expected }]);
+  const patch = node.files.get('/etc/kubernetes/patches/kubeletconfiguration+merge.json');
+  expect(JSON.parse(String(patch))).toEqual(expected);
 });

@@ -5,7 +5,7 @@ import { rangesOf } from '../config/address-ranges.ts';
 import { isAtOrBelow, mountsOfNode } from '../config/cluster-settings.ts';
 import { argsOf, type ComponentName } from '../config/component-settings.ts';
 import type { ClusterNode } from '../contracts/node.ts';
-import { sharedDiskFlags } from '../config/shared-disk.ts';
+import { sharedDiskDocuments, sharedDiskFlags } from '../config/shared-disk.ts';
 import { apiPort, hostnameOfNode } from '../contracts/topology.ts';
 import { joinTokenFields, kubeadmConfigFile } from './join-token.ts';
 import { withKubeadmPatches } from '../config/kubeadm-patches.ts';
@@ -27,11 +27,11 @@ async function configFlag(node: ClusterNode, settings: CompleteSpec, documents: 
 }
 
 /** The flags that kubeadm accepts beside --config. */
-async function nodeFlags(node: ClusterNode): Promise<readonly string[]> {
+async function nodeFlags(node: ClusterNode, settings: CompleteSpec): Promise<readonly string[]> {
   return [
     `--node-name=${hostnameOfNode(node)}`,
     ...(node.criSocket === undefined ? [] : [`--cri-socket=${node.criSocket}`]),
-    ...(await sharedDiskFlags(node)),
+    ...(await sharedDiskFlags(node, settings.kubeadmPatches)),
   ];
 }
 
@@ -97,9 +97,10 @@ export async function initArguments(
       scheduler: staticPod(settings, 'kube-scheduler'),
       etcd: { local: { extraArgs: argsOf(settings, 'etcd') } },
     },
+    ...sharedDiskDocuments(control),
   ]);
   const skipped = skipPhases.length === 0 ? [] : [`--skip-phases=${skipPhases.join(',')}`];
-  return ['init', config, '--skip-token-print', ...skipped, ...(await nodeFlags(control))];
+  return ['init', config, '--skip-token-print', ...skipped, ...(await nodeFlags(control, settings))];
 }
 
 /** What a node needs to join a cluster. */
@@ -128,5 +129,5 @@ export async function joinArguments(
       }),
     },
   ]);
-  return ['join', config, ...(await nodeFlags(node))];
+  return ['join', config, ...(await nodeFlags(node, settings))];
 }

@@ -2,7 +2,7 @@ import { applyMergePatch } from '../../api/patch/merge-patch.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import type { KubeadmPatch } from './component-settings.ts';
 
-/** The documents that kubeadm's configuration has only if a patch is for them. */
+/** The optional documents of kubeadm's configuration. A patch for a missing one adds it. */
 const componentVersions: Readonly<Record<string, string>> = {
   KubeletConfiguration: 'kubelet.config.k8s.io/v1beta1',
   KubeProxyConfiguration: 'kubeproxy.config.k8s.io/v1alpha1',
@@ -29,6 +29,7 @@ export function withKubeadmPatches(
   const own = patches.filter((patch) => patch.node === node);
   const added = Object.entries(componentVersions)
     .filter(([kind]) => own.some((patch) => patch.kind === kind))
+    .filter(([kind]) => !documents.some((document) => document['kind'] === kind))
     .map(([kind, apiVersion]) => ({ apiVersion, kind }));
   return [...documents, ...added].map((document: JsonObject) =>
     own.filter(({ kind }) => kind === document['kind']).reduce(applyPatch, document),

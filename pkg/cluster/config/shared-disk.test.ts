@@ -6,9 +6,9 @@ test("a kubelet that shares the host's disk gets only a memory eviction threshol
   const fake = new FakeNode('m-k8s');
   const written = fake.files;
   const node = (sharesDisk: boolean): ClusterNode => Object.assign(fake, { sharesDisk });
-  expect(await sharedDiskFlags(node(false))).toEqual([]);
+  expect(await sharedDiskFlags(node(false), [])).toEqual([]);
   expect(written.size).toBe(0);
-  expect(await sharedDiskFlags(node(true))).toEqual(['--patches=/etc/kubernetes/patches']);
+  expect(await sharedDiskFlags(node(true), [])).toEqual(['--patches=/etc/kubernetes/patches']);
   const [[file, text] = ['', '']] = written;
   expect(file).toBe('/etc/kubernetes/patches/kubeletconfiguration+merge.json');
   expect(JSON.parse(text)).toMatchObject({

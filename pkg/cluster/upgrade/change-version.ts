@@ -84,13 +84,15 @@ export async function changeKubeadmVersion(
     for (const [index, node] of controls.entries())
       await progress.phase(`control plane on ${hostnameOfNode(node)} (${version})`, async (onLine) => {
         const args = [...(index === 0 ? ['apply', version, '--yes'] : ['node']), '--skip-phases=kubelet-config'];
-        await mustExec(node, ['kubeadm', 'upgrade', ...args, ...(await sharedDiskFlags(node))], { fix, onLine });
+        const flags = await sharedDiskFlags(node, spec.kubeadmPatches);
+        await mustExec(node, ['kubeadm', 'upgrade', ...args, ...flags], { fix, onLine });
       });
   };
   const changeKubelets = async (): Promise<void> => {
     for (const node of [...controls, ...nodes.filter((each) => !isControlPlane(each))])
       await progress.phase(`kubelet on ${hostnameOfNode(node)} (${version})`, async (onLine) => {
-        const args = ['node', 'phase', 'kubelet-config', version, ...(await sharedDiskFlags(node))];
+        const flags = await sharedDiskFlags(node, spec.kubeadmPatches);
+        const args = ['node', 'phase', 'kubelet-config', version, ...flags];
         await mustExec(node, ['kubeadm', 'upgrade', ...args], { fix, onLine });
         // These nodes may have a newer release than their kubelet, which kubeadm restarts only for new settings.
         if (driverTraits[spec.driver].isSelfContained)

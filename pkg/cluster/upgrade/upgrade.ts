@@ -1,3 +1,4 @@
+import type { KubeadmPatch } from '../config/component-settings.ts';
 import { sharedDiskFlags } from '../config/shared-disk.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import { hostnameOfNode, isControlPlane } from '../contracts/topology.ts';
@@ -9,9 +10,14 @@ export const apiServerManifest = '/etc/kubernetes/manifests/kube-apiserver.yaml'
 export const resumeUpgrade = 'fix the error above and run "coxswain upgrade" again; the upgrade resumes';
 
 /** Upgrades one node. The kubelet is restarted to run the new binary; its pods keep running. */
-export async function upgradeNode(node: ClusterNode, isFirst: boolean, onLine: (line: string) => void): Promise<void> {
+export async function upgradeNode(
+  node: ClusterNode,
+  isFirst: boolean,
+  onLine: (line: string) => void,
+  userPatches?: readonly KubeadmPatch[],
+): Promise<void> {
   const args = isFirst ? ['apply', '--yes'] : ['node'];
-  await mustExec(node, ['kubeadm', 'upgrade', ...args, ...(await sharedDiskFlags(node))], {
+  await mustExec(node, ['kubeadm', 'upgrade', ...args, ...(await sharedDiskFlags(node, userPatches))], {
     fix: resumeUpgrade,
     onLine,
   });
@@ -25,7 +31,7 @@ export async function upgradeNodes(options: BringUpOptions, nodes: readonly Clus
     await options.progress.phase(
       `${hostnameOfNode(node)} (kubeadm upgrade ${index === 0 ? 'apply' : 'node'})`,
       async (detail) => {
-        await upgradeNode(node, index === 0, detail);
+        await upgradeNode(node, index === 0, detail, options.spec.kubeadmPatches);
         await waitForKubelets(options, [node]);
         await waitForClusterNodes(options, nodes, { detail, needsReady: installsPodNetwork(options) });
       },

@@ -1,5 +1,4 @@
 import { expect, test } from '@jest/globals';
-import { sharedDiskFlags } from '../../../pkg/cluster/config/shared-disk.ts';
 import { json, kubectl, clusterNode, readyNode, readyPods } from './cluster.ts';
 import { useCluster } from './use-cluster.ts';
 
@@ -25,9 +24,12 @@ test('a worker is reset and joins again', async () => {
   ]);
   expect(wrong.code).not.toBe(0);
   expect(wrong.stderr).toContain('matches none of the given hashes');
-  const joined = await worker.exec([...command, '--node-name=w2-k8s', ...(await sharedDiskFlags(worker))]);
+  const joined = await worker.exec([...command, '--node-name=w2-k8s']);
   expect(joined.stderr).toBe('');
   await readyNode('w2-k8s');
+  if (worker.sharesDisk === true) {
+    expect(await kubectl('get', '--raw=/api/v1/nodes/w2-k8s/proxy/configz')).toContain('"nodefs.available":"0%"');
+  }
   await kubectl('run', 'after-reset', '--image=nginx:1.22.1', '--overrides={"spec":{"nodeName":"w2-k8s"}}');
   const [row] = await readyPods('run=after-reset', 1);
   expect(row?.spec.nodeName).toBe('w2-k8s');
