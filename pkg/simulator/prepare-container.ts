@@ -94,8 +94,11 @@ export async function prepareContainer(
     ...mountsOf(container, volumes, env),
   ]);
   const argv = commandOf(container, known, env);
-  const commands = commandsOf(known, normalizeImage(image) ?? image);
-  const executable = findExecutable(argv[0] ?? '', { commands });
+  const [program = ''] = argv;
+  // The playground downloads the Unix commands on first use, so a server's own program is found without them.
+  const commands = lazyCommands(known, image);
+  const imageProgram = findExecutable(program, { commands: () => known?.commands ?? {} });
+  const executable = imageProgram ?? findExecutable(program, { commands });
   const limit = containerAmounts(container.resources, pod.spec.resources).memoryLimitBytes;
   return {
     files,
@@ -115,6 +118,14 @@ export async function prepareContainer(
     isTerminal: container.tty === true,
     memoryBytesMax: limit > 0 ? limit : undefined,
     memoryBytes: (container.command === undefined ? (known?.memoryMi ?? unknownMemoryMi) : 1) * mi,
+  };
+}
+
+function lazyCommands(known: KnownImage | undefined, image: string): ContainerSetup['commands'] {
+  let commands: Readonly<Record<string, Executable>> | undefined;
+  return () => {
+    commands ??= commandsOf(known, normalizeImage(image) ?? image);
+    return commands;
   };
 }
 

@@ -43,8 +43,8 @@ export interface System {
   readonly command: readonly string[];
   /** Sends a signal to PID 1. */
   signal(name: string): void;
-  /** The image's commands, by name. */
-  readonly commands: Readonly<Record<string, Executable>>;
+  /** Returns the image's commands, by name. */
+  readonly commands: () => Readonly<Record<string, Executable>>;
   /** Writes to the container's log, from any process. */
   readonly log: (text: string, stream: 'stdout' | 'stderr') => void;
 }
@@ -64,7 +64,8 @@ export interface Process {
 export type Executable = (process: Process) => number | Promise<number>;
 
 /** Finds a command by its name, or by its path in a standard bin directory. */
-export function findExecutable(name: string, { commands }: Pick<System, 'commands'>): Executable | undefined {
+export function findExecutable(name: string, system: Pick<System, 'commands'>): Executable | undefined {
+  const commands = system.commands();
   const last = name.replace(/^(?:\/usr(?:\/local)?)?\/s?bin\//, '');
   return Object.hasOwn(commands, last) ? commands[last] : undefined;
 }

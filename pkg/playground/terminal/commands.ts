@@ -86,7 +86,7 @@ export function terminalCommands(workstation: CommandContext): Readonly<Record<s
   const withNetwork =
     (name: string): Executable =>
     (process) => {
-      const system = { ...process.system, commands: allCommands, network: workstation.networkOf(process) };
+      const system = { ...process.system, commands: () => allCommands, network: workstation.networkOf(process) };
       return spawn({ ...process, system }, [name, ...process.argv.slice(1)]);
     };
   const print =

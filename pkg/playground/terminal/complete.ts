@@ -19,7 +19,7 @@ async function candidates(words: readonly string[], state: ShellState, workstati
   const last = words.at(-1) ?? '';
   if (last.startsWith('$')) return [...state.variables.keys()].map((name) => `$${name}`);
   if (rest.length === 0 && !first.includes('/'))
-    return [state.system.commands, builtins]
+    return [state.system.commands(), builtins]
       .flatMap(Object.keys)
       .concat(...state.aliases.keys(), ...state.functions.keys());
   const [command = '', ...args] = [...(state.aliases.get(first) ?? first).trim().split(/\s+/), ...rest];

@@ -91,6 +91,7 @@ export class Workstation {
     const unsupported = (operation: string) => (): never => {
       throw new CommandError(`cannot ${operation} in this terminal`);
     };
+    const commands = terminalCommands(this);
     return {
       clock: this.host.clock,
       files: this.files,
@@ -103,7 +104,7 @@ export class Workstation {
       killed,
       network: new TerminalNetwork(this.host, this.ports, 'default', killed),
       command: ['bash'],
-      commands: terminalCommands(this),
+      commands: () => commands,
       log,
       allocateMemory: unsupported('read an endless file'),
       listen: unsupported('listen on a port'),

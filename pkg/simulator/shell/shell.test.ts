@@ -31,7 +31,7 @@ async function run(script: string, shell = 'sh'): Promise<string> {
     gid: 0,
     env: new Map([['NAME', 'a b']]),
     network,
-    commands: commandsOf(undefined, ''),
+    commands: () => commandsOf(undefined, ''),
     command: [shell, '-c', script],
     cwd: '/',
     executable: runShell,
