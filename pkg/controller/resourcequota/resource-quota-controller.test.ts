@@ -307,3 +307,35 @@ test.each([
     await settles(rig, 'q', { [name]: '5' });
   });
 });
+
+test.each([
+  ['the repeated count', 1_000],
+  ['the deletion of a finished pod', 0],
+])('%s keeps the charge for a pod that is not stored yet, but not forever', async (_, elapsedMs) => {
+  const clock = new VirtualClock();
+  await withRig([(context) => resourceQuotaController({ ...context, clock })], async (rig) => {
+    rig.server.seed(pods, pod('x', '1'));
+    rig.server.seed(resourceQuotas, quota('q', { pods: '1' }));
+    await settles(rig, 'q', { pods: '1' });
+    // The status of a new quota shows that the controller has seen all earlier changes of quotas.
+    const catchUp = async (name: string): Promise<void> => {
+      rig.server.seed(resourceQuotas, quota(name, { secrets: '1' }));
+      await settles(rig, name, { secrets: '0' });
+    };
+    await catchUp('counted');
+    rig.server.change(pods, 'a/x', (stored: Pod) => ({ ...stored, status: { phase: 'Failed' } }) as Pod);
+    await settles(rig, 'q', { pods: '0' });
+    rig.server.change(resourceQuotas, 'a/q', (old) => ({ ...old, status: { ...old.status, used: { pods: '1' } } }));
+    await catchUp('charged');
+
+    if (elapsedMs === 0) rig.server.remove(pods, 'a/x');
+    clock.advance(elapsedMs);
+    await catchUp('recounted');
+    expect(usedOf(rig, 'q')).toEqual({ pods: '1' });
+
+    await rig.until('the charge is released', () => {
+      clock.advance(1_000);
+      return JSON.stringify(usedOf(rig, 'q')) === '{"pods":"0"}';
+    });
+  });
+});

@@ -21,6 +21,7 @@ import type { DeviceClass } from '../../generated/types/resource-v1.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
 import { ControllerLoop } from '../loop.ts';
 import { CountedCollections } from './counted-collections.ts';
+import { PendingCharges } from './pending-charges.ts';
 import { countedResource, deviceClaims, quotaStatus, sameQuantities, type Counted } from './usage.ts';
 
 const listWaitMs = 5_000;
@@ -43,9 +44,13 @@ class ResourceQuotaController implements Runnable {
   readonly #followed = new Set<Informer<ApiObject>>();
   /** Informers that a sync has already waited for. */
   readonly #overdue = new WeakSet<Informer<ApiObject>>();
+  /** The quotas whose spec or usage has changed since their last count. */
+  readonly #changed = new Set<string>();
+  readonly #pendingCharges: PendingCharges;
   constructor(context: ControllerContext) {
     const { informers, clock, random, logger } = context;
     this.#context = context;
+    this.#pendingCharges = new PendingCharges(clock);
     this.#quotas = informers.informer(resourceQuotas);
     const counted = [
       pods,
@@ -65,10 +70,13 @@ class ResourceQuotaController implements Runnable {
     this.#extraCollections = new CountedCollections(context.reader, { clock, random, logger }, this.#follow);
     for (const informer of this.#informers) this.#follow(informer);
     this.#quotas.onChange(({ kind, object, previous }) => {
-      // Quotas can limit the number of quotas, too.
-      if (kind === 'deleted') this.#recount(resourceQuotas, object);
-      else if (previous === undefined || jsonText(previous.spec) !== jsonText(object.spec))
-        this.#loop.queue.add(keyOf(object));
+      if (kind === 'deleted') {
+        this.#pendingCharges.forget(keyOf(object));
+        // Quotas can limit the number of quotas, too.
+        this.#recountAfterDeletion(resourceQuotas, object);
+      } else if (previous === undefined || jsonText(previous.spec) !== jsonText(object.spec)) {
+        this.#queueChanged(object);
+      }
     });
     // Objects of a new kind are rejected until the quotas that name it have a usage. Discovery follows the CRD shortly.
     informers.informer({ ...customResourceDefinitions, metadataOnly: true }).onChange(({ object }) => {
@@ -83,7 +91,7 @@ class ResourceQuotaController implements Runnable {
   readonly #follow = (informer: Informer<ApiObject>): void => {
     // The API server charges a new object in the write itself.
     informer.onChange(({ kind, object, previous }) => {
-      if (kind === 'deleted') this.#recount(informer.resource, object);
+      if (kind === 'deleted') this.#recountAfterDeletion(informer.resource, object);
       else if (previous !== undefined) this.#recountIfChanged(informer.resource, previous, object);
     });
   };
@@ -103,8 +111,19 @@ class ResourceQuotaController implements Runnable {
       .filter((quota) => Object.keys(quota.spec?.hard ?? {}).some((name) => canUse(group, plural, name)));
   }
 
-  #recount(resource: Omit<Counted, 'objects'>, object: ApiObject): void {
-    for (const quota of this.#limitingQuotas(resource, object)) this.#loop.queue.add(keyOf(quota));
+  #queueChanged(quota: Persisted<ResourceQuota>): void {
+    this.#changed.add(keyOf(quota));
+    this.#loop.queue.add(keyOf(quota));
+  }
+
+  #recountAfterDeletion(resource: Omit<Counted, 'objects'>, object: ApiObject): void {
+    const { features } = this.#context;
+    for (const quota of this.#limitingQuotas(resource, object)) {
+      const before = quotaStatus(quota, [{ ...resource, objects: [object] }], { features });
+      const after = quotaStatus(quota, [{ ...resource, objects: [] }], { features });
+      if (sameQuantities(before.used, after.used)) this.#loop.queue.add(keyOf(quota));
+      else this.#queueChanged(quota);
+    }
   }
 
   /** Compares the usage itself, so that every field that affects it or a scope is covered. */
@@ -114,11 +133,21 @@ class ResourceQuotaController implements Runnable {
       // Without a time, the previous pod counts even if its grace period has ended since the last recount.
       const before = quotaStatus(quota, [{ ...resource, objects: [previous] }], { features });
       const after = quotaStatus(quota, [{ ...resource, objects: [object] }], { features, nowMs: clock.nowMs() });
-      if (!sameQuantities(before.used, after.used)) this.#loop.queue.add(keyOf(quota));
+      if (!sameQuantities(before.used, after.used)) this.#queueChanged(quota);
     }
   }
 
   async #reconcile(key: string, signal: AbortSignal): Promise<ReconcileResult | undefined> {
+    const hasChanged = this.#changed.delete(key);
+    try {
+      return await this.#recount(key, hasChanged, signal);
+    } catch (err) {
+      if (hasChanged) this.#changed.add(key);
+      throw err;
+    }
+  }
+
+  async #recount(key: string, hasChanged: boolean, signal: AbortSignal): Promise<ReconcileResult | undefined> {
     const quota = this.#quotas.get(key);
     if (quota === undefined) return undefined;
     const extra = await this.#extraInformers(quota, signal);
@@ -137,6 +166,8 @@ class ResourceQuotaController implements Runnable {
       nowMs: this.#context.clock.nowMs(),
       features: this.#context.features,
     });
+    const waitMs = hasChanged ? 0 : this.#pendingCharges.waitMs(key, quota, status.used);
+    if (waitMs > 0) return { requeueAfterMs: waitMs };
     const isRecounted = !sameQuantities((quota.status?.used ?? {}) as never, status.used);
     if (isRecounted || !sameQuantities(quota.status?.hard as never, status.hard)) {
       // The update fails with a conflict when the API server charged the quota in the meantime; the retry includes that
