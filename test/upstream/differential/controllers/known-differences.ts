@@ -117,7 +117,7 @@ export const knownCauses: readonly KnownCause[] = [
   {
     reason: 'Upstream fails the scheduling of a pod if a request for all devices violates a constraint.',
     applies: matches({
-      difference: /^Pod \w+ status\.conditions\.PodScheduled/,
+      difference: /^(Pod \w+ status\.conditions\.PodScheduled|event missing Pod FailedScheduling\n)/,
       upstream: /a claim constraint would not be satisfied/,
       coxswain: anyOf(nothing, noFittingNode),
       steps: /"allocationMode":"All"/,

@@ -28,6 +28,9 @@
   detail: 'Pod/p0: upstream "a claim constraint would not be satisfied", Coxswain "0/N nodes are available: ."'
   steps: [{allocationMode: All}]
 - signature: event missing Pod FailedScheduling
+  detail: 'Pod/p0: Warning default-scheduler: a claim constraint would not be satisfied'
+  steps: [{allocationMode: All}]
+- signature: event missing Pod FailedScheduling
   detail: 'Pod/p0: Warning default-scheduler: running PreFilter plugin "VolumeBinding": error getting PVC'
 - signature: event missing Pod FailedScheduling
   detail: 'Pod/p0: Warning default-scheduler: skip schedule deleting pod: NS/p0'
