@@ -1,4 +1,5 @@
 import { execFileSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { Readable } from 'node:stream';
@@ -96,7 +97,8 @@ testWithContainerd('a pod with a user namespace sees the same files, with one la
 testWithContainerd('a layer is stored once, and freed when the last node has removed it', async () => {
   const storedLayers = async (): Promise<readonly string[]> => readdirSync(path.join(stateDirectory, 'lab/layers'));
   const before = await storedLayers();
-  await load('freed:1', sampleImage('freed', { below: [sampleLayer({ freed: 'base' })] }));
+  // The state directory keeps the images that an earlier run has loaded, so these layers must be new.
+  await load('freed:1', sampleImage('freed', { below: [sampleLayer({ freed: randomUUID() })] }));
   const added = (await storedLayers()).filter((id) => !before.includes(id));
   expect(added).toHaveLength(2);
   for (const { name } of driver.nodes()) await onNode(name, ['crictl', 'rmi', 'freed:1']);
