@@ -2,6 +2,7 @@ import { setMaxListeners } from 'node:events';
 import { collectAfterBursts, collectAfterStart } from './memory/heap.ts';
 import type { Logger } from './log.ts';
 import { OptionError } from './option-error.ts';
+import { noteRollback, rollbackSignal } from './rollbacks.ts';
 
 /** Long enough for a whole cluster to start. */
 const startupCollectionMs = 25_000;
@@ -21,6 +22,7 @@ export async function runMain(logger: Logger, main: (signal: AbortSignal) => Pro
   const controller = new AbortController();
   if (running.size === 0) {
     process.exitCode = 0;
+    process.on(rollbackSignal, noteRollback);
     if (process.execArgv.includes('--no-memory-reducer')) collectAfterBursts(startupCollectionMs);
     else collectAfterStart(startupCollectionMs);
   }

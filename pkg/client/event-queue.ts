@@ -1,6 +1,7 @@
 import { checkDns1123Subdomain } from '../api/names.ts';
 import { sleep } from '../base/clock.ts';
 import { errorMessage } from '../base/errors.ts';
+import { UntilRollback } from '../base/rollbacks.ts';
 import type { ApiClient, ClientDependencies } from './api-client.ts';
 import { hasCode, isNamespaceTerminating } from './client-error.ts';
 import { countDroppedEvent, type DropReason } from './dropped-events.ts';
@@ -30,7 +31,7 @@ type Dependencies = Pick<ClientDependencies, 'clock' | 'random' | 'logger'>;
 export class EventQueue {
   readonly #client: Pick<ApiClient, 'closed'>;
   readonly #deps: Dependencies;
-  readonly #waiting: QueuedEvent[] = [];
+  readonly #waiting = new UntilRollback((): QueuedEvent[] => []);
   readonly #writersMax: number;
   /** The writes in progress, by the name of their object. */
   readonly #writing = new Map<string, Promise<void>>();
@@ -42,8 +43,8 @@ export class EventQueue {
   }
 
   add(event: QueuedEvent): void {
-    this.#waiting.push(event);
-    if (this.#waiting.length > queueMax) this.#evict();
+    this.#waiting.value.push(event);
+    if (this.#waiting.value.length > queueMax) this.#evict();
     this.#startWrites();
   }
 
@@ -61,8 +62,8 @@ export class EventQueue {
   }
 
   #evict(): void {
-    const oldestNormal = this.#waiting.findIndex(({ type }) => type === 'Normal');
-    this.#waiting.splice(Math.max(0, oldestNormal), 1);
+    const oldestNormal = this.#waiting.value.findIndex(({ type }) => type === 'Normal');
+    this.#waiting.value.splice(Math.max(0, oldestNormal), 1);
     countDroppedEvent('queue_full');
     if (!this.#isOverflowing) this.#deps.logger.warn({ queued: queueMax }, 'too many queued events; dropping some');
     this.#isOverflowing = true;
@@ -70,8 +71,8 @@ export class EventQueue {
 
   #startWrites(): void {
     while (this.#writing.size < this.#writersMax) {
-      const index = this.#waiting.findIndex(({ object }) => !this.#writing.has(object));
-      const [event] = index < 0 ? [] : this.#waiting.splice(index, 1);
+      const index = this.#waiting.value.findIndex(({ object }) => !this.#writing.has(object));
+      const [event] = index < 0 ? [] : this.#waiting.value.splice(index, 1);
       if (event === undefined) break;
       const written = this.#deliver(event).finally(() => {
         this.#writing.delete(event.object);

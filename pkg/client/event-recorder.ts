@@ -1,6 +1,7 @@
 import { formatTime } from '../api/meta/time.ts';
 import { wellFormed } from '../api/text.ts';
 import { copyString } from '../base/memory/copy-string.ts';
+import { UntilRollback } from '../base/rollbacks.ts';
 import type { Event, ObjectReference } from '../generated/types/core-v1.ts';
 import type { ApiClient, ClientDependencies } from './api-client.ts';
 import { readOrUndefined } from './client-error.ts';
@@ -62,9 +63,9 @@ export class EventRecorder {
   readonly #client: ApiClient;
   readonly #source: EventSourceName;
   readonly #deps: ClientDependencies;
-  readonly #remembered = new Map<string, Remembered>();
-  readonly #budgets = new Map<string, { tokens: number; atMs: number }>();
-  readonly #similar = new Map<string, { messages: Set<string>; atMs: number }>();
+  readonly #remembered = new UntilRollback(() => new Map<string, Remembered>());
+  readonly #budgets = new UntilRollback(() => new Map<string, { tokens: number; atMs: number }>());
+  readonly #similar = new UntilRollback(() => new Map<string, { messages: Set<string>; atMs: number }>());
   readonly #queue: EventQueue;
   constructor(client: ApiClient, source: EventSourceName, deps: ClientDependencies) {
     this.#client = client;
@@ -92,7 +93,7 @@ export class EventRecorder {
 
   #count(id: string, text: EventText): Remembered {
     const now = formatTime(this.#deps.clock.nowMs());
-    const known = this.#remembered.get(id) ?? {
+    const known = this.#remembered.value.get(id) ?? {
       name: undefined,
       count: 0,
       written: 0,
@@ -102,7 +103,7 @@ export class EventRecorder {
     };
     known.count++;
     known.lastTimestamp = now;
-    remember(this.#remembered, id, known);
+    remember(this.#remembered.value, id, known);
     return known;
   }
 
@@ -153,21 +154,21 @@ export class EventRecorder {
 
   #spend(key: string): boolean {
     const nowMs = this.#deps.clock.monotonicMs();
-    const budget = this.#budgets.get(key) ?? { tokens: spamBurst, atMs: nowMs };
+    const budget = this.#budgets.value.get(key) ?? { tokens: spamBurst, atMs: nowMs };
     const tokens = Math.min(spamBurst, budget.tokens + (nowMs - budget.atMs) / spamRefillMs);
-    remember(this.#budgets, key, { tokens: tokens >= 1 ? tokens - 1 : tokens, atMs: nowMs });
+    remember(this.#budgets.value, key, { tokens: tokens >= 1 ? tokens - 1 : tokens, atMs: nowMs });
     return tokens >= 1;
   }
 
   #combine(target: string, reference: ObjectReference, text: EventText): Combined {
     const group = JSON.stringify([target, reference.fieldPath, text.type, text.reason]);
     const nowMs = this.#deps.clock.monotonicMs();
-    const known = this.#similar.get(group);
+    const known = this.#similar.value.get(group);
     const current =
       known === undefined || nowMs - known.atMs > similarWindowMs
         ? { messages: new Set<string>(), atMs: nowMs }
         : known;
-    remember(this.#similar, group, current);
+    remember(this.#similar.value, group, current);
     current.atMs = nowMs;
     current.messages.add(text.message);
     if (current.messages.size < similarMax) return { id: `${group}${text.message}`, text };
