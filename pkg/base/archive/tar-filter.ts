@@ -170,23 +170,25 @@ class Shortcuts {
   /** Entries for new links, which must precede the entry that uses them. */
   readonly pending: Buffer[] = [];
 
-  shorten(parts: readonly string[]): string {
+  shorten(parts: readonly string[], entry: Entry): string {
     let [short, used] = ['', 0];
     for (const part of parts) {
       if (short.length > shortBytesMax) {
         if (++used > shortcutsInPathMax) throw new TarError(`its path ${shown(parts.join('/'))} is too long`);
-        short = this.#names.get(short) ?? this.#add(short);
+        short = this.#names.get(short) ?? this.#add(short, entry);
       }
       short = short === '' ? part : `${short}/${part}`;
     }
     return short === '' ? '.' : short;
   }
 
-  #add(target: string): string {
+  /** The link gets the owner of the entry that needs it, because an ordinary user cannot give a file to root. */
+  #add(target: string, { block, records }: Entry): string {
     if (this.#names.size * shortBytesMax > linkBytesMax) throw new TarError('it has too many long paths');
     const name = `${shortcutPrefix}${this.#names.size}`;
     this.#names.set(target, name);
-    this.pending.push(paxHeader([['linkpath', target]]), tarHeader({ name, type: '2', size: 0 }));
+    const owner = [...records].filter(([key]) => key === 'uid' || key === 'gid');
+    this.pending.push(paxHeader([...owner, ['linkpath', target]]), tarHeader({ name, type: '2', size: 0 }, block));
     return name;
   }
 }
@@ -228,9 +230,9 @@ export async function* filterTar(source: AsyncIterable<Buffer>, rules: TarRules 
     if (type === '2' || targetDepth > 0) links.add(parts);
     const isSparse = [...entry.records.keys()].some((key) => key.startsWith('GNU.sparse.'));
     const records = [...entry.records].filter(([key]) => passedRecords.test(key));
-    records.push([isSparse ? 'GNU.sparse.name' : 'path', shortcuts.shorten(parts)]);
+    records.push([isSparse ? 'GNU.sparse.name' : 'path', shortcuts.shorten(parts, entry)]);
     if (type === '1' || type === '2')
-      records.push(['linkpath', type === '1' ? shortcuts.shorten(target) : entry.linkName]);
+      records.push(['linkpath', type === '1' ? shortcuts.shorten(target, entry) : entry.linkName]);
     const header = tarHeader({ name: 'entry', type, size }, entry.block);
     yield Buffer.concat([...shortcuts.pending.splice(0), paxHeader(records), header]);
     yield* isSparse ? sparseData(input, entry) : input.stream(paddedSize(size));
