@@ -29,5 +29,6 @@ test('a long status keeps both ends of its message, and the connection stays usa
     expect(trailers).toHaveProperty('grpc-message', expect.stringMatching(/^firstx+\.\.\.x+last$/));
   }
   client.close();
-  await once(server.close(), 'close');
+  server.close();
+  await once(server, 'close');
 });
