@@ -134,12 +134,14 @@ test.each(['livenessProbe', 'startupProbe'])(
   },
 );
 
-test('an unready container is probed again a second after its start, and on request', async () => {
+test('an unready container fails a second after its start, and is probed on request', async () => {
   const rig = new Rig({ readinessProbe: every(60, 'readiness') });
   rig.failing.add('readiness');
   rig.start('a');
   await rig.advanceSeconds(5);
-  expect([rig.takeCalls(), rig.told.length]).toEqual([{ 'a readiness': 2 }, 1]);
+  expect(rig.told).toHaveLength(1);
+  // The additional attempts have ended by then.
+  await rig.advanceSeconds(12 * minute);
   rig.failing.clear();
   rig.prober.probeUnready('u');
   await rig.advanceSeconds(1);

@@ -7,6 +7,7 @@ import { podName, podNamespace, podUid } from '../contracts/labels.ts';
 import { sortPodIps } from '../pod/pod-ips.ts';
 import { latestContainer, type PodRuntimeState, readySandbox } from '../pod/runtime-state.ts';
 import type { PodEvents } from '../contracts/events.ts';
+import { AdditionalProbes } from './additional-probes.ts';
 import type { ProbeResult } from './http-probe.ts';
 import type { ProbeTarget } from './run-probe.ts';
 
@@ -36,6 +37,10 @@ export interface ProbeCount {
 
 const resultNames = { success: 'successful', warning: 'successful', failure: 'failed', unknown: 'unknown' } as const;
 
+function isSuccess({ outcome }: ProbeResult): boolean {
+  return resultNames[outcome] === 'successful';
+}
+
 function newDurations(): Histogram {
   const labels = ['container', 'namespace', 'pod', 'probe_type'];
   return new Histogram('prober_probe_duration_seconds', 'Duration in seconds of a probe.', labels);
@@ -44,7 +49,8 @@ function newDurations(): Histogram {
 /** Empty for a container that is not in any status yet. */
 export type KnownContainer = Partial<Pick<ContainerStatus, 'ready' | 'started'>>;
 
-interface Watched {
+/** One probe of one running container. */
+interface ContainerProbe {
   readonly uid: string;
   readonly containerId: string;
   readonly kind: ProbeKind;
@@ -53,8 +59,16 @@ interface Watched {
   pod: Pod;
   container: Container;
   podIp: string;
-  /** Undefined while an attempt is running. */
+}
+
+interface Watched extends ContainerProbe {
+  /** Undefined while a regular attempt is running. */
   timer: Timer | undefined;
+  /** Whether additional attempts begin after the next failure. That happens at most once for each container. */
+  wantsAdditional: boolean;
+  additionalSeries?: Timer;
+  /** Set while an additional attempt is running. */
+  additionalAttempt?: Promise<ProbeResult> | undefined;
   /** Whether the next attempt comes before the regular schedule, so that only a success counts. */
   isEarly: boolean;
   /** When the next probe is due; 0 before the first one. */
@@ -84,6 +98,8 @@ interface Watched {
  *
  * Periods count from when the pod was first seen, so a new container usually has most of a period before a failure
  * counts against it. Startup and readiness probes also run at once, so that a healthy container does not wait.
+ * Until a new container is ready for the first time, its readiness probe also runs between the periods. Only a success
+ * of such an additional attempt counts.
  */
 export class Prober implements ProbeVerdicts {
   readonly #runProbe: RunProbe;
@@ -92,6 +108,7 @@ export class Prober implements ProbeVerdicts {
   readonly #events: PodEvents;
   readonly #hostIp: () => string;
   readonly #onChange: (uid: string) => void;
+  readonly #additional: AdditionalProbes;
   readonly #watched = new Map<string, Watched>();
   /** When each pod was first seen, on the monotonic clock. */
   readonly #seenMs = new Map<string, number>();
@@ -110,6 +127,7 @@ export class Prober implements ProbeVerdicts {
     this.#events = deps.events;
     this.#hostIp = deps.hostIp;
     this.#onChange = deps.onChange;
+    this.#additional = new AdditionalProbes(deps.clock);
     this.#startedAtMs = deps.clock.nowMs();
   }
 
@@ -172,7 +190,11 @@ export class Prober implements ProbeVerdicts {
           );
       }
     }
-    for (const [key, watched] of this.#watched) if (watched.uid === uid && !wanted.has(key)) this.#end(key, watched);
+    for (const [key, watched] of this.#watched) {
+      if (watched.uid !== uid) continue;
+      if (isEnding) this.#endAdditional(watched);
+      if (!wanted.has(key)) this.#end(key, watched);
+    }
   }
 
   /** Runs the readiness probes of the pod's unready containers now, and starts their periods again. */
@@ -199,17 +221,11 @@ export class Prober implements ProbeVerdicts {
   #end(key: string, watched: Watched): void {
     watched.stopped = true;
     watched.timer?.cancel();
+    this.#endAdditional(watched);
     this.#watched.delete(key);
   }
 
-  #begin(
-    key: string,
-    what: Omit<
-      Watched,
-      'timer' | 'isEarly' | 'tickMs' | 'results' | 'durations' | 'streak' | 'last' | 'verdict' | 'stopped'
-    >,
-    { ready: wasReady, started: wasStarted }: KnownContainer,
-  ): void {
+  #begin(key: string, what: ContainerProbe, { ready: wasReady, started: wasStarted }: KnownContainer): void {
     const adopted = what.startedMs < this.#startedAtMs;
     const initial =
       what.kind === 'readiness'
@@ -222,6 +238,7 @@ export class Prober implements ProbeVerdicts {
     const watched: Watched = {
       ...what,
       timer: undefined,
+      wantsAdditional: !adopted && what.kind === 'readiness' && (what.probe.successThreshold ?? 1) === 1,
       isEarly: false,
       tickMs: 0,
       streak: 0,
@@ -271,10 +288,13 @@ export class Prober implements ProbeVerdicts {
     const { isEarly } = watched;
     Object.assign(watched, { timer: undefined, isEarly: false });
     if (watched.tickMs === 0) watched.tickMs = this.#clock.monotonicMs() + periodMs;
+    // As upstream, a probe never runs twice at the same time.
+    if (watched.additionalAttempt !== undefined) await watched.additionalAttempt;
     const startMs = this.#clock.monotonicMs();
     const result = await this.#attempt(watched);
     if (watched.stopped) return;
-    if (isEarly && resultNames[result.outcome] !== 'successful') {
+    if (watched.wantsAdditional && !isSuccess(result)) this.#beginAdditional(watched);
+    if (isEarly && !isSuccess(result)) {
       watched.tickMs = 0;
       this.#schedule(watched, watched.kind === 'readiness' ? readinessRetryMs : this.#regularDelayMs(watched, 1));
       return;
@@ -298,6 +318,27 @@ export class Prober implements ProbeVerdicts {
     else this.#recordOutcome(watched, result.outcome === 'failure' ? 'failure' : 'success');
     // A container that failed its probe is not probed again while it stops.
     if (watched.kind === 'readiness' || watched.verdict !== 'failure') this.#scheduleNext(watched, periodMs);
+  }
+
+  #beginAdditional(watched: Watched): void {
+    watched.wantsAdditional = false;
+    watched.additionalSeries = this.#additional.start(watched.probe, () => this.#attemptAdditional(watched));
+  }
+
+  #endAdditional(watched: Watched): void {
+    watched.wantsAdditional = false;
+    watched.additionalSeries?.cancel();
+  }
+
+  async #attemptAdditional(watched: Watched): Promise<void> {
+    const isRegularRunning = watched.timer === undefined;
+    if (isRegularRunning) return;
+    watched.additionalAttempt = this.#runProbe(watched.probe, watched);
+    const result = await watched.additionalAttempt;
+    watched.additionalAttempt = undefined;
+    if (watched.stopped || !isSuccess(result)) return;
+    watched.results.successful++;
+    this.#recordOutcome(watched, 'success');
   }
 
   /**
@@ -329,6 +370,7 @@ export class Prober implements ProbeVerdicts {
       outcome === 'failure' ? (watched.probe.failureThreshold ?? 3) : (watched.probe.successThreshold ?? 1);
     if (watched.streak < threshold || watched.verdict === outcome) return;
     watched.verdict = outcome;
+    this.#endAdditional(watched);
     if (watched.kind === 'startup' && outcome === 'success') this.#releaseOthers(watched.containerId);
     this.#onChange(watched.uid);
   }
