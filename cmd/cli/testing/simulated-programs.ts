@@ -132,7 +132,11 @@ export class SimulatedPrograms {
     if (argv.some((word) => word.endsWith('/docker-buildx'))) return this.#buildx(argv);
     switch (argv[0]) {
       case 'cp':
-        files.copy(argv.at(-2) ?? '', argv.at(-1) ?? '');
+        if (argv[2] === '-t') {
+          for (const source of argv.slice(4)) files.copy(source, path.join(argv[3] ?? '', path.basename(source)));
+        } else {
+          files.copy(argv.at(-2) ?? '', argv.at(-1) ?? '');
+        }
         return {};
       case 'bash':
         // This script unpacks Debian packages.

@@ -18,6 +18,7 @@ import type { ImageManager, RemovedImage } from '../images/image-manager.ts';
 import type { ImageSource } from '../images/sources/image-source.ts';
 import type { ListedImage } from '../images/list-images.ts';
 import type { LoadedImage } from '../images/load-images.ts';
+import { markLinkedEngine } from '../migration/linked-build-engine.ts';
 import { clusterSettingsOf, type CompleteSpec } from '../settings/cluster-spec.ts';
 import { shutDown, type ShutdownResult } from '../shutdown/shut-down.ts';
 import { checkSavedVersion } from '../snapshot/open-cluster.ts';
@@ -38,6 +39,7 @@ import { runCheckpointAction } from './namespaces-checkpoints.ts';
 import { namespacesImages } from './namespaces-images.ts';
 import { NamespacesStart } from './namespaces-start.ts';
 import { quickMode } from './quick-mode.ts';
+import { separateBuildEngine } from './repair-forks.ts';
 import { repairFiles, syncFiles } from './sandbox-files.ts';
 import { saveCluster } from './snapshots.ts';
 import { bringUpOptions, moveToVersion, repairNodes } from './start-nodes.ts';
@@ -143,8 +145,9 @@ export class NamespacesBackend implements ClusterBackend {
     return result;
   }
 
-  delete(options: DownOptions): Promise<void> {
-    return this.driver.down(options);
+  async delete(options: DownOptions): Promise<void> {
+    await markLinkedEngine(this.#context.stateDirectory).catch(() => undefined);
+    await this.driver.down(options);
   }
 
   async save(file: string): Promise<SaveResult> {
@@ -167,6 +170,7 @@ export class NamespacesBackend implements ClusterBackend {
     // A cluster that already had the version may still run another release.
     if (version === undefined || (await options.mode.needsLiveUpgrade(started.nodes)))
       await upgradeNodes(options, started.nodes);
+    await separateBuildEngine({ ...this.#context.host, stateDirectory: this.#context.stateDirectory });
     await syncFiles(this.#context.stateDirectory);
   }
 
@@ -195,6 +199,7 @@ export class NamespacesBackend implements ClusterBackend {
     // What would fail the load is reported before the build.
     this.#requireAllNodes();
     const { stateDirectory, host } = this.#context;
+    await separateBuildEngine({ ...host, stateDirectory });
     return buildInCluster(request, { ...host, stateDirectory, load }).catch(async (err: unknown) => {
       // This looks at every file, and the load of a successful build does that anyway.
       await this.#requireRootfs();
@@ -202,8 +207,9 @@ export class NamespacesBackend implements ClusterBackend {
     });
   }
 
-  openBuildEngine(cacheBytesMax: number, progress: Progress): Promise<DockerEndpoint> {
+  async openBuildEngine(cacheBytesMax: number, progress: Progress): Promise<DockerEndpoint> {
     const { stateDirectory, host } = this.#context;
+    await separateBuildEngine({ ...host, stateDirectory, progress });
     return openDockerEndpoint({ ...host, stateDirectory, progress }, cacheBytesMax);
   }
 

@@ -17,6 +17,7 @@ import { sandboxOf } from '../state/layout.ts';
 import type { NamespacesOptions } from './cluster-mode.ts';
 import { writesToHost, type BackendContext, type StartedCluster, type StartRequest } from './backend.ts';
 import { namespacesImages } from './namespaces-images.ts';
+import { separateBuildEngine } from './repair-forks.ts';
 import { repairFiles, syncFiles } from './sandbox-files.ts';
 import { forkCluster, restoreCluster } from './snapshots.ts';
 import { NodeStart } from './start-nodes.ts';
@@ -121,7 +122,9 @@ export class NamespacesStart extends NodeStart {
     const started = await super.finish();
     await driver.finishSharing();
     await namespacesImages(this.context, driver).settle();
-    await reopenDockerEndpoint({ ...this.context.host, stateDirectory: this.context.stateDirectory });
+    const buildTarget = { ...this.context.host, stateDirectory: this.context.stateDirectory };
+    await separateBuildEngine(buildTarget);
+    await reopenDockerEndpoint(buildTarget);
     await this.#printNotices(started.nodes);
     await syncFiles(this.context.stateDirectory);
     const { dashboardUrl, notice } = driver.network;

@@ -5,12 +5,14 @@ import { Toolbox } from '../host/toolbox.ts';
 import { finishReset } from '../snapshot/open-cluster.ts';
 import { sandboxOf } from '../state/layout.ts';
 import type { NamespacesOptions } from './cluster-mode.ts';
+import { separateCache } from './repair-forks.ts';
 
 /** Recovers from interrupted commands and from a damaged root filesystem, which running nodes would keep using. */
 export async function repairFiles(cluster: NamespacesOptions): Promise<void> {
   const { stateDirectory, driver } = cluster;
   await finishReset(sandboxOf(stateDirectory));
   await removeLeftovers(stateDirectory);
+  if (!driver.hasSandbox) await separateCache(stateDirectory);
   if (!(await driver.hasLostRootfs())) return;
   await ensureImages(cluster);
   if (driver.hasSandbox) await cluster.shutDown();

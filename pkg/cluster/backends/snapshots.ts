@@ -1,9 +1,7 @@
 import { existsSync, rmSync } from 'node:fs';
-import { rename } from 'node:fs/promises';
 import path from 'node:path';
 import { ensureImages } from '../bootstrap/bring-up.ts';
 import { findExecutable } from '../host/find-executable.ts';
-import { toolboxFor } from '../host/toolbox.ts';
 import { imagePlaces } from '../images/store/cluster-images.ts';
 import { readReplacedBuilds } from '../images/retention/replaced-builds.ts';
 import { isRoot } from '../host/user-namespace.ts';
@@ -12,6 +10,7 @@ import { openCluster } from '../snapshot/open-cluster.ts';
 import { partialName } from '../../snapshot/cluster-directory.ts';
 import { copyCluster, packCopy, type ClusterCopy } from '../snapshot/save-cluster.ts';
 import { sandboxFiles, sandboxOf, cacheOf } from '../state/layout.ts';
+import { cloneCache } from './clone-cache.ts';
 import type { NamespacesOptions } from './cluster-mode.ts';
 import { listClusterImageUsers } from './namespaces-images.ts';
 import type { SaveResult } from './backend.ts';
@@ -44,20 +43,6 @@ export function saveCluster(cluster: NamespacesOptions, file: string): Promise<S
 export function discardSave(stateDirectory: string, file: string): void {
   rmSync(partialName(file), { force: true });
   removePathSync(sandboxFiles.saving.pathIn(sandboxOf(stateDirectory)));
-}
-
-/** Copies the image cache with hard links, which take no space, or in full if the target is on another file system. */
-async function cloneCache(stateDirectory: string, target: string): Promise<void> {
-  const toolbox = toolboxFor(stateDirectory);
-  const source = cacheOf(stateDirectory);
-  const fresh = `${target}.new-${process.pid}`;
-  await removePath(fresh);
-  if ((await toolbox.run(['cp', '-al', source, fresh])).code !== 0) {
-    await removePath(fresh);
-    await toolbox.mustRun(['cp', '-a', source, fresh]);
-    await toolbox.sync(fresh);
-  }
-  await rename(fresh, target);
 }
 
 /** Gives `target` stopped nodes that are a copy of those of `source`, and the same images. */

@@ -18,7 +18,7 @@ import { isRoot, newUserNamespaceFlags } from './user-namespace.ts';
 import { toolboxFor, type Command } from './toolbox.ts';
 import { mountPoints } from './mount-points.ts';
 import { runCommand } from './run-command.ts';
-import { isOwnKubeconfig, namesIn } from './state-directory.ts';
+import { isOwnKubeconfig, isSharedLink, namesIn } from './state-directory.ts';
 import {
   targetOfTemporary,
   ownedDirectories,
@@ -134,6 +134,7 @@ function isBorrowed(stateDirectory: string, name: DirectoryName): boolean {
 async function ownedEntries(stateDirectory: string, name: DirectoryName): Promise<readonly string[]> {
   const { names, markers } = ownedDirectories[name];
   const directory = ownedDirectories[name].path.pathIn(stateDirectory);
+  if (isSharedLink(directory)) return [directory];
   const present = await namesIn(directory);
   if (!present.some((entry) => isDeclared(markers, entry)) || isBorrowed(stateDirectory, name)) return [];
   // Without the node list, nothing boots from half a disk. The root filesystem has the tools that remove the other

@@ -1,4 +1,4 @@
-import { existsSync, realpathSync } from 'node:fs';
+import { existsSync, lstatSync, realpathSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { ignoreErrno } from '../../base/errors.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
@@ -15,6 +15,12 @@ export async function namesIn(directory: string): Promise<readonly string[]> {
  */
 export function isCopyOf(stateDirectory: string, original: string): boolean {
   return existsSync(original) && realpathSync(original) !== realpathSync(stateDirectory);
+}
+
+/** Whether this is a symbolic link that another cluster has too, because release 2.4.0 or older has forked it. */
+export function isSharedLink(entry: string): boolean {
+  const stats = lstatSync(entry, { throwIfNoEntry: false });
+  return stats?.isSymbolicLink() === true && stats.nlink > 1;
 }
 
 /** Throws if a directory that the cluster would write to contains the user's files. */
