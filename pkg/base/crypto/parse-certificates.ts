@@ -12,6 +12,13 @@ export function memoizeLast<Parsed>(read: (text: string) => Parsed): (text: stri
   };
 }
 
+/** Recent versions of OpenSSL cannot load a certificate whose time lacks seconds, so it is rejected with all versions. */
+function portableDetails(der: Buffer): CertificateDetails {
+  const parsed = certificateDetails(der);
+  if (parsed.hasTimeWithoutSeconds) throw new Error('x509: a time of the validity period has no seconds');
+  return parsed;
+}
+
 const details = new WeakMap<X509Certificate, CertificateDetails>();
 
 /**
@@ -19,14 +26,14 @@ const details = new WeakMap<X509Certificate, CertificateDetails>();
  * `subjectAltName` of Node's object, which are escaped text for display.
  */
 export function detailsOf(certificate: X509Certificate): CertificateDetails {
-  const known = details.get(certificate) ?? certificateDetails(certificate.raw);
+  const known = details.get(certificate) ?? portableDetails(certificate.raw);
   details.set(certificate, known);
   return known;
 }
 
 /** Throws unless the bytes are exactly one DER-encoded certificate. */
 export function parseDerCertificate(der: Buffer): X509Certificate {
-  const parsed = certificateDetails(der);
+  const parsed = portableDetails(der);
   const certificate = new X509Certificate(der);
   // OpenSSL looks for PEM first, which a field of the certificate could contain.
   if (!certificate.raw.equals(der)) throw new Error('x509: malformed certificate');

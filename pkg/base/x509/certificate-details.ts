@@ -28,6 +28,8 @@ export interface CertificateDetails extends ExtensionDetails {
   readonly subject: SubjectName;
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
+  /** One of those times has the form YYMMDDhhmmZ, which Go accepts and RFC 5280 forbids. */
+  readonly hasTimeWithoutSeconds: boolean;
   readonly publicKey: PublicKeyInfo;
   readonly signature: Signature;
 }
@@ -74,6 +76,7 @@ export function certificateDetails(der: Uint8Array): CertificateDetails {
     subject: readSubject(subject, 'certificate'),
     notBeforeMs: timeMsOf(notBefore),
     notAfterMs: timeMsOf(notAfter),
+    hasTimeWithoutSeconds: [notBefore, notAfter].some((time) => time?.content.length === 'YYMMDDhhmmZ'.length),
     publicKey: readPublicKeyInfo(publicKey),
     signature: readSignature(content, algorithm, signature),
     ...extensionDetails(readExtensions(hasExtensions ? sequenceOf(derPartsOf(rest[0])[0]) : [])),

@@ -89,4 +89,9 @@ export const knownDifferences: KnownDifferences = [
       (want === true ? got === false : got === null && Object.hasOwn(Object(want) as object, 'names')) &&
       dersOf(input).some((der) => der.includes('a:b:')),
   },
+  {
+    reason: 'a time without seconds in a chain, which RFC 5280 forbids and recent versions of OpenSSL cannot load',
+    applies: ({ want, got, input }) =>
+      want === true && got === false && dersOf(input).some((der) => der.includes('\x17\x0b2501010000Z')),
+  },
 ];
