@@ -103,6 +103,23 @@ describe('the controller', () => {
     expect(volume()?.status.phase).toBe('Released');
   });
 
+  test.each(['Running', 'Succeeded'])('replaces an exact copy of its pod that is %s', async (phase) => {
+    rig.server.seed(pods, stub<Pod>({ ...recyclerPod(releasedVolume(), defaultTuning), status: { phase } }));
+    rig.server.seed(persistentVolumes, releasedVolume());
+    await untilNewPod();
+    expect(volume()?.status.phase).toBe('Released');
+  });
+
+  test('does not trust its own pod after the image was replaced', async () => {
+    rig.server.seed(persistentVolumes, releasedVolume());
+    await untilNewPod();
+    const containers = [{ name: 'pv-recycler', image: 'does-nothing' }];
+    const status = { phase: 'Succeeded' } as const;
+    rig.server.change(pods, podKey, (pod) => ({ ...pod, spec: { ...pod.spec, containers }, status }));
+    await untilNewPod();
+    expect(volume()?.status.phase).toBe('Released');
+  });
+
   test.each([{ persistentVolumeReclaimPolicy: 'Retain' as const }, { claimRef: undefined }])(
     'deletes the pod after the change %p',
     async (change) => {

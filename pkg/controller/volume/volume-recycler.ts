@@ -16,9 +16,18 @@ import { VolumeWriter } from './volume-writer.ts';
 
 type StoredVolume = Persisted<PersistentVolume>;
 
+/** Identifies a pod and what it does. Its images are included, because a user can replace them. */
+function attemptKey(volume: StoredVolume, { metadata, spec }: Persisted<Pod>): string {
+  const images = [...(spec.initContainers ?? []), ...spec.containers].map(({ image }) => image);
+  return JSON.stringify([volume.metadata.uid, volume.spec.claimRef?.uid, metadata.uid, images]);
+}
+
 /**
  * Empties released volumes that have the reclaim policy Recycle with a pod, and makes them available again. No sync
- * waits for that pod, and another leader continues with it.
+ * waits for that pod.
+ *
+ * Any user of the pod's namespace can create a pod with its name and annotation. So only a pod that this process has
+ * created shows that a volume is empty. Any other is replaced, as upstream does, even that of an earlier leader.
  */
 export class VolumeRecycler {
   readonly #context: ControllerContext;
@@ -29,6 +38,8 @@ export class VolumeRecycler {
   readonly #retryMs: number;
   /** When volumes that have failed get their next pod, by name. */
   readonly #retryAtMs = new Map<string, number>();
+  /** The `attemptKey` of the last pod that was created for each volume, by volume name. */
+  readonly #attempts = new Map<string, string>();
   /** The watches of the pods' events, by volume name. */
   readonly #eventWatches = new Map<string, LinkedSignal>();
   constructor(context: ControllerContext, recorder: EventRecorder) {
@@ -78,7 +89,9 @@ export class VolumeRecycler {
       return this.#retryMs;
     }
     try {
-      void this.#copyEvents(volume, await client.create(pods, wantedPod, { signal }), signal);
+      const pod = await client.create(pods, wantedPod, { signal });
+      this.#attempts.set(volume.metadata.name, attemptKey(volume, pod));
+      void this.#copyEvents(volume, pod, signal);
     } catch (err) {
       signal.throwIfAborted();
       await this.#failAttempt(volume, `unexpected error creating recycler pod:  ${errorMessage(err)}`, signal);
@@ -94,7 +107,7 @@ export class VolumeRecycler {
   }
 
   async #follow(volume: StoredVolume, pod: Persisted<Pod>, signal: AbortSignal): Promise<number> {
-    const isCurrent = pod.metadata.annotations?.[recycledClaimAnnotation] === volume.spec.claimRef?.uid;
+    const isCurrent = this.#attempts.get(volume.metadata.name) === attemptKey(volume, pod);
     if (isCurrent && !isPodTerminal(pod)) return this.#retryMs;
     if (!isCurrent) {
       await this.#deletePod(pod, signal);
@@ -121,6 +134,7 @@ export class VolumeRecycler {
     const claimUid = volume?.spec.persistentVolumeReclaimPolicy === 'Recycle' ? volume.spec.claimRef?.uid : undefined;
     if (claimUid === undefined) {
       this.#retryAtMs.delete(name);
+      this.#attempts.delete(name);
       this.#stopCopyingEvents(name);
     }
     const templates = [hostPathRecyclerTemplate, nfsRecyclerTemplate];
