@@ -34,7 +34,7 @@ type Condition = NonNullable<HorizontalPodAutoscalerStatus['conditions']>[number
 class AutoscalerSync {
   readonly #context: ControllerContext;
   readonly autoscaler: HorizontalPodAutoscaler;
-  /** The server's response to the status update, if there was one. */
+  /** The server's response to the last status update, if there was one. */
   written: HorizontalPodAutoscaler | undefined;
   readonly #observed: { readonly observedGeneration?: number };
   #conditions: readonly Condition[];
@@ -87,14 +87,14 @@ class AutoscalerSync {
   async write(status: Partial<HorizontalPodAutoscalerStatus>, signal: AbortSignal): Promise<void> {
     // A sync that could not read the target changes only the conditions.
     const observed = status.currentReplicas === undefined ? {} : this.#observed;
-    const next = withoutEmptyFields(
-      { ...this.autoscaler.status, ...status, ...observed, conditions: this.#conditions },
-      ['desiredReplicas'],
-    );
-    if (equalStatus(next, this.autoscaler.status)) return;
+    const stored = this.written ?? this.autoscaler;
+    const next = withoutEmptyFields({ ...stored.status, ...status, ...observed, conditions: this.#conditions }, [
+      'desiredReplicas',
+    ]);
+    if (equalStatus(next, stored.status)) return;
     this.written = await this.#context.client.update(
       autoscalers,
-      { ...this.autoscaler, status: next },
+      { ...stored, status: next },
       { subresource: 'status', signal },
     );
   }
@@ -174,6 +174,8 @@ export class PodAutoscaler {
   async #scaleByMetrics(sync: AutoscalerSync, path: string, scale: Scale, signal: AbortSignal): Promise<void> {
     const { minReplicas = 1, maxReplicas } = sync.autoscaler.spec;
     const current = scale.spec.replicas ?? 0;
+    // The condition is left over if the scaling to zero failed, or the status update after scaling up again.
+    if (current > 0 && sync.isScaledToZero) sync.setScaledToZero(false);
     if (current === 0 && !(sync.isScaledToZero && (minReplicas !== 0 || hasObjectOrExternalMetric(sync.autoscaler)))) {
       sync.removeScaledToZeroIfDisabled();
       sync.set(
@@ -309,6 +311,12 @@ export class PodAutoscaler {
     signal: AbortSignal,
   ): Promise<void> {
     const currentReplicas = scale.spec.replicas ?? 0;
+    const isScalingToZero = to === 0 && hasObjectOrExternalMetric(sync.autoscaler);
+    if (isScalingToZero) {
+      // Without the condition, zero replicas mean that a user has paused the autoscaler. So it is stored first.
+      sync.setScaledToZero(true);
+      await sync.write({}, signal);
+    }
     try {
       await writeScale(this.#context.client, path, scale, to, signal);
     } catch (err) {
@@ -332,7 +340,7 @@ export class PodAutoscaler {
       'SucceededRescale',
       `the HPA controller was able to update the target scale to ${to}`,
     );
-    sync.setScaledToZero(to === 0 && hasObjectOrExternalMetric(autoscaler));
+    sync.setScaledToZero(isScalingToZero);
     sync.recordEvent('Normal', 'SuccessfulRescale', `New size: ${to}; reason: ${reason}`);
     return sync.write(
       { currentReplicas, desiredReplicas: to, currentMetrics: metrics, lastScaleTime: formatTime(nowMs) },

@@ -308,6 +308,39 @@ describe('scaling to zero in 1.37', () => {
     },
   );
 
+  const frequent: typeof controller = (context) =>
+    controller({ ...context, tuning: { ...context.tuning, autoscalerPeriodMs: 20 } });
+  const untilReplicas = (rig: ControllerRig, count: number) =>
+    rig.until(`${count} replicas`, () => (rig.server.get(deploymentResource, 'x/web')?.spec.replicas ?? 0) === count);
+  const failStatusUpdateAt = ({ server }: ControllerRig, count: number) => {
+    const hasCount = () => (server.get(deploymentResource, 'x/web')?.spec.replicas ?? 0) === count;
+    server.failNext(1, 409, 'Conflict', (_, path) => path.includes('/web/status') && hasCount());
+  };
+
+  test.each([1, 0])('the target returns from zero after a status update failed at %i replicas', async (count) => {
+    await withRig([frequent], async (rig) => {
+      failStatusUpdateAt(rig, count);
+      start(rig, 1, '0');
+      await untilReplicas(rig, 0);
+      setQueue(rig, '25');
+      await untilReplicas(rig, 3);
+      edit(rig, { maxReplicas: 6 });
+      expect(await synced(rig, 2)).toMatch('3 False NotScaledToZero');
+    });
+  });
+
+  test('the condition is corrected if the status update failed after scaling up', async () => {
+    await withRig([frequent], async (rig) => {
+      start(rig, 1, '0');
+      await untilReplicas(rig, 0);
+      failStatusUpdateAt(rig, 3);
+      setQueue(rig, '25');
+      await untilReplicas(rig, 3);
+      edit(rig, { maxReplicas: 6 });
+      expect(await synced(rig, 2)).toMatch('3 False NotScaledToZero');
+    });
+  });
+
   test('a target that a user scaled to zero stays there', async () => {
     await withRig([controller], async (rig) => {
       start(rig, 0, '25');
