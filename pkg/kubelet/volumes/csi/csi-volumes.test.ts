@@ -425,17 +425,31 @@ test('a running pod keeps its volume while the driver is down', async () => {
   await expect(later.tearDown('a')).rejects.toThrow('driver name d not found');
 });
 
-test('after a reboot, a volume is released by its driver, unless that has been uninstalled', async () => {
-  known = {};
-  for (const uid of ['a', 'b']) await volumes().setUp(pod(uid), source());
+test.each([{}, undefined])('after a reboot, only its driver releases a volume (CSIDriver: %j)', async (spec) => {
+  known = spec;
+  await volumes().setUp(pod('a'), source());
   const rebooted = await restart({ mounter: { below: async () => Promise.resolve([]) } });
   [isRegistered, calls] = [false, []];
   await expect(rebooted.tearDown('a')).rejects.toThrow('driver name d not found');
   isRegistered = true;
-  await rebooted.tearDown('a');
-  [isRegistered, known] = [false, undefined];
-  await tearDownLastPod(rebooted, 'b');
-  expect(calls).toEqual(['unpublish']);
+  await tearDownLastPod(rebooted, 'a');
+  expect(calls).toEqual(['unpublish', 'unstage']);
+});
+
+test('a block volume, whose staging mounts nothing, stays in use until its restarting driver unstages it', async () => {
+  const before = volumes();
+  await before.setUp(pod('a'), source({ volumeMode: 'Block' }));
+  await before.tearDown('a');
+  isRegistered = false;
+  calls = [];
+  const drivers = new Drivers({ nodeName: 'w1', connect: () => driver, client: () => undefined });
+  const lookUp = jest.spyOn(drivers, 'get');
+  const csi = await restart({ drivers, mounter: { below: async () => [] } });
+  await until(() => lookUp.mock.calls.length > 0);
+  isRegistered = true;
+  csi.reconcileAll();
+  await until(() => csi.inUse().length === 0);
+  expect(calls).toEqual(['unstage']);
 });
 
 test("a volume that cannot be released does not block the pod's other volumes", async () => {

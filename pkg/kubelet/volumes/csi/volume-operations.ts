@@ -1,10 +1,7 @@
 import type { Clock } from '../../../base/clock.ts';
 import { CriError, type CriErrorCode } from '../../../cri/client/cri-error.ts';
 import type { NodePublishVolumeRequest, NodeStageVolumeRequest } from '../../../generated/grpc/csi.ts';
-import { type ClusterObjects, objectFreshMs } from '../../cluster/cluster-objects.ts';
 import { storageLabels, storageWork } from '../../contracts/instruments.ts';
-import type { Mounter } from '../mounts.ts';
-import type { CsiDriver } from './csi-driver.ts';
 import type { CsiDrivers } from './csi-drivers.ts';
 import { createStaging, removeStaging } from './staging.ts';
 import { createPublishFiles, removePublishFiles, type VolumeRecord } from './volume-records.ts';
@@ -25,15 +22,16 @@ function isFinalError(err: unknown): boolean {
 }
 
 export interface VolumeOperationsDeps {
-  readonly drivers: Pick<CsiDrivers, 'get' | 'need'>;
-  readonly objects: ClusterObjects;
-  readonly mounter: Pick<Mounter, 'below'>;
+  readonly drivers: Pick<CsiDrivers, 'need'>;
   readonly clock: Clock;
 }
 
 /**
  * The driver calls that change the state of a volume. A record is written before each call and removed after the
  * reverse call, so the kubelet may exit at any point. The caller runs one operation at a time for each volume.
+ *
+ * A reverse call waits for its driver even if nothing is mounted, as upstream does. Only the driver knows what else it
+ * holds, such as the connection of a block device or the data of an inline volume.
  */
 export class VolumeOperations {
   readonly #deps: VolumeOperationsDeps;
@@ -66,9 +64,9 @@ export class VolumeOperations {
     if (volume.state === 'unmounted') return;
     volume.state = 'unconfirmed';
     await this.#timed('unmount_device', volume, async () => {
-      const driver = await this.#driverToUnmount(volume, volume.stagingPath);
+      const driver = this.#deps.drivers.need(volume.driver);
       // Upstream's kubelet also writes a record for a driver that does not stage.
-      if (driver !== undefined && (await driver.capabilities()).has('STAGE_UNSTAGE_VOLUME')) {
+      if ((await driver.capabilities()).has('STAGE_UNSTAGE_VOLUME')) {
         await driver.unstage(volume.handle, volume.stagingPath);
       }
       await this.#markUnstaged(volume);
@@ -104,8 +102,8 @@ export class VolumeOperations {
     const { volume, paths } = publication;
     publication.state = 'unconfirmed';
     await this.#timed('volume_unmount', volume, async () => {
-      const driver = await this.#driverToUnmount(volume, paths.target);
-      await driver?.unpublish(volume.handle, paths.target);
+      const driver = this.#deps.drivers.need(volume.driver);
+      await driver.unpublish(volume.handle, paths.target);
       await this.#markUnpublished(publication);
     });
   }
@@ -117,19 +115,6 @@ export class VolumeOperations {
       .some((other) => other !== publication && other.paths.name === paths.name);
     await removePublishFiles(paths, !isShared);
     publication.state = 'unmounted';
-  }
-
-  /**
-   * Nothing is mounted after a reboot, but the driver still has state, such as the data of an inline volume. So this
-   * throws until the driver has registered. It returns undefined if the driver was uninstalled and left no mount.
-   */
-  async #driverToUnmount({ driver }: NodeVolume, mountPoint: string): Promise<CsiDriver | undefined> {
-    const { drivers, mounter, objects } = this.#deps;
-    const isNeeded =
-      drivers.get(driver) !== undefined ||
-      (await mounter.below(mountPoint)).length > 0 ||
-      (await objects.csiDriver(driver, objectFreshMs)) !== undefined;
-    return isNeeded ? drivers.need(driver) : undefined;
   }
 
   async #timed(operation: string, { driver }: NodeVolume, work: () => Promise<void>): Promise<void> {
