@@ -97,6 +97,11 @@ export class ClaimVolumes {
 
   /** Returns the path of the directory, or of the device for a block volume. */
   async setUp(pod: Pod, use: ClaimUse): Promise<string> {
+    // A pod can name a claim twice. Its second volume then finds the mount of the first.
+    return this.#turns.take(`claim ${use.claimName} of ${podUid(pod)}`, () => this.#setUpClaim(pod, use));
+  }
+
+  async #setUpClaim(pod: Pod, use: ClaimUse): Promise<string> {
     const claim = await this.#claim(pod, use);
     const name = claim.spec.volumeName ?? '';
     const volume = await this.#deps.objects.volume(name);

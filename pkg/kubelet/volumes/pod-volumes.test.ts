@@ -32,11 +32,12 @@ beforeEach(() => {
     );
   const mount = async (...args: unknown[]): Promise<void> => Promise.resolve(void mounted.push(args));
   const nothing = async (): Promise<never[]> => Promise.resolve([]);
+  const below = async (directory: string) => (mounted.some(([, target]) => target === directory) ? [directory] : []);
   volumes = new PodVolumes({
     rootDir,
     clock: new VirtualClock(0),
     random: new SeededRandom(1),
-    mounter: { below: nothing, hasOwnFileSystem: async () => Promise.resolve(false), tmpfs: mount, nfs: mount },
+    mounter: { below, hasOwnFileSystem: async () => Promise.resolve(false), tmpfs: mount, nfs: mount },
     objects: {
       configMap: object(String),
       secret: object(btoa),
@@ -208,6 +209,12 @@ describe('a PersistentVolume', () => {
     await setUp(pod);
     expect(mounted).toEqual([['s:/', path.join(rootDir, 'pods/u/volumes/kubernetes.io~nfs/pv'), ['soft', 'ro']]]);
     expect(volumes.withVolumeGroups(pod).spec.securityContext?.supplementalGroups).toEqual([5, 7]);
+  });
+
+  test('has one writable mount if the pod also names its claim without readOnly', async () => {
+    persistentVolume = { metadata: { name: 'pv' }, spec };
+    await setUp(podOf({ v, writable: { persistentVolumeClaim: { claimName: 'c' } } }));
+    expect(mounted).toEqual([['s:/', path.join(rootDir, 'pods/u/volumes/kubernetes.io~nfs/pv'), ['hard']]]);
   });
 
   test('is not mounted if it is bound to another claim', async () => {

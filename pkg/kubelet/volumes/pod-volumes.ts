@@ -70,6 +70,15 @@ function isTheirs({ emptyDir, persistentVolumeClaim, ephemeral, csi }: Volume): 
   return [emptyDir, persistentVolumeClaim, ephemeral, csi].some((source) => source !== undefined);
 }
 
+/**
+ * The volumes of a pod that name the same claim share one mount on the node, which is writable if any of them is. A
+ * container's own mount of a read-only volume is still read-only.
+ */
+function isOnlyRead(pod: Pod, claimName: string): boolean {
+  const volumes = usedVolumes(pod).filter((volume) => claimNameOf(pod, volume) === claimName);
+  return volumes.every(({ persistentVolumeClaim }) => persistentVolumeClaim?.readOnly === true);
+}
+
 /** Manages the pod directories under the kubelet's root directory, and the volumes in them. */
 export class PodVolumes implements Runnable {
   readonly name = 'pod volumes';
@@ -196,11 +205,11 @@ export class PodVolumes implements Runnable {
     // Mounted when the first container that uses it starts: the image is not pulled earlier.
     if (volume.image !== undefined) return ImageVolumes.directory(this.podDir(podUid(pod)), volume.name);
     if (volume.persistentVolumeClaim !== undefined) {
-      const { claimName, readOnly = false } = volume.persistentVolumeClaim;
+      const { claimName } = volume.persistentVolumeClaim;
       return this.#claims.setUp(pod, {
         name: volume.name,
         claimName,
-        readOnly,
+        readOnly: isOnlyRead(pod, claimName),
         isEphemeral: false,
         isSetUp: isAgain,
         signal,
