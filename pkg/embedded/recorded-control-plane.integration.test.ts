@@ -59,6 +59,15 @@ test('a failed test writes a recording from its start, and the error says how to
   expect(history.stateAfter(0).has('pods/default/earlier')).toBe(true);
 });
 
+test('failed tests whose titles give the same file name each keep their recording', async () => {
+  const titles = ['x > 1', 'x < 1', 'x < 1'];
+  const fail = () => Promise.reject(new Error('failed'));
+  const errors = await Promise.all(titles.map((title) => recordOnFailure(fail, { folder, title })().catch(String)));
+  const files = errors.map((error) => /x-1[^/]*\.gz/.exec(String(error))?.[0] ?? '');
+  expect(files.toSorted()).toEqual(['x-1-2.json.gz', 'x-1-3.json.gz', 'x-1.json.gz']);
+  expect(await Promise.all(files.map(async (file) => (await open(file)).title))).toEqual(titles);
+});
+
 test('a passing test writes no recording, and a hanging test is recorded before reset', async () => {
   const before = readdirSync(folder).length;
   await recordOnFailure(() => runPod('fine'), { folder })();

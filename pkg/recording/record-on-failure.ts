@@ -1,6 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { SystemClock } from '../base/clock.ts';
+import { errorCode } from '../base/errors.ts';
 import { untilAborted } from '../base/signals.ts';
 import { CredentialFiles } from '../client/credentials.ts';
 import { TlsTransport } from '../client/http2-transport.ts';
@@ -51,14 +52,11 @@ async function readRecordingText(cluster: Recordable, options: RecordOptions, si
   return recordingText(history, new Steps(), { title: options.title ?? '', savedAt });
 }
 
-async function writeRecording(file: string, text: string): Promise<void> {
-  await mkdir(path.dirname(path.resolve(file)), { recursive: true });
-  await writeFile(file, await compressRecording(text));
-}
-
 /** Writes the recent changes of a cluster to a file. Open it with `coxswain dashboard FILE`. */
 export async function recordCluster(cluster: Recordable, file: string, options: RecordOptions = {}): Promise<void> {
-  await writeRecording(file, await readRecordingText(cluster, options));
+  const recording = await compressRecording(await readRecordingText(cluster, options));
+  await mkdir(path.dirname(path.resolve(file)), { recursive: true });
+  await writeFile(file, recording);
 }
 
 const fileNameMax = 80;
@@ -68,6 +66,24 @@ const recordingMsMax = 60_000;
 function recordingName(title: string, index: number): string {
   const name = title.replaceAll(/[^\p{L}\p{N}]+/gu, '-').replaceAll(/^-|-$/g, '');
   return `${name.slice(0, fileNameMax) || 'test'}${index === 0 ? '' : `-${index + 1}`}.json.gz`;
+}
+
+/**
+ * Writes a recording under the first free name, and returns its path. It replaces no file, because tests in other blocks,
+ * files and processes can have the same title.
+ */
+async function addRecording(folder: string, title: string, firstIndex: number, text: string): Promise<string> {
+  const recording = await compressRecording(text);
+  await mkdir(path.resolve(folder), { recursive: true });
+  for (let index = firstIndex; ; index++) {
+    const file = path.join(folder, recordingName(title, index));
+    try {
+      await writeFile(file, recording, { flag: 'wx' });
+      return file;
+    } catch (err) {
+      if (errorCode(err) !== 'EEXIST') throw err;
+    }
+  }
 }
 
 /** Returns undefined if the cluster does not respond. The test may be about just that, or use another cluster. */
@@ -89,9 +105,8 @@ function recordingEvidence(
     return preserved.get(cluster) ?? readRecordingText(cluster, options, AbortSignal.timeout(recordingMsMax));
   };
   const record = async (cluster: Recordable, index: number): Promise<string> => {
-    const file = path.join(folder, recordingName(title, index));
     try {
-      await writeRecording(file, await read(cluster));
+      const file = await addRecording(folder, title, index, await read(cluster));
       return `To inspect the cluster, run: npx coxswain dashboard '${file}'`;
     } catch (err) {
       return `Could not record the cluster: ${String(err)}`;
