@@ -17,10 +17,12 @@ export interface CheckpointSummary {
   readonly servedPorts: PodPorts;
 }
 
-/** A provisioned volume of the default StorageClass. */
+/** A PersistentVolume whose directory is where the default StorageClass keeps its volumes. */
 export interface VolumeDirectory {
   readonly node: string;
   readonly path: string;
+  /** Set if a provisioner has created the directory for a claim of this cluster. */
+  readonly provisionedAtMs?: number | undefined;
   /** The UIDs of the pods that mount it. */
   readonly pods: readonly string[];
 }
@@ -82,6 +84,7 @@ export interface NodeCalls {
 
 /** The work on the API objects, which the first node does. */
 export interface ObjectCalls {
+  /** After `select`, it includes the volumes of the checkpoint. */
   listVolumes(): Promise<readonly VolumeDirectory[]>;
   /** Reads the objects that `commit` will store. */
   capture(): Promise<void>;

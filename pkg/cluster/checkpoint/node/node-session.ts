@@ -14,6 +14,7 @@ import type {
   VolumeDirectory,
 } from '../contracts.ts';
 import { findNodeDelays } from './node-delays.ts';
+import { findOwnVolumes, type OwnVolumes, readNodeDisk } from './own-volumes.ts';
 import {
   findPodProcesses,
   listeningTcpPorts,
@@ -22,7 +23,6 @@ import {
   sharedMappings,
 } from './pod-processes.ts';
 import type { VolumeCopies } from './volume-copies.ts';
-import { listLocalVolumes } from './volume-roots.ts';
 
 const pollMs = 15;
 /** How long to wait for the kubelet to remove one more pod. It never can if the rollback has removed a CSI driver. */
@@ -70,15 +70,16 @@ export class NodeSession implements NodeCalls {
     return Object.fromEntries([...pids].map(([uid, pid]) => [uid, listeningTcpPorts(pid)]));
   }
 
-  async #volumesOnNode(volumes: readonly VolumeDirectory[]): Promise<readonly string[]> {
-    const provisioned = volumes.filter(({ node }) => node === this.#deps.nodeName).map(({ path }) => path);
-    return [...provisioned, ...(await listLocalVolumes())];
+  async #ownVolumes(volumes: readonly VolumeDirectory[]): Promise<OwnVolumes> {
+    const volumesOnNode = volumes.filter(({ node }) => node === this.#deps.nodeName);
+    return findOwnVolumes(await readNodeDisk(), volumesOnNode);
   }
 
   async copyVolumes(volumesId: string, volumes: readonly VolumeDirectory[]): Promise<void> {
     const processes = findPodProcesses(volumes.flatMap(({ pods }) => pods));
     const mappedInodes = new Set(processes.flatMap(({ pid }) => sharedMappings(pid)));
-    await this.#deps.copies.save(volumesId, await this.#volumesOnNode(volumes), [...mappedInodes]);
+    const { paths } = await this.#ownVolumes(volumes);
+    await this.#deps.copies.save(volumesId, paths, [...mappedInodes]);
   }
 
   syncVolumes(volumesId: string): Promise<void> {
@@ -110,7 +111,7 @@ export class NodeSession implements NodeCalls {
   async inspect({ volumesId }: CheckpointSummary, volumes: readonly VolumeDirectory[]): Promise<NodeInspection> {
     const { nodeName, copies } = this.#deps;
     const changedVolumes =
-      volumesId === undefined ? [] : await copies.findChanged(volumesId, await this.#volumesOnNode(volumes));
+      volumesId === undefined ? [] : await copies.findChanged(volumesId, await this.#ownVolumes(volumes));
     const [presentPods, containers] = await Promise.all([this.#presentPods(), this.#runningContainers()]);
     const withContainers = new Set(containers.values());
     const runningPods = presentPods.filter((uid) => withContainers.has(uid));

@@ -11,6 +11,8 @@ import { exists } from '../../../kubelet/contracts/directory-entries.ts';
 import { inParallel } from '../../host/in-parallel.ts';
 import { mustRun } from '../../host/run-command.ts';
 import { cannotRollBack } from '../contracts.ts';
+import { findInnerMounts, removeAroundMounts } from './inner-mounts.ts';
+import type { OwnVolumes } from './own-volumes.ts';
 import { VolumeCopy } from './volume-copy.ts';
 
 const parallelVolumes = 4;
@@ -60,11 +62,13 @@ export class VolumeCopies {
     }
   }
 
-  /** Returns the volumes of the checkpoint that have changed, and those of `volumes` that are new. */
-  async findChanged(volumesId: string, volumes: readonly string[]): Promise<readonly string[]> {
+  /** Returns those of the node's own volumes that have changed or are new. */
+  async findChanged(volumesId: string, volumes: OwnVolumes): Promise<readonly string[]> {
     const copies = await this.#open(volumesId);
-    const changed = [...(await onlyExisting(volumes.filter((volume) => !copies.has(volume))))];
+    const changed = [...(await onlyExisting(volumes.paths.filter((volume) => !copies.has(volume))))];
     await inParallel([...copies], parallelVolumes, async ([volume, copy]) => {
+      // Release 2.4.0 also copied directories of the host.
+      if (!volumes.includes(volume)) return;
       if (!(await copy.exists())) throw cannotRollBack(`the checkpoint's copy of ${volume} is missing`);
       if (await copy.hasChanged()) changed.push(volume);
     });
@@ -74,6 +78,10 @@ export class VolumeCopies {
   /** Removes a volume that the checkpoint does not have. */
   async restore(volumesId: string, volumes: readonly string[]): Promise<void> {
     const copies = await this.#open(volumesId);
-    await inParallel(volumes, parallelVolumes, (volume) => copies.get(volume)?.restore() ?? removeTree(volume));
+    await inParallel(volumes, parallelVolumes, async (volume) => {
+      const copy = copies.get(volume);
+      if (copy === undefined) await removeAroundMounts(volume, await findInnerMounts(volume));
+      else await copy.restore();
+    });
   }
 }

@@ -1,14 +1,34 @@
-import { mkdir, open, rename, writeFile } from 'node:fs/promises';
+import { lstat, mkdir, open, rename, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { copyTree } from '../../../base/archive/copy-tree.ts';
 import { tarCreateFlags, tarEnvironment, tarExtractFlags } from '../../../base/archive/extract-tar.ts';
-import { removeTree } from '../../../base/files/file-tree.ts';
-import { exists } from '../../../kubelet/contracts/directory-entries.ts';
+import { ignoreErrno } from '../../../base/errors.ts';
 import { inParallel } from '../../host/in-parallel.ts';
 import { mustRun } from '../../host/run-command.ts';
+import { findInnerMounts, removeAroundMounts } from './inner-mounts.ts';
 import { areListingsEqual, compareListings, writeListing, type VolumeDifference } from './volume-listing.ts';
 
 const parallelRemovals = 16;
+
+/** `selection` has the arguments that tell tar which files to copy. */
+async function copyFiles(
+  source: string,
+  target: string,
+  mounts: readonly string[],
+  selection: readonly string[],
+): Promise<void> {
+  const exclusions = ['--anchored', '--no-wildcards', ...mounts.map((mount) => `--exclude=./${mount}`)];
+  const pack = `tar -C "$1" ${tarCreateFlags.join(' ')} --record-size=64K "\${@:3}"`;
+  const unpack = `tar -C "$2" ${tarExtractFlags.join(' ')} --record-size=64K`;
+  const script = `set -o noglob -o pipefail; ${pack} | ${unpack}`;
+  await mustRun('bash', ['-c', script, 'bash', source, target, ...exclusions, ...selection], { env: tarEnvironment() });
+}
+
+async function copyAllFiles(source: string, target: string, mounts: readonly string[]): Promise<void> {
+  if (mounts.length === 0) return copyTree(source, target, { skipsMounts: true });
+  await mkdir(target, { recursive: true });
+  await copyFiles(source, target, mounts, ['.']);
+}
 
 /** One volume in one checkpoint. Its methods are safe to repeat after an interruption. */
 export class VolumeCopy {
@@ -26,8 +46,9 @@ export class VolumeCopy {
     this.#currentListing = path.join(directory, 'current');
   }
 
-  exists(): Promise<boolean> {
-    return exists(this.#data);
+  /** The copy of a symbolic link is a link, whose target need not exist. */
+  async exists(): Promise<boolean> {
+    return (await lstat(this.#data).catch(ignoreErrno('ENOENT'))) !== undefined;
   }
 
   /** `mappedInodes` are the files that processes can write to through memory. Those processes must be paused. */
@@ -38,44 +59,43 @@ export class VolumeCopy {
       const tests = mappedInodes.flatMap((inode) => ['-o', '-inum', inode]);
       await mustRun('find', [this.#volume, '-type', 'f', '(', '-false', ...tests, ')', '-exec', 'sync', '{}', '+']);
     }
-    await this.#markClean();
-    await copyTree(this.#volume, this.#data, { skipsMounts: true });
+    const mounts = await findInnerMounts(this.#volume);
+    await this.#markClean(mounts);
+    await copyAllFiles(this.#volume, this.#data, mounts);
   }
 
   async hasChanged(): Promise<boolean> {
-    const isListed = await writeListing(this.#volume, this.#currentListing);
+    const isListed = await writeListing(this.#volume, await findInnerMounts(this.#volume), this.#currentListing);
     return !isListed || !(await areListingsEqual(this.#cleanListing, this.#currentListing));
   }
 
   async restore(): Promise<void> {
-    const isListed = await writeListing(this.#volume, this.#currentListing);
+    const mounts = await findInnerMounts(this.#volume);
+    const isListed = await writeListing(this.#volume, mounts, this.#currentListing);
     const difference = isListed ? await compareListings(this.#cleanListing, this.#currentListing) : undefined;
     if (difference === undefined) {
-      await removeTree(this.#volume);
+      await removeAroundMounts(this.#volume, mounts);
       await mkdir(path.dirname(this.#volume), { recursive: true });
-      await copyTree(this.#data, this.#volume, { skipsMounts: true });
+      await copyAllFiles(this.#data, this.#volume, mounts);
     } else {
-      await this.#undo(difference);
+      await this.#undo(difference, mounts);
     }
-    await this.#markClean();
+    await this.#markClean(mounts);
   }
 
-  async #undo({ toRemove, toCopy }: VolumeDifference): Promise<void> {
+  async #undo({ toRemove, toCopy }: VolumeDifference, mounts: readonly string[]): Promise<void> {
     const root = Buffer.from(`${this.#volume}/`);
     await inParallel(toRemove, parallelRemovals, (name) =>
-      removeTree(Buffer.concat([root, Buffer.from(name, 'latin1')])),
+      removeAroundMounts(this.#volume, mounts, Buffer.concat([root, Buffer.from(name, 'latin1')])),
     );
     const list = path.join(this.#directory, 'to-copy');
     await writeFile(list, toCopy.map((name) => `${name}\0`).join(''), 'latin1');
-    const pack = `tar -C "$1" ${tarCreateFlags.join(' ')} --record-size=64K --null --no-recursion --files-from="$3"`;
-    const unpack = `tar -C "$2" ${tarExtractFlags.join(' ')} --record-size=64K`;
-    const script = `set -o noglob -o pipefail; ${pack} | ${unpack}`;
-    await mustRun('bash', ['-c', script, 'bash', this.#data, this.#volume, list], { env: tarEnvironment() });
+    await copyFiles(this.#data, this.#volume, mounts, ['--null', '--no-recursion', `--files-from=${list}`]);
   }
 
   /** Without a clean listing, the next rollback replaces the whole volume. */
-  async #markClean(): Promise<void> {
-    if (!(await writeListing(this.#volume, this.#currentListing))) return;
+  async #markClean(mounts: readonly string[]): Promise<void> {
+    if (!(await writeListing(this.#volume, mounts, this.#currentListing))) return;
     // A truncated listing would make the files that it lacks look new.
     const handle = await open(this.#currentListing);
     await handle.datasync().finally(() => handle.close());

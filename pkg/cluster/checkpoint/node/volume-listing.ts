@@ -24,9 +24,14 @@ interface ListedFile {
 /** By relative path, in Latin-1, which keeps any bytes. A directory precedes its content, and the root is ".". */
 type Listing = ReadonlyMap<string, ListedFile>;
 
-/** Returns false if the directory is missing, or has changed so that it could not be listed. */
-export async function writeListing(directory: string, file: string): Promise<boolean> {
-  const { code } = await runCommand('find', [directory, '-xdev', '-fprintf', file, '%y %i %s %C@ ./%P\\0']);
+/**
+ * Leaves out `mounts`, which are relative to the directory. Returns false if the directory is missing, or has changed so
+ * that it could not be listed.
+ */
+export async function writeListing(directory: string, mounts: readonly string[], file: string): Promise<boolean> {
+  const patterns = mounts.map((mount) => `${directory}/${mount}`.replace(/[*?[\\]/g, '\\$&'));
+  const skips = patterns.flatMap((pattern) => ['-path', pattern, '-prune', '-o']);
+  const { code } = await runCommand('find', [directory, '-xdev', ...skips, '-fprintf', file, '%y %i %s %C@ ./%P\\0']);
   return code === 0;
 }
 

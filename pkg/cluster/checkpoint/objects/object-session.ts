@@ -62,7 +62,8 @@ export class ObjectSession implements ObjectCalls {
   }
 
   async listVolumes(): Promise<readonly VolumeDirectory[]> {
-    return listVolumeDirectories(await this.#deps.store.read([collections.pods, collections.volumes]));
+    const live = await this.#deps.store.read([collections.pods, collections.volumes]);
+    return [live, this.#selected?.entries ?? new Map()].flatMap(listVolumeDirectories);
   }
 
   async capture(): Promise<void> {

@@ -1,4 +1,5 @@
 /** Finds the directories that the volumes of pods have on their nodes. */
+import { provisionedBy } from '../../../api/claim-directories.ts';
 import type { Persisted } from '../../../client/resource.ts';
 import type { PersistentVolume, Pod, Volume } from '../../../generated/types/core-v1.ts';
 import { kubeletRoot } from '../../../snapshot/node/volume-paths.ts';
@@ -20,14 +21,32 @@ function podsByClaim(entries: StoreEntries): ReadonlyMap<string, readonly string
   return pods;
 }
 
+/**
+ * A provisioner names a directory after the UID of its claim. A volume that was exported from another cluster has such a
+ * name too, but is never bound to a claim with that UID.
+ */
+function provisioningTimeMs({ metadata, spec, status }: PersistentVolume, path: string): number | undefined {
+  const isProvisioned =
+    metadata.annotations?.[provisionedBy] !== undefined && path.includes(`/pvc-${spec.claimRef?.uid}`);
+  return isProvisioned && status?.phase === 'Bound' ? Date.parse(String(metadata.creationTimestamp)) : undefined;
+}
+
 export function listVolumeDirectories(entries: StoreEntries): readonly VolumeDirectory[] {
   const pods = podsByClaim(entries);
-  return objectsIn<PersistentVolume>(entries, collections.volumes).flatMap(({ spec }) => {
+  return objectsIn<PersistentVolume>(entries, collections.volumes).flatMap((volume) => {
+    const { spec } = volume;
     const path = spec.local?.path ?? spec.hostPath?.path;
     const term = spec.nodeAffinity?.required?.nodeSelectorTerms[0];
     const node = (term?.matchExpressions ?? term?.matchFields)?.[0]?.values?.[0];
     if (path === undefined || node === undefined || !isVolumeDirectory(path)) return [];
-    return [{ node, path, pods: pods.get(`${spec.claimRef?.namespace}/${spec.claimRef?.name}`) ?? [] }];
+    return [
+      {
+        node,
+        path,
+        provisionedAtMs: provisioningTimeMs(volume, path),
+        pods: pods.get(`${spec.claimRef?.namespace}/${spec.claimRef?.name}`) ?? [],
+      },
+    ];
   });
 }
 

@@ -1,0 +1,30 @@
+/** What is mounted inside a volume is not a part of it. A bind mount can have the same device as the volume. */
+import path from 'node:path';
+import { removeTree, walkTree } from '../../../base/files/file-tree.ts';
+import { mountPoints } from '../../host/mount-points.ts';
+import { resolveLinks } from './own-volumes.ts';
+import { isAtOrBelow } from './volume-roots.ts';
+
+/** Returns the mount points inside a volume, relative to it. */
+export async function findInnerMounts(volume: string): Promise<readonly string[]> {
+  const prefix = `${await resolveLinks(path.dirname(volume))}/${path.basename(volume)}/`;
+  return mountPoints().flatMap((mount) => (mount.path.startsWith(prefix) ? [mount.path.slice(prefix.length)] : []));
+}
+
+/** Removes a file or a directory of a volume, but keeps the inner mounts and the directories that lead to them. */
+export async function removeAroundMounts(
+  volume: string,
+  mounts: readonly string[],
+  file: string | Buffer = volume,
+): Promise<void> {
+  const mountPaths = mounts.map((mount) => path.join(volume, mount));
+  await walkTree(file, {
+    enter: async (entry) => {
+      const name = path.normalize(entry.path().toString());
+      if (mountPaths.includes(name)) return false;
+      if (mountPaths.some((mount) => isAtOrBelow(mount, name))) return true;
+      await removeTree(entry.address);
+      return false;
+    },
+  });
+}
