@@ -7,6 +7,7 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { builtInCommand, builtInKubectl } from '../../pkg/cluster/host/built-in-kubectl.ts';
+import { provideConnectionFile } from '../../pkg/cluster/host/connection.ts';
 import { exportLogs } from '../../pkg/cluster/operations/export-logs.ts';
 import { shellArgument } from '../../pkg/base/shell/quote.ts';
 import { nearestStateDirectory } from '../../pkg/cluster/named/home-directories.ts';
@@ -155,7 +156,7 @@ export async function dashboard(line: CommandLine, session: Session): Promise<vo
     const found = await cluster.status();
     runningNode(found);
     if (found.dashboardUrl !== undefined && flags.length === 0) return show(found.dashboardUrl);
-    flags.push(`--kubeconfig=${cluster.kubeconfigFile}`);
+    flags.push(`--kubeconfig=${provideConnectionFile(cluster.stateDirectory)}`);
   }
   const [program, ...args] = builtInCommand(host.bundle, ['page', ...flags]);
   const server = spawn(program, args, { stdio: ['ignore', 'pipe', 'inherit'] });

@@ -1,6 +1,5 @@
 /** The object that `startCluster()` returns. */
 import { randomBytes } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { errorMessage } from '../base/errors.ts';
 import { recordCluster } from '../recording/record-on-failure.ts';
@@ -12,6 +11,7 @@ import type { Cluster, StopOptions } from './contracts/node.ts';
 import { Progress } from './contracts/progress.ts';
 import type { BuildImageOptions, ClusterState } from './contracts/workload-cluster.ts';
 import { builtInKubectl } from './host/built-in-kubectl.ts';
+import { readConnection } from './host/connection.ts';
 import { rewordForLibrary } from './library-errors.ts';
 import { LocalCluster } from './lifecycle/local-cluster.ts';
 import type { RemovableCluster } from './named/temporary-cluster.ts';
@@ -134,7 +134,7 @@ class ClusterOperations {
 /** Saves the state to which `reset` returns. The members of the result are plain functions, which need no `this`. */
 export async function createHandle(running: RemovableCluster, host: ClusterHost): Promise<Cluster> {
   const kubeconfigFile = kubeconfigOf(running.stateDirectory);
-  const kubeconfig = await readFile(kubeconfigFile, 'utf8');
+  const kubeconfig = readConnection(running.stateDirectory);
   const operations = new ClusterOperations(running, host, kubeconfig);
   await operations.saveInitialState();
   return {

@@ -7,7 +7,6 @@ import { errorMessage } from '../../base/errors.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { onAbort } from '../../base/signals.ts';
 import { partialName } from '../../snapshot/cluster-directory.ts';
-import { writeKubeconfig } from '../bootstrap/bring-up.ts';
 import type { CheckpointAction } from '../checkpoint/contracts.ts';
 import type { BuildRequest, BuiltImage } from '../builder/build-request.ts';
 import type { DockerEndpoint } from '../builder/docker-endpoint.ts';
@@ -24,6 +23,7 @@ import { ContainerImages } from '../drivers/docker/container-images.ts';
 import { DockerDriver } from '../drivers/docker/docker-driver.ts';
 import type { EngineFacts } from '../drivers/docker/engine.ts';
 import { withServer } from '../host/admin-kubeconfig.ts';
+import { saveConnection } from '../host/connection.ts';
 import {
   settingsWith,
   type ClusterSpec,
@@ -185,8 +185,9 @@ export class DockerBackend implements ClusterBackend {
     const { kubeconfig, nodes, kubernetesVersion, upgradingTo, notReady, notice } = state;
     const apiPort = this.#driver.hostPort;
     const apiServer = `https://127.0.0.1:${apiPort}`;
-    await writeKubeconfig({ readFile: () => Promise.resolve(kubeconfig) }, { stateDirectory, driver: { apiServer } });
-    await this.#objects.forwarder.publish(withServer(kubeconfig, apiServer), nodes);
+    const connection = withServer(kubeconfig, apiServer);
+    await saveConnection(stateDirectory, connection, this.#context.host.print);
+    await this.#objects.forwarder.publish(connection, nodes);
     // A reset returns to the nodes of a snapshot, which only the container has.
     const actual = { ...specOfNodes(nodes), apiPort };
     return { nodes: container.nodesOf(nodes), actual, versions: { kubernetesVersion, upgradingTo }, notReady, notice };

@@ -5,18 +5,19 @@ import { hostnameOfNode } from '../contracts/topology.ts';
 import { containerUrl } from '../drivers/docker/container-address.ts';
 import { listUsersWith, runInSandbox, runningRuntimes, startJanitor } from '../drivers/namespaces/image-host.ts';
 import type { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
+import { provideConnectionFile } from '../host/connection.ts';
 import type { ImageNode } from '../images/changes/node-set.ts';
 import { imagePlaces } from '../images/store/cluster-images.ts';
 import { ImageManager } from '../images/image-manager.ts';
 import type { ImageUser } from '../images/retention/image-users.ts';
 import { registryDigest } from '../images/outbound/registry-digest.ts';
 import { clusterSettingsOf } from '../settings/cluster-spec.ts';
-import { kubeconfigOf, sandboxOf } from '../state/layout.ts';
+import { sandboxOf } from '../state/layout.ts';
 import type { BackendContext } from './backend.ts';
 
 export function listClusterImageUsers(stateDirectory: string): Promise<readonly ImageUser[]> {
   const deps = { clock: new SystemClock(), random: new SystemRandom(), logger: silentLogger };
-  return listUsersWith(kubeconfigOf(stateDirectory), deps);
+  return listUsersWith(provideConnectionFile(stateDirectory), deps);
 }
 
 /** Returns the image commands for the running nodes of a cluster in Linux namespaces. */

@@ -9,15 +9,15 @@ import { ClusterError } from '../contracts/cluster-error.ts';
 import type { ClusterNode, NodeDriver } from '../contracts/node.ts';
 import type { Progress } from '../contracts/progress.ts';
 import { isControlPlane } from '../contracts/topology.ts';
-import { refreshedKubeconfig, withServer, withTlsServerName } from '../host/admin-kubeconfig.ts';
+import { adminEntries, withServer, withTlsServerName } from '../host/admin-kubeconfig.ts';
 import type { DriverOptions } from '../host/driver-options.ts';
-import { isOwnKubeconfig } from '../host/state-directory.ts';
+import { provideConnectionFile, saveConnection } from '../host/connection.ts';
 import { buildImages } from '../rootfs/build-images.ts';
 import { trackBoots, type BootTimes } from './boot-times.ts';
 import { apiComponents } from './component-failures.ts';
 import { whileComponentsRun } from './watch-components.ts';
 import { waitForNodes, type ApiPoller, type NodeWait } from './wait-for-nodes.ts';
-import { stateFiles, layoutOf, kubeconfigOf } from '../state/layout.ts';
+import { stateFiles, layoutOf } from '../state/layout.ts';
 
 export interface BringUpOptions extends DriverOptions {
   readonly driver: NodeDriver;
@@ -85,7 +85,7 @@ export function createApiPoller(
 
 /** Connects to a running cluster as its administrator. */
 export function connectAdmin({ stateDirectory, clock }: Pick<BringUpOptions, 'stateDirectory' | 'clock'>): ApiClient {
-  return connectKubeconfig(kubeconfigOf(stateDirectory), clock);
+  return connectKubeconfig(provideConnectionFile(stateDirectory), clock);
 }
 
 /** Waits for the nodes of a running cluster, as its administrator. */
@@ -169,25 +169,17 @@ export abstract class Bootstrap<Options extends BringUpOptions = BringUpOptions>
   }
 }
 
-/** Writes the administrator's kubeconfig for clients on the host, and returns its path. */
+/** Writes the administrator's kubeconfig for clients on the host, and returns the path of Coxswain's own copy. */
 export async function writeKubeconfig(
   control: Pick<ClusterNode, 'readFile'>,
-  { stateDirectory, driver }: { readonly stateDirectory: string; readonly driver: Pick<NodeDriver, 'apiServer'> },
+  { stateDirectory, driver, progress }: BringUpOptions,
   serverName?: string,
 ): Promise<string> {
-  const adminConf = await control.readFile('/etc/kubernetes/admin.conf');
+  const onNode = await control.readFile('/etc/kubernetes/admin.conf');
+  const adminConf = adminEntries(onNode) ?? onNode;
   const inside = serverName === undefined ? adminConf : withTlsServerName(adminConf, serverName);
-  const file = kubeconfigOf(stateDirectory);
   const server = driver.apiServer;
   const text = server === undefined ? inside : withServer(inside, server);
-  const present = stateFiles.kubeconfig.read(stateDirectory);
-  if (present !== undefined && !isOwnKubeconfig(present, /server: *(\S+)/.exec(text)?.[1]))
-    throw new ClusterError(
-      'boot-failed',
-      `${file} is the kubeconfig of another cluster`,
-      'move that file, or use another state directory (--state-dir=DIR)',
-    );
-  const whole = present === undefined ? text : refreshedKubeconfig(present, text);
-  await stateFiles.kubeconfig.write(stateDirectory, whole);
-  return file;
+  await saveConnection(stateDirectory, text, (warning) => progress.note(warning));
+  return stateFiles.connection.pathIn(stateDirectory);
 }

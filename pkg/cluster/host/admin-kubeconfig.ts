@@ -1,5 +1,6 @@
 import { readYaml } from '../../api/yaml/read-yaml.ts';
 import { yamlText } from '../../api/yaml/yaml-text.ts';
+import { attempt } from '../../base/errors.ts';
 import type { JsonValue } from '../../base/json.ts';
 
 interface Entry {
@@ -24,6 +25,60 @@ export function withTlsServerName(kubeconfig: string, name: string): string {
 /** The contexts that kubeadm and a quick cluster write. */
 const ownContexts = ['kubernetes-admin@kubernetes', 'admin@embedded'];
 
+function parse(text: string): Kubeconfig {
+  return (readYaml(text) as Kubeconfig | null) ?? {};
+}
+
+function print(config: Kubeconfig): string {
+  return yamlText({ apiVersion: 'v1', kind: 'Config', ...config } as object as JsonValue);
+}
+
+/** Finds the entries that kubeadm or a quick cluster wrote. A context's name is USER@CLUSTER, also in a kind cluster. */
+function findAdmin(config: Kubeconfig): { readonly cluster: Entry; readonly user: Entry } | undefined {
+  const kindContexts = (config.contexts ?? []).flatMap(({ name }) =>
+    name?.startsWith('kubernetes-admin@') ? name : [],
+  );
+  for (const context of [...ownContexts, ...kindContexts]) {
+    const [userName, clusterName] = context.split('@');
+    const cluster = config.clusters?.find(({ name }) => name === clusterName);
+    const user = config.users?.find(({ name }) => name === userName);
+    if (cluster !== undefined && user !== undefined) return { cluster, user };
+  }
+  return undefined;
+}
+
+/** Returns a kubeconfig with only the cluster and its administrator, whatever the user has added or selected. */
+export function adminEntries(text: string): string | undefined {
+  const admin = attempt(() => findAdmin(parse(text)));
+  if (admin === undefined) return undefined;
+  const context = { cluster: admin.cluster.name ?? '', user: admin.user.name ?? '' };
+  const name = `${context.user}@${context.cluster}`;
+  return print({
+    clusters: [admin.cluster],
+    contexts: [{ name, context }],
+    'current-context': name,
+    users: [admin.user],
+  });
+}
+
+/** Returns the entries of other clusters. Throws if the text is not a kubeconfig. */
+export function otherClusterEntries(text: string): string {
+  const config = parse(text);
+  const admin = findAdmin(config);
+  const clusters = (config.clusters ?? []).filter((entry) => entry !== admin?.cluster);
+  const contexts = (config.contexts ?? []).filter(({ context }) => context?.cluster !== admin?.cluster.name);
+  const isAdminUsed = contexts.some(({ context }) => context?.user === admin?.user.name);
+  const users = (config.users ?? []).filter((entry) => entry !== admin?.user || isAdminUsed);
+  const current = contexts.find(({ name }) => name === config['current-context']);
+  return print({ ...config, clusters, contexts, users, 'current-context': current?.name ?? '' });
+}
+
+/** Whether a kubeconfig has only what `coxswain create` and `coxswain kind` have added to it. */
+export function hasOnlyNamedClusters(text: string): boolean {
+  const isNamed = ({ name = '' }: Entry): boolean => /^(k3d-coxswain|kind)-/.test(name);
+  return attempt(() => parse(text).clusters?.every(isNamed)) === true;
+}
+
 /** Removes the stale context that a quick cluster or a kubeadm cluster left in the same state directory. */
 function withoutOtherKind(old: Kubeconfig | null, own: Kubeconfig): Kubeconfig | null {
   const stale = old?.contexts?.find(({ name = '' }) => ownContexts.includes(name) && name !== own.contexts?.[0]?.name);
@@ -44,7 +99,7 @@ function withoutOtherKind(old: Kubeconfig | null, own: Kubeconfig): Kubeconfig |
 /**
  * Returns an administrator's kubeconfig with the cluster's current credentials. The user's additions are kept: a
  * context's default namespace, other contexts and other clusters. The current context always points to this cluster,
- * because startup connects to the API server that the file selects.
+ * because a start tells the user to export the file.
  */
 export function refreshedKubeconfig(present: string, fresh: string): string {
   const own = readYaml(fresh) as Kubeconfig;

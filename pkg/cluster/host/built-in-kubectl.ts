@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { CommandOptions, CommandResult } from '../contracts/node.ts';
-import { kubeconfigOf, transientFiles } from '../state/layout.ts';
+import { transientFiles } from '../state/layout.ts';
+import { provideConnectionFile } from './connection.ts';
 import { runCommand } from './run-command.ts';
 
 /** The command line that runs `coxswain ARGS` of an installation. start.cjs loads only the subcommand's code. */
@@ -16,7 +17,7 @@ export type Kubectl = (args: readonly string[], options?: Pick<CommandOptions, '
 export function builtInKubectl(cluster: { readonly bundle: string; readonly stateDirectory: string }): Kubectl {
   // The discovery cache stays out of ~/.kube.
   const KUBECACHEDIR = transientFiles.kubectlCache.pathIn(cluster.stateDirectory);
-  const env = { KUBECONFIG: kubeconfigOf(cluster.stateDirectory), KUBECACHEDIR };
+  const env = { KUBECONFIG: provideConnectionFile(cluster.stateDirectory), KUBECACHEDIR, KUBERC: 'off' };
   return (args, options = {}) => {
     const [program, ...words] = builtInCommand(cluster.bundle, ['kubectl', ...args]);
     return runCommand(program, words, { ...options, env });

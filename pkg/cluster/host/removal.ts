@@ -8,12 +8,14 @@
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, lstatSync, realpathSync } from 'node:fs';
-import { readdir, readFile, rmdir } from 'node:fs/promises';
+import { chown, readdir, readFile, rmdir, stat } from 'node:fs/promises';
 import path from 'node:path';
-import { errorCode, errorMessage, ignoreErrno } from '../../base/errors.ts';
+import { attempt, errorCode, errorMessage, ignoreErrno } from '../../base/errors.ts';
 import { removeTree, walkTree } from '../../base/files/file-tree.ts';
+import { replaceFile } from '../../base/files/replace-file.ts';
 import { shellQuote } from '../../base/shell/quote.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
+import { otherClusterEntries } from './admin-kubeconfig.ts';
 import { isRoot, newUserNamespaceFlags } from './user-namespace.ts';
 import { toolboxFor, type Command } from './toolbox.ts';
 import { mountPoints } from './mount-points.ts';
@@ -191,11 +193,18 @@ export async function removeLeftovers(stateDirectory: string): Promise<void> {
     await removePath(entry).catch(() => undefined);
 }
 
-/** Removes the kubeconfig of a state directory, unless it is another cluster's. `server` is this cluster's URL. */
+/** Removes the kubeconfig of a state directory, but keeps the entries of other clusters. `server` is this one's URL. */
 export async function removeKubeconfig(stateDirectory: string, server?: string): Promise<void> {
   const file = kubeconfigOf(stateDirectory);
   const text = await readFile(file, 'utf8').catch(() => undefined);
-  if (text !== undefined && isOwnKubeconfig(text, server)) await removePath(file);
+  if (text === undefined || !isOwnKubeconfig(text, server)) return;
+  const serverCount = text.match(/\bserver"?:/g)?.length ?? 0;
+  if (serverCount <= 1) return removePath(file);
+  const rest = attempt(() => otherClusterEntries(text));
+  if (rest === undefined) return;
+  const { uid, gid } = await stat(file);
+  await replaceFile(file, rest, { mode: 0o600 });
+  if (isRoot()) await chown(file, uid, gid);
 }
 
 /**
@@ -223,5 +232,6 @@ export async function removeRecord(stateDirectory: string): Promise<void> {
     if ((targetOfTemporary(entry) ?? entry).startsWith('%2F')) await removePath(path.join(copies, entry));
   await removeEmpty(copies);
   await stateFiles.portMappings.remove(stateDirectory);
+  await stateFiles.connection.remove(stateDirectory);
   await stateFiles.record.remove(stateDirectory);
 }

@@ -3,6 +3,7 @@ import { readdir } from 'node:fs/promises';
 import { ignoreErrno } from '../../base/errors.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { ownedDirectories, type DirectoryName, type OwnedDirectory, isDeclared } from '../state/layout.ts';
+import { adminEntries } from './admin-kubeconfig.ts';
 
 /** Lists a directory, or returns nothing if there is none. */
 export async function namesIn(directory: string): Promise<readonly string[]> {
@@ -39,7 +40,8 @@ export async function claimDirectories(stateDirectory: string, ...wanted: readon
 }
 
 /** Reports whether "up" wrote a kubeconfig: it is for this server, or for a cluster administrator at 127.0.0.1. */
-export function isOwnKubeconfig(text: string, server?: string): boolean {
+export function isOwnKubeconfig(kubeconfig: string, server?: string): boolean {
+  const text = adminEntries(kubeconfig) ?? kubeconfig;
   const found = /^ *server: *(\S+)/m.exec(text)?.[1];
   if (found === undefined) return /^[\s\0]*$/.test(text);
   return (

@@ -5,6 +5,7 @@ import { syncDirectory } from '../../base/files/replace-file.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
+import { readConnection } from '../host/connection.ts';
 import { removeEmpty } from '../host/removal.ts';
 import { namesIn } from '../host/state-directory.ts';
 import { checkSpec, type ClusterSpec, hasSetting } from '../settings/cluster-spec.ts';
@@ -260,7 +261,7 @@ export class NamedClusters {
 
   #entries(name: string, cluster: LocalCluster, server?: string): ContextEntries {
     const chosen = server ?? contextServer(cluster.stateDirectory, this.#readableRecord(name)?.spec ?? {});
-    return entriesOf(readOwnKubeconfig(cluster), this.entryNames(name), chosen);
+    return entriesOf(readConnection(cluster.stateDirectory), this.entryNames(name), chosen);
   }
 
   /** Adds the cluster's context to a file, or to the user's kubeconfig, and selects it. Returns the files. */
@@ -366,10 +367,4 @@ async function withContextUpdate(start: Promise<RunningCluster>, update: () => P
   });
   await update();
   return running;
-}
-
-function readOwnKubeconfig({ stateDirectory }: LocalCluster): string {
-  const text = stateFiles.kubeconfig.read(stateDirectory);
-  if (text !== undefined) return text;
-  throw new ClusterError('not-up', 'the cluster has no kubeconfig yet', 'run "coxswain start"');
 }

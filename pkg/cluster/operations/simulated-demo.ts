@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { builtInCommand } from '../host/built-in-kubectl.ts';
-import { kubeconfigOf } from '../state/layout.ts';
+import { stateFiles } from '../state/layout.ts';
 import { showNginx, type DemoHost } from './demo.ts';
 
 const controlPlaneArgs = ['control-plane', '--nodes=2', '--containers=simulated'];
@@ -13,7 +13,7 @@ const controlPlaneArgs = ['control-plane', '--nodes=2', '--containers=simulated'
 /** Runs a control plane, whose kubeconfig is in a temporary directory, until `use` has finished. */
 async function withControlPlane<T>(host: DemoHost, use: (stateDirectory: string) => Promise<T>): Promise<T> {
   const stateDirectory = await mkdtemp(path.join(tmpdir(), 'coxswain-demo-'));
-  const flags = ['--exit-with-parent', `--kubeconfig=${kubeconfigOf(stateDirectory)}`];
+  const flags = ['--exit-with-parent', `--kubeconfig=${stateFiles.connection.pathIn(stateDirectory)}`];
   const [program, ...args] = builtInCommand(host.bundle, [...controlPlaneArgs, ...flags]);
   const child = spawn(program, args, { stdio: ['pipe', 'pipe', 'inherit'] });
   const exited = once(child, 'exit');

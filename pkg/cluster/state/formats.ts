@@ -143,3 +143,9 @@ export const registryFormat = json<RegistryConfig>((config) => {
   };
   return { ...formerAddresses, ...config, network };
 });
+
+/** A kubeconfig that has lost its server or its end counts as missing. */
+export const connectionFormat: FileFormat<string> = {
+  decode: (text) => (text.includes('server:') && text.endsWith('\n') ? text : undefined),
+  encode: (text) => `${text.trimEnd()}\n`,
+};

@@ -39,7 +39,10 @@ export const forwarderFiles = {
 export const stateFiles = {
   /** Flags and the URLs of mirrors can contain credentials. */
   record: new StoredFile('coxswain-cluster.json', formats.recordFormat, { isPrivate: true, fix: restoreOrDelete }),
+  /** The user may edit it, so Coxswain never connects with it. */
   kubeconfig: new StoredFile('kubeconfig', textFormat, { isPrivate: true }),
+  /** The kubeconfig with which Coxswain connects. It is removed with the record. */
+  connection: new StoredFile('coxswain-connection.yaml', formats.connectionFormat, { isPrivate: true }),
   /** Only the libraries write it. It is removed with the images. */
   gitIgnore: new StoredPath('.gitignore'),
   /** The port forwarder watches this file, so mappings change without a restart. It is removed with the record. */
