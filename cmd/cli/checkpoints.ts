@@ -1,7 +1,7 @@
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { defaultCheckpoint } from '../../pkg/cluster/checkpoint/contracts.ts';
 import type { CommandLine } from './command-line.ts';
-import { selectCluster } from './select-cluster.ts';
+import { clusterTitle, selectAndConfirm } from './select-cluster.ts';
 import type { Session } from './session.ts';
 
 export async function checkpoint(line: CommandLine, session: Session): Promise<void> {
@@ -11,14 +11,22 @@ export async function checkpoint(line: CommandLine, session: Session): Promise<v
     throw new OptionError('--delete: cannot be used together with --as');
   }
   // It selects the same cluster as a rollback does, and it can replace a checkpoint.
-  const { cluster } = selectCluster(line, session, line.args[0], { losesData: true });
-  if (deletedName !== undefined) return cluster.deleteCheckpoint(deletedName);
+  const selected = await selectAndConfirm(line, session, 'checkpoint');
+  const { cluster } = selected;
+  if (deletedName !== undefined) {
+    await cluster.deleteCheckpoint(deletedName);
+    return session.print(`Deleted the checkpoint "${deletedName}" of ${clusterTitle(selected)}.`);
+  }
   await cluster.checkpoint(name);
   const flag = name === defaultCheckpoint ? '' : ` --to=${name}`;
-  session.print(`Run "coxswain rollback${flag}" to return to this state.`);
+  session.print(
+    `Took a checkpoint of ${clusterTitle(selected)}. Run "coxswain rollback${flag}" to return to this state.`,
+  );
 }
 
 export async function rollback(line: CommandLine, session: Session): Promise<void> {
-  const { cluster } = selectCluster(line, session, line.args[0], { losesData: true });
-  await cluster.rollback(line.text('to') ?? defaultCheckpoint);
+  const name = line.text('to') ?? defaultCheckpoint;
+  const selected = await selectAndConfirm(line, session, 'rollback');
+  await selected.cluster.rollback(name);
+  session.print(`Rolled ${clusterTitle(selected)} back to the checkpoint "${name}".`);
 }

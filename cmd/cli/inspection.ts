@@ -66,7 +66,7 @@ export async function status(line: CommandLine, session: Session): Promise<void>
 }
 
 export async function kubeconfig(line: CommandLine, session: Session): Promise<void> {
-  const { name = '', clusters } = selectCluster(line, session, line.args[0], { needsName: true });
+  const { name = '', clusters } = selectCluster(line, session, line.args[0], { needsName: true, isQuiet: true });
   const file = line.text('kubeconfig');
   if (line.boolean('merge') !== true && file === undefined) return session.write(clusters.kubeconfig(name));
   const files = await clusters.mergeKubeconfig(name, file === undefined ? undefined : hostPathOf(file, process.cwd()));
@@ -76,7 +76,8 @@ export async function kubeconfig(line: CommandLine, session: Session): Promise<v
 /** As for "docker exec", the name of a node of a kind cluster selects that cluster. */
 function clusterOfNode(line: CommandLine, session: Session, node: string): LocalCluster {
   const name = (line.text('name') ?? line.text('state-dir')) === undefined ? kindNameOf(node) : undefined;
-  return selectCluster(line, session, name).cluster;
+  // The output of a command on a node passes through unchanged.
+  return selectCluster(line, session, name, { isQuiet: line.passed.length > 0 }).cluster;
 }
 
 export async function shell(line: CommandLine, session: Session): Promise<void> {

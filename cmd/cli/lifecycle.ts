@@ -23,9 +23,10 @@ import { hostPathOf } from '../../pkg/cluster/settings/spec-values.ts';
 import { readManifest } from '../../pkg/cluster/snapshot/open-cluster.ts';
 import { tunnelWarning, updateTunnel } from '../../pkg/cluster/tunnel/tunnel.ts';
 import type { CommandLine } from './command-line.ts';
+import { confirmCluster } from './confirm-cluster.ts';
 import { onInterruption } from './interruption.ts';
 import { giveToUser, reportDriver } from './reports.ts';
-import { environmentName, givenName, selectCluster } from './select-cluster.ts';
+import { clusterTitle, environmentName, givenName, selectAndConfirm, selectCluster } from './select-cluster.ts';
 import type { Session } from './session.ts';
 import { specOfFlags } from './spec-of-flags.ts';
 import { chooseDriver } from '../../pkg/cluster/backends/drivers.ts';
@@ -207,15 +208,16 @@ export async function start(line: CommandLine, session: Session): Promise<void> 
 }
 
 export async function reset(line: CommandLine, session: Session): Promise<void> {
-  const { name, cluster, clusters } = selectCluster(line, session, line.args[0], { losesData: true });
+  const { name, cluster, clusters } = await selectAndConfirm(line, session, 'reset');
   const force = forceOf(line);
   await starting(session, name, () => (name === undefined ? cluster.reset(force) : clusters.reset(name, force)));
 }
 
 export async function stop(line: CommandLine, session: Session): Promise<void> {
-  const { isForced } = await selectCluster(line, session, line.args[0]).cluster.stop(forceOf(line));
+  const selected = selectCluster(line, session, line.args[0]);
+  const { isForced } = await selected.cluster.stop(forceOf(line));
   if (isForced) session.warn('the nodes were powered off without waiting for pods, which may have lost unsaved data');
-  session.print('Stopped the cluster and kept its data. Run "coxswain start" to start it again.');
+  session.print(`Stopped ${clusterTitle(selected)} and kept its data. Run "coxswain start" to start it again.`);
 }
 
 export async function upgrade(line: CommandLine, session: Session): Promise<void> {
@@ -263,6 +265,9 @@ export async function deleteClusters(line: CommandLine, session: Session): Promi
       : [environmentName() ?? defaultName];
   // An invalid name fails before anything is deleted.
   for (const name of names) clusters.directoryOf(name);
+  if (!isAll && named.length === 0 && environmentName() === undefined) {
+    await confirmCluster(session, clusters, defaultName, 'delete');
+  }
   const kubeconfig = pathFlag(line, 'kubeconfig');
   for (const name of names)
     await session.reporting(async () => {

@@ -5,6 +5,7 @@ import { LocalCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
 import { defaultName, NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
 import { withSource } from '../../pkg/cluster/settings/spec-values.ts';
 import type { CommandLine } from './command-line.ts';
+import { confirmCluster } from './confirm-cluster.ts';
 import type { Session } from './session.ts';
 import { parseDriver } from '../../pkg/cluster/contracts/driver-features.ts';
 import type { ClusterHost } from '../../pkg/cluster/backends/backend.ts';
@@ -30,35 +31,95 @@ export function environmentName(): string | undefined {
   return name === '' ? undefined : name;
 }
 
-/**
- * Returns the existing cluster that a command applies to. If the user has no named clusters, it falls back to the one
- * in .coxswain. Destructive commands never fall back, and ignore the current context: any tool may have changed it.
- */
-export function selectCluster(
-  line: CommandLine,
-  session: Session,
-  argument?: string,
-  { losesData = false, needsName = false } = {},
-): Selected {
+/** Returns the words by which messages name a cluster. */
+export function clusterTitle({ name, cluster }: Pick<Selected, 'name' | 'cluster'>): string {
+  return name === undefined ? `the cluster in ${cluster.stateDirectory}` : `the cluster "${name}"`;
+}
+
+/** How a command chooses its cluster if the user has not. */
+interface ImplicitRule {
+  /** Whether it takes the cluster in .coxswain if the user has no named one. */
+  readonly usesDirectory: boolean;
+  readonly name: (clusters: NamedClusters) => string;
+}
+
+function onlyOrDefaultName(clusters: NamedClusters): string {
+  const [name = defaultName, ...others] = clusters.permanentNames();
+  return others.length === 0 && !clusters.names().includes(defaultName) ? name : defaultName;
+}
+
+/** These commands lose data, so they never follow the current context: any tool may have changed it. */
+const destructiveRules = {
+  reset: { usesDirectory: false, name: () => defaultName },
+  checkpoint: { usesDirectory: true, name: onlyOrDefaultName },
+  rollback: { usesDirectory: true, name: onlyOrDefaultName },
+} satisfies Record<string, ImplicitRule>;
+
+function isImplicit(line: CommandLine, session: Session, argument: string | undefined): boolean {
+  return (session.directory ?? line.text('state-dir') ?? givenName(line, argument) ?? environmentName()) === undefined;
+}
+
+function select(line: CommandLine, session: Session, argument: string | undefined, rule: ImplicitRule): Selected {
   const host = session.host();
   const clusters = new NamedClusters(host);
   if (session.directory !== undefined) return { name: undefined, cluster: session.directory.cluster, clusters, host };
-  const [given, driverName] = [givenName(line, argument), line.text('driver')];
-  const mayGuess =
-    !losesData && !needsName && (given ?? environmentName()) === undefined && clusters.permanentNames().length === 0;
-  const nearest = mayGuess ? nearestStateDirectory() : undefined;
+  const explicitName = givenName(line, argument);
+  const driverName = line.text('driver');
+  const usesNearest =
+    rule.usesDirectory && isImplicit(line, session, argument) && clusters.permanentNames().length === 0;
+  const nearest = usesNearest ? nearestStateDirectory() : undefined;
   const hasCluster = nearest !== undefined && new LocalCluster(nearest, host).creation !== 'none';
   const directory = line.text('state-dir') ?? (hasCluster ? nearest : undefined);
   if (directory !== undefined) {
-    if (given !== undefined) throw new OptionError('--state-dir: select the cluster either by name or by directory');
+    if (explicitName !== undefined) {
+      throw new OptionError('--state-dir: select the cluster either by name or by directory');
+    }
     session.selector = { stateDirectory: directory };
     const driver = driverName === undefined ? undefined : withSource('--driver', () => parseDriver(driverName));
     return { name: undefined, cluster: new LocalCluster(path.resolve(directory), host, { driver }), clusters, host };
   }
   if (driverName !== undefined) throw new OptionError('--driver: the driver of an existing cluster cannot be changed');
-  const name = given ?? environmentName() ?? (losesData ? defaultName : clusters.impliedName());
+  const name = explicitName ?? environmentName() ?? rule.name(clusters);
   const cluster = clusters.get(name);
   // Without its name, a suggested command could select another cluster than "default".
   session.selector = { name, isAmbiguous: name !== clusters.impliedName() };
   return { name, cluster, clusters, host };
+}
+
+/**
+ * Returns the existing cluster that a command applies to. If it had to choose among several, it says which one on the
+ * standard error, unless `isQuiet` is set.
+ */
+export function selectCluster(
+  line: CommandLine,
+  session: Session,
+  argument?: string,
+  { needsName = false, isQuiet = false } = {},
+): Selected {
+  const rule: ImplicitRule = { usesDirectory: !needsName, name: (clusters) => clusters.impliedName() };
+  const selected = select(line, session, argument, rule);
+  if (!isQuiet && isImplicit(line, session, argument) && hasAlternative(selected)) {
+    process.stderr.write(`Using ${clusterTitle(selected)}\n`);
+  }
+  return selected;
+}
+
+function hasAlternative({ name, clusters }: Selected): boolean {
+  if (name === undefined) return false;
+  const current = clusters.current();
+  return clusters.permanentNames().length > 1 || (current !== undefined && current.name !== name);
+}
+
+/** Like `selectCluster`, for a command that loses data. */
+export async function selectAndConfirm(
+  line: CommandLine,
+  session: Session,
+  command: keyof typeof destructiveRules,
+): Promise<Selected> {
+  const [argument] = line.args;
+  const selected = select(line, session, argument, destructiveRules[command]);
+  if (selected.name !== undefined && isImplicit(line, session, argument)) {
+    await confirmCluster(session, selected.clusters, selected.name, command);
+  }
+  return selected;
 }

@@ -110,10 +110,20 @@ export class NamedClusters {
   impliedName(): string {
     const [only, ...others] = this.permanentNames();
     if (only !== undefined && others.length === 0) return only;
+    return this.current()?.name ?? defaultName;
+  }
+
+  /** Returns the current context, and its cluster if that is one of these. The user may have renamed the context. */
+  current(): { readonly context: string; readonly name: string | undefined } | undefined {
     const context = currentContext(this.#host.env);
-    const isCurrent = (name: string): boolean =>
-      context === `coxswain-${name}` || (context === `kind-${name}` && this.isKindCluster(name));
-    return this.names().find(isCurrent) ?? defaultName;
+    if (context === undefined) return undefined;
+    const hasEntry = (name: string): boolean => context.cluster === this.entryNames(name).cluster;
+    const hasServer = (name: string): boolean =>
+      context.server !== undefined && context.server === serverOf(this.#readableRecord(name));
+    const hasContext = (name: string): boolean =>
+      [entryNames(name).context, this.entryNames(name).context].includes(context.name);
+    const names = this.names();
+    return { context: context.name, name: names.find(hasEntry) ?? names.find(hasServer) ?? names.find(hasContext) };
   }
 
   /** Whether `coxswain kind` created this cluster. A fork has the nodes of its source, but is an ordinary cluster. */

@@ -6,7 +6,7 @@ import { readYaml } from '../../api/yaml/read-yaml.ts';
 import { attempt, errorCode, errorMessage } from '../../base/errors.ts';
 import { replaceFile, syncDirectory } from '../../base/files/replace-file.ts';
 import { readTextFile } from '../../base/files/text-file.ts';
-import { isJsonObject } from '../../base/json.ts';
+import { isJsonObject, jsonObjects } from '../../base/json.ts';
 import type { Environment, HostUser } from '../host/host-user.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { ownHome, sudoUser } from './home-directories.ts';
@@ -31,12 +31,27 @@ export function kubeconfigTargets(env: Environment): readonly string[] {
   return first === undefined ? files.slice(-1) : [first];
 }
 
-/** As in kubectl, the first file that has a current context wins. Missing and damaged files are skipped. */
-export function currentContext(env: Environment): unknown {
-  return kubeconfigFiles(env)
+export interface CurrentContext {
+  readonly name: string;
+  /** The name of the context's entry in `clusters`, and the URL in that entry. */
+  readonly cluster: unknown;
+  readonly server: unknown;
+}
+
+/** As in kubectl, the first file that has a value wins. Missing and damaged files are skipped. */
+export function currentContext(env: Environment): CurrentContext | undefined {
+  const configs = kubeconfigFiles(env)
     .map((file) => attempt(() => readYaml(readTextFile(file))))
-    .map((config) => (isJsonObject(config) ? config['current-context'] : undefined))
-    .find((context) => typeof context === 'string' && context !== '');
+    .filter(isJsonObject);
+  const entryField = (kind: string, entryName: unknown, field: string): unknown => {
+    const entries = configs.flatMap((config) => jsonObjects(config[`${kind}s`]));
+    const body = entries.find((entry) => entry['name'] === entryName)?.[kind];
+    return isJsonObject(body) ? body[field] : undefined;
+  };
+  const name = configs.map((config) => config['current-context']).find(Boolean);
+  if (typeof name !== 'string') return undefined;
+  const cluster = entryField('context', name, 'cluster');
+  return { name, cluster, server: entryField('cluster', cluster, 'server') };
 }
 
 /** Resolves symbolic links, including one whose target does not exist yet. */
