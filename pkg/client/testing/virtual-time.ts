@@ -1,10 +1,9 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { VirtualClock } from '../../base/clock.ts';
+import { isAccessingFiles } from './file-access.ts';
 
 /** After this many turns of the event loop without file access, all pending work is considered done. */
 const quietTurns = 5;
-/** Node's resource names for files that are being read, written or closed. */
-const fileAccess = /^(FSReq|CloseReq)/;
 
 /**
  * Resolves when all work that does not need time to pass is done: promises and file access. Pending socket I/O is not
@@ -13,7 +12,7 @@ const fileAccess = /^(FSReq|CloseReq)/;
 export async function settled(): Promise<void> {
   for (let quiet = 0; quiet < quietTurns; ) {
     await nextTurn();
-    quiet = process.getActiveResourcesInfo().some((name) => fileAccess.test(name)) ? 0 : quiet + 1;
+    quiet = isAccessingFiles() ? 0 : quiet + 1;
   }
 }
 
