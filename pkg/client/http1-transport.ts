@@ -1,7 +1,8 @@
 import { Agent as HttpAgent, request as httpRequest, type IncomingMessage } from 'node:http';
-import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
+import { request as httpsRequest } from 'node:https';
 import type { ConnectionOptions } from 'node:tls';
 import { errorMessage } from '../base/errors.ts';
+import { verifyingAgent } from '../pki/verify-peer.ts';
 import { connectionError } from './client-error.ts';
 import type { Transport, TransportRequest, TransportResponse } from './transport.ts';
 
@@ -17,7 +18,7 @@ export class Http1Transport implements Transport {
     this.#server = server;
     this.#tls = tls;
     const options = { keepAlive: true, keepAliveMsecs: 15_000, maxFreeSockets: 16 };
-    this.#agent = agent ?? (tls === undefined ? new HttpAgent(options) : new HttpsAgent({ ...options, ...tls }));
+    this.#agent = agent ?? (tls === undefined ? new HttpAgent(options) : verifyingAgent({ ...options, ...tls }));
   }
 
   send(request: TransportRequest): Promise<TransportResponse> {

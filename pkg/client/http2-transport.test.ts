@@ -321,7 +321,7 @@ describe('TLS transport', () => {
     server.close();
   });
 
-  test('falls back to HTTP/1.1 when the server does not offer HTTP/2', async () => {
+  test.each([{}, { serverName: '127.0.0.1' }])('falls back to HTTP/1.1 without HTTP/2, with %j', async (name) => {
     const server = createHttps({ cert: serving.certPem, key: serving.keyPem }, (_, response) => {
       response.setHeader('content-type', 'application/json');
       response.end('{"items":[],"metadata":{"resourceVersion":"9"}}');
@@ -330,7 +330,7 @@ describe('TLS transport', () => {
       server.listen(0, '127.0.0.1', resolve);
     });
     const client = connectClient(
-      { server: `https://127.0.0.1:${(server.address() as AddressInfo).port}`, ca: inlineCa() },
+      { server: `https://127.0.0.1:${(server.address() as AddressInfo).port}`, ca: inlineCa(), ...name },
       deps,
     );
     expect((await client.list(nodes)).resourceVersion).toBe('9');

@@ -119,7 +119,7 @@ test.each(Object.entries(cases))('%s', (name, [root, middle, leaf, accepted]) =>
   const issuer = middle === undefined ? undefined : make(`${name}-middle`, middle, `${name}-root`);
   const last = make(`${name}-leaf`, leaf, `${name}-${middle === undefined ? 'root' : 'middle'}`);
   // The same shape as the peer certificate of a TLS connection.
-  const sent = Object.create(last, { issuerCertificate: { value: issuer } }) as X509Certificate;
+  const sent = Object.defineProperty(last, 'issuerCertificate', { value: issuer });
   const chains = validChains(sent, [authority], { usage: '1.3.6.1.5.5.7.3.2', chainMax: 5 });
   expect(chains.length > 0).toBe(accepted);
 });

@@ -141,3 +141,20 @@ test.each([true, false])(
     expect([sent?.subject, sent?.issuerCertificate?.subject]).toEqual(['CN=leaf', undefined]);
   },
 );
+
+test('a server name that is an IP address is verified, but not sent', async () => {
+  const root = await make('root', authority);
+  const leaf = await make('leaf', nameExtensions(hostNames([], ['127.0.0.2'])), root);
+  const server = createServer(filesOf([leaf]), (socket) => {
+    socket.on('error', () => undefined).end(String(Reflect.get(socket, 'servername')));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const options = { host: '127.0.0.1', port: (server.address() as AddressInfo).port, ca: root.pem };
+  const nameSentFor = (servername: string) => once(connectVerified({ ...options, servername }), 'data').then(String);
+  try {
+    expect(await nameSentFor('127.0.0.2')).toBe('false');
+    await expect(nameSentFor('127.0.0.3')).rejects.toThrow('valid for 127.0.0.2, not 127.0.0.3');
+  } finally {
+    server.close();
+  }
+});

@@ -1,5 +1,6 @@
 import { constants, type X509Certificate } from 'node:crypto';
 import { Agent, type AgentOptions } from 'node:https';
+import { isIP } from 'node:net';
 import { connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
 import { BoundedCache } from '../base/collections/bounded-cache.ts';
 import { sha256 } from '../base/digest.ts';
@@ -105,7 +106,12 @@ export const noResumption = { secureOptions: constants.SSL_OP_NO_TICKET } as con
  * and sends nothing. `name` is the name or address that the certificate must have. Without `ca`, Node.js verifies the
  * chain against its own roots.
  */
-export function connectVerified(options: ConnectionOptions, name = options.servername || options.host): TLSSocket {
+export function connectVerified(
+  requested: ConnectionOptions,
+  name = requested.servername || requested.host,
+): TLSSocket {
+  // As in Go, an IP address is verified, but not sent as the server name. Node.js 26 would throw.
+  const options = isIP(requested.servername ?? '') === 0 ? requested : { ...requested, servername: '' };
   const { ca, session: _, ...rest } = options;
   const checkServerIdentity: ConnectionOptions['checkServerIdentity'] = (host, certificate) =>
     checkServerName(name ?? host, certificate);

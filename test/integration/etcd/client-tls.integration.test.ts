@@ -108,7 +108,8 @@ function callOnce<T>(
   const client: Client = new (makeGenericClientConstructor(serviceDefinition(service), service))(
     server.endpoint,
     credentials.createSsl(read('ca.crt'), read(`${certificate}.key`), read(`${certificate}.crt`)),
-    { 'grpc.use_local_subchannel_pool': 1 },
+    // grpc-js would send the IP address as the server name, which Node.js 26 refuses.
+    { 'grpc.use_local_subchannel_pool': 1, 'grpc.ssl_target_name_override': 'localhost' },
   );
   return new Promise<T>((resolve, reject) => {
     (client as unknown as Record<string, Call>)[method]?.call(
@@ -130,7 +131,7 @@ describeWith(installed('openssl'))('TLS for clients', () => {
   let server: TestServer;
   beforeAll(async () => {
     ca = new TestCa();
-    ca.issue('server', 'server', 'IP:127.0.0.1');
+    ca.issue('server', 'server', 'IP:127.0.0.1,DNS:localhost');
     ca.issue('root', 'root', 'DNS:good.example');
     ca.issue('guest', 'guest', 'DNS:good.example');
     ca.issue('revoked', 'root', 'DNS:good.example');
@@ -288,7 +289,7 @@ describeWith(installed('openssl'))('TLS for clients', () => {
       });
     const before = await serial();
     copyFileSync(ca.file('server.crt'), ca.file('old.crt'));
-    ca.issue('server', 'server', 'IP:127.0.0.1');
+    ca.issue('server', 'server', 'IP:127.0.0.1,DNS:localhost');
     ca.revoke('guest');
     appendFileSync(ca.file('crl.pem'), '\n');
     await eventually(async () => {
