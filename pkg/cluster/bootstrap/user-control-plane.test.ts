@@ -1,4 +1,5 @@
-import { createCa, createServingChain } from '../../pki/certificates.ts';
+import { createPrivateKey, createPublicKey } from 'node:crypto';
+import { certifyKeys, createCa, createServingChain } from '../../pki/certificates.ts';
 import { FakeNode } from '../testing/fake-node.ts';
 import { requireForwardedPort, requireNoStaleNodes, tlsServerName } from './user-control-plane.ts';
 
@@ -32,4 +33,12 @@ test('only the nodes that trust none of the current CAs are reported', async () 
   ];
   const control = nodeWith('m-k8s', 'pki/ca.crt', current.certPem);
   await expect(requireNoStaleNodes(control, workers)).rejects.toThrow(/former cluster: w2-k8s$/);
+});
+
+test('a node that has the certificate from before a renewal of the CA is not reported', async () => {
+  const ca = await createCa('kubernetes', 0, 1000);
+  const keys = { publicKey: createPublicKey(ca.keyPem), privateKey: createPrivateKey(ca.keyPem) };
+  const renewed = certifyKeys(ca, { commonName: 'kubernetes', usages: [], notBeforeMs: 0, notAfterMs: 9000 }, keys);
+  const control = nodeWith('m-k8s', 'pki/ca.crt', renewed.certPem);
+  await expect(requireNoStaleNodes(control, [nodeWith('w1-k8s', 'pki/ca.crt', ca.certPem)])).resolves.toBeUndefined();
 });

@@ -1,5 +1,6 @@
-import { createServer as createHttpServer, request } from 'node:http';
-import { createServer, type Server } from 'node:net';
+import { once } from 'node:events';
+import { createServer as createHttpServer, request, type IncomingMessage } from 'node:http';
+import { connect, createServer, type Server, type Socket } from 'node:net';
 import path from 'node:path';
 import { readTextResponse, responseTo, type TextResponse } from '../../../base/http/client-response.ts';
 import { closeServer, listen } from '../../../base/http/listen.ts';
@@ -10,7 +11,9 @@ import { gatewayPort, RegistryGateway } from './registry-gateway.ts';
 const directory = temporaryDirectory('gateway-');
 const uplinkSocket = path.join(directory, 'uplink');
 const uplink = createHttpServer(({ url, headers }, response) => {
-  response.writeHead(url?.includes('private') === true ? 401 : 200).end(headers[keyHeader]);
+  response
+    .writeHead(url?.includes('private') === true ? 401 : 200)
+    .end(headers[keyHeader] ?? headers['proxy-authorization']);
 });
 let gateway: RegistryGateway;
 let ports: number[];
@@ -46,8 +49,23 @@ afterAll(() => closeServer(uplink));
 test("only requests for images get the nodes' key", async () => {
   await start(false);
   expect(await get('/v2/app/manifests/1?ns=docker.io')).toEqual({ status: 200, text: 'the key' });
-  expect(await get('http://example.test/file')).toEqual({ status: 200, text: '' });
   expect((await get('/credentials?registry=docker.io&ns=docker.io')).status).toBe(404);
+});
+
+test("a plain HTTP request, as from ADD, logs in to the proxy, and lacks the registry's header", async () => {
+  await start(false);
+  expect(await get('http://example.test/file')).toEqual({ status: 200, text: `Basic ${btoa('node:the key')}` });
+});
+
+test('a tunnel logs in to the proxy', async () => {
+  await start(false);
+  const client = connect(path.join(directory, String(gatewayPort)));
+  client.write('CONNECT example.test:443 HTTP/1.1\r\nhost: example.test:443\r\n\r\n');
+  const [{ url, headers }, socket] = (await once(uplink, 'connect')) as [IncomingMessage, Socket];
+  socket.destroy();
+  client.destroy();
+  expect(url).toBe('example.test:443');
+  expect(headers['proxy-authorization']).toBe(`Basic ${btoa('node:the key')}`);
 });
 
 test.each([
