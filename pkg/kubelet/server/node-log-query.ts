@@ -1,7 +1,7 @@
 import { type ChildProcessByStdio, execFile, spawn } from 'node:child_process';
 import { createReadStream } from 'node:fs';
 import type { ServerResponse } from 'node:http';
-import type { Readable } from 'node:stream';
+import { PassThrough, type Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { promisify } from 'node:util';
 import { BadRequest } from './log-request.ts';
@@ -87,8 +87,10 @@ async function journaled(services: readonly string[], journalctl: string): Promi
 
 /** Errors, such as an invalid pattern, are appended after the entries. */
 async function* outputOf({ stdout, stderr }: ChildProcessByStdio<null, Readable, Readable>): AsyncGenerator<Buffer> {
+  // Node.js discards what has no reader when the process exits.
+  const errors = stderr.pipe(new PassThrough());
   yield* stdout as AsyncIterable<Buffer>;
-  yield* stderr as AsyncIterable<Buffer>;
+  yield* errors as AsyncIterable<Buffer>;
 }
 
 async function* filesOf(services: readonly string[], directory: string): AsyncGenerator<Buffer | string> {
