@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { createServer, get } from 'node:https';
 import type { AddressInfo } from 'node:net';
+import { errorCode } from '../base/errors.ts';
 import { createCa, createCertificate } from './certificates.ts';
 import { checkServerName, serverChecks } from './server-checks.ts';
 
@@ -68,11 +69,11 @@ test('an intermediate CA can be trusted without its root', async () => {
   const request = (checks: object) =>
     new Promise<unknown>((resolve) => {
       const options = { host: '127.0.0.1', port, servername: 'localhost', agent: false, ca: middle.certPem, ...checks };
-      get(options, (response) => resolve(response.resume().statusCode)).on('error', (err) => resolve(err.message));
+      get(options, (response) => resolve(response.resume().statusCode)).on('error', (err) => resolve(errorCode(err)));
     });
   const responses = [await request({}), await request(serverChecks)];
   await new Promise((resolve) => {
     server.close(resolve);
   });
-  expect(responses).toEqual(['unable to verify the first certificate', 200]);
+  expect(responses).toEqual(['UNABLE_TO_VERIFY_LEAF_SIGNATURE', 200]);
 });
